@@ -8,13 +8,11 @@ import { argv, stdin, stdout } from "node:process";
 import { createInterface } from "node:readline";
 import type { LinkFault } from "../../src/cluster.ts";
 import type { AddressPairs } from "./firewall.ts";
+import { addressesOf, finishChecksum, packetOf } from "./frame.ts";
 import { PacketFaults } from "./packets.ts";
 
 /** IANA's port of VXLAN, where the kernel listens. */
 const TUNNEL_PORT = 4789;
-/** Where the addresses are in a frame: after the headers of VXLAN (8 bytes) and Ethernet (14), and 12 bytes of IPv4's. */
-const SOURCE = 8 + 14 + 12;
-const DESTINATION = SOURCE + 4;
 /** A burst must find room while this process waits for its turn. */
 const BUFFER = 8 * 1024 * 1024;
 
@@ -30,11 +28,12 @@ let timer: NodeJS.Timeout | undefined;
 
 const socket = createSocket({ type: "udp4", recvBufferSize: BUFFER, sendBufferSize: BUFFER });
 socket.on("message", (frame) => {
-  const now = performance.now();
-  const [from, to] = [addressAt(frame, SOURCE), addressAt(frame, DESTINATION)];
-  const { at, copies, altered } = faults.fate(from, to, now);
-  // The last byte is payload, if there is any. Nothing mends the checksum, so the receiver throws the packet away.
-  if (altered) frame.writeUInt8(frame.readUInt8(frame.length - 1) ^ 0x55, frame.length - 1);
+  const packet = packetOf(frame);
+  if (packet === undefined) return;
+  const { at, copies, altered } = faults.fate(...addressesOf(packet), performance.now());
+  finishChecksum(packet);
+  // The last byte is payload, if there is any. The checksum is of before, so the receiver throws the packet away.
+  if (altered) packet.writeUInt8(packet.readUInt8(packet.length - 1) ^ 0x55, packet.length - 1);
   let place = waiting.length;
   while (place > 0 && (waiting[place - 1] as { readonly at: number }).at > at) place--;
   waiting.splice(place, 0, ...Array.from({ length: copies }, () => ({ at, frame })));
@@ -50,10 +49,6 @@ function deliver(): void {
   clearTimeout(timer);
   const [next] = waiting;
   if (next !== undefined) timer = setTimeout(deliver, next.at - now);
-}
-
-function addressAt(frame: Buffer, at: number): string {
-  return frame.subarray(at, at + 4).join(".");
 }
 
 socket.bind(0, own, () => {
