@@ -12,6 +12,8 @@ import { MARK } from "./mark.ts";
 import type { Order } from "./relay.ts";
 
 const TYPE = "type ipv4_addr . ipv4_addr";
+/** A bridge takes the lowest hardware address of its ports. If that changed, whoever knew the old one would not reach it. */
+const HIGHEST = "fe:ff:ff:ff:ff:ff";
 
 /** Where packets leave the bridge, and where they go. */
 export interface Junction {
@@ -114,7 +116,9 @@ async function build(where: () => Promise<Junction>): Promise<Built> {
   // Tunnels of several runs may end at one machine, which tells them by their numbers of 24 bits.
   const id = String(Number.parseInt(mark.slice(0, 6), 16));
   const kind = ["type", "vxlan", "id", id, "local", address, "dstport", "4789", "nolearning"];
-  await run(["ip", "link", "add", "name", tunnel, ...kind]);
+  // TCP hands over many segments as one, for the network card to cut. Uncut, they are too large for the way back.
+  const device = ["name", tunnel, "address", HIGHEST, "gso_max_segs", "1"];
+  await run(["ip", "link", "add", ...device, ...kind]);
   const everything = "00:00:00:00:00:00";
   await run(["bridge", "fdb", "append", everything, "dev", tunnel, "dst", remote, "port", port]);
   await run(["ip", "link", "set", tunnel, "master", bridge, "up"]);

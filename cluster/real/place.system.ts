@@ -3,8 +3,8 @@ import { spawn, spawnSync } from "node:child_process";
 import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { Ability, Clocks, DiskFault, Disks, Power, Processes } from "../../src/cluster.ts";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import type { Ability, Clocks, DiskFault, Disks, Links, Power, Processes } from "../../src/cluster.ts";
 import type { Place, Stage } from "../../src/place.ts";
 import { type PlanInput, parsePlan, UsageError } from "../../src/plan.ts";
 import { assemble } from "../../src/registry.ts";
@@ -69,6 +69,14 @@ describe.each(combinations)("$system at place $place.name", { timeout: 120_000 }
     }
   };
   const timer = (delay: number) => new Promise<void>((resolve) => stage.runtime.timer(delay, resolve));
+  /** The tests share a cluster: one that fails shall not leave it broken for all after it. */
+  const spoil: Links["spoil"] = async (pairs, fault) => {
+    const spoilt = await (stage.cluster.can.links as Links).spoil(pairs, fault);
+    onTestFinished(async () => {
+      await spoilt.heal();
+    });
+    return spoilt;
+  };
   /** A cluster may refuse as long as it does not feel well, as after a restart of one of its members. */
   const agreed = async <T>(change: () => Promise<T>): Promise<T> => {
     for (;;) {
@@ -146,7 +154,7 @@ describe.each(combinations)("$system at place $place.name", { timeout: 120_000 }
     const [leader = "n1"] = await stage.cluster.leaders();
     const others = stage.cluster.nodes.filter((node) => node !== leader);
     const pairs = others.flatMap((other) => [[leader, other] as const, [other, leader] as const]);
-    const cut = await stage.cluster.can.links?.spoil(pairs, { cut: true });
+    const cut = await spoil(pairs, { cut: true });
     await stage.cluster.ready(others);
     await expect(put(leader, "alone", "written by a minority")).rejects.toMatchObject({ definite: false });
     await put(others[0] as string, "alone", "written by a majority");
@@ -154,7 +162,7 @@ describe.each(combinations)("$system at place $place.name", { timeout: 120_000 }
       entries: expect.any(Number),
       dropped: 0,
     });
-    expect((await cut?.heal())?.dropped).toBeGreaterThan(0);
+    expect((await cut.heal()).dropped).toBeGreaterThan(0);
     await stage.cluster.ready(stage.cluster.nodes);
     while ((await read(leader, "alone")) !== "written by a majority") await timer(100 * MILLISECOND);
   });
@@ -165,23 +173,31 @@ describe.each(combinations)("$system at place $place.name", { timeout: 120_000 }
       .filter((node) => node !== leader)
       .map((node) => [leader, node] as const);
     const wait = 150 * MILLISECOND;
-    const slow = await stage.cluster.can.links?.spoil(pairs, { delay: wait, duplicate: 1, reorder: 1 });
+    const slow = await spoil(pairs, { delay: wait, duplicate: 1, reorder: 1 });
     const begun = stage.runtime.clock.monotonic();
     await put(leader, "slow", "agreed on late");
     expect(stage.runtime.clock.monotonic() - begun).toBeGreaterThanOrEqual(wait);
-    const { delayed, duplicated, reordered } = (await slow?.heal()) ?? {};
+    const { delayed, duplicated, reordered } = await slow.heal();
     expect(delayed).toBeGreaterThan(0);
     expect([duplicated, reordered]).toEqual([delayed, delayed]);
     await put(leader, "slow", "agreed on");
   });
 
+  it.skipIf(packets !== undefined)("passes on over slow links what is too large for one packet", async () => {
+    const { nodes } = stage.cluster;
+    const pairs = nodes.flatMap((from) => nodes.map((to) => [from, to] as const));
+    const slow = await spoil(pairs, { delay: 5 * MILLISECOND });
+    await put("n1", "large", "agreed on".padEnd(100_001));
+    expect((await slow.heal()).delayed).toBeGreaterThan(0);
+  });
+
   it.skipIf(packets !== undefined)("understands nothing while all it hears is garbled", async () => {
     const [leader = "n1"] = await stage.cluster.leaders();
     const deaf = stage.cluster.nodes.find((node) => node !== leader) as string;
-    const garbled = await stage.cluster.can.links?.spoil([[leader, deaf]], { corrupt: 1 });
+    const garbled = await spoil([[leader, deaf]], { corrupt: 1 });
     await put(leader, "garbled", "agreed on by others");
     expect(await read(deaf, "garbled")).toBeUndefined();
-    expect((await garbled?.heal())?.corrupted).toBeGreaterThan(0);
+    expect((await garbled.heal()).corrupted).toBeGreaterThan(0);
     while ((await read(deaf, "garbled")) !== "agreed on by others") await timer(100 * MILLISECOND);
   });
 
