@@ -30,7 +30,7 @@ const USUAL: { readonly [bug: string]: PlanInput } = {
   "compaction-drops-tombstone": { faults: [] },
   "failed-txn-takes-revision": { faults: [] },
   "lock-skips-queue": { faults: [] },
-  "progress-ahead": { faults: [] },
+  "progress-before-start": { faults: [] },
   "recreate-keeps-version": { faults: [] },
   "revoke-leaves-keys": { faults: [] },
   "txn-sees-own-puts": { faults: [] },

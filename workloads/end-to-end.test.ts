@@ -61,7 +61,7 @@ describe("planted bugs", () => {
   it.each([
     ["watch", "watch-splits-txn", "revision split over responses"],
     ["watch", "compaction-drops-tombstone", "missed delete at a compaction"],
-    ["watch", "progress-ahead", "bookmark before the start"],
+    ["watch", "progress-before-start", "bookmark before the start"],
     ["watch", "future-watch-gets-old", "event before the start"],
     // Somebody must leave the middle of the queue.
     ["lock", "lock-skips-queue", "two holders at once", { patienceMs: 200 }],

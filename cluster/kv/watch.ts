@@ -48,6 +48,8 @@ type Watch = {
   readonly prevKv: boolean;
   readonly fragment: boolean;
   readonly progressNotify: boolean;
+  /** As it was asked for: 0 for what comes next. */
+  readonly start: Revision;
   /** No event below is to be queued. While unsynced, exactly what is owed. */
   next: Revision;
   synced: boolean;
@@ -116,6 +118,7 @@ export class WatchHub {
       prevKv: request.prevKv === true,
       fragment: request.fragment === true,
       progressNotify: request.progressNotify === true,
+      start,
       next: start === 0 ? this.#store.revision + 1 : start,
       synced: true,
       paused: false,
@@ -171,7 +174,7 @@ export class WatchHub {
       if (watch === undefined) continue;
       while (this.#unsynced.has(watch) && !ahead) this.#catchUp(watch);
       if (!this.#watches.has(id)) continue; // canceled by that
-      if (!this.#isCurrent(watch) && !ahead) return;
+      if (!this.#hasBegun(watch) || (!watch.synced && !ahead)) return;
       spokesman ??= id;
     }
     if (spokesman !== undefined)
@@ -182,7 +185,8 @@ export class WatchHub {
   tickProgress(): void {
     for (const watch of this.#watches.values()) {
       if (!watch.progressNotify) continue;
-      if (watch.idle && this.#isCurrent(watch)) this.#queue.push(this.#output(watch.id, "progress"));
+      if (watch.idle && watch.synced && this.#hasBegun(watch))
+        this.#queue.push(this.#output(watch.id, "progress"));
       watch.idle = true;
     }
   }
@@ -292,10 +296,9 @@ export class WatchHub {
     }
   }
 
-  /** Whether all changes up to now are queued, and the watch's start is no further than the next. */
-  #isCurrent(watch: Watch): boolean {
-    const begun = watch.next <= this.#revision + 1 || this.#bug === "progress-before-start";
-    return watch.synced && begun;
+  /** Whether its start is no further than the next change. */
+  #hasBegun({ start }: Watch): boolean {
+    return start <= this.#revision + 1 || this.#bug === "progress-before-start";
   }
 
   /** Decides whether a watch that is not paused is synced. */
