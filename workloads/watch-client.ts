@@ -23,6 +23,8 @@ export class WatchClient implements Client<WatchSignature> {
   readonly #runtime: Runtime;
   /** Watches of the operation under way, or kept open by the last one. */
   #open: readonly RecordedWatch[] = [];
+  /** What they were asked for, as JSON. */
+  #asked = "";
 
   constructor(api: KvApi, runtime: Runtime) {
     this.#api = api;
@@ -82,10 +84,16 @@ export class WatchClient implements Client<WatchSignature> {
   }
 
   #watch(request: WatchIn, signal: AbortSignal): Promise<Outcome<WatchOut>> {
+    const asked = JSON.stringify(request.watches);
     if (!request.continues) {
       this.#stop();
+      this.#asked = asked;
       this.#open = request.watches.map(() => new RecordedWatch(this.#runtime));
-    } else if (this.#open.length === 0) return Promise.resolve({ type: "fail", error: "no watch is open" });
+    } else if (this.#open.length === 0 || asked !== this.#asked) {
+      // A script may have lost the operation that opened them, and kept one that opened others.
+      this.#stop();
+      return Promise.resolve({ type: "fail", error: "no watch is open" });
+    }
     return new Promise((resolve) => {
       const abort = (): void => recording.end();
       const recording = new Recording(this.#runtime, this.#open, request, (outcome) => {
