@@ -15,8 +15,11 @@ import { Findings, who } from "./findings.ts";
 const SECOND = 1_000_000_000;
 
 export type LeaseSignature = {
-  /** `ttl` in seconds. The member chooses the id. */
-  grant: { in: { readonly ttl: number }; out: { readonly lease: string; readonly ttl: number } };
+  /** `ttl` in seconds. The member chooses the id, unless one is asked for. */
+  grant: {
+    in: { readonly ttl: number; readonly lease?: string };
+    out: { readonly lease: string; readonly ttl: number };
+  };
   /** `ttl` 0: there is no such lease. */
   keepalive: { in: { readonly lease: string }; out: { readonly ttl: number } };
   /** `ttl` -1: there is no such lease. */

@@ -52,4 +52,12 @@ export { resolvePlan } from "./runner/swarm.ts";
 export { type Random, seededRandom } from "./runtime/random.ts";
 export { MILLISECOND, type Runtime, SECOND } from "./runtime/runtime.ts";
 export { version } from "./version.ts";
-export { untyped, type Workload, type WorkloadFactory, type WorkloadOptions } from "./workload.ts";
+export {
+  type ShrinkHints,
+  type Simpler,
+  simplifier,
+  untyped,
+  type Workload,
+  type WorkloadFactory,
+  type WorkloadOptions,
+} from "./workload.ts";

@@ -43,6 +43,8 @@ export const NetworkOptions = z.strictObject({
   duplicate: probability.default(0),
   /** Send every message through its wire format. */
   codec: z.boolean().default(false),
+  /** Messages on the wire per connection and direction; more count as buffered at the sender. */
+  window: z.number().int().min(1).default(64),
 });
 export const DiskOptions = z.strictObject({
   /** Mean time of an fsync. */

@@ -66,6 +66,11 @@ export function lookUp<T extends { readonly name: string }>(
   );
 }
 
+/** Throws UsageError if the plan names none that there is. */
+export function workloadOf({ workload }: Plan): WorkloadFactory<KvApi> {
+  return lookUp("workload", workload, workloads);
+}
+
 /** Everything a run needs, checked before anything boots. Throws UsageError. */
 export function assemble(plan: Plan): Test<KvApi> {
   const place = lookUp("place", plan.place, places);
@@ -77,7 +82,7 @@ export function assemble(plan: Plan): Test<KvApi> {
     );
   }
   const able = place.abilities(plan);
-  const factory: WorkloadFactory<KvApi> = lookUp("workload", plan.workload, workloads);
+  const factory = workloadOf(plan);
   const chosen: Fault[] = [];
   for (const name of plan.faults) {
     const fault = lookUp("fault", name, faults);

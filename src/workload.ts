@@ -2,6 +2,7 @@
 import type { Checker } from "./checker.ts";
 import type { Client } from "./client.ts";
 import type { OpGenerator } from "./generator/generator.ts";
+import type { History, Operation } from "./history/history.ts";
 import type { Json, Nanos, NodeId, Process, Signature } from "./history/op.ts";
 import type { Random } from "./runtime/random.ts";
 import type { Runtime } from "./runtime/runtime.ts";
@@ -36,11 +37,47 @@ export interface Workload<S extends Signature, Api> {
 }
 
 /** What a registry holds. */
-export interface WorkloadFactory<Api> {
+export interface WorkloadFactory<Api> extends ShrinkHints {
   readonly name: string;
   /** One sentence for `faultline list workloads`. */
   readonly summary: string;
   create(options: WorkloadOptions): Workload<Signature, Api>;
+}
+
+/** What a workload knows of how its runs get smaller. Without it, whole operations are taken out, and no more. */
+export interface ShrinkHints {
+  /**
+   * What a call's value can be with one thing less asked for. A correct system must pass with each, and no
+   * value may come back by being made simpler again and again.
+   */
+  readonly simpler?: Simplifier;
+  /** Options with which it takes fewest operations until something happens, such as pages of one key. */
+  readonly narrow?: WorkloadOptions["options"];
+  /** Fields of values, at any depth, that name a revision: they count one less when a write before it is taken out. */
+  readonly revisions?: readonly string[];
+  /**
+   * Given a history, the value with which each of its operations does the same whatever the seed, and whichever others
+   * are left out: for those that name what the system had drawn by chance.
+   */
+  readonly portable?: (history: History) => (operation: Operation) => Json;
+}
+
+export interface Simpler<Value = Json> {
+  readonly value: Value;
+  /**
+   * For reports, to go on from "if the operation is made": "without a filter". Left out if a run may pass with this value
+   * only because it no longer looks at what is wrong.
+   */
+  readonly change?: string | undefined;
+}
+
+export type Simplifier = (call: { readonly f: string; readonly value: Json }) => readonly Simpler[];
+
+/** From one for each function whose values can be simpler. */
+export function simplifier<S extends Signature>(
+  functions: { readonly [F in keyof S]?: (value: S[F]["in"]) => readonly Simpler<S[F]["in"]>[] },
+): Simplifier {
+  return ({ f, value }) => functions[f]?.(value) ?? [];
 }
 
 /** Forgets what the functions of a workload take and give: the runner hands each only what its own generator made. */

@@ -11,6 +11,7 @@ import type { Outcome } from "../src/history/op.ts";
 import { untyped, type WorkloadFactory } from "../src/workload.ts";
 import { parseOptions } from "./options.ts";
 import { attemptRead, attemptWrite, ok } from "./outcome.ts";
+import { simplerTransactions } from "./simpler.ts";
 import {
   entriesOf,
   type Found,
@@ -30,6 +31,7 @@ const PREFIX = "append/";
 export const append: WorkloadFactory<KvApi> = {
   name: "append",
   summary: "transactions that append to lists and read them are strictly serializable",
+  simpler: simplerTransactions,
   create({ options }) {
     const shape = parseOptions("append", Options, options);
     return untyped<TransactionSignature, KvApi>({

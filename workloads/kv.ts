@@ -29,6 +29,7 @@ import { requestOf, resultOf } from "./kv-requests.ts";
 import { parseOptions } from "./options.ts";
 import { attemptRead, attemptWrite, ok } from "./outcome.ts";
 import { patience } from "./patience.ts";
+import { simplerKv } from "./simpler.ts";
 import { WatchClient } from "./watch-client.ts";
 
 const weight = z.number().int().min(0).max(1000);
@@ -73,6 +74,8 @@ export const kvWorkload: WorkloadFactory<KvApi> = {
   name: "kv",
   summary:
     "etcd's mix of reads, writes, transactions, leases and compactions is answered as one store would answer it",
+  simpler: simplerKv,
+  revisions: ["revision", "start", "until", "operand"],
   create(options) {
     const parsed = parseOptions("kv", Options, options.options);
     const { keys: _, watch, ...weights } = parsed;

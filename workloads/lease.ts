@@ -5,6 +5,9 @@ import type { KvApi } from "../cluster/api.ts";
 import { concat, limit, repeat, untilOk } from "../src/generator/combinators.ts";
 import { eachThread } from "../src/generator/threads.ts";
 import { sleep } from "../src/generator/timing.ts";
+import { fields } from "../src/history/fault-spans.ts";
+import type { History, Operation } from "../src/history/history.ts";
+import type { Json } from "../src/history/op.ts";
 import { MILLISECOND, SECOND } from "../src/runtime/runtime.ts";
 import { untyped, type WorkloadFactory } from "../src/workload.ts";
 import { parseOptions } from "./options.ts";
@@ -41,6 +44,7 @@ type Memory = {
 export const lease: WorkloadFactory<KvApi> = {
   name: "lease",
   summary: "leases live as long as promised, die soon after, and take their keys with them",
+  portable: withChosenIds,
   create({ options }) {
     const { minTtl, maxTtl, pool, clockSlackMs, expirySlackMs } = parseOptions("lease", Options, options);
     const clockSlack = Math.round(clockSlackMs * MILLISECOND);
@@ -58,9 +62,9 @@ export const lease: WorkloadFactory<KvApi> = {
       checkers: [leaseChecker({ clockSlack, expirySlack })],
       open: (api) => ({
         invoke: {
-          grant: ({ ttl }) =>
+          grant: ({ ttl, lease: id = "0" }) =>
             attemptWrite(async () => {
-              const answer = await api.request({ kind: "lease-grant", id: "0", ttl });
+              const answer = await api.request({ kind: "lease-grant", id, ttl });
               return ok({ lease: answer.id, ttl: answer.ttl });
             }),
           // Renewing is no read: an answer that got lost may have prolonged the lease.
@@ -125,5 +129,19 @@ function traffic(minTtl: number, maxTtl: number, pool: number): Behaviour<LeaseS
       if (leases.length < pool) return { ...memory, newest, leases: [...leases, newest] };
       return { ...memory, newest, leases: leases.with(random.fork("pushed out").below(pool), newest) };
     },
+  };
+}
+
+/** Long enough to be taken for no other number in an explanation. */
+const FIRST_CHOSEN = 7_000_001;
+
+/** Grants ask for an id, and others name that: what a member draws is another with each seed, and after each grant less. */
+function withChosenIds({ client }: History): (operation: Operation) => Json {
+  const idOf = ({ f, input, output }: Operation) => fields((f === "grant" ? output : input) ?? null).lease;
+  const granted = client.filter(({ f, type }) => f === "grant" && type === "ok");
+  const chosen = new Map(granted.map((grant, i) => [idOf(grant), String(FIRST_CHOSEN + i)]));
+  return (operation) => {
+    const id = chosen.get(idOf(operation));
+    return id === undefined ? operation.input : { ...fields(operation.input), lease: id };
   };
 }

@@ -33,6 +33,8 @@ type Memory = { readonly values: number; readonly head: number; readonly compact
 export const replica: WorkloadFactory<KvApi> = {
   name: "replica",
   summary: "changes keys and asks every member for the hash of its store: equal at equal revision",
+  narrow: { every: 1 },
+  revisions: ["revision", "at"],
   create({ options }) {
     const parsed = parseOptions("replica", Options, options);
     return untyped<ReplicaSignature, KvApi>({

@@ -19,9 +19,10 @@ import type { Client } from "../src/client.ts";
 import type { Call, Outcome } from "../src/history/op.ts";
 import type { Random } from "../src/runtime/random.ts";
 import { MILLISECOND } from "../src/runtime/runtime.ts";
-import { untyped, type WorkloadFactory } from "../src/workload.ts";
+import { type Simpler, simplifier, untyped, type WorkloadFactory } from "../src/workload.ts";
 import { parseOptions } from "./options.ts";
 import { attemptWrite, ok } from "./outcome.ts";
+import { replaced } from "./simpler.ts";
 import { type Behaviour, stateful } from "./stateful.ts";
 
 const Options = z.strictObject({
@@ -46,6 +47,7 @@ type Memory = {
 export const rights: WorkloadFactory<KvApi> = {
   name: "rights",
   summary: "gives and takes rights to ranges of keys: users can do what they may, and nothing else",
+  simpler: simplifier<RightsSignature>({ act: simplerAct }),
   create({ options }) {
     const parsed = parseOptions("rights", Options, options);
     return untyped<RightsSignature, KvApi>({
@@ -162,6 +164,19 @@ function drawDeed(keys: number, random: Random): Deed {
   const { how, access } = random.pick(WAYS);
   const span = drawSpan(keys, random);
   return how.includes("put") ? { how, access, from: span.from, to: span.from + 1 } : { how, access, ...span };
+}
+
+/** The plainest request that takes the same right, or one of the two; and fewer keys. */
+function simplerAct(act: RightsSignature["act"]["in"]): Simpler<typeof act>[] {
+  const { how, access, from, to } = act;
+  const write = how.includes("put") ? "put" : "delete";
+  const span = to - from > 1 ? [from, to - 1] : [];
+  return [
+    ...(access === "write" ? [] : replaced(act, { how: "range", access: "read" }, "as a plain range")),
+    ...(access === "read" ? [] : replaced(act, { how: write, access: "write" }, `as a plain ${write}`)),
+    ...(how === "nested range" ? replaced(act, { how: "txn range" }, "in a txn that is not nested") : []),
+    ...span.flatMap((key) => replaced(act, { from: key, to: key + 1 }, `on key ${key} alone`)),
+  ];
 }
 
 const ROOT = "root";

@@ -52,6 +52,7 @@ type Memory = {
 export const snapshot: WorkloadFactory<KvApi> = {
   name: "snapshot",
   summary: "backs up all keys under load, restores them and reads them again: one revision, and nothing lost",
+  narrow: { page: 1 },
   create({ options, concurrency }) {
     const parsed = parseOptions("snapshot", Options, options);
     const keys = Array.from({ length: parsed.keys }, (_, i) => keyName(i));

@@ -16,6 +16,7 @@ import { MILLISECOND } from "../src/runtime/runtime.ts";
 import { untyped, type WorkloadFactory } from "../src/workload.ts";
 import { followAll, resumption } from "./following.ts";
 import { parseOptions } from "./options.ts";
+import { simplerWatches } from "./simpler.ts";
 import { stateful } from "./stateful.ts";
 import { WatchClient } from "./watch-client.ts";
 
@@ -79,6 +80,8 @@ type Following = {
 export const watch: WorkloadFactory<KvApi> = {
   name: "watch",
   summary: "follows changes from all kinds of revisions across compactions: etcd's watch guarantees",
+  simpler: simplerWatches,
+  revisions: ["revision", "start", "until"],
   create({ options, concurrency, timeout }) {
     const asked = parseOptions("watch", Options, options);
     // What an operation has heard when its time is out is lost.

@@ -11,6 +11,7 @@ import type { Json, Outcome } from "../src/history/op.ts";
 import { untyped, type WorkloadFactory } from "../src/workload.ts";
 import { parseOptions } from "./options.ts";
 import { attemptRead, attemptWrite, ok } from "./outcome.ts";
+import { simplerTransactions } from "./simpler.ts";
 import {
   boundsOf,
   entriesOf,
@@ -36,6 +37,7 @@ const PREFIX = "wr/";
 export const wr: WorkloadFactory<KvApi> = {
   name: "wr",
   summary: "transactions that read and write registers are strictly serializable",
+  simpler: simplerTransactions,
   create({ options }) {
     const { optimistic, ...shape } = parseOptions("wr", Options, options);
     return untyped<TransactionSignature, KvApi>({

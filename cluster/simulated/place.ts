@@ -76,6 +76,7 @@ class SimulatedStage implements Stage<KvApi> {
       latency: { mean, jitter: mean / 3, tailProbability: 0.001, tail: 20 * mean },
       loss: plan.network.loss,
       duplicate: plan.network.duplicate,
+      window: plan.network.window,
       codec: plan.network.codec,
       reached: (site) => this.#sites.reach(site),
     });

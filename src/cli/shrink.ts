@@ -4,7 +4,7 @@ import { Command, Option } from "commander";
 import pc from "picocolors";
 import { counted } from "../../reports/wording.ts";
 import { type Plan, UsageError } from "../plan.ts";
-import { assemble } from "../registry.ts";
+import { assemble, workloadOf } from "../registry.ts";
 import { exitCode } from "../result.ts";
 import { run } from "../runner/run.ts";
 import { shows } from "../shrink/failure.ts";
@@ -108,6 +108,7 @@ async function shrinkPlan(
   try {
     const shrunk = await shrink(plan, {
       run: (candidate) => run(assemble(candidate), { record: () => {}, messages: false }),
+      workload: workloadOf(plan),
       spent: () => {
         status.update(() => `shrinking  ${spent().toFixed(0)} of ${budget} CPU-seconds  ${extent(best)}`);
         return spent() / budget;

@@ -1,9 +1,8 @@
 /** What a process of a hunt does. Processes and not threads, because CPU time is counted by process. */
 import { cpuUsage } from "node:process";
 import type { Plan } from "../plan.ts";
-import { assemble } from "../registry.ts";
+import { assemble, workloadOf } from "../registry.ts";
 import { type Run, run } from "../runner/run.ts";
-import { sizeOf } from "../shrink/script.ts";
 import { shrink } from "../shrink/shrink.ts";
 import { type Hunt, hunt, type Quarry } from "../zoo/hunt.ts";
 import type { Bones } from "../zoo/matrix.ts";
@@ -43,7 +42,10 @@ export default async function huntBug({
   const sighting = hunted.seen ?? hunted.found;
   if (sighting === undefined || shrinkBudget === 0) return { ...hunted, shrunk: undefined };
   const start = cpu();
-  const { plan } = await shrink(sighting.plan, { run: play, spent: () => (cpu() - start) / shrinkBudget });
-  const { faults, operations } = sizeOf(plan.script ?? []);
-  return { ...hunted, shrunk: { nodes: plan.nodes, faults, operations, cpuSeconds: cpu() - start } };
+  const { plan, size } = await shrink(sighting.plan, {
+    run: play,
+    workload: workloadOf(sighting.plan),
+    spent: () => (cpu() - start) / shrinkBudget,
+  });
+  return { ...hunted, shrunk: { nodes: plan.nodes, ...size, cpuSeconds: cpu() - start } };
 }

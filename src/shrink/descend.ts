@@ -43,10 +43,10 @@ function withoutFault(fault: string): Move {
 }
 
 const nodes: Move = (plan) => (plan.nodes > 3 ? { ...plan, nodes: 3 } : undefined);
-const calmNetwork: Move = (plan) => {
+export const calmNetwork: Move = (plan) => {
   const { latencyMs, loss, duplicate, codec } = plan.network;
   if (latencyMs === 1 && loss === 0 && duplicate === 0 && !codec) return undefined;
-  return { ...plan, network: { latencyMs: 1, loss: 0, duplicate: 0, codec: false } };
+  return { ...plan, network: { ...plan.network, latencyMs: 1, loss: 0, duplicate: 0, codec: false } };
 };
 /** Where messages pass as they are, it is known which entry of the log a request became. */
 const plainMessages: Move = (plan) =>
@@ -87,7 +87,7 @@ function knob(name: keyof RaftKvOptions): Move {
 }
 
 /** Settings that decide how many operations it takes until something happens, at their least. */
-const LEAST: Partial<RaftKvOptions> = {
+export const LEAST: Partial<RaftKvOptions> = {
   snapshotEvery: 5,
   catchUpEntries: 0,
   segmentBytes: 4_096,
@@ -116,6 +116,8 @@ export function simplifications(plan: Plan, stuck: boolean): readonly Move[] {
   const shortLogs = Object.keys(LEAST).map((name) => least(name as keyof RaftKvOptions));
   return [
     nodes,
+    // A bad network can do the work of faults, but unlike them it cannot be taken out bit by bit.
+    calmNetwork,
     ...FAMILIAR.map((_, rank) => familiar(rank)),
     ...plan.faults.map(withoutFault),
     ...shortenings,

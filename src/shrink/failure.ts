@@ -1,6 +1,9 @@
 /** What broke, as far as it has to stay the same while the run around it shrinks. */
 import { type Anomaly, precedence } from "../checker.ts";
+import { fields } from "../history/fault-spans.ts";
+import type { Operation } from "../history/history.ts";
 import type { RunResult } from "../result.ts";
+import type { Run } from "../runner/run.ts";
 
 /** A failure signature: the checker and the name of the anomaly. Where, when and to whom it happened may change. */
 export interface Failure {
@@ -71,6 +74,28 @@ export function lastWitness(result: RunResult, { checker, anomaly }: Failure): n
     .filter(({ name, witness }) => name === anomaly && witness.length > 0)
     .map(({ witness }) => Math.max(...witness));
   return ends.length === 0 ? undefined : Math.min(...ends);
+}
+
+/** The operations by which a run was first seen to fail in this way; of what showed inside, the last one before. */
+export function proofOf(
+  { result, history }: Pick<Run, "result" | "history">,
+  failure: Failure,
+): readonly Operation[] {
+  const end = lastWitness(result, failure);
+  const { witness = [] } =
+    anomaliesOf(result, failure.checker).find(
+      (each) => each.name === failure.anomaly && Math.max(...each.witness) === end,
+    ) ?? {};
+  const proof = history.client.filter(
+    (op) => witness.includes(op.invokeIndex) || witness.includes(op.completeIndex),
+  );
+  if (proof.length > 0) return proof;
+  const inside = result.verdicts.find(({ checker }) => checker === failure.checker)?.evidence ?? null;
+  const time =
+    failure.checker === CRASH
+      ? result.nodeEnds.find(({ kind }) => kind === "crash")?.time
+      : fields(inside).time;
+  return history.client.filter(({ invokeTime }) => typeof time !== "number" || invokeTime <= time).slice(-1);
 }
 
 function anomaliesOf({ verdicts }: RunResult, checker: string): readonly Anomaly[] {

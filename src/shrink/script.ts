@@ -1,8 +1,9 @@
 /** What a run did, as a script that does it again, and the units that can be taken out of one. */
-import type { History } from "../history/history.ts";
-import { NEMESIS } from "../history/op.ts";
-import type { ScriptedCall } from "../plan.ts";
+import type { History, Operation } from "../history/history.ts";
+import { type Json, NEMESIS } from "../history/op.ts";
+import type { Plan, ScriptedCall } from "../plan.ts";
 import { SECOND } from "../runtime/runtime.ts";
+import type { ShrinkHints } from "../workload.ts";
 
 /** The invocations of a history, the nemesis's and the cures at the end included, that come before event `end`. */
 export function scriptOf(history: History, concurrency: number, end: number): readonly ScriptedCall[] {
@@ -18,6 +19,43 @@ export function scriptOf(history: History, concurrency: number, end: number): re
     });
   }
   return script;
+}
+
+/** For each call of a plan's script, the client's operation that it became in a run of the plan, if any. */
+export function operationsOf(
+  { script = [], concurrency }: Plan,
+  { client }: History,
+): (Operation | undefined)[] {
+  const became = new Map<ScriptedCall, Operation | undefined>();
+  const left = [...client];
+  // A thread takes its calls one after another.
+  for (const call of joined([script])) {
+    const next = left.findIndex(({ process }) => process % concurrency === call.thread);
+    if (next >= 0) became.set(call, left.splice(next, 1)[0]);
+  }
+  return script.map((call) => became.get(call));
+}
+
+/** A script, of which `history` is a run, as it does the same with other seeds, too. */
+export function portable(plan: Plan, history: History, hints: ShrinkHints): Plan {
+  const valueFor = hints.portable?.(history);
+  if (valueFor === undefined || plan.script === undefined) return plan;
+  const values = operationsOf(plan, history).map((operation) => operation && valueFor(operation));
+  return { ...plan, script: plan.script.map((call, i) => ({ ...call, value: values[i] ?? call.value })) };
+}
+
+/** A value as it is if revision `gone` is never made: in the `named` fields, that and all later ones count one less. */
+export function renumbered(value: Json, named: readonly string[], gone: number): Json {
+  if (value === null || typeof value !== "object") return value;
+  if (Array.isArray(value)) return value.map((item) => renumbered(item, named, gone));
+  return Object.fromEntries(
+    Object.entries(value).map(([field, item]) => [
+      field,
+      named.includes(field) && typeof item === "number" && item >= gone
+        ? item - 1
+        : renumbered(item, named, gone),
+    ]),
+  );
 }
 
 /** Calls that only make sense together: one operation, or the start of a fault and its heal. */
@@ -53,6 +91,19 @@ export function unitsOf(script: readonly ScriptedCall[]): {
 /** The calls of all units by time; calls of one moment keep the order of the units. */
 export function joined(units: readonly Unit[]): ScriptedCall[] {
   return units.flat().sort((a, b) => a.at - b.at);
+}
+
+/** The plan with a script, in the order of its times, and only the faults that it uses. */
+export function scripted(plan: Plan, script: readonly ScriptedCall[]): Plan {
+  const used = new Set(
+    script.flatMap(({ thread, f }) => (thread === undefined ? [f.replace(/^start-/, "")] : [])),
+  );
+  return {
+    ...plan,
+    script: joined([script]),
+    faults: plan.faults.filter((fault) => used.has(fault)),
+    duration: Math.ceil(Math.max(0, ...script.map(({ at }) => at))) + 1,
+  };
 }
 
 /** Faults and client operations of a script: how large it is to a reader. */

@@ -2,14 +2,15 @@ import { describe, expect, it } from "vitest";
 import { workloads } from "../../workloads/index.ts";
 import { History } from "../history/history.ts";
 import { type Plan, UsageError } from "../plan.ts";
-import { assemble } from "../registry.ts";
+import { assemble, workloadOf } from "../registry.ts";
 import { type Run, run } from "../runner/run.ts";
 import { resolvePlan } from "../runner/swarm.ts";
 import { seededRandom } from "../runtime/random.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { failureOf, shows } from "./failure.ts";
-import { scriptOf, sizeOf } from "./script.ts";
+import { portable, scripted, scriptOf, sizeOf } from "./script.ts";
 import { shrink } from "./shrink.ts";
+import { variations } from "./variations.ts";
 
 const play = async (plan: Plan): Promise<Run> => run(assemble(plan), { record: () => {}, messages: false });
 /** So many runs: a budget that is the same on every machine. */
@@ -52,11 +53,39 @@ describe("a script", () => {
     },
   );
 
+  it.each(workloads.filter((each) => each.simpler ?? each.portable))(
+    "of a $name run is passed by a clean cluster, however simple it is made, and that comes to an end",
+    async (workload) => {
+      const drawn = resolvePlan({
+        workload: workload.name,
+        duration: 2,
+        rate: 30,
+        faults: [],
+        nodes: 3,
+        seed: 1,
+      });
+      const { history } = await play(drawn);
+      const whole = scripted(drawn, scriptOf(history, drawn.concurrency, Infinity));
+      const random = seededRandom(1);
+      let plan = portable(whole, history, workload);
+      for (let step = 0; ; step++) {
+        const simpler = variations(plan, workload);
+        if (step % 10 === 0) {
+          const { result } = await play({ ...plan, seed: step });
+          expect(result.validity, result.summary).not.toBe("invalid");
+        }
+        if (simpler.length === 0) break;
+        ({ plan } = random.pick(simpler));
+      }
+      expect(plan.script).not.toEqual(whole.script);
+    },
+  );
+
   it("names what it cannot do", async () => {
-    const scripted = (call: object) =>
+    const withCall = (call: object) =>
       resolvePlan({ faults: ["kill"], script: [{ at: 1, f: "read", ...call }] as never });
     const complaint = (call: object) =>
-      play(scripted(call)).then(
+      play(withCall(call)).then(
         () => "none",
         (error: unknown) => (error instanceof UsageError ? error.message : error),
       );
@@ -86,7 +115,11 @@ describe("shrink", () => {
         const guarantee = checker === "liveness" ? "liveness" : "linearizability";
         return { checker, validity: "invalid", anomalies: [{ name, witness: [0], guarantee }] };
       });
-      return { result: { verdicts, nodeEnds: [] }, history: new History([]), trace: [] } as unknown as Run;
+      return {
+        result: { verdicts, nodeEnds: [], phases: {} },
+        history: new History([]),
+        trace: [],
+      } as unknown as Run;
     };
     return { run, spent: () => runs / 1_000 };
   };
@@ -188,6 +221,49 @@ describe("shrink", () => {
     expect(plan).toBe(start);
   });
 
+  it("takes out writes that only count up to a revision, and what else of a call or setting is not needed", async () => {
+    const put = (value: string) => ({ f: "put", value: { key: "watch/000", value } });
+    const request = {
+      key: "watch/000",
+      end: "",
+      start: 6,
+      previous: true,
+      progress: false,
+      fragment: true,
+      filters: [],
+    };
+    const watching = { lifetime: SECOND, ask: [], until: 0, continues: false, keep: false };
+    const script = [
+      ...["v0", "v1", "v2", "v3"].map(put),
+      { f: "delete", value: { key: "watch/000", end: "" } },
+      { f: "compact", value: { revision: 6 } },
+      put("v4"),
+      { f: "watch", value: { ...watching, watches: [request, { ...request, key: "watch/001" }] } },
+    ].map((call) => ({ ...call, at: 0, thread: 0 }));
+    const given = resolvePlan({
+      workload: "watch",
+      bug: "compaction-drops-tombstone",
+      faults: [],
+      raftkv: { preVote: false },
+      script,
+    });
+    const { plan } = await shrink(given, { run: play, spent: () => 0, workload: workloadOf(given) });
+    expect(plan).toMatchObject({ nodes: 3, raftkv: { preVote: true } });
+    expect(plan.script).toMatchObject([
+      { f: "put" },
+      { f: "delete" },
+      { f: "compact", value: { revision: 3 } },
+      { f: "put" },
+      { f: "watch", value: { watches: [{ start: 3, previous: false, fragment: false }] } },
+    ]);
+  });
+
+  it("gives the size of the whole run if there was no time for a script", async () => {
+    const plan = resolvePlan({ bug: "quorum-half", nodes: 5, duration: 20, rate: 20, seed: 5 });
+    const { size } = await shrink(plan, within(1));
+    expect(size.operations).toBe((await play(plan)).history.client.length);
+  });
+
   it("gives a failing plan whenever it is stopped", async () => {
     const plan = resolvePlan({ bug: "quorum-half", nodes: 5, duration: 20, rate: 20, seed: 5 });
     for (const count of [1, 5]) {
@@ -202,7 +278,11 @@ describe("shrink", () => {
     const anomalies = script.length < 2 ? [] : [{ name: "stale read", witness: [] }];
     const verdicts = [{ checker: "register", validity: "invalid", anomalies }];
     const trace = [heard("phase-load", 0), heard("become-leader", 0.9), heard("snapshot-sent", 1.02)];
-    return { result: { verdicts, nodeEnds: [], phases: { load: 0 } }, trace } as unknown as Run;
+    return {
+      result: { verdicts, nodeEnds: [], phases: { load: 0 } },
+      trace,
+      history: new History([]),
+    } as unknown as Run;
   };
   const shrunkScript = async (value: object) => {
     const start = { at: 1.05, f: "start-kill", value: value as never };

@@ -1,17 +1,32 @@
 /**
  * Shrinks a failing simulated run: to a short one first, then to a simpler configuration (descend), to a script of its
- * calls, from which everything goes that can go (ddmin), and at last to rounder times. Every step is a run that was
- * seen to fail with one of the signatures that the first run had.
+ * calls, from which everything goes that can go (ddmin), and at last to plainer values and rounder times. Every step is
+ * a run that was seen to fail with one of the signatures that the first run had.
  */
 import type { Moment } from "../fault.ts";
-import type { Json, Nanos } from "../history/op.ts";
+import { fields } from "../history/fault-spans.ts";
+import type { Nanos } from "../history/op.ts";
 import { type Plan, parsePlan, type ScriptedCall, UsageError } from "../plan.ts";
 import type { Run } from "../runner/run.ts";
+import { seededRandom } from "../runtime/random.ts";
 import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
+import type { ShrinkHints } from "../workload.ts";
 import { ddmin } from "./ddmin.ts";
-import { descend, shortenings } from "./descend.ts";
+import { descend, LEAST, shortenings } from "./descend.ts";
 import { type Failure, failuresOf, isSeen, LIVENESS, lastWitness, sameFailure, shows } from "./failure.ts";
-import { joined, scriptOf, sizeOf, type Unit, unitsOf } from "./script.ts";
+import {
+  joined,
+  operationsOf,
+  portable,
+  renumbered,
+  scripted,
+  scriptOf,
+  sizeOf,
+  type Unit,
+  unitsOf,
+} from "./script.ts";
+import { Slices } from "./slice.ts";
+import { variations } from "./variations.ts";
 
 export interface ShrinkOptions {
   /** Runs a plan in the simulator. Throws UsageError if it cannot be run. */
@@ -21,6 +36,8 @@ export interface ShrinkOptions {
    * is the result.
    */
   readonly spent: () => number;
+  /** The plan's workload; without it, the values of calls stay as they are. */
+  readonly workload?: ShrinkHints;
   /** Told of every plan that it goes on from. */
   readonly progress?: (plan: Plan) => void;
 }
@@ -28,17 +45,33 @@ export interface ShrinkOptions {
 export interface Shrunk {
   readonly plan: Plan;
   readonly failure: Failure;
+  /** What happens in its run, also if the budget did not last until it was a script. */
+  readonly size: ReturnType<typeof sizeOf>;
   /** Runs it took. */
   readonly runs: number;
 }
 
-/** Parts of the budget after which the next stage begins. */
-const SEARCHED_SLOW = 0.15;
-const SEARCHED_CALM = 0.35;
-const SHORTENED = 0.45;
-const DESCENDED = 0.55;
+/**
+ * How small a run gets depends on where the search happened to come first, and staying there rarely helps: while more is
+ * left than a person can take in, it begins again with other seeds (Gomes, Selman & Kautz, "Boosting Combinatorial Search
+ * Through Randomization", AAAI 1998, on restarts). Each round may use a part of what the ones before left of the budget.
+ */
+const ROUNDS = 8;
+const ROUND = 0.45;
+const ROUND_SEEDS = 10_000;
+/** Parts of a round's budget after which the next stage begins. */
+const SEARCHED_SLOW = 0.2;
+const SEARCHED_CALM = 0.45;
+const SHORTENED = 0.55;
+const DESCENDED = 0.7;
 const STRIPPED = 0.8;
-const THINNED = 0.9;
+const SLICED = 0.95;
+/** Parts of the whole budget. */
+const SEARCHES = 0.85;
+const THINNED = 0.95;
+const SETTLED = 0.98;
+/** Slices that are tried at a time, at most. */
+const SLICES = 3_000;
 /** Virtual seconds that are searched in runs of one length before another is tried. */
 const SEARCHED = 400;
 /** How often all lengths are tried while nothing fails: a long run that stays as it is can hardly be shrunk at all. */
@@ -48,25 +81,22 @@ const PASSES = 8;
  * disks, more is lost or late.
  */
 const SLOW = { nodes: 3, rate: 20, syncMs: 50 };
-/** How soon a member stops to tell a slow client, and records how long leases have left. */
-const NARROW = { watchBuffer: 1, watchMaxEvents: 1, leaseCheckpointMs: 1_000 };
+/** How soon a member takes a snapshot, stops to tell a slow client, and records how long leases have left. */
+const NARROW = { ...LEAST, leaseCheckpointMs: 1_000 };
+const NARROW_NETWORK = parsePlan({ network: { window: 1 } }).network;
 /**
  * Single faults that show most, in a cluster where nothing else happens, with the seconds from one to the next: what leaders
- * forget shows when they change, and what disks do when the power goes.
+ * forget shows when they change, what disks do when the power goes, and how members catch up after a partition.
  */
-const TELLING = { transfer: 3, power: 1 };
+const TELLING = { transfer: 3, power: 1, partition: 2 };
 /** Runs of the simplest configuration among which the smallest is chosen, and the part of the budget for that. */
 const CHOICE = 40;
 const CHOOSING = 0.1;
 /** Choices that are stripped, at most, until one has no more calls than a person can take in at once. */
-const ATTEMPTS = 50;
+const ATTEMPTS = 8;
 const READABLE = 8;
-/**
- * More than that is not worth insisting on what clients saw, once this part of the budget is used up, or half of the
- * attempts.
- */
+/** More than that is not worth insisting on what clients saw, after the first round. */
 const TOLERABLE = 10;
-const PATIENT = 0.65;
 /** The smallest part that is worth the runs while there are others to choose. */
 const COARSE = 1 / 8;
 /** Seeds tried where another course of events may do with less: to take out all there is, and to round times. */
@@ -93,16 +123,11 @@ export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk
   if (failure === undefined) throw new UsageError("the run breaks no promise: there is nothing to shrink");
   const sorted = plan.script === undefined ? plan : { ...plan, script: joined([plan.script]) };
   const shrinking = new Shrinking(options, failures, { plan: sorted, run: first, failure });
-  if (plan.script === undefined) {
-    await shrinking.shorten();
-    await shrinking.descend();
-    await shrinking.strip();
-  }
-  await shrinking.thin();
-  await shrinking.trigger();
-  await shrinking.settle();
-  const { plan: smallest, failure: left } = shrinking.best;
-  return { plan: smallest, failure: left, runs: shrinking.runs };
+  if (plan.script === undefined) await shrinking.search();
+  await shrinking.finish();
+  const { plan: smallest, failure: left, run } = shrinking.best;
+  const size = sizeOf(smallest.script ?? scriptOf(run.history, smallest.concurrency, Infinity));
+  return { plan: smallest, failure: left, size, runs: shrinking.runs };
 }
 
 /** A run that fails. */
@@ -114,24 +139,28 @@ interface Found {
 
 class Shrinking {
   readonly #options: ShrinkOptions;
+  readonly #hints: ShrinkHints;
   /** What a run may fail with, as the first one did. */
   #failures: readonly Failure[];
   readonly #all: readonly Failure[];
-  readonly #wasSeen: boolean;
+  /** Whether only what clients saw is wanted. */
+  #insists: boolean;
   best: Found;
-  /** The part of the budget that may be used for now. */
+  /** The stretch of the budget that is this round's, and the part of that which may be used for now. */
+  #budget = { from: 0, size: 1 };
   #allowed = 1;
   runs = 1;
 
   constructor(options: ShrinkOptions, failures: readonly Failure[], first: Found) {
     this.#options = options;
+    this.#hints = options.workload ?? {};
     const kept = failures.filter((failure) => failure === first.failure || !LIVENESS.has(failure.checker));
     this.#failures = [
       ...kept.filter(({ checker }) => isSeen(checker)),
       ...kept.filter(({ checker }) => !isSeen(checker)),
     ];
     this.#all = this.#failures;
-    this.#wasSeen = isSeen(first.failure.checker);
+    this.#insists = isSeen(first.failure.checker);
     this.best = first;
   }
 
@@ -139,17 +168,73 @@ class Shrinking {
     return this.best.plan;
   }
 
+  get #spent(): number {
+    return (this.#options.spent() - this.#budget.from) / this.#budget.size;
+  }
+
+  get #isOver(): boolean {
+    return this.#spent >= this.#allowed;
+  }
+
+  /** From a plan that draws what to do to the smallest script of some rounds, which search short runs and slice the first in turn. */
+  async search(): Promise<void> {
+    const first = this.best;
+    let smallest: Found | undefined;
+    for (let round = 0; round < ROUNDS; round++) {
+      const from = this.#options.spent();
+      if (from >= SEARCHES) break;
+      this.#budget = { from, size: ROUND * (THINNED - from) };
+      this.#failures = this.#all;
+      this.best = first;
+      // What only those see who look inside is better than what nobody can take in.
+      if (round > 0 && callsOf((smallest ?? first).plan) > TOLERABLE) this.#insists = false;
+      if (round % 2 === 1) await this.#slice(SHORTENED);
+      else if (await this.#shorten(round)) {
+        await this.#descend();
+        await this.#strip();
+      } else continue;
+      if (this.best === first && smallest !== undefined) this.best = smallest;
+      await this.#slice(SLICED);
+      await this.#reduce(1);
+      if (this.best !== first && callsOf(this.#plan) <= callsOf((smallest ?? first).plan))
+        smallest = this.best;
+      if (callsOf((smallest ?? first).plan) <= READABLE) break;
+    }
+    this.#take(smallest ?? first);
+    this.#failures = [this.best.failure];
+  }
+
+  /** From a script to the plainest one. */
+  async finish(): Promise<void> {
+    this.#budget = { from: 0, size: 1 };
+    this.#allowed = THINNED;
+    if (this.#plan.script === undefined) await this.#script();
+    await this.#reduce(THINNED);
+    await this.#thinHeals();
+    this.#allowed = SETTLED;
+    await this.#trigger();
+    await this.#settle();
+    await this.#reduce(SETTLED);
+    await this.#untangle();
+  }
+
   /**
    * Short runs with their faults close together cost least to search, and have little in them when they fail: first those
    * in which most goes wrong, then those of a calm cluster with one telling fault, then those like the given one. What shows
-   * only inside the cluster will do if nothing is found that clients saw.
+   * only inside the cluster will do if nothing is found that clients saw. Every other time it begins with the calm ones.
+   * False if there was none.
    */
-  async shorten(): Promise<void> {
-    const plan = this.#plan;
+  async #shorten(round: number): Promise<boolean> {
+    const plan = { ...this.#plan, seed: this.#plan.seed + round * ROUND_SEEDS };
+    if (shortenings.every((shorten) => shorten(plan) === undefined)) return round === 0;
+    const narrow = {
+      ...plan,
+      workloadOptions: { ...plan.workloadOptions, ...this.#hints.narrow },
+    };
     let short: Found | undefined;
     for (const [plans, allowed] of [
-      [unfavourable(plan), SEARCHED_SLOW],
-      [calm(plan), SEARCHED_CALM],
+      [round % 4 === 0 ? unfavourable(narrow) : [], SEARCHED_SLOW],
+      [calm(narrow), SEARCHED_CALM],
       [[plan], SHORTENED],
     ] as const) {
       const found = await this.#searchShort(plans, allowed);
@@ -159,15 +244,27 @@ class Shrinking {
       }
       short ??= found;
     }
-    if (short === undefined) return;
+    if (short === undefined) return false;
     this.#take(short);
     const seen = this.#failures.filter(({ checker }) => isSeen(checker));
-    if (isSeen(short.failure.checker) && seen.length > 0) this.#failures = seen;
+    if (this.#insists && isSeen(short.failure.checker)) this.#failures = seen;
+    return true;
   }
 
-  /** Whether clients saw it, if they saw what the first run broke. */
+  /** Until few calls are left, tries small parts of the run in the place of the whole. */
+  async #slice(allowed: number): Promise<void> {
+    this.#allowed = allowed;
+    const random = seededRandom(this.runs);
+    let slices: Slices | undefined;
+    for (let i = 0; i < SLICES && callsOf(this.#plan) > READABLE && !this.#isOver; i++) {
+      slices ??= new Slices(this.#plan, this.best.run, this.best.failure, this.#hints);
+      const slice = slices.draw(random);
+      if (callsOf(slice) < callsOf(this.#plan) && (await this.#accept(slice))) slices = undefined;
+    }
+  }
+
   #isWanted({ checker }: Failure): boolean {
-    return isSeen(checker) || !this.#wasSeen;
+    return isSeen(checker) || !this.#insists;
   }
 
   /** Tries the plans in turn. Gives what is wanted as soon as it is found, else the first failure there was. */
@@ -176,7 +273,7 @@ class Shrinking {
     for (let pass = 0; pass < PASSES && other === undefined; pass++)
       for (const [i, shorten] of shortenings.entries()) {
         // With what a workload has to wait for at its end, a short run may take as long as others: each length has its share.
-        const spent = this.#options.spent();
+        const spent = this.#spent;
         this.#allowed = spent + (allowed - spent) / (shortenings.length - i);
         const plans = long.flatMap((plan) => shorten(plan) ?? []);
         const seeds = Math.ceil(SEARCHED / (plans[0]?.duration ?? Infinity));
@@ -190,7 +287,7 @@ class Shrinking {
     return other;
   }
 
-  async descend(): Promise<void> {
+  async #descend(): Promise<void> {
     this.#allowed = DESCENDED;
     const stuck = this.#failures.some(({ checker }) => LIVENESS.has(checker));
     await descend(this.#plan, stuck, (plan) => this.#accept(plan));
@@ -200,13 +297,10 @@ class Shrinking {
    * Makes a script of the run, and takes out what goes at once. How much that is depends on the run: where much is left,
    * it tries others of the same configuration.
    */
-  async strip(): Promise<void> {
+  async #strip(): Promise<void> {
     const simplest = this.best;
     let smallest = simplest;
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-      // What only those see who look inside is better than what nobody can take in.
-      const isLate = this.#options.spent() > PATIENT || attempt >= ATTEMPTS / 2;
-      if (isLate && callsOf(smallest.plan) > TOLERABLE) this.#failures = this.#all;
       const chosen = await this.#choose(simplest, attempt);
       if (chosen === undefined) continue;
       this.#take(chosen);
@@ -221,7 +315,7 @@ class Shrinking {
 
   /** Of some runs with other seeds, the one that fails with least before it; the given one is among the first. */
   async #choose(simplest: Found, attempt: number): Promise<Found | undefined> {
-    this.#allowed = Math.min(STRIPPED, this.#options.spent() + CHOOSING);
+    this.#allowed = Math.min(STRIPPED, this.#spent + CHOOSING);
     const { plan } = simplest;
     let lightest = attempt === 0 ? simplest : undefined;
     for (let i = 1; i <= CHOICE; i++) {
@@ -241,6 +335,7 @@ class Shrinking {
       if (await this.#accept(scripted(plan, script))) break;
     }
     await this.#cut();
+    await this.#acceptAny(portable(this.#plan, this.best.run.history, this.#hints), SEEDS);
   }
 
   /** The shortest beginning of the script that fails, by bisection: what comes after the failure cannot matter. */
@@ -255,11 +350,39 @@ class Shrinking {
     }
   }
 
-  /** Takes out faults and operations until none can go. */
-  async thin(): Promise<void> {
-    this.#allowed = THINNED;
-    await this.#thin(0);
-    await this.#thinHeals();
+  /** Until no call can go and none can be simpler: one that is simpler may need fewer others. */
+  async #reduce(allowed: number): Promise<void> {
+    this.#allowed = allowed;
+    do await this.#thin(0);
+    while ((await this.#renumber()) || (await this.#simplify()));
+  }
+
+  /** Takes out writes that are there only to count up to a revision that others name. True if there was any. */
+  async #renumber(): Promise<boolean> {
+    const named = this.#hints.revisions;
+    const before = this.best;
+    for (let i = (this.#plan.script?.length ?? 0) - 1; i >= 0 && named !== undefined && !this.#isOver; i--) {
+      const { plan, run } = this.best;
+      const { revision } = fields(operationsOf(plan, run.history)[i]?.output ?? null);
+      if (typeof revision !== "number" || revision < 2) continue;
+      const rest = (plan.script ?? []).toSpliced(i, 1);
+      await this.#acceptSeeds(
+        rest.map((call) => ({ ...call, value: renumbered(call.value, named, revision) })),
+        SEEDS,
+      );
+    }
+    return this.best !== before;
+  }
+
+  /** Takes from settings and calls what the failure does not need, since a reader would suspect it. True if there was any. */
+  async #simplify(): Promise<boolean> {
+    const before = this.best;
+    for (let i = 0; this.#plan.script !== undefined && !this.#isOver; ) {
+      const variation = variations(this.#plan, this.#hints)[i];
+      if (variation === undefined) break;
+      if (!(await this.#acceptAny(variation.plan, SEEDS))) i++;
+    }
+    return this.best !== before;
   }
 
   /** Takes out faults and operations, in parts no smaller than `least` of what is left. */
@@ -280,7 +403,7 @@ class Shrinking {
     let left = units[kind].length;
     const fails = async (part: readonly Unit[]) => {
       const seeds = Math.ceil((WORTH * (left - part.length)) / left);
-      if (!(await this.#acceptSeeds(joined([...rest, ...part]), seeds))) return false;
+      if (this.#isOver || !(await this.#acceptSeeds(joined([...rest, ...part]), seeds))) return false;
       left = part.length;
       return true;
     };
@@ -301,23 +424,22 @@ class Shrinking {
    * Lets faults wait for what a member had just done, instead of a time: that says why they begin when they do, and
    * holds when the rest of the run takes another course.
    */
-  async trigger(): Promise<void> {
-    this.#allowed = 1;
+  async #trigger(): Promise<void> {
     for (const i of (this.#plan.script ?? []).keys()) {
       const script = this.#plan.script ?? [];
       const call = script[i] as ScriptedCall;
-      const fields = call.value as { readonly [field: string]: Json } | null;
-      if (!call.f.startsWith("start-") || fields?.after !== undefined) continue;
+      const given = fields(call.value);
+      if (!call.f.startsWith("start-") || given.after !== undefined) continue;
       const moment = momentBefore(this.best.run, call.at);
       if (moment === undefined) continue;
       const { at, ...after } = moment;
-      const value = { ...fields, after };
+      const value = { ...given, after };
       await this.#accept(scripted(this.#plan, script.with(i, { ...call, at, value })));
     }
   }
 
   /** Closes gaps in which nothing is called, then rounds the times. */
-  async settle(): Promise<void> {
+  async #settle(): Promise<void> {
     for (let i = 0; i < (this.#plan.script?.length ?? 0); i++) {
       const script = this.#plan.script ?? [];
       const gap = (script[i]?.at ?? 0) - (script[i - 1]?.at ?? 0);
@@ -333,6 +455,21 @@ class Shrinking {
     }
   }
 
+  /** Lets each operation wait for the one before it, where that still fails: what overlaps is then part of the failure. */
+  async #untangle(): Promise<void> {
+    for (let i = 1; i < (this.#plan.script?.length ?? 0) && !this.#isOver; i++) {
+      const { script = [] } = this.#plan;
+      const operations = operationsOf(this.#plan, this.best.run.history);
+      const free = Math.max(...operations.slice(0, i).map((op) => (op?.type === "ok" ? op.completeTime : 0)));
+      if ((operations[i]?.invokeTime ?? free) >= free) continue;
+      const wait = (free + MILLISECOND) / SECOND - (script[i] as ScriptedCall).at;
+      await this.#acceptSeeds(
+        script.map((call, j) => (j < i ? call : { ...call, at: roundTo(call.at + wait, 0.001) })),
+        1,
+      );
+    }
+  }
+
   /** How much happened until the failure was proved; faults are harder to read than operations. */
   #weight({ plan, run, failure }: Found): number {
     const end = lastWitness(run.result, failure) ?? Infinity;
@@ -340,10 +477,12 @@ class Shrinking {
     return 10 * faults + operations;
   }
 
-  async #acceptSeeds(script: readonly ScriptedCall[], seeds: number): Promise<boolean> {
-    const { seed } = this.#plan;
-    for (let i = 0; i < seeds; i++)
-      if (await this.#accept(scripted({ ...this.#plan, seed: seed + i }, script))) return true;
+  #acceptSeeds(script: readonly ScriptedCall[], seeds: number): Promise<boolean> {
+    return this.#acceptAny(scripted(this.#plan, script), seeds);
+  }
+
+  async #acceptAny(plan: Plan, seeds: number): Promise<boolean> {
+    for (let i = 0; i < seeds; i++) if (await this.#accept({ ...plan, seed: plan.seed + i })) return true;
     return false;
   }
 
@@ -369,7 +508,7 @@ class Shrinking {
 
   /** The run of a plan, if it fails as the first one did. */
   async #fail(plan: Plan): Promise<Found | undefined> {
-    if (this.#options.spent() >= this.#allowed) return undefined;
+    if (this.#isOver) return undefined;
     this.runs++;
     try {
       const run = await this.#options.run(plan);
@@ -390,7 +529,8 @@ class Shrinking {
  */
 function unfavourable(plan: Plan): readonly Plan[] {
   const slow = slowed(plan);
-  const narrow = { ...slow, raftkv: { ...plan.raftkv, ...NARROW } };
+  // With so short a log, members might never catch up on a bad network, and for no other reason.
+  const narrow = { ...slow, network: NARROW_NETWORK, raftkv: { ...plan.raftkv, ...NARROW } };
   if (plan.faults.length === 0) return [slow, narrow];
   const others = plan.faults.filter((fault) => fault !== "partition");
   return [slow, { ...slow, faults: [...others, "partition"] }, { ...slow, faults: ["partition"] }, narrow];
@@ -399,10 +539,13 @@ function unfavourable(plan: Plan): readonly Plan[] {
 /** Settings as they are by default make for quick runs: there are many to search. */
 function calm(plan: Plan): readonly Plan[] {
   if (plan.faults.length === 0) return [];
-  const { network, raftkv } = parsePlan({});
+  const { raftkv: usual } = parsePlan({});
+  // These choose another protocol, and cost nothing.
+  const { preVote, checkQuorum, readMode, peerTransport } = plan.raftkv;
+  const raftkv = { ...usual, preVote, checkQuorum, readMode, peerTransport };
   return Object.entries(TELLING).map(([fault, interval]) => ({
     ...slowed(plan),
-    network,
+    network: NARROW_NETWORK,
     raftkv: { ...raftkv, ...NARROW },
     faults: [fault],
     faultInterval: Math.min(plan.faultInterval, interval),
@@ -438,19 +581,6 @@ function momentBefore({ trace, result }: Run, at: number): ({ readonly at: numbe
   const before = heard.findLast((other) => other.kind === event && other.node === node) ?? trace[begun];
   const wait = Math.min(WAIT, (last.time - (before?.time ?? 0)) / 2);
   return { at: (last.time - origin - wait) / SECOND, event, node };
-}
-
-/** The plan with a script, in the order of its times, and only the faults that it uses. */
-function scripted(plan: Plan, script: readonly ScriptedCall[]): Plan {
-  const used = new Set(
-    script.flatMap(({ thread, f }) => (thread === undefined ? [f.replace(/^start-/, "")] : [])),
-  );
-  return {
-    ...plan,
-    script: joined([script]),
-    faults: plan.faults.filter((fault) => used.has(fault)),
-    duration: Math.ceil(Math.max(0, ...script.map(({ at }) => at))) + 1,
-  };
 }
 
 function roundTo(value: number, step: number): number {
