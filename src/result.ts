@@ -53,6 +53,26 @@ export interface RunResult {
   /** Where the time of the history stands when recovery began. */
   readonly phases: { readonly [phase: string]: Nanos };
   readonly notes: readonly Json[];
+  /** Of a short script that failed in the simulator. */
+  readonly contrasts?: Contrasts;
+}
+
+/** What other runs of the same script have shown. */
+export interface Contrasts {
+  /** How many seeds it was run with, and with how many of them it failed in the same way. */
+  readonly seeds: number;
+  readonly failing: number;
+  /** Changes, each by itself, with which it broke no promise with any of them. */
+  readonly cures: readonly Contrast[];
+}
+
+export interface Contrast {
+  /** In words: "without a filter". */
+  readonly change: string;
+  /** The operation that was changed, by the index of its invocation; none if it was a setting. */
+  readonly operation?: number;
+  /** What that was answered then, if it succeeded. */
+  readonly answer?: Json;
 }
 
 /** Whether a run came to its last reads; a script says itself what is worth doing. */

@@ -4,13 +4,15 @@ import { renderReport } from "../../reports/page.ts";
 import type { Op } from "../history/op.ts";
 import { NEMESIS } from "../history/op.ts";
 import { type Plan, type PlanInput, UsageError } from "../plan.ts";
-import { assemble } from "../registry.ts";
+import { assemble, workloadOf } from "../registry.ts";
 import { type Run, run } from "../runner/run.ts";
 import { resolvePlan } from "../runner/swarm.ts";
+import { contrasts } from "../shrink/contrast.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { planFlags } from "./plan-options.ts";
 import { Status } from "./status.ts";
+import { tryPlan } from "./trial.ts";
 
 export interface Executed extends Run {
   readonly plan: Plan;
@@ -54,7 +56,10 @@ export async function execute(input: PlanInput, store: string): Promise<Executed
   try {
     const finished = await run(test, { record, messages: true, remains: directory.file("members"), judging });
     directory.writeTrace(finished.trace, finished.messages);
-    directory.writeResult(finished.result);
+    const found =
+      plan.place === "simulated" &&
+      (await contrasts(plan, finished, { run: tryPlan, workload: workloadOf(plan) }));
+    directory.writeResult(found ? { ...finished.result, contrasts: found } : finished.result);
     directory.writeReport(await renderReport(directory.read(), { repeat }));
     return { ...finished, plan, directory, repeat };
   } catch (error) {

@@ -1,0 +1,46 @@
+import { expect, it } from "vitest";
+import { type Plan, type PlanInput, parsePlan } from "../plan.ts";
+import { assemble, workloadOf } from "../registry.ts";
+import { run } from "../runner/run.ts";
+import { contrasts } from "./contrast.ts";
+
+const play = (plan: Plan) => run(assemble(plan), { record: () => {}, messages: false });
+const script = [
+  { f: "setup", value: null },
+  { f: "enrol", value: { user: "user0" } },
+  { f: "act", value: { user: "user0", how: "nested put", access: "write", from: 0, to: 1 } },
+].map((call) => ({ ...call, at: 0, thread: 0 }));
+
+async function contrasted(input: PlanInput, played = play) {
+  const plan = parsePlan({ workload: "rights", nodes: 3, faults: [], script, seed: 1, ...input });
+  return contrasts(plan, await played(plan), { run: played, workload: workloadOf(plan) });
+}
+
+it("finds the detail that a failure depends on, and not a setting that is merely unusual", async () => {
+  expect(await contrasted({ bug: "nested-txn-unchecked", disk: { syncMs: 50 } })).toEqual({
+    seeds: 20,
+    failing: 20,
+    cures: [{ change: "as a plain put", operation: 4, answer: { allowed: false } }],
+  });
+});
+
+it("blames a setting only if no seed fails without it", async () => {
+  const blamed = async (unlucky: number) => {
+    const isBroken = ({ raftkv, seed }: Plan) => !raftkv.preVote || seed === unlucky;
+    const found = await contrasted({ raftkv: { preVote: false } }, (plan) =>
+      play({ ...plan, bug: isBroken(plan) ? "nested-txn-unchecked" : "" }),
+    );
+    return found?.cures.filter(({ operation }) => operation === undefined);
+  };
+  expect(await blamed(21)).toEqual([{ change: "raftkv.preVote at its default, true, instead of false" }]);
+  expect(await blamed(20)).toEqual([]);
+});
+
+it("says nothing of a failure that takes luck: any change would seem to cure it", async () => {
+  const rarely = (plan: Plan) => play({ ...plan, bug: plan.seed < 4 ? "nested-txn-unchecked" : "" });
+  expect(await contrasted({}, rarely)).toBeUndefined();
+});
+
+it("says nothing of a run that holds", async () => {
+  expect(await contrasted({})).toBeUndefined();
+});
