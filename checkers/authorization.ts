@@ -44,7 +44,7 @@ interface Register {
 const IN_WORDS: { readonly [how: string]: string } = {
   "txn range": "range inside a transaction",
   "nested range": "range inside a nested transaction",
-  compare: "comparison",
+  compare: "transaction with nothing but a condition",
   "nested put": "put inside a nested transaction",
   "put with previous": "put that returns the previous value",
   "delete with previous": "delete that returns what it deletes",

@@ -346,9 +346,13 @@ describe("etcd", () => {
           `${put(0, "a", 1, 2)}${put(0, "a", 2, 3)}1 invoke txn ${asked}\n1 ok txn ${answer}`,
         );
       };
-      expect(guard("=", 3, false)).toMatch(/would fail for the create revision or the version\.$/);
+      expect(guard("=", 3, false)).toMatch(
+        /comparing the create revision or the version instead would give\.$/,
+      );
       expect(guard(">", 1, false)).toMatch(/last revision 3 and version 2\.$/);
-      expect(guard("<", 3, true)).toMatch(/would hold for the create revision or the version\.$/);
+      expect(guard("<", 3, true)).toMatch(
+        /comparing the create revision or the version instead would give\.$/,
+      );
       expect(guard("=", 7, true)).toMatch(/last revision 3 and version 2\.$/);
     });
 

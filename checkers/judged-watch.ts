@@ -338,7 +338,7 @@ export class JudgedWatch {
       "bookmarkable",
       [],
       () =>
-        `${this.#self} was told that all up to revision ${this.#lastBookmark} was delivered, then got "${describe(event)}" of revision ${event.revision}.`,
+        `${this.#self} got "${describe(event)}" of revision ${event.revision}, though it had been told before that all up to revision ${this.#lastBookmark} was delivered.`,
     );
   }
 
@@ -389,7 +389,7 @@ export class JudgedWatch {
         "never before its start",
         [],
         () =>
-          `${this.#self} got a bookmark (a progress notification) at revision ${revision}.${waiting(this.#stream)} To be at revision ${revision} is to go on from there: so it would be told of changes from before revision ${first}, which it never asked for.`,
+          `${this.#self} got a bookmark (a progress notification) at revision ${revision}.${waiting(this.#stream)} A client that resumed from this bookmark would be told of changes from before revision ${first}, which it never asked for.`,
       );
     if (this.#unfinished)
       this.#add(
@@ -421,7 +421,7 @@ export class JudgedWatch {
         "bookmarkable",
         [],
         () =>
-          `${this.#self} was told that all up to revision ${this.#lastBookmark} was delivered, but was ended because it still needed what a compaction at revision ${revision} had taken.`,
+          `${this.#self} had been told that all up to revision ${this.#lastBookmark} was delivered, but was ended because it still needed what a compaction at revision ${revision} had taken.`,
       );
     else if (revision <= needed)
       this.#add(

@@ -293,6 +293,7 @@ export const events = [
   { name: "exit", where: "node", summary: "a member ended itself" },
   { name: "crash", where: "node", summary: "a member's code threw" },
   { name: "fault-start", where: "nemesis", summary: "a fault began" },
+  { name: "fault-cut", where: "nemesis", summary: "a fault that had waited for its moment cut a member off" },
   { name: "fault-heal", where: "nemesis", summary: "a fault was healed" },
   { name: "phase-load", where: "nemesis", summary: "load and faults began" },
   { name: "phase-recovery", where: "nemesis", summary: "faults ended, recovery began" },

@@ -24,6 +24,7 @@ type Blow = (
 function cutOff(pairs: typeof cutBetween): Blow {
   return async (cluster, node, hold, _random, runtime) => {
     const handle = await linksOf(cluster).spoil(pairs([node], cluster.nodes), { cut: true });
+    runtime.trace("fault-cut", { victim: node, hold, isMuted: pairs === cutTowards });
     await sleep(runtime, hold);
     return total(await handle.heal());
   };

@@ -71,9 +71,15 @@ function distance(pair: DoubleReign, from: Nanos, until: Nanos): number {
   return Math.max(0, from - pair.until) + Math.max(0, pair.from - until);
 }
 
+const LEADERS_TOLD = 6;
+
 /** Who led at once, and for each node that a witness asked, what it took itself and others for when it answered. */
 export function tellBeliefs(told: Told, rivals: Rivals | undefined): string[] {
   const { run, anomaly, verdict, witness, until } = told;
+  const [only, another] = told.scene.reigns;
+  const isSteady = run.history.nemesis.length === 0 && another === undefined && witness.length > 0;
+  if (isSteady && only?.end === "end of run")
+    return [`${only.node} was the cluster's only leader, from ${at(only.from)} to the end.`];
   const sentences: string[] = [];
   if (rivals !== undefined) {
     const { older, newer, olderSide, newerSide } = rivals;
@@ -83,6 +89,11 @@ export function tellBeliefs(told: Told, rivals: Rivals | undefined): string[] {
     if (older.term !== newer.term)
       sentences.push(`Meanwhile ${sideWords(older, olderSide)}, and ${sideWords(newer, newerSide)}.`);
   }
+  const leaders = told.scene.reigns.filter(({ from }) => from <= until);
+  if (rivals === undefined && leaders.length > 1 && leaders.length <= LEADERS_TOLD)
+    sentences.push(
+      `In turn, these had taken office: ${listed(leaders.map(({ node, term, from }) => `${node} for term ${term} at ${at(from)}`))}.`,
+    );
   const said = new Set<string>();
   /** By what a node believed: where the sentence stands that says so, and which answers it gave meanwhile. */
   const answered = new Map<string, { readonly place: number; readonly answers: string[] }>();
@@ -94,7 +105,9 @@ export function tellBeliefs(told: Told, rivals: Rivals | undefined): string[] {
     if (mistakeOf(run, told.exchanges, op) !== undefined) continue;
     if (op.node === undefined || isBeside) continue;
     const when = heard ?? Math.min(told.answeredAt(op), until);
-    const held = told.beliefs.of(op.node, when);
+    // A node that went down in the moment of its answer had given that first.
+    const isLast = op.type === "ok" && told.beliefs.of(op.node, when)?.downSince === when;
+    const held = told.beliefs.of(op.node, isLast ? when - 1 : when);
     if (held === undefined) continue;
     const disputed = told.scene.reigns.some(
       ({ node, term, from }) => node !== op.node && term >= held.term && from <= when,
@@ -120,7 +133,7 @@ export function tellBeliefs(told: Told, rivals: Rivals | undefined): string[] {
     if (Number.isFinite(op.completeTime))
       // A failure may be the client's own finding: its node need not have answered.
       sentences.push(
-        `When ${whose(op)} ${heard !== undefined ? "was told this" : doubt(op.error ?? "").length > 0 ? "was given up" : "failed"} at ${at(when)}, ${line}.`,
+        `When ${whose(op)} ${heard !== undefined ? "got the wrong response" : doubt(op.error ?? "").length > 0 ? "was given up" : "failed"} at ${at(when)}, ${line}.`,
       );
     else sentences.push(`${capital(whose(op))} was never answered; at ${at(when)}, ${line}.`);
   }

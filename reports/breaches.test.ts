@@ -6,6 +6,7 @@ import type { MessageRecord } from "../src/result.ts";
 import { run } from "../src/runner/run.ts";
 import { breaches } from "./breaches.ts";
 import { reigns } from "./leadership.ts";
+import { event } from "./testdata/trace.ts";
 
 /** "4 n2 vote-granted 3 to=1": at 4 s n2 voted for member 1 in term 3. */
 function trace(text: string): ClusterEvent[] {
@@ -76,15 +77,13 @@ describe("breaches of raft in a trace", () => {
       expect(others).toEqual([]);
       expect(sentence).toMatch(/^From 3\.000 s on, n1 and n3 both led term 2;/);
       expect(sentence).toContain("n1 had got that of n2, and n3 had got none when it became leader");
-      expect(sentence).toContain('n1 had become leader when "yes, term 2" arrived from n2.');
-      expect(sentence).toMatch(
-        /n3 had become leader when "no, term 2" arrived from n2: a refusal is no vote\.$/,
-      );
+      expect(sentence).not.toContain("n1 had received");
+      expect(sentence).toContain('n3 had received "no, term 2" from n2 at 3.000 s, but a refusal is no vote');
     });
 
     it("of which one had counted a vote for an earlier term", () => {
       expect(elected("2 n2>n1 yes, term 2\n3 n2>n3 yes, term 1")[0]).toMatch(
-        /n3 had got none when .* "yes, term 1" arrived from n2: that was a vote for an earlier term\.$/,
+        /n3 had got none when .* "yes, term 1" from n2 .* that was a vote for an earlier term\.$/,
       );
     });
 
@@ -97,6 +96,41 @@ describe("breaches of raft in a trace", () => {
     });
   });
 
+  describe("has a leader without a majority", () => {
+    const leads = "1 n1 become-candidate 2\n3 n1 become-leader 2";
+    const asks = "1 n1>n2 vote for me, term 2";
+    const elected = (words: string, text = leads) =>
+      told(
+        text,
+        messages(words).map((message) => ({ ...message, arrived: message.sent })),
+      );
+
+    it("by the votes of that term that had reached it by then", () => {
+      expect(elected(`${asks}\n4 n2>n1 yes, term 2`)).toEqual([
+        expect.stringMatching(/n1 became leader of term 2, though no vote .* but its own .* 2 votes of 3/),
+      ]);
+      expect(elected(`${asks}\n3 n2>n1 yes, term 1`)[0]).toContain("a vote for an earlier term");
+      expect(elected(`${asks}\n3 n2>n1 yes, term 2`)).toEqual([]);
+    });
+
+    it("unless the messages of its election were not kept, or members changed", () => {
+      expect(elected("4 n2>n1 alive, term 2")).toEqual([]);
+      expect(elected(asks, `0.5 n1 config-applied 1\n${leads}`)).toEqual([]);
+    });
+  });
+
+  it("has a cut into what the node had got in the same term, though it had told nobody of it", () => {
+    const cut = (last: number, of: number) => {
+      const steps = [
+        event(4, "n2", "written", { first: 6, last, of }),
+        event(5, "n2", "log-truncated", { term: 2, from: 7, previousLast: 8 }),
+      ];
+      return breaches({ trace: steps, messages: [] }, ["n1", "n2", "n3"], []);
+    };
+    expect(cut(8, 2)[0]?.sentence).toMatch(/n2 cut entries 7 to 8 .* from the same leader, in term 2/);
+    for (const innocent of [cut(8, 1), cut(6, 2)]) expect(innocent).toEqual([]);
+  });
+
   it("has a log that was cut on the word of a leader of an earlier term", () => {
     expect(
       told(`
@@ -104,7 +138,7 @@ describe("breaches of raft in a trace", () => {
         2 n2 log-truncated 3 from=7 previousLast=9
         3 n2 log-truncated 2 from=6 previousLast=6`),
     ).toEqual([
-      "At 3.000 s n2, in term 3 since 1.000 s, obeyed the leader of term 2, and replaced entry 6 of its log; a node has to refuse leaders of terms before its own.",
+      "At 3.000 s n2, in term 3 since 1.000 s, obeyed a late append of the leader of term 2, and replaced entry 6 of its log; a node has to refuse leaders of terms before its own.",
     ]);
   });
 
@@ -118,7 +152,7 @@ describe("breaches of raft in a trace", () => {
         5 n3 log-truncated 2 from=7 previousLast=9
         6 n2 log-truncated 3 from=8 previousLast=8`),
     ).toEqual([
-      "At 6.000 s n2 cut entry 8 off its log for the leader of term 3, after an earlier cut for it at 3.000 s; one cut makes the logs agree, and a follower has to keep what its leader sent.",
+      "At 6.000 s n2 cut entry 8 off its log, though an earlier cut, at 3.000 s, had made its log agree with that of the leader of term 3; a follower has to keep what its leader sent, and may cut only where an entry conflicts.",
     ]);
   });
 
@@ -137,7 +171,7 @@ describe("breaches of raft in a trace", () => {
     const leads = "3 n1 become-leader 2\n4 n1 first-commit-of-term 2 index=9";
     const answer = (index: number) => messages(`5 n1>n2 read-index-response ${index}, term 2`);
     expect(told(leads, answer(8))).toEqual([
-      "At 5.000 s n1, leader of term 2 since 3.000 s, let n2 answer a read as soon as that had come to entry 8, which is before the first that n1 committed in that term, entry 9; until it has committed one, a new leader cannot know what is committed.",
+      "At 5.000 s n1, leader of term 2 since 3.000 s, gave n2 the read index 8, which it had fixed when the question came, and which is before the first that n1 committed in that term, entry 9; until it has committed one, a new leader cannot know what is committed.",
     ]);
     expect(told(leads, answer(9))).toEqual([]);
   });
@@ -162,7 +196,7 @@ describe("breaches of raft in a trace", () => {
     const has = (index: number, sent: number, term = 2) =>
       messages(`${sent} n2>n1 has ${index}, term ${term}`);
     expect(told(cut, has(7, 4))).toEqual([
-      "At 5.000 s n2 cut entries 7 to 8 off its log, though it had told n1, the leader of term 2, at 4.000 s of having entry 7; a follower has to keep what its leader sent.",
+      "At 5.000 s n2 cut entries 7 to 8 off its log, though it had told n1, the leader of term 2, at 4.000 s of having entry 7; a follower has to keep what its leader sent, and may cut only where an entry conflicts.",
     ]);
     expect(told(cut, has(9, 4))[0]).toContain("of having all up to entry 9;");
     for (const innocent of [has(6, 4), has(7, 6), has(7, 2, 1)]) expect(told(cut, innocent)).toEqual([]);

@@ -1,6 +1,6 @@
 /**
- * What raft forbids outright, as far as the trace and the messages show it: two leaders of one term, a second vote of a
- * node in one term, obedience to a leader of a term that the node had left, a cut into what a follower has from its
+ * What raft forbids outright, as far as the trace and the messages show it: a leader without a majority, two leaders of
+ * one term, a second vote of a node in one term, obedience to a leader of a term that the node had left, a cut into what a follower has from its
  * leader, and reads that a new leader lets be answered too early. The invariants of a simulated run end with the first
  * that breaks, and name it where it is noticed; the deed may be another.
  */
@@ -22,6 +22,7 @@ export interface Breach {
 }
 
 const REFUSE = "a node has to refuse leaders of terms before its own";
+const ELECT = "a candidate may lead only with the votes that a majority gave it in that term";
 const KEEP = "a follower has to keep what its leader sent it";
 const WAIT = "a new leader must let nobody answer reads before it has committed an entry of its term";
 
@@ -64,24 +65,32 @@ export function breaches(
   /** What made a node take itself for elected. */
   const causeOf = (reign: Reign): string => {
     const { node, term, from } = reign;
-    const cause = arrival(messages, node, from);
-    if (cause !== undefined) {
-      const [, word, of] = /^"(yes|no), term (\d+)"/.exec(cause) ?? [];
-      const objection =
-        word === "no"
-          ? ": a refusal is no vote"
-          : word === "yes" && Number(of) < term
-            ? ": that was a vote for an earlier term"
-            : "";
-      return ` ${node} had become leader when ${cause}${objection}.`;
-    }
+    if (answered(messages, reign, "yes", from).length + 1 >= needed) return "";
     const stood = trace.findLast(
       (event) => event.kind === "become-candidate" && event.node === node && event.time <= from,
     );
+    const others = messages.flatMap(({ from: voter, to, what, arrived }) => {
+      const [, word, of] = /^(yes|no), term (\d+)$/.exec(what) ?? [];
+      if (to !== node || arrived === null || arrived > from || arrived < (stood?.time ?? from)) return [];
+      const heard = `"${what}" from ${voter} at ${at(arrived)}`;
+      if (word === "no" && Number(of) === term) return `${heard}, but a refusal is no vote`;
+      return word === "yes" && Number(of) < term ? `${heard}, but that was a vote for an earlier term` : [];
+    });
+    const upon = trace.find(
+      (event) => event.kind === "elected-upon" && event.node === node && event.time === from,
+    )?.detail;
+    const decisive = others.find((heard) => heard.startsWith(`"${upon?.what}" from ${upon?.from} `));
+    if (decisive !== undefined) return ` ${node} took office on receiving ${decisive}.`;
+    if (others.length > 0) return ` As a candidate ${node} had received ${others.join("; and ")}.`;
     const isByPromises =
       stood !== undefined &&
       ["yes", "no"].every((word) => answered(messages, reign, word, from).length === 0) &&
       answered(messages, reign, "I would", stood.time).length + 1 >= needed;
+    const asked = trace.findLast(
+      (event) => event.kind === "become-pre-candidate" && event.node === node && event.time <= from,
+    );
+    if (stood !== undefined && asked !== undefined && stood.time === asked.time)
+      return ` ${node} had not waited for any answer to its pre-vote either.`;
     return isByPromises
       ? ` ${node} had become leader before anybody had answered its request for votes: all that it had from others were promises (pre-votes), which are no votes.`
       : "";
@@ -90,7 +99,12 @@ export function breaches(
     const [one, other] = [causeOf(older), causeOf(newer)];
     const isSame = other !== "" && one === other.replaceAll(newer.node, older.node);
     return isSame
-      ? one.replace(older.node, "Both").replace("its request", "their requests").replace("it had", "they had")
+      ? one
+          .replace(`${older.node} had not`, "Neither had")
+          .replace("its pre-vote either", "its pre-vote")
+          .replace(older.node, "Both")
+          .replace("its request", "their requests")
+          .replace("it had", "they had")
       : one + other;
   };
   const found: Breach[] = doubleReigns(reigns)
@@ -101,6 +115,22 @@ export function breaches(
       sentence: `From ${at(from)} on, ${older.node} and ${newer.node} both led term ${older.term}; a term has one leader at most.${votes(older, newer)}${both(older, newer)}`,
       rules: ["election-safety"],
     }));
+  // Only the latest messages are kept, and with other members a majority is another.
+  const isCounted = ({ node, term }: Reign): boolean =>
+    messages.some(({ from, what }) => from === node && what === `vote for me, term ${term}`);
+  const isFixed = !trace.some(({ kind }) => kind === "config-applied");
+  for (const reign of isFixed ? reigns : []) {
+    const { node, term, from } = reign;
+    const voters = answered(messages, reign, "yes", from);
+    if (voters.length + 1 >= needed || winners(term).length > 1 || !isCounted(reign)) continue;
+    found.push({
+      time: from,
+      node,
+      sentence: `At ${at(from)} ${node} became leader of term ${term}, though ${voters.length === 0 ? "no vote of that term but its own" : `besides its own only the votes of ${listed(voters)}`} had reached it; it takes ${needed} votes of ${nodes.length}.${causeOf(reign)}`,
+      rules: [],
+      demands: ELECT,
+    });
+  }
   const confirmed = confirmations(messages);
   const memories = new Map<NodeId, Memory>();
   // A node traces its steps before it speaks of them: at the same time, the trace comes first.
@@ -123,7 +153,10 @@ export function breaches(
         memories.set(node, {
           ...now,
           newLeader: undefined,
-          first: { index: Number(detail.index), since: now.newLeader ?? time },
+          first: {
+            index: Number(detail.index),
+            since: winners(term).find((reign) => reign.node === node)?.from ?? time,
+          },
         });
         break;
       case "become-candidate":
@@ -148,31 +181,24 @@ export function breaches(
           found.push({
             time,
             node,
-            sentence: `At ${at(time)} ${node}, in term ${now.term} since ${at(now.since)}, obeyed ${leaderOf(term)}, and replaced ${entries(event)} of its log; a node has to refuse leaders of terms before its own.`,
+            sentence: `At ${at(time)} ${node}, in term ${now.term} since ${at(now.since)}, obeyed a late append of ${leaderOf(term)}, and replaced ${entries(event)} of its log; a node has to refuse leaders of terms before its own.`,
             rules: [],
             demands: REFUSE,
           });
-        else if (now.cut === undefined) {
-          memories.set(node, { ...now, cut: time });
+        else {
+          memories.set(node, { ...now, cut: now.cut ?? time });
           // Of two leaders of one term, each may have a log of its own.
-          const kept = winners(term).length < 2 ? promised(confirmed, event) : undefined;
-          if (kept === undefined) break;
+          const had = winners(term).length < 2 ? whyKept(trace, confirmed, event, now.cut) : undefined;
+          if (had === undefined) break;
           const cause = arrival(messages, node, time);
           found.push({
             time,
             node,
-            sentence: `At ${at(time)}${cause === undefined ? "" : `, when ${cause},`} ${node} cut ${entries(event)} off its log, though it had told ${kept.to}, the leader of term ${term}, at ${at(kept.sent)} of having ${Number(detail.from) === kept.index ? `entry ${kept.index}` : `all up to entry ${kept.index}`}; a follower has to keep what its leader sent.`,
+            sentence: `At ${at(time)}${cause === undefined ? "" : `, when ${cause},`} ${node} cut ${entries(event)} off its log, though ${had}; a follower has to keep what its leader sent, and may cut only where an entry conflicts.${tellShortened(confirmed, event, cause)}`,
             rules: [],
             demands: KEEP,
           });
-        } else if (winners(term).length < 2)
-          found.push({
-            time,
-            node,
-            sentence: `At ${at(time)} ${node} cut ${entries(event)} off its log for ${leaderOf(term)}, after an earlier cut for it at ${at(now.cut)}; one cut makes the logs agree, and a follower has to keep what its leader sent.`,
-            rules: [],
-            demands: KEEP,
-          });
+        }
         break;
       case "alive":
         // An answer may leave in the very moment in which the node goes on to the next term.
@@ -191,7 +217,7 @@ export function breaches(
           found.push({
             time,
             node,
-            sentence: `At ${at(time)} ${node}, leader of term ${term} since ${at(now.first.since)}, let ${String(detail.to)} answer a read as soon as that had come to entry ${String(detail.index)}, which is before the first that ${node} committed in that term, entry ${now.first.index}; until it has committed one, a new leader cannot know what is committed.`,
+            sentence: `At ${at(time)} ${node}, leader of term ${term} since ${at(now.first.since)}, gave ${String(detail.to)} the read index ${String(detail.index)}, which it had fixed when the question came, and which is before the first that ${node} committed in that term, entry ${now.first.index}; until it has committed one, a new leader cannot know what is committed.`,
             rules: [],
             demands: WAIT,
           });
@@ -250,7 +276,59 @@ export function arrival(messages: FinishedRun["messages"], node: NodeId, time: N
       other.arrived !== null &&
       other.arrived < time,
   );
-  return `"${what}" arrived from ${from}${isCopy ? " for the second time" : ""}`;
+  const isLate =
+    what.startsWith("append") &&
+    messages.some(
+      (other) =>
+        other.to === node &&
+        other.from === from &&
+        other.what.startsWith("append") &&
+        other.sent > sent &&
+        (other.arrived ?? time) < time,
+    );
+  return `"${what}" arrived from ${from}${isCopy ? " for the second time" : isLate ? " (overtaken by a later append)" : ""}`;
+}
+
+/** Why what a follower cut off cannot have been in conflict; `earlier` is when it had cut for the same leader before. */
+function whyKept(
+  trace: FinishedRun["trace"],
+  confirmed: readonly Confirmation[],
+  cut: Event,
+  earlier?: Nanos,
+): string | undefined {
+  const { term, from } = cut.detail;
+  const kept = promised(confirmed, cut);
+  if (kept !== undefined)
+    return `it had told ${kept.to}, the leader of term ${term}, at ${at(kept.sent)} of having ${Number(from) === kept.index ? "" : "all up to "}entry ${kept.index}`;
+  if (isOfTerm(trace, cut)) return `it had got that from the same leader, in term ${term}`;
+  return earlier === undefined
+    ? undefined
+    : `an earlier cut, at ${at(earlier)}, had made its log agree with that of the leader of term ${term}`;
+}
+
+/** That the append for which a log was cut brought back less than was confirmed of it. */
+function tellShortened(
+  confirmed: readonly Confirmation[],
+  { node, time, detail }: Event,
+  cause = "",
+): string {
+  const [, brought] = /^"append (?:\d+\.\.)?(\d+|nothing),/.exec(cause) ?? [];
+  const last = brought === "nothing" ? Number(detail.from) - 1 : Number(brought);
+  if (!(last < Number(detail.previousLast))) return "";
+  const word = confirmed.find(
+    ({ from, term, index }) => from === node && term === detail.term && index === detail.previousLast,
+  );
+  return ` With what that append brought, its log ended at entry ${last}${word === undefined ? "" : `; the leader went by its acknowledgement of entry ${word.index}, which left at ${at(word.sent)}${word.sent > time ? ", when the earlier write of that entry was durable" : ""}`}.`;
+}
+
+/** Whether an entry that a node cut off its log was written in the very term in which it did so. */
+export function isOfTerm(trace: FinishedRun["trace"], { node, time, detail }: Event): boolean {
+  const last = trace.findLast(
+    (event) => event.kind === "written" && event.node === node && event.time < time && "last" in event.detail,
+  );
+  return (
+    last !== undefined && Number(last.detail.last) >= Number(detail.from) && last.detail.of === detail.term
+  );
 }
 
 /** What a follower had told the leader of the same term of having, before it cut into that. */

@@ -9,6 +9,7 @@ import type { Json, Nanos, NodeId } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
 import type { Rivals } from "./belief-story.ts";
 import { entries, memberName } from "./breaches.ts";
+import { tellMixup } from "./client-story.ts";
 import { SHORTLY } from "./fault-story.ts";
 import { tellSpan } from "./fault-words.ts";
 import { type Split, splits } from "./journeys.ts";
@@ -18,33 +19,45 @@ import { tellKnown, tellOperations } from "./operation-story.ts";
 import { ruleOf } from "./raft-rules.ts";
 import { tellReasons } from "./raft-story.ts";
 import { type Deed, momentOf, type Told } from "./scene.ts";
+import { tellLoaded } from "./state-story.ts";
 import { at, capital, counted, sentence, whose } from "./wording.ts";
 
-const BREACHES_TOLD = 3;
+const BREACHES_TOLD = 5;
 const CUTS_TOLD = 3;
 const TRUTHS_TOLD = 2;
 
-/** `concerned` are the operations that prove it, and the one that it is about. */
+/** `concerned` are the operations that prove it, and the one that it is about. Only what broke inside the cluster has effects. */
 export function tellCauses(
   told: Told,
   rivals: Rivals | undefined,
   concerned: readonly Operation[],
-): string[] {
+): { readonly causes: string[]; readonly effects: string[] } {
+  const moment = told.witness.length === 0 ? momentOf(told.verdict) : undefined;
+  const isEffect = ({ time }: Deed): boolean => moment !== undefined && time >= moment;
+  const outcomes = [...partings(told), ...ends(told)];
   const deeds = [
     ...tellRivals(told, rivals),
     ...tellOperations(told, concerned),
     ...breachesOf(told),
     ...brokenRules(told),
+    ...stranded(told),
     ...queues(told),
     ...tellLeftKey(told.run, told.until),
     ...truths(told, concerned),
-    ...partings(told),
     ...expiries(told),
     ...handovers(told),
     ...changesOfLogs(told),
-    ...ends(told),
+    ...outcomes.filter((deed) => !isEffect(deed)),
   ];
+  // The first snapshot that was wrong need not be the one behind the wrong answer.
+  deeds.push(
+    ...loaded(told).filter((deed) => !deeds.some((other) => other.sentence.includes(deed.sentence))),
+  );
   if (deeds.length === 0) deeds.push(...tellKnown(told));
+  return { causes: inOrder(deeds), effects: inOrder(outcomes.filter(isEffect)) };
+}
+
+function inOrder(deeds: Deed[]): string[] {
   return [...new Set(deeds.sort((a, b) => a.time - b.time).map(({ sentence: said }) => said))];
 }
 
@@ -63,9 +76,11 @@ function tellRivals({ scene }: Told, rivals: Rivals | undefined): Deed[] {
         ([a, b]) => (a === older.node && b === newer.node) || (a === newer.node && b === older.node),
       ),
   );
+  // That a term had two leaders is told among the breaches.
+  if (cut === undefined && older.term === newer.term) return [];
   const opening =
     cut === undefined
-      ? "At the same time"
+      ? `From ${at(rivals.from)} on`
       : `${bothAnswered(cut.from, cut.until) ? "While" : "After a time in which"} ${tellSpan(cut, scene.nodes)}`;
   return [
     {
@@ -89,7 +104,7 @@ function breachesOf({ forbidden, until }: Told): Deed[] {
     ...forbidden.slice(0, 1),
     {
       time: first?.time ?? 0,
-      sentence: `Rules of raft were broken like this ${more} before ${at(last[0]?.time ?? until)}.`,
+      sentence: `Rules of raft were broken ${more} before ${at(last[0]?.time ?? until)}.`,
     },
     ...last,
   ];
@@ -112,7 +127,7 @@ function brokenRules(told: Told): Deed[] {
         const demands = ruleOf(name)?.demands;
         const rule = `${name}${demands === undefined ? "" : ` (${demands})`}`;
         const broke = forbidden.some((breach) => breach.time <= time)
-          ? `Another rule was seen to break, ${rule}`
+          ? `The checks inside the cluster first objected with ${rule}`
           : `The first rule inside the cluster that was seen to break was ${rule}`;
         const reasons = tellReasons(run, scene, verdict.evidence ?? null, { name }, anomaly.explanation);
         return {
@@ -123,20 +138,44 @@ function brokenRules(told: Told): Deed[] {
   });
 }
 
+/** Of the nodes that answered, if nodes were seen to hold different data. */
+function loaded(told: Told): Deed[] {
+  const { run, witness, placeOf, anomaly, until } = told;
+  if (entryOfRule(told) === undefined) return [];
+  const nodes = new Set(witness.slice(-2).flatMap((operation) => placeOf(operation)?.node ?? []));
+  return [...nodes].flatMap((node) => tellLoaded(run, node, until, anomaly.explanation));
+}
+
+/** That a node which served nobody had gone on to a term that the leader never heard of. */
+function stranded({ anomaly, scene, beliefs, until }: Told): Deed[] {
+  const reign = scene.reigns.findLast(({ from }) => from <= until);
+  if (!anomaly.guarantee.startsWith("liveness") || reign === undefined || reign.until < until) return [];
+  return scene.nodes.flatMap((node) => {
+    const term = beliefs.of(node, until)?.term ?? 0;
+    if (term <= reign.term || beliefs.of(node, until - SHORTLY)?.term !== term) return [];
+    return {
+      time: until,
+      sentence: `${node} had gone on to term ${term} for an election that nobody won, and stayed there, while ${reign.node} led term ${reign.term} to the end. A node gets no request served through a leader of an older term; had ${reign.node} been told of the newer one, it would have stepped down, and an election would have brought them together.`,
+    };
+  });
+}
+
 function queues({ run, exchanges, witness }: Told): Deed[] {
   return witness.flatMap((operation) => tellQueue(run, exchanges, operation));
 }
 
 /** What the log says of requests whose clients were told otherwise, unless that is told of the operation itself. */
-function truths({ run, anomaly, until, journeys }: Told, concerned: readonly Operation[]): Deed[] {
+function truths({ run, anomaly, until, journeys, exchanges }: Told, concerned: readonly Operation[]): Deed[] {
+  if (concerned.some((operation) => tellMixup(run, { exchanges, journeys }, operation).length > 0)) return [];
   const verdict = run.result?.verdicts.find(({ checker }) => checker === "ground-truth");
   const isTold = concerned.some((operation) => journeys.repeated(operation).length > 1);
   const found =
     verdict?.anomalies.filter((other) => other !== anomaly && !(isTold && other.name === "applied twice")) ??
     [];
-  return found
-    .slice(0, TRUTHS_TOLD)
-    .map(({ explanation, time }) => ({ time: time ?? until, sentence: sentence(explanation) }));
+  return found.slice(0, TRUTHS_TOLD).map(({ name, explanation, time = until }) => ({
+    time,
+    sentence: sentence(name === "failed yet applied" ? `at ${at(time)} ${explanation}` : explanation),
+  }));
 }
 
 /** Where nodes did different things, by then. */
@@ -165,8 +204,8 @@ function partings(told: Told): Deed[] {
   );
   if (own.length > 0)
     return own.slice(0, PARTINGS_TOLD).map(({ index, time, what, operation }) => ({
-      time,
-      sentence: `By ${at(time)} it showed at entry ${index}, ${whose(operation)}, that nodes had not done the same: ${what}.`,
+      time: Math.max(time, told.answeredAt(operation)),
+      sentence: `Nodes did not do the same at entry ${index}, where ${operation.node} has ${whose(operation)}: ${what}.`,
     }));
   return all
     .slice(0, 1)
@@ -215,16 +254,30 @@ function handovers({ run, scene, until }: Told): Deed[] {
   const asked = scene.spans.filter(
     ({ fault, refused }) => fault.startsWith("transfer") && refused === undefined,
   );
-  return run.trace
-    .filter(({ kind, time }) => kind === "transfer-started" && time >= until - SHORTLY && time <= until)
-    .filter(({ time }) => !asked.some((span) => span.from <= time && span.until >= time))
-    .map(({ time, node, detail }) => ({
-      time,
-      sentence: `At ${at(time)} ${node} began to hand over its office to ${memberName(Number(detail.to), scene.nodes)}.`,
-    }));
+  return (
+    run.trace
+      .filter(({ kind, time }) => kind === "transfer-started" && time >= until - SHORTLY && time <= until)
+      // One after which another came to lead has led nowhere.
+      .filter(({ time, detail }) =>
+        [undefined, `n${detail.to}`].includes(scene.reigns.find(({ from }) => from > time)?.node),
+      )
+      .filter(({ time }) => !asked.some((span) => span.from <= time && span.until >= time))
+      .map(({ time, node, detail }) => ({
+        time,
+        sentence: `At ${at(time)} ${node} began to hand over its office to ${memberName(Number(detail.to), scene.nodes)}.`,
+      }))
+  );
 }
 
+/** Rules with which a cut is told already, as their cause or as their effect. */
+const CUTTING: ReadonlySet<string> = new Set([
+  "log-terms-monotone",
+  "vote-up-to-date",
+  "leader-completeness",
+]);
+
 function changesOfLogs(told: Told): Deed[] {
+  if (CUTTING.has(told.anomaly.name)) return [];
   const cuts = logChanges(told).filter(
     ({ node, time }) => !told.forbidden.some((breach) => breach.node === node && breach.time === time),
   );
@@ -287,6 +340,10 @@ function ends({ run, verdict, from, until }: Told): Deed[] {
       .filter(({ node, time }) => (time <= until || node === broken) && time >= from - SHORTLY)
       // A member that was removed has to end.
       .filter(({ reason }) => !reason.startsWith("Removed from the cluster"))
+      .filter(
+        (end, i, all) =>
+          i === all.findIndex(({ node, reason }) => node === end.node && reason === end.reason),
+      )
       .map(({ time, node, kind, reason }) => {
         const began = run.trace.findLast(
           (event) => event.kind === "process-started" && event.node === node && event.time <= time,

@@ -35,7 +35,7 @@ describe("a client that asks again for data that may be old", () => {
     const found = mistake(read, request("range", 1), request("give-up", 3), weaker);
     expect(found?.time).toBe(3e9);
     expect(found?.sentence).toBe(
-      "n1 had not answered process 0's read by 3.000 s: its client sent n2 another request (serializable range), which may be answered with old data, and passed off the answer to that as the one to the first.",
+      "Process 0's read had got no answer from n1 when, at 3.000 s, its time was up or its connection broke: its client sent n2 another request (serializable range), which may be answered with old data, and passed off the answer to that as the one to the first.",
     );
     expect(mistake(read, request("range", 1), weaker)).toEqual(found);
   });
@@ -63,7 +63,7 @@ describe("a client that sends a write twice", () => {
   it("made a mistake, as only the last outcome is reported", () => {
     const twice = [request("put", 1), request("put", 3, "n2")];
     expect(mistake(write, ...twice)?.sentence).toBe(
-      "n1 had not answered process 0's write by 3.000 s: its client sent the same put to n2 a second time, and reported only what became of the second. The first may have taken effect all the same.",
+      "Process 0's write had got no answer from n1 when, at 3.000 s, its time was up or its connection broke: its client sent the same put to n2 a second time, and reported only what became of the second. The first may have taken effect all the same.",
     );
     expect(mistake(write.replace(/fail.*/, "ok write(x)"), ...twice)?.sentence).toContain(
       "and reported only what the second was answered.",
@@ -127,7 +127,7 @@ describe("a node that answers a write with the outcome of another", () => {
   it("may have forgotten in a restart whose the other was", () => {
     const trace = [entry(7, "txn", other, "n2", 1.5), event(2.5, "n1", "process-started"), entry(7, "txn")];
     expect(told("txn: revision 1", trace)).toMatch(
-      /of entry 7, process 1's write of 1\.000 s\. n1 had been asked for that before it was started again at 2\.500 s, and took it for the new request all the same\.$/,
+      /of entry 7, process 1's write of 1\.000 s\. n1 had been asked for that before it was started again at 2\.500 s, carried it out now from its log, and took it for the new request all the same\.$/,
     );
   });
 
@@ -141,7 +141,7 @@ describe("a node that answers a write with the outcome of another", () => {
       entry(8, "lease-revoke"),
     ];
     expect(told("lease-revoke: revision 1", trace)).toContain(
-      "carried out entry 7, a lease-revoke that had been in its log when it was started again at 1.500 s",
+      "carried out entry 7, a lease-revoke that it had been asked for before its restart",
     );
   });
 
@@ -165,7 +165,9 @@ it("is told of a state that it took several requests to fetch, at different revi
     return tellPages(new Exchanges({ messages }), client[0]!);
   };
   expect(told("range at revision 7", 8)).toEqual([
-    "Process 0's backup took 2 requests. Request 1 asked for no revision, and was answered at 2.000 s, when n1 was at revision 7. Request 2 asked for revision 7, and was answered at 4.000 s, when n1 was at revision 8.",
+    expect.stringContaining(
+      "Process 0's backup took 2 requests, each a range with a limit. Request 1 asked for no revision, and was answered at 2.000 s, when n1 was at revision 7. Request 2 asked for revision 7, and was answered at 4.000 s, when n1 was at revision 8.",
+    ),
   ]);
   expect(told("range", 8)[0]).toContain("Request 2 asked for no revision");
   expect(told("range", 7)).toEqual([]);
@@ -225,6 +227,28 @@ describe("how a node knew that its answer was up to date", () => {
     expect(told(2.5, { trace: committed("n1", 1) })).toEqual([]);
   });
 
+  it("not at all, if it led and had not come as far as the read index", () => {
+    const at = (index: number, allowed = 2.5) =>
+      told(2.5, {
+        led: 2,
+        trace: [event(2, "n1", "carried-out", { index }), event(allowed, "n1", "read-allowed", { index: 9 })],
+      });
+    expect(at(8)[0]).toMatch(/the read index 9; .* only to entry 8/);
+    for (const other of [at(9), at(8, 2.6)]) expect(other).toEqual([]);
+  });
+
+  it("not at all, if it led and went by a heartbeat from before it was asked", () => {
+    const upon = (sent: number) =>
+      told(
+        2.5,
+        { led: 2 },
+        { from: "n1", to: "n2", what: "heartbeat, term 2", sent: sent * 1e9, arrived: 2.2e9 },
+        { from: "n2", to: "n1", what: "alive, term 2", sent: 2.2e9, arrived: 2.5e9 },
+      );
+    expect(upon(1.9)[0]).toMatch(/a heartbeat of 1\.900 s, from before .* must not join/);
+    expect(upon(2)).toEqual([]);
+  });
+
   describe("by a leader's lease", () => {
     /** A heartbeat, and its answer a tenth of a second later. */
     const beat = (node: string, seconds: number): MessageRecord[] => {
@@ -242,7 +266,9 @@ describe("how a node knew that its answer was up to date", () => {
       expect(told(2, leased, ...words)[1]).toMatch(
         /had answered by then was of 1\.200 s, 800 ms before.* may after 1\.0 s\.$/,
       );
-      expect(told(2, leased, ...early)[1]).toMatch(/of 0\.700 s.*: by 1\.700 s it was over\.$/);
+      expect(told(2, leased, ...early)[1]).toMatch(
+        /of 0\.700 s.*: it had to end by 1\.700 s, .* 300 ms later\.$/,
+      );
     });
 
     it("of which nothing more is known without heartbeats of its term, and which only a leader has", () => {
@@ -285,7 +311,9 @@ describe("how a node knew that its answer was up to date", () => {
     expect(told(2.2, reached(8), reply(2.1))[0]).toMatch(/, but had come only to entry 8\.$/);
     expect(told(2.1, {}, reply(2.05))).toEqual([]);
     expect(told(2.2, {}, reply(0.9))).toEqual([
-      "n1 answered process 0's read by what n3 told it on a question of 0.900 s, from before that read had reached it: that says nothing of what was confirmed since.",
+      expect.stringContaining(
+        "n1 answered process 0's read by what n3 told it on a question of 0.900 s, from before that read had reached it",
+      ),
     ]);
   });
 });

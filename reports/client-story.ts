@@ -66,7 +66,7 @@ function repetition(exchanges: Exchanges, operation: Operation): Mistake | undef
   );
   // Whoever asks again for data is wrong only to pass the answer off as one to the first request.
   if (again === undefined || (again.what === SERIALIZABLE && type !== "ok")) return undefined;
-  const unanswered = `${node} had not answered process ${process}'s ${f} by ${at(again.sent)}`;
+  const unanswered = `Process ${process}'s ${f} had got no answer from ${node} when, at ${at(again.sent)}, its time was up or its connection broke`;
   if (again.what === SERIALIZABLE)
     return {
       what: "a client that got no answer asked again for data that may be old, and passed them off as the newest",
@@ -109,7 +109,9 @@ export function tellPages(exchanges: Exchanges, operation: Operation): string[] 
     const asked = wanted === undefined ? "asked for no revision" : `asked for revision ${wanted}`;
     return `Request ${i + 1} ${asked}, and was answered at ${at(sent)}, when ${node} was at revision ${revision}.`;
   });
-  return [`Process ${process}'s ${f} took ${pages.length} requests. ${told.join(" ")}`];
+  return [
+    `Process ${process}'s ${f} took ${pages.length} requests, each a range with a limit. ${told.join(" ")} A range that names a revision has to show that one, however far the node has come since.`,
+  ];
 }
 
 interface Known {
@@ -122,6 +124,8 @@ interface Known {
 
 type Seen = Pick<FinishedRun, "trace" | "messages" | "plan">;
 
+const JOINED =
+  "that says nothing of what was confirmed since. A read must not join a question (ReadIndex) that is already under way for an earlier one.";
 const RULE =
   ": a leader has to hear from a majority first, others from the leader, or they may not know the newest state";
 
@@ -139,15 +143,48 @@ export function tellAssurance(run: Seen, operation: Operation, known: Known): st
     return [
       `${node}, leader of term ${led}, answered ${whose(operation)} before it had committed any entry of that term: until it has, a new leader cannot know what is committed, and must not answer reads.`,
     ];
+  const allowed = run.trace.findLast(
+    (event) => event.kind === "read-allowed" && event.node === node && event.time === answered.sent,
+  )?.detail.index;
+  const reached = journeys.reached(node, answered.sent, answered.what);
+  if (led !== undefined && Number(reached) < Number(allowed))
+    return [
+      `At ${at(answered.sent)} ${node} had made sure that it still led, and ${whose(operation)} was given the read index ${allowed}; in that moment it answered. It should have waited until it had carried out all up to there, but had come only to entry ${reached}.`,
+    ];
+  if (led !== undefined && answered.sent !== asked.arrived)
+    return joinedRound(run, operation, asked, answered);
   if (answered.sent !== asked.arrived)
     return assured(run.messages, journeys, operation, { request: asked, answer: answered });
-  const hasty = `${node} answered ${whose(operation)} in the moment it was asked`;
+  const hasty = `${node}${led === undefined ? ", which did not lead," : ""} answered ${whose(operation)} in the moment it was asked`;
   if (led === undefined || run.plan.raftkv.readMode !== "lease")
     return [`${hasty}, without a word from another node${RULE}.`];
   return [
     `${hasty}, by the lease that a leader has from a majority of the nodes.`,
     ...tellLease(run, nodes, { node, term: led }, answered.sent),
   ];
+}
+
+/** That a leader answered a read upon a round of heartbeats which it had begun before the read came. */
+function joinedRound(
+  { messages }: Seen,
+  operation: Operation,
+  request: MessageRecord,
+  answer: MessageRecord,
+): string[] {
+  const { node } = operation;
+  const beats = messages
+    .filter(({ to, what, arrived }) => to === node && what.startsWith("alive") && arrived === answer.sent)
+    .flatMap((echo) =>
+      messages.filter(
+        ({ to, what, arrived }) => to === echo.from && what.startsWith("heartbeat") && arrived === echo.sent,
+      ),
+    );
+  const newest = Math.max(...beats.map(({ sent }) => sent));
+  return beats.length === 0 || newest >= Number(request.arrived)
+    ? []
+    : [
+        `${node} answered ${whose(operation)} upon the answer to a heartbeat of ${at(newest)}, from before that ${operation.f} had reached it: ${JOINED}`,
+      ];
 }
 
 /** Only the simulator tells of first commits; without any, nothing is known. */
@@ -176,7 +213,7 @@ export function tellLease(
     ...(heard === undefined
       ? []
       : [
-          `The newest heartbeat that a majority had answered by then was of ${at(heard)}, ${lasting(time - heard)} before; such a lease counts from there, and has to end before the others may elect a new leader, which they may after ${lasting(timeout)}${time > heard + timeout ? `: by ${at(heard + timeout)} it was over` : ""}.`,
+          `The newest heartbeat that a majority had answered by then was of ${at(heard)}, ${lasting(time - heard)} before; such a lease counts from there, and has to end before the others may elect a new leader, which they may after ${lasting(timeout)}${time > heard + timeout ? `: it had to end by ${at(heard + timeout)}, but ${leader.node} still relied on it ${lasting(time - heard - timeout)} later` : ""}.`,
         ]),
     ...(handover === undefined || handover.detail.term !== leader.term
       ? []
@@ -204,7 +241,7 @@ function assured(
   if (told === undefined || told.arrived === null || index === undefined) return [];
   if (told.asked !== undefined && told.asked < Number(request.arrived))
     return [
-      `${node} answered ${whose(operation)} by what ${told.from} told it on a question of ${at(told.asked)}, from before that ${operation.f} had reached it: that says nothing of what was confirmed since.`,
+      `${node} answered ${whose(operation)} by what ${told.from} told it on a question of ${at(told.asked)}, from before that ${operation.f} had reached it: ${JOINED}`,
     ];
   const when = told.arrived === answer.sent ? "in that moment" : `at ${at(answer.sent)}`;
   const reached = journeys.reached(answer.from, answer.sent, answer.what);
@@ -213,7 +250,7 @@ function assured(
       ? "It has to wait until it has carried out all up to there."
       : reached >= Number(index)
         ? `It had carried out all up to entry ${reached}, so it did not answer too early.`
-        : `It had to wait until it had carried out all up to there, but had come only to entry ${reached}.`;
+        : `It should have waited until it had carried out all up to there, but had come only to entry ${reached}.`;
   return [
     `${node} had asked ${told.from} how far it must have come to answer ${whose(operation)}. At ${at(told.arrived)} it was told: up to entry ${index}; ${when} it answered. ${wait}`,
   ];
@@ -268,7 +305,7 @@ export function tellMixup(
   const forgotten =
     start === undefined
       ? ""
-      : ` ${node} had been asked for that before it was started again at ${at(start.time)}, and took it for the new request all the same.`;
+      : ` ${node} had been asked for that before it was started again at ${at(start.time)}, carried it out now from its log, and took it for the new request all the same.`;
   const later = own.length === 0 ? "" : `; ${whose(operation)} itself is entry ${listed(own.map(String))}`;
   return [
     `What ${node} answered to ${whose(operation)}, at ${at(answer.sent)}, is the outcome of another request: of entry ${String(done.index)}, ${whole}${other !== undefined && other.invokeTime < invokeTime ? ` of ${at(other.invokeTime)}` : ""}${later}.${forgotten}${sameNumbers(trace, node, answer.sent)}`,
@@ -281,7 +318,7 @@ function oldRequest(trace: FinishedRun["trace"], node: NodeId, kind: string, tim
     (event) => event.kind === "recovered" && event.node === node && event.time <= time,
   );
   if (start === undefined) return "";
-  const old = trace.find(
+  const [old, another] = trace.filter(
     (event) =>
       event.kind === "carried-out" &&
       event.node === node &&
@@ -291,7 +328,7 @@ function oldRequest(trace: FinishedRun["trace"], node: NodeId, kind: string, tim
   );
   return old === undefined
     ? ""
-    : ` In that moment ${node} carried out entry ${String(old.detail.index)}, ${article(kind)} that had been in its log when it was started again at ${at(start.time)}: nobody there waits for the outcome of that any more.`;
+    : ` In that moment ${node} carried out ${another === undefined ? `entry ${String(old.detail.index)}, ` : ""}${article(kind)} that it had been asked for before its restart: nobody there waits for the outcome of that any more.`;
 }
 
 /** That a node cannot tell its requests from those of before a restart. */

@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ClusterEvent } from "../src/cluster.ts";
 import type { Json } from "../src/history/op.ts";
-import type { MessageRecord } from "../src/result.ts";
 import { copyOf, tellForgottenVote, tellUnreadable, tellUnsynced } from "./disk-story.ts";
 
 type Detail = { readonly [field: string]: Json };
@@ -42,7 +41,7 @@ describe("an entry on a disk", () => {
     const told = (index: number, seconds: number, more: readonly ClusterEvent[] = []) =>
       tellUnsynced({ trace: [...trace, ...more] }, { node: "n1", index, time: seconds * 1e9 });
     expect(told(8, 4)).toEqual([
-      "n1 had begun to write entry 8 to its disk at 3.000 s, and that was still under way.",
+      "n1 had begun to write entry 8 to its disk at 3.000 s, and no fsync of that had ended yet.",
     ]);
     expect(told(9, 4)).toEqual(["n1 had not begun to write entry 9 to its disk yet."]);
     expect(told(8, 4, [event(4, "synced", append(5, 7))])[0]).toContain(
@@ -57,41 +56,51 @@ describe("an entry on a disk", () => {
 });
 
 describe("a vote that a node no longer knew", () => {
-  const yes: MessageRecord = { from: "n1", to: "n2", what: "yes, term 4", sent: 2e9, arrived: 2.1e9 };
+  const yes = event(2, "vote-sent", { term: 4, to: "n2", isOwn: false });
   const vote = (seconds: number, kind: string) => event(seconds, kind, { term: 4, vote: 2 });
   const lost = (detail: Detail = {}) => event(3, "power-lost", detail);
-  const told = (trace: readonly ClusterEvent[], messages = [yes]) =>
-    tellForgottenVote({ trace, messages }, "n1", 5e9).join(" ");
+  const told = (trace: readonly ClusterEvent[], sent = [yes]) =>
+    tellForgottenVote({ trace: [...trace, ...sent].sort((a, b) => a.time - b.time) }, "n1", 5e9).join(" ");
 
   it("had not reached the disk when the power went", () => {
-    expect(told([event(1, "written", append(5, 5)), lost()])).toBe(
-      'n1 had sent "yes, term 4" to n2 at 2.000 s, before it had given that vote to its disk, and lost its power at 3.000 s.',
+    expect(told([event(1, "written", append(5, 5)), lost()])).toMatch(
+      /^At 2\.000 s n1 had sent its vote of term 4 to n2, before it had given that vote to its disk, .* 3\.000 s/,
     );
-    expect(told([vote(1.9, "written"), lost()])).toContain("still being written to its disk (since 1.900 s)");
+    expect(told([vote(1.9, "written"), lost({ lostPages: 1 })])).toContain(
+      "still being written to its disk (since 1.900 s)",
+    );
   });
 
   it("is not said to be missing on a disk that nobody saw", () => {
-    expect(told([lost()])).toBe('n1 had sent "yes, term 4" to n2 at 2.000 s, and lost its power at 3.000 s.');
+    expect(told([lost()], [])).toBe("");
   });
 
   it("was durable, but for the name of its file", () => {
     const synced = [vote(1.8, "written"), vote(1.9, "synced")];
     expect(told([...synced, lost({ lostNames: 1 })])).toContain("that name was lost");
-    expect(told([...synced, lost()])).toMatch(/had been durable on its disk since 1\.900 s\.$/);
-  });
-
-  it("was never written, if only the process had ended", () => {
-    expect(told([event(3, "process-ended")])).toMatch(
-      /so it had not written that vote down, or did not read it back\.$/,
+    expect(told([...synced, lost({ lostPages: 1 })])).toContain(
+      "its write for that had been synced at 1.900 s",
     );
+    expect(told([...synced, lost()])).toContain("all that it had written was synced");
   });
 
-  it("is the latest that bound the node before it went down, and no promise to vote", () => {
-    const earlier = { ...yes, to: "n3", what: "vote for me, term 3", sent: 1e9 };
-    expect(told([lost()], [yes, earlier])).toContain('"yes, term 4"');
-    expect(told([lost()], [{ ...yes, sent: 4e9 }, earlier])).toContain('"vote for me, term 3"');
-    expect(told([lost()], [{ ...yes, what: "I would, term 4" }])).toBe("");
-    expect(told([], [yes])).toBe("");
+  it("was left out or not read back, if only the process had ended", () => {
+    const back = (term: number) =>
+      told([vote(1.9, "written"), event(3, "process-ended"), event(4, "recovered", { term })]);
+    expect(back(4)).toMatch(/takes nothing from a disk.* with that term but without the vote/);
+    expect(back(3)).toContain("neither that term nor the vote");
+  });
+
+  it("was reported as saved, though no byte was written", () => {
+    expect(told([vote(1.9, "not-written"), lost()])).toMatch(/At 1\.900 s .* wrote no byte/);
+    expect(told([event(1, "not-written", { term: 3, vote: 2 }), lost()])).not.toContain("no byte");
+  });
+
+  it("is the latest that bound the node before it went down", () => {
+    const earlier = event(1, "vote-sent", { term: 3, to: "n3", isOwn: true });
+    expect(told([lost()], [yes, earlier])).toContain("its vote of term 4");
+    expect(told([lost()], [{ ...yes, time: 4e9 }, earlier])).toContain("voted for itself in term 3");
+    expect(told([])).toBe("");
   });
 });
 

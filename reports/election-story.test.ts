@@ -60,7 +60,9 @@ it("the log tells who had to lead: whose key was there when it proclaimed someth
   expect(found).toContain(
     "The candidate of term 6, by process 1's campaign of 3.000 s, had to wait behind it.",
   );
-  expect(found).toContain("whose last change is older (revision 6, and 7 for the other)");
+  expect(found).toMatch(
+    /created at revision 5, and changed at 7.* first by last change: .* last changed at 6/,
+  );
   expect(told(true)?.headline).toContain("wrong leader shown");
 });
 

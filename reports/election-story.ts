@@ -24,7 +24,7 @@ export function tellSeniority({ run, journeys, witness, answeredAt, placeOf }: T
       : `The candidate of term ${String(term)}, by ${whose(rival)} of ${at(rival.invokeTime)},`;
   const order =
     Number(changed) < Number(revision) && Number(placeOf(observe)?.reached) >= entry.index
-      ? ` ${observe.node} had both keys, and showed the one whose last change is older (revision ${String(changed)}, and ${String(revision)} for the other), not the one that was created first (${String(older)}, and ${String(term)}).`
+      ? ` ${observe.node} had both keys, and was asked for the first by creation: the one created at revision ${String(older)}, and changed at ${String(revision)}. It showed the first by last change: the one created at ${String(term)}, and last changed at ${String(changed)}.`
       : "";
   return [
     {

@@ -10,6 +10,8 @@ import { at, capital, counted, listed } from "./wording.ts";
 export const SHORTLY: Nanos = 5e9;
 const FAULTS_TOLD = 6;
 const ENDS_TOLD = 3;
+/** What is over for a node when it is healed as part of a quorum. */
+const MENDED: ReadonlySet<string> = new Set(["kill", "stop", "power", "pause"]);
 
 export function tellFaults(found: Told): string[] {
   const { scene, from, until, run } = found;
@@ -30,39 +32,56 @@ export function tellFaults(found: Told): string[] {
   if (near.length === 0 && siege.length > 0)
     return last === undefined
       ? siege
-      : [`Before that, ${tellTime(last)}, ${tellSpan(last, scene.nodes)} (${last.fault}).`, ...siege];
+      : [
+          `Before that, ${tellTime(last, run.history.end)}, ${tellSpan(last, scene.nodes)} (${last.fault}).`,
+          ...siege,
+        ];
   if (near.length === 0) {
     return [
       last === undefined
-        ? "No fault had been injected before."
+        ? moat !== undefined && moat.until < from && moat.core.length < scene.nodes.length
+          ? besieged({ ...found, from: moat.until }).join(" ")
+          : "No fault had been injected before."
         : `No fault was in force; the last one before (${last.fault}) had ended at ${at(last.until)}.`,
     ];
   }
   const sentences = near.slice(-FAULTS_TOLD).map((span) => {
     const shortly = span.until < from ? "earlier, " : "";
     const reset = span.until < run.history.end ? tellReset(span) : undefined;
-    return `${capital(`${shortly}${tellTime(span)}`)}, ${tellSpan(span, scene.nodes)} (${span.fault})${reset === undefined ? "" : `; ${reset}`}.`;
+    return `${capital(`${shortly}${tellTime(span, run.history.end)}`)}, ${tellSpan(span, scene.nodes)} (${span.fault})${reset === undefined ? "" : `; ${reset}`}${spared(moat, span)}.`;
   });
   if (near.length > FAULTS_TOLD)
     sentences.push(`${near.length - FAULTS_TOLD} earlier ones are in the table of faults.`);
-  return [...sentences, ...siege, ...outages(found, near), ...freezes(found, near)];
+  return [...sentences, ...siege, ...outages(found, near), ...freezes(found, near), ...isolations(found)];
 }
 
-/** Cuts that a quorum is healed of end with that: from then on the others are cut off from it in any case. */
+/** What a quorum is healed of ends with that: from then on the others are cut off from it in any case. */
 export function outsideOf(moat: Moat | undefined, span: FaultSpan): FaultSpan {
   const isOver =
     moat !== undefined &&
-    span.cut.length > 0 &&
     span.until > moat.from &&
-    span.cut.every((pair) => pair.some((node) => moat.core.includes(node)));
+    (span.cut.length > 0
+      ? span.cut.every((pair) => pair.some((node) => moat.core.includes(node)))
+      : MENDED.has(span.fault) &&
+        span.from <= moat.from &&
+        span.nodes.length > 0 &&
+        span.nodes.every((node) => moat.core.includes(node)));
   return isOver ? { ...span, until: Math.max(span.from, moat.from) } : span;
 }
 
+/** Victims for whom a fault was over sooner, as they belong to the quorum that was healed first. */
+function spared(moat: Moat | undefined, { fault, nodes, from, until }: FaultSpan): string {
+  if (moat === undefined || !MENDED.has(fault) || moat.from < from || moat.from >= until) return "";
+  const healed = nodes.filter((node) => moat.core.includes(node));
+  return healed.length === 0 ? "" : `; for ${listed(healed)} that was over at ${at(moat.from)} already`;
+}
+
 /** From when to when it was in force; of a removal, only when it had been done, as the member is gone since. */
-function tellTime(span: FaultSpan): string {
+function tellTime(span: FaultSpan, end: Nanos): string {
   if (isRemoval(span)) return `by ${at(span.doneBy)}`;
   const [begun, healed] = [at(span.from), at(span.until)];
   if (begun === healed) return `at ${begun}`;
+  if (span.until >= end && span.healed === null && !strikesLater(span.fault)) return `from ${begun} on`;
   return strikesLater(span.fault) ? `between ${begun} and ${healed}` : `from ${begun} to ${healed}`;
 }
 
@@ -88,19 +107,20 @@ function outages({ run, verdict, from, until }: Told, near: readonly FaultSpan[]
         [...span.nodes, fields(span.did).victim].includes(node) && span.from <= time && span.until >= time,
     );
     const costs = kind === "power-lost" && lostBy([detail as Fields]) !== "";
-    return by.length === 0 || (costs && by.every(({ fault }) => strikesLater(fault)));
+    return by.length === 0 || ((costs || node === broken) && by.every(({ fault }) => strikesLater(fault)));
   });
-  const last = untold.slice(-ENDS_TOLD);
-  const own = untold.findLast(({ node }) => node === broken);
-  const told = own === undefined || last.includes(own) ? last : [own, ...last.slice(1)];
+  const foremost = untold
+    .toSorted((a, b) => Number(a.node === broken) - Number(b.node === broken))
+    .slice(-ENDS_TOLD);
+  const told = untold.filter((end) => foremost.includes(end));
   return told.map(({ kind, time, node, detail }) => {
-    const lost = lostBy([detail as Fields]) || ", but nothing that was not synced";
+    const lost = lostBy([detail as Fields]) || ", when all that it had written was synced";
     const began = run.trace.find(
       (event) => event.kind === "process-started" && event.node === node && event.time > time,
     );
     const back =
       began === undefined || began.time > until ? "" : `; it was started again at ${at(began.time)}`;
-    return `At ${at(time)} ${node} ${kind === "power-lost" ? `lost its power${lost}` : "went down"}${back}.`;
+    return `At ${at(time)} ${node} ${kind === "power-lost" ? `lost its power${lost}` : "was killed"}${back}.`;
   });
 }
 
@@ -129,14 +149,27 @@ function freezes({ run, verdict, from, until }: Told, near: readonly FaultSpan[]
   ];
 }
 
+/** Whom hunts had cut off shortly before or meanwhile. */
+function isolations({ run, from, until }: Told): string[] {
+  return run.trace
+    .filter(
+      ({ kind, time, detail }) =>
+        kind === "fault-cut" && time <= until && time + Number(detail.hold) >= from - SHORTLY,
+    )
+    .slice(-ENDS_TOLD)
+    .map(
+      ({ time, detail: { victim, hold, isMuted } }) =>
+        `From ${at(time)} to ${at(time + Number(hold))}, ${isMuted ? `nothing that ${victim} sent arrived` : `${victim} was cut off from the others`}.`,
+    );
+}
+
 /** What a simulated network did to datagrams by itself, if no fault can have done it. */
-function weather({ run: { result, plan }, journeys, witness }: Told): string {
+function weather({ run: { result, plan } }: Told): string {
   const {
     "datagram-duplicated": duplicated = 0,
     "datagram-lost": lost = 0,
     "segment-sent-again": late = 0,
   } = result?.reached ?? {};
-  const isRepeated = witness.some((operation) => journeys.repeated(operation).length > 1);
   const deeds = [
     ...(duplicated > 0 ? [`duplicated ${counted(duplicated, "datagram")}`] : []),
     ...(lost > 0 ? [`lost ${counted(lost, "datagram")}`] : []),
@@ -145,5 +178,5 @@ function weather({ run: { result, plan }, journeys, witness }: Told): string {
     return `, but the network itself loses ${Number((100 * plan.network.loss).toPrecision(3))} % of all packets: ${counted(late, "message")} had to be sent again, and came late with all behind ${late === 1 ? "it" : "them"}`;
   return deeds.length === 0
     ? ""
-    : `, but the network itself ${listed(deeds)} between members, ${isRepeated ? "which raft's own messages bear, but not requests that are passed on" : "which raft has to bear"}`;
+    : `, but the network itself ${listed(deeds)} between members, which they have to tolerate`;
 }

@@ -217,7 +217,7 @@ describe("spans", () => {
       "n1 and n3 had no power, and lost nothing by that: all that was written had been synced",
     );
     expect(words('{"lostPages":3,"tornPages":0,"lostNames":1}')).toBe(
-      "n1 and n3 had no power, and lost what was not synced: 6 pages and 2 directory changes",
+      "n1 and n3 had no power; n1 lost what was not synced: 3 pages and 1 directory change; n3 lost what was not synced: 3 pages and 1 directory change",
     );
   });
 

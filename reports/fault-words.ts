@@ -89,8 +89,11 @@ export function tellSpan(span: FaultSpan, nodes: readonly NodeId[]): string {
 /** What losses of power took from the disks; nothing for faults that cost none. */
 function tellLoss({ effects = null }: Fields): string {
   const losses = Object.values(fields(effects)).flatMap((effect) => fields(effect).lost ?? []);
+  const each = Object.entries(fields(effects)).map(([node, effect]) =>
+    lostBy([fields(fields(effect).lost ?? null)]).replace(", and", `; ${node}`),
+  );
   return (
-    lostBy(losses.map(fields)) ||
+    (losses.length > 1 ? each.join("") : lostBy(losses.map(fields))) ||
     (losses.length === 0 ? "" : ", and lost nothing by that: all that was written had been synced")
   );
 }

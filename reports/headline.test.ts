@@ -81,7 +81,7 @@ describe("a violation is named after what became of the operations that prove it
     ],
     [
       "a confirmed write in whose place a node has another, unless it is the same",
-      "some carried out another entry in its place (stale read)",
+      "some carried out another entry in its place (lost write)",
       [done(1.5, "n1", 7), done(3, "n3", 7, { term: 3, process: 5 })],
       [done(1.5, "n1", 7), done(3, "n3", 7)],
     ],
@@ -184,6 +184,8 @@ it("names the rule that was broken first, if the one that was seen to break only
   ];
   const told = (term: number) =>
     headline({ trace: cut(term), name: "log-matching", guarantee: "raft: log-matching" });
-  expect(told(2)).toMatch(/: a node has to refuse leaders of terms before its own \(log-matching\)\.$/);
+  expect(told(2)).toMatch(
+    /: a node has to refuse leaders of terms before its own\. .* another rule broke \(log-matching\)\.$/,
+  );
   expect(told(3)).toMatch(/: logs that have an entry of the same term .* \(log-matching\)\.$/);
 });

@@ -23,11 +23,11 @@ export function headline(told: Told, rivals: Rivals | undefined, finding: Findin
     const demands = demandedOf(told);
     return demands === undefined
       ? `A rule inside the cluster was broken${unnoticed}: ${ruleOf(anomaly.name)?.demands ?? anomaly.guarantee} (${anomaly.name}).`
-      : `A rule inside the cluster was broken${unnoticed}: ${demands} (${anomaly.name}).`;
+      : `A rule inside the cluster was broken${unnoticed}: ${demands}. That showed when another rule broke (${anomaly.name}).`;
   }
   const name = (rivals === undefined ? undefined : entry.ofTwoLeaders) ?? entry.known ?? anomaly.name;
   if (finding !== undefined)
-    return `${finding.isByClient ? "A client, not the store, broke a promise" : "A promise was broken"}: ${finding.what} (${finding.known ?? name}).`;
+    return `${finding.isByClient ? "A client, not the store, broke a promise" : "A promise was broken"}: ${finding.what} (${finding.known ?? `seen as: ${name}`}).`;
   const given = fields(run.history.events[anomaly.witness.at(-1) ?? -1]?.value ?? null);
   const unserving = anomaly.name === "no recovery" ? strings(given.unserving) : [];
   // "nodes took no writes again": if the others did, it names those that did not.
@@ -40,7 +40,9 @@ export function headline(told: Told, rivals: Rivals | undefined, finding: Findin
 /** The rule that was broken first, if that is none of those by which the violation was seen. */
 export function demandedOf({ forbidden, anomaly }: Pick<Told, "forbidden" | "anomaly">): string | undefined {
   const [first] = forbidden;
-  return first === undefined || first.rules.includes(anomaly.name) ? undefined : first.demands;
+  return first === undefined || first.rules.includes(anomaly.name)
+    ? undefined
+    : (first.demands ?? ruleOf(first.rules[0] ?? "")?.demands);
 }
 
 /** What broke, where more is known of that than the checker says. */
@@ -130,6 +132,7 @@ function byNode(
     return {
       what: "a write was confirmed to its client, but not all nodes have it: some carried out another entry in its place",
       promise: ONCE,
+      known: "lost write",
     };
   if (deletedAfter(told) !== undefined)
     return {

@@ -87,14 +87,14 @@ describe("the way of an operation through the log", () => {
     const twice =
       "Process 0's write became 2 entries of the log, 7 and 8: it was carried out more than once.";
     expect(told([proposal])).toBe(twice);
-    expect(told([proposal, { ...proposal, arrived: 1.3e9 }])).toBe(
-      `${twice} n2 had passed it on to n1 once, at 1.100 s, but the network delivered that twice, at 1.200 s and at 1.300 s.`,
+    expect(told([proposal, { ...proposal, arrived: 1.3e9 }])).toContain(
+      `${twice} n2 had passed it on to n1 once, at 1.100 s, as a datagram, but the network delivered that twice, at 1.200 s and at 1.300 s`,
     );
     const passedOn = `${twice} n2 had passed it on to n1 twice in one moment, at 1.100 s`;
     expect(told([proposal, proposal], parsePlan({}))).toBe(`${passedOn}.`);
     reigns = [{ node: "n1", term: 2, from: 1.05e9, until: 9e9, end: "end of run" }];
-    expect(told([proposal, proposal], parsePlan({}))).toBe(
-      `${passedOn}, after it had waited for a leader, which n1 became at 1.050 s.`,
+    expect(told([proposal, proposal], parsePlan({}))).toContain(
+      `${passedOn}, as it learnt of the new leader, which n1 had become at 1.050 s`,
     );
     reigns = [{ node: "n2", term: 2, from: 1.4e9, until: 9e9, end: "end of run" }];
     expect(told([])).toBe(
@@ -166,7 +166,7 @@ it("tells what came of the write that prepares the store", () => {
         ],
       }),
     ).join();
-  expect(refused(1)).toMatch(/where its conditions were found not to hold.* at revision 1 a store is empty/);
+  expect(refused(1)).toMatch(/where its conditions were found not to hold.* a store at revision 1 is empty/);
   expect(refused(2)).toMatch(/where its conditions were found not to hold\.$/);
 });
 
@@ -224,8 +224,10 @@ describe("an entry that nodes carried out with different outcomes", () => {
 
   it("names the node that the client had asked if that stands alone", () => {
     const by = (node: string, held: boolean) => done(1.5, node, 7, 2, { of: "n1", held });
-    const asked = "n1 is the one that the client had asked";
-    expect(found(by("n1", false), by("n2", true), by("n3", true))[0]?.what).toContain(asked);
+    const asked = "in being the node that the client had asked";
+    expect(found(by("n1", false), by("n2", true), by("n3", true))[0]?.what).toContain(
+      `n1 differs from the others ${asked}`,
+    );
     expect(found(by("n1", true), by("n2", false), by("n3", true))[0]?.what).not.toContain(asked);
   });
 });
@@ -257,7 +259,9 @@ describe("a request that was taken before a node had come as far as an operation
 
   it("is told of", () => {
     expect(told(6, 3, asked(3))).toEqual([
-      "n3 had taken process 1's read at 3.100 s, when it had carried out the log up to entry 6 only, and not yet process 0's write, entry 7.",
+      expect.stringMatching(
+        /^n3 had taken process 1's read at 3\.100 s, .* entry 6 only, and not yet process 0's write, entry 7\. .* as entry 8/,
+      ),
     ]);
     expect(told(7, 3, asked(3))).toEqual([]);
   });
@@ -276,7 +280,7 @@ describe("an entry that a node carried out again after a restart", () => {
   it("is told of if it had another effect, by then", () => {
     const trace = [at(1, 7, 4), at(3, 7, 5)];
     expect(told(3, ...trace)).toEqual([
-      "n1 carried out entry 7, a txn of term 2, again after a restart, and was at revision 5 after it; before, at 1.000 s, n1 was at revision 4 after it.",
+      "n1 carried out entry 7, a txn of term 2, again after a restart, and was at revision 5 after it; the first time, at 1.000 s, n1 was at revision 4 after it.",
     ]);
     expect(told(2, ...trace)).toEqual([]);
     expect(told(3, at(1, 7, 4), at(3, 7, 4))).toEqual([]);

@@ -172,6 +172,7 @@ export function tellLag(
   witness: readonly Operation[],
   placeOf: (operation: Operation) => Place | undefined,
   mayBeOld: (operation: Operation) => boolean,
+  why: (node: NodeId, entry: number) => readonly string[] = () => [],
 ): string[] {
   return late.flatMap((operation) => {
     const place = placeOf(operation);
@@ -180,7 +181,10 @@ export function tellLag(
     const missing = missed(operation, reached, witness, placeOf);
     return missing === undefined
       ? []
-      : `When ${node} ${mayBeOld(operation) ? "gave the answer" : `answered ${whose(operation)}`}, it had carried out the log up to entry ${reached} only${mayBeOld(operation) ? ", as it may for a serializable request" : ""}; ${whose(missing.operation)} is entry ${missing.entry}.`;
+      : [
+          `When ${node} ${mayBeOld(operation) ? "gave the answer" : `answered ${whose(operation)}`}, it had carried out the log up to entry ${reached} only${mayBeOld(operation) ? ", as it may for a serializable request" : ""}; ${whose(missing.operation)} is entry ${missing.entry}.`,
+          ...why(place.node, missing.entry),
+        ].join(" ");
   });
 }
 
@@ -226,7 +230,7 @@ export function tellHaste(
     const missing = missed(operation, reached, witness, placeOf);
     return missing === undefined
       ? []
-      : `${node} had taken ${whose(operation)} at ${at(Number(taken))}, when it had carried out the log up to entry ${reached} only, and not yet ${whose(missing.operation)}, entry ${missing.entry}.`;
+      : `${node} had taken ${whose(operation)} at ${at(Number(taken))}, when it had carried out the log up to entry ${reached} only, and not yet ${whose(missing.operation)}, entry ${missing.entry}. In the log it came after that, as entry ${placeOf(operation)?.entries.at(-1)}, and there it had to be refused: its answer fits the rights at its arrival, not those at its place in the log.`;
   });
 }
 
@@ -264,20 +268,20 @@ export function splits({ trace, history }: Pick<FinishedRun, "trace" | "history"
   }
   return found.map(({ index, time, outcomes }) => {
     const told = [...outcomes.values()].map(({ detail, nodes }) => {
-      const request = asked.get(placeOf(detail));
+      const request = detail.asked === undefined ? asked.get(placeOf(detail)) : detail;
       // Two leaders of one term may have put different entries there.
-      const isOwn = request !== undefined && request.did === detail.did;
+      const isOwn = request?.process !== undefined && request.did === detail.did;
       const who = isOwn ? askedFor(history, request.process, request.asked) : undefined;
       const name =
         who === undefined && isOwn
           ? `process ${String(request.process)}'s ${String(request.did)}`
           : who && whose(who);
-      return { words: `${listed(nodes.sort())} ${outcomeOf(detail, name)}`, nodes, asked: request?.of };
+      return { words: `${listed(nodes.sort())} ${outcomeOf(detail, name)}`, nodes, name, asked: request?.of };
     });
     const alone = told.find(({ nodes, asked: node }) => nodes.length === 1 && nodes[0] === node);
     const who =
-      alone !== undefined && told.length === 2
-        ? `, and ${String(alone.asked)} is the one that the client had asked`
+      alone?.name !== undefined && told.length === 2 && told.every(({ name }) => name === alone.name)
+        ? `. It is the same entry for all; ${String(alone.asked)} differs from the others in being the node that the client had asked`
         : "";
     return { index, time, what: `${told.map(({ words }) => words).join("; ")}${who}` };
   });
@@ -288,11 +292,18 @@ interface Outcome {
   readonly nodes: NodeId[];
 }
 
+/** Whether it ends a lease, and no operation had asked for that: mostly the tester, who sees whether a node serves. */
+function isProbe({ did, process }: Event["detail"]): boolean {
+  return did === "lease-revoke" && process === undefined;
+}
+
 function placeOf({ index, term }: Event["detail"]): string {
   return `${index} ${term}`;
 }
 
-function outcomeOf({ refused, gave, did, held, term }: Event["detail"], name: string | undefined): string {
+function outcomeOf(detail: Event["detail"], name: string | undefined): string {
+  const { refused, gave, did, held, term } = detail;
+  if (isProbe(detail)) return `had a lease-revoke there, an entry of term ${term}`;
   const what =
     did === "nothing"
       ? `the empty entry with which the leader of term ${term} began`
@@ -320,7 +331,7 @@ export function tellPreparation({ trace }: Pick<FinishedRun, "trace">): Deed[] {
       ? `; it changed nothing: the store stayed at revision ${revision}`
       : "";
   const wrong = isEmpty
-    ? " But at revision 1 a store is empty, so they did hold. Only its own writes could make them fail: it was judged by what it was about to write."
+    ? " But a store at revision 1 is empty, so they did hold: conditions have to be judged by the state before the transaction. No other request had put an account, so the only state in which one exists is that after this transaction's own puts: the outcome fits conditions that were judged after the puts."
     : "";
   return [
     {
@@ -369,10 +380,10 @@ function twice(
     const wait =
       reign === undefined || reign.from < invokeTime
         ? ""
-        : `, after it had waited for a leader, which ${first.to} became at ${at(reign.from)}`;
+        : `, as it learnt of the new leader, which ${first.to} had become at ${at(reign.from)}: a proposal that was passed on once must not be proposed again`;
     return ` ${node} had passed it on to ${first.to} twice in one moment, at ${at(first.sent)}${wait}.`;
   }
-  return ` ${node} had passed it on to ${first.to} once, at ${at(first.sent)}, but the network delivered that twice, at ${at(Number(first.arrived))} and at ${at(Number(second.arrived))}.`;
+  return ` ${node} had passed it on to ${first.to} once, at ${at(first.sent)}, as a datagram, but the network delivered that twice, at ${at(Number(first.arrived))} and at ${at(Number(second.arrived))}: a proposal has to go by a way that delivers at most once.`;
 }
 
 /**
@@ -394,7 +405,8 @@ export function tellReplay(
     if (before === undefined) first.set(place, event);
     else if (effectOf(before) !== effectOf(event)) found.push({ before, event });
   }
-  const chosen = found.find(({ event }) => matters(event)) ?? found[0];
+  const chosen =
+    found.find(({ event }) => matters(event)) ?? found.find(({ event }) => !isProbe(event.detail));
   if (chosen === undefined) return [];
   const { before, event } = chosen;
   const { index, did, term } = event.detail;
@@ -404,7 +416,7 @@ export function tellReplay(
   return [
     {
       time: event.time,
-      sentence: `${listed([...nodes].sort())} carried out entry ${String(index)}, ${article(String(did))} of term ${String(term)}, again after a restart, and ${effectOf(event)}; before, at ${at(before.time)}, ${before.node} ${effectOf(before)}.`,
+      sentence: `${listed([...nodes].sort())} carried out entry ${String(index)}, ${article(String(did))} of term ${String(term)}, again after a restart, and ${effectOf(event)}; the first time, at ${at(before.time)}, ${before.node} ${event.detail.refused !== undefined && before.detail.refused === undefined ? "had accepted it" : effectOf(before)}.`,
     },
   ];
 }

@@ -22,7 +22,11 @@ const carriedOut = (
 function told(
   history: string,
   leaders: string,
-  { finder, more = [] }: { finder?: string; more?: readonly ClusterEvent[] } = {},
+  {
+    finder,
+    more = [],
+    messages = [],
+  }: { finder?: string; messages?: readonly MessageRecord[]; more?: readonly ClusterEvent[] } = {},
 ): string {
   const list = leaders.split(", ").map((leader) => leader.split(" "));
   const trace = list.flatMap(([seconds, node = ""], i): ClusterEvent[] => {
@@ -39,7 +43,7 @@ function told(
   const all = reigns({ trace, messages: [] }, spans, 20e9);
   const revoked = carriedOut(9.5, node, 12, { did: "lease-revoke", lease: "77" });
   return tellExpiry(
-    { trace: [...trace, ...more, revoked], messages: [], history: parsed, plan: parsePlan({}) },
+    { trace: [...trace, ...more, revoked], messages, history: parsed, plan: parsePlan({}) },
     {
       nodes: ["n1", "n2", "n3"],
       spans,
@@ -62,12 +66,37 @@ const renewed = `${granted}
 describe("the end of a lease", () => {
   it("came so long after its last renewal", () => {
     expect(told(renewed, "1 n1")).toBe(
-      "At 9.000 s n1, leader of term 1 since 1.000 s, found the lease due and began to end it, only 3.0 s after a renewal for 5.0 s had been confirmed. At 9.500 s entry 12 ended it; its keys have to go with it.",
+      "At 9.000 s n1, leader of term 1 since 1.000 s, found the lease due and began to end it, only 3.0 s after a renewal for 5.0 s had been confirmed. At 9.500 s entry 12 ended it.",
     );
     expect(told(granted, "1 n1")).toContain(
-      "began to end it, as its time was over, after it had been granted for 5.0 s.",
+      "began to end it, rightly: it had last been granted at 2.000 s, for 5.0 s.",
     );
     expect(told(renewed.replaceAll('"77"', '"78"'), "1 n1")).toMatch(/began to end it\. At/);
+  });
+
+  it("was right if a client that keeps it alive by itself had got no renewal in time", () => {
+    const acquired = granted.replaceAll("grant", "acquire(l)");
+    const tried = {
+      from: "clients",
+      to: "n1",
+      what: "lease-keep-alive",
+      process: 0,
+      sent: 6e9,
+      arrived: null,
+    };
+    const answer = (kind: string, asked: number) => ({
+      ...tried,
+      from: "n1",
+      to: "clients",
+      what: `${kind}: revision 1`,
+      asked,
+      sent: asked,
+    });
+    const tell = (...more: MessageRecord[]) =>
+      told(acquired, "1 n1", { messages: [answer("lease-grant", 2e9), ...more] });
+    expect(tell()).toMatch(/rightly: .* 5\.0 s from 2\.000 s, .* sent no keepalive since/);
+    expect(tell(tried)).toMatch(/rightly: .* no keepalive that its client had sent to n1/);
+    expect(tell(tried, answer("lease-keep-alive", 6e9))).not.toContain("rightly");
   });
 
   it("may have come as if it had never been renewed", () => {
@@ -80,7 +109,7 @@ describe("the end of a lease", () => {
   it("may not have kept a leader from renewing it", () => {
     const late = renewed.replace("6s 0@n1 ok", "12s 0@n1 ok");
     expect(told(late, "1 n1")).toMatch(
-      /After that, at 12\.000 s, a renewal for 5\.0 s was confirmed all the same\./,
+      /After that, at 12\.000 s, a renewal for 5\.0 s was confirmed all the same: .* must not be renewed/,
     );
   });
 
@@ -97,7 +126,9 @@ describe("the end of a lease", () => {
     const rule = "A new leader has to give a lease its full time again, unless a checkpoint";
 
     it("which gave it less than its time", () => {
-      expect(told(renewed, "1 n1, 7 n2")).toMatch(new RegExp(`${rule} .*; n2 gave it 2\\.0 s\\.$`));
+      expect(told(renewed, "1 n1, 7 n2")).toMatch(
+        new RegExp(`${rule} .*; n2 ended it 2\\.0 s after taking office\\.$`),
+      );
       expect(told(granted, "1 n1, 3 n2")).not.toContain(rule);
     });
 
@@ -106,10 +137,13 @@ describe("the end of a lease", () => {
         told(renewed, "1 n1, 7 n2", {
           more: [carriedOut(seconds, "n1", 8, { did: "lease-checkpoint", remaining: { 77: left } })],
         });
-      const isVoid = "But the lease had been renewed after that, at 6.000 s";
+      const isVoid = "does not count the renewal of 6.000 s";
       expect(checkpoint(5, 1)).toMatch(/checkpoint, entry 8, of 5\.000 s, which said that 1\.0 s were left/);
       expect(checkpoint(5, 1)).toContain(isVoid);
-      expect(checkpoint(6.5, 1)).not.toContain(isVoid);
+      expect(checkpoint(5, 1)).not.toContain("on its way");
+      // So soon after the renewal, more than a second was left.
+      expect(checkpoint(6.5, 1)).toContain(`${isVoid}, at which the checkpoint was already on its way`);
+      expect(checkpoint(6.5, 4.5)).not.toContain(isVoid);
       expect(checkpoint(5, 3)).not.toContain(isVoid);
     });
 
@@ -155,7 +189,7 @@ it("a lease may have ended without its key, unless the store went on or the key 
   };
   expect(revoked(6)).toEqual([
     expect.stringMatching(
-      /^Entry 8 ended the lease at 3\.000 s, but not its key k, which entry 5 had put on it/,
+      /^On n1, entry 8 ended the lease at 3\.000 s, but did not delete its key k, which entry 5 had put on it/,
     ),
   ]);
   expect(revoked(7)).toEqual([]);

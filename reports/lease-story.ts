@@ -40,7 +40,7 @@ export function tellExpiry(run: Run, known: Known, event: Event, name: string): 
     const unknown =
       last === undefined || last.by === node || last.did === "granted"
         ? ""
-        : ` It did not know that ${last.by} had renewed the lease at ${at(last.time)}: only leaders do.`;
+        : ` It did not know that ${last.by} had renewed the lease at ${at(last.time)}: renewals are known to the leader alone, so a node that leads no more must stop ending leases.`;
     return [
       `At ${at(time)} ${node}${reign === undefined ? "" : `, which had led term ${reign.term} until ${at(reign.until)},`} found ${name} due and asked for its end, though it did not lead.${unknown}${ended(run, time, detail.lease)}`,
     ];
@@ -53,13 +53,13 @@ export function tellExpiry(run: Run, known: Known, event: Event, name: string): 
       : `after ${last.did === "granted" ? `it had been granted for ${lasting(last.ttl)}` : `a renewal for ${lasting(last.ttl)} had been confirmed`}`;
   const lived =
     last === undefined
-      ? ""
+      ? unrenewed(run, detail.lease, time)
       : !isOver
         ? `, only ${lasting(time - last.time)} ${since}`
         : reign.from > last.time && time - reign.from >= last.ttl
           ? ", which was in order: a new leader has to give a lease its full time again, and that was over"
-          : `, as its time was over, ${since}`;
-  const found = `At ${at(time)} ${node}, leader of term ${reign.term} since ${at(reign.from)}, found ${name} due and began to end it${lived}.${late === undefined ? "" : ` After that, at ${at(late.time)}, a renewal for ${lasting(late.ttl)} was confirmed all the same.`}${ended(run, time, detail.lease)}`;
+          : `, rightly: it had last been ${last.did} at ${at(last.time)}, for ${lasting(last.ttl)}`;
+  const found = `At ${at(time)} ${node}, leader of term ${reign.term} since ${at(reign.from)}, found ${name} due and began to end it${lived}.${late === undefined ? "" : ` After that, at ${at(late.time)}, a renewal for ${lasting(late.ttl)} was confirmed all the same: a lease that is due, or whose end is on its way into the log, must not be renewed.`}${ended(run, time, detail.lease)}`;
   if (last === undefined || isOver) return [found];
   const isNew = last.time <= reign.from && time - reign.from < last.ttl;
   return [
@@ -71,6 +71,20 @@ export function tellExpiry(run: Run, known: Known, event: Event, name: string): 
   ];
 }
 
+/** Of a lease that a client kept alive within one operation: what became of its last attempts. */
+function unrenewed({ history, messages }: Run, lease: Json | undefined, due: Nanos): string {
+  const owner = history.client.find(({ output }) => fields(output ?? null).lease === lease);
+  if (owner === undefined) return "";
+  const own = messages.filter(
+    ({ process, sent }) => process === owner.process && sent >= owner.invokeTime && sent <= due,
+  );
+  const confirmed = own.findLast(({ what }) => /^lease-(grant|keep-alive): /.test(what))?.asked;
+  const ttl = Number(fields(owner.output ?? null).ttl) * 1e9;
+  if (confirmed === undefined || !(due - confirmed >= ttl)) return "";
+  const tries = own.filter(({ what, sent }) => what === "lease-keep-alive" && sent > confirmed).length;
+  return `, rightly: it was good for ${lasting(ttl)} from ${at(confirmed)}, and ${tries === 0 ? "its client had sent no keepalive since" : `no keepalive that its client had sent to ${owner.node} since was confirmed by the leader in time`}`;
+}
+
 /** That a lease ended when its first time was over: then it may never have been renewed, whatever clients were told. */
 function prolonged([first, ...renewals]: readonly Renewal[], time: Nanos): string[] {
   if (
@@ -80,7 +94,7 @@ function prolonged([first, ...renewals]: readonly Renewal[], time: Nanos): strin
   )
     return [];
   return [
-    `That is ${lasting(time - first.time)} after it had been granted for ${lasting(first.ttl)}: it ended when it would have without any renewal, so that had prolonged nothing.`,
+    `That is ${lasting(time - first.time)} after it had been granted for ${lasting(first.ttl)}: it ended when it would have without any renewal, so renewing it had prolonged nothing.`,
   ];
 }
 
@@ -117,7 +131,7 @@ function shortened(
 ): string[] {
   const { node, from, expiry } = reign;
   const given = expiry - from;
-  const rule = `A new leader has to give a lease its full time again, unless a checkpoint made since its last renewal says how little was left; ${node} gave it ${lasting(given)}.`;
+  const rule = `A new leader has to give a lease its full time again, unless a checkpoint made since its last renewal says how little was left; ${node} ended it ${lasting(given)} after taking office.`;
   const last = run.trace.findLast(
     ({ kind, time, detail }) =>
       kind === "carried-out" && time <= from && String(lease) in fields(detail.remaining ?? null),
@@ -133,12 +147,12 @@ function shortened(
     last !== undefined &&
     made !== undefined &&
     renewal !== undefined &&
-    made < renewal.time &&
+    (made < renewal.time || left < renewal.ttl - (made - renewal.time) - NEAR) &&
     left > 0 &&
     Math.abs(given - left - electionTicks * tickMs * 1e6) < NEAR
   )
     return [
-      `${rule} It went by the last checkpoint, entry ${String(last.detail.index)}, of ${at(made)}, which said that ${lasting(left)} were left (and added an election timeout). But the lease had been renewed after that, at ${at(renewal.time)}: whoever renews a lease has to take back what a checkpoint says of it.`,
+      `${rule} It went by the last checkpoint, entry ${String(last.detail.index)}, of ${at(made)}, which said that ${lasting(left)} were left (and added an election timeout). But that does not count the renewal of ${at(renewal.time)}${made < renewal.time ? "" : ", at which the checkpoint was already on its way through the log"}: whoever renews a lease has to take back what a checkpoint says of it, and no entry had.`,
     ];
   const earlier = reigns.filter((each) => each.node === node && each.from < from);
   const known = renewals.findLast((each) =>
@@ -146,6 +160,16 @@ function shortened(
   );
   const before = earlier.findLast((each) => known !== undefined && each.from <= known.time);
   const due = known === undefined ? 0 : Math.max(known.time + known.ttl, from);
+  const [grant] = renewals;
+  if (
+    known === undefined &&
+    grant !== undefined &&
+    grant !== renewal &&
+    Math.abs(expiry - Math.max(grant.time + grant.ttl, from)) < NEAR
+  )
+    return [
+      `${rule} ${last === undefined ? "There was no checkpoint. " : ""}That fits the deadline which ${node} had from the grant, about ${at(grant.time + grant.ttl)}, kept as it was when ${node} took office: renewals do not go through the log, so it knew of none.`,
+    ];
   if (known === undefined || before === undefined || expiry - due > NEAR || due > expiry) return [rule];
   return [
     `${rule} It had led before, in term ${before.term}, when the lease was ${known.did} at ${at(known.time)}: by what it knew then, its time was over at ${at(known.time + known.ttl)}, and it still went by that.`,
@@ -158,9 +182,7 @@ function ended({ trace }: Pick<FinishedRun, "trace">, since: Nanos, lease: Json 
     ({ kind, time, detail }) =>
       kind === "carried-out" && time >= since && detail.did === "lease-revoke" && detail.lease === lease,
   );
-  return done === undefined
-    ? ""
-    : ` At ${at(done.time)} entry ${String(done.detail.index)} ended it; its keys have to go with it.`;
+  return done === undefined ? "" : ` At ${at(done.time)} entry ${String(done.detail.index)} ended it.`;
 }
 
 /** What a node had carried out so far of what concerns leases. */
@@ -200,7 +222,7 @@ export function tellLeftKey({ trace }: Pick<FinishedRun, "trace">, until: Nanos)
       return [
         {
           time,
-          sentence: `Entry ${String(index)} ended the lease at ${at(time)}, but not its key ${String(put.key)}, which entry ${String(put.index)} had put on it: the store stayed at revision ${String(revision)}, and to delete a key makes a new one.`,
+          sentence: `On ${node}, entry ${String(index)} ended the lease at ${at(time)}, but did not delete its key ${String(put.key)}, which entry ${String(put.index)} had put on it: the store stayed at revision ${String(revision)}, and to delete a key makes a new one.`,
         },
       ];
     if (DELETING.has(did)) known.deleting = Number(index);

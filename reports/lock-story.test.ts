@@ -18,11 +18,15 @@ describe("the queue of a lock", () => {
   /** Of process 0, which got the lock with token 4 at 5 s; `before` is what others had done. */
   const told = (
     trace: readonly ClusterEvent[],
-    { before = "", messages = [] }: { before?: string; messages?: readonly MessageRecord[] } = {},
+    {
+      before = "",
+      fence = 4,
+      messages = [],
+    }: { before?: string; fence?: number; messages?: readonly MessageRecord[] } = {},
   ) => {
     const history = parseHistory(`${before}
       1s 0@n1 invoke acquire(l) {"ttl":2}
-      6s 0@n1 ok     acquire(l) {"ownership":"l/c","fence":4}`);
+      6s 0@n1 ok     acquire(l) {"ownership":"l/c","fence":${fence}}`);
     const operation = history.client.find(({ process }) => process === 0);
     return operation === undefined
       ? []
@@ -31,18 +35,25 @@ describe("the queue of a lock", () => {
 
   it("is told to whoever waited for the lock, with the last one to leave", () => {
     expect(told([waits, granted])).toEqual([
-      "Process 0 had waited for the lock (token 4), and got it at 5.000 s.",
+      "Process 0 had waited for the lock (token 4), and n1 gave it the lock at 5.000 s.",
     ]);
     expect(told([waits, granted], { messages: [request] })[0]).toContain(
-      "had asked n1 for the lock at 1.500 s, had to wait (token 4), and got it at 5.000 s.",
+      "had asked n1 for the lock at 1.500 s, had to wait (token 4), and n1 gave it the lock at 5.000 s.",
     );
     const left = event(4, "lock-freed-by-lease", "l/b", 5);
     expect(told([waits, left, granted])[0]).toContain(
       "when n1 had learnt at 4.000 s that the lease of whoever was before it had ended",
     );
     expect(told([event(1, "lock-waits", "l/b", 3), waits, left, granted])[0]).toContain(
-      "when n1 had learnt at 4.000 s that another that waited (token 3) had left the queue",
+      "when n1 had learnt at 4.000 s that the key of token 3 had left the queue",
     );
+  });
+
+  it("may have lost the waiter's own key, which is not that of one before it", () => {
+    const [lost] = told([waits, event(4, "lock-freed-by-lease", "l/c", 5), granted], { fence: 0 });
+    expect(lost).toContain("Its own key was gone");
+    expect(lost).not.toContain("had learnt");
+    expect(told([waits, granted])[0]).not.toContain("own key");
   });
 
   it("is not spoken of where nobody waited", () => {

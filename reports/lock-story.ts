@@ -25,6 +25,7 @@ export function tellQueue(
     (event) =>
       event.kind === "lock-freed-by-lease" &&
       event.node === granted.node &&
+      event.detail.key !== ownership &&
       event.time > waits.time &&
       event.time <= granted.time,
   );
@@ -34,7 +35,7 @@ export function tellQueue(
       ? ""
       : token === undefined
         ? `, when ${node} had learnt at ${at(left.time)} that the lease of whoever was before it had ended`
-        : `, when ${node} had learnt at ${at(left.time)} that another that waited (token ${String(token)}) had left the queue`;
+        : `, when ${node} had learnt at ${at(left.time)} that the key of token ${String(token)} had left the queue, as its lease had ended`;
   const isGone = ({ output: own }: Operation): boolean =>
     trace.some(
       ({ kind, time, detail }) =>
@@ -47,10 +48,14 @@ export function tellQueue(
     holder === undefined
       ? ""
       : ` Process ${holder.process}, with token ${String(fields(holder.output ?? null).fence)}, was still before it: whoever waits has to wait for all before it.`;
+  const lost =
+    fields(output).fence === 0
+      ? ` Its own key was gone by then: when the wait is over, ${node} has to look whether the waiter still has its key, and refuse it if not.`
+      : "";
   return [
     {
       time: granted.time,
-      sentence: `Process ${process} had ${asked === undefined ? "waited for the lock" : `asked ${node} for the lock at ${at(asked)}, had to wait`} (token ${String(waits.detail.revision)}), and got it at ${at(granted.time)}${why}.${ahead}`,
+      sentence: `Process ${process} had ${asked === undefined ? "waited for the lock" : `asked ${node} for the lock at ${at(asked)}, had to wait`} (token ${String(waits.detail.revision)}), and ${node} gave it the lock at ${at(granted.time)}${why}.${ahead}${lost}`,
     },
   ];
 }

@@ -3,7 +3,7 @@ import type { ClusterEvent } from "../src/cluster.ts";
 import { parseHistory } from "../src/history/notation.ts";
 import type { Json } from "../src/history/op.ts";
 import { type PlanInput, parsePlan } from "../src/plan.ts";
-import type { MessageRecord } from "../src/result.ts";
+import type { MessageRecord, RunResult } from "../src/result.ts";
 import { Exchanges } from "./exchanges.ts";
 import { Journeys, placeInLog } from "./journeys.ts";
 import { Beliefs } from "./leadership.ts";
@@ -146,7 +146,7 @@ describe("a lease that was renewed", () => {
 
   it("must not be so in the moment in which the leader is asked", () => {
     const hasty = (node: string, time: string): string =>
-      `${node}, the leader, answered for the lease in the moment it was asked, at ${time}: it has to hear from a majority first that it still leads, and to carry out all that had been committed when it was asked.`;
+      `${node}, the leader, answered for the lease in the moment it was asked, at ${time}: it should have heard from a majority first that it still leads, and carried out all that had been committed when it was asked.`;
     expect(tell(3.1)).toEqual([hasty("n1", "3.100 s")]);
     expect(tell(3.3)).toEqual([]);
     const leader = (answered: number): MessageRecord[] => [
@@ -178,7 +178,7 @@ describe("a wrong answer of a node that was not behind", () => {
 
   it("came though it had carried out what was missed", () => {
     expect(tell(read, done(1.5, "n1", 7))).toEqual([
-      "When n1 answered process 1's read of 3.000 s, it had carried out process 0's write of 1.000 s (entry 7): it did not go by an old state.",
+      "When n1 answered process 1's read of 3.000 s, it had carried out process 0's write of 1.000 s (entry 7): the node was not behind, so lag does not explain its answer.",
     ]);
     expect(tell(read, done(1.5, "n2", 7), done(1.5, "n1", 6, { process: 5 }))).toEqual([]);
   });
@@ -187,7 +187,7 @@ describe("a wrong answer of a node that was not behind", () => {
     const cas = "3s 1@n1 invoke cas(x) [0,2]\n4s 1@n1 ok cas(x) true";
     const own = (index: number) => done(3.5, "n1", index, { process: 1, asked: 3e9 });
     expect(tell(cas, done(1.5, "n1", 7), own(8))).toEqual([
-      "Process 1's cas of 3.000 s is entry 8 of the log, after process 0's write of 1.000 s (entry 7): it did not go by an old state.",
+      "Process 1's cas of 3.000 s is entry 8 of the log, after process 0's write of 1.000 s (entry 7): the node was not behind, so lag does not explain its answer.",
     ]);
     expect(tell(cas, own(8), done(3.8, "n1", 9))).toEqual([]);
   });
@@ -208,4 +208,27 @@ it("a read of a revision may have been shown the one after it", () => {
   expect(tell(6, 6)).toContain(`${next}, which was the newest as well`);
   expect(tell(7, 9)).toBeUndefined();
   expect(tell(6, 9, "stale read")).toBeUndefined();
+});
+
+it("a request that the log does not hold as it was sent may have been judged when it arrived", () => {
+  /** n1 carries out the write at `caughtUp`; the request that was changed had been sent at `changed`. */
+  const tell = (caughtUp: number, changed = 3): string => {
+    const all = told("lost update", `${write}\n3s 1@n1 invoke cas(x) [0,2]\n4s 1@n1 ok cas(x) true`, {
+      trace: [
+        done(0.5, "n1", 6, { process: 5 }),
+        done(caughtUp, "n1", 7),
+        done(3.5, "n1", 8, { process: 1, asked: 3e9 }),
+      ],
+      messages: exchange("txn", "txn: revision 4", 3.5),
+    });
+    const anomalies = [{ name: "acknowledged, not carried out as sent", time: changed * 1e9 }];
+    const result = { verdicts: [{ anomalies }] } as unknown as RunResult;
+    return tellOperations({ ...all, run: { ...all.run, result } }, all.witness)
+      .map(({ sentence }) => sentence)
+      .join(" ");
+  };
+  expect(tell(3.2)).toMatch(
+    /cas reached n1, at 3\.100 s, .* entry 6 only, .* write, entry 7: its answer fits that state, .* entry 8/,
+  );
+  for (const other of [tell(1.5), tell(3.2, 2)]) expect(other).not.toContain("fits that state");
 });

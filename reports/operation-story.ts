@@ -6,7 +6,9 @@ import { mayBeOld, mistakeOf, tellAssurance, tellMixup, tellPages } from "./clie
 import { copyOf } from "./disk-story.ts";
 import { tellSeniority } from "./election-story.ts";
 import { type Entry, tellHaste, tellJourney, tellLag, tellPreparation, tellReplay } from "./journeys.ts";
-import { renewedBy } from "./lease-story.ts";
+import { tellWhyBehind } from "./lag-story.ts";
+import { LEASED, renewedBy } from "./lease-story.ts";
+import { tellReplication } from "./replication-story.ts";
 import { tellRights } from "./rights-story.ts";
 import type { Deed, Told } from "./scene.ts";
 import { tellCatchUp } from "./watch-words.ts";
@@ -19,6 +21,8 @@ const STALE: ReadonlySet<string> = new Set([
   "stale observation",
   "own write not read",
 ]);
+
+const CHANGED = "acknowledged, not carried out as sent";
 
 /** By the time at which it mattered. `concerned` are the operations that prove it, and the one that it is about. */
 export function tellOperations(told: Told, concerned: readonly Operation[]): Deed[] {
@@ -37,6 +41,7 @@ export function tellOperations(told: Told, concerned: readonly Operation[]): Dee
           ...confirmedByFew(told, operation, entry),
           ...(goneAfterRestart(told, operation, entry) ?? []),
         ]),
+      ...tellReplication(told, operation),
       ...tellJourney(run, journeys, operation, scene),
       ...(anomaly.guarantee === "reads at a revision" ? of(operation, tellPages(exchanges, operation)) : []),
     ]),
@@ -54,10 +59,48 @@ export function tellOperations(told: Told, concerned: readonly Operation[]): Dee
     ...tellShown(told),
     ...(anomaly.name === "past leader" ? tellSeniority(told) : []),
     ...(anomaly.guarantee.startsWith("watch") ? tellCatchUp(run, anomaly, witness) : []),
-    ...witness.flatMap((operation) => of(operation, tellLag([operation], witness, placeOf, isOld))),
+    ...witness.flatMap((operation) =>
+      of(
+        operation,
+        tellLag([operation], witness, placeOf, isOld, (node, entry) =>
+          tellWhyBehind(
+            run,
+            node,
+            entry,
+            (LEASED.has(operation.f) ? renewedBy(run, operation)?.time : undefined) ?? answeredAt(operation),
+          ),
+        ),
+      ),
+    ),
+    ...tellPrejudged(told),
     ...(anomaly.name === "missing account" ? tellPreparation(run) : []),
-    ...tellReplay(run, told.until, ({ detail }) => detail.did === "auth-enable"),
+    ...tellReplay(
+      run,
+      told.until,
+      ({ detail }) =>
+        detail.did === "auth-enable" ||
+        witness.some((op) => placeOf(op)?.entries.includes(Number(detail.index))),
+    ),
   ];
+}
+
+/** Of a request that the log does not hold as it was sent: how far its node was when it took it. */
+function tellPrejudged({ run, witness, exchanges, journeys, placeOf }: Told): Deed[] {
+  const anomalies = run.result?.verdicts.flatMap((verdict) => verdict.anomalies) ?? [];
+  return witness.flatMap((operation) => {
+    const { node = "" } = operation;
+    const taken = exchanges
+      .requestsOf(operation)
+      .find(({ sent }) => anomalies.some(({ name, time }) => name === CHANGED && time === sent))?.arrived;
+    const reached = typeof taken === "number" ? journeys.reached(node, taken) : undefined;
+    const own = placeOf(operation)?.entries[0] ?? 0;
+    return witness.flatMap((other) => {
+      const entry = placeOf(other)?.entries.at(-1) ?? 0;
+      if (typeof taken !== "number" || reached === undefined || entry <= reached || entry >= own) return [];
+      const state = `When ${whose(operation)} reached ${node}, at ${at(taken)}, ${node} had carried out the log up to entry ${reached} only, and not yet ${whose(other)}, entry ${entry}: its answer fits that state, not the one at its own place in the log, entry ${own}.`;
+      return { time: taken, sentence: [state, ...tellWhyBehind(run, node, entry, taken)].join(" ") };
+    });
+  });
 }
 
 /** The term that a node led when it answered; undefined if it did not take itself for the leader. */
@@ -113,7 +156,7 @@ export function goneAfterRestart(
 /**
  * Of an answer that is wrong though its node was not behind: what it knew. To be told if nothing else explains it.
  */
-export function tellKnown({ journeys, exchanges, witness, placeOf }: Told): Deed[] {
+export function tellKnown({ run, anomaly, journeys, exchanges, witness, placeOf }: Told): Deed[] {
   const last = witness.at(-1);
   const [answer] = last === undefined ? [] : exchanges.answersTo(last);
   if (last === undefined || answer === undefined || last.type !== "ok") return [];
@@ -128,6 +171,16 @@ export function tellKnown({ journeys, exchanges, witness, placeOf }: Told): Deed
       : `${whose(operation)} of ${at(operation.invokeTime)} (entry ${entry})`;
   });
   if (known.length === 0 || known.length < witness.length - 1) return [];
+  const [, key] = /read a range without ([^\s,]+)/.exec(anomaly.explanation) ?? [];
+  const writes = run.history.client.filter((op) => op !== last && journeys.entriesOf(op).length > 0);
+  const creator = writes.find(({ input }) => JSON.stringify(input).includes(`"${key}"`));
+  const isNewest =
+    key !== undefined &&
+    creator !== undefined &&
+    placeOf(creator)?.entries.at(-1) === (own === undefined ? reached : own - 1);
+  const phantom = isNewest
+    ? ` The key that the range left out, ${key}, had just been created, by the newest change that the store had then.`
+    : "";
   const began = `${whose(last)} of ${at(last.invokeTime)}`;
   const knew = isBefore
     ? `When ${node} answered ${own === undefined ? "" : "the first request of "}${began}, it had carried out ${listed(known)}`
@@ -135,7 +188,7 @@ export function tellKnown({ journeys, exchanges, witness, placeOf }: Told): Deed
   return [
     {
       time: answer.sent,
-      sentence: `${knew}: it did not go by an old state.`,
+      sentence: `${knew}: the node was not behind, so lag does not explain its answer.${phantom}`,
     },
   ];
 }
@@ -205,6 +258,6 @@ function tellRenewal({ run, exchanges, witness, placeOf }: Told, operation: Oper
       : [renewal.node, renewal.asked, renewal.time];
   if (answered === undefined || asked !== answered) return [];
   return [
-    `${node}, the leader, answered for the lease in the moment it was asked, at ${at(answered)}: it has to hear from a majority first that it still leads, and to carry out all that had been committed when it was asked.`,
+    `${node}, the leader, answered for the lease in the moment it was asked, at ${at(answered)}: it should have heard from a majority first that it still leads, and carried out all that had been committed when it was asked.`,
   ];
 }

@@ -2,6 +2,7 @@
 import { Service } from "../checkers/service.ts";
 import type { Anomaly, Verdict } from "../src/checker.ts";
 import { type FaultSpan, faultSpans, moatOf } from "../src/history/fault-spans.ts";
+import type { Operation } from "../src/history/history.ts";
 import type { Nanos } from "../src/history/op.ts";
 import type { Plan } from "../src/plan.ts";
 import type { FaultSummary, RunResult } from "../src/result.ts";
@@ -178,13 +179,14 @@ function planInALine(plan: Plan): string {
 }
 
 function storySection(run: FinishedRun, story: Story): Html {
-  const { anomaly, verdict, chapters, witness, certificate } = story;
+  const { anomaly, verdict, chapters, witness, rest, certificate } = story;
   const { history } = run;
   const beside = watchTable(history, verdict, anomaly);
   const logged = memberLogs(run, witness);
   return html`<section id="story"><h2>What happened</h2>
 ${chapters.map(({ title: name, sentences }) => html`<h3>${name}</h3>${sentences.map((sentence) => html`<p>${shortened(sentence, 2_000)}</p>`)}`)}
-${witness.length === 0 ? undefined : html`<h3>The operations that prove it</h3>${witnessTable(run, story)}`}
+${witness.length === 0 ? undefined : html`<h3>The operations that prove it</h3>${operationTable(run, story, witness)}`}
+${rest.length === 0 ? undefined : html`<h3>The ${witness.length === 0 ? "" : "other "}operations of the run</h3>${operationTable(run, story, rest)}`}
 ${cycleFigure(history, verdict, anomaly)}
 ${beside === undefined ? undefined : html`<h3>The watch beside the log</h3>${beside}`}
 ${certificate === undefined ? undefined : html`<h3>Why no order explains them</h3>${counterexample(certificate, "story")}`}
@@ -194,27 +196,28 @@ ${logged === undefined ? undefined : html`<h3>What members logged</h3>${logged}`
 
 const MOST_WITNESSES = 40;
 
-function witnessTable(
+function operationTable(
   { history }: FinishedRun,
-  { anomaly, verdict: { checker }, witness, placeOf }: Story,
+  { anomaly, verdict: { checker }, placeOf }: Story,
+  operations: readonly Operation[],
 ): Html {
-  const left = witness.length - MOST_WITNESSES;
-  const places = witness.slice(0, MOST_WITNESSES).map((op) => {
+  const left = operations.length - MOST_WITNESSES;
+  const places = operations.slice(0, MOST_WITNESSES).map((op) => {
     const place = placeOf(op);
     return place && placeWords(place);
   });
   const isPlaced = places.some((place) => place !== undefined);
   return html`<div class="scroll"><table><thead><tr><th>Asked</th><th>Answered</th><th>Process</th><th>Node</th><th>Operation</th><th>Answer</th>${isPlaced ? html`<th>In the log</th>` : undefined}<th></th></tr></thead><tbody>
-${witness.slice(0, MOST_WITNESSES).map((op, i) => {
+${operations.slice(0, MOST_WITNESSES).map((op, i) => {
   const watch = checker === "watch" ? watchWords(history, anomaly, op) : undefined;
   const asked =
     watch === undefined
-      ? `${op.key === undefined ? "" : ` ${shortened(op.key, 80)}`}${op.input === null ? "" : ` ${shown(op.input, 120)}`}`
+      ? `${op.key === undefined ? "" : ` ${shortened(op.key, 80)}`}${op.input === null ? "" : ` ${shown(op.input, 300)}`}`
       : ` ${shortened(watch.asked.join("; "), 400)}`;
   const answer =
     watch === undefined
       ? op.type === "ok"
-        ? shown(op.output, 160, anomaly.explanation)
+        ? shown(op.output, 300, anomaly.explanation)
         : `${op.type}: ${shortened(op.error, 160)}`
       : watch.told.map((line) => html`<div>${shortened(line, 200)}</div>`);
   return html`<tr><td class="num">${at(op.invokeTime)}</td><td class="num">${Number.isFinite(op.completeTime) ? at(op.completeTime) : "never"}</td><td>${op.process}</td><td>${op.node ?? ""}</td>

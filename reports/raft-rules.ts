@@ -43,7 +43,8 @@ const rules: { readonly [name: string]: Rule } = {
   },
   "log-matching": {
     demands: "logs that have an entry of the same term at the same place must be the same up to there",
-    otherwise: "Nobody would notice a difference further back, and nodes could apply different entries.",
+    otherwise:
+      "Otherwise nobody would notice a difference further back, and nodes could apply different entries.",
   },
   "log-terms-monotone": {
     demands: "terms must never decrease along a log",
@@ -89,11 +90,11 @@ const rules: { readonly [name: string]: Rule } = {
   },
   "equal-state": {
     demands: "nodes that applied the same entries must hold the same data",
-    otherwise: "What a client is told would depend on the node that it asks.",
+    otherwise: "Otherwise what a client is told would depend on the node that it asks.",
   },
   "equal-configuration": {
     demands: "nodes that applied the same entries must agree on who the members are",
-    otherwise: "They would count different majorities, which could decide different things.",
+    otherwise: "Otherwise they would count different majorities, which could decide different things.",
   },
   "quorums-intersect": {
     demands: "any two majorities must share a node, also while the membership changes",

@@ -42,7 +42,7 @@ describe("the moment in which a rule of raft broke", () => {
       "It was seen at 2.000 s, when n1 became leader of term 2.",
     );
     const voted = event(3, "n2", "vote-granted", { term: 3, to: 3, pre: false });
-    expect(told([leads, voted], [3, "n2", 3], { name: "vote-up-to-date" })).toBe(
+    expect(told([leads, voted], [3, "n2", 3], { name: "vote-up-to-date" })).toContain(
       "It was seen at 3.000 s, when n2 gave its vote of term 3 to n3.",
     );
   });
@@ -60,21 +60,28 @@ describe("the moment in which a rule of raft broke", () => {
   });
 
   it("is told with what became of a vote that a node had sent word of and forgot", () => {
-    const votes = [message("n2", "n1", "yes, term 2", 1), message("n2", "n3", "I would, term 3", 1.1)];
+    const votes = [event(1, "n2", "vote-sent", { term: 2, to: "n1", isOwn: false })];
     const vote = { term: 2, vote: 1 };
     const [written, synced] = [event(0.8, "n2", "written", vote), event(0.9, "n2", "synced", vote)];
-    const lost = (lostNames = 0) => event(2, "n2", "power-lost", { lostNames });
+    const lost = (lostNames = 0) => event(2, "n2", "power-lost", { lostNames, lostPages: 1 });
     const forgot = (trace: readonly ClusterEvent[], faults: readonly string[] = [], sent = votes) =>
-      told(trace, [3, "n2", 1], { name: "promise-survives-restart" }, sent, "safe", faults);
-    const killed = [event(2, "n2", "process-ended")];
+      told(
+        [...trace, ...sent].sort((a, b) => a.time - b.time),
+        [3, "n2", 1],
+        { name: "promise-survives-restart" },
+        [],
+        "safe",
+        faults,
+      );
+    const killed = [written, event(2, "n2", "process-ended")];
     expect(forgot(killed)).toMatch(
-      /n2 had sent "yes, term 2" to n1 at 1\.000 s\. Its process was killed at 2\.000 s.* had not written that vote down, or did not read it back\.$/,
+      /At 1\.000 s n2 had sent its vote of term 2 to n1\. Its process was killed at 2\.000 s.* or did not read it back\.$/,
     );
     expect(forgot(killed, ["disk-error"])).not.toContain("killed");
-    expect(forgot(killed, [], votes.slice(1))).not.toContain("killed");
+    expect(forgot(killed, [], [])).not.toContain("killed");
     expect(forgot([written, lost()])).toContain("still being written to its disk (since 0.800 s)");
     expect(forgot([written, synced, lost(1)])).toContain("but not the directory with the file's name");
-    expect(forgot([written, synced, lost()])).toMatch(/had been durable on its disk since 0\.900 s\.$/);
+    expect(forgot([written, synced, lost()])).toContain("its write for that had been synced at 0.900 s");
   });
 
   it("is told with where another entry was read from, if the node has just begun", () => {
@@ -93,7 +100,7 @@ describe("the moment in which a rule of raft broke", () => {
     const matching = (what: string) =>
       told(trace, [5, "n2", 2, 8], { name: "log-matching" }, [message("n1", "n2", what, 4.9, 5)]);
     expect(matching("append 8..9, term 2")).toMatch(
-      /n2 took that entry from n1, .* Its own entry 7 had been written by n3 as leader of term 1\.$/,
+      /n2 took that entry from n1, .* Its own entry 7 had been written by n3 as leader of term 1, /,
     );
     expect(matching("append 80, term 2")).not.toContain("took that entry");
   });
@@ -118,7 +125,7 @@ describe("the moment in which a rule of raft broke", () => {
       "It was seen at 5.000 s on n2, in term 2, led by n1.",
     );
     expect(told([leads], [5, "n2", 1], { name: "log-matching" })).toBe(
-      "It was seen at 5.000 s on n2, in term 1. By 5.000 s n1 had been elected for term 2, at 2.000 s.",
+      "It was seen at 5.000 s on n2, in term 1. n1 had been elected for term 2 before, at 2.000 s.",
     );
   });
 
@@ -183,9 +190,11 @@ describe("the moment in which a rule of raft broke", () => {
 
   it("says of a read that it was answered by a lease", () => {
     const stale = { name: "read-linearizable" };
-    expect(told([leads], [5, "n1", 2], stale, [], "lease")).toMatch(/not to elect another\.$/);
-    expect(told([leads], [5, "n1", 2], stale)).not.toContain("by a lease");
-    expect(told([leads], [5, "n2", 2], stale, [], "lease")).not.toContain("by a lease");
+    expect(told([leads], [5, "n1", 2], stale, [], "lease")).toMatch(
+      /by its lease, .* not to elect another\.$/,
+    );
+    expect(told([leads], [5, "n1", 2], stale)).not.toContain("by its lease");
+    expect(told([leads], [5, "n2", 2], stale, [], "lease")).not.toContain("by its lease");
     const handover = event(4, "n1", "transfer-started", { term: 2, to: 3 });
     expect(told([leads, handover], [5, "n1", 2], stale, [], "lease")).toContain(
       "But at 4.000 s n1 had begun to hand over its office",
@@ -201,7 +210,9 @@ describe("the moment in which a rule of raft broke", () => {
         [message("clients", "n1", "range", 4.9, arrived)],
         readMode,
       );
-    expect(stale(5)).toContain("The read had reached n1 in that very moment, at 5.000 s: it asked nobody");
+    expect(stale(5)).toContain(
+      "The read, sent at 4.900 s, had reached n1 in that very moment, at 5.000 s: it asked nobody",
+    );
     expect(stale(4.95)).not.toContain("asked nobody");
     expect(stale(5, "lease")).not.toContain("asked nobody");
   });
@@ -210,7 +221,7 @@ describe("the moment in which a rule of raft broke", () => {
     const safety = { name: "state-machine-safety", written: 3, committed: 2 };
     const other = event(3, "n3", "become-leader", { term: 3 });
     expect(told([leads, other], [5, "n3", 3], safety)).toContain(
-      "n3 had written that entry as leader of term 3. The other one is of n1, leader of term 2 since 2.000 s.",
+      "n3 had written the entry of term 3, as the leader of that term. The other one is of n1, leader of term 2 since 2.000 s.",
     );
     const done = event(4, "n2", "carried-out", { index: 9, term: 2 });
     expect(told([leads, other, done], [5, "n3", 3, 9], safety)).toContain(
@@ -232,7 +243,7 @@ describe("the moment in which a rule of raft broke", () => {
 
   it("says whether a node that forgot something had been restarted", () => {
     expect(told([start, leads], [5, "n1", 2], { name: "vote-kept" })).toContain(
-      "n1 had not been restarted before.",
+      "n1 had never been restarted",
     );
     expect(told([start, leads], [5, "n1", 2], { name: "commit-durable" })).not.toContain("restarted");
     const again = event(4, "n1", "process-started");
@@ -312,7 +323,7 @@ describe("an entry that was committed too early", () => {
     );
     // Whoever is elected by its own vote alone takes one for a majority.
     const alone = early(trace, sent());
-    expect(alone).toContain("no vote but its own, too");
+    expect(alone).toContain("took one of 3 nodes for a majority");
     expect(alone).not.toContain("had sent it");
     const own = { first: 11, last: 11, of: 4 };
     const writing = [...trace, event(5.5, "n1", "written", own)];
@@ -330,8 +341,8 @@ describe("an entry that was committed too early", () => {
   it("may have had to wait for the first of its leader's own term", () => {
     const own = { first: 12, last: 12, of: 4 };
     const writing = [...trace, event(5.5, "n1", "written", own)];
-    expect(told(writing, [6, "n1", 4, 11], old)).toContain(
-      "Entry 12, its first of term 4, could not be committed yet: n1 was still writing it to its own disk, since 5.500 s.",
+    expect(told(writing, [6, "n1", 4, 11], old)).toMatch(
+      /Entry 12, its first of term 4, .* n1 was still writing it to its own disk, since 5\.500 s/,
     );
     const durable = [...writing, event(5.8, "n1", "synced", own)];
     expect(told(durable, [6, "n1", 4, 11], old)).not.toContain("Entry 12");

@@ -3,7 +3,7 @@ import type { Anomaly } from "../src/checker.ts";
 import { type Fields, fields } from "../src/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
-import { answered, arrival, confirmations, entries, memberName, votersOf } from "./breaches.ts";
+import { answered, arrival, confirmations, entries, isOfTerm, memberName, votersOf } from "./breaches.ts";
 import { hasCommitted, tellLease } from "./client-story.ts";
 import { copyOf, tellForgottenVote, tellUnreadable, tellUnsynced } from "./disk-story.ts";
 import { lostBy } from "./fault-words.ts";
@@ -91,7 +91,10 @@ export function tellReasons(
 ): string[] {
   const moment = momentOf(evidence);
   if (moment === undefined) return [];
-  const isByMessage = !STATES.has(anomaly.name) && anomaly.name !== "read-linearizable";
+  const isByMessage =
+    !STATES.has(anomaly.name) &&
+    anomaly.name !== "read-linearizable" &&
+    twoAuthors(scene, moment).length === 0;
   const cause = isByMessage ? arrival(run.messages, moment.node, moment.time) : undefined;
   return [
     ...(cause === undefined ? [] : [`That was when ${cause}.`]),
@@ -121,16 +124,19 @@ function reasons(
   about = "",
 ): string[] {
   const { node, time } = moment;
+  const unreadable = tellUnreadable(run, node, time);
   return [
     ...restarts(run, moment, name),
     ...(name === "acknowledge-durable"
-      ? [...(recut(run, moment) ?? tellUnsynced(run, moment)), ...alike(run, moment)]
+      ? [...(recut(run, moment) ?? tellUnsynced(run, moment)), ...alike(run, moment), ...alone(scene, moment)]
       : []),
     ...(name === "promise-survives-restart" && !isDamaging(run) ? tellForgottenVote(run, node, time) : []),
-    ...(name === "log-matching" ? [...reread(run, moment), ...mismatched(run, scene, moment)] : []),
+    ...(name === "log-matching"
+      ? [...twoAuthors(scene, moment), ...reread(run, moment), ...mismatched(run, scene, moment)]
+      : []),
     ...(name === "log-terms-monotone" ? returned(run, moment) : []),
     ...(name === "durable-survives-restart"
-      ? [...promised(run, moment), ...tellUnreadable(run, node, time), ...outages(run, moment)]
+      ? [...promised(run, moment), ...(unreadable.length > 0 ? unreadable : outages(run, moment))]
       : []),
     ...(name === "leader-completeness" ? tellLoss(run, moment) : []),
     ...(name === "state-machine-safety" ? unconfirmed(run, moment) : []),
@@ -139,7 +145,8 @@ function reasons(
     ...(name === "read-linearizable"
       ? [...unasked(run, moment), ...beforeOwnCommit(run, scene, moment)]
       : []),
-    ...newerLeader(scene, moment),
+    ...(name.endsWith("-survives-restart") || STATES.has(name) ? [] : newerLeader(scene, moment)),
+    ...(name === "read-linearizable" && about === "" ? harmless(run, moment) : []),
     ...(name === "read-linearizable" && about === "" && run.plan.raftkv.readMode === "lease"
       ? byLease(run, scene, moment)
       : []),
@@ -156,10 +163,20 @@ function where(
   { time, node, term }: Moment,
   rule: string,
 ): string {
-  const step = trace.findLast((event) => event.time === time && event.node === node && event.kind in STEPS);
+  // What had been held up arrives all at once, and then a node takes many steps in one moment.
+  const isBurst = messages.filter(({ to, arrived }) => to === node && arrived === time).length > 1;
+  const step = trace.findLast(
+    (event) =>
+      event.time === time &&
+      event.node === node &&
+      event.kind in STEPS &&
+      (!isBurst || event.kind === "become-leader"),
+  );
   const cause = STATES.has(rule) ? undefined : arrival(messages, node, time);
   if (step !== undefined)
     return `, when ${node} ${STEPS[step.kind]?.(step, nodes)}${cause === undefined ? "" : `, as ${cause}`}`;
+  if (trace.some((event) => event.time === time && event.node === node && event.kind === "recovered"))
+    return `, when ${node} had been started again and had read its disk`;
   const on = cause === undefined ? "" : `, when ${cause}`;
   const leaders = reigns.filter((reign) => reign.term === term && reign.from <= time && reign.until >= time);
   const own = leaders.find((reign) => reign.node === node);
@@ -177,7 +194,7 @@ function restarts({ trace }: Seen, { time, node }: Moment, rule: string): string
   if (last === undefined || !MEMORIES.has(rule)) return [];
   return [
     starts.length === 1
-      ? `${node} had not been restarted before.`
+      ? `${node} had never been restarted, so no disk is to blame: that happened in its memory.`
       : `${node} had been started again at ${at(last.time)}.`,
   ];
 }
@@ -192,6 +209,16 @@ function isDamaging({ plan }: Watched): boolean {
   return plan.faults.some((fault) => DAMAGING.has(fault));
 }
 
+/** Of a leader that is not the only one of its term. */
+function twoAuthors({ reigns }: Stage, { node, term, time }: Moment): string[] {
+  const leaders = reigns
+    .filter((reign) => reign.term === term && reign.from <= time)
+    .map((reign) => reign.node);
+  return leaders.length > 1 && leaders.includes(node)
+    ? [`As leaders of term ${term}, ${listed(leaders)} each wrote entries of their own.`]
+    : [];
+}
+
 /** An entry that differs may be what a node read back from its disk. */
 function reread({ trace }: Seen, { time, node, index }: Moment): string[] {
   // It says nothing until it has read its log.
@@ -203,7 +230,7 @@ function reread({ trace }: Seen, { time, node, index }: Moment): string[] {
   const copy = copyOf({ trace }, node, index, end.time);
   const half =
     copy !== undefined && copy.synced === undefined
-      ? `. It had begun to write entry ${index} at ${at(copy.written)}, and not finished: of such an entry only a part may be on the disk: it has to be dropped, but ${node} kept it`
+      ? `. It had begun to write entry ${index} at ${at(copy.written)}, and not finished: of such an entry only a part may be on the disk. That is what its checksum is for: it has to be found damaged and dropped, but ${node} kept it`
       : "";
   return [
     `${node} had just been started again, and read back what the loss of its power at ${at(end.time)} had left of its log${half}.`,
@@ -262,7 +289,7 @@ function returned(run: Pick<Seen, "trace">, { time, node, index }: Moment): stri
       detail.last === index - 1,
   );
   const found = isReplaced
-    ? ` The new entry ${index - 1}, which it had written in the place of what it cut off, was there after the restart: so what it had written was not lost, but its log was read back wrongly. An entry that is written again replaces all from there on.`
+    ? ` The new entry ${index - 1}, which it had written in the place of what it cut off, was there after the restart: so what it had written was not lost, but its log was read back wrongly. When a log is read, an entry that was written again must replace all from there on.`
     : "";
   return [
     `${node} had cut ${entries(cut)} off its log at ${at(cut.time)}; after the restart entry ${index} was back.${found}`,
@@ -281,10 +308,20 @@ function tellLoss(run: Pick<Seen, "trace">, moment: Moment): string[] {
 function recut(run: Seen, moment: Moment): string[] | undefined {
   const { node, index, time } = moment;
   const cut = cutOf(run, moment);
-  if (cut === undefined || copyOf(run, node, index, time) !== undefined) return undefined;
+  // What a leader of a later term had it cut off was another entry.
+  if (cut === undefined || (copyOf(run, node, index, time) !== undefined && !isOfTerm(run.trace, cut)))
+    return undefined;
   return [
-    `${node} had had entry ${index}, but had cut ${entries(cut)} off its log at ${at(cut.time)}, and had not written that one anew.`,
+    `${node} had had entry ${index}, but had cut ${entries(cut)} off its log at ${at(cut.time)}, and had not made it durable anew. Its acknowledgement of that entry stood all the same.`,
   ];
+}
+
+function alone({ nodes }: Stage, { node }: Moment): string[] {
+  return nodes.length > 1
+    ? []
+    : [
+        `${node} is the only member: what it counts is committed at once, and can be confirmed though it is on no disk.`,
+      ];
 }
 
 /** That a follower, too, spoke of having an entry that was not on its disk yet. */
@@ -299,7 +336,7 @@ function alike({ trace, messages }: Seen, { node }: Moment): string[] {
   return word === undefined
     ? []
     : [
-        `Other nodes did the same: at ${at(word.sent)} ${word.from} told ${word.to} of having entry ${word.index}, which was still being written to its disk.`,
+        `It is not a matter of one node or role: at ${at(word.sent)} ${word.from} told ${word.to} of having entry ${word.index}, which was still being written to its disk.`,
       ];
 }
 
@@ -312,7 +349,7 @@ function mismatched({ trace, messages }: Seen, { reigns }: Stage, { node, time, 
   return append === undefined
     ? []
     : [
-        `${node} took that entry from ${append.from}, though the one before it was another in its own log: a follower has to refuse what does not follow on from what it has.${ownBefore(trace, reigns, { node, index, time })}`,
+        `${node} took that entry from ${append.from}, though its own entry ${index - 1} has another term than the leader's: a follower has to compare the term of the previous entry, and refuse if it differs.${ownBefore(trace, reigns, { node, index, time })}`,
       ];
 }
 
@@ -329,7 +366,7 @@ function ownBefore(
   const reign = reigns.find(({ term }) => term === last?.detail.of);
   return reign === undefined
     ? ""
-    : ` Its own entry ${index - 1} had been written by ${reign.node === node ? "itself" : reign.node} as leader of term ${reign.term}.`;
+    : ` Its own entry ${index - 1} had been written by ${reign.node === node ? "itself" : reign.node} as leader of term ${reign.term}, and a later leader had put another in its place.`;
 }
 
 /** A follower that took its own entry for committed on the word of a leader that had never compared it with its own. */
@@ -346,7 +383,7 @@ function unconfirmed({ messages }: Seen, { node, time, index }: Moment): string[
   return isKnown
     ? []
     : [
-        `A heartbeat of ${word.from} had just told ${node} that all up to entry ${committed} is committed: in the log of ${word.from}. ${node} had another entry ${index}, and had never confirmed to ${word.from} in that term that the two agree there: it must take for committed only what is known to be the same.`,
+        `A heartbeat of ${word.from} had just told ${node} that all up to entry ${committed} is committed, which was true of the leader's own log. But ${node} had another entry ${index}, and had never confirmed to ${word.from} in that term that the two agree there: it must take for committed only what is known to be the same. Either the heartbeat must name no more than its receiver has confirmed, or the follower must not believe more.`,
       ];
 }
 
@@ -354,20 +391,20 @@ function unconfirmed({ messages }: Seen, { node, time, index }: Moment): string[
 function byLease(run: Watched, { nodes, reigns }: Stage, { time, node, term }: Moment): string[] {
   if (!reigns.some((reign) => reign.node === node && reign.term === term && reign.from <= time)) return [];
   return [
-    `${node} answered reads by a lease: for as long as a majority had promised not to elect another.`,
+    `${node} answered the read by its lease, without asking anybody: a leader may do so only for as long as a majority has promised not to elect another.`,
     ...tellLease(run, nodes, { node, term }, time),
   ];
 }
 
 /** That a node took a read for confirmed in the moment in which it came. */
 function unasked({ messages, plan }: Watched, { time, node }: Moment): string[] {
-  const isNew = messages.some(
+  const read = messages.find(
     ({ from, to, what, arrived }) =>
       from === "clients" && to === node && what === "range" && arrived === time,
   );
-  return isNew && plan.raftkv.readMode === "safe"
+  return read !== undefined && plan.raftkv.readMode === "safe"
     ? [
-        `The read had reached ${node} in that very moment, at ${at(time)}: it asked nobody whether it still led, though a majority has to confirm that first.`,
+        `The read, sent at ${at(read.sent)}, had reached ${node} in that very moment, at ${at(time)}: it asked nobody whether it still led, though a majority has to confirm that first.`,
       ]
     : [];
 }
@@ -386,16 +423,28 @@ function beforeOwnCommit(
       ];
 }
 
+/** Why no client noticed that a read was answered from an old state. */
+function harmless({ trace }: Seen, { node, time }: Moment): string[] {
+  const done = trace.filter((event) => event.kind === "carried-out" && event.time <= time);
+  const reached = Number(done.findLast((event) => event.node === node)?.detail.index);
+  const missed = done.filter(({ detail }) => Number(detail.index) > reached);
+  return missed.length > 0 && missed.every(({ detail }) => detail.did === "nothing")
+    ? [
+        `All that ${node} missed was the empty entry with which a new leader begins, so its answer happened to be right.`,
+      ]
+    : [];
+}
+
 function newerLeader({ reigns }: Stage, { time, term }: Moment): string[] {
   const newer = reigns.findLast((reign) => reign.term > term && reign.from <= time);
   return newer === undefined
     ? []
-    : [`By ${at(time)} ${newer.node} had been elected for term ${newer.term}, at ${at(newer.from)}.`];
+    : [`${newer.node} had been elected for term ${newer.term} before, at ${at(newer.from)}.`];
 }
 
 /** What came of a vote. */
-function elected({ trace }: Seen, { nodes, reigns }: Stage, { node, time, term, index }: Moment): string[] {
-  const reign = reigns.find((each) => each.term === term && each.from >= time);
+function elected({ trace }: Seen, { nodes, reigns }: Stage, { node, term, index }: Moment): string[] {
+  const reign = reigns.find((each) => each.term === term);
   const vote = trace.find(
     (event) =>
       event.kind === "vote-granted" &&
@@ -403,16 +452,21 @@ function elected({ trace }: Seen, { nodes, reigns }: Stage, { node, time, term, 
       event.detail.term === term &&
       event.detail.pre !== true,
   );
-  return reign === undefined || nodes[Number(vote?.detail.to) - 1] !== reign.node
-    ? []
+  if (vote === undefined) return [];
+  const granted = `${node} had granted that vote at ${at(vote.time)}, where it had to compare the two logs and refuse; it is seen when the answer leaves.`;
+  return reign === undefined || nodes[Number(vote.detail.to) - 1] !== reign.node
+    ? [granted]
     : [
+        granted,
         `${reign.node} became leader of term ${term} at ${at(reign.from)}, without entry ${index} of the voter's log.`,
       ];
 }
 
 /** Who had elected each of the leaders of one term. */
-function voters({ trace }: Seen, { nodes, reigns }: Stage, { time, term }: Moment): string[] {
+function voters({ trace, messages }: Seen, { nodes, reigns }: Stage, { time, term }: Moment): string[] {
   const leaders = reigns.filter((reign) => reign.term === term && reign.from <= time);
+  // Of two leaders, a breach tells which votes had arrived, where messages are known.
+  if (messages.length > 0 && leaders.length > 1) return [];
   return [...new Set(leaders.map(({ node }) => node))].flatMap((leader) => {
     const others = votersOf(trace, nodes, { node: leader, term }, time);
     return others === undefined
@@ -442,10 +496,10 @@ function rival(
 function author(run: Pick<Seen, "trace">, { reigns }: Stage, moment: Moment, rule: string): string[] {
   const { node, term, index, written } = moment;
   const reign = reigns.find((each) => each.term === written);
-  if (reign === undefined) return [];
+  if (reign === undefined || rule === "durable-survives-restart") return [];
   if (rule !== "commit-own-term")
     return [
-      `${reign.node} had written that entry as leader of term ${written}.`,
+      `${reign.node} had written the entry of term ${written}, as the leader of that term.`,
       ...rival(run, reigns, moment),
     ];
   return [
@@ -457,7 +511,7 @@ function author(run: Pick<Seen, "trace">, { reigns }: Stage, moment: Moment, rul
 function learners(explanation: string): string[] {
   return [...explanation.matchAll(/non-voter (n\d+(?: \(member \d+\))?)/g)].map(
     ([, holder]) =>
-      `${holder} was no voter then, but a learner: that it has the entry counts for no majority.`,
+      `${holder} was no voter then, but a learner: its copy must not count towards a majority, yet the leader counted it.`,
   );
 }
 
@@ -487,16 +541,16 @@ function holders(
   const copy = copyOf({ trace }, node, index, time);
   const own =
     copy !== undefined && copy.synced === undefined
-      ? ` ${node} itself was still writing it to its own disk, since ${at(copy.written)}: its copy must not count before that is done.`
-      : "";
+      ? ` ${node} itself was still writing it to its own disk, since ${at(copy.written)}: its copy must not count before that is done, yet it counted itself.`
+      : copy === undefined && trace.some(({ kind }) => kind === "written")
+        ? ` ${node} itself had it in memory only, and had not begun to write it to its own disk: its copy must not count before it is durable, yet it counted itself.`
+        : "";
   const sent = messages.filter(
     ({ from, what, sent: when }) => from === node && when <= time && covers(what, index, term),
   );
   const isAlone =
     nodes.length === 0 && all.length > 1 && answered(messages, reign, "yes", reign.from).length === 0;
-  const elected = isAlone
-    ? ` It had become leader with no vote but its own, too: one of ${all.length} nodes is no majority, neither of votes nor of copies.`
-    : "";
+  const elected = isAlone ? ` It took one of ${all.length} nodes for a majority, of copies as of votes.` : "";
   const hasty =
     nodes.length === 0 && sent.length > 0 && !isAlone
       ? ` ${node} had sent it to ${listed([...new Set(sent.map(({ to }) => to))].sort())} at ${at(Math.max(...sent.map((each) => each.sent)))}, and nobody had answered yet: to have sent it must not count.`
@@ -521,6 +575,6 @@ function tooEarly({ trace }: Seen, { node, term, index, time }: Moment): string[
   const copy = copyOf({ trace }, node, own, time);
   if (copy === undefined || copy.synced !== undefined) return [];
   return [
-    `Entry ${own}, its first of term ${term}, could not be committed yet: ${node} was still writing it to its own disk, since ${at(copy.written)}. Entry ${index} had to wait for that.`,
+    `Entry ${own}, its first of term ${term}, was not committed yet: too few had confirmed it, and ${node} was still writing it to its own disk, since ${at(copy.written)}. Entry ${index} had to wait for that.`,
   ];
 }

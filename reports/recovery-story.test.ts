@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ClusterEvent } from "../src/cluster.ts";
+import { parsePlan } from "../src/plan.ts";
 import type { MessageRecord } from "../src/result.ts";
 import { reigns } from "./leadership.ts";
 import { tellRecovery } from "./recovery-story.ts";
@@ -12,7 +13,13 @@ function message(from: string, to: string, what: string, sent: number, isLost = 
 /** Healed at 10 s, given up at 60 s. */
 function told(trace: readonly ClusterEvent[], messages: readonly MessageRecord[] = []): string {
   const scene = { nodes: ["n1", "n2", "n3"], reigns: reigns({ trace, messages: [] }, [], 60e9) };
-  return tellRecovery({ trace, messages }, scene, { core: ["n1", "n2"] }, 10e9, 60e9).join(" ");
+  return tellRecovery(
+    { trace, messages, plan: parsePlan({ raftkv: { maxInflightMessages: 3 } }) },
+    scene,
+    { core: ["n1", "n2"] },
+    10e9,
+    60e9,
+  ).join(" ");
 }
 
 const leads = event(1, "n1", "become-leader", { term: 2 });
@@ -55,6 +62,48 @@ describe("a cluster that was healed and took no writes", () => {
     ];
     expect(told([leads, ...at(6)])).toContain("carried out up to entry 9, but by n2 only up to entry 6");
     expect(told([leads, ...at(7)])).not.toContain("carried out");
+  });
+
+  it("has come as far as it had before the heal, and no further than when it was given up", () => {
+    const done = (seconds: number, node: string) => event(seconds, node, "carried-out", { index: 9 });
+    expect(told([leads, done(5, "n1"), done(61, "n2")])).toContain("up to entry 9, but by n2 not at all");
+    expect(told([leads, done(5, "n2"), done(50, "n1")])).not.toContain("carried out");
+  });
+
+  it("may have a node that stayed down, which is not said to be behind", () => {
+    const trace = [leads, event(11, "n1", "carried-out", { index: 9 }), event(12, "n2", "crash")];
+    expect(told(trace)).toMatch(/n2 was not running: .* 12\.000 s/);
+    expect(told(trace)).not.toContain("carried out");
+    expect(told([...trace, event(13, "n2", "process-started")])).not.toContain("not running");
+    expect(told([leads, event(12, "n3", "crash")])).not.toContain("not running");
+  });
+
+  it("may have a follower that lacks to the end what it had confirmed", () => {
+    const refuses = (index: number, sent: number) =>
+      told(
+        [leads],
+        [
+          message("n2", "n1", "has 7, term 2", 5),
+          message("n2", "n1", `refuses ${index}, term 2`, sent),
+          ...followers,
+        ],
+      );
+    expect(refuses(7, 59)).toContain("n2 had confirmed entry 7 to n1, but did not have it any more");
+    for (const other of [refuses(8, 59), refuses(7, 20)]) expect(other).not.toContain("had confirmed");
+  });
+
+  it("may have a leader that waits for ever with a full window", () => {
+    const tell = (confirmed: number, sent: number) =>
+      told(
+        [leads],
+        [
+          ...[7, 8, 9].map((index) => message("n1", "n2", `append ${index}, term 2`, sent)),
+          message("n2", "n1", `has ${confirmed}, term 2`, sent),
+          ...followers,
+        ],
+      );
+    expect(tell(6, 8)).toContain("from n2 of no entry after 6, and its window of 3 appends");
+    for (const other of [tell(7, 8), tell(6, 55)]) expect(other).not.toContain("window");
   });
 
   it("may have got one after others", () => {
@@ -123,10 +172,10 @@ describe("a leader that refused proposals", () => {
 
     it("tells since when, and what was lost", () => {
       expect(told([...begun, dropped(11, "transferring")], [call(true)])).toContain(
-        "At 5.000 s n1 had begun to hand over its office to n3. The message that tells n3 to stand for election was lost, and the handover was neither completed nor given up. Because of that, n1 refused 1 proposal at 11.000 s.",
+        "At 5.000 s n1 had begun to hand over its office to n3. The message that tells n3 to stand for election was lost, and the handover was neither completed nor given up: a leader takes no proposals during one, and has to give it up after an election timeout. Because of that, n1 refused 1 proposal at 11.000 s.",
       );
       expect(told([...begun, dropped(11, "transferring")], [call(false)])).toMatch(
-        /to n3\. The handover was neither completed nor given up\. Because/,
+        /to n3\. The handover was neither completed nor given up: .*\. Because/,
       );
     });
 

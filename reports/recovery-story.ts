@@ -2,7 +2,7 @@
 import { fields, strings } from "../src/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
-import { memberName } from "./breaches.ts";
+import { confirmations, memberName } from "./breaches.ts";
 import type { Reign } from "./leadership.ts";
 import type { Scene } from "./scene.ts";
 import { at, counted, listed } from "./wording.ts";
@@ -43,7 +43,7 @@ const VOTE_REFUSALS: { readonly [kind: string]: string } = {
 
 /** `outcome` is what the nemesis was told when it gave up: which nodes had been healed. */
 export function tellRecovery(
-  run: Pick<FinishedRun, "trace" | "messages">,
+  run: Pick<FinishedRun, "trace" | "messages" | "plan">,
   scene: Stage,
   outcome: Json,
   from: Nanos,
@@ -53,25 +53,46 @@ export function tellRecovery(
   const healed = strings(core ?? nodes);
   const events = run.trace.filter(({ time, node }) => time >= from && time <= until && healed.includes(node));
   const wait = { from, until, healed, events };
-  return [...whoLed(run, scene, wait), ...behind(wait), ...refusals(run, scene, wait)];
+  return [...whoLed(run, scene, wait), ...behind(run, wait), ...refusals(run, scene, wait)];
 }
 
+const LIFE: ReadonlySet<string> = new Set(["process-started", "exit", "crash"]);
+
 /** That some got on in the log and others did not: who is asked something can answer only with what it has. */
-function behind({ healed, events }: Wait): string[] {
+function behind({ trace }: Pick<FinishedRun, "trace">, { healed, until }: Wait): string[] {
   const reached = new Map<NodeId, number>(healed.map((node) => [node, 0]));
-  for (const { kind, node, detail } of events)
-    if (kind === "carried-out" || kind === "restored")
-      reached.set(node, Math.max(reached.get(node) ?? 0, Number(detail.index)));
+  for (const { kind, node, time, detail } of trace)
+    if ((kind === "carried-out" || kind === "restored") && time <= until && reached.has(node))
+      reached.set(node, Number(detail.index));
   const last = Math.max(...reached.values());
-  const late = healed.filter((node) => Number(reached.get(node)) < last - NEAR);
-  if (late.length === 0 || late.length === healed.length) return [];
-  const told = late.map((node) => `${node} only up to entry ${reached.get(node)}`);
+  const down = healed.flatMap((node) => {
+    const end = trace.findLast((event) => event.node === node && event.time <= until && LIFE.has(event.kind));
+    return end === undefined || end.kind === "process-started" ? [] : end;
+  });
+  const late = healed.filter(
+    (node) => Number(reached.get(node)) < last - NEAR && !down.some((end) => end.node === node),
+  );
+  const told = late.map(
+    (node) => `${node} ${reached.get(node) === 0 ? "not at all" : `only up to entry ${reached.get(node)}`}`,
+  );
   return [
-    `At the end the log had been carried out up to entry ${last}, but by ${listed(told)}: what was asked there since was not answered.`,
+    ...down.map(
+      ({ node, time }) =>
+        `${node} was not running: it had ended by itself, last at ${at(time)}, and stayed down.`,
+    ),
+    ...(late.length === 0
+      ? []
+      : [
+          `At the end the log had been carried out up to entry ${last}, but by ${listed(told)}: a node confirms a write only when it has carried it out itself.`,
+        ]),
   ];
 }
 
-function whoLed({ messages }: Pick<FinishedRun, "messages">, { reigns }: Stage, wait: Wait): string[] {
+function whoLed(
+  { messages, plan }: Pick<FinishedRun, "messages" | "plan">,
+  { reigns }: Stage,
+  wait: Wait,
+): string[] {
   const { from, until, healed } = wait;
   const led = reigns.filter(
     (reign) => healed.includes(reign.node) && reign.from <= until && reign.until > from,
@@ -97,6 +118,36 @@ function whoLed({ messages }: Pick<FinishedRun, "messages">, { reigns }: Stage, 
     ...changes,
     `There was a leader: ${node} led term ${term} ${since}${obeyed}.`,
     ...(unequal.length > 0 ? unequal : silenced(messages, node, followers, wait)),
+    ...followers.flatMap((follower) => stuck({ messages, plan }, last, follower, until)),
+  ];
+}
+
+/** Why a follower gets no further: it lacks what it has confirmed, or the leader has as many appends under way as it may. */
+function stuck(
+  { messages, plan }: Pick<FinishedRun, "messages" | "plan">,
+  { node: leader, term }: Reign,
+  follower: NodeId,
+  until: Nanos,
+): string[] {
+  const known = confirmations(messages)
+    .filter((word) => word.from === follower && word.term === term && word.arrived !== null)
+    .reduce((most, { index }) => Math.max(most, index), 0);
+  const refusals = messages.filter(
+    ({ from, what }) => from === follower && what === `refuses ${known}, term ${term}`,
+  );
+  if (refusals.some(({ sent }) => sent > until - SILENT))
+    return [
+      `${follower} had confirmed entry ${known} to ${leader}, but did not have it any more: ${counted(refusals.length, "time")}, to the end, it refused what was to follow on from there. A leader never sends again what a follower has confirmed.`,
+    ];
+  const appends = messages.filter(
+    ({ from, to, what }) =>
+      from === leader && to === follower && new RegExp(`^append .*, term ${term}$`).test(what),
+  );
+  const open = appends.filter(({ what }) => Number(/(\d+), term/.exec(what)?.[1]) > known);
+  const most = plan.raftkv.maxInflightMessages;
+  if (open.length < most || appends.some(({ sent }) => sent > until - SILENT)) return [];
+  return [
+    `${leader} had heard from ${follower} of no entry after ${known}, and its window of ${counted(most, "append")} that may be unconfirmed at a time was full. It waited for ever: when a follower answers heartbeats, a leader has to try again, since an append or its answer may have been lost.`,
   ];
 }
 
@@ -222,7 +273,11 @@ function handover(
   );
   return [
     `At ${at(begun.time)} ${begun.node} had begun to hand over its office to ${to}.`,
-    ...(ended ? [] : [`${lost} handover was neither completed nor given up.`]),
+    ...(ended
+      ? []
+      : [
+          `${lost} handover was neither completed nor given up: a leader takes no proposals during one, and has to give it up after an election timeout.`,
+        ]),
   ];
 }
 

@@ -59,7 +59,7 @@ function told(
 describe("an act that was allowed without a right", () => {
   const enrolled = changes.slice(0, 2);
   const allowed = { access: "read", allowed: true } as const;
-  const knew = "it knew that the right was missing";
+  const knew = "it was not behind, so the mistake is in how it checked this request";
 
   it("was so by a node that knew better", () => {
     const found = told(enrolled, allowed, 2);

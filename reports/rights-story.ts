@@ -46,7 +46,7 @@ function tellConsent(
   if (place === undefined || last === 0 || reached < last || isRestored || journeys.entriesOf(act).length > 1)
     return [];
   return [
-    `When ${node} allowed it, it had carried out ${listed([...(on === undefined ? [] : [`the switch (entry ${on})`]), ...known.flatMap((operation) => placeOf(operation)?.entries.map((entry) => `${whose(operation)} (entry ${entry})`) ?? [])])}: it knew that the right was missing.`,
+    `When ${node} allowed it, it had carried out ${listed([...(on === undefined ? [] : [`the switch (entry ${on})`]), ...known.flatMap((operation) => placeOf(operation)?.entries.map((entry) => `${whose(operation)} (entry ${entry})`) ?? [])])}: it was not behind, so the mistake is in how it checked this request.`,
   ];
 }
 
@@ -61,7 +61,7 @@ function tellRefusal({ run, witness, placeOf, exchanges }: Told, act: Operation)
   const answer = exchanges.lastAnswerTo(act);
   if (entries.length === 0 && isWrite && reached < entry && answer !== undefined)
     return [
-      `${node} refused it by itself, at ${at(answer.sent)}, by the rights that it knew then: the request never came into the log. There it would have come after ${whose(grant)}, entry ${entry}, and been allowed.`,
+      `${node} refused it by itself, at ${at(answer.sent)}, by the rights that it knew then: the request never came into the log. Rights to write have to be judged there, where it would have come after ${whose(grant)}, entry ${entry}, and been allowed.`,
     ];
   if (reached < entry) return [];
   const earlier = run.history.client.filter(
@@ -74,8 +74,8 @@ function tellRefusal({ run, witness, placeOf, exchanges }: Told, act: Operation)
   const before =
     earlier.length === 0
       ? ""
-      : ` They had been looked up before, for ${listed(earlier.slice(-2).map((op) => `${whose(op)} of ${at(op.invokeTime)}`))}.`;
+      : ` They had been looked up before, for ${listed(earlier.slice(-2).map((op) => `${whose(op)} of ${at(op.invokeTime)}`))}${earlier.some((op) => op.node !== node) ? " (for a write, every node does so when it carries it out)" : ""}.`;
   return [
-    `When ${node} refused it, it had carried out ${whose(grant)}, entry ${entry}, already, so it did not lack the right: its refusal fits the rights that ${String(fields(act.input).user)} had before that.${before}`,
+    `When ${node} refused it, it had carried out ${whose(grant)}, entry ${entry}, already, so it was not behind; yet its refusal fits the rights that ${String(fields(act.input).user)} had before that.${before}`,
   ];
 }

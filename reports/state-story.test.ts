@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { ClusterEvent } from "../src/cluster.ts";
 import { parseHistory } from "../src/history/notation.ts";
 import type { Json } from "../src/history/op.ts";
-import { tellState } from "./state-story.ts";
+import { tellLoaded, tellState } from "./state-story.ts";
 
 type Detail = { readonly [field: string]: Json };
 
@@ -82,9 +82,35 @@ describe("a node that holds other data than others", () => {
     it("goes by other members than those that the snapshot names", () => {
       const members = (own: readonly string[]) =>
         told([loaded("installed", { index: 6, sent: ["n1", "n2"], members: own })]);
-      expect(members(["n1", "n2", "n3"])).toMatch(/ are n1 and n2, but those by .* were n1, n2 and n3\.$/);
-      expect(members([])).toMatch(/ were none\.$/);
+      expect(members(["n1", "n2", "n3"])).toMatch(
+        / are n1 and n2, but n2 did not take them over: .* was n1, n2 and n3\.$/,
+      );
+      expect(members([])).toContain("was still empty");
       expect(members(["n1", "n2"])).toBe("");
     });
+  });
+});
+
+describe("a snapshot without a lease", () => {
+  const granted = entry(3, "lease-grant", { lease: "70" });
+  const start = loaded("recovered", { snapshot: 5, leases: {} });
+
+  it("may be ahead of its name, if the next entry ends that lease", () => {
+    const taken = (index: number) => [
+      granted,
+      entry(6, "lease-revoke", { lease: "70" }),
+      { ...start, kind: "snapshot-begun", detail: { index } },
+      { ...start, kind: "snapshot-saved", detail: { index: 5 } },
+      start,
+    ];
+    expect(told(taken(6))).toMatch(/^Entry 6 is a lease-revoke, .* holds what that did already/);
+    expect(told(taken(5))).toContain("n2 knew of no such lease");
+  });
+
+  it("is told of the node that answered, if that is the lease in question", () => {
+    const run = { trace: [granted, start], history: parseHistory("") };
+    expect(tellLoaded(run, "n2", 9e9, "Lease 70 was gone")).toMatchObject([{ time: 8e9 }]);
+    expect(tellLoaded(run, "n2", 9e9, "Lease 71 was gone")).toEqual([]);
+    expect(tellLoaded(run, "n1", 9e9, "Lease 70 was gone")).toEqual([]);
   });
 });

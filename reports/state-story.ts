@@ -4,6 +4,7 @@ import type { Json, Nanos, NodeId } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
 import { splits } from "./journeys.ts";
 import { DELETING } from "./lease-story.ts";
+import type { Deed } from "./scene.ts";
 import { article, listed } from "./wording.ts";
 
 type Event = FinishedRun["trace"][number];
@@ -39,6 +40,19 @@ export function tellState(
   return typeof done === "string" && done !== "nothing" ? [`Entry ${index} is ${article(done)}.`] : [];
 }
 
+/** What was wrong with the snapshots that a node had gone on from by then; the last of them that `about` is about. */
+export function tellLoaded(run: Traced, node: NodeId, by: Nanos, about: string): Deed[] {
+  const [, lease] = /\blease (\d+)/i.exec(about) ?? [];
+  return run.trace
+    .filter(
+      (event) =>
+        (event.kind === "recovered" || event.kind === "installed") && event.node === node && event.time <= by,
+    )
+    .flatMap((event) => tellSnapshot(run, event, about).map((sentence) => ({ time: event.time, sentence })))
+    .filter(({ sentence }) => !sentence.includes("lease") || sentence.includes(`lease ${lease},`))
+    .slice(-1);
+}
+
 /** What a snapshot should have held, and what its node knows after it. */
 function tellSnapshot({ trace }: Traced, loaded: Event, about: string): string[] {
   const { node, time, kind, detail } = loaded;
@@ -66,7 +80,7 @@ function tellSnapshot({ trace }: Traced, loaded: Event, about: string): string[]
   const [members, sent] = [strings(detail.members), strings(detail.sent)];
   if (detail.sent !== undefined && members.join() !== sent.join())
     found.push(
-      `The members in ${which} are ${listed(sent)}, but those by which ${node} went after that were ${members.length === 0 ? "none" : listed(members)}.`,
+      `The members in ${which} are ${listed(sent)}, but ${node} did not take them over: after it, its configuration was ${members.length === 0 ? "still empty, as that of a new member is" : listed(members)}.`,
     );
   const before = trace.filter(
     (event) => event.kind === "carried-out" && event.time <= time && Number(event.detail.index) <= index,
@@ -82,9 +96,31 @@ function tellSnapshot({ trace }: Traced, loaded: Event, about: string): string[]
     found.push(
       `After entry ${index} the store was at revision ${String(last.detail.revision)}, but ${which} is at revision ${String(detail.revision)}: it holds what entry ${index + 1} did as well, which ${node} then carries out again.`,
     );
-  if (detail.leases !== undefined)
+  const next = trace.find(
+    (event) => event.kind === "carried-out" && event.detail.index === index + 1 && event.time <= time,
+  )?.detail;
+  const held = fields(detail.leases ?? null);
+  const isAhead =
+    detail.leases !== undefined &&
+    typeof next?.lease === "string" &&
+    next.did === (next.lease in held ? "lease-grant" : "lease-revoke");
+  // A snapshot without any lease may just have left them all out.
+  if (isAhead && (next.did === "lease-grant" || Object.keys(held).length > 0 || isTakenAfter(trace, index)))
+    found.push(
+      `Entry ${index + 1} is ${article(String(next.did))}, and ${which} holds what that did already: it is named after an entry before the last that is in it.`,
+    );
+  else if (detail.leases !== undefined)
     found.push(...tellLeases(before, fields(detail.leases), node, which, about, others));
   return found;
+}
+
+/** Whether a node had carried out more than a snapshot says when it took that. */
+function isTakenAfter(trace: Traced["trace"], index: number): boolean {
+  const taken = trace.findIndex(({ kind, detail }) => kind === "snapshot-saved" && detail.index === index);
+  const begun = trace
+    .slice(0, taken + 1)
+    .findLast(({ kind, node }) => kind === "snapshot-begun" && node === trace[taken]?.node);
+  return Number(begun?.detail.index) > index;
 }
 
 /** A lease, or key on a lease, that a snapshot should have brought and did not. */
@@ -99,7 +135,7 @@ function tellLeases(
   const ended = new Set(
     done.filter(({ detail }) => detail.did === "lease-revoke").map(({ detail }) => detail.lease),
   );
-  const found = done.flatMap(({ detail }) => {
+  const found = done.flatMap<{ lease: string; key?: string; sentence: string }>(({ detail }) => {
     const { did, lease, key, index } = detail;
     if (typeof lease !== "string" || ended.has(lease)) return [];
     const by = `Entry ${String(index)}`;
@@ -120,10 +156,13 @@ function tellLeases(
     if (did === "put" && lease in held && !strings(held[lease]).includes(String(key)) && isLast())
       return {
         lease,
-        sentence: `${by} had put key ${String(key)} on lease ${lease}, so ${which} has to say so; but after that, ${node} knew the lease without that key, which stays when the lease ends.`,
+        key: String(key),
+        sentence: `${by} had put key ${String(key)} on lease ${lease}, so ${which} has to say so; but after that, ${node} knew the lease without that key, so that the key stays when the lease ends.`,
       };
     return [];
   });
-  const told = found.find(({ lease }) => about.includes(lease)) ?? found[0];
+  const named = found.filter(({ lease }) => about.includes(lease));
+  const told =
+    named.find(({ key }) => key !== undefined && about.includes(`${key} `)) ?? named[0] ?? found[0];
   return told === undefined ? [] : [told.sentence];
 }

@@ -107,9 +107,9 @@ describe("the story of a stale read from a deposed leader", () => {
 
     it.each([
       ["After a time in which n1 was cut off from n2 and n3", [cut("1s"), write, heal("6s"), read]],
-      ["At the same time", [write, cut("6s"), read, heal("9s")]],
+      ["From 3.000 s on", [write, cut("6s"), read, heal("9s")]],
       // Who led already when it began does so for another reason.
-      ["At the same time", [cut("3500ms"), write, read, heal("9s")]],
+      ["From 3.000 s on", [cut("3500ms"), write, read, heal("9s")]],
     ])("%s", (opening, parts) => {
       const history = parts.join("\n");
       const witness = parseHistory(history).client.map(({ invokeIndex }) => invokeIndex);
@@ -183,12 +183,12 @@ it("gives the time at which a watch was told something wrong, not that of its en
   const early = { ...anomaly("bookmark before the start", [1], "watch: never before its start"), time: 5e9 };
   const found = story(made(history, deposed, [invalid("watch", early)]));
   expect(told(found, "What clients saw")).toBe("At 5.000 s, bookmark before the start it is.");
-  expect(told(found, "What the nodes believed")).toBe(
-    "When process 1's watch was told this at 5.000 s, n2 was the leader of term 2.",
+  expect(told(found, "What the nodes believed")).toContain(
+    "When process 1's watch got the wrong response at 5.000 s, n2 was the leader of term 2.",
   );
   expect(found?.until).toBe(5e9);
   const elsewhere = story(made(history, deposed, [invalid("watch", { ...early, time: 6e9 })]));
-  expect(told(elsewhere, "What the nodes believed")).toBe("");
+  expect(told(elsewhere, "What the nodes believed")).not.toContain("process 1's watch");
 });
 
 describe("the story says only what the data shows", () => {
@@ -205,6 +205,7 @@ describe("the story says only what the data shows", () => {
       "What clients saw",
       "What was broken at the time",
       "The promise",
+      "The setting",
     ]);
     expect(told(found, "What was broken at the time")).toBe("No fault was injected in this run.");
   });
@@ -229,15 +230,54 @@ describe("the story says only what the data shows", () => {
         "What was broken at the time",
       );
     expect(siege('["n1","n2"]')).toBe(
-      "From 1.000 s to 8.000 s, n3 was frozen (pause). From 3.000 s to 8.000 s, n3 was cut off, to see whether n1 and n2 recover without it.",
+      "From 1.000 s on, n3 was frozen (pause). From 3.000 s to 8.000 s, n3 was cut off, to see whether n1 and n2 recover without it.",
     );
-    expect(siege('["n1","n2","n3"]')).toBe("Earlier, from 1.000 s to 4.000 s, n3 was frozen (pause).");
+    expect(siege('["n1","n2","n3"]')).toBe("Earlier, from 1.000 s to 3.000 s, n3 was frozen (pause).");
   });
 
-  it("of a loss of power only with the fault that took it", () => {
-    const run = made(staleRead, "5 n3 power-lost 0", verdicts);
-    const events = run.trace.map((event) => ({ ...event, kind: "power-lost" }));
-    expect(told(story({ ...run, trace: events }), "What was broken at the time")).not.toContain("lost power");
+  it("for whom a fault was over sooner, as one of the quorum that was healed first", () => {
+    const frozen = (nodes: string): string => {
+      const history = `
+        1s nemesis invoke start-pause {}
+        1s nemesis ok     start-pause {"nodes":${nodes}}
+        3s nemesis invoke heal-core
+        3s nemesis ok     heal-core {"core":["n1","n2"]}
+        5s 1@n1 invoke read(x)
+        6s 1@n1 ok     read(x) 1`;
+      const stale = [invalid("linearizable", anomaly("stale read", [4, 5]))];
+      return told(story(made(history, "", stale)), "What was broken at the time");
+    };
+    expect(frozen('["n2","n3"]')).toContain("; for n2 that was over at 3.000 s");
+    expect(frozen('["n3"]')).not.toContain("that was over");
+  });
+
+  it("what came after a rule broke is no cause of that, but may be one of what clients saw", () => {
+    const inside = {
+      ...invalid("raft-invariants", anomaly("log-matching", [], "raft: log-matching")),
+      evidence: { time: 3e9, node: "n2", term: 1 },
+    };
+    const chaptersOf = (seconds: number, ...others: Verdict[]) => {
+      const run = made(calm, "", [...others, inside]);
+      const nodeEnds = [{ time: seconds * 1e9, node: "n2", kind: "crash", reason: "a gap in the log" }];
+      return story({ ...run, result: { ...run.result, nodeEnds } as unknown as RunResult })
+        ?.chapters.filter(({ sentences }) => sentences.join().includes("gap in the log"))
+        .map(({ title }) => title);
+    };
+    expect(chaptersOf(3.5)).toEqual(["What came after it"]);
+    expect(chaptersOf(2.5)).toEqual(["How it came to that"]);
+    expect(chaptersOf(3.5, ...verdicts)).toEqual(["How it came to that"]);
+  });
+
+  it("of a loss of power only with the fault that took it, if one did", () => {
+    const history = `1s nemesis invoke start-power {}\n1s nemesis ok start-power {"nodes":["n3"]}${calm}`;
+    const run = made(history, "", [invalid("linearizable", anomaly("stale read", [2, 3, 4, 5]))]);
+    const lost = (node: string) =>
+      told(
+        story({ ...run, trace: [{ time: 5e9, node, kind: "power-lost", detail: {} }] }),
+        "What was broken at the time",
+      );
+    expect(lost("n3")).not.toContain("lost its power");
+    expect(lost("n2")).toContain("n2 lost its power");
   });
 
   it("whom a quick restart struck, though only its healing would have named them", () => {
@@ -264,10 +304,10 @@ describe("the story says only what the data shows", () => {
       );
     };
     expect(weather(calm, { "datagram-duplicated": 13 })).toBe(
-      "No fault was injected in this run, but the network itself duplicated 13 datagrams between members, which raft has to bear.",
+      "No fault was injected in this run, but the network itself duplicated 13 datagrams between members, which they have to tolerate.",
     );
     expect(weather(calm, { "datagram-duplicated": 1, "datagram-lost": 2 })).toBe(
-      "No fault was injected in this run, but the network itself duplicated 1 datagram and lost 2 datagrams between members, which raft has to bear.",
+      "No fault was injected in this run, but the network itself duplicated 1 datagram and lost 2 datagrams between members, which they have to tolerate.",
     );
     expect(weather(calm, { "segment-sent-again": 2 })).toBe("No fault was injected in this run.");
     expect(weather(calm, { "segment-sent-again": 2 }, 0.01)).toBe(
@@ -302,7 +342,7 @@ describe("the story says only what the data shows", () => {
     expect(told(found, "How it came to that")).toBe(
       "While n1 was cut off from n2 and n3, n1 and n2 both took themselves for the leader of term 1, and clients of both were answered. From 3.000 s on, n1 and n2 both led term 1; a term has one leader at most.",
     );
-    expect(told(found, "What the nodes believed")).not.toContain("deposed");
+    expect(told(found, "What the nodes believed")).not.toContain("Meanwhile");
   });
 
   it("two leaders with whom the proof has nothing to do are left out", () => {
@@ -327,8 +367,8 @@ describe("the story says only what the data shows", () => {
     const twoLeaders = "0 n1 leader 1\n1 n2 leader 1";
     const found = (name: string): string =>
       told(story(made(calm, twoLeaders, [...verdicts, inside(name)])), "How it came to that");
-    expect(found("election-safety")).not.toContain("rule was seen to break");
-    expect(found("equal-state")).toMatch(/ Another rule was seen to break, equal-state \(/);
+    expect(found("election-safety")).not.toContain("election-safety");
+    expect(found("equal-state")).toMatch(/ first objected with equal-state \(/);
   });
 
   it("without a deed that raft forbids, the rule that was seen to break comes first", () => {
@@ -342,7 +382,7 @@ describe("the story says only what the data shows", () => {
     );
     const alone = story(made(calm, "0 n1 leader 1\n1 n3 leader 2\n3 n2 leader 3", [inside]));
     expect(told(alone, "What was seen")).toBe(
-      "Equal-state it is. It was seen at 2.000 s on n2, in term 1, led by n1. By 2.000 s n3 had been elected for term 2, at 1.000 s.",
+      "Equal-state it is. It was seen at 2.000 s on n2, in term 1, led by n1.",
     );
     const ended = story(made(calm, "0 n1 leader 1\n1 n1 process-ended", [inside]));
     expect(told(ended, "What was seen")).toBe("Equal-state it is. It was seen at 2.000 s on n2, in term 1.");
@@ -382,7 +422,10 @@ describe("the story says only what the data shows", () => {
 
   it("of a log that is wrong after a restart, all that was done to it before counts", () => {
     const inside = {
-      ...invalid("raft-invariants", anomaly("log-terms-monotone", [], "raft: log-terms-monotone")),
+      ...invalid(
+        "raft-invariants",
+        anomaly("durable-survives-restart", [], "raft: durable-survives-restart"),
+      ),
       evidence: { time: 40e9, node: "n1", term: 7 },
     };
     const hunt = `
@@ -410,7 +453,7 @@ describe("the story says only what the data shows", () => {
       /^Earlier, leaders had changed logs 1 time\. At /,
     );
     expect(told(found, "What was broken at the time")).toMatch(
-      /\(leader-hunt\)\. At 37\.000 s n1 lost its power, but nothing that was not synced\.$/,
+      /\(leader-hunt\)\. At 37\.000 s n1 lost its power, when all that it had written was synced\.$/,
     );
     const frozen = [
       ...trace,
@@ -434,10 +477,10 @@ describe("the story says only what the data shows", () => {
       kind: "log-truncated",
       detail: { term: 5, from: 7, previousLast: 9 },
     });
-    const trace = [leader, ...[20, 21, 22, 23, 24, 25, 26].map(cut)];
+    const trace = [leader, ...[20, 21, 22, 23, 24, 25, 26, 27, 28].map(cut)];
     const run = { ...made("41s 0@n2 invoke read(x)", "", [inside]), trace };
     expect(told(story(run), "How it came to that")).toMatch(
-      / At 21\.000 s n2 cut .* Rules of raft were broken like this 3 more times before 25\.000 s\. At 25\.000 s n2 cut .* At 26\.000 s n2 cut /,
+      / At 21\.000 s n2 cut .* Rules of raft were broken 3 more times before 25\.000 s\. At 25\.000 s n2 cut .* At 28\.000 s n2 cut /,
     );
   });
 
@@ -468,9 +511,10 @@ describe("the story says only what the data shows", () => {
     expect(tell(3).match(/nodes did not do the same/g)).toHaveLength(1);
     const own = { process: 0, asked: 4e9 };
     const atProof = [grant("n1", 5, 3, own), grant("n2", 5, 4, own)];
-    const proved = "at entry 5, process 0's write, that nodes had not done the same: n1 gave out lease 3;";
+    const proved =
+      "Nodes did not do the same at entry 5, where n2 has process 0's write: n1 gave out lease 3;";
     expect(tell(7, ...atProof)).toMatch(new RegExp(`equal-state .* ${proved}`));
-    expect(tell(3, ...atProof)).toMatch(new RegExp(`^By [0-9.]+ s it showed ${proved}`));
+    expect(tell(3, ...atProof)).toMatch(new RegExp(`^${proved}`));
     expect(tell(3, ...atProof)).not.toContain("entry 3");
   });
 
@@ -501,7 +545,9 @@ describe("the story says only what the data shows", () => {
       5s 1@n1 invoke read
       6s 1@n1 ok     read 1`;
     const stale = [invalid("linearizable", anomaly("stale read", [0, 1, 2, 3, 4, 5]))];
-    expect(told(story(made(history, "0 n1 leader 1", stale)), "What the nodes believed")).toBe(
+    const believed = (trace: string) => told(story(made(history, trace, stale)), "What the nodes believed");
+    expect(believed("0 n1 leader 1")).toMatch(/^n1 was the cluster's only leader, from 0\.000 s/);
+    expect(believed("0 n1 leader 1\n7 n2 leader 2")).toBe(
       "When process 0's write failed at 2.000 s, n1 was the leader of term 1. When n1 answered process 1's write at 4.000 s and process 1's read at 6.000 s, it was the leader of term 1.",
     );
   });

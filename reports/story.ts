@@ -14,6 +14,7 @@ import { breaches } from "./breaches.ts";
 import { tellCauses } from "./cause-story.ts";
 import { type Certificate, certify } from "./certificate.ts";
 import { tellMixup } from "./client-story.ts";
+import { tellContrasts } from "./contrast-story.ts";
 import { askedFor, Exchanges } from "./exchanges.ts";
 import { tellFaults } from "./fault-story.ts";
 import { gravity, promise } from "./glossary.ts";
@@ -25,6 +26,7 @@ import { ruleOf } from "./raft-rules.ts";
 import { tellMoment } from "./raft-story.ts";
 import { tellRecovery } from "./recovery-story.ts";
 import { momentOf, type Scene, type Told } from "./scene.ts";
+import { tellSetting } from "./setting-story.ts";
 import { transactionAnomaly } from "./transaction-words.ts";
 import { doubt, makerOf, originOf } from "./value-origin.ts";
 import { heardAt, snapshotBefore } from "./watch-words.ts";
@@ -38,6 +40,8 @@ export interface Story {
   readonly chapters: readonly { readonly title: string; readonly sentences: readonly string[] }[];
   /** The operations that together prove it, by invocation. */
   readonly witness: readonly Operation[];
+  /** All others, if they are few: in a shrunk run, each has its part in it. */
+  readonly rest: readonly Operation[];
   /** Where in the log an operation is, or how far the node was that answered it; undefined if that is not known. */
   readonly placeOf: (operation: Operation) => Place | undefined;
   readonly certificate: Certificate | undefined;
@@ -51,6 +55,9 @@ export interface Story {
 
 /** Checkers that look into the cluster: what they find is told with the rest of its inside. */
 const INSIDE: ReadonlySet<string> = new Set(["raft-invariants", "ground-truth"]);
+
+/** Operations of a run that a reader can take in. */
+const FEW = 16;
 
 /** Undefined if no verdict is invalid or none of them names an anomaly. */
 export function tellStory(run: FinishedRun, scene: Scene): Story | undefined {
@@ -107,16 +114,28 @@ export function tellStory(run: FinishedRun, scene: Scene): Story | undefined {
     origin === undefined || witness.includes(origin.operation) ? witness : [origin.operation, ...witness];
   const finding = findingOf(told, rivals, concerned);
   const proof = proofOf(run, concerned, certificate);
+  const { client } = run.history;
+  const rest = client.length > FEW ? [] : client.filter((operation) => !proof.includes(operation));
+  const moment = witness.length > 0 ? [] : tellMoment(run, scene, verdict.evidence ?? null, anomaly);
+  const seen = [
+    ...whatHappened(told, origin?.sentence),
+    ...moment.slice(0, 1),
+    ...inNumbers(proof, from, until),
+  ];
+  const { causes, effects } = tellCauses(told, rivals, concerned);
   const chapters = [
-    {
-      title: witness.length > 0 ? "What clients saw" : "What was seen",
-      sentences: [...whatHappened(told, origin?.sentence), ...inNumbers(proof, from, until)],
-    },
-    { title: "How it came to that", sentences: tellCauses(told, rivals, concerned) },
+    { title: witness.length > 0 ? "What clients saw" : "What was seen", sentences: seen },
+    { title: "How it came to that", sentences: [...causes, ...moment.slice(1)] },
+    { title: "What came after it", sentences: effects },
+    { title: "What it depends on", sentences: tellContrasts(run, proof) },
     { title: "What was broken at the time", sentences: tellFaults(told) },
     { title: "What the nodes believed", sentences: tellBeliefs(told, rivals) },
     { title: "The promise", sentences: finding === undefined ? thePromise(told) : [finding.promise] },
     { title: "What else was found", sentences: others(told) },
+    {
+      title: "The setting",
+      sentences: tellSetting(run, [...proof, ...rest], [...seen, ...causes].join(" ")),
+    },
   ].filter(({ sentences }) => sentences.length > 0);
   return {
     anomaly,
@@ -124,6 +143,7 @@ export function tellStory(run: FinishedRun, scene: Scene): Story | undefined {
     headline: headline(told, rivals, finding),
     chapters,
     witness: proof,
+    rest,
     placeOf,
     certificate,
     from,
@@ -180,15 +200,15 @@ function thePromise(told: Told): string[] {
   const said = promise(anomaly.guarantee);
   const rule = anomaly.guarantee.startsWith("raft: ") ? ruleOf(anomaly.name) : undefined;
   const demands = rule && demandedOf(told);
-  if (demands !== undefined) return [`${capital(demands)}.`, ...(said === undefined ? [] : [said])];
+  const first = demands === undefined ? "" : `${demands}. And ${anomaly.name}: `;
   if (rule !== undefined)
-    return [`${capital(rule.demands)}.`, rule.otherwise, ...(said === undefined ? [] : [said])];
+    return [sentence(first + rule.demands), rule.otherwise, ...(said === undefined ? [] : [said])];
   // "watch: ordered" is a promise about watches.
   return said === undefined ? [] : [`${capital(anomaly.guarantee.replace(/: (.*)/, " ($1)"))}: ${said}`];
 }
 
 function whatHappened(
-  { run, journeys, exchanges, anomaly, verdict, scene, witness, from, until }: Told,
+  { run, journeys, exchanges, anomaly, scene, witness, from, until }: Told,
   origin = "",
 ): string[] {
   const when = anomaly.time === undefined ? "" : `at ${at(anomaly.time)}, `;
@@ -202,7 +222,6 @@ function whatHappened(
     ...makerOf(run, journeys, anomaly, witness),
     ...snapshotBefore(run, anomaly, witness),
   ];
-  if (witness.length === 0) sentences.push(...tellMoment(run, scene, verdict.evidence ?? null, anomaly));
   if (anomaly.name === "no recovery") {
     const given = run.history.events[anomaly.witness.at(-1) ?? -1];
     sentences.push(...tellRecovery(run, scene, given?.value ?? null, from, until));

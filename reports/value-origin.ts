@@ -14,7 +14,7 @@ export function originOf(
   witness: readonly Operation[],
 ): { readonly operation: Operation; readonly sentence: string } | undefined {
   if (name !== "value never written" && name !== "aborted read") return undefined;
-  const read = witness.find(({ f, type }) => f === "read" && type === "ok");
+  const read = witness.find(({ f, type }) => f.endsWith("read") && type === "ok");
   const value = fields((read?.output ?? null) as Json).value ?? null;
   if (read === undefined || value === null) return undefined;
   const writers = history.client.filter(

@@ -44,7 +44,7 @@ const anomaly = {
 
 it("shows the watch that is meant, with what it was told at the moment in question and before", () => {
   expect(watchWords(history, { ...anomaly, time: 1.007e9 }, watch)).toEqual({
-    asked: ["key b, from revision 9 on"],
+    asked: ["key b, from revision 9 on", "and 1 other watch"],
     told: ["1.005 s: all up to revision 4 was delivered (bookmark)", "1.007 s: put b = v (revision 4)"],
   });
 });
@@ -90,13 +90,15 @@ it("tells of a snapshot between the first time and the second that a watch was t
     return snapshotBefore({ history, trace }, again, history.client);
   };
   expect(told(1.003e9)).toEqual([
-    "It had been told so at 1.002 s already. In between, at 1.003 s, n1 had installed a snapshot: after that, a watch has to go on where it was.",
+    expect.stringContaining(
+      "It had been told so at 1.002 s already. In between, at 1.003 s, n1 had installed a snapshot",
+    ),
   ]);
   expect(told(1.001e9)).toEqual([]);
 });
 
 describe("how a change came to a watch that was told wrongly of it", () => {
-  const from = (start: number) =>
+  const from = (start: number, first: readonly number[]) =>
     parseHistory(`
     1s 1@n1 invoke watch ${JSON.stringify({ ...asked, watches: [{ ...request, start }] })}
     3s 1@n1 ok     watch ${JSON.stringify({
@@ -104,6 +106,12 @@ describe("how a change came to a watch that was told wrongly of it", () => {
         {
           responses: [
             { ...response, kind: "created", at: 1e6 },
+            ...first.map((revision) => ({
+              ...response,
+              kind: "events",
+              at: 2e6,
+              events: [{ ...event, revision }],
+            })),
             { ...response, kind: "events", at: 7e6, events: [event] },
           ],
           ended: "",
@@ -115,6 +123,8 @@ describe("how a change came to a watch that was told wrongly of it", () => {
     readonly revision?: number;
     readonly name?: string;
     readonly most?: number;
+    /** Revisions that it was told of before, each in a response of its own. */
+    readonly first?: readonly number[];
     readonly trace?: readonly ClusterEvent[];
     readonly messages?: readonly MessageRecord[];
     /** What proves it besides the watch. */
@@ -125,11 +135,12 @@ describe("how a change came to a watch that was told wrongly of it", () => {
     revision = 4,
     name = "",
     most = 100,
+    first = [],
     trace = [],
     messages = [],
     others = [],
   }: Known) => {
-    const history = from(start);
+    const history = from(start, first);
     const plan = parsePlan({ raftkv: { watchMaxEvents: most } });
     const explanation = `a watch got "put b = v" of revision ${revision}`;
     const found = { ...anomaly, name, explanation, time: 1.007e9 };
@@ -156,9 +167,20 @@ describe("how a change came to a watch that was told wrongly of it", () => {
     expect(tell({})).toBe("");
   });
 
+  it("not at all, if it was the first that did not fit into a response", () => {
+    const skipped = { name: "missed event", start: 2, first: [2], revision: 3, most: 1 };
+    expect(tell(skipped)).toContain("revision 2 was full, and revision 3 was the first that did not fit");
+    for (const other of [{ most: 2 }, { first: [] }, { name: "duplicate event" }])
+      expect(tell({ ...skipped, ...other })).not.toContain("did not fit");
+  });
+
   it("from there as well, if its node had stopped telling this very client anything", () => {
     const trace = [{ time: 1.005e9, node: "n1", kind: "watch-paused", detail: {} }];
-    expect(tell({ trace, messages: [sent(5)] })).toMatch(/^At 1\.005 s n1 stopped telling this client /);
+    expect(tell({ trace, messages: [sent(5), sent(6)] })).toMatch(
+      /^At 1\.005 s n1 took this client for slow /,
+    );
+    // That came after the wrong response, and explains nothing.
+    expect(tell({ trace, messages: [sent(5)] })).toBe("");
     expect(tell({ trace, messages: [sent(5, 2)] })).toBe("");
   });
 

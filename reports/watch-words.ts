@@ -28,12 +28,16 @@ export function watchWords(
 ): WatchWords | undefined {
   if (!isWatch(operation as unknown as WatchRecord)) return undefined;
   const streams = streamsOf(history, anomaly, operation);
+  const more = (operation as unknown as WatchOperation).input.watches.length - streams.length;
   const told = streams.flatMap(({ around }) => around);
   const events = streams
     .flatMap(({ heard }) => heard)
     .reduce((sum, { response }) => sum + response.events.length, 0);
   return {
-    asked: streams.map(({ request }) => request),
+    asked: [
+      ...streams.map(({ request }) => request),
+      ...(more > 0 ? [`and ${counted(more, "other watch", "other watches")}`] : []),
+    ],
     told:
       told.length > 0
         ? told.map(({ response, time }) => `${at(time)}: ${inWords(response)}`)
@@ -76,7 +80,9 @@ function streamsOf(
     };
   });
   const named = all.filter(({ request }) => explanation.includes(request));
-  return named.length > 0 ? named : all;
+  // Of two that asked for the same, one will do.
+  const meant = named.find(({ around }) => around.length > 0);
+  return meant === undefined ? (named.length > 0 ? named : all) : [meant];
 }
 
 function inWords({ kind, revision, events, fragment, compactRevision }: ObservedResponse): string {
@@ -92,6 +98,8 @@ function inWords({ kind, revision, events, fragment, compactRevision }: Observed
   }
 }
 
+const REPLAYED =
+  "It should have gone on after the last revision that it had been sent; instead it began with that revision again";
 const MISSING: ReadonlySet<string> = new Set(["missed event", "event behind a bookmark"]);
 
 /**
@@ -123,12 +131,19 @@ export function snapshotBefore(
   const since = `The watch had been open since ${at(opened ?? watch.invokeTime)}. Since it had last been told anything, `;
   if (isAgain)
     return [
-      `It had been told so at ${at(before?.time ?? 0)} already. In between, at ${at(snapshot.time)}, ${snapshot.node} had installed a snapshot: after that, a watch has to go on where it was.`,
+      `It had been told so at ${at(before?.time ?? 0)} already. In between, at ${at(snapshot.time)}, ${snapshot.node} had installed a snapshot: after that, a watch catches up from the store's history. ${REPLAYED}.`,
     ];
   return [
-    `${since}${snapshot.node} had installed a snapshot, at ${at(snapshot.time)}: its watches have to be told of the changes that came with it, too.`,
+    `${since}${snapshot.node} had installed a snapshot, at ${at(snapshot.time)}: changes that reach a node inside a snapshot are not carried out one by one there, so its watches have to catch up with them from the store's history.`,
   ];
 }
+
+/** What a watch that fell behind is owed, by what it got instead. */
+const AFTER_A_PAUSE: { readonly [anomaly: string]: string } = {
+  "duplicate event": `. ${REPLAYED}`,
+  "event behind a bookmark":
+    ". Until it has, a request for progress must not be answered with the store's revision: that overtakes the events still owed",
+};
 
 /**
  * How a change came to a watch that was told wrongly of it: from the store's history, if it lay in the past or the watch had
@@ -141,7 +156,7 @@ export function tellCatchUp(
 ): readonly Deed[] {
   const watch = witness.find((operation) => heardAt(operation, anomaly.time) !== undefined);
   const [, revision] = /of revision (\d+)/.exec(anomaly.explanation) ?? [];
-  if (watch === undefined || revision === undefined) return [];
+  if (watch === undefined) return [];
   const { node = "", process } = watch;
   const [stream] = streamsOf(history, anomaly, watch);
   const created = stream?.heard.find(({ response }) => response.kind === "created");
@@ -152,7 +167,7 @@ export function tellCatchUp(
     const { watchMaxEvents } = plan.raftkv;
     const inPieces =
       watchMaxEvents <= known - stream.start
-        ? `, at most ${counted(watchMaxEvents, "event")} at a time (but for those of one revision)`
+        ? `, at most ${counted(watchMaxEvents, "event")} at a time (but never a part of a revision)`
         : "";
     const compact = witness.find(({ f }) => f === "compact");
     const kept = Number(fields(compact?.input ?? null).revision);
@@ -164,7 +179,7 @@ export function tellCatchUp(
     else if (Number(revision) <= known)
       found.push({
         time: created.time,
-        sentence: `When the watch was opened, ${node} had come to revision ${known} already: ${stream.start === known ? `revision ${known}` : `revisions ${stream.start} to ${known}`} had to be taken from the store's history${inPieces}, and only later ones could be told as they came.`,
+        sentence: `When the watch was opened, ${node} had come to revision ${known} already: ${stream.start === known ? `revision ${known}` : `revisions ${stream.start} to ${known}`} had to be taken from the store's history${inPieces}, and only later ones could be told as they came.${unfitting(stream, Number(revision), watchMaxEvents, anomaly)}`,
       });
   }
   const compact = witness.find(({ f }) => f === "compact");
@@ -176,19 +191,47 @@ export function tellCatchUp(
   )
     found.push({
       time: compact.completeTime,
-      sentence: `Before the watch was opened, ${whose(compact)} had compacted the history at revision ${revision}, answered at ${at(compact.completeTime)}: what was deleted at that very revision has to stay in the history, and did not come from there any more.`,
+      sentence: `Before the watch was opened, ${whose(compact)} had compacted the history at revision ${revision}, answered at ${at(compact.completeTime)}: what was deleted at that very revision has to stay in the history, but was missing when the watch caught up from there.`,
     });
   // A node stops right after it has sent something to the client in question.
   const isOwn = (time: Nanos): boolean =>
     messages.some(({ from, process: to, sent }) => from === node && to === process && sent === time);
+  // It may have stopped once more right after the response that was wrong.
+  const wrong =
+    messages.findLast(({ process: to, arrived }) => to === process && arrived === now)?.sent ?? now;
   const paused = trace.findLast(
     ({ kind, node: by, time }) =>
-      kind === "watch-paused" && by === node && time >= watch.invokeTime && time <= now && isOwn(time),
+      kind === "watch-paused" && by === node && time >= watch.invokeTime && time < wrong && isOwn(time),
+  );
+  // What was only overtaken comes later, or would have: the watch had not caught up when it ended.
+  const isSkipped = messages.some(
+    ({ from, process: to, what, sent }) =>
+      from === node &&
+      to === process &&
+      what.startsWith("watch: events") &&
+      sent > (paused?.time ?? now) &&
+      sent < now,
   );
   if (paused !== undefined)
     found.push({
       time: paused.time,
-      sentence: `At ${at(paused.time)} ${node} stopped telling this client anything, since too much was still on its way there; later it went on from the store's history, where it had stopped.`,
+      sentence: `At ${at(paused.time)} ${node} took this client for slow and held back its events, since too many responses were still on their way there (to any of its watches, bookmarks too); later the watch had to catch up from the store's history${anomaly.explanation.includes("never got") && isSkipped ? "" : (AFTER_A_PAUSE[anomaly.name] ?? "")}.`,
+    });
+  const bookmark = messages.find(
+    ({ process: to, what, sent }) =>
+      to === process &&
+      sent > (paused?.time ?? now) &&
+      sent <= wrong &&
+      Number(/^watch: progress, revision (\d+)/.exec(what)?.[1]) >= Number(revision),
+  );
+  if (
+    anomaly.name === "event behind a bookmark" &&
+    bookmark !== undefined &&
+    !(isSkipped && anomaly.explanation.includes("never got"))
+  )
+    found.push({
+      time: bookmark.sent,
+      sentence: `At ${at(bookmark.sent)} ${node} sent the bookmark all the same, while it still held back revision ${revision}.`,
     });
   const sent = messages.filter(
     ({ from, what, process: to }) =>
@@ -201,6 +244,16 @@ export function tellCatchUp(
       sentence: `${node} had sent this change to the watch ${times.length} times, at ${listed(times.map(at))}: the network made no copy.`,
     });
   return found;
+}
+
+/** That what is missing is the very change after a response that had no room for more. */
+function unfitting({ heard }: Stream, missing: number, most: number, { name }: Anomaly): string {
+  const before = heard.findLast(({ response }) => response.events.some(({ revision }) => revision < missing));
+  const events = before?.response.events ?? [];
+  const last = events.at(-1)?.revision ?? missing;
+  return MISSING.has(name) && last < missing && events.length >= most
+    ? ` The response that ended with revision ${last} was full, and revision ${missing} was the first that did not fit: the next response had to begin with it, but skipped it.`
+    : "";
 }
 
 /** The first response with an event that `now` has again. */

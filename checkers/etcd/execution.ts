@@ -529,5 +529,5 @@ function mistaken(compare: EtcdCompare, version: Version, wanted: boolean): stri
   const fitting = others.filter((target) => isMet({ ...compare, target }, version) === wanted);
   return fitting.length === 0
     ? ""
-    : `, so that it would ${wanted ? "hold" : "fail"} for the ${fitting.map((target) => IN_WORDS[target] ?? target).join(" or the ")}`;
+    : `. The outcome is what comparing the ${fitting.map((target) => IN_WORDS[target] ?? target).join(" or the ")} instead would give`;
 }

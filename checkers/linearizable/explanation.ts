@@ -50,7 +50,7 @@ export function explain<State, In, Out>(
   if (excludes !== undefined)
     return {
       name: "cas that should have succeeded",
-      explanation: `${onObject}${deed}, though, by what clients were answered, it held that value throughout${witness.length > 1 ? `: ${list}` : ""}.`,
+      explanation: `${onObject}${deed}, though, by what clients were answered, it was as expected throughout${witness.length > 1 ? `: ${list}` : ""}.`,
     };
   if (reads === undefined || model.access === undefined) return unnamed;
 

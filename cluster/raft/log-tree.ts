@@ -41,7 +41,7 @@ export class LogTree {
         `was put after one of term ${previous.term} by n${member}, though elsewhere it follows one of term ${known.previous.term}`,
       );
     if (!sameEntry(known.entry, entry))
-      throw mismatch(member, entry, `is another on n${member} than elsewhere`);
+      throw mismatch(member, entry, `differs between n${member} and another node`);
     return known;
   }
 

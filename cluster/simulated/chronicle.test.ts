@@ -5,6 +5,7 @@ import { type PlanInput, parsePlan } from "../../src/plan.ts";
 import { MILLISECOND, SECOND } from "../../src/runtime/runtime.ts";
 import type { KvApi } from "../api.ts";
 import { Store } from "../kv/store.ts";
+import type { Message } from "../raft/message.ts";
 import { Chronicle } from "./chronicle.ts";
 import { simulated } from "./place.ts";
 
@@ -83,6 +84,54 @@ it("tells of a vote, but not that the commit position moved", async () => {
     { node: "n1", kind: "written", term: 2, vote: 1 },
     { node: "n1", kind: "synced", term: 2, vote: 1 },
   ]);
+});
+
+it("tells of a vote that was said to be saved though no byte was written", async () => {
+  const skipped = async (bug: string) =>
+    told(await traceOf({ nodes: 3, bug }, ({ api }) => api.request(put("a"))), "not-written");
+  expect(await skipped("term-not-persisted")).toContainEqual(
+    expect.objectContaining({ term: 2, vote: expect.any(Number) }),
+  );
+  expect(await skipped("")).toEqual([]);
+});
+
+it("tells of the votes that a candidate asks for and is sent", async () => {
+  const trace = await traceOf({ nodes: 2 }, async () => {});
+  const { node, term } = told(trace, "become-leader")[0]!;
+  const voter = node === "n1" ? "n2" : "n1";
+  expect(told(trace, "vote-sent").filter((vote) => vote.term === term)).toMatchObject([
+    { node, to: voter, isOwn: true },
+    { node: voter, to: node, isOwn: false },
+  ]);
+});
+
+it("takes no refusal for a vote that was sent", () => {
+  const events: ClusterEvent[] = [];
+  const chronicle = new Chronicle(
+    () => 5,
+    (event) => events.push(event),
+  );
+  const answer = (to: number, reject: boolean) =>
+    chronicle.sent(
+      "n1",
+      { type: "vote-response", from: 1, to, term: 2, reject } as Message,
+      (id) => `n${id}`,
+    );
+  answer(2, false);
+  answer(3, true);
+  expect(told(events, "vote-sent")).toMatchObject([{ to: "n2" }]);
+});
+
+it("tells from which entry on a read may be answered, unless it is serializable", async () => {
+  const allowed = async (serializable: boolean) => {
+    const trace = await traceOf({ nodes: 1 }, async ({ api }) => {
+      await api.request(put("a"));
+      await api.request({ kind: "range", key: "a", serializable });
+    });
+    return told(trace, "read-allowed");
+  };
+  expect(await allowed(false)).toMatchObject([{ node: "n1", index: 5 }]);
+  expect(await allowed(true)).toEqual([]);
 });
 
 it("tells what a member knows when it is started again: the state of its snapshot, and how much of its log", async () => {

@@ -4,8 +4,9 @@
  */
 import type { ClusterEvent } from "../../src/cluster.ts";
 import type { Json, Nanos, NodeId } from "../../src/history/op.ts";
+import type { MessageRecord } from "../../src/result.ts";
 import type { Hashed, NodeObserver } from "../node/observer.ts";
-import type { Configuration, Index, MemberId, Ready } from "../raft/message.ts";
+import type { Configuration, Index, MemberId, Message, Ready } from "../raft/message.ts";
 
 type Append = NonNullable<Ready["append"]>;
 type Detail = { readonly [field: string]: Json };
@@ -42,10 +43,29 @@ export class Chronicle {
     });
   }
 
-  /** An append is with the disk, but not durable yet. */
-  written(node: NodeId, member: MemberId, append: Append): void {
+  /** Of what a member sends, its votes: they bind it, also if they are still under way when the run ends. */
+  sent(node: NodeId, message: Message, nameOf: (member: MemberId) => string): void {
+    const isOwn = message.type === "vote";
+    const isGiven = message.type === "vote-response" && !message.reject && message.to !== message.from;
+    if (isOwn || isGiven)
+      this.#event(node, "vote-sent", { term: message.term, to: nameOf(message.to), isOwn });
+  }
+
+  /** A member has taken office; `last` is the last message that had arrived anywhere. Several may do so in one moment. */
+  elected(node: NodeId, last: MessageRecord | undefined): void {
+    if (last?.to === node && last.arrived === this.#now())
+      this.#event(node, "elected-upon", { from: last.from, what: last.what });
+  }
+
+  /** Raft lets reads be answered, once the member has carried out the log so far. */
+  readsAllowed(node: NodeId, { readStates }: Ready): void {
+    for (const { index } of readStates) this.#event(node, "read-allowed", { index });
+  }
+
+  /** An append is with the disk, but not durable yet; or, if `isEmpty`, it is said to be though no byte was written. */
+  written(node: NodeId, member: MemberId, append: Append, isEmpty = false): void {
     if (append.snapshot !== undefined) this.#sent.set(member, append.snapshot.meta.configuration);
-    this.#append(node, "written", append);
+    this.#append(node, isEmpty ? "not-written" : "written", append);
   }
 
   /** An append has become durable. */

@@ -267,7 +267,8 @@ function result(command: Command, response: CommandResponse): { readonly [field:
     const put = done.find(
       (operation) => operation.kind === "put" && (operation.lease ?? NO_LEASE) !== NO_LEASE,
     );
-    return { held: succeeded, ...(put === undefined ? {} : target(put)) };
+    const judged = command.compare.length === 0 ? {} : { held: succeeded };
+    return { ...judged, ...(put === undefined ? {} : target(put)) };
   }
   if (command.kind === "lease-checkpoint")
     return { remaining: Object.fromEntries(command.leases.map(({ id, remaining }) => [id, remaining])) };
@@ -288,7 +289,7 @@ function change(sent: KvRequest, command: Command): string {
     const looked = new Set(command.compare.map(({ key }) => key));
     const ignored = sent.compare.filter(({ key }) => !looked.has(key)).map(({ key }) => key);
     if (ignored.length > 0)
-      return `it had a condition on ${ignored.join(" and ")}, and has none on ${ignored.length === 1 ? "it" : "them"} there, so that nothing was compared any more when it was carried out`;
+      return `it had a condition on ${ignored.join(" and ")}, and has none on ${ignored.length === 1 ? "it" : "them"} there, so that nothing was compared any more when it was carried out: whether the condition holds was decided before the request had its place in the log`;
   }
   const held = new Map(Object.entries(command));
   const differing = Object.entries(sent)
@@ -329,7 +330,7 @@ function objection(write: Write, unknown: ReadonlyMap<Revision, Unknown>): Anoma
       "acknowledged, not carried out as sent",
       sent,
       entry?.command.kind !== write.kind
-        ? `${what} was acknowledged, yet no entry that was carried out holds what had been sent: it was acknowledged too early, or was lost or changed on its way into the log`
+        ? `${what} was acknowledged, yet no entry that was carried out holds what had been sent`
         : `${what} was acknowledged with revision ${write.revision}, yet entry ${entry.index}, which made that revision, does not hold what had been sent: ${change(write.request, entry.command)}`,
     );
   }

@@ -43,6 +43,8 @@ export class InvariantWatch {
   readonly #nodes = new Map<MemberId, NodeId>();
   /** By member; oldest first. */
   readonly #writing = new Map<MemberId, Written[]>();
+  /** By member, how many bytes of its files have become durable since its start; kept for the chronicle only. */
+  readonly #durable = new Map<MemberId, Map<string, number>>();
   /** Of the states after the latest entries, each by the first member that had it; by index, going round. */
   readonly #digests: { readonly index: Index; readonly digests: StateDigests }[] = [];
   #violation: { readonly violation: Violation; readonly time: Nanos } | undefined;
@@ -73,6 +75,7 @@ export class InvariantWatch {
     this.#nodes.set(member, node);
     if ((this.#writing.get(member)?.length ?? 0) > 0) sites.reach("killed-before-sync");
     this.#writing.set(member, []);
+    if (chronicle !== undefined) this.#durable.set(member, new Map());
     const sent = this.#guarded((message: Message) => invariants.sent(message));
     const applied = this.#compared((index, hash) => invariants.applied(member, index, hash));
     const configured = this.#guarded((index: Index, configuration: Configuration) =>
@@ -100,14 +103,17 @@ export class InvariantWatch {
           chronicle?.installed(node, member, { ...installed, configuration }, (id) => this.#describe(id));
           installed = undefined;
         }
+        chronicle?.readsAllowed(node, batch);
         ready(batch);
       },
       written: (append, path, end) => {
         this.#writing.get(member)?.push({ append, path, end });
-        chronicle?.written(node, member, append);
+        const durable = this.#durable.get(member);
+        chronicle?.written(node, member, append, durable?.get(path) === end);
       },
       sent: (message) => {
         sites.sent(node, message);
+        chronicle?.sent(node, message, (id) => this.#describe(id));
         sent(message);
       },
       proposed: (command, data) => truth.proposed(command, data),
@@ -138,6 +144,7 @@ export class InvariantWatch {
   watchDisk(disk: SimulatedDisk, member: () => MemberId): void {
     const persisted = this.#guarded((append: Append) => this.#invariants.persisted(member(), append));
     disk.onDurable((path, _from, to) => {
+      this.#durable.get(member())?.set(path, to);
       const writing = this.#writing.get(member());
       while (writing !== undefined && writing.length > 0) {
         const first = writing[0] as Written;
@@ -216,7 +223,7 @@ export class InvariantWatch {
           .filter((part) => digests[part] !== first.digests[part])
           .map((part) =>
             part === "users"
-              ? `${PARTS.users} (authentication is ${state.auth.enabled ? "on" : "off"} there now)`
+              ? `${PARTS.users} (authentication is ${state.auth.enabled ? "on there now" : "off there now, so that nothing is checked"})`
               : PARTS[part],
           );
       }

@@ -96,6 +96,7 @@ class SimulatedStage implements Stage<KvApi> {
     this.cluster = new SimulatedCluster(world, network, plan, this.#watch, this.#truth, correspondence);
     world.onTrace((event) => {
       if (!HOT.has(event.kind)) this.#trace.push(event);
+      if (event.kind === "become-leader") chronicle?.elected(event.node, this.#messages.at(-1));
     });
     if (keepMessages) {
       this.#truth.onCarriedOut(tell);
