@@ -186,6 +186,16 @@ describe("lease checker", () => {
     expect(found(check(GRANTED + read(400, 2, ["k1"], false, "8")))).toContainEqual(["wrong lease", [5]]);
   });
 
+  it("does not know, and blames nobody, if clients chose one id twice", () => {
+    const granted = (second: string) => `
+      1ms 0 invoke grant {"ttl":2,"lease":"7"}
+      2ms 0 ok     grant {"lease":"7","ttl":2}
+      9s  0 invoke grant {"ttl":2,"lease":"${second}"}
+      10s 0 ok     grant {"lease":"${second}","ttl":2}`;
+    expect(check(granted("7")).validity).toBe("unknown");
+    expect(check(granted("8")).validity).toBe("valid");
+  });
+
   it("does not know without a lease", () => {
     expect(check(read(0, 1, [])).validity).toBe("unknown");
   });

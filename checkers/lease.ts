@@ -7,7 +7,7 @@
  * reads carry the store's revision, and one revision must separate a lease's keys from their absence.
  * Times are those of the tester.
  */
-import type { Checker } from "../src/checker.ts";
+import type { Checker, Verdict } from "../src/checker.ts";
 import type { History, OperationOf } from "../src/history/history.ts";
 import type { Nanos } from "../src/history/op.ts";
 import { Findings, who } from "./findings.ts";
@@ -87,10 +87,23 @@ interface Lease {
     | undefined;
 }
 
+/** A client may choose the id of a lease that has ended, but leases are told apart by their ids here. */
+const AMBIGUOUS: Verdict = {
+  checker: "lease",
+  validity: "unknown",
+  reason: "two grants ask for the same id: give each an id of its own, or none",
+  checked: 0,
+  anomalies: [],
+};
+
 export function leaseChecker(options: LeaseCheckerOptions): Checker<LeaseSignature> {
   return {
     name: "lease",
     check(history: History<LeaseSignature>) {
+      const chosen = history
+        .byFunction("grant")
+        .flatMap(({ type, input }) => (type === "fail" ? [] : (input.lease ?? [])));
+      if (new Set(chosen).size < chosen.length) return AMBIGUOUS;
       const findings = new Findings();
       const leases = collectLeases(history, findings);
       const evidence = { granted: leases.size, revoked: 0, seenExpired: 0 };

@@ -137,6 +137,7 @@ const FIRST_CHOSEN = 7_000_001;
 
 /** Grants ask for an id, and others name that: what a member draws is another with each seed, and after each grant less. */
 function withChosenIds({ client }: History): (operation: Operation) => Json {
+  if (client.some(({ f, input }) => f === "grant" && "lease" in fields(input))) return ({ input }) => input;
   const idOf = ({ f, input, output }: Operation) => fields((f === "grant" ? output : input) ?? null).lease;
   const granted = client.filter(({ f, type }) => f === "grant" && type === "ok");
   const chosen = new Map(granted.map((grant, i) => [idOf(grant), String(FIRST_CHOSEN + i)]));
