@@ -77,7 +77,7 @@ export type Simplifier = (call: { readonly f: string; readonly value: Json }) =>
 export function simplifier<S extends Signature>(
   functions: { readonly [F in keyof S]?: (value: S[F]["in"]) => readonly Simpler<S[F]["in"]>[] },
 ): Simplifier {
-  return ({ f, value }) => functions[f]?.(value) ?? [];
+  return ({ f, value }) => (value === null ? [] : (functions[f]?.(value) ?? []));
 }
 
 /** Forgets what the functions of a workload take and give: the runner hands each only what its own generator made. */

@@ -56,10 +56,12 @@ export async function execute(input: PlanInput, store: string): Promise<Executed
   try {
     const finished = await run(test, { record, messages: true, remains: directory.file("members"), judging });
     directory.writeTrace(finished.trace, finished.messages);
+    // The verdict is safe before more runs are made, which may be interrupted.
+    directory.writeResult(finished.result);
     const found =
       plan.place === "simulated" &&
       (await contrasts(plan, finished, { run: tryPlan, workload: workloadOf(plan) }));
-    directory.writeResult(found ? { ...finished.result, contrasts: found } : finished.result);
+    if (found) directory.writeResult({ ...finished.result, contrasts: found });
     directory.writeReport(await renderReport(directory.read(), { repeat }));
     return { ...finished, plan, directory, repeat };
   } catch (error) {

@@ -41,6 +41,17 @@ it("says nothing of a failure that takes luck: any change would seem to cure it"
   expect(await contrasted({}, rarely)).toBeUndefined();
 });
 
+it("takes no change for a cure with which the checker could not tell", async () => {
+  const blind = (plan: Plan) => play(plan.raftkv.preVote ? { ...plan, script: [] } : plan);
+  const found = await contrasted({ bug: "nested-txn-unchecked", raftkv: { preVote: false } }, blind);
+  expect(found?.cures.map(({ change }) => change)).toEqual(["as a plain put"]);
+});
+
+it("does not repeat a script of few calls that takes long", async () => {
+  const late = script.map((call) => ({ ...call, at: 600 }));
+  expect(await contrasted({ bug: "nested-txn-unchecked", script: late })).toBeUndefined();
+});
+
 it("says nothing of a run that holds", async () => {
   expect(await contrasted({})).toBeUndefined();
 });

@@ -10,7 +10,7 @@ import type { Contrast, Contrasts } from "../result.ts";
 import type { Run } from "../runner/run.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import type { ShrinkHints } from "../workload.ts";
-import { failureOf, LIVENESS, shows } from "./failure.ts";
+import { CRASH, type Failure, failureOf, LIVENESS, shows } from "./failure.ts";
 import { operationsOf } from "./script.ts";
 import { variations } from "./variations.ts";
 
@@ -19,6 +19,8 @@ const SEEDS = 20;
 const OFTEN = 7;
 /** A longer script has too many variations to run, or to read. */
 const MOST_CALLS = 16;
+/** Of the simulator, in one run: some ten milliseconds. */
+const MOST_EVENTS = 10_000;
 
 type Play = (plan: Plan) => Promise<Run>;
 
@@ -36,6 +38,7 @@ export async function contrasts(
   const begun = failed.result.phases.load;
   if (script === undefined || script.length > MOST_CALLS || begun === undefined) return undefined;
   if (failure === undefined || LIVENESS.has(failure.checker)) return undefined;
+  if (failed.result.counts.events > MOST_EVENTS) return undefined;
   const courses = new Courses(run, begun / SECOND);
   let failing = 0;
   for await (const { result } of courses.of(plan)) if (shows(result, failure)) failing++;
@@ -43,7 +46,7 @@ export async function contrasts(
   const cures: Contrast[] = [];
   for (const { plan: varied, change, call = -1 } of variations(plan, workload)) {
     if (change === undefined) continue;
-    const passed = await courses.passing(varied);
+    const passed = await courses.passing(varied, failure);
     if (passed === undefined) continue;
     const operation = operationsOf(plan, failed.history)[call]?.invokeIndex;
     const after = operationsOf(varied, passed.history)[call];
@@ -71,8 +74,8 @@ class Courses {
 
   /** The first election takes longer with one seed than with another: calls keep their distance from its end. */
   async *of(plan: Plan): AsyncGenerator<Run> {
-    for (let seed = plan.seed; seed < plan.seed + SEEDS; seed++) {
-      const idle = { ...plan, seed, script: [] };
+    for (let i = 0; i < SEEDS; i++) {
+      const idle = { ...plan, seed: (plan.seed + i) % 2 ** 53, script: [] };
       const name = JSON.stringify(idle);
       const ready = this.#ready.get(name) ?? ((await this.#run(idle)).result.phases.load ?? 0) / SECOND;
       this.#ready.set(name, ready);
@@ -81,18 +84,24 @@ class Courses {
     }
   }
 
-  /** The first run, if none breaks any promise. */
-  async passing(plan: Plan): Promise<Run | undefined> {
-    let first: Run | undefined;
+  /** The first run, if none breaks any promise, and the checker that had objected could judge many. */
+  async passing(plan: Plan, { checker }: Failure): Promise<Run | undefined> {
+    const judged: Run[] = [];
     try {
       for await (const course of this.of(plan)) {
-        if (course.result.validity === "invalid") return undefined;
-        first ??= course;
+        const { validity, verdicts } = course.result;
+        if (validity === "invalid") return undefined;
+        if (
+          checker === CRASH ||
+          verdicts.some((each) => each.checker === checker && each.validity === "valid")
+        )
+          judged.push(course);
       }
     } catch (error) {
       // A setting at its default may contradict another.
-      if (!(error instanceof UsageError)) throw error;
+      if (error instanceof UsageError) return undefined;
+      throw error;
     }
-    return first;
+    return judged.length >= OFTEN ? judged[0] : undefined;
   }
 }

@@ -27,12 +27,11 @@ export function operationsOf(
   { client }: History,
 ): (Operation | undefined)[] {
   const became = new Map<ScriptedCall, Operation | undefined>();
-  const left = [...client];
-  // A thread takes its calls one after another.
-  for (const call of joined([script])) {
-    const next = left.findIndex(({ process }) => process % concurrency === call.thread);
-    if (next >= 0) became.set(call, left.splice(next, 1)[0]);
-  }
+  // A thread takes its calls one after another: of each, the operations that are left, the last first.
+  const left = Array.from({ length: concurrency }, (): Operation[] => []);
+  for (const operation of client.toReversed()) left[operation.process % concurrency]?.push(operation);
+  for (const call of joined([script]))
+    if (call.thread !== undefined) became.set(call, left[call.thread]?.pop());
   return script.map((call) => became.get(call));
 }
 
@@ -102,7 +101,7 @@ export function scripted(plan: Plan, script: readonly ScriptedCall[]): Plan {
     ...plan,
     script: joined([script]),
     faults: plan.faults.filter((fault) => used.has(fault)),
-    duration: Math.ceil(Math.max(0, ...script.map(({ at }) => at))) + 1,
+    duration: Math.ceil(script.reduce((last, { at }) => Math.max(last, at), 0)) + 1,
   };
 }
 
