@@ -50,5 +50,5 @@ export function waiting({
 }: WatchStream): string {
   const created = heard.find(({ response }) => response.kind === "created")?.response.revision;
   if (created === undefined || start <= created + 1) return "";
-  return ` When the watch began, ${node} had only come to revision ${created}: it began in the future, and had to be told nothing until revision ${start}.`;
+  return ` When the watch began, ${node} had only come to revision ${created}: it began in the future, and was to get neither events nor bookmarks until revision ${start}.`;
 }

@@ -83,7 +83,7 @@ describe("breaches of raft in a trace", () => {
 
     it("of which one had counted a vote for an earlier term", () => {
       expect(elected("2 n2>n1 yes, term 2\n3 n2>n3 yes, term 1")[0]).toMatch(
-        /n3 had got none when .* "yes, term 1" from n2 .* that was a vote for an earlier term\.$/,
+        /n3 had got none when .* "yes, term 1" from n2 .* that was a vote for an earlier term: it had been under way since /,
       );
     });
 

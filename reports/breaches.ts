@@ -69,12 +69,14 @@ export function breaches(
     const stood = trace.findLast(
       (event) => event.kind === "become-candidate" && event.node === node && event.time <= from,
     );
-    const others = messages.flatMap(({ from: voter, to, what, arrived }) => {
+    const others = messages.flatMap(({ from: voter, to, what, sent, arrived }) => {
       const [, word, of] = /^(yes|no), term (\d+)$/.exec(what) ?? [];
       if (to !== node || arrived === null || arrived > from || arrived < (stood?.time ?? from)) return [];
       const heard = `"${what}" from ${voter} at ${at(arrived)}`;
       if (word === "no" && Number(of) === term) return `${heard}, but a refusal is no vote`;
-      return word === "yes" && Number(of) < term ? `${heard}, but that was a vote for an earlier term` : [];
+      return word === "yes" && Number(of) < term
+        ? `${heard}, but that was a vote for an earlier term: it had been under way since ${at(sent)}, and meanwhile, at ${at(stood?.time ?? from)}, ${node} had stood again, for term ${term}`
+        : [];
     });
     const upon = trace.find(
       (event) => event.kind === "elected-upon" && event.node === node && event.time === from,
@@ -117,11 +119,12 @@ export function breaches(
     }));
   // Only the latest messages are kept, and with other members a majority is another.
   const isCounted = ({ node, term }: Reign): boolean =>
-    messages.some(({ from, what }) => from === node && what === `vote for me, term ${term}`);
+    ballots.some(({ from, what }) => from === node && what === `vote for me, term ${term}`);
+  const ballots = messages.filter(({ what }) => what.startsWith("yes") || what.startsWith("vote for me"));
   const isFixed = !trace.some(({ kind }) => kind === "config-applied");
   for (const reign of isFixed ? reigns : []) {
     const { node, term, from } = reign;
-    const voters = answered(messages, reign, "yes", from);
+    const voters = answered(ballots, reign, "yes", from);
     if (voters.length + 1 >= needed || winners(term).length > 1 || !isCounted(reign)) continue;
     found.push({
       time: from,

@@ -35,7 +35,7 @@ describe("a client that asks again for data that may be old", () => {
     const found = mistake(read, request("range", 1), request("give-up", 3), weaker);
     expect(found?.time).toBe(3e9);
     expect(found?.sentence).toBe(
-      "Process 0's read had got no answer from n1 when, at 3.000 s, its time was up or its connection broke: its client sent n2 another request (serializable range), which may be answered with old data, and passed off the answer to that as the one to the first.",
+      "Process 0's read had got no answer from n1 when its client gave up on that attempt, at 3.000 s: its client sent n2 another request (serializable range), which may be answered with old data, and passed off the answer to that as the one to the first.",
     );
     expect(mistake(read, request("range", 1), weaker)).toEqual(found);
   });
@@ -63,7 +63,7 @@ describe("a client that sends a write twice", () => {
   it("made a mistake, as only the last outcome is reported", () => {
     const twice = [request("put", 1), request("put", 3, "n2")];
     expect(mistake(write, ...twice)?.sentence).toBe(
-      "Process 0's write had got no answer from n1 when, at 3.000 s, its time was up or its connection broke: its client sent the same put to n2 a second time, and reported only what became of the second. The first may have taken effect all the same.",
+      "Process 0's write had got no answer from n1 when its client gave up on that attempt, at 3.000 s: its client sent the same put to n2 a second time, and reported only what became of the second. The first may have taken effect all the same.",
     );
     expect(mistake(write.replace(/fail.*/, "ok write(x)"), ...twice)?.sentence).toContain(
       "and reported only what the second was answered.",
@@ -211,7 +211,7 @@ describe("how a node knew that its answer was up to date", () => {
 
   it("not at all, if it answered at once; unless old data had been asked for", () => {
     expect(told(2, { led: 2 })).toEqual([
-      "n1 answered process 0's read in the moment it was asked, without a word from another node: a leader has to hear from a majority first, others from the leader, or they may not know the newest state.",
+      "n1 answered process 0's read in the moment it was asked, without a word from another node: a leader has to hear from a majority first, and a follower from the leader, or it may not know the newest state.",
     ]);
     expect(told(2.5, { led: 2 })).toEqual([]);
     expect(told(2, { led: 2, what: "serializable range" })).toEqual([]);
@@ -264,7 +264,7 @@ describe("how a node knew that its answer was up to date", () => {
 
     it("which is as old as the last word of a majority, and may be over", () => {
       expect(told(2, leased, ...words)[1]).toMatch(
-        /had answered by then was of 1\.200 s, 800 ms before.* may after 1\.0 s\.$/,
+        /had answered by then was of 1\.200 s, 800 ms before.* an election timeout, 1\.0 s\.$/,
       );
       expect(told(2, leased, ...early)[1]).toMatch(
         /of 0\.700 s.*: it had to end by 1\.700 s, .* 300 ms later\.$/,

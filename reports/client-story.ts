@@ -66,7 +66,7 @@ function repetition(exchanges: Exchanges, operation: Operation): Mistake | undef
   );
   // Whoever asks again for data is wrong only to pass the answer off as one to the first request.
   if (again === undefined || (again.what === SERIALIZABLE && type !== "ok")) return undefined;
-  const unanswered = `Process ${process}'s ${f} had got no answer from ${node} when, at ${at(again.sent)}, its time was up or its connection broke`;
+  const unanswered = `Process ${process}'s ${f} had got no answer from ${node} when its client gave up on that attempt, at ${at(again.sent)}`;
   if (again.what === SERIALIZABLE)
     return {
       what: "a client that got no answer asked again for data that may be old, and passed them off as the newest",
@@ -127,7 +127,7 @@ type Seen = Pick<FinishedRun, "trace" | "messages" | "plan">;
 const JOINED =
   "that says nothing of what was confirmed since. A read must not join a question (ReadIndex) that is already under way for an earlier one.";
 const RULE =
-  ": a leader has to hear from a majority first, others from the leader, or they may not know the newest state";
+  ": a leader has to hear from a majority first, and a follower from the leader, or it may not know the newest state";
 
 /**
  * How a node knew that its answer was up to date: that takes a question to other nodes, or a lease that the leader has
@@ -213,7 +213,7 @@ export function tellLease(
     ...(heard === undefined
       ? []
       : [
-          `The newest heartbeat that a majority had answered by then was of ${at(heard)}, ${lasting(time - heard)} before; such a lease counts from there, and has to end before the others may elect a new leader, which they may after ${lasting(timeout)}${time > heard + timeout ? `: it had to end by ${at(heard + timeout)}, but ${leader.node} still relied on it ${lasting(time - heard - timeout)} later` : ""}.`,
+          `The newest heartbeat that a majority had answered by then was of ${at(heard)}, ${lasting(time - heard)} before; such a lease counts from there, and has to end before the others may elect a new leader, which is after an election timeout, ${lasting(timeout)}${time > heard + timeout ? `: it had to end by ${at(heard + timeout)}, but ${leader.node} still relied on it ${lasting(time - heard - timeout)} later` : ""}.`,
         ]),
     ...(handover === undefined || handover.detail.term !== leader.term
       ? []
@@ -231,12 +231,15 @@ function assured(
   { request, answer }: { readonly request: MessageRecord; readonly answer: MessageRecord },
 ): string[] {
   const { node = "" } = operation;
-  const told = messages.findLast(
+  const responses = messages.filter(
     ({ to, what, arrived }) =>
       to === node &&
       what.startsWith("read-index-response") &&
       within(arrived, Number(request.arrived), answer.sent),
   );
+  // A node has one question under way at a time: what it asked before the first answer came only repeats that one.
+  const [first] = responses;
+  const told = responses.find(({ asked = Infinity }, i) => i > 0 && asked >= Number(first?.arrived)) ?? first;
   const [, index] = /^read-index-response (\d+)/.exec(told?.what ?? "") ?? [];
   if (told === undefined || told.arrived === null || index === undefined) return [];
   if (told.asked !== undefined && told.asked < Number(request.arrived))

@@ -91,10 +91,10 @@ export function tellForgottenVote(run: Seen, node: NodeId, time: Nanos): string[
   const skipped = vote.find((event) => event.kind === "not-written" && event.time <= end.time);
   if (skipped !== undefined)
     return [
-      `${sent}. At ${at(skipped.time)} raft had handed that term and vote, with no entry, to the write-ahead log, which reported them as saved but wrote no byte to the disk. Term and vote have to be made durable whenever they change, also with no entry to go along with. When ${node} went down, at ${at(end.time)}, no later write had made up for it.`,
+      `${sent}. At ${at(skipped.time)} raft had handed that term and vote, with no entry, to the write-ahead log, which reported them as saved but wrote no byte to the disk. Term and vote have to be made durable whenever they change, also with no entry to go along with. When ${node} went down, at ${at(end.time)}, no later write had become durable to make up for it.`,
     ];
   if (end.kind !== "power-lost" && unreadable.length === 0 && written !== undefined)
-    return [`${sent}. Its process was killed at ${at(end.time)}, which takes nothing from a disk. ${lacks}`];
+    return [`${sent}. It was killed at ${at(end.time)}, which takes nothing from a disk. ${lacks}`];
   if (written === undefined)
     return [
       `${sent}, before it had given that vote to its disk, and went down at ${at(end.time)}. ${DURABLE_FIRST}`,
@@ -127,6 +127,6 @@ export function tellUnreadable({ trace }: Seen, node: NodeId, time: Nanos): stri
   const cause = own.findLast(({ kind, time: done }) => ENDS.has(kind) && done <= first.time);
   const since = cause === undefined ? "" : `, since it had lost its power at ${at(cause.time)}`;
   return [
-    `When it had read its log before, at ${at(first.time)}, the end of that was damaged${since}: the last ${String(first.detail.torn)} bytes could not be read. It had to cut them off, but left them there and wrote on behind them. Now it could read its log up to that place again and no further, so all that it had written since was lost to it, though it was on the disk.`,
+    `When it had read its log before, at ${at(first.time)}, the end of that was damaged${since}: the last ${String(first.detail.torn)} bytes could not be read. It should have cut them off, but left them there and wrote on behind them. Now it could read its log up to that place again and no further, so all that it had written since was lost to it, though it was on the disk.`,
   ];
 }

@@ -136,17 +136,20 @@ function besieged({ run, scene, from, until }: Told): string[] {
   ];
 }
 
-/** When the node that broke a rule was frozen last, if a fault is told that does not say whom it froze, and when. */
-function freezes({ run, verdict, from, until }: Told, near: readonly FaultSpan[]): string[] {
-  const { node } = fields(verdict.evidence ?? null);
-  const own = run.trace.filter((event) => event.node === node && event.time <= until);
-  const paused = own.findLast(({ kind }) => kind === "process-paused");
-  const resumed = own.find(({ kind, time }) => kind === "process-resumed" && time > (paused?.time ?? 0));
-  if (paused === undefined || !near.some(({ fault }) => strikesLater(fault))) return [];
-  if ((resumed?.time ?? until) < from - SHORTLY) return [];
-  return [
-    `${paused.node} was frozen from ${at(paused.time)} ${resumed === undefined ? "on" : `to ${at(resumed.time)}`}.`,
-  ];
+/** Who was frozen shortly before or meanwhile, if a fault is told that does not say whom it froze, and when. */
+function freezes({ run, from, until }: Told, near: readonly FaultSpan[]): string[] {
+  if (!near.some(({ fault }) => strikesLater(fault))) return [];
+  const steps = run.trace.filter(
+    ({ kind, time }) => /^process-(paused|resumed)$/.test(kind) && time <= until,
+  );
+  return steps
+    .flatMap(({ kind, node, time }, i) => {
+      const resumed = steps.find((later, j) => j > i && later.node === node)?.time;
+      const isTold = near.some((span) => span.fault === "pause" && span.from === time);
+      if (kind !== "process-paused" || isTold || (resumed ?? until) < from - SHORTLY) return [];
+      return `${node} was frozen from ${at(time)} ${resumed === undefined ? "on" : `to ${at(resumed)}`}.`;
+    })
+    .slice(-ENDS_TOLD);
 }
 
 /** Whom hunts had cut off shortly before or meanwhile. */

@@ -97,8 +97,10 @@ describe("the way of an operation through the log", () => {
       `${passedOn}, as it learnt of the new leader, which n1 had become at 1.050 s`,
     );
     reigns = [{ node: "n2", term: 2, from: 1.4e9, until: 9e9, end: "end of run" }];
-    expect(told([])).toBe(
-      `${twice} n2 had held it until it became leader itself, at 1.400 s, and then put it into its log more than once.`,
+    const request = { from: "clients", to: "n2", what: "put", process: 0, sent: 1e9, arrived: 1.1e9 };
+    expect(told([request])).toMatch(/Its client had sent it once\. .* n2 took office itself, at 1\.400 s, /);
+    expect(told([request, { ...request, sent: 1.2e9 }])).toBe(
+      `${twice} Each request that its client had sent became one of them.`,
     );
     reigns = [];
     const other = { ...proposal, sent: 1.15e9 };

@@ -198,7 +198,18 @@ export function tellJourney(
   const done = journeys.repeated(operation);
   const [first, second] = done;
   if (first === undefined || second === undefined) return [];
-  const cause = twice(messages, reigns, operation, canDouble(plan)) || proposed(reigns, operation, first);
+  const sent = messages.filter(
+    ({ from, process, sent: time }) =>
+      from === "clients" &&
+      process === operation.process &&
+      time >= first.asked &&
+      time < operation.completeTime,
+  );
+  // Then its node did nothing twice.
+  const isSentAgain = sent.filter(({ what }) => what === sent[0]?.what).length > 1;
+  const cause = isSentAgain
+    ? " Each request that its client had sent became one of them."
+    : twice(messages, reigns, operation, canDouble(plan)) || proposed(reigns, operation, first);
   const effect =
     first.held === true && second.held === false
       ? ` Entry ${first.index} found its conditions to hold, and took effect; after that, entry ${second.index} found that they hold no more.`
@@ -346,7 +357,7 @@ function proposed(reigns: readonly Reign[], { node, invokeTime }: Operation, { t
   const reign = reigns.find((each) => each.node === node && each.term === term && each.from > invokeTime);
   return reign === undefined
     ? ""
-    : ` ${node} had held it until it became leader itself, at ${at(reign.from)}, and then put it into its log more than once.`;
+    : ` Its client had sent it once. ${node} had taken it as a follower, which passes proposals on to its leader, and it was still unanswered when the leader changed: ${node} took office itself, at ${at(reign.from)}, and then put it into its log more than once. What was proposed once must not be proposed again because there is a new leader.`;
 }
 
 /** Whether the network may deliver a message twice; streams never do. */

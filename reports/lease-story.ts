@@ -152,7 +152,7 @@ function shortened(
     Math.abs(given - left - electionTicks * tickMs * 1e6) < NEAR
   )
     return [
-      `${rule} It went by the last checkpoint, entry ${String(last.detail.index)}, of ${at(made)}, which said that ${lasting(left)} were left (and added an election timeout). But that does not count the renewal of ${at(renewal.time)}${made < renewal.time ? "" : ", at which the checkpoint was already on its way through the log"}: whoever renews a lease has to take back what a checkpoint says of it, and no entry had.`,
+      `${rule} On taking office it went by what was then the last checkpoint, entry ${String(last.detail.index)}, of ${at(made)}, which said that ${lasting(left)} were left (and added an election timeout). But that does not count the renewal of ${at(renewal.time)}${made < renewal.time ? "" : ", at which the checkpoint was already on its way through the log"}: whoever renews a lease has to take back what a checkpoint says of it, and no entry had.`,
     ];
   const earlier = reigns.filter((each) => each.node === node && each.from < from);
   const known = renewals.findLast((each) =>
@@ -172,7 +172,7 @@ function shortened(
     ];
   if (known === undefined || before === undefined || expiry - due > NEAR || due > expiry) return [rule];
   return [
-    `${rule} It had led before, in term ${before.term}, when the lease was ${known.did} at ${at(known.time)}: by what it knew then, its time was over at ${at(known.time + known.ttl)}, and it still went by that.`,
+    `${rule} It had led before, in term ${before.term}, when the lease was ${known.did} at ${at(known.time)}: by what it knew then, its time was over at ${at(known.time + known.ttl)}, and it still went by that: renewals under other leaders do not go through the log.`,
   ];
 }
 

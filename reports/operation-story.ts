@@ -163,7 +163,7 @@ export function tellKnown({ run, anomaly, journeys, exchanges, witness, placeOf 
   const { node = "" } = last;
   const own = journeys.entriesOf(last)[0]?.index;
   const reached = journeys.reached(node, answer.sent, answer.what) ?? 0;
-  const isBefore = own === undefined || reached < own;
+  const isBefore = own === undefined || (reached < own && !anomaly.explanation.includes("read a range"));
   const known = witness.flatMap((operation) => {
     const entry = operation === last ? undefined : placeOf(operation)?.entries.at(-1);
     return entry === undefined || entry > (isBefore ? reached : own)

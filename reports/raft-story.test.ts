@@ -75,7 +75,7 @@ describe("the moment in which a rule of raft broke", () => {
       );
     const killed = [written, event(2, "n2", "process-ended")];
     expect(forgot(killed)).toMatch(
-      /At 1\.000 s n2 had sent its vote of term 2 to n1\. Its process was killed at 2\.000 s.* or did not read it back\.$/,
+      /At 1\.000 s n2 had sent its vote of term 2 to n1\. It was killed at 2\.000 s.* or did not read it back\.$/,
     );
     expect(forgot(killed, ["disk-error"])).not.toContain("killed");
     expect(forgot(killed, [], [])).not.toContain("killed");
@@ -303,9 +303,9 @@ describe("an entry that was committed too early", () => {
     ];
     const early = { name: "commit-durable" };
     expect(told(trace, [6, "n1", 4, 11], early, messages)).toContain(
-      "By then n2 had told n1 of having entry 11.",
+      "When n1 committed entry 11, n2 had told it of having that.",
     );
-    expect(told(trace, [6, "n1", 4, 11], early, messages.slice(1))).toContain("no other node had told n1");
+    expect(told(trace, [6, "n1", 4, 11], early, messages.slice(1))).toContain("no other node had told it");
   });
 
   it("may be known to others whose messages were not kept", () => {
@@ -323,7 +323,7 @@ describe("an entry that was committed too early", () => {
     );
     // Whoever is elected by its own vote alone takes one for a majority.
     const alone = early(trace, sent());
-    expect(alone).toContain("took one of 3 nodes for a majority");
+    expect(alone).toContain("treated 1 of 3 nodes as a majority");
     expect(alone).not.toContain("had sent it");
     const own = { first: 11, last: 11, of: 4 };
     const writing = [...trace, event(5.5, "n1", "written", own)];
@@ -342,7 +342,7 @@ describe("an entry that was committed too early", () => {
     const own = { first: 12, last: 12, of: 4 };
     const writing = [...trace, event(5.5, "n1", "written", own)];
     expect(told(writing, [6, "n1", 4, 11], old)).toMatch(
-      /Entry 12, its first of term 4, .* n1 was still writing it to its own disk, since 5\.500 s/,
+      /Entry 12, its first of term 4, .* n1 itself was still writing it to its own disk, since 5\.500 s/,
     );
     const durable = [...writing, event(5.8, "n1", "synced", own)];
     expect(told(durable, [6, "n1", 4, 11], old)).not.toContain("Entry 12");

@@ -550,12 +550,16 @@ function holders(
   );
   const isAlone =
     nodes.length === 0 && all.length > 1 && answered(messages, reign, "yes", reign.from).length === 0;
-  const elected = isAlone ? ` It took one of ${all.length} nodes for a majority, of copies as of votes.` : "";
+  const elected = isAlone
+    ? ` It treated 1 of ${all.length} nodes as a majority, both for votes and for copies.`
+    : "";
   const hasty =
     nodes.length === 0 && sent.length > 0 && !isAlone
       ? ` ${node} had sent it to ${listed([...new Set(sent.map(({ to }) => to))].sort())} at ${at(Math.max(...sent.map((each) => each.sent)))}, and nobody had answered yet: to have sent it must not count.`
       : "";
-  return [`By then ${who} had told ${node} of having entry ${index}.${hasty}${own}${elected}`];
+  return [
+    `When ${node} committed entry ${index}, ${who} had told it of having that.${hasty}${own}${elected}`,
+  ];
 }
 
 /** Whether a message brings an entry: "append 3..5, term 2". */
@@ -575,6 +579,6 @@ function tooEarly({ trace }: Seen, { node, term, index, time }: Moment): string[
   const copy = copyOf({ trace }, node, own, time);
   if (copy === undefined || copy.synced !== undefined) return [];
   return [
-    `Entry ${own}, its first of term ${term}, was not committed yet: too few had confirmed it, and ${node} was still writing it to its own disk, since ${at(copy.written)}. Entry ${index} had to wait for that.`,
+    `Entry ${own}, its first of term ${term}, was not committed yet: that takes a majority, and ${node} itself was still writing it to its own disk, since ${at(copy.written)}. Entry ${index} had to wait for that.`,
   ];
 }

@@ -27,7 +27,7 @@ export function tellReplication(
   const majority =
     followers.length === 0
       ? "No other node had confirmed it when it was answered."
-      : `${listed(followers)} confirmed that to ${leader}: a follower answers any leader of its term, and takes entries of the same index and term for the same, so that each of them can find a majority.`;
+      : `${listed(followers)} confirmed that to ${leader}: a follower answers any leader of its term, and takes entries of the same index and term for the same, so that each leader can find a majority.`;
   return [
     {
       time: Math.min(...entry.by.values()),

@@ -8,11 +8,12 @@ import { at, counted, listed } from "./wording.ts";
 const FUNCTIONS: { readonly [name: string]: string } = {
   "register cas": "A cas [old, new] is a txn that puts the new value if the key has the old one.",
   "register stale-read": "A stale-read is a serializable range: it may show an old state, but no wrong one.",
+  "rights setup": "The setup adds the user root, and switches authentication on.",
   "rights enrol":
     "An enrol is three requests, which add a user, add a role without rights, and give it to the user; the last is shown as its entry.",
   "rights grant": 'A grant gives a right to the keys from "from" up to, and without, "to".',
   "rights act":
-    "An act is a request in the name of a user; its access is the right that it takes: to read, to write, or both.",
+    'An act is a request in the name of a user, for the numbered keys from "from" up to, and without, "to"; its access is the right that it takes: to read, to write, or both.',
   "snapshot backup":
     "A backup reads all keys page by page: ranges with a limit, all after the first at the revision of the first.",
   "replica txn": 'A txn here puts its key, and then reads it at the revision that "at" names.',
@@ -51,6 +52,11 @@ export function tellSetting(
   return [
     ...(operations.length === 0 ? [] : [clients]),
     ...(/\b(entry|entries|index) \d|lease-(grant|revoke)/i.test(story) ? probes(trace) : []),
+    ...(story.includes("under way since") && plan.raftkv.peerTransport === "stream"
+      ? [
+          "Members speak over streams, as with TCP: what is sent while a link is cut may arrive when it is healed.",
+        ]
+      : []),
     ...(settings.length === 0 ? [] : [`Unlike by default, ${listed(settings)}.`]),
   ];
 }

@@ -46,7 +46,7 @@ describe("a node that holds other data than others", () => {
     it("lacks a lease that had been granted before it, as others may", () => {
       const without = recovered({ 80: ["a"] });
       expect(told([...leased, without])).toMatch(
-        /^Entry 3 had granted lease 70, so the snapshot up to entry 6 from which n2 was started again .* n2 knew of no such lease\.$/,
+        /^Entry 3 had granted lease 70, which had not ended by then, so the snapshot up to entry 6 from which n2 was started again .* n2 knew of no such lease\.$/,
       );
       expect(told([...leased, recovered({ 80: ["a"] }, "n3"), without])).toMatch(/ Neither did n3, /);
       expect(told([...leased, recovered({ 70: [], 80: ["a"] }, "n3"), without])).not.toContain("n3");
@@ -103,7 +103,7 @@ describe("a snapshot without a lease", () => {
       { ...start, kind: "snapshot-saved", detail: { index: 5 } },
       start,
     ];
-    expect(told(taken(6))).toMatch(/^Entry 6 is a lease-revoke, .* holds what that did already/);
+    expect(told(taken(6))).toMatch(/^Entry 6 is a lease-revoke, .* already holds its effect/);
     expect(told(taken(5))).toContain("n2 knew of no such lease");
   });
 
@@ -113,4 +113,12 @@ describe("a snapshot without a lease", () => {
     expect(tellLoaded(run, "n2", 9e9, "Lease 71 was gone")).toEqual([]);
     expect(tellLoaded(run, "n1", 9e9, "Lease 70 was gone")).toEqual([]);
   });
+});
+
+it("tells of a snapshot after which there are no users, though one had been added", () => {
+  const fresh = { ...loaded("recovered", { snapshot: 1, users: 11 }), time: 0 };
+  const after = (users: number) =>
+    told([fresh, entry(3, "user-add"), loaded("recovered", { snapshot: 5, users })]);
+  expect(after(11)).toMatch(/^Entry 3 had added a user, .* n2 had no users/);
+  expect(after(12)).toBe("");
 });

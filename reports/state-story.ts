@@ -96,6 +96,15 @@ function tellSnapshot({ trace }: Traced, loaded: Event, about: string): string[]
     found.push(
       `After entry ${index} the store was at revision ${String(last.detail.revision)}, but ${which} is at revision ${String(detail.revision)}: it holds what entry ${index + 1} did as well, which ${node} then carries out again.`,
     );
+  const blank = trace.find((event) => event.kind === "recovered")?.detail.users;
+  const added = before.find((event) => event.detail.did === "user-add" && event.detail.refused === undefined);
+  const enabled = before.find(
+    (event) => event.detail.did === "auth-enable" && event.detail.refused === undefined,
+  );
+  if (added !== undefined && blank !== undefined && detail.users === blank)
+    found.push(
+      `Entry ${String(added.detail.index)} had added a user${enabled === undefined ? "" : `, and entry ${String(enabled.detail.index)} had switched authentication on`}, so ${which} has to hold that; but after it, ${node} had no users, roles or rights at all: they were not saved, or not loaded.`,
+    );
   const next = trace.find(
     (event) => event.kind === "carried-out" && event.detail.index === index + 1 && event.time <= time,
   )?.detail;
@@ -107,7 +116,7 @@ function tellSnapshot({ trace }: Traced, loaded: Event, about: string): string[]
   // A snapshot without any lease may just have left them all out.
   if (isAhead && (next.did === "lease-grant" || Object.keys(held).length > 0 || isTakenAfter(trace, index)))
     found.push(
-      `Entry ${index + 1} is ${article(String(next.did))}, and ${which} holds what that did already: it is named after an entry before the last that is in it.`,
+      `Entry ${index + 1} is ${article(String(next.did))}, and ${which} already holds its effect: the snapshot is labelled with too low an index, so that this entry is carried out twice.`,
     );
   else if (detail.leases !== undefined)
     found.push(...tellLeases(before, fields(detail.leases), node, which, about, others));
@@ -143,7 +152,7 @@ function tellLeases(
       const alike = listed(others(lease, Number(index)));
       return {
         lease,
-        sentence: `${by} had granted lease ${lease}, so ${which} has to hold it; but after that, ${node} knew of no such lease.${alike === "" ? "" : ` Neither did ${alike}, after a restart from such a snapshot.`}`,
+        sentence: `${by} had granted lease ${lease}, which had not ended by then, so ${which} has to hold it; but after that, ${node} knew of no such lease.${alike === "" ? "" : ` Neither did ${alike}, after a restart from such a snapshot.`}`,
       };
     }
     // A later transaction or deletion may have taken the key from the lease, and does not tell of it.

@@ -142,7 +142,7 @@ function table(rows: readonly Row[]): Html {
     }
     pass(" as they should be");
     parts.push(
-      html`<tr><td class="num">${revision}</td><td class="value mono">${change === undefined ? "a change that the watch had not asked for" : shortened(describe(change), 120)}</td><td>${change?.by}</td><td class="value">${isRight ? told : html`<span class="badge invalid">${shortened(told, 200)}</span>`}</td></tr>`,
+      html`<tr><td class="num">${revision}</td><td class="value mono">${change === undefined ? "not among the keys, kinds or revisions that the watch had asked for" : shortened(describe(change), 120)}</td><td>${change?.by}</td><td class="value">${isRight ? told : html`<span class="badge invalid">${shortened(told, 200)}</span>`}</td></tr>`,
     );
   }
   pass(parts.length >= MOST ? "" : " as they should be");

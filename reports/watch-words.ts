@@ -174,7 +174,7 @@ export function tellCatchUp(
     if (compact !== undefined && kept > Number(revision) && compact.completeTime <= created.time)
       found.push({
         time: created.time,
-        sentence: `When the watch was opened, ${whose(compact)} had been answered already: revision ${revision} was not in the store's history any more. The watch had to end with an error; instead ${node} went on with later revisions, and told nobody.`,
+        sentence: `When the watch was opened, ${whose(compact)} had been answered already: revision ${revision} was not in the store's history any more. The watch should have ended with an error; instead ${node} went on with later revisions, and told nobody.`,
       });
     else if (Number(revision) <= known)
       found.push({

@@ -594,7 +594,7 @@ describe("applying", () => {
       invariant: "equal-state",
       member: 3,
       message: expect.stringContaining(
-        "installed a snapshot that ends at index 2, and holds other data than n1 held there",
+        "installed a snapshot that ends at index 2, and holds other data than n1 held at that index",
       ),
     });
     const start = { hard: { term: 1, vote: 1, commit: 2 }, storage: stored([entry(1, 1), entry(2, 1)]) };
@@ -608,7 +608,7 @@ describe("applying", () => {
     expect(violation(() => n1.start({ ...start, applied: 2, stateHash: 21 }))).toMatchObject({
       member: 1,
       message: expect.stringContaining(
-        "restarts from a snapshot of index 2, and holds other data than it held there",
+        "restarts from a snapshot of index 2, and holds other data than it held at that index",
       ),
     });
   });

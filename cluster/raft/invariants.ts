@@ -411,7 +411,7 @@ export class RaftInvariants {
         "equal-state",
         index,
         `${did} index ${index}, and holds other data than ` +
-          `${committed.stateHashBy === shadow.id ? "it" : `n${committed.stateHashBy}`} held there`,
+          `${committed.stateHashBy === shadow.id ? "it" : `n${committed.stateHashBy}`} held at that index`,
       );
   }
 

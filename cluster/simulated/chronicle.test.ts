@@ -148,7 +148,12 @@ it("tells what a member knows when it is started again: the state of its snapsho
   });
   const [first, second] = told(trace, "recovered");
   const fresh = { last: 1, term: 1, vote: 0, snapshot: 1, incarnation: 1, torn: 0, revision: 1, leases: {} };
-  expect(first).toEqual({ node: "n1", kind: "recovered", ...fresh });
+  expect(first).toEqual({
+    node: "n1",
+    kind: "recovered",
+    ...fresh,
+    users: new Store({ bug: "" }).digests().users,
+  });
   expect(second).toMatchObject({ last: 7, snapshot: 6, revision: 2, leases: { 7: ["a"] } });
   // The rest of the entry that lost a byte.
   expect(second?.torn).toBeGreaterThan(0);
@@ -193,7 +198,8 @@ it("marks learners, and lists no leases where nobody would read them all", () =>
   for (let id = 1; id <= 20; id++) grant(id);
   install();
   const detail = { index: 9, members: ["n1", "n2 as a learner"], revision: 1 };
-  expect(events.map((event) => event.detail)).toEqual([{ ...detail, leases: { 100: [] } }, detail]);
+  expect(events.map((event) => event.detail)).toMatchObject([{ ...detail, leases: { 100: [] } }, detail]);
+  expect(events[1]?.detail).not.toHaveProperty("leases");
 });
 
 it("writes nothing down where messages are not kept", async () => {

@@ -107,12 +107,12 @@ export class Chronicle {
   }
 }
 
-/** Its revision, and the keys on each lease. */
+/** Its revision, a digest of its users and rights, and the keys on each lease. */
 function summary(state: Hashed): Detail {
-  const { revision } = state;
+  const always = { revision: state.revision, users: state.digests().users };
   const ids = state.leaseIds();
-  if (ids.length > MOST_LEASES) return { revision };
-  return { revision, leases: Object.fromEntries(ids.map((id) => [id, [...(state.lease(id)?.keys ?? [])]])) };
+  if (ids.length > MOST_LEASES) return always;
+  return { ...always, leases: Object.fromEntries(ids.map((id) => [id, [...(state.lease(id)?.keys ?? [])]])) };
 }
 
 /** By their nodes. */
