@@ -137,7 +137,7 @@ describe("authorization", () => {
         .does(1, "act", act, { allowed: true })
         .verdict().anomalies[0]?.explanation;
     expect(taken("revoke")).toMatch(
-      /u had no right to read key 0 at any time meanwhile\. It had had that right by the grant by process 0 on n1 \(event 4\), until the revoke by process 0 on n1 \(event 6\) took it away\.$/,
+      /u had no right to read key 0 at any time meanwhile\. It had had the missing right by the grant by process 0 on n1 \(event 4\), until the revoke by process 0 on n1 \(event 6\) took it away\.$/,
     );
     expect(taken("grant")).toMatch(
       /no right to read key 0 at any time meanwhile, only to write.* by the grant by process 0 on n1 \(event 4\), until the grant by process 0 on n1 \(event 6\) replaced it\.$/,

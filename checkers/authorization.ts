@@ -219,7 +219,7 @@ function lapsedRight(
 
 function tellLapse({ given, taken }: Lapse): string {
   const by = (setting: Setting) => `the ${setting.f} by ${who(setting)} (event ${setting.invokeIndex})`;
-  return `It had had that right by ${by(given)}, until ${by(taken)} ${taken.f === "grant" ? "replaced it" : "took it away"}.`;
+  return `It had had the missing right by ${by(given)}, until ${by(taken)} ${taken.f === "grant" ? "replaced it" : "took it away"}.`;
 }
 
 /** "key 3", "keys 3 and 4", "keys 3 to 7". */

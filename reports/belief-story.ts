@@ -92,7 +92,7 @@ export function tellBeliefs(told: Told, rivals: Rivals | undefined): string[] {
   const leaders = told.scene.reigns.filter(({ from }) => from <= until);
   if (rivals === undefined && leaders.length > 1 && leaders.length <= LEADERS_TOLD)
     sentences.push(
-      `In turn, these had taken office: ${listed(leaders.map(({ node, term, from }) => `${node} for term ${term} at ${at(from)}`))}.`,
+      `These had taken office: ${listed(leaders.map(({ node, term, from }) => `${node} for term ${term} at ${at(from)}`))}.`,
     );
   const said = new Set<string>();
   /** By what a node believed: where the sentence stands that says so, and which answers it gave meanwhile. */

@@ -4,9 +4,9 @@ import { parsePlan } from "../src/plan.ts";
 import { assemble } from "../src/registry.ts";
 import type { MessageRecord } from "../src/result.ts";
 import { run } from "../src/runner/run.ts";
-import { breaches } from "./breaches.ts";
+import { breaches, isOfTerm } from "./breaches.ts";
 import { reigns } from "./leadership.ts";
-import { event } from "./testdata/trace.ts";
+import { event as did, event } from "./testdata/trace.ts";
 
 /** "4 n2 vote-granted 3 to=1": at 4 s n2 voted for member 1 in term 3. */
 function trace(text: string): ClusterEvent[] {
@@ -264,4 +264,11 @@ describe("breaches of raft in a trace", () => {
       expect(breaches(done, ["n1", "n2", "n3", "n4", "n5"], [])).toEqual([]);
     }
   });
+});
+
+it("does not take a cut for one into the leader's own entries if a restart came after they were written", () => {
+  const written = did(1, "n2", "written", { first: 12, last: 12, of: 3 });
+  const cut = did(3, "n2", "log-truncated", { term: 3, from: 12, previousLast: 13 });
+  expect(isOfTerm([written], cut)).toBe(true);
+  expect(isOfTerm([written, did(2, "n2", "recovered", { last: 13 })], cut)).toBe(false);
 });

@@ -324,10 +324,14 @@ function tellShortened(
   return ` With what that append brought, its log ended at entry ${last}${word === undefined ? "" : `; the leader went by its acknowledgement of entry ${word.index}, which left at ${at(word.sent)}${word.sent > time ? ", when the earlier write of that entry was durable" : ""}`}.`;
 }
 
-/** Whether an entry that a node cut off its log was written in the very term in which it did so. */
+/** Whether an entry that a node cut off its log was written in the very term in which it did so. A restart may undo a write. */
 export function isOfTerm(trace: FinishedRun["trace"], { node, time, detail }: Event): boolean {
   const last = trace.findLast(
-    (event) => event.kind === "written" && event.node === node && event.time < time && "last" in event.detail,
+    (event) =>
+      ["written", "recovered"].includes(event.kind) &&
+      event.node === node &&
+      event.time < time &&
+      "last" in event.detail,
   );
   return (
     last !== undefined && Number(last.detail.last) >= Number(detail.from) && last.detail.of === detail.term

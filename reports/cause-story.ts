@@ -42,7 +42,7 @@ export function tellCauses(
     ...brokenRules(told),
     ...stranded(told),
     ...queues(told),
-    ...tellLeftKey(told.run, told.until),
+    ...tellLeftKey(told.run, told.until, told.anomaly.explanation),
     ...truths(told, concerned),
     ...expiries(told),
     ...handovers(told),
@@ -143,7 +143,22 @@ function loaded(told: Told): Deed[] {
   const { run, witness, placeOf, anomaly, until } = told;
   if (entryOfRule(told) === undefined) return [];
   const nodes = new Set(witness.slice(-2).flatMap((operation) => placeOf(operation)?.node ?? []));
-  return [...nodes].flatMap((node) => tellLoaded(run, node, until, anomaly.explanation));
+  const of = (node: NodeId): Deed[] => tellLoaded(run, node, until, anomaly.explanation);
+  const reign = told.scene.reigns.findLast(({ from }) => from <= until);
+  const isUnknown = (node: NodeId): boolean =>
+    of(node).some((deed) => deed.sentence.includes("no such lease"));
+  if (anomaly.name !== "gone late" || reign === undefined) return [...nodes].flatMap(of);
+  const ignorant = [reign.node, ...nodes].find(isUnknown);
+  const why =
+    ignorant === reign.node
+      ? `Only the leader ends leases, and that was ${reign.node} from ${at(reign.from)} on, so nobody ended this one.`
+      : `The end of a lease that ${ignorant} does not know deletes nothing there.`;
+  return [
+    ...[...new Set([...nodes, reign.node])].flatMap(of),
+    ...(ignorant === undefined
+      ? []
+      : [{ time: until, sentence: `The key came back without its lease. ${why}` }]),
+  ];
 }
 
 /** That a node which served nobody had gone on to a term that the leader never heard of. */

@@ -42,7 +42,7 @@ export function tellFaults(found: Told): string[] {
         ? moat !== undefined && moat.until < from && moat.core.length < scene.nodes.length
           ? besieged({ ...found, from: moat.until }).join(" ")
           : "No fault had been injected before."
-        : `No fault was in force; the last one before (${last.fault}) had ended at ${at(last.until)}.`,
+        : `No fault was in force; the last one before (${last.fault}) had ended at ${at(last.until)}: ${tellSpan(last, scene.nodes)}.`,
     ];
   }
   const sentences = near.slice(-FAULTS_TOLD).map((span) => {

@@ -53,6 +53,9 @@ export function strikesLater(fault: string): boolean {
 export function tellSpan(span: FaultSpan, nodes: readonly NodeId[]): string {
   const did = fields(span.did);
   if (span.refused !== undefined) return `${span.fault} could not be started: ${span.refused}`;
+  // A cut that is healed in the moment in which it begins has held nothing up.
+  if (span.fault === "transfer-cut" && span.healed !== null && span.until === span.from)
+    return `${String(did.leader)} was asked to hand over its office to ${String(did.successor)}`;
   if (span.cut.length > 0) {
     const handover = `${String(did.leader)} was asked to hand over its office to ${String(did.successor)}, and `;
     const again = span.fault === "flapping" && fields(span.healed).flips !== 0 ? ", again and again" : "";

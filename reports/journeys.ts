@@ -388,9 +388,14 @@ function twice(
   if (first === undefined || second === undefined || copies.length > 2) return "";
   if (!isByNetwork) {
     const reign = reigns.findLast((each) => each.node === first.to && each.from <= first.sent);
+    const isUponWord = messages.some(
+      ({ from, to, arrived }) => from === first.to && to === node && arrived === first.sent,
+    );
     const wait =
       reign === undefined || reign.from < invokeTime
-        ? ""
+        ? isUponWord
+          ? `. It had held it while it knew of no leader, and in that moment heard that ${first.to} leads: news of a leader must not make a node propose again what it has passed on`
+          : ""
         : `, as it learnt of the new leader, which ${first.to} had become at ${at(reign.from)}: a proposal that was passed on once must not be proposed again`;
     return ` ${node} had passed it on to ${first.to} twice in one moment, at ${at(first.sent)}${wait}.`;
   }

@@ -94,7 +94,7 @@ describe("the end of a lease", () => {
     });
     const tell = (...more: MessageRecord[]) =>
       told(acquired, "1 n1", { messages: [answer("lease-grant", 2e9), ...more] });
-    expect(tell()).toMatch(/rightly: .* 5\.0 s from 2\.000 s, .* sent no keepalive since/);
+    expect(tell()).toMatch(/rightly: .* 5\.0 s from 2\.000 s, .* too late for the next /);
     expect(tell(tried)).toMatch(/rightly: .* no keepalive that its client had sent to n1/);
     expect(tell(tried, answer("lease-keep-alive", 6e9))).not.toContain("rightly");
   });

@@ -36,16 +36,21 @@ export function tellExpiry(run: Run, known: Known, event: Event, name: string): 
   const all = renewalsOf(run, answeredAt, String(detail.lease));
   const renewals = all.filter((each) => each.time <= time);
   const last = renewals.at(-1);
+  const late = all.find((each) => each.time > time && each.did === "renewed");
   if (reign === undefined || beliefs.of(node, time)?.role !== "leader") {
+    const end = ended(run, time, detail.lease);
+    const meanwhile =
+      late === undefined
+        ? ""
+        : ` Before it was carried out, at ${at(late.time)}, ${late.by} renewed the lease, which was not due by its count.`;
     const unknown =
       last === undefined || last.by === node || last.did === "granted"
-        ? ""
+        ? " It went by a count of its own, but only the leader's is valid: a new leader counts afresh, and renewals are known to it alone."
         : ` It did not know that ${last.by} had renewed the lease at ${at(last.time)}: renewals are known to the leader alone, so a node that leads no more must stop ending leases.`;
     return [
-      `At ${at(time)} ${node}${reign === undefined ? "" : `, which had led term ${reign.term} until ${at(reign.until)},`} found ${name} due and asked for its end, though it did not lead.${unknown}${ended(run, time, detail.lease)}`,
+      `At ${at(time)} ${node}${reign === undefined ? "" : `, which had led term ${reign.term} until ${at(reign.until)},`} found ${name} due and asked for its end, though it did not lead.${unknown}${end && ` Like any proposal, that request was passed on to the leader, as soon as one could be reached.${meanwhile}${end}`}`,
     ];
   }
-  const late = all.find((each) => each.time > time && each.did === "renewed");
   const isOver = last !== undefined && time - last.asked >= last.ttl;
   const since =
     last === undefined
@@ -78,11 +83,12 @@ function unrenewed({ history, messages }: Run, lease: Json | undefined, due: Nan
   const own = messages.filter(
     ({ process, sent }) => process === owner.process && sent >= owner.invokeTime && sent <= due,
   );
-  const confirmed = own.findLast(({ what }) => /^lease-(grant|keep-alive): /.test(what))?.asked;
+  const answer = own.findLast(({ what }) => /^lease-(grant|keep-alive): /.test(what));
+  const confirmed = answer?.asked;
   const ttl = Number(fields(owner.output ?? null).ttl) * 1e9;
   if (confirmed === undefined || !(due - confirmed >= ttl)) return "";
   const tries = own.filter(({ what, sent }) => what === "lease-keep-alive" && sent > confirmed).length;
-  return `, rightly: it was good for ${lasting(ttl)} from ${at(confirmed)}, and ${tries === 0 ? "its client had sent no keepalive since" : `no keepalive that its client had sent to ${owner.node} since was confirmed by the leader in time`}`;
+  return `, rightly: it was good for ${lasting(ttl)} from ${at(confirmed)}, and ${tries === 0 ? `${owner.node} could tell its client so only at ${at(answer?.sent ?? confirmed)}, too late for the next of its regular keepalives` : `no keepalive that its client had sent to ${owner.node} since was confirmed by the leader in time`}`;
 }
 
 /** That a lease ended when its first time was over: then it may never have been renewed, whatever clients were told. */
@@ -197,7 +203,7 @@ interface Keys {
 }
 
 /** That a lease was ended whose key stayed: its deletion would have made a revision. */
-export function tellLeftKey({ trace }: Pick<FinishedRun, "trace">, until: Nanos): Deed[] {
+export function tellLeftKey({ trace }: Pick<FinishedRun, "trace">, until: Nanos, about = ""): Deed[] {
   const nodes = new Map<NodeId, Keys>();
   for (const { node, time, kind, detail } of trace) {
     if (time > until) break;
@@ -222,13 +228,14 @@ export function tellLeftKey({ trace }: Pick<FinishedRun, "trace">, until: Nanos)
       return [
         {
           time,
-          sentence: `On ${node}, entry ${String(index)} ended the lease at ${at(time)}, but did not delete its key ${String(put.key)}, which entry ${String(put.index)} had put on it: the store stayed at revision ${String(revision)}, and to delete a key makes a new one.`,
+          sentence: `On ${node}, entry ${String(index)} ended the lease at ${at(time)}, but did not delete its key ${String(put.key)}, which entry ${String(put.index)} had put on it: the store stayed at revision ${String(revision)}, and to delete a key makes a new revision.`,
         },
       ];
     if (DELETING.has(did)) known.deleting = Number(index);
     if (key !== undefined) {
       known.newest.set(key, detail);
-      known.onLease.set(lease, detail);
+      // Of several keys on a lease, the one that the violation is about.
+      if (!about.includes(`key ${put?.key} `)) known.onLease.set(lease, detail);
     }
     known.revision = revision ?? known.revision;
   }

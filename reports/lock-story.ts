@@ -35,7 +35,7 @@ export function tellQueue(
       ? ""
       : token === undefined
         ? `, when ${node} had learnt at ${at(left.time)} that the lease of whoever was before it had ended`
-        : `, when ${node} had learnt at ${at(left.time)} that the key of token ${String(token)} had left the queue, as its lease had ended`;
+        : `, when ${node} had learnt at ${at(left.time)} that the key of token ${String(token)} had left the queue with its lease (which ends when it is due, or when its client gives up waiting)`;
   const isGone = ({ output: own }: Operation): boolean =>
     trace.some(
       ({ kind, time, detail }) =>

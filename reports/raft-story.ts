@@ -579,6 +579,6 @@ function tooEarly({ trace }: Seen, { node, term, index, time }: Moment): string[
   const copy = copyOf({ trace }, node, own, time);
   if (copy === undefined || copy.synced !== undefined) return [];
   return [
-    `Entry ${own}, its first of term ${term}, was not committed yet: that takes a majority, and ${node} itself was still writing it to its own disk, since ${at(copy.written)}. Entry ${index} had to wait for that.`,
+    `Entry ${own}, its first of term ${term}, was not committed yet: that takes a majority, and ${node} itself was still writing it to its own disk, since ${at(copy.written)}. Entry ${index} should have waited for that.`,
   ];
 }

@@ -22,8 +22,9 @@ const FUNCTIONS: { readonly [name: string]: string } = {
     "To register is to be granted a lease, and to put a key on it: an entry of the registry.",
   "registry deregister": "To deregister is to revoke that lease.",
   "lease grant": "A grant may give a lease more time than was asked for: there is a least ttl.",
+  "lease inspect": "An inspect asks the leader, through the client's node, how long a lease has left.",
   "lease keepalive":
-    "A follower passes a keepalive on to the leader; a ttl of 0 says that there is no such lease.",
+    "A follower passes a keepalive on to the leader; a ttl of 0 says that there is no such lease. What a client is promised counts from when it asked.",
   "watch watch":
     "One watch operation may open several watches over one connection. A range of keys does not include its end.",
   "lease read": "A read lists all keys, each with its lease.",
@@ -40,6 +41,9 @@ const FUNCTIONS: { readonly [name: string]: string } = {
     "The accounts are opened before the first operation, by one txn that puts them all on the condition that none exists.",
 };
 
+/** Words of a story that are about entries which may be of no operation. */
+const FOREIGN = /\bindex \d|lease-(grant|revoke)|gave out lease|off its log|At the end the log/;
+
 /** `operations` are those that the report shows; `story` is all that it says. */
 export function tellSetting(
   { plan, trace }: Pick<FinishedRun, "plan" | "trace">,
@@ -51,7 +55,7 @@ export function tellSetting(
   const settings = plan.place === "simulated" ? unusual(plan) : [];
   return [
     ...(operations.length === 0 ? [] : [clients]),
-    ...(/\b(entry|entries|index) \d|lease-(grant|revoke)/i.test(story) ? probes(trace) : []),
+    ...(FOREIGN.test(story) || (operations.length === 0 && /entry \d/i.test(story)) ? probes(trace) : []),
     ...(story.includes("under way since") && plan.raftkv.peerTransport === "stream"
       ? [
           "Members speak over streams, as with TCP: what is sent while a link is cut may arrive when it is healed.",

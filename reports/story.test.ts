@@ -416,7 +416,7 @@ describe("the story says only what the data shows", () => {
       expired("7215682657695632800", "n1"),
     ];
     expect(told(story({ ...run, trace }), "How it came to that")).toBe(
-      "At 5.500 s n2, leader of term 2 since 5.400 s, found the lease due and began to end it. At 5.500 s n1, which had led term 1 until 5.400 s, found the lease due and asked for its end, though it did not lead.",
+      "At 5.500 s n2, leader of term 2 since 5.400 s, found the lease due and began to end it. At 5.500 s n1, which had led term 1 until 5.400 s, found the lease due and asked for its end, though it did not lead. It went by a count of its own, but only the leader's is valid: a new leader counts afresh, and renewals are known to it alone.",
     );
   });
 
@@ -590,7 +590,7 @@ describe("the story says only what the data shows", () => {
       15s 0@n2 ok     read(x) 1`;
     const found = story(made(history, "", [invalid("linearizable", anomaly("stale read", [4, 5]))]));
     expect(told(found, "What was broken at the time")).toBe(
-      "No fault was in force; the last one before (kill) had ended at 2.000 s.",
+      "No fault was in force; the last one before (kill) had ended at 2.000 s: n1 was down.",
     );
   });
 
