@@ -24,8 +24,7 @@ interface Logged extends Change {
 
 interface Row {
   readonly revision: number;
-  /** Undefined if it is not in the log of what the watch asked for. */
-  readonly change: Logged | undefined;
+  readonly change: Logged;
   readonly told: string;
   readonly isRight: boolean;
 }
@@ -117,8 +116,8 @@ function rowsOf(
     return [
       {
         revision,
-        change: wanted ? change : undefined,
-        told: `${wanted && same ? "" : `${describe(event)}, `}${words.join("; again ")}`,
+        change,
+        told: `${same ? "" : `${describe(event)}, `}${words.join("; again ")}${wanted ? "" : `, though ${revision < first ? "that is before its start" : "it had not asked for that"}`}`,
         isRight: isRight && wanted && same,
       },
     ];
@@ -142,7 +141,7 @@ function table(rows: readonly Row[]): Html {
     }
     pass(" as they should be");
     parts.push(
-      html`<tr><td class="num">${revision}</td><td class="value mono">${change === undefined ? "not among the keys, kinds or revisions that the watch had asked for" : shortened(describe(change), 120)}</td><td>${change?.by}</td><td class="value">${isRight ? told : html`<span class="badge invalid">${shortened(told, 200)}</span>`}</td></tr>`,
+      html`<tr><td class="num">${revision}</td><td class="value mono">${shortened(describe(change), 120)}</td><td>${change.by}</td><td class="value">${isRight ? told : html`<span class="badge invalid">${shortened(told, 200)}</span>`}</td></tr>`,
     );
   }
   pass(parts.length >= MOST ? "" : " as they should be");
