@@ -321,7 +321,7 @@ function tellShortened(
   const word = confirmed.find(
     ({ from, term, index }) => from === node && term === detail.term && index === detail.previousLast,
   );
-  return ` With what that append brought, its log ended at entry ${last}${word === undefined ? "" : `; the leader went by its acknowledgement of entry ${word.index}, which left at ${at(word.sent)}${word.sent > time ? ", when the earlier write of that entry was durable" : ""}`}.`;
+  return ` After that append its log ended at entry ${last}${word === undefined ? "" : `; yet the leader took it to have entry ${word.index}, by an acknowledgement that left ${node} at ${at(word.sent)}${word.sent > time ? ", when the earlier write of that entry was durable" : ""}`}.`;
 }
 
 /** Whether an entry that a node cut off its log was written in the very term in which it did so. A restart may undo a write. */

@@ -365,3 +365,17 @@ describe("the reasons for a broken rule that is not the headline", () => {
     expect(reasons([])).toEqual([]);
   });
 });
+
+it("tells that a commit position fell back with a log that was cut below it", () => {
+  const fell = (index: number) =>
+    told(
+      [
+        event(1, "n3", "carried-out", { index }),
+        event(2, "n3", "log-truncated", { term: 2, from: 8, previousLast: 8 }),
+      ],
+      [3, "n3", 2, 7],
+      { name: "monotone-state" },
+    );
+  expect(fell(8)).toMatch(/carried out entry 8 at 1\.000 s, .* cut it off at 2\.000 s\. .* fell back/);
+  expect(fell(7)).not.toContain("fell back");
+});

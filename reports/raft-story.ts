@@ -126,7 +126,7 @@ function reasons(
   const { node, time } = moment;
   const unreadable = tellUnreadable(run, node, time);
   return [
-    ...restarts(run, moment, name),
+    ...((name === "monotone-state" && belowCommit(run, moment)) || restarts(run, moment, name)),
     ...(name === "acknowledge-durable"
       ? [...(recut(run, moment) ?? tellUnsynced(run, moment)), ...alike(run, moment), ...alone(scene, moment)]
       : []),
@@ -183,6 +183,22 @@ function where(
   if (own !== undefined) return ` on ${node}, leader of term ${term} since ${at(own.from)}${on}`;
   const led = leaders.length === 0 ? "" : `, led by ${listed(leaders.map((reign) => reign.node))}`;
   return ` on ${node}, in term ${term}${led}${on}`;
+}
+
+/** That a node had cut off its log what it knew to be committed, and has not got that back. */
+function belowCommit({ trace }: Seen, { node, time }: Moment): string[] | undefined {
+  const own = trace.filter((event) => event.node === node && event.time <= time);
+  const cut = own.findLast(({ kind }) => kind === "log-truncated");
+  if (cut === undefined) return undefined;
+  const index = Number(cut.detail.previousLast);
+  const done = own.find(
+    ({ kind, detail }) => kind === "carried-out" && Number(detail.index) >= Number(cut.detail.from),
+  );
+  if (done === undefined || done.time > cut.time) return undefined;
+  if (Number(copyOf({ trace }, node, index, time)?.written) >= cut.time) return undefined;
+  return [
+    `${node} had carried out entry ${String(done.detail.index)} at ${at(done.time)}, so it knew that to be committed when it cut it off at ${at(cut.time)}. A node takes no more for committed than its log holds: when it was next told how far the log is committed, its own position fell back to the end of what was left.`,
+  ];
 }
 
 /** A node that forgot something may have lost it with its process, or not. */

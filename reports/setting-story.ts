@@ -6,6 +6,7 @@ import { at, counted, listed } from "./wording.ts";
 
 /** By workload and function, where the name does not say which requests it stands for. */
 const FUNCTIONS: { readonly [name: string]: string } = {
+  "register write": "A write is a put.",
   "register cas": "A cas [old, new] is a txn that puts the new value if the key has the old one.",
   "register stale-read": "A stale-read is a serializable range: it may show an old state, but no wrong one.",
   "rights setup": "The setup adds the user root, and switches authentication on.",
@@ -26,7 +27,7 @@ const FUNCTIONS: { readonly [name: string]: string } = {
   "lease keepalive":
     "A follower passes a keepalive on to the leader; a ttl of 0 says that there is no such lease. What a client is promised counts from when it asked.",
   "watch watch":
-    "One watch operation may open several watches over one connection. A range of keys does not include its end.",
+    "One watch operation may open several watches over one connection. A range of keys does not include its end. A bookmark is a progress notification.",
   "lease read": "A read lists all keys, each with its lease.",
   "lock acquire":
     'An acquire is granted a lease, keeps it alive, and asks for the lock with it. Its place in the queue is a key on that lease; its token (fence) is the revision that created the key, or 0 if the client did not find the key afterwards; "renewed" counts nanoseconds from its call to the last renewal. Of what is left of a lease, a margin for clocks is taken off.',
