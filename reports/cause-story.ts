@@ -274,7 +274,9 @@ function handovers({ run, scene, until }: Told): Deed[] {
       .filter(({ kind, time }) => kind === "transfer-started" && time >= until - SHORTLY && time <= until)
       // One after which another came to lead has led nowhere.
       .filter(({ time, detail }) =>
-        [undefined, `n${detail.to}`].includes(scene.reigns.find(({ from }) => from > time)?.node),
+        [undefined, memberName(Number(detail.to), scene.nodes)].includes(
+          scene.reigns.find(({ from }) => from > time)?.node,
+        ),
       )
       .filter(({ time }) => !asked.some((span) => span.from <= time && span.until >= time))
       .map(({ time, node, detail }) => ({

@@ -2,7 +2,7 @@
 import type { Operation } from "../src/history/history.ts";
 import type { Nanos, NodeId } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
-import { askedFor, type Exchanges } from "./exchanges.ts";
+import { askedFor, Exchanges } from "./exchanges.ts";
 import type { Reign } from "./leadership.ts";
 import type { Deed, Scene } from "./scene.ts";
 import { article, at, capital, counted, listed, whose } from "./wording.ts";
@@ -198,13 +198,7 @@ export function tellJourney(
   const done = journeys.repeated(operation);
   const [first, second] = done;
   if (first === undefined || second === undefined) return [];
-  const sent = messages.filter(
-    ({ from, process, sent: time }) =>
-      from === "clients" &&
-      process === operation.process &&
-      time >= first.asked &&
-      time < operation.completeTime,
-  );
+  const sent = new Exchanges({ messages }).requestsOf(operation).filter((each) => each.sent >= first.asked);
   // Then its node did nothing twice.
   const isSentAgain = sent.filter(({ what }) => what === sent[0]?.what).length > 1;
   const cause = isSentAgain
