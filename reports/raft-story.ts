@@ -526,8 +526,7 @@ function author(run: Pick<Seen, "trace">, { reigns }: Stage, moment: Moment, rul
 /** Who has an entry and does not count, by the explanation of the violation. */
 function learners(explanation: string): string[] {
   return [...explanation.matchAll(/non-voter (n\d+(?: \(member \d+\))?)/g)].map(
-    ([, holder]) =>
-      `${holder} was no voter then, but a learner: its copy must not count towards a majority, yet the leader counted it.`,
+    ([, holder]) => `${holder} was no voter then, but a learner: its copy must not count towards a majority.`,
   );
 }
 
@@ -557,9 +556,9 @@ function holders(
   const copy = copyOf({ trace }, node, index, time);
   const own =
     copy !== undefined && copy.synced === undefined
-      ? ` ${node} itself was still writing it to its own disk, since ${at(copy.written)}: its copy must not count before that is done, yet it counted itself.`
+      ? ` ${node} itself was still writing it to its own disk, since ${at(copy.written)}: its copy must not count before that is done.`
       : copy === undefined && trace.some(({ kind }) => kind === "written")
-        ? ` ${node} itself had it in memory only, and had not begun to write it to its own disk: its copy must not count before it is durable, yet it counted itself.`
+        ? ` ${node} itself had it in memory only, and had not begun to write it to its own disk: its copy must not count before it is durable.`
         : "";
   const sent = messages.filter(
     ({ from, what, sent: when }) => from === node && when <= time && covers(what, index, term),
