@@ -11,6 +11,7 @@ import { run } from "../src/runner/run.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
 import { membersOf, reigns } from "./leadership.ts";
 import { type Story, strongest, tellStory } from "./story.ts";
+import { event as did } from "./testdata/trace.ts";
 
 function story(finished: FinishedRun): Story | undefined {
   const spans = faultSpans(finished.history);
@@ -750,5 +751,67 @@ describe("the story of a real run", () => {
     expect(found?.headline).toContain("two clients held the same lock");
     expect(found?.witness.every((op) => op.f === "acquire")).toBe(true);
     expect(told(found, "What was broken at the time")).not.toBe("");
+  });
+});
+
+describe("what lies between a mistake and a read that shows it", () => {
+  const history = `
+    1s  nemesis invoke start-leader-hunt {}
+    1s  nemesis ok     start-leader-hunt {}
+    20s 0@n1    invoke read(x)
+    21s 0@n1    ok     read(x) 1`;
+  const leads = (node: string, seconds = 1) => did(seconds, node, "become-leader", { term: 2 });
+  const of = (
+    found: Anomaly,
+    trace: readonly ClusterEvent[],
+    more: Partial<FinishedRun> = {},
+    ...inside: Verdict[]
+  ) => story({ ...made(history, "", [invalid("any", found), ...inside]), trace, ...more });
+  const causes = (found: Story | undefined): string => told(found, "How it came to that");
+  const stale = anomaly("stale read", [2, 3]);
+
+  it("a node that stayed in a newer term than the leader's, and not one that has just begun an election", () => {
+    const stood = (seconds: number) =>
+      causes(
+        of(anomaly("no progress", [2, 3], "liveness"), [
+          leads("n2"),
+          did(seconds, "n1", "become-candidate", { term: 3 }),
+        ]),
+      );
+    expect(stood(3)).toContain("n1 had gone on to term 3");
+    expect(stood(20)).not.toContain("had gone on to term");
+  });
+
+  it("a cut by a hunt, unless that was long ago", () => {
+    const cut = (seconds: number) =>
+      told(
+        of(stale, [did(seconds, "tester", "fault-cut", { victim: "n2", hold: 2e9, isMuted: false })]),
+        "What was broken at the time",
+      );
+    expect(cut(18)).toContain("From 18.000 s to 20.000 s, n2 was cut off");
+    expect(cut(2)).not.toContain("n2 was cut off");
+  });
+
+  it.each([
+    ["yes, term 1", "no, term 2"],
+    ["no, term 2", "yes, term 1"],
+  ])("the answer %s on which a leader took office, and not another of that moment", (upon, other) => {
+    const messages = [upon, other].map((what) => ({ from: "n3", to: "n1", what, sent: 2e9, arrived: 3e9 }));
+    const trace = [leads("n2"), leads("n1", 3), did(3, "n1", "elected-upon", { from: "n3", what: upon })];
+    const said = causes(of(stale, trace, { messages }));
+    expect(said).toContain(`n1 took office on receiving "${upon}"`);
+    expect(said).not.toContain(other);
+  });
+
+  it("a leader that cannot end a lease, if its snapshot had lost that", () => {
+    const late = { ...anomaly("gone late", [2, 3]), explanation: "Lease 70 was still there" };
+    const parted = { ...invalid("raft-invariants", anomaly("equal-state", [])), evidence: { index: 5 } };
+    const granted = did(2, "n2", "carried-out", { index: 3, did: "lease-grant", lease: "70" });
+    const restored = (leases: { readonly [id: string]: [] }) =>
+      causes(
+        of(late, [granted, did(3, "n2", "recovered", { snapshot: 5, leases }), leads("n2", 4)], {}, parted),
+      );
+    expect(restored({})).toContain("Only the leader ends leases, and that was n2 from 4.000 s on");
+    expect(restored({ 70: [] })).not.toContain("Only the leader ends leases");
   });
 });
