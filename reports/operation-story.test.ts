@@ -26,6 +26,7 @@ function told(name: string, text: string, { trace = [], messages = [], plan = {}
   const answeredAt: Told["answeredAt"] = (operation) =>
     exchanges.lastAnswerTo(operation)?.sent ?? operation.completeTime;
   return {
+    log: [],
     run,
     scene: { nodes: ["n1", "n2", "n3"], spans: [], reigns: [] },
     beliefs: new Beliefs(run, []),

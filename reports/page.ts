@@ -18,6 +18,7 @@ import { tellSpan } from "./fault-words.ts";
 import { type Content, Html, html, shortened, shown } from "./html.ts";
 import { placeWords } from "./journeys.ts";
 import { membersOf, reigns } from "./leadership.ts";
+import { logTable } from "./log-table.ts";
 import { memberLogs } from "./member-logs.ts";
 import type { Scene } from "./scene.ts";
 import { select } from "./selection.ts";
@@ -187,6 +188,7 @@ function storySection(run: FinishedRun, story: Story): Html {
 ${chapters.map(({ title: name, sentences }) => html`<h3>${name}</h3>${sentences.map((sentence) => html`<p>${shortened(sentence, 2_000)}</p>`)}`)}
 ${witness.length === 0 ? undefined : html`<h3>The operations that prove it</h3>${operationTable(run, story, witness)}`}
 ${rest.length === 0 ? undefined : html`<h3>The ${witness.length === 0 ? "" : "other "}operations of the run</h3>${operationTable(run, story, rest)}`}
+${logTable(story.logs)}
 ${cycleFigure(history, verdict, anomaly)}
 ${beside === undefined ? undefined : html`<h3>The watch beside the log</h3>${beside}`}
 ${certificate === undefined ? undefined : html`<h3>Why no order explains them</h3>${counterexample(certificate, "story")}`}

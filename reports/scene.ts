@@ -8,6 +8,7 @@ import type { Breach } from "./breaches.ts";
 import type { Exchanges } from "./exchanges.ts";
 import type { Journeys, Place } from "./journeys.ts";
 import type { Beliefs, Reign } from "./leadership.ts";
+import type { LogEntry } from "./logs.ts";
 
 /** What is known of a run besides the history; made once and shared by the parts of the report. */
 export interface Scene {
@@ -27,6 +28,8 @@ export interface Told {
   readonly scene: Scene;
   readonly beliefs: Beliefs;
   readonly journeys: Journeys;
+  /** Every entry that any node had had by `until`. */
+  readonly log: readonly LogEntry[];
   readonly exchanges: Exchanges;
   readonly placeOf: (operation: Operation) => Place | undefined;
   readonly answeredAt: (operation: Operation) => Nanos;

@@ -1,7 +1,9 @@
 /** What a reader has to know of a run to follow its story, and could not guess. */
+import { faultSpans } from "../src/history/fault-spans.ts";
 import type { Operation } from "../src/history/history.ts";
 import { type Plan, parsePlan } from "../src/plan.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
+import type { LogEntry } from "./logs.ts";
 import { at, counted, listed } from "./wording.ts";
 
 /** By workload and function, where the name does not say which requests it stands for. */
@@ -42,22 +44,21 @@ const FUNCTIONS: { readonly [name: string]: string } = {
     "The accounts are opened before the first operation, by one txn that puts them all on the condition that none exists.",
 };
 
-/** Words of a story that are about entries which may be of no operation. */
-const FOREIGN = /\bindex \d|lease-(grant|revoke)|gave out lease|off its log|At the end the log/;
-
-/** `operations` are those that the report shows; `story` is all that it says. */
+/** `operations` and `entries` are those that the report shows. */
 export function tellSetting(
-  { plan, trace }: Pick<FinishedRun, "plan" | "trace">,
+  { plan, trace, history }: Pick<FinishedRun, "plan" | "trace" | "history">,
   operations: readonly Operation[],
-  story: string,
+  entries: readonly Pick<LogEntry, "request">[],
 ): string[] {
   const functions = new Set(operations.flatMap(({ f }) => FUNCTIONS[`${plan.workload} ${f}`] ?? []));
   const clients = ["A process is a client, and speaks to one node only.", ...functions].join(" ");
   const settings = plan.place === "simulated" ? unusual(plan) : [];
+  const isCut =
+    faultSpans(history).some(({ cut }) => cut.length > 0) || trace.some(({ kind }) => kind === "fault-cut");
   return [
     ...(operations.length === 0 ? [] : [clients]),
-    ...(FOREIGN.test(story) || (operations.length === 0 && /entry \d/i.test(story)) ? probes(trace) : []),
-    ...(story.includes("under way since") && plan.raftkv.peerTransport === "stream"
+    ...(entries.some(({ request }) => request === undefined) ? probes(trace) : []),
+    ...(plan.place === "simulated" && isCut && plan.raftkv.peerTransport === "stream"
       ? [
           "Members speak over streams, as with TCP: what is sent while a link is cut may arrive when it is healed.",
         ]
@@ -68,7 +69,6 @@ export function tellSetting(
 
 /** Why the log has entries that no operation accounts for. */
 function probes(trace: FinishedRun["trace"]): string[] {
-  if (!trace.some(({ kind }) => kind === "written")) return [];
   const begun = trace.find(({ kind }) => kind === "phase-load");
   return [
     `Not every entry of the log is an operation: each leader begins with an empty one, and to see whether a node takes writes, the tester grants and revokes a lease through it, at the start${begun === undefined ? ", which this run never got beyond" : ` (until ${at(begun.time)}) and when it tests recovery`}.`,

@@ -1,39 +1,13 @@
 import { describe, expect, it } from "vitest";
 import type { Anomaly, Verdict } from "../src/checker.ts";
 import type { ClusterEvent } from "../src/cluster.ts";
-import { faultSpans } from "../src/history/fault-spans.ts";
 import { parseHistory } from "../src/history/notation.ts";
-import type { Op } from "../src/history/op.ts";
-import { type PlanInput, parsePlan } from "../src/plan.ts";
-import { assemble } from "../src/registry.ts";
+import { parsePlan } from "../src/plan.ts";
 import type { RunResult } from "../src/result.ts";
-import { run } from "../src/runner/run.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
-import { membersOf, reigns } from "./leadership.ts";
-import { type Story, strongest, tellStory } from "./story.ts";
+import { type Story, strongest } from "./story.ts";
+import { real, story, told } from "./testdata/stories.ts";
 import { event as did } from "./testdata/trace.ts";
-
-function story(finished: FinishedRun): Story | undefined {
-  const spans = faultSpans(finished.history);
-  const end = finished.history.events.at(-1)?.time ?? 0;
-  return tellStory(finished, {
-    spans,
-    nodes: membersOf(finished, spans),
-    reigns: reigns(finished, spans, end),
-  });
-}
-
-function told(of: Story | undefined, title: string): string {
-  return of?.chapters.find((chapter) => chapter.title === title)?.sentences.join(" ") ?? "";
-}
-
-async function real(input: PlanInput): Promise<FinishedRun> {
-  const plan = parsePlan(input);
-  const events: Op[] = [];
-  const done = await run(assemble(plan), { messages: true, record: (event) => events.push(event) });
-  const { history, trace, messages, result } = done;
-  return { plan, history, torn: false, trace, messages, result };
-}
 
 function anomaly(name: string, witness: readonly number[], guarantee = "linearizability"): Anomaly {
   return { name, guarantee, explanation: `${name} it is`, witness };

@@ -22,6 +22,8 @@ import { demandedOf, findingOf, headline } from "./headline.ts";
 import { Journeys, type Place, placeInLog } from "./journeys.ts";
 import { Beliefs } from "./leadership.ts";
 import { LEASED, renewedBy } from "./lease-story.ts";
+import { type LogExcerpt, logExcerpt } from "./log-table.ts";
+import { logEntries } from "./logs.ts";
 import { ruleOf } from "./raft-rules.ts";
 import { tellMoment } from "./raft-story.ts";
 import { tellRecovery } from "./recovery-story.ts";
@@ -44,6 +46,7 @@ export interface Story {
   readonly rest: readonly Operation[];
   /** Where in the log an operation is, or how far the node was that answered it; undefined if that is not known. */
   readonly placeOf: (operation: Operation) => Place | undefined;
+  readonly logs: LogExcerpt;
   readonly certificate: Certificate | undefined;
   /**
    * From the first to the last of them; for a violation inside the cluster, the moment it was seen; for a cluster that
@@ -98,6 +101,7 @@ export function tellStory(run: FinishedRun, scene: Scene): Story | undefined {
     scene,
     beliefs,
     journeys,
+    log: logEntries(run, until),
     exchanges,
     placeOf,
     answeredAt,
@@ -116,6 +120,7 @@ export function tellStory(run: FinishedRun, scene: Scene): Story | undefined {
   const proof = proofOf(run, concerned, certificate);
   const { client } = run.history;
   const rest = client.length > FEW ? [] : client.filter((operation) => !proof.includes(operation));
+  const logs = logExcerpt(told, [...proof, ...rest]);
   const moment = witness.length > 0 ? [] : tellMoment(run, scene, verdict.evidence ?? null, anomaly);
   const seen = [
     ...whatHappened(told, origin?.sentence),
@@ -134,7 +139,11 @@ export function tellStory(run: FinishedRun, scene: Scene): Story | undefined {
     { title: "What else was found", sentences: others(told) },
     {
       title: "The setting",
-      sentences: tellSetting(run, [...proof, ...rest], [...seen, ...causes].join(" ")),
+      sentences: tellSetting(
+        run,
+        [...proof, ...rest],
+        logs.rows.map(({ entry }) => entry),
+      ),
     },
   ].filter(({ sentences }) => sentences.length > 0);
   return {
@@ -145,6 +154,7 @@ export function tellStory(run: FinishedRun, scene: Scene): Story | undefined {
     witness: proof,
     rest,
     placeOf,
+    logs,
     certificate,
     from,
     until,

@@ -156,6 +156,7 @@ const arrows: { readonly [part: string]: readonly string[] } = {
     "src/history/",
     "src/runtime/",
   ],
+  "reports/testdata/": ["reports/", "src/"],
   "cluster/fuse/testdata/": ["cluster/", "src/cluster.ts", "src/history/", "src/runtime/"],
   "cluster/simulated/": ["cluster/", ...ports, "src/history/", "src/runtime/"],
   "reports/": [

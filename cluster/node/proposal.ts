@@ -24,12 +24,16 @@ export function encodeProposal(
 
 /** The proposer's number for it; undefined if it is another member's, or another incarnation's. */
 export function ownCounter(data: Uint8Array, member: MemberId, incarnation: number): number | undefined {
-  return getU48(data, 0) === member && getU32(data, 6) === incarnation ? getU48(data, 10) : undefined;
+  return proposerOf(data) === member && getU32(data, 6) === incarnation ? getU48(data, 10) : undefined;
+}
+
+export function proposerOf(data: Uint8Array): MemberId {
+  return getU48(data, 0);
 }
 
 /** Who proposed it, as a text that no other proposal has. */
 export function proposalHeader(data: Uint8Array): string {
-  return `${getU48(data, 0)}.${getU32(data, 6)}.${getU48(data, 10)}`;
+  return `${proposerOf(data)}.${getU32(data, 6)}.${getU48(data, 10)}`;
 }
 
 export function proposalBody(data: Uint8Array): Uint8Array {

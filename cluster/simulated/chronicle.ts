@@ -32,7 +32,7 @@ export class Chronicle {
   ): void {
     const { term, vote } = hard;
     const last = storage.lastIndex;
-    this.#event(node, "recovered", {
+    this.note(node, "recovered", {
       last,
       term,
       vote,
@@ -47,19 +47,18 @@ export class Chronicle {
   sent(node: NodeId, message: Message, nameOf: (member: MemberId) => string): void {
     const isOwn = message.type === "vote";
     const isGiven = message.type === "vote-response" && !message.reject && message.to !== message.from;
-    if (isOwn || isGiven)
-      this.#event(node, "vote-sent", { term: message.term, to: nameOf(message.to), isOwn });
+    if (isOwn || isGiven) this.note(node, "vote-sent", { term: message.term, to: nameOf(message.to), isOwn });
   }
 
   /** A member has taken office; `last` is the last message that had arrived anywhere. Several may do so in one moment. */
   elected(node: NodeId, last: MessageRecord | undefined): void {
     if (last?.to === node && last.arrived === this.#now())
-      this.#event(node, "elected-upon", { from: last.from, what: last.what });
+      this.note(node, "elected-upon", { from: last.from, what: last.what });
   }
 
   /** Raft lets reads be answered, once the member has carried out the log so far. */
   readsAllowed(node: NodeId, { readStates }: Ready): void {
-    for (const { index } of readStates) this.#event(node, "read-allowed", { index });
+    for (const { index } of readStates) this.note(node, "read-allowed", { index });
   }
 
   /** An append is with the disk, but not durable yet; or, if `isEmpty`, it is said to be though no byte was written. */
@@ -82,7 +81,7 @@ export class Chronicle {
   ): void {
     const { index, configuration, state } = installed;
     const sent = this.#sent.get(member);
-    this.#event(node, "installed", {
+    this.note(node, "installed", {
       index,
       members: named(configuration, nameOf),
       ...(sent === undefined ? {} : { sent: named(sent, nameOf) }),
@@ -94,7 +93,7 @@ export class Chronicle {
   #append(node: NodeId, kind: string, { entries, hard, mustSync }: Append): void {
     const [first, last] = [entries[0], entries.at(-1)];
     if (!mustSync) return;
-    this.#event(node, kind, {
+    this.note(node, kind, {
       ...(first === undefined || last === undefined
         ? {}
         : { first: first.index, last: last.index, of: last.term }),
@@ -102,7 +101,8 @@ export class Chronicle {
     });
   }
 
-  #event(node: NodeId, kind: string, detail: Detail): void {
+  /** Something has happened on a node, now. */
+  note(node: NodeId, kind: string, detail: Detail): void {
     this.#tell({ time: this.#now(), node, kind, detail });
   }
 }

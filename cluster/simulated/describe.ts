@@ -1,6 +1,12 @@
-/** Messages in a few words, for space-time diagrams. */
+/** Messages and entries in a few words, for space-time diagrams and tables of logs. */
 import type { WatchResponse } from "../api.ts";
+import type { Command } from "../kv/command.ts";
+import { NO_LEASE } from "../kv/lease-id.ts";
+import { commandOf } from "../node/entry-command.ts";
+import { isUpdate } from "../node/membership.ts";
+import { proposerOf } from "../node/proposal.ts";
 import type { ClientMessage, PeerMessage, ServerMessage, SnapshotTransfer } from "../node/protocol.ts";
+import type { ConfigChange, Entry, MemberId } from "../raft/message.ts";
 
 export function describeMessage(protocol: string, message: unknown): string {
   if (protocol === "peer") return describePeer(message as PeerMessage);
@@ -81,4 +87,56 @@ function describeWatch({ kind, events, header }: WatchResponse): string {
 function listed(revisions: readonly number[]): string {
   const [first, last] = [revisions[0], revisions.at(-1)];
   return first === last ? `${first}` : `${first}..${last}`;
+}
+
+/** "put of k on lease 7, proposed by n2". Never throws: a disk may have garbled it. */
+export function describeEntry(entry: Entry, nameOf: (member: MemberId) => string): string {
+  if (entry.kind === "config") return describeChange(entry.change, nameOf);
+  if (entry.data.length === 0) return "empty";
+  if (isUpdate(entry.data)) return "update of a member's addresses";
+  try {
+    return `${describeCommand(commandOf(entry))}, proposed by ${nameOf(proposerOf(entry.data))}`;
+  } catch {
+    return "bytes that are no command";
+  }
+}
+
+function describeChange({ changes }: ConfigChange, nameOf: (member: MemberId) => string): string {
+  const becomes = {
+    "add-voter": "becomes a voter",
+    "add-learner": "becomes a learner",
+    remove: "is removed",
+  };
+  const each = changes.map(({ type, member }) => `${nameOf(member)} ${becomes[type]}`);
+  return each.join(", ") || "the joint configuration ends";
+}
+
+function describeCommand(command: Command): string {
+  switch (command.kind) {
+    case "put": {
+      const { key, lease = NO_LEASE } = command;
+      return `put of ${key}${lease === NO_LEASE ? "" : ` on lease ${lease}`}`;
+    }
+    case "delete-range":
+      return `delete of ${command.key}${command.rangeEnd ? ` up to ${command.rangeEnd}` : ""}`;
+    case "txn": {
+      const changes = command.success.filter((step) => step.kind !== "range").map(describeCommand);
+      const condition = command.compare.length === 0 ? "" : "conditional ";
+      return `${condition}txn${changes.length === 0 ? "" : ` (${changes.join(", ")})`}`;
+    }
+    case "compact":
+      return `compaction at revision ${command.revision}`;
+    case "lease-grant":
+      return `grant of lease ${command.id} for ${command.ttl} s`;
+    case "lease-revoke":
+      return `end of lease ${command.id}`;
+    case "lease-checkpoint": {
+      const left = command.leases.map(
+        ({ id, remaining }) => `lease ${id} has ${remaining === 0 ? "its full time" : `${remaining} s left`}`,
+      );
+      return `checkpoint (${left.join(", ")})`;
+    }
+    default:
+      return command.kind;
+  }
 }

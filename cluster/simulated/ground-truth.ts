@@ -64,7 +64,7 @@ export class GroundTruth {
   readonly #writes: Write[] = [];
   readonly #byRequest = new Map<object, Write>();
   /** With what was proposed: members may give one number to two proposals, by mistake. */
-  readonly #byProposal = new Map<string, { readonly write: Write; readonly data: Uint8Array }>();
+  readonly #byProposal = new Map<string, { readonly write: Write; readonly data: Uint8Array }[]>();
   /** By entry: what a client had sent, or else what kind of command it is. */
   readonly #commands: (Write | CommandResponse["kind"] | undefined)[] = [];
   /** Which node refused which entry, and what it said. */
@@ -111,7 +111,9 @@ export class GroundTruth {
 
   proposed(command: Command, data: Uint8Array): void {
     const write = this.#byRequest.get(command);
-    if (write !== undefined) this.#byProposal.set(proposalHeader(data), { write, data });
+    if (write === undefined) return;
+    const header = proposalHeader(data);
+    this.#byProposal.set(header, [...(this.#byProposal.get(header) ?? []), { write, data }]);
   }
 
   commandApplied(node: NodeId, entry: Entry, command: Command, applied: Applied): void {
@@ -187,10 +189,17 @@ export class GroundTruth {
     };
   }
 
+  /** Of which node an entry had been asked for, when, and by which process; as far as that is known. */
+  askerOf(entry: Entry): ClusterEvent["detail"] {
+    const write = this.#writeOf(entry);
+    if (write === undefined) return {};
+    const { process, sent: asked, node: of } = write;
+    return process === undefined ? { asked, of } : { process, asked, of };
+  }
+
   /** What a client had sent that became this entry, unchanged. */
   #writeOf({ data }: Entry): Write | undefined {
-    const proposed = this.#byProposal.get(proposalHeader(data));
-    return proposed !== undefined && sameBytes(proposed.data, data) ? proposed.write : undefined;
+    return this.#byProposal.get(proposalHeader(data))?.findLast((each) => sameBytes(each.data, data))?.write;
   }
 
   #carriedOut(node: NodeId, entry: Entry): ClusterEvent {
@@ -200,17 +209,11 @@ export class GroundTruth {
       return { ...event, detail: { index, term, did: kind === "config" ? "configuration" : "nothing" } };
     const { command, applied } = this.#latest;
     const { response, revision } = applied;
-    const write = this.#writeOf(entry);
     const outcome = response.kind === "error" ? { refused: response.message } : result(command, response);
-    const asker =
-      write === undefined
-        ? {}
-        : {
-            ...(write.process === undefined ? {} : { process: write.process }),
-            asked: write.sent,
-            of: write.node,
-          };
-    return { ...event, detail: { index, term, revision, did: command.kind, ...outcome, ...asker } };
+    return {
+      ...event,
+      detail: { index, term, revision, did: command.kind, ...outcome, ...this.askerOf(entry) },
+    };
   }
 
   #follow<R extends KvRequest>(

@@ -12,6 +12,7 @@ import { Violation } from "../raft/violation.ts";
 import type { Chronicle } from "./chronicle.ts";
 import type { SimulatedDisk } from "./disk.ts";
 import type { GroundTruth } from "./ground-truth.ts";
+import { LogChronicle } from "./log-chronicle.ts";
 import type { SiteWatch } from "./site-watch.ts";
 
 type Append = NonNullable<Ready["append"]>;
@@ -40,6 +41,7 @@ export class InvariantWatch {
   readonly #sites: SiteWatch;
   readonly #truth: GroundTruth;
   readonly #chronicle: Chronicle | undefined;
+  readonly #logs: LogChronicle | undefined;
   readonly #nodes = new Map<MemberId, NodeId>();
   /** By member; oldest first. */
   readonly #writing = new Map<MemberId, Written[]>();
@@ -64,6 +66,13 @@ export class InvariantWatch {
     this.#sites = sites;
     this.#truth = truth;
     this.#chronicle = chronicle;
+    this.#logs =
+      chronicle &&
+      new LogChronicle({
+        tell: (node, kind, detail) => chronicle.note(node, kind, detail),
+        nameOf: (member) => this.#describe(member),
+        askerOf: (entry) => truth.askerOf(entry),
+      });
   }
 
   /** What `member`, running at `node`, is to call. A new one for every incarnation. */
@@ -91,6 +100,7 @@ export class InvariantWatch {
         ({ core } = begun);
         sites.started(member, node, begun);
         chronicle?.recovered(node, begun);
+        this.#logs?.recovered(node, core, begun.storage);
         this.#compared((_, stateHash) => invariants.started(member, { ...start, stateHash }))(
           start.applied,
           state,
@@ -103,6 +113,7 @@ export class InvariantWatch {
           chronicle?.installed(node, member, { ...installed, configuration }, (id) => this.#describe(id));
           installed = undefined;
         }
+        if (core !== undefined) this.#logs?.ready(node, core, batch);
         chronicle?.readsAllowed(node, batch);
         ready(batch);
       },
@@ -153,7 +164,9 @@ export class InvariantWatch {
         if (first.path !== path && !writing.some((written) => written.path === path && written.end <= to))
           return;
         writing.shift();
-        this.#chronicle?.synced(this.#nodes.get(member()) ?? "", first.append);
+        const node = this.#nodes.get(member()) ?? "";
+        this.#chronicle?.synced(node, first.append);
+        this.#logs?.synced(node, first.append.entries);
         persisted(first.append);
       }
     });

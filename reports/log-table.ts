@@ -1,0 +1,83 @@
+/** The logs of all nodes side by side, where a story is about them: as in figure 7 of the raft paper, and with times. */
+import { fields } from "../src/history/fault-spans.ts";
+import type { Operation } from "../src/history/history.ts";
+import type { Nanos, NodeId } from "../src/history/op.ts";
+import { type Html, html, shortened } from "./html.ts";
+import { isFor, type LogEntry, type Step } from "./logs.ts";
+import { momentOf, type Told } from "./scene.ts";
+import { at, listed, whose } from "./wording.ts";
+
+const MOST_ENTRIES = 10;
+/** Entries on either side of one at which a rule broke. */
+const AROUND = 2;
+/** Of one copy: a node carries an entry out again after every restart. */
+const MOST_STEPS = 8;
+
+/** Rules that are about no place of the log. */
+const VOTING: ReadonlySet<string> = new Set(["vote-kept", "one-vote-per-term", "promise-survives-restart"]);
+
+export interface LogExcerpt {
+  readonly until: Nanos;
+  readonly nodes: readonly NodeId[];
+  /** By index, then by age; with the operation that each is of, if that is among those shown. */
+  readonly rows: readonly { readonly entry: LogEntry; readonly operation: Operation | undefined }[];
+}
+
+/**
+ * The entries at which a rule broke, those of the proof, those of other `operations`, and then the nearest of what else
+ * was made since the first of these began.
+ */
+export function logExcerpt(told: Told, operations: readonly Operation[]): LogExcerpt {
+  const { run, scene, log, witness, placeOf, until } = told;
+  const broken = (run.result?.verdicts ?? []).flatMap((verdict) => {
+    const index = Number(fields(verdict.evidence ?? null).index);
+    const isOfLog = !verdict.anomalies.some(({ name }) => VOTING.has(name));
+    return isOfLog && index > 0 && Number(momentOf(verdict)) <= until ? index : [];
+  });
+  const proved = witness.flatMap((operation) => {
+    const { entries = [], reached = [] } = placeOf(operation) ?? {};
+    return entries.length > 0 ? entries : reached;
+  });
+  const points = [...broken, ...proved];
+  const begun = Math.min(...operations.map(({ invokeTime }) => invokeTime));
+  const around = witness.length === 0 ? AROUND : 0;
+  const rows = log
+    .filter(({ made, index }) => made >= begun || broken.some((point) => Math.abs(point - index) <= around))
+    .map((entry) => {
+      const operation = operations.find((each) => isFor(entry, each));
+      const distances = points.map((point) => Math.abs(point - entry.index));
+      return { entry, operation, distance: Math.min(operation === undefined ? Infinity : 1, ...distances) };
+    })
+    .filter(({ distance }) => distance < Infinity)
+    .sort((a, b) => a.distance - b.distance || b.entry.index - a.entry.index)
+    .slice(0, MOST_ENTRIES)
+    .sort((a, b) => a.entry.index - b.entry.index || a.entry.made - b.entry.made);
+  return { until, nodes: scene.nodes, rows };
+}
+
+/** Undefined if there is no entry to show. */
+export function logTable({ until, nodes, rows }: LogExcerpt): Html | undefined {
+  if (rows.length === 0) return undefined;
+  const body = rows.map(
+    ({ entry, operation }) =>
+      html`<tr><td class="num">${entry.index}</td><td class="num">${entry.term}</td><td class="value">${operation && `${whose(operation)}: `}${shortened(entry.what, 200)}</td><td>${commitWords(entry)}</td>${nodes.map((node) => html`<td class="steps">${copyCell(entry.copies.get(node))}</td>`)}</tr>`,
+  );
+  return html`<h3>The logs, until ${at(until)}</h3><p class="muted">A part of them. An entry is appended in memory first, and durable when its fsync has ended. After a restart a node carries out again what came after its snapshot. Two rows with one index are different entries.</p>
+<div class="scroll"><table id="logs"><thead><tr><th class="num">Index</th><th class="num">Term</th><th>Entry</th><th>Committed</th>${nodes.map((node) => html`<th>On ${node}</th>`)}</tr></thead><tbody>${body}</tbody></table></div>`;
+}
+
+function commitWords({ index, commit }: LogEntry): string {
+  if (commit === undefined) return "–";
+  const { time, leader, term, holders } = commit;
+  return `${at(time)} by ${leader} in term ${term}, ${commit.index > index ? `along with entry ${commit.index}, ` : ""}taking ${listed(holders) || "nobody"} to have it`;
+}
+
+function copyCell(steps: readonly Step[] | undefined): Html {
+  if (steps === undefined) return html`–`;
+  const lines = steps.map(
+    ({ time, did, revision }) =>
+      `${at(time)} ${did}${revision === undefined ? "" : `, revision ${revision}`}`,
+  );
+  if (lines.length > MOST_STEPS) lines.splice(MOST_STEPS / 2, lines.length - MOST_STEPS, "…");
+  return html`${lines.map((line) => html`<div>${line}</div>`)}`;
+}

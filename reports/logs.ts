@@ -1,0 +1,182 @@
+/** The members' logs, entry by entry, as they had come to be by some moment. Only the simulator sees them. */
+import { strings } from "../src/history/fault-spans.ts";
+import type { Operation } from "../src/history/history.ts";
+import type { Nanos, NodeId } from "../src/history/op.ts";
+import type { FinishedRun } from "../src/store/run-directory.ts";
+
+type Event = FinishedRun["trace"][number];
+
+/** What happened to a node's copy of an entry. */
+export interface Step {
+  readonly time: Nanos;
+  readonly did:
+    | "appended"
+    | "durable"
+    | "carried out"
+    | "carried out again"
+    | "refused"
+    | "cut off"
+    | "replaced by a snapshot"
+    | "got in a snapshot"
+    | "gone after a restart"
+    | "found after a restart";
+  /** The revision of the store after it was carried out. */
+  readonly revision?: number;
+}
+
+export interface Commit {
+  readonly time: Nanos;
+  readonly leader: NodeId;
+  readonly term: number;
+  /** The last entry that was committed with it. */
+  readonly index: number;
+  /** Whom the leader took to have that one, rightly or not, voters or not. */
+  readonly holders: readonly string[];
+}
+
+export interface LogEntry {
+  readonly index: number;
+  readonly term: number;
+  /** "put of k, proposed by n2" */
+  readonly what: string;
+  /** Who had it first, and when. */
+  readonly author: NodeId;
+  readonly made: Nanos;
+  /** The client that had asked for it, and when, if that is known. */
+  readonly request: { readonly process: number; readonly asked: Nanos } | undefined;
+  /** By the first leader that did. */
+  commit: Commit | undefined;
+  readonly copies: Map<NodeId, Step[]>;
+}
+
+/** Every entry that any node had had by then, in the order in which they were made. Linear in the trace. */
+export function logEntries({ trace }: Pick<FinishedRun, "trace">, until: Nanos): readonly LogEntry[] {
+  const entries: LogEntry[] = [];
+  const committed = new Map<number, LogEntry>();
+  const logs = new Map<NodeId, NodeLog>();
+  for (const event of trace) {
+    const { time, node, kind, detail } = event;
+    if (time > until) break;
+    const log = logs.get(node) ?? new NodeLog(node);
+    logs.set(node, log);
+    const named = (): LogEntry[] => (detail.entries as number[]).flatMap((number) => entries[number] ?? []);
+    const index = Number(detail.index);
+    if (kind === "entry-made") entries.push(entryOf(event));
+    else if (kind === "entries-appended") log.append(named(), time);
+    else if (kind === "entries-synced") log.sync(named(), time);
+    else if (kind === "entries-read") log.recover(Number(detail.first), named(), time);
+    else if (kind === "log-truncated") log.cut(Number(detail.from), { time, did: "cut off" });
+    else if (kind === "snapshot-restored") log.restore(index, committed, time);
+    else if (kind === "carried-out") log.carryOut(event);
+    else if (kind === "entries-committed")
+      for (const entry of log.uncommitted(index)) {
+        entry.commit = {
+          time,
+          leader: node,
+          term: Number(detail.term),
+          index,
+          holders: strings(detail.holders),
+        };
+        committed.set(entry.index, entry);
+      }
+  }
+  return entries;
+}
+
+/** Whether an entry is a request that was sent for this operation. The next may begin in the moment in which it ends. */
+export function isFor({ request }: LogEntry, { process, invokeTime, completeTime }: Operation): boolean {
+  return request?.process === process && request.asked >= invokeTime && request.asked < completeTime;
+}
+
+/** The first time that this happened to a node's copy. */
+export function stepOf({ copies }: LogEntry, node: NodeId, did: Step["did"]): Step | undefined {
+  return copies.get(node)?.find((step) => step.did === did);
+}
+
+function entryOf({ time, node, detail: { index, term, what, process, asked } }: Event): LogEntry {
+  return {
+    index: Number(index),
+    term: Number(term),
+    what: String(what),
+    author: node,
+    made: time,
+    request: typeof process === "number" ? { process, asked: Number(asked) } : undefined,
+    commit: undefined,
+    copies: new Map(),
+  };
+}
+
+/** What one node holds; each change is noted with the entries that it concerns. */
+class NodeLog {
+  readonly #node: NodeId;
+  /** By index. */
+  readonly #held: (LogEntry | undefined)[] = [];
+  /** Up to which entry its state has come. */
+  #applied = 0;
+
+  constructor(node: NodeId) {
+    this.#node = node;
+  }
+
+  append(entries: readonly LogEntry[], time: Nanos): void {
+    for (const entry of entries) {
+      this.cut(entry.index, { time, did: "cut off" });
+      this.#held[entry.index] = entry;
+      this.#note(entry, { time, did: "appended" });
+    }
+  }
+
+  sync(entries: readonly LogEntry[], time: Nanos): void {
+    for (const entry of entries)
+      if (this.#held[entry.index] === entry) this.#note(entry, { time, did: "durable" });
+  }
+
+  cut(from: number, step: Step): void {
+    for (const entry of this.#held.splice(from)) this.#note(entry, step);
+  }
+
+  recover(first: number, read: readonly LogEntry[], time: Nanos): void {
+    const gone = { time, did: "gone after a restart" } as const;
+    this.cut(first + read.length, gone);
+    for (const entry of read) {
+      const before = this.#held[entry.index];
+      if (before !== entry) this.#note(before, gone);
+      if (before !== entry || entry.copies.get(this.#node)?.at(-1)?.did === "appended")
+        this.#note(entry, { time, did: "found after a restart" });
+      this.#held[entry.index] = entry;
+    }
+    this.#applied = Math.min(this.#applied, first + read.length - 1);
+  }
+
+  restore(index: number, committed: ReadonlyMap<number, LogEntry>, time: Nanos): void {
+    const replaced = { time, did: "replaced by a snapshot" } as const;
+    this.cut(index + 1, replaced);
+    for (let i = this.#applied + 1; i <= index; i++) {
+      const entry = committed.get(i);
+      if (this.#held[i] !== entry) this.#note(this.#held[i], replaced);
+      this.#held[i] = entry;
+      this.#note(entry, { time, did: "got in a snapshot" });
+    }
+    this.#applied = index;
+  }
+
+  carryOut({ time, detail: { index, refused, revision } }: Event): void {
+    this.#applied = Number(index);
+    const entry = this.#held[this.#applied];
+    const did = entry && stepOf(entry, this.#node, "carried out") ? "carried out again" : "carried out";
+    if (refused !== undefined) this.#note(entry, { time, did: "refused" });
+    else this.#note(entry, typeof revision === "number" ? { time, did, revision } : { time, did });
+  }
+
+  /** Its entries up to `index` that nobody has committed yet. */
+  *uncommitted(index: number): Generator<LogEntry> {
+    for (let entry = this.#held[index]; entry && !entry.commit; entry = this.#held[entry.index - 1])
+      yield entry;
+  }
+
+  #note(entry: LogEntry | undefined, step: Step): void {
+    const steps = entry?.copies.get(this.#node);
+    if (steps === undefined) entry?.copies.set(this.#node, [step]);
+    else steps.push(step);
+  }
+}

@@ -1,0 +1,31 @@
+import { faultSpans } from "../../src/history/fault-spans.ts";
+import { type PlanInput, parsePlan } from "../../src/plan.ts";
+import { assemble } from "../../src/registry.ts";
+import { run } from "../../src/runner/run.ts";
+import type { FinishedRun } from "../../src/store/run-directory.ts";
+import { membersOf, reigns } from "../leadership.ts";
+import { type Story, tellStory } from "../story.ts";
+
+export function story(finished: FinishedRun): Story | undefined {
+  const spans = faultSpans(finished.history);
+  const end = finished.history.events.at(-1)?.time ?? 0;
+  return tellStory(finished, {
+    spans,
+    nodes: membersOf(finished, spans),
+    reigns: reigns(finished, spans, end),
+  });
+}
+
+/** One chapter, as a text. */
+export function told(of: Story | undefined, title: string): string {
+  return of?.chapters.find((chapter) => chapter.title === title)?.sentences.join(" ") ?? "";
+}
+
+/** A run in the simulator. */
+export async function real(input: PlanInput): Promise<FinishedRun> {
+  const plan = parsePlan(input);
+  const done = await run(assemble(plan), { messages: true, record: () => {} });
+  const { history, trace, messages, result } = done;
+  return { plan, history, torn: false, trace, messages, result };
+}
+
