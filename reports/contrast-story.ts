@@ -2,7 +2,7 @@
 import type { Operation } from "../src/history/history.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
 import { shown } from "./html.ts";
-import { at, whose } from "./wording.ts";
+import { at, sentence, whose } from "./wording.ts";
 
 /** Of operations, only the one whose answer completed the proof: those before it merely set the stage. */
 export function tellContrasts(
@@ -10,7 +10,7 @@ export function tellContrasts(
   proof: readonly Operation[],
 ): string[] {
   if (result?.contrasts === undefined) return [];
-  const { seeds, failing, cures } = result.contrasts;
+  const { seeds, failing, cures, experiments = [] } = result.contrasts;
   const last = Math.max(...proof.map(({ completeIndex }) => completeIndex));
   const changes = cures.flatMap(({ change, operation: invoked, answer }) => {
     if (invoked === undefined) return `With ${change}, it never fails.`;
@@ -24,7 +24,12 @@ export function tellContrasts(
     return `If ${whose(operation)} of ${at(operation.invokeTime)} is made ${change}, it never fails${answer === undefined || operation.f === "watch" ? "" : answered}.`;
   });
   const often = `Run with ${seeds} seeds, each of which gives it another timing, this script of operations and faults fails like this with ${failing === seeds ? "all" : failing} of them.`;
-  return changes.length === 0
-    ? [often]
-    : [`${often} It was run with the same seeds again, with one thing changed at a time:`, ...changes];
+  const others = experiments.map(({ change, answer, found }) => {
+    // Its events are not those of this report.
+    const why = found === undefined ? "" : ` ${sentence(found.replace(/ \(events? \d[^)]*\)/g, ""))}`;
+    return `Another run, ${change}, ${found === undefined ? "breaks no promise" : "fails too"}: its last answer is ${shown(answer, 400)}.${why}`;
+  });
+  const again =
+    changes.length === 0 ? "" : " It was run with the same seeds again, with one thing changed at a time:";
+  return [often + again, ...changes, ...others];
 }

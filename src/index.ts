@@ -53,6 +53,8 @@ export { type Random, seededRandom } from "./runtime/random.ts";
 export { MILLISECOND, type Runtime, SECOND } from "./runtime/runtime.ts";
 export { version } from "./version.ts";
 export {
+  type Experiment,
+  type Experimenter,
   type ShrinkHints,
   type Simpler,
   simplifier,

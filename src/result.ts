@@ -64,6 +64,14 @@ export interface Contrasts {
   readonly failing: number;
   /** Changes, each by itself, with which it broke no promise with any of them. */
   readonly cures: readonly Contrast[];
+  /** What came of those that the workload had proposed, if it had any. */
+  readonly experiments?: readonly {
+    readonly change: string;
+    /** What the last operation was answered. */
+    readonly answer: Json;
+    /** The explanation of what was wrong; none if the run was valid. */
+    readonly found?: string;
+  }[];
 }
 
 export interface Contrast {

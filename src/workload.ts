@@ -1,9 +1,10 @@
 /** A workload: what clients do, and which promise is checked. */
-import type { Checker } from "./checker.ts";
+import type { Anomaly, Checker } from "./checker.ts";
 import type { Client } from "./client.ts";
 import type { OpGenerator } from "./generator/generator.ts";
 import type { History, Operation } from "./history/history.ts";
 import type { Json, Nanos, NodeId, Process, Signature } from "./history/op.ts";
+import type { ScriptedCall } from "./plan.ts";
 import type { Random } from "./runtime/random.ts";
 import type { Runtime } from "./runtime/runtime.ts";
 
@@ -60,6 +61,18 @@ export interface ShrinkHints {
    * are left out: for those that name what the system had drawn by chance.
    */
   readonly portable?: (history: History) => (operation: Operation) => Json;
+  /** Other runs that tell apart the causes which fit a smallest one; reports say what came of each. */
+  readonly experiments?: Experimenter;
+}
+
+/** `calls` show `anomaly` if they are made one after another, without any fault. */
+export type Experimenter = (calls: Experiment["calls"], anomaly: Anomaly) => readonly Experiment[];
+
+export interface Experiment {
+  /** To go on from "a run": "with one more put before the last range". */
+  readonly change: string;
+  /** They are made one after another. A correct system must pass. */
+  readonly calls: readonly Omit<ScriptedCall, "at">[];
 }
 
 export interface Simpler<Value = Json> {

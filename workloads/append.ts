@@ -9,6 +9,7 @@ import type { KvApi } from "../cluster/api.ts";
 import type { KeyValue, Revision } from "../cluster/kv/request.ts";
 import type { Outcome } from "../src/history/op.ts";
 import { untyped, type WorkloadFactory } from "../src/workload.ts";
+import { appendExperiments } from "./experiments.ts";
 import { parseOptions } from "./options.ts";
 import { attemptRead, attemptWrite, ok } from "./outcome.ts";
 import { simplerTransactions } from "./simpler.ts";
@@ -32,6 +33,7 @@ export const append: WorkloadFactory<KvApi> = {
   name: "append",
   summary: "transactions that append to lists and read them are strictly serializable",
   simpler: simplerTransactions,
+  experiments: appendExperiments,
   create({ options }) {
     const shape = parseOptions("append", Options, options);
     return untyped<TransactionSignature, KvApi>({

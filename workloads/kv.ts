@@ -23,6 +23,7 @@ import type { OpGenerator } from "../src/generator/generator.ts";
 import { UsageError } from "../src/plan.ts";
 import type { Runtime } from "../src/runtime/runtime.ts";
 import { untyped, type Workload, type WorkloadFactory, type WorkloadOptions } from "../src/workload.ts";
+import { kvExperiments } from "./experiments.ts";
 import { follow, followAll } from "./following.ts";
 import { ALL_KEYS, kvLoad, PREFIX } from "./kv-load.ts";
 import { requestOf, resultOf } from "./kv-requests.ts";
@@ -75,6 +76,7 @@ export const kvWorkload: WorkloadFactory<KvApi> = {
   summary:
     "etcd's mix of reads, writes, transactions, leases and compactions is answered as one store would answer it",
   simpler: simplerKv,
+  experiments: kvExperiments,
   revisions: ["revision", "start", "until", "operand"],
   create(options) {
     const parsed = parseOptions("kv", Options, options.options);

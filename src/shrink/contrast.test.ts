@@ -1,4 +1,5 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import type { Json } from "../history/op.ts";
 import { type Plan, type PlanInput, parsePlan } from "../plan.ts";
 import { assemble, workloadOf } from "../registry.ts";
 import { run } from "../runner/run.ts";
@@ -54,4 +55,39 @@ it("does not repeat a script of few calls that takes long", async () => {
 
 it("says nothing of a run that holds", async () => {
   expect(await contrasted({})).toBeUndefined();
+});
+
+describe("experiments tell apart", () => {
+  const put = (value: string) => ["put", { key: "kv/0", value }] as const;
+  const tried = async (workload: string, bug: string, ...calls: (readonly [string, Json])[]) =>
+    (await contrasted({ workload, bug, script: calls.map(([f, value]) => ({ at: 0, thread: 0, f, value })) }))
+      ?.experiments;
+
+  it("a read that goes one revision too far from one that shows the newest", async () => {
+    const shown = (bug: string) =>
+      tried("kv", bug, put("1"), ["range", { key: "kv/0", revision: 1, limit: 1 }]);
+    const at = (modRevision: number) => [{ answer: { revision: 3, entries: [{ modRevision }] } }];
+    expect(await shown("read-at-next-revision")).toMatchObject(at(2));
+    expect(await shown("limit-forgets-revision")).toMatchObject(at(3));
+  });
+
+  it("which number of a key is compared in the place of another", async () => {
+    const compare = [{ key: "kv/0", target: "mod", operator: "=", operand: 3 }];
+    const outcomes = await tried("kv", "compare-mixes-revisions", put("1"), put("2"), ["txn", { compare }]);
+    expect(outcomes?.map(({ found }) => found)).toEqual([
+      undefined,
+      expect.stringContaining("comparing the create revision instead"),
+    ]);
+  });
+
+  it("a range that misses the newest key from one that misses all", async () => {
+    const range = ["range", ["k0/", "k00"], null];
+    const outcomes = await tried(
+      "append",
+      "txn-range-misses-new",
+      ["txn", [["append", "k0/0", 1]]],
+      ["txn", [range]],
+    );
+    expect(outcomes?.map(({ found }) => found)).toEqual([undefined]);
+  });
 });

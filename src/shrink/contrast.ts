@@ -9,9 +9,9 @@ import { type Plan, type ScriptedCall, UsageError } from "../plan.ts";
 import type { Contrast, Contrasts } from "../result.ts";
 import type { Run } from "../runner/run.ts";
 import { SECOND } from "../runtime/runtime.ts";
-import type { ShrinkHints } from "../workload.ts";
-import { CRASH, type Failure, failureOf, LIVENESS, shows } from "./failure.ts";
-import { operationsOf } from "./script.ts";
+import type { Experiment, ShrinkHints } from "../workload.ts";
+import { anomaliesOf, CRASH, type Failure, failureOf, LIVENESS, shows } from "./failure.ts";
+import { operationsOf, scripted } from "./script.ts";
 import { variations } from "./variations.ts";
 
 const SEEDS = 20;
@@ -56,7 +56,52 @@ export async function contrasts(
       ...(after?.type === "ok" ? { answer: after.output } : {}),
     });
   }
-  return { seeds: SEEDS, failing, cures };
+  const experiments = await experiment(plan, failed, failure, run, workload);
+  return { seeds: SEEDS, failing, cures, ...(experiments.length > 0 && { experiments }) };
+}
+
+/** Only of a failure that takes neither a fault nor a race: then one run of each experiment says all. */
+async function experiment(
+  plan: Plan,
+  { history, result }: Run,
+  failure: Failure,
+  run: Play,
+  { experiments }: ShrinkHints,
+): Promise<NonNullable<Contrasts["experiments"]>> {
+  if (experiments === undefined || history.nemesis.length > 0) return [];
+  const begun = (result.phases.load ?? 0) / SECOND;
+  const inTurn = (calls: Experiment["calls"]): Promise<Run> =>
+    run(
+      scripted(
+        plan,
+        calls.map((call, i) => ({ thread: 0, ...call, at: begun + i })),
+      ),
+    );
+  const calls = history.client
+    .toSorted((a, b) => a.completeTime - b.completeTime)
+    .map(({ process, f, key, input }) => ({
+      thread: process % plan.concurrency,
+      f,
+      ...(key !== undefined && { key }),
+      value: input,
+    }));
+  const control = await inTurn(calls);
+  const [anomaly] = anomaliesOf(control.result, failure.checker);
+  const outcomes = [];
+  for (const { change, calls: changed } of anomaly === undefined ? [] : experiments(calls, anomaly)) {
+    const tried = await inTurn(changed);
+    const last = tried.history.client.at(-1);
+    const found = anomaliesOf(tried.result, failure.checker)[0]?.explanation;
+    if (last?.type === "ok" && (found !== undefined || isPassed(tried, failure)))
+      outcomes.push({ change, answer: last.output, ...(found !== undefined && { found }) });
+  }
+  return outcomes;
+}
+
+/** Whether a run breaks no promise, and the checker that had objected could judge it. */
+function isPassed({ result: { validity, verdicts } }: Run, { checker }: Failure): boolean {
+  const isJudged = verdicts.some((each) => each.checker === checker && each.validity === "valid");
+  return validity !== "invalid" && (checker === CRASH || isJudged);
 }
 
 /** The runs of a script with one seed after another, its own first. */
@@ -85,17 +130,12 @@ class Courses {
   }
 
   /** The first run, if none breaks any promise, and the checker that had objected could judge many. */
-  async passing(plan: Plan, { checker }: Failure): Promise<Run | undefined> {
+  async passing(plan: Plan, failure: Failure): Promise<Run | undefined> {
     const judged: Run[] = [];
     try {
       for await (const course of this.of(plan)) {
-        const { validity, verdicts } = course.result;
-        if (validity === "invalid") return undefined;
-        if (
-          checker === CRASH ||
-          verdicts.some((each) => each.checker === checker && each.validity === "valid")
-        )
-          judged.push(course);
+        if (course.result.validity === "invalid") return undefined;
+        if (isPassed(course, failure)) judged.push(course);
       }
     } catch (error) {
       // A setting at its default may contradict another.

@@ -98,7 +98,8 @@ export function proofOf(
   return history.client.filter(({ invokeTime }) => typeof time !== "number" || invokeTime <= time).slice(-1);
 }
 
-function anomaliesOf({ verdicts }: RunResult, checker: string): readonly Anomaly[] {
+/** What one checker has found. */
+export function anomaliesOf({ verdicts }: RunResult, checker: string): readonly Anomaly[] {
   return verdicts
     .filter((verdict) => verdict.checker === checker && verdict.validity === "invalid")
     .flatMap(({ anomalies }) => anomalies);

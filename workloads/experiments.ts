@@ -1,0 +1,46 @@
+/** Runs that tell apart what a smallest run cannot, since its numbers coincide: see `ShrinkHints.experiments`. */
+import type { EtcdRange, EtcdTxn } from "../checkers/etcd/signature.ts";
+import type { TransactionSignature } from "../checkers/transactions/transaction.ts";
+import type { Experiment, Experimenter } from "../src/workload.ts";
+import { PREFIX } from "./kv-load.ts";
+
+/** Values that no generator writes. */
+const put = (key: string, value: string) => ({ f: "put", value: { key, value } });
+
+export const kvExperiments: Experimenter = (calls, anomaly) => {
+  const last = calls.at(-1);
+  if (last?.f === "txn" && anomaly.guarantee === "transaction guards")
+    return comparisons(last.value as EtcdTxn);
+  if (last?.f !== "range") return [];
+  const { key, revision = 0 } = last.value as EtcdRange;
+  // The revision after the one that was asked for is mostly the newest, too.
+  const change = `with one more put of ${key} just before the last range, so that the store is a revision further`;
+  return revision > 0 ? [{ change, calls: calls.toSpliced(-1, 0, put(key, "later")) }] : [];
+};
+
+/** A number of a key, compared with each of its other numbers. */
+function comparisons({ compare: [first] = [] }: EtcdTxn): Experiment[] {
+  const numbers = [
+    ["version", "version", 2],
+    ["create", "create revision", 3],
+    ["mod", "last revision", 4],
+  ] as const;
+  const [target, name] = numbers.find(([each]) => each === first?.target) ?? [];
+  if (target === undefined) return [];
+  const key = `${PREFIX}0`;
+  const before = [put(`${PREFIX}1`, "a"), put(key, "b"), put(key, "c")];
+  return numbers
+    .filter(([other]) => other !== target)
+    .map(([, , operand]) => ({
+      change: `in which a key has version 2, create revision 3 and last revision 4, and a txn asks whether its ${name} is ${operand}`,
+      calls: [...before, { f: "txn", value: { compare: [{ key, target, operator: "=", operand }] } }],
+    }));
+}
+
+/** What a range misses may be any key, or only the newest. */
+export const appendExperiments: Experimenter = (calls) => {
+  const steps = (calls.at(-1)?.value ?? []) as TransactionSignature["txn"]["in"];
+  if (!steps.some(([kind]) => kind === "range")) return [];
+  const change = "with one more txn just before the last, which appends to a key outside of its range";
+  return [{ change, calls: calls.toSpliced(-1, 0, { f: "txn", value: [["append", "other/0", 0]] }) }];
+};
