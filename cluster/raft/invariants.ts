@@ -338,9 +338,9 @@ export class RaftInvariants {
   /** Whom the leader takes to have an entry: those that told it so, or it is mistaken. */
   #counted({ id, core, isLeader }: MemberShadow, index: Index): string {
     if (!isLeader) return "";
-    const others = core.status().progress.filter(({ member, match }) => member !== id && match >= index);
-    const names = others.map(({ member }) => `n${member}`).join(", ");
-    return `; ${names === "" ? "it counts itself alone" : `besides itself, it counts ${names}`} as having it`;
+    const counted = core.status().progress.filter(({ match }) => match >= index);
+    const names = counted.map(({ member }) => (member === id ? "itself" : `n${member}`));
+    return `; it counts ${names.join(", ") || "nobody"} as having it`;
   }
 
   #checkProgress(leader: MemberShadow): void {

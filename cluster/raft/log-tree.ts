@@ -12,6 +12,8 @@ export interface LogNode {
   previous: LogNode | undefined;
   /** Undefined before the first entry, and for the end of a past that was never seen. */
   readonly entry: Entry | undefined;
+  /** Who was first seen to have it; 0 if nobody was. */
+  readonly by: MemberId;
   /** Another entry at the same index, of another term. */
   sibling: LogNode | undefined;
   /** Term of the leader that first committed it. Along the committed history it never decreases. */
@@ -31,17 +33,23 @@ export class LogTree {
   /** The node of a member's entry, new or known; a known one must hold the same entry after the same log. */
   add(member: MemberId, previous: LogNode, entry: Entry): LogNode {
     const known = this.#find(entry.index, entry.term);
-    if (known === undefined) return this.#insert(newNode(entry.index, entry.term, previous, entry));
+    if (known === undefined) return this.#insert(newNode(entry.index, entry.term, previous, entry, member));
     // The end of an unseen past, which is now seen: only the term could be compared.
     if (known.entry === undefined) return known;
     if (known.previous !== previous && known.previous?.entry !== undefined && previous.entry !== undefined)
       throw mismatch(
         member,
         entry,
-        `was put after one of term ${previous.term} by n${member}, though elsewhere it follows one of term ${known.previous.term}`,
+        `was put after one of term ${previous.term} by n${member}, though on n${known.by} it had followed one of term ${known.previous.term}`,
       );
     if (!sameEntry(known.entry, entry))
-      throw mismatch(member, entry, `differs between n${member} and another node`);
+      throw mismatch(
+        member,
+        entry,
+        known.by === member
+          ? `is not on n${member} what it had been there`
+          : `differs between n${member} and n${known.by}`,
+      );
     return known;
   }
 
@@ -154,12 +162,19 @@ function sameChange(a: ConfigEntry, b: ConfigEntry): boolean {
   );
 }
 
-function newNode(index: Index, term: Term, previous: LogNode | undefined, entry: Entry | undefined): LogNode {
+function newNode(
+  index: Index,
+  term: Term,
+  previous: LogNode | undefined,
+  entry: Entry | undefined,
+  by: MemberId = 0,
+): LogNode {
   return {
     index,
     term,
     previous,
     entry,
+    by,
     sibling: undefined,
     committedIn: 0,
     stateHash: undefined,
