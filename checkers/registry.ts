@@ -186,7 +186,7 @@ class RegistryCheck {
         const why = asked
           ? `whose registration had failed (${entry.register.error})`
           : "which nobody had registered";
-        return `${who(by)} found entry ${id} at revision ${revision}, ${why}.`;
+        return `${who(by)} found instance ${id} at revision ${revision}, ${why}.`;
       });
       return;
     }
@@ -233,7 +233,7 @@ class RegistryCheck {
         "registry: all see the same",
         [gone.by.completeIndex, there.by.completeIndex],
         () =>
-          `For ${who(gone.by)} entry ${id} was gone at revision ${gone.revision}, but ${who(there.by)} saw it at revision ${there.revision}.`,
+          `For ${who(gone.by)} instance ${id} was gone at revision ${gone.revision}, but ${who(there.by)} saw it at revision ${there.revision}.`,
       );
     if (there !== undefined && deregistered !== undefined && there.revision >= deregistered.output.revision)
       this.#findings.add(
@@ -243,8 +243,8 @@ class RegistryCheck {
         () => {
           const { revision } = deregistered.output;
           if (there.by === entry.register)
-            return `${who(deregistered)} deregistered entry ${id} and was answered at revision ${revision}, but it had been registered at revision ${there.revision}: its key was not deleted, or the revision would have grown.`;
-          return `${who(deregistered)} had deregistered entry ${id} at revision ${revision}, but ${who(there.by)} still saw it at revision ${there.revision}.`;
+            return `${who(deregistered)} deregistered instance ${id} and was answered at revision ${revision}, but it had been registered at revision ${there.revision}: its key was not deleted, or the revision would have grown.`;
+          return `${who(deregistered)} had deregistered instance ${id} at revision ${revision}, but ${who(there.by)} still saw it at revision ${there.revision}.`;
         },
       );
     if (missed === undefined || tenure === undefined || tenure.endAsked < missed.completeIndex) return;
@@ -255,7 +255,7 @@ class RegistryCheck {
       "registry: entries stay while their lease lives",
       [tenure.begun.completeIndex, ...tenure.renewal, missed.completeIndex],
       () =>
-        `Entry ${id} of ${who(tenure.begun)} had at least ${seconds(left)} left of its lease, and nobody had asked for its end, but ${who(missed)} found it gone.`,
+        `Instance ${id} of ${who(tenure.begun)} had at least ${seconds(left)} left of its lease, and nobody had asked for its end, but ${who(missed)} found it gone.`,
     );
   }
 
@@ -281,7 +281,7 @@ class RegistryCheck {
           "registry: what ended is gone",
           [entry.register.completeIndex, list.completeIndex],
           () =>
-            `Entry ${id} of ${who(entry.register)} (ttl ${entry.ttl} s) should have been gone for ${seconds(over)}, with all slack, when ${who(list)} still found it.`,
+            `Instance ${id} of ${who(entry.register)} (ttl ${entry.ttl} s) should have been gone for ${seconds(over)}, with all slack, when ${who(list)} still found it.`,
         );
       }
     }

@@ -24,7 +24,6 @@ import { at, capital, counted, sentence, whose } from "./wording.ts";
 
 const BREACHES_TOLD = 5;
 const CUTS_TOLD = 3;
-const TRUTHS_TOLD = 2;
 
 /** `concerned` are the operations that prove it, and the one that it is about. Only what broke inside the cluster has effects. */
 export function tellCauses(
@@ -129,7 +128,12 @@ function brokenRules(told: Told): Deed[] {
         const broke = forbidden.some((breach) => breach.time <= time)
           ? `The checks inside the cluster first objected with ${rule}`
           : `The first rule inside the cluster that was seen to break was ${rule}`;
-        const reasons = tellReasons(run, scene, verdict.evidence ?? null, { name }, anomaly.explanation);
+        // Why a read of the proof was answered too early is told with that read.
+        const isOfProof =
+          name === "read-linearizable" && told.witness.some((op) => told.answeredAt(op) === time);
+        const reasons = isOfProof
+          ? []
+          : tellReasons(run, scene, verdict.evidence ?? null, { name }, anomaly.explanation);
         return {
           time,
           sentence: [`${broke}, at ${at(time)}: ${sentence(explanation)}`, ...reasons].join(" "),
@@ -143,10 +147,9 @@ function loaded(told: Told): Deed[] {
   const { run, witness, placeOf, anomaly, until } = told;
   if (entryOfRule(told) === undefined) return [];
   const nodes = new Set(witness.slice(-2).flatMap((operation) => placeOf(operation)?.node ?? []));
-  const of = (node: NodeId): Deed[] => tellLoaded(run, node, until, anomaly.explanation);
+  const of = (node: NodeId) => tellLoaded(run, node, until, anomaly.explanation);
   const reign = told.scene.reigns.findLast(({ from }) => from <= until);
-  const isUnknown = (node: NodeId): boolean =>
-    of(node).some((deed) => deed.sentence.includes("no such lease"));
+  const isUnknown = (node: NodeId): boolean => of(node).some((deed) => deed.isUnknown);
   if (anomaly.name !== "gone late" || reign === undefined) return [...nodes].flatMap(of);
   const ignorant = [reign.node, ...nodes].find(isUnknown);
   const why =
@@ -187,7 +190,8 @@ function truths({ run, anomaly, until, journeys, exchanges }: Told, concerned: r
   const found =
     verdict?.anomalies.filter((other) => other !== anomaly && !(isTold && other.name === "applied twice")) ??
     [];
-  return found.slice(0, TRUTHS_TOLD).map(({ name, explanation, time = until }) => ({
+  const kinds = found.filter(({ name }, i) => i === found.findIndex((other) => other.name === name));
+  return kinds.map(({ name, explanation, time = until }) => ({
     time,
     sentence: sentence(name === "failed yet applied" ? `at ${at(time)} ${explanation}` : explanation),
   }));

@@ -312,7 +312,7 @@ describe("how a node knew that its answer was up to date", () => {
     expect(told(2.1, {}, reply(2.05))).toEqual([]);
     expect(told(2.2, {}, reply(0.9))).toEqual([
       expect.stringContaining(
-        "n1 answered process 0's read by what n3 told it on a question of 0.900 s, from before that read had reached it",
+        "n1 answered process 0's read by what n3 told it (read index 9, which arrived at 2.200 s) on a question of 0.900 s, from before this read had reached it at 2.000 s",
       ),
     ]);
   });

@@ -110,7 +110,7 @@ export function tellPages(exchanges: Exchanges, operation: Operation): string[] 
     return `Request ${i + 1} ${asked}, and was answered at ${at(sent)}, when ${node} was at revision ${revision}.`;
   });
   return [
-    `Process ${process}'s ${f} took ${pages.length} requests, each a range with a limit. ${told.join(" ")} A range that names a revision has to show that one, however far the node has come since.`,
+    `Process ${process}'s ${f} took ${pages.length} requests, each a range with a limit. ${told.join(" ")} What was changed after revision ${pages[0]?.revision} can only have come with a later request than the first; but a range that names a revision has to show that one, however far the node has come since.`,
   ];
 }
 
@@ -244,7 +244,7 @@ function assured(
   if (told === undefined || told.arrived === null || index === undefined) return [];
   if (told.asked !== undefined && told.asked < Number(request.arrived))
     return [
-      `${node} answered ${whose(operation)} by what ${told.from} told it on a question of ${at(told.asked)}, from before that ${operation.f} had reached it: ${JOINED}`,
+      `${node} answered ${whose(operation)} by what ${told.from} told it (read index ${index}, which arrived at ${at(told.arrived)}) on a question of ${at(told.asked)}${forWhom(messages, node, told.asked)}, from before this ${operation.f} had reached it at ${at(Number(request.arrived))}: ${JOINED}`,
     ];
   const when = told.arrived === answer.sent ? "in that moment" : `at ${at(answer.sent)}`;
   const reached = journeys.reached(answer.from, answer.sent, answer.what);
@@ -257,6 +257,14 @@ function assured(
   return [
     `${node} had asked ${told.from} how far it must have come to answer ${whose(operation)}. At ${at(told.arrived)} it was told: up to entry ${index}; ${when} it answered. ${wait}`,
   ];
+}
+
+/** The read that had come to a node last when it asked the leader. */
+function forWhom(messages: FinishedRun["messages"], node: NodeId, time: Nanos): string {
+  const read = messages.findLast(
+    ({ to, what, arrived }) => to === node && what === "range" && within(arrived, 0, time),
+  );
+  return read?.process === undefined ? "" : `, asked for a read of process ${read.process}`;
 }
 
 function within(time: Nanos | null, from: Nanos, until: Nanos): boolean {

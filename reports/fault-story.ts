@@ -13,6 +13,9 @@ const ENDS_TOLD = 3;
 /** What is over for a node when it is healed as part of a quorum. */
 const MENDED: ReadonlySet<string> = new Set(["kill", "stop", "power", "pause"]);
 
+/** What is done once, and has nothing to heal. */
+const INSTANT: ReadonlySet<string> = new Set(["compact", "snapshot", "defragment", "transfer"]);
+
 export function tellFaults(found: Told): string[] {
   const { scene, from, until, run } = found;
   if (run.history.nemesis.length === 0) return [`No fault was injected in this run${weather(found)}.`];
@@ -80,7 +83,7 @@ function spared(moat: Moat | undefined, { fault, nodes, from, until }: FaultSpan
 function tellTime(span: FaultSpan, end: Nanos): string {
   if (isRemoval(span)) return `by ${at(span.doneBy)}`;
   const [begun, healed] = [at(span.from), at(span.until)];
-  if (begun === healed) return `at ${begun}`;
+  if (begun === healed || INSTANT.has(span.fault)) return `at ${begun}`;
   if (span.until >= end && span.healed === null && !strikesLater(span.fault)) return `from ${begun} on`;
   return strikesLater(span.fault) ? `between ${begun} and ${healed}` : `from ${begun} to ${healed}`;
 }
@@ -96,7 +99,7 @@ function withVictims({ trace }: FinishedRun, span: FaultSpan): FaultSpan {
  * Who went down shortly before or meanwhile, besides those whom a fault is said to have struck: hunts and quick restarts
  * do not say when they struck, and what that cost. The node that broke a rule is always among them.
  */
-function outages({ run, verdict, from, until }: Told, near: readonly FaultSpan[]): string[] {
+function outages({ run, verdict, witness, from, until }: Told, near: readonly FaultSpan[]): string[] {
   const { node: broken } = fields(verdict.evidence ?? null);
   const untold = run.trace.filter(({ kind, time, node, detail }) => {
     if (!ENDS.has(kind) || time < from - SHORTLY || time > until) return false;
@@ -107,7 +110,11 @@ function outages({ run, verdict, from, until }: Told, near: readonly FaultSpan[]
         [...span.nodes, fields(span.did).victim].includes(node) && span.from <= time && span.until >= time,
     );
     const costs = kind === "power-lost" && lostBy([detail as Fields]) !== "";
-    return by.length === 0 || ((costs || node === broken) && by.every(({ fault }) => strikesLater(fault)));
+    return (
+      by.length === 0 ||
+      ((costs || node === broken || witness.some((op) => op.node === node)) &&
+        by.every(({ fault }) => strikesLater(fault)))
+    );
   });
   const foremost = untold
     .toSorted((a, b) => Number(a.node === broken) - Number(b.node === broken))

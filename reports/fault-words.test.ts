@@ -116,11 +116,14 @@ describe("spans", () => {
     };
     expect(words('{"kind":"jump-back","nodes":["n1"],"offsets":{"n1":-7000000000}}')).toEqual([
       "on n1 the wall clock was 7.0 s behind",
-      "when it was set right, it jumped ahead",
+      "when it was set right, it jumped ahead by as much",
     ]);
     expect(
       words('{"kind":"jump-forward","nodes":["n1","n2"],"offsets":{"n1":5000000,"n2":5000000}}'),
-    ).toEqual(["on n1 and n2 the wall clock was 5.0 ms ahead", "when it was set right, it jumped back"]);
+    ).toEqual([
+      "on n1 and n2 the wall clock was 5.0 ms ahead",
+      "when it was set right, it jumped back by as much",
+    ]);
     expect(words('{"kind":"drift","nodes":["n1"],"rate":1.03}')).toEqual([
       "on n1 the clock ran at 1.03 times its true speed",
       undefined,
@@ -162,7 +165,9 @@ describe("spans", () => {
     expect(words('heal-leader-hunt {"struck":["n3"],"bites":1}')).toBe(
       "n3 was cut off or killed right after becoming leader",
     );
-    expect(words("heal-all {}")).toBe("nodes might be cut off or killed right after becoming leader");
+    expect(words("heal-all {}")).toBe(
+      "the tester lay in wait to have nodes cut off or killed right after becoming leader",
+    );
   });
 
   it("tell of nodes that were killed that they were down, unless they were back at once", () => {

@@ -70,7 +70,9 @@ export function tellSpan(span: FaultSpan, nodes: readonly NodeId[]): string {
   const hunted = HUNTED[span.fault];
   // Who was struck is known only once it is healed.
   if (hunted !== undefined)
-    return struck.length > 0 ? `${listed(struck)} ${were} ${hunted}` : `nodes might be ${hunted}`;
+    return struck.length > 0
+      ? `${listed(struck)} ${were} ${hunted}`
+      : `the tester lay in wait to have nodes ${hunted}`;
   // Simulated nodes can be started again in the very moment of their end.
   if (span.fault === "kill" && struck.length > 0 && span.healed !== null && span.until === span.from)
     return `${listed(struck)} ${were} killed and started again at once`;
@@ -79,6 +81,8 @@ export function tellSpan(span: FaultSpan, nodes: readonly NodeId[]): string {
     const ended = did.power === true ? `lost power and ${wereAll}` : `${wereAll} killed and`;
     return `${victims} ${ended} started again within milliseconds`;
   }
+  if (span.fault === "disk-slow" && struck.length > 0 && typeof did.latencyMs === "number")
+    return `the disk of ${listed(struck)} was slow: what it began then took about ${lasting(did.latencyMs * 1e6)}`;
   const done = DONE[span.fault];
   const everywhere = struck.length > 1 && struck.length === nodes.length;
   if (done !== undefined && struck.length > 0)
@@ -146,7 +150,7 @@ export function tellReset(span: FaultSpan): string | undefined {
   const { kind } = fields(did);
   if (isRemoval(span)) return "after that it was wiped and added again, as a new member";
   if (fault !== "clock" || (kind !== "jump-back" && kind !== "jump-forward")) return undefined;
-  return `when it was set right, it jumped ${kind === "jump-back" ? "ahead" : "back"}`;
+  return `when it was set right, it jumped ${kind === "jump-back" ? "ahead" : "back"} by as much`;
 }
 
 /** Who could not hear whom, in the shortest true words. */

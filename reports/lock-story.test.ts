@@ -33,6 +33,19 @@ describe("the queue of a lock", () => {
       : tellQueue({ history, trace }, new Exchanges({ messages }), operation).map(({ sentence }) => sentence);
   };
 
+  it("names who had left it by giving up", () => {
+    const before = "100ms 1@n2 invoke acquire(l)\n900ms 1@n2 fail acquire(l) ! gave up";
+    const ended = { ...waits, kind: "carried-out", detail: { revision: 5, process: 1, asked: 0.8e9 } };
+    const trace = [
+      event(1, "lock-waits", "l/b", 3),
+      waits,
+      ended,
+      event(4, "lock-freed-by-lease", "l/b", 5),
+      granted,
+    ];
+    expect(told(trace, { before })[0]).toContain("that of process 1, who had given up waiting");
+  });
+
   it("is told to whoever waited for the lock, with the last one to leave", () => {
     expect(told([waits, granted])).toEqual([
       "Process 0 had waited for the lock (token 4), and n1 gave it the lock at 5.000 s.",

@@ -3,7 +3,7 @@ import { fields } from "../src/history/fault-spans.ts";
 import type { History, Operation } from "../src/history/history.ts";
 import type { Nanos } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
-import type { Exchanges } from "./exchanges.ts";
+import { askedFor, type Exchanges } from "./exchanges.ts";
 import type { Deed } from "./scene.ts";
 import { at } from "./wording.ts";
 
@@ -35,7 +35,7 @@ export function tellQueue(
       ? ""
       : token === undefined
         ? `, when ${node} had learnt at ${at(left.time)} that the lease of whoever was before it had ended`
-        : `, when ${node} had learnt at ${at(left.time)} that the key of token ${String(token)} had left the queue with its lease (which ends when it is due, or when its client gives up waiting)`;
+        : `, when ${node} had learnt at ${at(left.time)} that the key of token ${String(token)} had left the queue with its lease (${whyEnded(history, trace, left)})`;
   const isGone = ({ output: own }: Operation): boolean =>
     trace.some(
       ({ kind, time, detail }) =>
@@ -58,6 +58,16 @@ export function tellQueue(
       sentence: `Process ${process} had ${asked === undefined ? "waited for the lock" : `asked ${node} for the lock at ${at(asked)}, had to wait`} (token ${String(waits.detail.revision)}), and ${node} gave it the lock at ${at(granted.time)}${why}.${ahead}${lost}`,
     },
   ];
+}
+
+/** Who had asked for the end of the lease with which a key left the queue. */
+function whyEnded(history: History, trace: FinishedRun["trace"], left: FinishedRun["trace"][number]): string {
+  const end = trace.find(
+    ({ kind, detail }) => kind === "carried-out" && detail.revision === left.detail.revision,
+  );
+  const owner = askedFor(history, end?.detail.process, end?.detail.asked);
+  if (owner === undefined) return "which ends when it is due, or when its client gives up waiting";
+  return `it was that of process ${owner.process}, who had ${owner.f === "acquire" ? "given up waiting" : "released the lock"}`;
 }
 
 /** Who had got the lock with a smaller token, had not begun to release it, and had not lost it. */

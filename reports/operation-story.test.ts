@@ -154,8 +154,9 @@ describe("a lease that was renewed", () => {
       { from: "n1", to: "n3", what: "ask-leader", sent: 3.1e9, arrived: 3.2e9 },
       { from: "n3", to: "n1", what: "leader-answer", sent: answered * 1e9, arrived: 3.5e9, asked: 3.1e9 },
     ];
-    expect(tell(3.5, leader(3.2))).toEqual([hasty("n3", "3.200 s")]);
-    expect(tell(3.5, leader(3.4))).toEqual([]);
+    const passed = expect.stringMatching(/^n1 had passed .* on to the leader, n3/);
+    expect(tell(3.5, leader(3.2))).toEqual([passed, hasty("n3", "3.200 s")]);
+    expect(tell(3.5, leader(3.4))).toEqual([passed]);
   });
 
   it("may have been ended before, as its leader knew", () => {

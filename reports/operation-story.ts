@@ -11,7 +11,7 @@ import { LEASED, renewedBy } from "./lease-story.ts";
 import { tellReplication } from "./replication-story.ts";
 import { tellRights } from "./rights-story.ts";
 import type { Deed, Told } from "./scene.ts";
-import { tellCatchUp } from "./watch-words.ts";
+import { snapshotBefore, tellCatchUp } from "./watch-words.ts";
 import { at, capital, counted, listed, whose } from "./wording.ts";
 
 /** Anomalies of answers that were older than they had to be. */
@@ -51,7 +51,7 @@ export function tellOperations(told: Told, concerned: readonly Operation[]): Dee
           tellAssurance(run, last, { nodes: scene.nodes, journeys, exchanges, led: ledTerm(told, last) }),
         )
       : []),
-    ...(last === undefined ? [] : of(last, tellRenewal(told, last))),
+    ...(last === undefined ? [] : of(last, [...tellPassedOn(told, last), ...tellRenewal(told, last)])),
     ...(anomaly.guarantee.startsWith("authorization") ? tellRights(told) : []),
     ...(anomaly.name === "forbidden act" && last !== undefined
       ? of(last, tellHaste(exchanges, journeys, witness, placeOf))
@@ -59,6 +59,7 @@ export function tellOperations(told: Told, concerned: readonly Operation[]): Dee
     ...tellShown(told),
     ...(anomaly.name === "past leader" ? tellSeniority(told) : []),
     ...(anomaly.guarantee.startsWith("watch") ? tellCatchUp(run, anomaly, witness) : []),
+    ...snapshotBefore(run, anomaly, witness).map((sentence) => ({ time: told.until, sentence })),
     ...witness.flatMap((operation) =>
       of(
         operation,
@@ -230,7 +231,7 @@ export function tellShown(told: Told): Deed[] {
   if (shown !== asked + 1) return [];
   const newest =
     revision === shown
-      ? ", which was the newest as well: this run does not tell whether it went one too far or ignored what was asked"
+      ? ", which was the newest as well: this run alone does not tell whether it went one too far or ignored what was asked"
       : "";
   return [
     {
@@ -238,6 +239,16 @@ export function tellShown(told: Told): Deed[] {
       sentence: `${capital(whose(read))} had asked for the state of revision ${asked}. ${read.node} showed that of revision ${shown}, the one after it${newest}.`,
     },
   ];
+}
+
+/** Whose answer about a lease a follower passed on. */
+function tellPassedOn({ run }: Told, operation: Operation): string[] {
+  const answer = LEASED.has(operation.f) && operation.type === "ok" ? renewedBy(run, operation) : undefined;
+  return answer === undefined
+    ? []
+    : [
+        `${operation.node} had passed ${whose(operation)} of ${at(operation.invokeTime)} on to the leader, ${answer.node}: the answer is what ${answer.node} said at ${at(answer.time)}.`,
+      ];
 }
 
 /** That a leader renewed a lease at once, and missed what had been confirmed meanwhile; or that it missed nothing. */

@@ -327,8 +327,10 @@ describe("an entry that was committed too early", () => {
     expect(alone).not.toContain("had sent it");
     const own = { first: 11, last: 11, of: 4 };
     const writing = [...trace, event(5.5, "n1", "written", own)];
-    expect(early(writing)).toContain("n1 itself was still writing it to its own disk, since 5.500 s");
-    expect(early([...writing, event(5.8, "n1", "synced", own)])).not.toContain("still writing");
+    const counts = (...holders: string[]) => event(6, "n1", "entries-committed", { index: 11, holders });
+    expect(early([...writing, counts("n1", "n2")])).toContain("since 5.500 s, yet it counted its own copy");
+    expect(early([...writing, counts("n2", "n3")])).toContain("since 5.500 s, and rightly did not count");
+    expect(early([...writing, event(5.8, "n1", "synced", own), counts("n1")])).not.toContain("still writing");
   });
 
   it("may be held by a learner, who does not count", () => {
@@ -378,4 +380,24 @@ it("tells that a commit position fell back with a log that was cut below it", ()
     );
   expect(fell(8)).toMatch(/carried out entry 8 at 1\.000 s, .* cut it off at 2\.000 s\. .* fell back/);
   expect(fell(7)).not.toContain("fell back");
+});
+
+it("tells of a vote that was gone with a change of role, but not of one that was given anew", () => {
+  const trace = [
+    event(1, "n1", "become-candidate", { term: 2 }),
+    event(2, "n1", "become-follower", { term: 2 }),
+  ];
+  const kept = (...more: ClusterEvent[]) => told([...trace, ...more], [2, "n1", 2], { name: "vote-kept" });
+  expect(kept()).toMatch(/voted at 1\.000 s\. When it became a follower .* no vote/);
+  expect(kept(event(2, "n1", "vote-granted", { term: 2, to: 3 }))).not.toContain("no vote");
+});
+
+it("tells that a deposed leader had not heard of its successor, unless it had", () => {
+  const trace = [event(1, "n1", "become-leader", { term: 2 }), event(2, "n2", "become-leader", { term: 3 })];
+  const heard = (seconds: number) =>
+    told(trace, [3, "n1", 2], { name: "read-linearizable" }, [
+      message("n2", "n1", "append 5, term 3", 2, seconds),
+    ]);
+  expect(heard(4)).toContain("still held up");
+  expect(heard(2.5)).not.toContain("still held up");
 });

@@ -1,13 +1,16 @@
 /** What led a node to break a rule of raft, as the trace and the messages show it. */
 import type { Anomaly } from "../src/checker.ts";
-import { type Fields, fields } from "../src/history/fault-spans.ts";
+import { type Fields, fields, strings } from "../src/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
 import { answered, arrival, confirmations, entries, isOfTerm, memberName, votersOf } from "./breaches.ts";
 import { hasCommitted, tellLease } from "./client-story.ts";
 import { copyOf, tellForgottenVote, tellUnreadable, tellUnsynced } from "./disk-story.ts";
 import { lostBy } from "./fault-words.ts";
+import { tellWhyBehind } from "./lag-story.ts";
 import { ENDS, type Reign } from "./leadership.ts";
+import { logEntries } from "./logs.ts";
+import { tellTwins } from "./replication-story.ts";
 import type { Scene } from "./scene.ts";
 import { tellState } from "./state-story.ts";
 import { at, counted, lasting, listed } from "./wording.ts";
@@ -126,13 +129,19 @@ function reasons(
   const { node, time } = moment;
   const unreadable = tellUnreadable(run, node, time);
   return [
+    ...(name === "vote-kept" ? droppedVote(run, moment) : []),
     ...((name === "monotone-state" && belowCommit(run, moment)) || restarts(run, moment, name)),
     ...(name === "acknowledge-durable"
       ? [...(recut(run, moment) ?? tellUnsynced(run, moment)), ...alike(run, moment), ...alone(scene, moment)]
       : []),
     ...(name === "promise-survives-restart" && !isDamaging(run) ? tellForgottenVote(run, node, time) : []),
     ...(name === "log-matching"
-      ? [...twoAuthors(scene, moment), ...reread(run, moment), ...mismatched(run, scene, moment)]
+      ? [
+          ...twoAuthors(scene, moment),
+          ...tellTwins(logEntries(run, time), moment),
+          ...reread(run, moment),
+          ...mismatched(run, scene, moment),
+        ]
       : []),
     ...(name === "log-terms-monotone" ? returned(run, moment) : []),
     ...(name === "durable-survives-restart"
@@ -145,7 +154,7 @@ function reasons(
     ...(name === "read-linearizable"
       ? [...unasked(run, moment), ...beforeOwnCommit(run, scene, moment)]
       : []),
-    ...(name.endsWith("-survives-restart") || STATES.has(name) ? [] : newerLeader(scene, moment)),
+    ...(name.endsWith("-survives-restart") || STATES.has(name) ? [] : newerLeader(run, scene, moment)),
     ...(name === "read-linearizable" && about === "" ? harmless(run, moment) : []),
     ...(name === "read-linearizable" && about === "" && run.plan.raftkv.readMode === "lease"
       ? byLease(run, scene, moment)
@@ -198,6 +207,21 @@ function belowCommit({ trace }: Seen, { node, time }: Moment): string[] | undefi
   if (Number(copyOf({ trace }, node, index, time)?.written) >= cut.time) return undefined;
   return [
     `${node} had carried out entry ${String(done.detail.index)} at ${at(done.time)}, so it knew that to be committed when it cut it off at ${at(cut.time)}. A node takes no more for committed than its log holds: when it was next told how far the log is committed, its own position fell back to the end of what was left.`,
+  ];
+}
+
+/** A vote that was gone when its node changed its role, and not its term. */
+function droppedVote({ trace }: Seen, { time, node, term }: Moment): string[] {
+  const own = trace.filter(
+    (event) => event.node === node && event.time <= time && event.detail.term === term,
+  );
+  const [vote, another] = own.filter(
+    ({ kind, detail }) => kind === "become-candidate" || (kind === "vote-granted" && detail.pre !== true),
+  );
+  const step = own.findLast(({ kind }) => kind === "become-leader" || kind === "become-follower");
+  if (vote === undefined || another !== undefined || step?.time !== time) return [];
+  return [
+    `${node} had voted at ${at(vote.time)}. When it ${STEPS[step.kind]?.(step, [])}, the state that it handed to its disk had the same term and no vote: only a new term may clear the vote, a new role must not.`,
   ];
 }
 
@@ -429,13 +453,14 @@ function unasked({ messages, plan }: Watched, { time, node }: Moment): string[] 
 function beforeOwnCommit(
   run: Pick<Seen, "trace">,
   { reigns }: Stage,
-  { time, node, term }: Moment,
+  { time, node, term, index }: Moment,
 ): string[] {
   const reign = reigns.find((each) => each.node === node && each.term === term && each.from <= time);
   return reign === undefined || hasCommitted(run, node, term, time)
     ? []
     : [
         `${node} had led term ${term} for only ${lasting(time - reign.from)}, and had committed no entry of that term yet: until it has, a new leader cannot know what is committed, and must not answer reads.`,
+        ...tellWhyBehind(run, node, index + 1, time),
       ];
 }
 
@@ -451,11 +476,18 @@ function harmless({ trace }: Seen, { node, time }: Moment): string[] {
     : [];
 }
 
-function newerLeader({ reigns }: Stage, { time, term }: Moment): string[] {
+/** That there was one, and why a node did not know. */
+function newerLeader({ messages }: Seen, { reigns }: Stage, { time, node, term }: Moment): string[] {
   const newer = reigns.findLast((reign) => reign.term > term && reign.from <= time);
-  return newer === undefined
-    ? []
-    : [`${newer.node} had been elected for term ${newer.term} before, at ${at(newer.from)}.`];
+  if (newer === undefined) return [];
+  const news = messages.filter(
+    ({ to, what, sent }) => to === node && sent <= time && what.endsWith(`, term ${newer.term}`),
+  );
+  const isUnheard = news.length > 0 && news.every(({ arrived }) => arrived === null || arrived > time);
+  const why = isUnheard
+    ? ` All that ${node} had been sent of that term was lost, or still held up in the network.`
+    : "";
+  return [`${newer.node} had been elected for term ${newer.term} before, at ${at(newer.from)}.${why}`];
 }
 
 /** What came of a vote. */
@@ -533,8 +565,11 @@ function learners(explanation: string): string[] {
 /** An entry that changes who the members are does not count itself: as in etcd, it holds once it is applied. */
 function change({ trace }: Seen, { index }: Moment): string[] {
   const done = trace.find(({ kind, detail }) => kind === "carried-out" && detail.index === index);
+  const made = trace.findLast(({ kind, detail }) => kind === "entry-made" && detail.index === index);
   return done?.detail.did === "configuration"
-    ? [`Entry ${index} itself is to change who counts, but that holds only once it is applied.`]
+    ? [
+        `Entry ${index} itself is to change who counts${made === undefined ? "" : ` ("${String(made.detail.what)}")`}, but that holds only once it is applied.`,
+      ]
     : [];
 }
 
@@ -553,13 +588,7 @@ function holders(
   );
   const nodes = [...new Set(told.map(({ from }) => from))].sort();
   const who = nodes.length === 0 ? "no other node" : listed(nodes);
-  const copy = copyOf({ trace }, node, index, time);
-  const own =
-    copy !== undefined && copy.synced === undefined
-      ? ` ${node} itself was still writing it to its own disk, since ${at(copy.written)}: its copy must not count before that is done.`
-      : copy === undefined && trace.some(({ kind }) => kind === "written")
-        ? ` ${node} itself had it in memory only, and had not begun to write it to its own disk: its copy must not count before it is durable.`
-        : "";
+  const own = ownCopy({ trace }, { node, index, time });
   const sent = messages.filter(
     ({ from, what, sent: when }) => from === node && when <= time && covers(what, index, term),
   );
@@ -575,6 +604,30 @@ function holders(
   return [
     `When ${node} committed entry ${index}, ${who} had told it of having that.${hasty}${own}${elected}`,
   ];
+}
+
+/** Of a leader that committed what was not on its own disk yet: whether it counted itself. */
+function ownCopy(
+  run: Pick<Seen, "trace">,
+  { node, index, time }: Pick<Moment, "node" | "index" | "time">,
+): string {
+  const copy = copyOf(run, node, index, time);
+  const commit = run.trace.findLast(
+    (event) =>
+      event.kind === "entries-committed" &&
+      event.node === node &&
+      event.time === time &&
+      event.detail.index === index,
+  );
+  if (commit === undefined || copy?.synced !== undefined) return "";
+  const state =
+    copy === undefined
+      ? "had it in memory only"
+      : `was still writing it to its own disk, since ${at(copy.written)}`;
+  // A node that has been several members is named with its number.
+  return strings(commit.detail.holders).some((holder) => holder.split(" ")[0] === node)
+    ? ` ${node} itself ${state}, yet it counted its own copy: that must not count before it is durable.`
+    : ` ${node} itself ${state}, and rightly did not count its own copy.`;
 }
 
 /** Whether a message brings an entry: "append 3..5, term 2". */

@@ -1,35 +1,55 @@
 import { expect, it } from "vitest";
-import type { Operation } from "../src/history/history.ts";
+import type { ClusterEvent } from "../src/cluster.ts";
 import { parseHistory } from "../src/history/notation.ts";
-import type { FinishedRun } from "../src/store/run-directory.ts";
-import { Journeys } from "./journeys.ts";
 import { reigns } from "./leadership.ts";
-import { tellReplication } from "./replication-story.ts";
+import { logEntries } from "./logs.ts";
+import { tellReplication, tellTwins } from "./replication-story.ts";
 import { event } from "./testdata/trace.ts";
 
-const [write] = parseHistory("2s 0@n1 invoke write(x) 1\n4s 0@n1 ok write(x) 1").client;
+const has = (node: string, number: number) => event(2.5, node, "entries-appended", { entries: [number] });
+const commits = (seconds: number, node: string, term: number) =>
+  event(seconds, node, "entries-committed", { index: 8, term, holders: ["n1", node] });
+const own = [
+  event(1, "n2", "become-leader", { term: 2 }),
+  event(2.5, "n2", "entry-made", { index: 8, term: 2, what: "put of x", process: 0, asked: 2e9 }),
+  has("n2", 0),
+];
+const rival = [
+  event(2.5, "n3", "become-leader", { term: 2 }),
+  event(2.5, "n3", "entry-made", { index: 8, term: 2, what: "empty" }),
+];
 
-/** n2 leads term 2, and so does n3 from that second on; `words` are those of n1 to n2. */
-function told(rival: number, ...words: string[]): string | undefined {
-  const trace = [
-    event(1, "n2", "become-leader", { term: 2 }),
-    event(rival, "n3", "become-leader", { term: 2 }),
-    event(3, "n2", "carried-out", { index: 8, term: 2, process: 0, asked: 2e9 }),
-  ];
-  const messages = words.map((what) => ({ from: "n1", to: "n2", what, sent: 2.1e9, arrived: 2.2e9 }));
-  const run = { trace, messages } as unknown as FinishedRun;
+/** Of a write through n1 from 2 s to 4 s, which n2 has made entry 8 of term 2. */
+function told(type: string, ...more: ClusterEvent[]): string | undefined {
+  const [write] = parseHistory(
+    `2s 0@n1 invoke write(x) 1\n4s 0@n1 ${type} write(x)${type === "ok" ? "" : " ! timeout"}`,
+  ).client;
+  const run = { trace: [...own, ...more], messages: [] };
   const scene = { nodes: ["n1", "n2", "n3"], spans: [], reigns: reigns(run, [], 9e9) };
-  return tellReplication({ run, scene, journeys: new Journeys(run) }, write as Operation)[0]?.sentence;
+  return tellReplication({ scene, log: logEntries(run, 9e9) }, write!)[0]?.sentence;
 }
 
-it("tells which of two leaders of a term took a write, and who confirmed it", () => {
-  expect(told(1, "propose 1", "has 8, term 2")).toMatch(
-    /entry 8 in the log of n2, .* n1 confirmed that to n2/,
-  );
-  expect(told(1, "propose 1", "has 7, term 2")).toContain("No other node had confirmed it");
+it("tells which of two leaders of a term took a write, whom it counted, and who of these had another", () => {
+  const counted = (number: number) => told("ok", ...rival, has("n1", number), commits(3, "n2", 2));
+  expect(counted(0)).toMatch(/entry 8 in the log of n2, .* n1 had passed it on\. .* n1 and n2 to have it\.$/);
+  expect(counted(1)).toContain("But n1 had another entry 8");
 });
 
-it("tells nothing while the term had one leader, or if the way of the write is not known", () => {
-  expect(told(5, "propose 1", "has 8, term 2")).toBeUndefined();
-  expect(told(1)).toBeUndefined();
+it("tells how a write that was given up came to be committed, and why its client did not hear of it", () => {
+  expect(told("fail", has("n3", 0), commits(5, "n3", 3))).toMatch(
+    /n3 had it when it came to lead term 3.* had not by 4\.000 s/,
+  );
+  const done = event(3, "n1", "carried-out", { index: 8, term: 2 });
+  expect(told("fail", has("n1", 0), commits(3, "n2", 2), done)).not.toContain("had not by");
+});
+
+it("tells nothing of a write that went as it should, or that nobody committed", () => {
+  expect(told("ok", commits(3, "n2", 2))).toBeUndefined();
+  expect(told("fail")).toBeUndefined();
+});
+
+it("tells what two entries of one index and term hold", () => {
+  const twins = (trace: ClusterEvent[]) => tellTwins(logEntries({ trace }, 9e9), { index: 8, term: 2 });
+  expect(twins([...own, ...rival])).toEqual(['As entry 8, n2 had "put of x" and n3 had "empty".']);
+  expect(twins(own)).toEqual([]);
 });

@@ -22,7 +22,7 @@ const FUNCTIONS: { readonly [name: string]: string } = {
   "replica txn": 'A txn here puts its key, and then reads it at the revision that "at" names.',
   "replica hash": "A hash asks one node for the hash of its own store at a revision.",
   "registry register":
-    "To register is to be granted a lease, and to put a key on it: an entry of the registry.",
+    "To register is to be granted a lease, and to put a key on it: the registry's entry for one instance of a service.",
   "registry deregister": "To deregister is to revoke that lease.",
   "lease grant": "A grant may give a lease more time than was asked for: there is a least ttl.",
   "lease inspect": "An inspect asks the leader, through the client's node, how long a lease has left.",

@@ -29,7 +29,7 @@ export function tellState(
   const split = splits(run).find((each) => each.index === index);
   if (split !== undefined) return [`At entry ${index} nodes did not do the same: ${split.what}.`];
   const fromSnapshot = loaded === undefined ? [] : tellSnapshot(run, loaded, about);
-  if (fromSnapshot.length > 0) return fromSnapshot;
+  if (fromSnapshot.length > 0) return fromSnapshot.map(({ sentence }) => sentence);
   const done = run.trace.find(
     (event) =>
       event.kind === "carried-out" &&
@@ -40,21 +40,30 @@ export function tellState(
   return typeof done === "string" && done !== "nothing" ? [`Entry ${index} is ${article(done)}.`] : [];
 }
 
+/** Something that was wrong with a snapshot: with a lease, or with one key on it, or else with neither. */
+interface Flaw {
+  readonly sentence: string;
+  readonly lease?: string;
+  readonly key?: string;
+  /** Whether the lease was missing altogether. */
+  readonly isUnknown?: boolean;
+}
+
 /** What was wrong with the snapshots that a node had gone on from by then; the last of them that `about` is about. */
-export function tellLoaded(run: Traced, node: NodeId, by: Nanos, about: string): Deed[] {
+export function tellLoaded(run: Traced, node: NodeId, by: Nanos, about: string): (Deed & Flaw)[] {
   const [, lease] = /\blease (\d+)/i.exec(about) ?? [];
   return run.trace
     .filter(
       (event) =>
         (event.kind === "recovered" || event.kind === "installed") && event.node === node && event.time <= by,
     )
-    .flatMap((event) => tellSnapshot(run, event, about).map((sentence) => ({ time: event.time, sentence })))
-    .filter(({ sentence }) => !sentence.includes("lease") || sentence.includes(`lease ${lease},`))
+    .flatMap((event) => tellSnapshot(run, event, about).map((flaw) => ({ time: event.time, ...flaw })))
+    .filter((flaw) => flaw.lease === undefined || flaw.lease === lease)
     .slice(-1);
 }
 
 /** What a snapshot should have held, and what its node knows after it. */
-function tellSnapshot({ trace }: Traced, loaded: Event, about: string): string[] {
+function tellSnapshot({ trace }: Traced, loaded: Event, about: string): Flaw[] {
   const { node, time, kind, detail } = loaded;
   const index = Number(kind === "recovered" ? detail.snapshot : detail.index);
   const which =
@@ -105,6 +114,7 @@ function tellSnapshot({ trace }: Traced, loaded: Event, about: string): string[]
     found.push(
       `Entry ${String(added.detail.index)} had added a user${enabled === undefined ? "" : `, and entry ${String(enabled.detail.index)} had switched authentication on`}, so ${which} has to hold that; but after it, ${node} had no users, roles or rights at all: they were not saved, or not loaded.`,
     );
+  const flaws = found.map((sentence): Flaw => ({ sentence }));
   const next = trace.find(
     (event) => event.kind === "carried-out" && event.detail.index === index + 1 && event.time <= time,
   )?.detail;
@@ -115,12 +125,13 @@ function tellSnapshot({ trace }: Traced, loaded: Event, about: string): string[]
     next.did === (next.lease in held ? "lease-grant" : "lease-revoke");
   // A snapshot without any lease may just have left them all out.
   if (isAhead && (next.did === "lease-grant" || Object.keys(held).length > 0 || isTakenAfter(trace, index)))
-    found.push(
-      `Entry ${index + 1} is ${article(String(next.did))}, and ${which} already holds its effect: the snapshot is labelled with too low an index, so that this entry is carried out twice.`,
-    );
+    flaws.push({
+      lease: String(next.lease),
+      sentence: `Entry ${index + 1} is ${article(String(next.did))}, and ${which} already holds its effect: the snapshot is labelled with too low an index, so that this entry is carried out twice.`,
+    });
   else if (detail.leases !== undefined)
-    found.push(...tellLeases(before, fields(detail.leases), node, which, about, others));
-  return found;
+    flaws.push(...tellLeases(before, fields(detail.leases), node, which, about, others));
+  return flaws;
 }
 
 /** Whether a node had carried out more than a snapshot says when it took that. */
@@ -140,11 +151,11 @@ function tellLeases(
   which: string,
   about: string,
   others: (lease: string, since: number) => readonly NodeId[],
-): string[] {
+): Flaw[] {
   const ended = new Set(
     done.filter(({ detail }) => detail.did === "lease-revoke").map(({ detail }) => detail.lease),
   );
-  const found = done.flatMap<{ lease: string; key?: string; sentence: string }>(({ detail }) => {
+  const found = done.flatMap<Flaw & { lease: string }>(({ detail }) => {
     const { did, lease, key, index } = detail;
     if (typeof lease !== "string" || ended.has(lease)) return [];
     const by = `Entry ${String(index)}`;
@@ -152,6 +163,7 @@ function tellLeases(
       const alike = listed(others(lease, Number(index)));
       return {
         lease,
+        isUnknown: true,
         sentence: `${by} had granted lease ${lease}, which had not ended by then, so ${which} has to hold it; but after that, ${node} knew of no such lease.${alike === "" ? "" : ` Neither did ${alike}, after a restart from such a snapshot.`}`,
       };
     }
@@ -173,5 +185,5 @@ function tellLeases(
   const named = found.filter(({ lease }) => about.includes(lease));
   const told =
     named.find(({ key }) => key !== undefined && about.includes(`${key} `)) ?? named[0] ?? found[0];
-  return told === undefined ? [] : [told.sentence];
+  return told === undefined ? [] : [told];
 }

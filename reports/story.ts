@@ -31,7 +31,7 @@ import { momentOf, type Scene, type Told } from "./scene.ts";
 import { tellSetting } from "./setting-story.ts";
 import { transactionAnomaly } from "./transaction-words.ts";
 import { doubt, makerOf, originOf } from "./value-origin.ts";
-import { heardAt, snapshotBefore } from "./watch-words.ts";
+import { heardAt } from "./watch-words.ts";
 import { at, capital, counted, dated, lasting, listed, sentence } from "./wording.ts";
 
 export interface Story {
@@ -230,7 +230,6 @@ function whatHappened(
       : []),
     ...(anomaly.name === "failed yet applied" ? doubt(anomaly.explanation) : []),
     ...makerOf(run, journeys, anomaly, witness),
-    ...snapshotBefore(run, anomaly, witness),
   ];
   if (anomaly.name === "no recovery") {
     const given = run.history.events[anomaly.witness.at(-1) ?? -1];

@@ -129,12 +129,17 @@ export function snapshotBefore(
   if (snapshot === undefined) return [];
   const opened = stream?.heard.find(({ response }) => response.kind === "created")?.time;
   const since = `The watch had been open since ${at(opened ?? watch.invokeTime)}. Since it had last been told anything, `;
+  const state = trace.find(
+    ({ kind, node, time }) => kind === "installed" && node === watch.node && time >= snapshot.time,
+  );
+  const brought =
+    state === undefined ? "" : `, which brought it to revision ${String(state.detail.revision)}`;
   if (isAgain)
     return [
       `It had been told so at ${at(before?.time ?? 0)} already. In between, at ${at(snapshot.time)}, ${snapshot.node} had installed a snapshot: after that, a watch catches up from the store's history. ${REPLAYED}.`,
     ];
   return [
-    `${since}${snapshot.node} had installed a snapshot, at ${at(snapshot.time)}: changes that reach a node inside a snapshot are not carried out one by one there, so its watches have to catch up with them from the store's history.`,
+    `${since}${snapshot.node} had installed a snapshot, at ${at(snapshot.time)}${brought}: changes that reach a node inside a snapshot are not carried out one by one there, so its watches have to catch up with them from the store's history.`,
   ];
 }
 
@@ -182,12 +187,13 @@ export function tellCatchUp(
         sentence: `When the watch was opened, ${node} had come to revision ${known} already: ${stream.start === known ? `revision ${known}` : `revisions ${stream.start} to ${known}`} had to be taken from the store's history${inPieces}, and only later ones could be told as they came.${unfitting(stream, Number(revision), watchMaxEvents, anomaly)}`,
       });
   }
-  const compact = witness.find(({ f }) => f === "compact");
+  const compact = witness.find(
+    ({ f, type, input }) => f === "compact" && type === "ok" && fields(input).revision === Number(revision),
+  );
   const isBefore = compact !== undefined && compact.completeTime <= Number(created?.time);
   if (
     isBefore &&
-    anomaly.name === "missed delete at a compaction" &&
-    fields(compact.input).revision === Number(revision)
+    (anomaly.name === "missed delete at a compaction" || anomaly.explanation.includes('never got "delete '))
   )
     found.push({
       time: compact.completeTime,
@@ -242,6 +248,11 @@ export function tellCatchUp(
     found.push({
       time: times[1] ?? 0,
       sentence: `${node} had sent this change to the watch ${times.length} times, at ${listed(times.map(at))}: the network made no copy.`,
+    });
+  if (anomaly.name === "non-atomic watch" && sent.length > 1 && times.length === 1)
+    found.push({
+      time: times[0] ?? 0,
+      sentence: `${node} itself had sent revision ${revision} in several responses, all at ${at(times[0] ?? 0)}: neither the network nor the client had split it.`,
     });
   return found;
 }
