@@ -212,8 +212,9 @@ class Draw {
   }
 
   /**
-   * About four operations: 40 % reads, 50 % puts, 10 % deletes, at least one put; guarded in half of the cases. A
-   * transaction may have another in it, to which half of the keys are left: no key may be changed twice.
+   * About four operations: 40 % reads, 50 % puts, 10 % deletes, at least one put; guarded in half of the cases, in half
+   * of these by two comparisons. A transaction may have another in it, to which half of the keys are left: no key may be
+   * changed twice.
    */
   #transaction(keys: readonly string[], depth: number): EtcdTxn {
     const nested = depth > 0 && keys.length > 1 && this.#random.chance(0.25);
@@ -222,7 +223,9 @@ class Draw {
     if (nested) success.push({ kind: "txn", ...this.#transaction(keys.slice(own.length), depth - 1) });
     const compare = this.#guard();
     if (compare === undefined) return { success };
-    return { compare: [compare], success, failure: this.#random.chance(0.5) ? [this.#read()] : [] };
+    const another = this.#guard();
+    const failure = this.#random.chance(0.5) ? [this.#read()] : [];
+    return { compare: another === undefined ? [compare] : [compare, another], success, failure };
   }
 
   #branch(keys: readonly string[]): EtcdOperation[] {
