@@ -26,7 +26,7 @@ export const RaftKvOptions = z.strictObject({
   catchUpEntries: z.number().int().min(0).default(200),
   maxEntriesPerMessage: z.number().int().min(1).default(64),
   maxInflightMessages: z.number().int().min(1).default(64),
-  segmentBytes: z.number().int().min(4_096).default(1_048_576),
+  segmentBytes: z.number().int().min(512).default(1_048_576),
   requestTimeoutMs: z.number().int().min(10).default(5_000),
   peerTransport: z.enum(["stream", "datagram"]).default("stream"),
   watchMaxEvents: z.number().int().min(1).default(1_000),

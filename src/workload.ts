@@ -54,7 +54,10 @@ export interface ShrinkHints {
   readonly simpler?: Simplifier;
   /** Options with which it takes fewest operations until something happens, such as pages of one key. */
   readonly narrow?: WorkloadOptions["options"];
-  /** Fields of values, at any depth, that name a revision: they count one less when a write before it is taken out. */
+  /**
+   * Fields of values, at any depth, that name a revision, and functions whose value is one: it counts one less when a
+   * write before it is taken out.
+   */
   readonly revisions?: readonly string[];
   /**
    * Given a history, the value with which each of its operations does the same whatever the seed, and whichever others

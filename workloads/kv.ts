@@ -77,7 +77,7 @@ export const kvWorkload: WorkloadFactory<KvApi> = {
     "etcd's mix of reads, writes, transactions, leases and compactions is answered as one store would answer it",
   simpler: simplerKv,
   experiments: kvExperiments,
-  revisions: ["revision", "start", "until", "operand"],
+  revisions: ["revision", "start", "until", "operand", "compact"],
   create(options) {
     const parsed = parseOptions("kv", Options, options.options);
     const { keys: _, watch, ...weights } = parsed;

@@ -90,7 +90,7 @@ function knob(name: keyof RaftKvOptions): Move {
 export const LEAST: Partial<RaftKvOptions> = {
   snapshotEvery: 5,
   catchUpEntries: 0,
-  segmentBytes: 4_096,
+  segmentBytes: 512,
   watchMaxEvents: 1,
   watchBuffer: 1,
 };

@@ -43,17 +43,16 @@ export function portable(plan: Plan, history: History, hints: ShrinkHints): Plan
   return { ...plan, script: plan.script.map((call, i) => ({ ...call, value: values[i] ?? call.value })) };
 }
 
-/** A value as it is if revision `gone` is never made: in the `named` fields, that and all later ones count one less. */
-export function renumbered(value: Json, named: readonly string[], gone: number): Json {
+/**
+ * A value as it is if revision `gone` is never made: in the `named` fields, that and all later ones count one less. `name`
+ * is that of the value itself.
+ */
+export function renumbered(value: Json, named: readonly string[], gone: number, name = ""): Json {
+  if (typeof value === "number") return named.includes(name) && value >= gone ? value - 1 : value;
   if (value === null || typeof value !== "object") return value;
   if (Array.isArray(value)) return value.map((item) => renumbered(item, named, gone));
   return Object.fromEntries(
-    Object.entries(value).map(([field, item]) => [
-      field,
-      named.includes(field) && typeof item === "number" && item >= gone
-        ? item - 1
-        : renumbered(item, named, gone),
-    ]),
+    Object.entries(value).map(([field, item]) => [field, renumbered(item, named, gone, field)]),
   );
 }
 

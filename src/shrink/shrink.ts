@@ -367,7 +367,7 @@ class Shrinking {
       if (typeof revision !== "number" || revision < 2) continue;
       const rest = (plan.script ?? []).toSpliced(i, 1);
       await this.#acceptSeeds(
-        rest.map((call) => ({ ...call, value: renumbered(call.value, named, revision) })),
+        rest.map((call) => ({ ...call, value: renumbered(call.value, named, revision, call.f) })),
         SEEDS,
       );
     }
