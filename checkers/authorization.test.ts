@@ -123,9 +123,11 @@ describe("authorization", () => {
         .does(1, "act", read(0, 2), { allowed: true })
         .verdict().anomalies[0]?.explanation;
     expect(told(0)).toMatch(
-      / on keys 0 and 1 as u .* no right to read key 1 at any time meanwhile, only key 0, the first of them\.$/,
+      / on keys 0 and 1 as u .* no right to read key 1 at any time meanwhile; of those asked for, only key 0, the first of them\.$/,
     );
-    expect(told(1)).toMatch(/ no right to read key 0 at any time meanwhile, only key 1\.$/);
+    expect(told(1)).toMatch(
+      / no right to read key 0 at any time meanwhile; of those asked for, only key 1\.$/,
+    );
   });
 
   it("says who had taken away the right that was used", () => {

@@ -108,7 +108,8 @@ function judge(history: History<RightsSignature>) {
         const only = missing.length === 1 && barred.every((cell) => covers(cell, other, true));
         const isPart =
           missing.length > 1 && barred.some((cell) => missing.some((each) => covers(cell, each, false)));
-        const both = act.input.access === "both" ? ". That takes both rights" : ", which is another right";
+        const both =
+          act.input.access === "both" ? ". Such a request takes both rights" : ", which is another right";
         // A plain request would tell, but it was not tried.
         const doubt =
           only && how.includes("nested")
@@ -121,7 +122,7 @@ function judge(history: History<RightsSignature>) {
           : "";
         const lack = only
           ? `had no right to ${missing[0]} ${named(barred)} at any time meanwhile, only to ${other}${both}`
-          : `${isPart ? `did not have both the right to read and to write` : `had no right to ${missing.join(" or ")}`} ${named(barred)} at any time meanwhile${open.length === 0 ? "" : `, only ${named(open)}${open.at(-1) === act.input.from + open.length - 1 ? `, the first of them` : ""}`}${never}`;
+          : `${isPart ? `did not have both the right to read and to write` : `had no right to ${missing.join(" or ")}`} ${named(barred)} at any time meanwhile${open.length === 0 ? "" : `; of those asked for, only ${named(open)}${open.at(-1) === act.input.from + open.length - 1 ? `, the first of them` : ""}`}${never}`;
         return `${tell()} and was allowed to, though ${user} ${lack}.${doubt}${lapsed === undefined ? "" : ` ${tellLapse(lapsed)}`}`;
       });
     } else if (!allowed && lacking(true).length === 0)

@@ -336,6 +336,15 @@ describe("etcd", () => {
       },
     );
 
+    it("a wrong guard of a range by the key for which it fails, and by its place among several", () => {
+      const below = (operand: number) => ({ key: "a", end: "z", target: "mod", operator: "<", operand });
+      const asked = JSON.stringify({ compare: [below(9), below(3)], success: [], failure: [] });
+      const answer = JSON.stringify({ revision: 3, succeeded: true, results: [] });
+      expect(
+        explanation(`${put(0, "b", 1, 2)}${put(0, "c", 2, 3)}1 invoke txn ${asked}\n1 ok txn ${answer}`),
+      ).toMatch(/last revision of c was < 3 \(its comparison number 2; .* had changed it at revision 3/);
+    });
+
     it("a wrong guard by the other numbers for which it would have come out so, if there are any", () => {
       /** Of a key that was created at revision 2 and changed at revision 3. */
       const guard = (operator: string, operand: number, succeeded: boolean) => {
@@ -376,10 +385,10 @@ describe("etcd", () => {
     it("a wrong order by a limit that came before sorting, if the first keys by name are shown", () => {
       const why = "by name: the limit has to be applied after sorting.";
       expect(shown("a", 1)).toContain(`the first key ${why}`);
-      expect(shown("ba", 2)).toContain(`Only a, b had been sorted, the first 2 keys ${why}`);
+      expect(shown("ba", 2)).toContain(`as if only a, b had been sorted, the first 2 keys ${why}`);
       // A member may fetch one key more, to know whether there are more.
       expect(shown("b", 1)).toMatch(
-        /Only a, b had been sorted, the first 2 keys by name .* applied after sorting\.$/,
+        /as if only a, b had been sorted, the first 2 keys by name .* applied after sorting\.$/,
       );
     });
 

@@ -49,7 +49,7 @@ interface Missed {
   readonly atStart: boolean;
 }
 
-const KEPT = " A compaction at that revision has to keep it.";
+const KEPT = " A compaction at that very revision had been asked for, and has to keep it.";
 
 export class JudgedWatch {
   readonly #stream: WatchStream;

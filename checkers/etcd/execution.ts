@@ -292,7 +292,7 @@ export class Execution {
       const cut =
         cutAt === undefined || measures.sort().join() === sorted.slice(0, limit).sort().join()
           ? ""
-          : `. Only ${first.slice(0, cutAt).join(", ")} had been sorted, the first ${cutAt === 1 ? "key" : `${cutAt} keys`} by name${cutAt === limit ? "" : " (one more than the limit, to know whether there are more)"}: the limit has to be applied after sorting`;
+          : `. That is as if only ${first.slice(0, cutAt).join(", ")} had been sorted, the first ${cutAt === 1 ? "key" : `${cutAt} keys`} by name${cutAt === limit ? "" : " (one more than the limit, to know whether there are more)"}: the limit has to be applied after sorting`;
       this.#found("wrong order", FITTING, () => `shows, ${part}${order}, ${what}${cut}`, ranks, by);
     }
     return sorted.length;
@@ -384,6 +384,17 @@ export class Execution {
     return found || isMet(compare, undefined);
   }
 
+  /** Of a comparison that fails: the first key of its range for which it does. */
+  #offender(compare: EtcdCompare): string {
+    const { keyspace } = this.#store;
+    const { low, high } = keyspace.ranks(compare);
+    const isFailing = (_: string, i: number): boolean => {
+      const version = this.#store.last(low + i);
+      return version?.alive === true && !isMet(compare, version);
+    };
+    return keyspace.keys.slice(low, high).find(isFailing) ?? compare.key;
+  }
+
   /** What a comparison of one key was to be, and the key's numbers. */
   #measured(compare: EtcdCompare): string | undefined {
     const { key, end, target, operator, operand } = compare;
@@ -409,7 +420,10 @@ export class Execution {
       );
       return;
     }
-    const { key, target, operator, operand } = failing;
+    const { target, operator, operand } = failing;
+    const key = this.#offender(failing);
+    const place = (txn.compare ?? []).indexOf(failing);
+    const which = place > 0 ? ` (its comparison number ${place + 1}; those before it held)` : "";
     const last = this.#store.last(keyspace.rank(key));
     const numbers =
       last?.alive === true && (target === "mod" || target === "create" || target === "version")
@@ -419,7 +433,7 @@ export class Execution {
       "lost update",
       GUARDS,
       () =>
-        `took place on the condition that the ${IN_WORDS[target] ?? target} of ${key} was ${operator} ${show(operand)}, but ${last === undefined ? "nobody had put it" : `${toldOf(last.by)} had changed it at revision ${last.modified}${numbers}`}`,
+        `took place on the condition that the ${IN_WORDS[target] ?? target} of ${key} was ${operator} ${show(operand)}${which}, but ${last === undefined ? "nobody had put it" : `${toldOf(last.by)} had changed it at revision ${last.modified}${numbers}`}`,
       keyspace.ranks(failing),
       last === undefined ? [] : [last.by],
     );
