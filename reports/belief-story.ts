@@ -149,7 +149,7 @@ function followerWords({ term, leader, orphaned, restarted }: Belief, node: Node
   if (restarted !== undefined)
     return `had been started again at ${at(restarted)}, and had not heard from a leader yet`;
   if (leader === node) return `${inTerm}, which it led no longer`;
-  return `${inTerm}${orphaned ? `, whose leader, ${leader}, had gone down` : `, led by ${leader}`}`;
+  return `${inTerm}${orphaned ? `, whose leader, ${leader}, had lost its office by going down` : `, led by ${leader}`}`;
 }
 
 /** Followers ask the leader for a lease: who that was may have changed when they answer. */

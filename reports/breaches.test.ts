@@ -152,7 +152,7 @@ describe("breaches of raft in a trace", () => {
         5 n3 log-truncated 2 from=7 previousLast=9
         6 n2 log-truncated 3 from=8 previousLast=8`),
     ).toEqual([
-      "At 6.000 s n2 cut entry 8 off its log, though an earlier cut, at 3.000 s, had made its log agree with that of the leader of term 3; a follower has to keep what its leader sent, and may cut only where an entry conflicts.",
+      "At 6.000 s n2 cut entry 8 off its log, though since 3.000 s at the latest it held nothing that the leader of term 3 did not; a follower has to keep what its leader sent, and may cut only where an entry conflicts, which none did.",
     ]);
   });
 
@@ -196,7 +196,7 @@ describe("breaches of raft in a trace", () => {
     const has = (index: number, sent: number, term = 2) =>
       messages(`${sent} n2>n1 has ${index}, term ${term}`);
     expect(told(cut, has(7, 4))).toEqual([
-      "At 5.000 s n2 cut entries 7 to 8 off its log, though it had told n1, the leader of term 2, at 4.000 s of having entry 7; a follower has to keep what its leader sent, and may cut only where an entry conflicts.",
+      "At 5.000 s n2 cut entries 7 to 8 off its log, though it had told n1, the leader of term 2, at 4.000 s of having entry 7; a follower has to keep what its leader sent, and may cut only where an entry conflicts, which none did.",
     ]);
     expect(told(cut, has(9, 4))[0]).toContain("of having all up to entry 9;");
     for (const innocent of [has(6, 4), has(7, 6), has(7, 2, 1)]) expect(told(cut, innocent)).toEqual([]);

@@ -197,7 +197,7 @@ export function breaches(
           found.push({
             time,
             node,
-            sentence: `At ${at(time)}${cause === undefined ? "" : `, when ${cause},`} ${node} cut ${entries(event)} off its log, though ${had}; a follower has to keep what its leader sent, and may cut only where an entry conflicts.${tellShortened(confirmed, event, cause)}`,
+            sentence: `At ${at(time)}${cause === undefined ? "" : `, when ${cause},`} ${node} cut ${entries(event)} off its log, though ${had}; a follower has to keep what its leader sent, and may cut only where an entry conflicts, which none did.${tellShortened(confirmed, event, cause)}`,
             rules: [],
             demands: KEEP,
           });
@@ -306,7 +306,7 @@ function whyKept(
   if (isOfTerm(trace, cut)) return `it had got that from the same leader, in term ${term}`;
   return earlier === undefined
     ? undefined
-    : `an earlier cut, at ${at(earlier)}, had made its log agree with that of the leader of term ${term}`;
+    : `since ${at(earlier)} at the latest it held nothing that the leader of term ${term} did not`;
 }
 
 /** That the append for which a log was cut brought back less than was confirmed of it. */
@@ -317,7 +317,9 @@ function tellShortened(
 ): string {
   const [, brought] = /^"append (?:\d+\.\.)?(\d+|nothing),/.exec(cause) ?? [];
   const last = brought === "nothing" ? Number(detail.from) - 1 : Number(brought);
-  if (!(last < Number(detail.previousLast))) return "";
+  if (last >= Number(detail.previousLast))
+    return " The same append put that back, and it had to be written anew.";
+  if (Number.isNaN(last)) return "";
   const word = confirmed.find(
     ({ from, term, index }) => from === node && term === detail.term && index === detail.previousLast,
   );

@@ -9,13 +9,16 @@ import type { Json, Nanos, NodeId } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
 import type { Rivals } from "./belief-story.ts";
 import { entries, memberName } from "./breaches.ts";
+import { tellUpheavals } from "./circumstances.ts";
 import { tellMixup } from "./client-story.ts";
+import { CRASH, tellUnread, thrownIn } from "./crash-story.ts";
 import { SHORTLY } from "./fault-story.ts";
 import { tellSpan } from "./fault-words.ts";
 import { type Split, splits } from "./journeys.ts";
 import { tellExpiry, tellLeftKey } from "./lease-story.ts";
 import { tellQueue } from "./lock-story.ts";
-import { tellKnown, tellOperations } from "./operation-story.ts";
+import { isFor } from "./logs.ts";
+import { tellKnown, tellOperations, tellPassedOn } from "./operation-story.ts";
 import { ruleOf } from "./raft-rules.ts";
 import { tellReasons } from "./raft-story.ts";
 import { type Deed, momentOf, type Told } from "./scene.ts";
@@ -52,8 +55,16 @@ export function tellCauses(
   deeds.push(
     ...loaded(told).filter((deed) => !deeds.some((other) => other.sentence.includes(deed.sentence))),
   );
-  if (deeds.length === 0) deeds.push(...tellKnown(told));
+  if (deeds.length === 0) deeds.push(...tellKnown(told), ...upheavals(told));
+  deeds.push(...tellPassedOn(told));
   return { causes: inOrder(deeds), effects: inOrder(outcomes.filter(isEffect)) };
+}
+
+/** Of the node that gave the last answer of the proof. */
+function upheavals({ run, witness, placeOf, from, until }: Told): Deed[] {
+  const last = witness.at(-1);
+  const node = last && (placeOf(last)?.node ?? last.node);
+  return node === undefined ? [] : tellUpheavals(run, node, from, until);
 }
 
 function inOrder(deeds: Deed[]): string[] {
@@ -155,12 +166,17 @@ function loaded(told: Told): Deed[] {
   const why =
     ignorant === reign.node
       ? `Only the leader ends leases, and that was ${reign.node} from ${at(reign.from)} on, so nobody ended this one.`
-      : `The end of a lease that ${ignorant} does not know deletes nothing there.`;
+      : `The end of a lease that ${ignorant} does not know deletes nothing there, so the key stayed.`;
   return [
     ...[...new Set([...nodes, reign.node])].flatMap(of),
     ...(ignorant === undefined
       ? []
-      : [{ time: until, sentence: `The key came back without its lease. ${why}` }]),
+      : [
+          {
+            time: until,
+            sentence: `The snapshot had given ${ignorant} the key, still marked with its lease, but not that lease itself. ${why}`,
+          },
+        ]),
   ];
 }
 
@@ -183,13 +199,21 @@ function queues({ run, exchanges, witness }: Told): Deed[] {
 }
 
 /** What the log says of requests whose clients were told otherwise, unless that is told of the operation itself. */
-function truths({ run, anomaly, until, journeys, exchanges }: Told, concerned: readonly Operation[]): Deed[] {
+function truths(
+  { run, anomaly, until, journeys, exchanges, log }: Told,
+  concerned: readonly Operation[],
+): Deed[] {
   if (concerned.some((operation) => tellMixup(run, { exchanges, journeys }, operation).length > 0)) return [];
   const verdict = run.result?.verdicts.find(({ checker }) => checker === "ground-truth");
-  const isTold = concerned.some((operation) => journeys.repeated(operation).length > 1);
-  const found =
-    verdict?.anomalies.filter((other) => other !== anomaly && !(isTold && other.name === "applied twice")) ??
-    [];
+  const isTold = ({ name }: Anomaly): boolean =>
+    concerned.some((operation) =>
+      name === "applied twice"
+        ? journeys.repeated(operation).length > 1
+        : name === "failed yet applied" &&
+          operation.type === "fail" &&
+          log.some((entry) => entry.commit && isFor(entry, operation)),
+    );
+  const found = verdict?.anomalies.filter((other) => other !== anomaly && !isTold(other)) ?? [];
   const kinds = found.filter(({ name }, i) => i === found.findIndex((other) => other.name === name));
   return kinds.map(({ name, explanation, time = until }) => ({
     time,
@@ -224,7 +248,7 @@ function partings(told: Told): Deed[] {
   if (own.length > 0)
     return own.slice(0, PARTINGS_TOLD).map(({ index, time, what, operation }) => ({
       time: Math.max(time, told.answeredAt(operation)),
-      sentence: `Nodes did not do the same at entry ${index}, where ${operation.node} has ${whose(operation)}: ${what}.`,
+      sentence: `Nodes did not do the same at entry ${index}, where ${operation.node} has ${whose(operation)}: ${what}.${heldAt(told, index)}`,
     }));
   return all
     .slice(0, 1)
@@ -233,6 +257,14 @@ function partings(told: Told): Deed[] {
       time,
       sentence: `${time >= broken ? "As a result, by" : "By"} ${at(time)} nodes had not done the same at entry ${index}: ${what}.`,
     }));
+}
+
+/** What all logs hold at an index, if that is the same. */
+function heldAt({ log }: Told, index: number): string {
+  const [entry, another] = log.filter((each) => each.index === index);
+  return entry === undefined || another !== undefined
+    ? ""
+    : ` Yet in all logs it was the same: "${entry.what}".`;
 }
 
 /** The entry that is told of with the rule that it broke. */
@@ -349,9 +381,12 @@ function lostSnapshot({ trace }: FinishedRun, node: NodeId, by: Nanos, reason: s
       event.time <= by &&
       strings(event.detail.files).some((file) => file.startsWith("snap/")),
   );
+  const saved = trace.findLast(
+    (event) => event.kind === "snapshot-saved" && event.node === node && event.time <= by,
+  );
   return loss === undefined || !reason.includes("is missing or damaged")
     ? ""
-    : ` That snapshot was part of what ${node} had lost with its power at ${at(loss.time)}, because it was not synced: a node may cut its log, and rely on a snapshot, only once that is durable.`;
+    : ` ${node} had taken that snapshot for saved${saved === undefined ? "" : ` at ${at(saved.time)}`}, and with that had given up older ones (entry 1 is in no log: a cluster begins with a snapshot). But what the file held had not been synced, and was lost with the power at ${at(loss.time)}: a node may rely on a snapshot only once that is durable.`;
 }
 
 function ends({ run, verdict, from, until }: Told): Deed[] {
@@ -359,13 +394,15 @@ function ends({ run, verdict, from, until }: Told): Deed[] {
   return (
     (run.result?.nodeEnds ?? [])
       .filter(({ node, time }) => (time <= until || node === broken) && time >= from - SHORTLY)
+      .filter(({ time }) => verdict.checker !== CRASH || time !== momentOf(verdict))
       // A member that was removed has to end.
       .filter(({ reason }) => !reason.startsWith("Removed from the cluster"))
       .filter(
         (end, i, all) =>
           i === all.findIndex(({ node, reason }) => node === end.node && reason === end.reason),
       )
-      .map(({ time, node, kind, reason }) => {
+      .map((end) => {
+        const { time, node, kind, reason } = end;
         const began = run.trace.findLast(
           (event) => event.kind === "process-started" && event.node === node && event.time <= time,
         );
@@ -374,7 +411,10 @@ function ends({ run, verdict, from, until }: Told): Deed[] {
           began === undefined || began.time === 0 ? "" : `was started again at ${at(began.time)}, and `;
         return {
           time,
-          sentence: `${capital(node)} ${again}${ended} at ${at(time)}: ${sentence(reason)}${lostSnapshot(run, node, time, reason)}`,
+          sentence: [
+            `${capital(node)} ${again}${ended} at ${at(time)}: ${sentence(reason + thrownIn(end))}${lostSnapshot(run, node, time, reason)}`,
+            ...(kind === "crash" ? tellUnread(run, end) : []),
+          ].join(" "),
         };
       })
   );

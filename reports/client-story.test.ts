@@ -119,7 +119,7 @@ describe("a node that answers a write with the outcome of another", () => {
     expect(told("txn: revision 1", [entry(7, "txn", other)])).toBe(`${mixedUp}.`);
     const later = entry(8, "txn", own, "n1", 3.5);
     expect(told("txn: revision 1", [entry(7, "txn", other), later])).toBe(
-      `${mixedUp}; process 0's cas itself is entry 8.`,
+      `${mixedUp}; the cas of 2.000 s itself is entry 8.`,
     );
     expect(told("txn: revision 1", [entry(7, "txn", own)])).toBe("");
   });
@@ -309,6 +309,10 @@ describe("how a node knew that its answer was up to date", () => {
       /It had carried out all up to entry 9, so it did not answer too early\.$/,
     );
     expect(told(2.2, reached(8), reply(2.1))[0]).toMatch(/, but had come only to entry 8\.$/);
+    const led = (index: number) =>
+      told(2.2, { trace: [event(0.5, "n3", "carried-out", { index })] }, reply(2.1))[0];
+    expect(led(10)).toContain("that read index was too low");
+    expect(led(9)).not.toContain("too low");
     expect(told(2.1, {}, reply(2.05))).toEqual([]);
     expect(told(2.2, {}, reply(0.9))).toEqual([
       expect.stringContaining(

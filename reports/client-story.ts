@@ -254,8 +254,13 @@ function assured(
       : reached >= Number(index)
         ? `It had carried out all up to entry ${reached}, so it did not answer too early.`
         : `It should have waited until it had carried out all up to there, but had come only to entry ${reached}.`;
+  const known = journeys.reached(told.from, request.sent);
+  const low =
+    Number(known) > Number(index)
+      ? ` But that read index was too low: ${told.from} itself had carried out entry ${known} before the read began.`
+      : "";
   return [
-    `${node} had asked ${told.from} how far it must have come to answer ${whose(operation)}. At ${at(told.arrived)} it was told: up to entry ${index}; ${when} it answered. ${wait}`,
+    `${node} had asked ${told.from} how far it must have come to answer ${whose(operation)}. At ${at(told.arrived)} it was told: up to entry ${index}; ${when} it answered. ${wait}${low}`,
   ];
 }
 
@@ -317,7 +322,10 @@ export function tellMixup(
     start === undefined
       ? ""
       : ` ${node} had been asked for that before it was started again at ${at(start.time)}, carried it out now from its log, and took it for the new request all the same.`;
-  const later = own.length === 0 ? "" : `; ${whose(operation)} itself is entry ${listed(own.map(String))}`;
+  const later =
+    own.length === 0
+      ? ""
+      : `; the ${operation.f} of ${at(invokeTime)} itself is entry ${listed(own.map(String))}`;
   return [
     `What ${node} answered to ${whose(operation)}, at ${at(answer.sent)}, is the outcome of another request: of entry ${String(done.index)}, ${whole}${other !== undefined && other.invokeTime < invokeTime ? ` of ${at(other.invokeTime)}` : ""}${later}.${forgotten}${sameNumbers(trace, node, answer.sent)}`,
   ];

@@ -130,3 +130,20 @@ export function tellUnreadable({ trace }: Seen, node: NodeId, time: Nanos): stri
     `When it had read its log before, at ${at(first.time)}, the end of that was damaged${since}: the last ${String(first.detail.torn)} bytes could not be read. It should have cut them off, but left them there and wrote on behind them. Now it could read its log up to that place again and no further, so all that it had written since was lost to it, though it was on the disk.`,
   ];
 }
+
+/** What a node's disk had held when its process had last ended before that moment. */
+export function tellStored({ trace }: Seen, node: NodeId, time: Nanos): string[] {
+  const own = trace.filter((event) => event.node === node && event.time < time);
+  const durable = own.findLast(({ kind, detail }) => kind === "synced" && "last" in detail)?.detail.last;
+  const snapshot = own.findLast(({ kind }) => kind === "snapshot-saved")?.detail.index;
+  const segment = own.findLast(({ kind }) => kind === "segment-cut")?.detail.firstIndex;
+  if (durable === undefined) return [];
+  const facts = [
+    `its log had been durable up to entry ${String(durable)}`,
+    ...(snapshot === undefined ? [] : [`its newest snapshot went up to entry ${String(snapshot)}`]),
+    ...(segment === undefined
+      ? []
+      : [`the newest file of its log was for entries from ${String(segment)} on`]),
+  ];
+  return [`Before ${node} went down, ${facts.join("; ")}.`];
+}

@@ -69,7 +69,7 @@ export function outsideOf(moat: Moat | undefined, span: FaultSpan): FaultSpan {
         span.from <= moat.from &&
         span.nodes.length > 0 &&
         span.nodes.every((node) => moat.core.includes(node)));
-  return isOver ? { ...span, until: Math.max(span.from, moat.from) } : span;
+  return isOver ? { ...span, until: Math.max(span.from, moat.from), healed: span.healed ?? {} } : span;
 }
 
 /** Victims for whom a fault was over sooner, as they belong to the quorum that was healed first. */

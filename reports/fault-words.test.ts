@@ -219,7 +219,7 @@ describe("spans", () => {
         nodes,
       );
     expect(words('{"lostPages":0,"tornPages":0,"lostNames":0}')).toBe(
-      "n1 and n3 had no power, and lost nothing by that: all that was written had been synced",
+      "n1 and n3 had no power, and the disk lost nothing by that: all that was written had been synced",
     );
     expect(words('{"lostPages":3,"tornPages":0,"lostNames":1}')).toBe(
       "n1 and n3 had no power; n1 lost what was not synced: 3 pages and 1 directory change; n3 lost what was not synced: 3 pages and 1 directory change",

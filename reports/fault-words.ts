@@ -1,7 +1,7 @@
 /** What faults did, in words. */
 import { type FaultSpan, type Fields, fields, strings } from "../src/history/fault-spans.ts";
 import type { NodeId } from "../src/history/op.ts";
-import { counted, lasting, listed } from "./wording.ts";
+import { at, counted, lasting, listed } from "./wording.ts";
 
 /** What happened to the victims, by fault. */
 const DONE: { readonly [fault: string]: (victims: string, were: string) => string } = {
@@ -74,7 +74,7 @@ export function tellSpan(span: FaultSpan, nodes: readonly NodeId[]): string {
       ? `${listed(struck)} ${were} ${hunted}`
       : `the tester lay in wait to have nodes ${hunted}`;
   // Simulated nodes can be started again in the very moment of their end.
-  if (span.fault === "kill" && struck.length > 0 && span.healed !== null && span.until === span.from)
+  if (span.fault === "kill" && struck.length > 0 && span.healed !== null && at(span.until) === at(span.from))
     return `${listed(struck)} ${were} killed and started again at once`;
   if (span.fault === "restart") {
     const [victims, wereAll] = struck.length > 0 ? [listed(struck), were] : ["nodes", "were"];
@@ -101,7 +101,7 @@ function tellLoss({ effects = null }: Fields): string {
   );
   return (
     (losses.length > 1 ? each.join("") : lostBy(losses.map(fields))) ||
-    (losses.length === 0 ? "" : ", and lost nothing by that: all that was written had been synced")
+    (losses.length === 0 ? "" : ", and the disk lost nothing by that: all that was written had been synced")
   );
 }
 

@@ -305,6 +305,7 @@ const anomalies: readonly (readonly [name: string, entry: Entry])[] = [
   ],
   ["write before what was read", { what: "a client's write came before what it had read" }],
   ["causality violation", { what: "a client saw an effect without its cause" }],
+  ["crash", { what: "a node ended with an error that nothing had caught" }],
   ["fatal log entry", { what: "a member gave up in a state that it holds impossible" }],
   ["gone late", { what: "a lease or its keys were still there long after its time was over" }],
   [
@@ -355,7 +356,7 @@ const guarantees: readonly (readonly [prefix: string, promise: string])[] = [
   ],
   [
     "transaction guards",
-    "The conditions of a transaction are judged and its changes made in one step, with nothing in between.",
+    "The conditions of a transaction are judged as they were sent, and its changes made in the same step, with nothing in between.",
   ],
   [
     "answers fit requests",
@@ -459,6 +460,7 @@ const guarantees: readonly (readonly [prefix: string, promise: string])[] = [
     "configuration",
     "Everybody reads one version of the configuration as a whole, the newest, and no update is lost.",
   ],
+  ["no crash", "Whatever clients, peers and faults do, a node goes on, or ends in order and says why."],
   ["availability", "Whoever asks is served in bounded time."],
   [
     "liveness",

@@ -39,11 +39,11 @@ export function tellWhyBehind(
     nodes.length;
   if (copy.synced === undefined)
     return [
-      `${node} was still writing entry ${index} to its own disk, since ${at(copy.written)}. ${isOnMajority ? `That lag is no mistake: a majority had it without ${node}, so it was committed. ` : ""}${isAuthor ? "Even the leader" : "A node"} carries out an entry only once its own copy is durable.`,
+      `${node} was still writing entry ${index} to its own disk, since ${at(copy.written)}${copy.written > first.time ? `: it had come to that only after ${first.node} had carried it out, at ${at(first.time)}` : ""}. ${isOnMajority ? `That lag by itself is no mistake: a majority had it without ${node}, so it was committed. ` : ""}${isAuthor ? "Even the leader" : "A node"} carries out an entry only once its own copy is durable.`,
     ];
   if (start !== undefined && start.time > copy.written)
     return [
-      `${node} had entry ${index} in its log, but after its restart did not know yet that it is committed: how far the log is committed need not survive a restart.`,
+      `${node} had entry ${index} in its log, but after its restart did not know yet that it is committed: how far the log is committed need not survive a restart, and a node builds its store anew.`,
     ];
   return done.some((event) => event.node === node)
     ? []

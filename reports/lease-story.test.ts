@@ -66,7 +66,7 @@ const renewed = `${granted}
 describe("the end of a lease", () => {
   it("came so long after its last renewal", () => {
     expect(told(renewed, "1 n1")).toBe(
-      "At 9.000 s n1, leader of term 1 since 1.000 s, found the lease due and began to end it, only 3.0 s after a renewal for 5.0 s had been confirmed. At 9.500 s entry 12 ended it.",
+      "At 9.000 s n1, leader of term 1 since 1.000 s, found the lease due and began to end it, only 3.0 s after a renewal for 5.0 s had been confirmed. At 9.500 s entry 12 ended it, first on n1.",
     );
     expect(told(granted, "1 n1")).toContain(
       "began to end it, rightly: it had last been granted at 2.000 s, for 5.0 s.",
@@ -95,7 +95,7 @@ describe("the end of a lease", () => {
     const tell = (...more: MessageRecord[]) =>
       told(acquired, "1 n1", { messages: [answer("lease-grant", 2e9), ...more] });
     expect(tell()).toMatch(/rightly: .* 5\.0 s from 2\.000 s, .* too late for the next /);
-    expect(tell(tried)).toMatch(/rightly: .* no keepalive that its client had sent to n1/);
+    expect(tell(tried)).toMatch(/rightly: .* no keepalive that its client had sent since \(1 in all/);
     expect(tell(tried, answer("lease-keep-alive", 6e9))).not.toContain("rightly");
   });
 
@@ -118,7 +118,9 @@ describe("the end of a lease", () => {
       /^At 9\.000 s n2 found the lease due .* though it did not lead\. It did not know that n1 had renewed the lease at 6\.000 s/,
     );
     const deposed = told(granted, "1 n2, 1.5 n1", { finder: "n2" });
-    expect(deposed).toContain("n2, which had led term 1 until 1.500 s, found the lease due");
+    expect(deposed).toContain(
+      "n2, which had taken itself for the leader of term 1 until 1.500 s, found the lease due",
+    );
     expect(deposed).not.toContain("did not know");
   });
 

@@ -6,7 +6,7 @@ import type { FinishedRun } from "../src/store/run-directory.ts";
 import { tellReset, tellSpan } from "./fault-words.ts";
 import type { Reign } from "./leadership.ts";
 import type { Deed, Scene, Told } from "./scene.ts";
-import { at, lasting } from "./wording.ts";
+import { at, lasting, listed } from "./wording.ts";
 
 type Event = FinishedRun["trace"][number];
 type Run = Pick<FinishedRun, "history" | "messages" | "trace" | "plan">;
@@ -48,7 +48,7 @@ export function tellExpiry(run: Run, known: Known, event: Event, name: string): 
         ? " It went by a count of its own, but only the leader's is valid: a new leader counts afresh, and renewals are known to it alone."
         : ` It did not know that ${last.by} had renewed the lease at ${at(last.time)}: renewals are known to the leader alone, so a node that leads no more must stop ending leases.`;
     return [
-      `At ${at(time)} ${node}${reign === undefined ? "" : `, which had led term ${reign.term} until ${at(reign.until)},`} found ${name} due and asked for its end, though it did not lead.${unknown}${end && ` Like any proposal, that request was passed on to the leader, as soon as one could be reached.${meanwhile}${end}`}`,
+      `At ${at(time)} ${node}${reign === undefined ? "" : `, which had taken itself for the leader of term ${reign.term} until ${at(reign.until)},`} found ${name} due and asked for its end, though it did not lead.${unknown}${end && ` Like any proposal, that request was passed on to the leader, as soon as one could be reached.${meanwhile}${end}`}`,
     ];
   }
   const isOver = last !== undefined && time - last.asked >= last.ttl;
@@ -56,11 +56,15 @@ export function tellExpiry(run: Run, known: Known, event: Event, name: string): 
     last === undefined
       ? ""
       : `after ${last.did === "granted" ? `it had been granted for ${lasting(last.ttl)}` : `a renewal for ${lasting(last.ttl)} had been confirmed`}`;
+  const waited =
+    last !== undefined && last.time - last.asked > 2 * NEAR
+      ? ` (its client counts from ${at(last.asked)}, when it had asked)`
+      : "";
   const lived =
     last === undefined
       ? unrenewed(run, detail.lease, time)
       : !isOver
-        ? `, only ${lasting(time - last.time)} ${since}`
+        ? `, only ${lasting(time - last.time)} ${since}${waited}`
         : reign.from > last.time && time - reign.from >= last.ttl
           ? ", which was in order: a new leader has to give a lease its full time again, and that was over"
           : `, rightly: it had last been ${last.did} at ${at(last.time)}, for ${lasting(last.ttl)}`;
@@ -87,8 +91,9 @@ function unrenewed({ history, messages }: Run, lease: Json | undefined, due: Nan
   const confirmed = answer?.asked;
   const ttl = Number(fields(owner.output ?? null).ttl) * 1e9;
   if (confirmed === undefined || !(due - confirmed >= ttl)) return "";
-  const tries = own.filter(({ what, sent }) => what === "lease-keep-alive" && sent > confirmed).length;
-  return `, rightly: it was good for ${lasting(ttl)} from ${at(confirmed)}, and ${tries === 0 ? `${owner.node} could tell its client so only at ${at(answer?.sent ?? confirmed)}, too late for the next of its regular keepalives` : `no keepalive that its client had sent to ${owner.node} since was confirmed by the leader in time`}`;
+  const attempts = own.filter(({ what, sent }) => what === "lease-keep-alive" && sent > confirmed);
+  const [first, tries] = [attempts[0], attempts.length];
+  return `, rightly: it was good for ${lasting(ttl)} from ${at(confirmed)}, and ${tries === 0 ? `${owner.node} could tell its client so only at ${at(answer?.sent ?? confirmed)}, too late for the next of its regular keepalives` : `no keepalive that its client had sent since (${tries} in all, the first at ${at(first?.sent ?? confirmed)}) had succeeded`}`;
 }
 
 /** That a lease ended when its first time was over: then it may never have been renewed, whatever clients were told. */
@@ -167,14 +172,23 @@ function shortened(
   const before = earlier.findLast((each) => known !== undefined && each.from <= known.time);
   const due = known === undefined ? 0 : Math.max(known.time + known.ttl, from);
   const [grant] = renewals;
+  // Each node counts from when it has carried the grant out itself.
+  const granted = run.trace.findLast(
+    (event) =>
+      event.node === node &&
+      event.time <= expiry &&
+      event.detail.did === "lease-grant" &&
+      event.detail.lease === lease,
+  )?.time;
+  const deadline = (granted ?? grant?.time ?? 0) + (grant?.ttl ?? 0);
   if (
     known === undefined &&
     grant !== undefined &&
     grant !== renewal &&
-    Math.abs(expiry - Math.max(grant.time + grant.ttl, from)) < NEAR
+    Math.abs(expiry - Math.max(deadline, from)) < NEAR
   )
     return [
-      `${rule} ${last === undefined ? "There was no checkpoint. " : ""}That fits the deadline which ${node} had from the grant, about ${at(grant.time + grant.ttl)}, kept as it was when ${node} took office: renewals do not go through the log, so it knew of none.`,
+      `${rule} ${last === undefined ? "There was no checkpoint. " : ""}That fits the deadline which ${node} had from the grant, about ${at(deadline)} (a leader looks at deadlines once a tick), kept as it was when ${node} took office: renewals do not go through the log, so it knew of none.`,
     ];
   if (known === undefined || before === undefined || expiry - due > NEAR || due > expiry) return [rule];
   return [
@@ -188,7 +202,9 @@ function ended({ trace }: Pick<FinishedRun, "trace">, since: Nanos, lease: Json 
     ({ kind, time, detail }) =>
       kind === "carried-out" && time >= since && detail.did === "lease-revoke" && detail.lease === lease,
   );
-  return done === undefined ? "" : ` At ${at(done.time)} entry ${String(done.detail.index)} ended it.`;
+  return done === undefined
+    ? ""
+    : ` At ${at(done.time)} entry ${String(done.detail.index)} ended it, first on ${done.node}.`;
 }
 
 /** What a node had carried out so far of what concerns leases. */
@@ -228,7 +244,7 @@ export function tellLeftKey({ trace }: Pick<FinishedRun, "trace">, until: Nanos,
       return [
         {
           time,
-          sentence: `On ${node}, entry ${String(index)} ended the lease at ${at(time)}, but did not delete its key ${String(put.key)}, which entry ${String(put.index)} had put on it: the store stayed at revision ${String(revision)}, and to delete a key makes a new revision.`,
+          sentence: `On ${listed(alike(trace, detail))}, entry ${String(index)} ended the lease${alike(trace, detail).length > 1 ? "" : ` at ${at(time)}`}, but did not delete its key ${String(put.key)}, which entry ${String(put.index)} had put on it: the store stayed at revision ${String(revision)}, and to delete a key makes a new revision.`,
         },
       ];
     if (DELETING.has(did)) known.deleting = Number(index);
@@ -240,6 +256,14 @@ export function tellLeftKey({ trace }: Pick<FinishedRun, "trace">, until: Nanos,
     known.revision = revision ?? known.revision;
   }
   return [];
+}
+
+/** The nodes that came to the same revision with that entry. */
+function alike(trace: FinishedRun["trace"], { index, revision }: Event["detail"]): NodeId[] {
+  const done = trace.filter(
+    ({ kind, detail }) => kind === "carried-out" && detail.index === index && detail.revision === revision,
+  );
+  return [...new Set(done.map(({ node }) => node))].sort();
 }
 
 /** What followers cannot answer by themselves. */

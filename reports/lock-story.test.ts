@@ -33,6 +33,12 @@ describe("the queue of a lock", () => {
       : tellQueue({ history, trace }, new Exchanges({ messages }), operation).map(({ sentence }) => sentence);
   };
 
+  it("is told of whoever did not have to wait, if another held the lock", () => {
+    const before = '100ms 1@n2 invoke acquire(l)\n900ms 1@n2 ok acquire(l) {"ownership":"l/a","fence":2}';
+    expect(told([granted], { before })[0]).toContain("without making it wait. Process 1, with token 2");
+    expect(told([granted])).toEqual([]);
+  });
+
   it("names who had left it by giving up", () => {
     const before = "100ms 1@n2 invoke acquire(l)\n900ms 1@n2 fail acquire(l) ! gave up";
     const ended = { ...waits, kind: "carried-out", detail: { revision: 5, process: 1, asked: 0.8e9 } };

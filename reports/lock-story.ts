@@ -20,22 +20,7 @@ export function tellQueue(
     trace.findLast((event) => event.kind === kind && event.detail.key === key);
   const [waits, granted] = [of("lock-waits", ownership), of("lock-granted", ownership)];
   const asked = exchanges.requestsOf(operation).find(({ what }) => what === "lock")?.sent;
-  if (waits === undefined || granted === undefined) return [];
-  const left = trace.findLast(
-    (event) =>
-      event.kind === "lock-freed-by-lease" &&
-      event.node === granted.node &&
-      event.detail.key !== ownership &&
-      event.time > waits.time &&
-      event.time <= granted.time,
-  );
-  const token = left && of("lock-waits", left.detail.key)?.detail.revision;
-  const why =
-    left === undefined
-      ? ""
-      : token === undefined
-        ? `, when ${node} had learnt at ${at(left.time)} that the lease of whoever was before it had ended`
-        : `, when ${node} had learnt at ${at(left.time)} that the key of token ${String(token)} had left the queue with its lease (${whyEnded(history, trace, left)})`;
+  if (granted === undefined) return [];
   const isGone = ({ output: own }: Operation): boolean =>
     trace.some(
       ({ kind, time, detail }) =>
@@ -48,9 +33,28 @@ export function tellQueue(
     holder === undefined
       ? ""
       : ` Process ${holder.process}, with token ${String(fields(holder.output ?? null).fence)}, was still before it: whoever waits has to wait for all before it.`;
+  if (waits === undefined) {
+    const sentence = `${node} gave process ${process} the lock at ${at(granted.time)} (token ${String(granted.detail.revision)}), without making it wait.${ahead}`;
+    return holder === undefined ? [] : [{ time: granted.time, sentence }];
+  }
+  const left = trace.findLast(
+    (event) =>
+      event.kind === "lock-freed-by-lease" &&
+      event.node === granted.node &&
+      event.detail.key !== ownership &&
+      event.time > waits.time &&
+      event.time <= granted.time,
+  );
+  const token = left && of("lock-waits", left.detail.key)?.detail.revision;
+  const why =
+    left === undefined
+      ? released(history, waits.time, granted.time)
+      : token === undefined
+        ? `, when ${node} had learnt at ${at(left.time)} that the lease of whoever was before it had ended`
+        : `, when ${node} had learnt at ${at(left.time)} that the key of token ${String(token)} had left the queue with its lease (${whyEnded(history, trace, left)})`;
   const lost =
     fields(output).fence === 0
-      ? ` Its own key was gone by then: when the wait is over, ${node} has to look whether the waiter still has its key, and refuse it if not.`
+      ? ` Its own key was gone by then (so its client found no token): when the wait is over, ${node} has to look whether the waiter still has its key, and refuse it if not.`
       : "";
   return [
     {
@@ -58,6 +62,17 @@ export function tellQueue(
       sentence: `Process ${process} had ${asked === undefined ? "waited for the lock" : `asked ${node} for the lock at ${at(asked)}, had to wait`} (token ${String(waits.detail.revision)}), and ${node} gave it the lock at ${at(granted.time)}${why}.${ahead}${lost}`,
     },
   ];
+}
+
+/** Who had let go of the lock while another waited. */
+function released({ client }: History, from: Nanos, until: Nanos): string {
+  const release = client.findLast(
+    ({ f, type, invokeTime, completeTime }) =>
+      f === "release" && type === "ok" && completeTime >= from && invokeTime <= until,
+  );
+  return release === undefined
+    ? ""
+    : `, after process ${release.process} had released it (asked at ${at(release.invokeTime)})`;
 }
 
 /** Who had asked for the end of the lease with which a key left the queue. */

@@ -2,10 +2,11 @@
 import { fields } from "../src/history/fault-spans.ts";
 import type { Operation } from "../src/history/history.ts";
 import type { Nanos, NodeId } from "../src/history/op.ts";
+import { crashVerdicts } from "./crash-story.ts";
 import { type Html, html, shortened } from "./html.ts";
-import { isFor, type LogEntry, type Step } from "./logs.ts";
+import { counting, isFor, type LogEntry, type Step, stepOf } from "./logs.ts";
 import { momentOf, type Told } from "./scene.ts";
-import { at, listed, whose } from "./wording.ts";
+import { at, whose } from "./wording.ts";
 
 const MOST_ENTRIES = 10;
 /** Entries on either side of one at which a rule broke. */
@@ -29,7 +30,7 @@ export interface LogExcerpt {
  */
 export function logExcerpt(told: Told, operations: readonly Operation[]): LogExcerpt {
   const { run, scene, log, witness, placeOf, until } = told;
-  const broken = (run.result?.verdicts ?? []).flatMap((verdict) => {
+  const broken = [...(run.result?.verdicts ?? []), ...crashVerdicts(run)].flatMap((verdict) => {
     const index = Number(fields(verdict.evidence ?? null).index);
     const isOfLog = !verdict.anomalies.some(({ name }) => VOTING.has(name));
     return isOfLog && index > 0 && Number(momentOf(verdict)) <= until ? index : [];
@@ -41,10 +42,18 @@ export function logExcerpt(told: Told, operations: readonly Operation[]): LogExc
   const points = [...broken, ...proved];
   const begun = Math.min(...operations.map(({ invokeTime }) => invokeTime));
   const around = witness.length === 0 ? AROUND : 0;
+  // Not every request can be followed into the log: of others, the moment of their answer tells.
+  const isAnswerTo = (entry: LogEntry, operation: Operation): boolean =>
+    entry.request === undefined &&
+    stepOf(entry, operation.node ?? "", "carried out")?.time === told.answeredAt(operation) &&
+    placeOf(operation)?.entries.includes(entry.index) === true;
   const rows = log
-    .filter(({ made, index }) => made >= begun || broken.some((point) => Math.abs(point - index) <= around))
+    .filter(
+      ({ made, index }) =>
+        made >= begun || proved.includes(index) || broken.some((point) => Math.abs(point - index) <= around),
+    )
     .map((entry) => {
-      const operation = operations.find((each) => isFor(entry, each));
+      const operation = operations.find((each) => isFor(entry, each) || isAnswerTo(entry, each));
       const distances = points.map((point) => Math.abs(point - entry.index));
       return { entry, operation, distance: Math.min(operation === undefined ? Infinity : 1, ...distances) };
     })
@@ -60,16 +69,16 @@ export function logTable({ until, nodes, rows }: LogExcerpt): Html | undefined {
   if (rows.length === 0) return undefined;
   const body = rows.map(
     ({ entry, operation }) =>
-      html`<tr><td class="num">${entry.index}</td><td class="num">${entry.term}</td><td class="value">${operation && `${whose(operation)}: `}${shortened(entry.what, 200)}</td><td>${commitWords(entry)}</td>${nodes.map((node) => html`<td class="steps">${copyCell(entry.copies.get(node))}</td>`)}</tr>`,
+      html`<tr><td class="num">${entry.index}</td><td class="num">${entry.term}</td><td class="value">${operation && `${whose(operation)}: `}${shortened(entry.what, 200)}</td><td>${commitWords(entry)}</td>${nodes.map((node) => html`<td>${copyCell(entry.copies.get(node))}</td>`)}</tr>`,
   );
-  return html`<h3>The logs, until ${at(until)}</h3><p class="muted">A part of them. An entry is appended in memory first, and durable when its fsync has ended. After a restart a node carries out again what came after its snapshot. Two rows with one index are different entries.</p>
+  return html`<h3>The logs, until ${at(until)}</h3><p class="muted">A part of them. An entry is appended in memory first, and durable when its fsync has ended. After a restart a node carries out again what came after its snapshot, once it knows that to be committed. Two rows with one index are different entries.</p>
 <div class="scroll"><table id="logs"><thead><tr><th class="num">Index</th><th class="num">Term</th><th>Entry</th><th>Committed</th>${nodes.map((node) => html`<th>On ${node}</th>`)}</tr></thead><tbody>${body}</tbody></table></div>`;
 }
 
 function commitWords({ index, commit }: LogEntry): string {
   if (commit === undefined) return "–";
-  const { time, leader, term, holders } = commit;
-  return `${at(time)} by ${leader} in term ${term}, ${commit.index > index ? `along with entry ${commit.index}, ` : ""}taking ${listed(holders) || "nobody"} to have it`;
+  const { time, leader, term } = commit;
+  return `${at(time)} by ${leader} in term ${term}, ${commit.index > index ? `along with entry ${commit.index}, ` : ""}${counting(commit)}`;
 }
 
 function copyCell(steps: readonly Step[] | undefined): Html {

@@ -3,6 +3,7 @@ import { strings } from "../src/history/fault-spans.ts";
 import type { Operation } from "../src/history/history.ts";
 import type { Nanos, NodeId } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
+import { listed } from "./wording.ts";
 
 type Event = FinishedRun["trace"][number];
 
@@ -93,6 +94,13 @@ export function stepOf({ copies }: LogEntry, node: NodeId, did: Step["did"]): St
   return copies.get(node)?.find((step) => step.did === did);
 }
 
+/** "taking n1 and n2 to have it" */
+export function counting({ leader, holders }: Commit): string {
+  return holders.join() === leader
+    ? "counting only itself"
+    : `taking ${listed(holders) || "nobody"} to have it`;
+}
+
 function entryOf({ time, node, detail: { index, term, what, process, asked } }: Event): LogEntry {
   return {
     index: Number(index),
@@ -111,6 +119,8 @@ class NodeLog {
   readonly #node: NodeId;
   /** By index. */
   readonly #held: (LogEntry | undefined)[] = [];
+  /** All that it ever held, by index and term: a faulty node may carry out what it had cut off. */
+  readonly #had = new Map<string, LogEntry>();
   /** Up to which entry its state has come. */
   #applied = 0;
 
@@ -121,7 +131,7 @@ class NodeLog {
   append(entries: readonly LogEntry[], time: Nanos): void {
     for (const entry of entries) {
       this.cut(entry.index, { time, did: "cut off" });
-      this.#held[entry.index] = entry;
+      this.#hold(entry);
       this.#note(entry, { time, did: "appended" });
     }
   }
@@ -143,7 +153,7 @@ class NodeLog {
       if (before !== entry) this.#note(before, gone);
       if (before !== entry || entry.copies.get(this.#node)?.at(-1)?.did === "appended")
         this.#note(entry, { time, did: "found after a restart" });
-      this.#held[entry.index] = entry;
+      this.#hold(entry);
     }
     this.#applied = Math.min(this.#applied, first + read.length - 1);
   }
@@ -160,9 +170,9 @@ class NodeLog {
     this.#applied = index;
   }
 
-  carryOut({ time, detail: { index, refused, revision } }: Event): void {
+  carryOut({ time, detail: { index, term, refused, revision } }: Event): void {
     this.#applied = Number(index);
-    const entry = this.#held[this.#applied];
+    const entry = this.#had.get(`${index} ${term}`);
     const did = entry && stepOf(entry, this.#node, "carried out") ? "carried out again" : "carried out";
     if (refused !== undefined) this.#note(entry, { time, did: "refused" });
     else this.#note(entry, typeof revision === "number" ? { time, did, revision } : { time, did });
@@ -172,6 +182,11 @@ class NodeLog {
   *uncommitted(index: number): Generator<LogEntry> {
     for (let entry = this.#held[index]; entry && !entry.commit; entry = this.#held[entry.index - 1])
       yield entry;
+  }
+
+  #hold(entry: LogEntry): void {
+    this.#held[entry.index] = entry;
+    this.#had.set(`${entry.index} ${entry.term}`, entry);
   }
 
   #note(entry: LogEntry | undefined, step: Step): void {

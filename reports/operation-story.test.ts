@@ -7,7 +7,7 @@ import type { MessageRecord, RunResult } from "../src/result.ts";
 import { Exchanges } from "./exchanges.ts";
 import { Journeys, placeInLog } from "./journeys.ts";
 import { Beliefs } from "./leadership.ts";
-import { goneAfterRestart, tellKnown, tellOperations, tellShown } from "./operation-story.ts";
+import { goneAfterRestart, tellKnown, tellOperations, tellPassedOn, tellShown } from "./operation-story.ts";
 import type { Deed, Told } from "./scene.ts";
 import { event } from "./testdata/trace.ts";
 
@@ -142,7 +142,7 @@ describe("a lease that was renewed", () => {
   ) => {
     const messages = [...exchange("lease-keep-alive", "lease-keep-alive: revision 1", answered), ...more];
     const all = told("renewed after its end", history, { messages, trace });
-    return tellOperations(all, all.witness).map(({ sentence }) => sentence);
+    return [...tellPassedOn(all), ...tellOperations(all, all.witness)].map(({ sentence }) => sentence);
   };
 
   it("must not be so in the moment in which the leader is asked", () => {
@@ -154,7 +154,7 @@ describe("a lease that was renewed", () => {
       { from: "n1", to: "n3", what: "ask-leader", sent: 3.1e9, arrived: 3.2e9 },
       { from: "n3", to: "n1", what: "leader-answer", sent: answered * 1e9, arrived: 3.5e9, asked: 3.1e9 },
     ];
-    const passed = expect.stringMatching(/^n1 had passed .* on to the leader, n3/);
+    const passed = expect.stringMatching(/^n1 passed .* on to the leader, n3/);
     expect(tell(3.5, leader(3.2))).toEqual([passed, hasty("n3", "3.200 s")]);
     expect(tell(3.5, leader(3.4))).toEqual([passed]);
   });

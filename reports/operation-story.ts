@@ -8,7 +8,7 @@ import { tellSeniority } from "./election-story.ts";
 import { type Entry, tellHaste, tellJourney, tellLag, tellPreparation, tellReplay } from "./journeys.ts";
 import { tellWhyBehind } from "./lag-story.ts";
 import { LEASED, renewedBy } from "./lease-story.ts";
-import { tellReplication } from "./replication-story.ts";
+import { tellReplication, tellStall } from "./replication-story.ts";
 import { tellRights } from "./rights-story.ts";
 import type { Deed, Told } from "./scene.ts";
 import { snapshotBefore, tellCatchUp } from "./watch-words.ts";
@@ -42,6 +42,7 @@ export function tellOperations(told: Told, concerned: readonly Operation[]): Dee
           ...(goneAfterRestart(told, operation, entry) ?? []),
         ]),
       ...tellReplication(told, operation),
+      ...tellStall(told.log, operation),
       ...tellJourney(run, journeys, operation, scene),
       ...(anomaly.guarantee === "reads at a revision" ? of(operation, tellPages(exchanges, operation)) : []),
     ]),
@@ -51,7 +52,7 @@ export function tellOperations(told: Told, concerned: readonly Operation[]): Dee
           tellAssurance(run, last, { nodes: scene.nodes, journeys, exchanges, led: ledTerm(told, last) }),
         )
       : []),
-    ...(last === undefined ? [] : of(last, [...tellPassedOn(told, last), ...tellRenewal(told, last)])),
+    ...(last === undefined ? [] : of(last, tellRenewal(told, last))),
     ...(anomaly.guarantee.startsWith("authorization") ? tellRights(told) : []),
     ...(anomaly.name === "forbidden act" && last !== undefined
       ? of(last, tellHaste(exchanges, journeys, witness, placeOf))
@@ -241,14 +242,14 @@ export function tellShown(told: Told): Deed[] {
   ];
 }
 
-/** Whose answer about a lease a follower passed on. */
-function tellPassedOn({ run }: Told, operation: Operation): string[] {
-  const answer = LEASED.has(operation.f) && operation.type === "ok" ? renewedBy(run, operation) : undefined;
-  return answer === undefined
-    ? []
-    : [
-        `${operation.node} had passed ${whose(operation)} of ${at(operation.invokeTime)} on to the leader, ${answer.node}: the answer is what ${answer.node} said at ${at(answer.time)}.`,
-      ];
+/** Whose answer about a lease the last one of the proof was, if a follower had passed it on. */
+export function tellPassedOn({ run, witness }: Told): Deed[] {
+  const last = witness.at(-1);
+  const answer = last?.type === "ok" && LEASED.has(last.f) ? renewedBy(run, last) : undefined;
+  if (last === undefined || answer === undefined) return [];
+  const { node, time } = answer;
+  const sentence = `${last.node} passed ${whose(last)} of ${at(last.invokeTime)} on to the leader, ${node}: the answer is what ${node} said at ${at(time)}.`;
+  return [{ time, sentence }];
 }
 
 /** That a leader renewed a lease at once, and missed what had been confirmed meanwhile; or that it missed nothing. */

@@ -54,7 +54,7 @@ const rules: { readonly [name: string]: Rule } = {
   "leader-completeness": {
     demands: "a new leader must have every entry that was committed before",
     otherwise:
-      "It makes the others drop what it lacks, though clients may have been told that it was written.",
+      "A leader that lacks one makes the others drop it, though clients may have been told that it was written.",
   },
   "state-machine-safety": {
     demands: "no two nodes may apply different entries at the same position",

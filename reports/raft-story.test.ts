@@ -89,7 +89,7 @@ describe("the moment in which a rule of raft broke", () => {
     const matching = (...later: ClusterEvent[]) =>
       told([...begun, ...later], [4, "n2", 2], { name: "log-matching" });
     expect(matching(event(3, "n1", "restored"))).toContain(
-      "n2 had just been started again, and read back what the loss of its power at 1.000 s had left of its log.",
+      "n2 had been started again at 2.000 s, and had now read back what the loss of its power at 1.000 s had left of its log.",
     );
     expect(matching(event(3, "n2", "restored"))).not.toContain("read back");
   });
@@ -221,7 +221,7 @@ describe("the moment in which a rule of raft broke", () => {
     const safety = { name: "state-machine-safety", written: 3, committed: 2 };
     const other = event(3, "n3", "become-leader", { term: 3 });
     expect(told([leads, other], [5, "n3", 3], safety)).toContain(
-      "n3 had written the entry of term 3, as the leader of that term. The other one is of n1, leader of term 2 since 2.000 s.",
+      "n3 had written the entry of term 3, as the leader of that term. What was committed there before is of n1, leader of term 2 since 2.000 s.",
     );
     const done = event(4, "n2", "carried-out", { index: 9, term: 2 });
     expect(told([leads, other, done], [5, "n3", 3, 9], safety)).toContain(
@@ -370,16 +370,11 @@ describe("the reasons for a broken rule that is not the headline", () => {
 
 it("tells that a commit position fell back with a log that was cut below it", () => {
   const fell = (index: number) =>
-    told(
-      [
-        event(1, "n3", "carried-out", { index }),
-        event(2, "n3", "log-truncated", { term: 2, from: 8, previousLast: 8 }),
-      ],
-      [3, "n3", 2, 7],
-      { name: "monotone-state" },
-    );
-  expect(fell(8)).toMatch(/carried out entry 8 at 1\.000 s, .* cut it off at 2\.000 s\. .* fell back/);
-  expect(fell(7)).not.toContain("fell back");
+    told([event(2, "n3", "log-truncated", { term: 2, from: index, previousLast: 9 })], [3, "n3", 2, 7], {
+      name: "monotone-state",
+    });
+  expect(fell(8)).toMatch(/entry 8 is committed .* the cut of 2\.000 s .* fell back to entry 7/);
+  expect(fell(9)).not.toContain("fell back");
 });
 
 it("tells of a vote that was gone with a change of role, but not of one that was given anew", () => {
@@ -400,4 +395,28 @@ it("tells that a deposed leader had not heard of its successor, unless it had", 
     ]);
   expect(heard(4)).toContain("still held up");
   expect(heard(2.5)).not.toContain("still held up");
+});
+
+it("tells of a candidate that gave its log for newer than it was", () => {
+  const claimed = (lastTerm: number) => {
+    const trace = [
+      event(1, "n1", "entry-made", { index: 8, term: 2 }),
+      event(1, "n1", "entries-appended", { entries: [0] }),
+      event(2, "n1", "vote-sent", { term: 3, lastIndex: 8, lastTerm }),
+    ];
+    return told(trace, [3, "n1", 3, 9], { name: "leader-completeness" });
+  };
+  expect(claimed(3)).toContain("entry 8 of term 3; but that entry is of term 2");
+  expect(claimed(2)).not.toContain("asked for votes");
+});
+
+it("tells of a read that no majority had confirmed since it came", () => {
+  const confirmed = (sent: number) =>
+    told([event(1, "n1", "become-leader", { term: 2 })], [3, "n1", 2], { name: "read-linearizable" }, [
+      message("clients", "n1", "range", 2, 2.5),
+      message("n2", "n1", "alive, term 2", sent, 3),
+      { ...message("n1", "clients", "range: revision 1", 3, 4), asked: 2e9 },
+    ]);
+  expect(confirmed(2.4)).toContain("nobody had confirmed that it leads");
+  expect(confirmed(2.6)).not.toContain("no majority");
 });

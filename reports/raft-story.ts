@@ -4,13 +4,15 @@ import { type Fields, fields, strings } from "../src/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
 import { answered, arrival, confirmations, entries, isOfTerm, memberName, votersOf } from "./breaches.ts";
+import { tellLastHeard } from "./circumstances.ts";
 import { hasCommitted, tellLease } from "./client-story.ts";
-import { copyOf, tellForgottenVote, tellUnreadable, tellUnsynced } from "./disk-story.ts";
+import { CRASH, tellUnread } from "./crash-story.ts";
+import { copyOf, tellForgottenVote, tellStored, tellUnreadable, tellUnsynced } from "./disk-story.ts";
 import { lostBy } from "./fault-words.ts";
 import { tellWhyBehind } from "./lag-story.ts";
 import { ENDS, type Reign } from "./leadership.ts";
 import { logEntries } from "./logs.ts";
-import { tellTwins } from "./replication-story.ts";
+import { tellTwins, tellUsurper } from "./replication-story.ts";
 import type { Scene } from "./scene.ts";
 import { tellState } from "./state-story.ts";
 import { at, counted, lasting, listed } from "./wording.ts";
@@ -145,14 +147,22 @@ function reasons(
       : []),
     ...(name === "log-terms-monotone" ? returned(run, moment) : []),
     ...(name === "durable-survives-restart"
-      ? [...promised(run, moment), ...(unreadable.length > 0 ? unreadable : outages(run, moment))]
+      ? [
+          ...promised(run, moment),
+          ...(unreadable.length > 0 ? unreadable : [...tellStored(run, node, time), ...outages(run, moment)]),
+        ]
       : []),
-    ...(name === "leader-completeness" ? tellLoss(run, moment) : []),
+    ...(name === "leader-completeness" ? [...tellLoss(run, moment), ...falseClaim(run, moment)] : []),
+    ...(name === CRASH ? crashed(run, moment) : []),
     ...(name === "state-machine-safety" ? unconfirmed(run, moment) : []),
     ...(name === "vote-up-to-date" ? elected(run, scene, moment) : []),
     ...(STATES.has(name) ? tellState(run, moment, about) : []),
     ...(name === "read-linearizable"
-      ? [...unasked(run, moment), ...beforeOwnCommit(run, scene, moment)]
+      ? [
+          ...unasked(run, moment),
+          ...confirmedByFew(run, scene, moment),
+          ...beforeOwnCommit(run, scene, moment),
+        ]
       : []),
     ...(name.endsWith("-survives-restart") || STATES.has(name) ? [] : newerLeader(run, scene, moment)),
     ...(name === "read-linearizable" && about === "" ? harmless(run, moment) : []),
@@ -161,6 +171,9 @@ function reasons(
       : []),
     ...(ELECTIONS.has(name) ? voters(run, scene, moment) : []),
     ...author(run, scene, moment, name),
+    ...(name === "state-machine-safety"
+      ? tellUsurper(logEntries(run, time), node, moment.index, moment.written)
+      : []),
     ...(COMMITS.has(name) ? [...holders(run, scene, moment), ...change(run, moment)] : []),
     ...(name === "commit-own-term" ? tooEarly(run, moment) : []),
   ];
@@ -195,18 +208,11 @@ function where(
 }
 
 /** That a node had cut off its log what it knew to be committed, and has not got that back. */
-function belowCommit({ trace }: Seen, { node, time }: Moment): string[] | undefined {
-  const own = trace.filter((event) => event.node === node && event.time <= time);
-  const cut = own.findLast(({ kind }) => kind === "log-truncated");
-  if (cut === undefined) return undefined;
-  const index = Number(cut.detail.previousLast);
-  const done = own.find(
-    ({ kind, detail }) => kind === "carried-out" && Number(detail.index) >= Number(cut.detail.from),
-  );
-  if (done === undefined || done.time > cut.time) return undefined;
-  if (Number(copyOf({ trace }, node, index, time)?.written) >= cut.time) return undefined;
+function belowCommit(run: Seen, { node, time, index }: Moment): string[] | undefined {
+  const cut = cutOf(run, { node, time, index: index + 1 });
+  if (cut === undefined || Number(copyOf(run, node, index + 1, time)?.written) > cut.time) return undefined;
   return [
-    `${node} had carried out entry ${String(done.detail.index)} at ${at(done.time)}, so it knew that to be committed when it cut it off at ${at(cut.time)}. A node takes no more for committed than its log holds: when it was next told how far the log is committed, its own position fell back to the end of what was left.`,
+    `${node} had learnt from its leader that entry ${index + 1} is committed while it still had that; the cut of ${at(cut.time)} took it away, and nothing had brought it back. A node takes no more for committed than its log holds: when it was now told how far the log is committed, its own position fell back to entry ${index}.`,
   ];
 }
 
@@ -273,7 +279,7 @@ function reread({ trace }: Seen, { time, node, index }: Moment): string[] {
       ? `. It had begun to write entry ${index} at ${at(copy.written)}, and not finished: of such an entry only a part may be on the disk. That is what its checksum is for: it has to be found damaged and dropped, but ${node} kept it`
       : "";
   return [
-    `${node} had just been started again, and read back what the loss of its power at ${at(end.time)} had left of its log${half}.`,
+    `${node} had been started again at ${at(start.time)}, and had now read back what the loss of its power at ${at(end.time)} had left of its log${half}.`,
   ];
 }
 
@@ -344,6 +350,61 @@ function tellLoss(run: Pick<Seen, "trace">, moment: Moment): string[] {
     : [`${cut.node} had had an entry ${moment.index}, and cut it off its log at ${at(cut.time)}.`];
 }
 
+/** That a candidate gave another end of its log than the one that it had written. */
+function falseClaim({ trace }: Pick<Seen, "trace">, { node, term }: Moment): string[] {
+  const claim = trace.find(
+    (event) =>
+      event.kind === "vote-sent" &&
+      event.node === node &&
+      event.detail.term === term &&
+      "lastIndex" in event.detail,
+  );
+  if (claim === undefined) return [];
+  const { lastIndex, lastTerm } = claim.detail;
+  const had = logEntries({ trace }, claim.time).filter(
+    ({ index, copies }) => index === lastIndex && copies.has(node),
+  );
+  const last = had.at(-1);
+  return last === undefined || had.some((entry) => entry.term === lastTerm)
+    ? []
+    : [
+        `When ${node} asked for votes, at ${at(claim.time)}, it said that its log ends with entry ${last.index} of term ${String(lastTerm)}; but that entry is of term ${last.term}. Voters go by what a candidate says.`,
+      ];
+}
+
+/** What a node was at when it crashed. */
+function crashed(run: Seen, moment: Moment): string[] {
+  const unread = tellUnread(run, moment);
+  return unread.length > 0 ? unread : tellLastHeard(run, moment.node, moment.time);
+}
+
+/** That a leader took a read for confirmed when too few had answered it since that had come. */
+function confirmedByFew(
+  { messages, plan }: Watched,
+  { nodes, reigns }: Stage,
+  { node, term, time }: Moment,
+): string[] {
+  const own = messages.filter(({ to, arrived }) => to === node && arrived !== null && arrived <= time);
+  const answer = messages.find(
+    ({ from, sent, what }) => from === node && sent === time && what.startsWith("range: "),
+  );
+  const came = own.find(({ sent, what }) => what === "range" && sent === answer?.asked)?.arrived ?? time;
+  const isLeader = reigns.some((reign) => reign.node === node && reign.term === term);
+  if (came === time || !isLeader || plan.raftkv.readMode !== "safe" || plan.faults.includes("membership"))
+    return [];
+  const heard = answered(
+    own.filter(({ sent }) => sent >= came),
+    { node, term },
+    "alive",
+    time,
+  );
+  return 2 * (heard.length + 1) > nodes.length
+    ? []
+    : [
+        `Since the read had reached ${node}, at ${at(came)}, ${heard.length === 0 ? "nobody" : `only ${listed(heard)}`} had confirmed that it leads: with itself, that is no majority of ${nodes.length}. What others had confirmed earlier must not count.`,
+      ];
+}
+
 /** An entry that a node had had, and cut off its log since without writing it anew. */
 function recut(run: Seen, moment: Moment): string[] | undefined {
   const { node, index, time } = moment;
@@ -406,7 +467,7 @@ function ownBefore(
   const reign = reigns.find(({ term }) => term === last?.detail.of);
   return reign === undefined
     ? ""
-    : ` Its own entry ${index - 1} had been written by ${reign.node === node ? "itself" : reign.node} as leader of term ${reign.term}, and a later leader had put another in its place.`;
+    : ` Its own entry ${index - 1} had been written by ${reign.node === node ? "itself" : reign.node} as leader of term ${reign.term}, and a later leader had put another in that place on other nodes.`;
 }
 
 /** A follower that took its own entry for committed on the word of a leader that had never compared it with its own. */
@@ -537,7 +598,9 @@ function rival(
   );
   const by = [...new Set(done.map(({ node }) => node))].sort();
   const fate = by.length === 0 ? "" : `; ${listed(by)} had carried it out by then`;
-  return [`The other one is of ${reign.node}, leader of term ${term} since ${at(reign.from)}${fate}.`];
+  return [
+    `What was committed there before is of ${reign.node}, leader of term ${term} since ${at(reign.from)}${fate}.`,
+  ];
 }
 
 /** Who wrote what a node committed, if that is of another term than the one it is in. */

@@ -187,3 +187,11 @@ describe("a leader that refused proposals", () => {
     });
   });
 });
+
+it("tells of a snapshot that was lost, unless the leader went on after it", () => {
+  const lost = message("n1", "n2", "snapshot frame", 12, true);
+  expect(told([leads], [lost, ...followers])).toContain("at 12.000 s did not arrive whole");
+  expect(told([leads], [lost, message("n1", "n2", "snapshot frame", 13), ...followers])).not.toContain(
+    "whole",
+  );
+});

@@ -122,7 +122,7 @@ function whoLed(
   ];
 }
 
-/** Why a follower gets no further: it lacks what it has confirmed, or the leader has as many appends under way as it may. */
+/** Why a follower gets no further: it lacks what it has confirmed, a snapshot was lost, or the leader has as many appends under way as it may. */
 function stuck(
   { messages, plan }: Pick<FinishedRun, "messages" | "plan">,
   { node: leader, term }: Reign,
@@ -138,6 +138,13 @@ function stuck(
   if (refusals.some(({ sent }) => sent > until - SILENT))
     return [
       `${follower} had confirmed entry ${known} to ${leader}, but did not have it any more: ${counted(refusals.length, "time")}, to the end, it refused what was to follow on from there. A leader never sends again what a follower has confirmed.`,
+    ];
+  const last = messages.findLast(
+    ({ from, to, what }) => from === leader && to === follower && /^(append|snapshot) /.test(what),
+  );
+  if (last?.what.startsWith("snapshot") && last.arrived === null && last.sent < until - SILENT)
+    return [
+      `A snapshot that ${leader} sent to ${follower} at ${at(last.sent)} did not arrive whole, and it never sent a snapshot or an entry there again: what fails has to be tried again.`,
     ];
   const appends = messages.filter(
     ({ from, to, what }) =>

@@ -3,7 +3,7 @@ import type { ClusterEvent } from "../src/cluster.ts";
 import { parseHistory } from "../src/history/notation.ts";
 import { reigns } from "./leadership.ts";
 import { logEntries } from "./logs.ts";
-import { tellReplication, tellTwins } from "./replication-story.ts";
+import { tellReplication, tellStall, tellTwins, tellUsurper } from "./replication-story.ts";
 import { event } from "./testdata/trace.ts";
 
 const has = (node: string, number: number) => event(2.5, node, "entries-appended", { entries: [number] });
@@ -26,7 +26,7 @@ function told(type: string, ...more: ClusterEvent[]): string | undefined {
   ).client;
   const run = { trace: [...own, ...more], messages: [] };
   const scene = { nodes: ["n1", "n2", "n3"], spans: [], reigns: reigns(run, [], 9e9) };
-  return tellReplication({ scene, log: logEntries(run, 9e9) }, write!)[0]?.sentence;
+  return tellReplication({ run, scene, log: logEntries(run, 9e9) }, write!)[0]?.sentence;
 }
 
 it("tells which of two leaders of a term took a write, whom it counted, and who of these had another", () => {
@@ -52,4 +52,27 @@ it("tells what two entries of one index and term hold", () => {
   const twins = (trace: ClusterEvent[]) => tellTwins(logEntries({ trace }, 9e9), { index: 8, term: 2 });
   expect(twins([...own, ...rival])).toEqual(['As entry 8, n2 had "put of x" and n3 had "empty".']);
   expect(twins(own)).toEqual([]);
+});
+
+it("tells of a long wait for a disk during an operation, and not of a short one", () => {
+  const [read] = parseHistory("2s 1@n1 invoke read(x)\n6s 1@n1 ok read(x) 1").client;
+  const stalls = (seconds: number) => {
+    const trace = [
+      ...own,
+      has("n1", 0),
+      commits(3, "n2", 2),
+      event(seconds, "n1", "entries-synced", { entries: [0] }),
+    ];
+    return tellStall(logEntries({ trace }, 9e9), read!);
+  };
+  expect(stalls(5)[0]?.sentence).toMatch(/^n1 waited .* entry 8 .* from 2\.500 s to 5\.000 s/);
+  expect(stalls(3.1)).toEqual([]);
+});
+
+it("tells whom a leader counted for an entry that was another there, and of one that had been cut off", () => {
+  const usurped = (...more: ClusterEvent[]) =>
+    tellUsurper(logEntries({ trace: [...own, ...rival, ...more] }, 9e9), "n2", 8, 2).join();
+  expect(usurped(has("n1", 1), commits(3, "n2", 2))).toContain("n2 counted n1 towards a majority");
+  expect(usurped(has("n1", 0), commits(3, "n2", 2))).toBe("");
+  expect(usurped(event(3, "n2", "log-truncated", { from: 8 }))).toContain("off its log at 3.000 s");
 });

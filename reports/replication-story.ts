@@ -1,11 +1,21 @@
 /** How a write came to be committed where that is not a matter of course, and what two logs held where they differ. */
 import type { Operation } from "../src/history/history.ts";
-import { isFor, type LogEntry, stepOf } from "./logs.ts";
+import type { Nanos, NodeId } from "../src/history/op.ts";
+import { ENDS } from "./leadership.ts";
+import { counting, isFor, type LogEntry, stepOf } from "./logs.ts";
 import type { Deed, Told } from "./scene.ts";
 import { at, capital, listed, whose } from "./wording.ts";
 
+type Traced = Pick<Told["run"], "trace">;
+
+/** An fsync that takes longer holds up more than the requests of that moment. */
+const STALL: Nanos = 400e6;
+
 /** Of a write in a term that had several leaders, and of one that was reported as failed. */
-export function tellReplication({ scene, log }: Pick<Told, "scene" | "log">, operation: Operation): Deed[] {
+export function tellReplication(
+  { run, scene, log }: Pick<Told, "scene" | "log"> & { readonly run: Traced },
+  operation: Operation,
+): Deed[] {
   const entry = log.find((each) => each.commit !== undefined && isFor(each, operation));
   if (entry?.commit === undefined) return [];
   const { index, term, author, made, commit } = entry;
@@ -16,12 +26,12 @@ export function tellReplication({ scene, log }: Pick<Told, "scene" | "log">, ope
   const became = `At ${at(made)} ${whose(operation)} became entry ${index} in the log of ${author}, leader of term ${term}${passed}.`;
   const committed =
     commit.term === term
-      ? `${author} committed it at ${at(commit.time)}, taking ${listed(commit.holders)} to have it.`
+      ? `${author} committed it at ${at(commit.time)}, ${counting(commit)}.`
       : `It was not committed in that term, but ${commit.leader} had it when it came to lead term ${commit.term}, and committed it at ${at(commit.time)}.`;
   return [
     {
       time: made,
-      sentence: [became, committed, ...mistaken(log, entry), ...unheard(entry, operation)].join(" "),
+      sentence: [became, committed, ...mistaken(log, entry), ...unheard(run, entry, operation)].join(" "),
     },
   ];
 }
@@ -41,12 +51,59 @@ function mistaken(log: readonly LogEntry[], { index, term, copies, commit }: Log
 }
 
 /** Why the client of a write that was committed got no answer. */
-function unheard(entry: LogEntry, { type, node = "", completeTime }: Operation): string[] {
+function unheard({ trace }: Traced, entry: LogEntry, operation: Operation): string[] {
+  const { type, node = "", invokeTime, completeTime } = operation;
   const done = stepOf(entry, node, "carried out") ?? stepOf(entry, node, "refused");
-  return type !== "fail" || Number(done?.time) <= completeTime
+  const end = trace.find(
+    (event) =>
+      ENDS.has(event.kind) && event.node === node && event.time > invokeTime && event.time <= completeTime,
+  );
+  if (type !== "fail" || Number(done?.time) <= (end?.time ?? completeTime)) return [];
+  const when =
+    end === undefined
+      ? `${at(completeTime)}, when the operation ended`
+      : `${at(end.time)}, when it went down`;
+  return [`${capital(node)} answers a write when it has carried it out itself, and had not by ${when}.`];
+}
+
+/** That the node of an operation waited long for its disk meanwhile, with an entry that the others had committed. */
+export function tellStall(
+  log: readonly LogEntry[],
+  { node = "", invokeTime, completeTime }: Operation,
+): Deed[] {
+  for (const entry of log) {
+    const [appended, durable] = entry.copies.get(node) ?? [];
+    if (entry.commit === undefined || appended === undefined || durable?.did !== "durable") continue;
+    const since = Math.max(appended.time, entry.commit.time, invokeTime);
+    if (Math.min(durable.time, completeTime) - since < STALL) continue;
+    const sentence = `${node} waited for its disk with entry ${entry.index} ("${entry.what}") from ${at(appended.time)} to ${at(durable.time)}, though that was committed at ${at(entry.commit.time)}. So long it carried out nothing from there on, and whatever needs it to be up to date had to wait: reads, the queue of a lock, and on a leader keepalives.`;
+    return [{ time: appended.time, sentence }];
+  }
+  return [];
+}
+
+/** Of an entry that a node committed in the place of another: whom it counted wrongly, or that it had cut it off before. */
+export function tellUsurper(
+  log: readonly LogEntry[],
+  node: NodeId,
+  index: number,
+  term: number | undefined,
+): string[] {
+  const entry = log.find((each) => each.index === index && each.term === term && each.copies.has(node));
+  if (entry === undefined) return [];
+  const { commit, copies } = entry;
+  const last = copies.get(node)?.findLast(({ did }) => did === "cut off" || did === "appended");
+  if (last?.did === "cut off")
+    return [
+      `${node} had cut its entry ${index} of term ${term} off its log at ${at(last.time)}, yet that was what it found there now.`,
+    ];
+  const others = (commit?.leader === node ? commit.holders : []).filter(
+    (holder) => !copies.has(holder) && log.some((other) => other.index === index && other.copies.has(holder)),
+  );
+  return others.length === 0
     ? []
     : [
-        `${capital(node)} answers a write when it has carried it out itself, and had not by ${at(completeTime)}, when the operation ended.`,
+        `${node} counted ${listed(others)} towards a majority for its own entry ${index}; but the entry ${index} there was the other one.`,
       ];
 }
 

@@ -74,7 +74,7 @@ function tellRefusal({ run, witness, placeOf, exchanges }: Told, act: Operation)
   const before =
     earlier.length === 0
       ? ""
-      : ` They had been looked up before, for ${listed(earlier.slice(-2).map((op) => `${whose(op)} of ${at(op.invokeTime)}`))}${earlier.some((op) => op.node !== node) ? " (for a write, every node does so when it carries it out)" : ""}.`;
+      : ` It is as if they had been kept since they were looked up before, for ${listed(earlier.slice(-2).map((op) => `${whose(op)} of ${at(op.invokeTime)}`))}${earlier.some((op) => op.node !== node) ? " (for a write, every node does so when it carries it out)" : ""}.`;
   return [
     `When ${node} refused it, it had carried out ${whose(grant)}, entry ${entry}, already, so it was not behind; yet its refusal fits the rights that ${String(fields(act.input).user)} had before that.${before}`,
   ];

@@ -30,7 +30,8 @@ const FUNCTIONS: { readonly [name: string]: string } = {
     "A follower passes a keepalive on to the leader; a ttl of 0 says that there is no such lease. What a client is promised counts from when it asked.",
   "watch watch":
     "One watch operation may open several watches over one connection. A range of keys does not include its end. A bookmark is a progress notification.",
-  "lease read": "A read lists all keys, each with its lease.",
+  "lease read":
+    'A read lists all keys, each with its lease; it is "settled" if it comes after a time without faults.',
   "lock acquire":
     'An acquire is granted a lease, keeps it alive, and asks for the lock with it. Its place in the queue is a key on that lease; its token (fence) is the revision that created the key, or 0 if the client did not find the key afterwards; "renewed" counts nanoseconds from its call to the last renewal. Of what is left of a lease, a margin for clocks is taken off.',
   "election campaign":
@@ -40,6 +41,8 @@ const FUNCTIONS: { readonly [name: string]: string } = {
     "An observe asks for the candidates' keys, sorted by their creation, and takes the first.",
   "append txn":
     "A txn here reads lists (r), reads ranges of them, and appends to them, all in one txn of the store (if it appends, after a first request that fetches those lists); in its answer, the last number of a step is a revision.",
+  "bank transfer":
+    "A transfer reads two accounts, and then writes both: it has failed for good if the read has.",
   "bank read":
     "The accounts are opened before the first operation, by one txn that puts them all on the condition that none exists.",
 };
@@ -51,7 +54,10 @@ export function tellSetting(
   entries: readonly Pick<LogEntry, "request">[],
 ): string[] {
   const functions = new Set(operations.flatMap(({ f }) => FUNCTIONS[`${plan.workload} ${f}`] ?? []));
-  const clients = ["A process is a client, and speaks to one node only.", ...functions].join(" ");
+  const clients = [
+    "A process is a client, and speaks to one node only. The times of operations are the client's: an answer had left its node a little earlier.",
+    ...functions,
+  ].join(" ");
   const settings = plan.place === "simulated" ? unusual(plan) : [];
   const isCut =
     faultSpans(history).some(({ cut }) => cut.length > 0) || trace.some(({ kind }) => kind === "fault-cut");
@@ -80,7 +86,7 @@ const percent = (share: number): string => `${Number((100 * share).toPrecision(3
 /** Settings that decide what can happen at all, in words. */
 const SETTINGS: readonly ((plan: Plan) => string)[] = [
   ({ raftkv }) =>
-    `members speak over ${raftkv.peerTransport === "datagram" ? "datagrams (which may overtake each other, and are not sent again if lost)" : "streams"}`,
+    `members speak over ${raftkv.peerTransport === "datagram" ? "datagrams (which may overtake each other or arrive twice, and are not sent again if lost)" : "streams"}`,
   ({ network }) => `a message takes about ${network.latencyMs} ms`,
   ({ network }) => `the network loses ${percent(network.loss)} of all packets`,
   ({ network, raftkv }) =>

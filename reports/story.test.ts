@@ -115,11 +115,11 @@ describe("the story of a stale read from a deposed leader", () => {
       made(staleRead, restarted, [invalid("linearizable", anomaly("stale read", [2, 3, 4, 5]))]),
     );
     expect(told(after, "What the nodes believed")).toBe(
-      "When n2 answered process 0's write at 5.000 s, it was in term 1, whose leader, n1, had gone down. When n1 answered process 1's read at 6.000 s, it had been started again at 5.500 s, and had not heard from a leader yet.",
+      "When n2 answered process 0's write at 5.000 s, it was in term 1, whose leader, n1, had lost its office by going down. When n1 answered process 1's read at 6.000 s, it had been started again at 5.500 s, and had not heard from a leader yet.",
     );
   });
 
-  it("says of a node that was started again after its leader had gone down that it knew no new one", () => {
+  it("says of a node that was started again after its leader had lost its office by going down that it knew no new one", () => {
     const restarted = "0 n1 leader 1\n0 n2 follower 1\n4.5 n1 process-ended\n4.5 n2 process-started";
     const after = story(made(staleRead, restarted, [invalid("linearizable", anomaly("stale read", [2, 3]))]));
     expect(told(after, "What the nodes believed")).toBe(
@@ -391,7 +391,7 @@ describe("the story says only what the data shows", () => {
       expired("7215682657695632800", "n1"),
     ];
     expect(told(story({ ...run, trace }), "How it came to that")).toBe(
-      "At 5.500 s n2, leader of term 2 since 5.400 s, found the lease due and began to end it. At 5.500 s n1, which had led term 1 until 5.400 s, found the lease due and asked for its end, though it did not lead. It went by a count of its own, but only the leader's is valid: a new leader counts afresh, and renewals are known to it alone.",
+      "At 5.500 s n2, leader of term 2 since 5.400 s, found the lease due and began to end it. At 5.500 s n1, which had taken itself for the leader of term 1 until 5.400 s, found the lease due and asked for its end, though it did not lead. It went by a count of its own, but only the leader's is valid: a new leader counts afresh, and renewals are known to it alone.",
     );
   });
 
@@ -551,7 +551,7 @@ describe("the story says only what the data shows", () => {
     const found = story(made(calm, "", [...verdicts, truth, lists]));
     expect(told(found, "How it came to that")).toBe("Applied twice it is.");
     expect(told(found, "What else was found")).toBe(
-      "The list-append checker also found: wrong count and G1a (a transaction saw a write of one that had failed).",
+      "The list-append checker also found: wrong count (an answer counted other keys than there were) and G1a (a transaction saw a write of one that had failed).",
     );
   });
 

@@ -15,9 +15,10 @@ import { tellCauses } from "./cause-story.ts";
 import { type Certificate, certify } from "./certificate.ts";
 import { tellMixup } from "./client-story.ts";
 import { tellContrasts } from "./contrast-story.ts";
+import { crashVerdicts } from "./crash-story.ts";
 import { askedFor, Exchanges } from "./exchanges.ts";
 import { tellFaults } from "./fault-story.ts";
-import { gravity, promise } from "./glossary.ts";
+import { gravity, meaning, promise } from "./glossary.ts";
 import { demandedOf, findingOf, headline } from "./headline.ts";
 import { Journeys, type Place, placeInLog } from "./journeys.ts";
 import { Beliefs } from "./leadership.ts";
@@ -29,7 +30,6 @@ import { tellMoment } from "./raft-story.ts";
 import { tellRecovery } from "./recovery-story.ts";
 import { momentOf, type Scene, type Told } from "./scene.ts";
 import { tellSetting } from "./setting-story.ts";
-import { transactionAnomaly } from "./transaction-words.ts";
 import { doubt, makerOf, originOf } from "./value-origin.ts";
 import { heardAt } from "./watch-words.ts";
 import { at, capital, counted, dated, lasting, listed, sentence } from "./wording.ts";
@@ -62,9 +62,9 @@ const INSIDE: ReadonlySet<string> = new Set(["raft-invariants", "ground-truth"])
 /** Operations of a run that a reader can take in. */
 const FEW = 16;
 
-/** Undefined if no verdict is invalid or none of them names an anomaly. */
+/** Undefined if no invalid verdict names an anomaly, and no node crashed. */
 export function tellStory(run: FinishedRun, scene: Scene): Story | undefined {
-  const found = strongest(run.result?.verdicts ?? []);
+  const found = strongest(run.result?.verdicts ?? []) ?? strongest(crashVerdicts(run));
   if (found === undefined) return undefined;
   const { anomaly, verdict } = found;
   const witness = provenBy(run, found);
@@ -130,10 +130,10 @@ export function tellStory(run: FinishedRun, scene: Scene): Story | undefined {
   const { causes, effects } = tellCauses(told, rivals, concerned);
   const chapters = [
     { title: witness.length > 0 ? "What clients saw" : "What was seen", sentences: seen },
+    { title: "What was broken at the time", sentences: tellFaults(told) },
     { title: "How it came to that", sentences: [...causes, ...moment.slice(1)] },
     { title: "What came after it", sentences: effects },
     { title: "What it depends on", sentences: tellContrasts(run, proof) },
-    { title: "What was broken at the time", sentences: tellFaults(told) },
     { title: "What the nodes believed", sentences: tellBeliefs(told, rivals) },
     { title: "The promise", sentences: finding === undefined ? thePromise(told) : [finding.promise] },
     { title: "What else was found", sentences: others(told) },
@@ -223,6 +223,9 @@ function whatHappened(
 ): string[] {
   const when = anomaly.time === undefined ? "" : `at ${at(anomaly.time)}, `;
   const sentences = [
+    ...(anomaly.guarantee.startsWith("election")
+      ? ["This is about an election among clients, whose terms are not those of raft."]
+      : []),
     sentence(`${when}${dated(anomaly.explanation, run.history.events)}`),
     ...(origin === "" ? [] : [origin]),
     ...(witness.some((operation) => tellMixup(run, { exchanges, journeys }, operation).length > 0)
@@ -271,9 +274,8 @@ function others({ run, anomaly }: Told): string[] {
     for (const other of verdict.anomalies)
       if (other.name !== anomaly.name && !found.has(other.name)) found.set(other.name, other);
     if (found.size === 0 || INSIDE.has(verdict.checker)) continue;
-    // Whoever has not read the papers on transactions knows none of their names.
     const names = [...found.keys()].map((name) => {
-      const what = transactionAnomaly(name);
+      const what = meaning(name)?.what;
       return what === undefined ? name : `${name} (${what})`;
     });
     sentences.push(`The ${verdict.checker} checker also found: ${listed(names)}.`);

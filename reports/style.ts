@@ -86,7 +86,8 @@ th,td{text-align:left;vertical-align:top;padding:.35rem .6rem .35rem 0;border-bo
 th{font-weight:600;color:var(--muted);font-size:.82rem}
 td.num,th.num{text-align:right;white-space:nowrap;font-variant-numeric:tabular-nums}
 td.value{overflow-wrap:anywhere;min-width:10rem;max-width:24rem}
-td.steps{white-space:nowrap;font-size:.82rem;font-variant-numeric:tabular-nums}
+#logs{font-size:.82rem;font-variant-numeric:tabular-nums}
+#logs div{padding-left:1em;text-indent:-1em}
 .swatch{display:inline-block;width:.8em;height:.8em;border-radius:2px;margin-right:.35em;vertical-align:-.05em}
 .legend{display:flex;flex-wrap:wrap;gap:.2rem 1rem;font-size:.85rem;color:var(--muted);margin:.3rem 0}
 figure{margin:1.1rem 0 0}

@@ -26,8 +26,11 @@ it("says who made a revision that nobody had been told of", () => {
     "A timeout does not tell whether a write takes effect: this one did.",
   ]);
   expect(told({ revision: 3, process: 0, asked: 5e9 })).toEqual([
-    expect.stringMatching(/^Revision 3 was made by entry 9, which is that very write: /),
+    expect.stringMatching(/^Revision 3 was made by entry 9, which is that very write: .* changed nothing/),
   ]);
+  expect(told({ revision: 3, process: 0, asked: 5e9, changed: "deleted y" })[0]).toContain(
+    "write: it deleted y",
+  );
   expect(told({ revision: 3 })).toEqual(["Revision 3 was made by entry 9."]);
   expect(told({ ...failed, revision: 4 })).toEqual([]);
   expect(told(failed, "stale read")).toEqual([]);

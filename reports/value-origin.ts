@@ -53,13 +53,13 @@ export function makerOf(
   // The first with a revision made it: what changes nothing leaves it as it is.
   const made = trace.find(({ kind, detail }) => kind === "carried-out" && detail.revision === missing);
   if (name !== "revision without a write" || made === undefined) return [];
-  const { index, process } = made.detail;
+  const { index, process, changed } = made.detail;
   const operation = history.client.find(
     (op) => op.process === process && journeys.entriesOf(op).some((entry) => entry.index === index),
   );
   if (operation !== undefined && operation === witness.at(-1))
     return [
-      `Revision ${missing} was made by entry ${String(index)}, which is that very ${operation.f}: it took a revision for itself, though it changed nothing.`,
+      `Revision ${missing} was made by entry ${String(index)}, which is that very ${operation.f}: ${changed === undefined ? "it took a revision for itself, though it changed nothing" : `it ${String(changed)}, which it should have left as it was`}.`,
     ];
   if (operation === undefined) return [`Revision ${missing} was made by entry ${String(index)}.`];
   const fate = operation.type === "fail" ? `, which had been reported as failed ("${operation.error}")` : "";

@@ -191,6 +191,20 @@ describe("how a change came to a watch that was told wrongly of it", () => {
     expect(tell({ messages: [sent(3), sent(5)] })).toBe("");
   });
 
+  it("in pieces, if its node sent these in one moment", () => {
+    const piece = {
+      from: "n1",
+      to: "clients",
+      process: 1,
+      what: "watch: events of revision 4",
+      sent: 2e9,
+      arrived: 3e9,
+    };
+    const name = "revision split over responses";
+    expect(tell({ name, messages: [piece, piece] })).toContain("itself had sent revision 4 in several");
+    expect(tell({ name, messages: [piece] })).toBe("");
+  });
+
   it("not at all, if it was deleted at the revision at which somebody had compacted", () => {
     const { client } = parseHistory(`
       500ms 2@n1 invoke compact {"revision":4}

@@ -139,7 +139,7 @@ export function snapshotBefore(
       `It had been told so at ${at(before?.time ?? 0)} already. In between, at ${at(snapshot.time)}, ${snapshot.node} had installed a snapshot: after that, a watch catches up from the store's history. ${REPLAYED}.`,
     ];
   return [
-    `${since}${snapshot.node} had installed a snapshot, at ${at(snapshot.time)}${brought}: changes that reach a node inside a snapshot are not carried out one by one there, so its watches have to catch up with them from the store's history.`,
+    `${since}${snapshot.node} had installed a snapshot, at ${at(snapshot.time)}${brought}: changes that reach a node inside a snapshot are not carried out one by one there, so its watches have to catch up with them from the store's history. This one went on without doing so.`,
   ];
 }
 
@@ -221,7 +221,7 @@ export function tellCatchUp(
   if (paused !== undefined)
     found.push({
       time: paused.time,
-      sentence: `At ${at(paused.time)} ${node} took this client for slow and held back its events, since too many responses were still on their way there (to any of its watches, bookmarks too); later the watch had to catch up from the store's history${anomaly.explanation.includes("never got") && isSkipped ? "" : (AFTER_A_PAUSE[anomaly.name] ?? "")}.`,
+      sentence: `At ${at(paused.time)} ${node} took this client for slow and held back its events from then on, since too many responses were still on their way there (to any of its watches, bookmarks too); later the watch had to catch up from the store's history${anomaly.explanation.includes("never got") && isSkipped ? "" : (AFTER_A_PAUSE[anomaly.name] ?? "")}.`,
     });
   const bookmark = messages.find(
     ({ process: to, what, sent }) =>
@@ -249,7 +249,7 @@ export function tellCatchUp(
       time: times[1] ?? 0,
       sentence: `${node} had sent this change to the watch ${times.length} times, at ${listed(times.map(at))}: the network made no copy.`,
     });
-  if (anomaly.name === "non-atomic watch" && sent.length > 1 && times.length === 1)
+  if (anomaly.name === "revision split over responses" && sent.length > 1 && times.length === 1)
     found.push({
       time: times[0] ?? 0,
       sentence: `${node} itself had sent revision ${revision} in several responses, all at ${at(times[0] ?? 0)}: neither the network nor the client had split it.`,

@@ -19,6 +19,8 @@ export interface NodeEnd {
   readonly node: string;
   readonly kind: "crash" | "exit";
   readonly reason: string;
+  /** Of a simulated crash: the innermost functions that were running, the one that threw first. */
+  readonly functions?: readonly string[];
 }
 
 /** A message between two hosts, for the space-time diagram. Times as in the history. */

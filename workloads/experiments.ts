@@ -41,6 +41,6 @@ function comparisons({ compare: [first] = [] }: EtcdTxn): Experiment[] {
 export const appendExperiments: Experimenter = (calls) => {
   const steps = (calls.at(-1)?.value ?? []) as TransactionSignature["txn"]["in"];
   if (!steps.some(([kind]) => kind === "range")) return [];
-  const change = "with one more txn just before the last, which appends to a key outside of its range";
+  const change = "in which an unrelated key is changed just before the txn that reads the range";
   return [{ change, calls: calls.toSpliced(-1, 0, { f: "txn", value: [["append", "other/0", 0]] }) }];
 };

@@ -332,7 +332,7 @@ export class RaftInvariants {
     for (const { id, disk } of this.#members.values())
       if (disk.holds(node))
         names.push(`${voters.includes(id) || votersOutgoing.includes(id) ? "" : "non-voter "}n${id}`);
-    return names.length === 0 ? "no disk" : `${names.join(", ")} only`;
+    return names.length === 0 ? "no disk" : `${names.join(" and ")} only`;
   }
 
   /** Whom the leader takes to have an entry: those that told it so, or it is mistaken. */
@@ -340,7 +340,7 @@ export class RaftInvariants {
     if (!isLeader) return "";
     const counted = core.status().progress.filter(({ match }) => match >= index);
     const names = counted.map(({ member }) => (member === id ? "itself" : `n${member}`));
-    return `; it counts ${names.join(", ") || "nobody"} as having it`;
+    return `; it counts ${names.join(" and ") || "nobody"} as having it`;
   }
 
   #checkProgress(leader: MemberShadow): void {

@@ -47,7 +47,7 @@ export class LogTree {
         member,
         entry,
         known.by === member
-          ? `is not on n${member} what it had been there`
+          ? `holds something else on n${member} than n${member} had first put there`
           : `differs between n${member} and n${known.by}`,
       );
     return known;

@@ -47,7 +47,9 @@ export class Chronicle {
   sent(node: NodeId, message: Message, nameOf: (member: MemberId) => string): void {
     const isOwn = message.type === "vote";
     const isGiven = message.type === "vote-response" && !message.reject && message.to !== message.from;
-    if (isOwn || isGiven) this.note(node, "vote-sent", { term: message.term, to: nameOf(message.to), isOwn });
+    const claim = isOwn && { lastIndex: message.lastIndex, lastTerm: message.lastTerm };
+    if (isOwn || isGiven)
+      this.note(node, "vote-sent", { term: message.term, to: nameOf(message.to), isOwn, ...claim });
   }
 
   /** A member has taken office; `last` is the last message that had arrived anywhere. Several may do so in one moment. */

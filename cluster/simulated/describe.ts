@@ -121,8 +121,10 @@ function describeCommand(command: Command): string {
       return `delete of ${command.key}${command.rangeEnd ? ` up to ${command.rangeEnd}` : ""}`;
     case "txn": {
       const changes = command.success.filter((step) => step.kind !== "range").map(describeCommand);
-      const condition = command.compare.length === 0 ? "" : "conditional ";
-      return `${condition}txn${changes.length === 0 ? "" : ` (${changes.join(", ")})`}`;
+      const keys = [...new Set(command.compare.map(({ key }) => JSON.stringify(key)))];
+      const condition = keys.length === 0 ? "" : ` with a condition on ${keys.join(", ")}`;
+      const some = changes.length > 3 ? [...changes.slice(0, 2), `${changes.length - 2} more`] : changes;
+      return `txn${some.length === 0 ? "" : ` (${some.join(", ")})`}${condition}`;
     }
     case "compact":
       return `compaction at revision ${command.revision}`;

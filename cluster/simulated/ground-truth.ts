@@ -90,8 +90,8 @@ export class GroundTruth {
   }
 
   /**
-   * Tells `listener` of every entry that a member carries out: what it did, which revision the store came to, and by
-   * which process it had been asked for, and when, if that is known.
+   * Tells `listener` of every entry that a member carries out: what it did, its first change, which revision the store came
+   * to, and by which process it had been asked for, and when, if that is known.
    */
   onCarriedOut(listener: (event: ClusterEvent) => void): void {
     this.#listener = listener;
@@ -208,11 +208,13 @@ export class GroundTruth {
     if (this.#latest === undefined)
       return { ...event, detail: { index, term, did: kind === "config" ? "configuration" : "nothing" } };
     const { command, applied } = this.#latest;
-    const { response, revision } = applied;
+    const { response, revision, events } = applied;
+    const [change] = events;
+    const changed = change && { changed: `${change.type === "put" ? "put" : "deleted"} ${change.kv.key}` };
     const outcome = response.kind === "error" ? { refused: response.message } : result(command, response);
     return {
       ...event,
-      detail: { index, term, revision, did: command.kind, ...outcome, ...this.askerOf(entry) },
+      detail: { index, term, revision, did: command.kind, ...changed, ...outcome, ...this.askerOf(entry) },
     };
   }
 
@@ -292,7 +294,7 @@ function change(sent: KvRequest, command: Command): string {
     const looked = new Set(command.compare.map(({ key }) => key));
     const ignored = sent.compare.filter(({ key }) => !looked.has(key)).map(({ key }) => key);
     if (ignored.length > 0)
-      return `it had a condition on ${ignored.join(" and ")}, and has none on ${ignored.length === 1 ? "it" : "them"} there, so that nothing was compared any more when it was carried out: whether the condition holds was decided before the request had its place in the log`;
+      return `it had a condition on ${ignored.join(" and ")}, and has none on ${ignored.length === 1 ? "it" : "them"} there${looked.size === 0 ? "" : " (only one on another key, which the client had not sent)"}, so that ${ignored.length === 1 ? "that key was" : "these keys were"} not compared any more when it was carried out: whether the condition holds was decided before the request had its place in the log`;
   }
   const held = new Map(Object.entries(command));
   const differing = Object.entries(sent)

@@ -149,7 +149,7 @@ class SimulatedStage implements Stage<KvApi> {
     const ends: NodeEnd[] = [
       ...world.crashes.map(({ node, time, error }) => {
         const reason = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-        return { node, time, kind: "crash", reason } as const;
+        return { node, time, kind: "crash", reason, functions: functionsOf(error) } as const;
       }),
       ...world.exits.map(({ node, time, reason }) => ({ node, time, kind: "exit", reason }) as const),
     ];
@@ -168,4 +168,10 @@ class SimulatedStage implements Stage<KvApi> {
   async close(): Promise<void> {
     this.#world.stop();
   }
+}
+
+/** Names only: paths and lines would make a result differ from one machine to the next. */
+function functionsOf(error: unknown): string[] {
+  const stack = (error instanceof Error && error.stack) || "";
+  return [...stack.matchAll(/^ +at (.+?) \(/gm)].slice(0, 3).map(([, name = ""]) => name);
 }
