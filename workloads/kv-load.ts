@@ -196,9 +196,12 @@ class Draw {
     return this.#random.chance(0.3) ? { previous: true } : {};
   }
 
+  /** At times any that was ever asked for: one that was revoked must be refused. */
   #leased() {
     const { leases } = this.#memory;
-    return leases.length === 0 ? {} : { lease: this.#random.pick(leases) };
+    if (leases.length === 0) return {};
+    const any = String(1 + this.#random.below(this.lease - 1));
+    return { lease: this.#random.chance(0.2) ? any : this.#random.pick(leases) };
   }
 
   /** A read where nothing has been seen yet that an update could start from. */
@@ -224,13 +227,21 @@ class Draw {
     const compare = this.#guard();
     if (compare === undefined) return { success };
     const another = this.#guard();
-    const failure = this.#random.chance(0.5) ? [this.#read()] : [];
+    const failure = this.#otherwise(own);
     return { compare: another === undefined ? [compare] : [compare, another], success, failure };
+  }
+
+  /** Nothing, a read, or a write. */
+  #otherwise([key = ""]: readonly string[]): EtcdOperation[] {
+    const drawn = this.#random.below(5);
+    if (drawn < 4) return drawn < 2 ? [] : [this.#read()];
+    return [{ kind: "put", key, value: String(this.value++) }];
   }
 
   #branch(keys: readonly string[]): EtcdOperation[] {
     const [first = "", ...others] = keys.slice(0, 4);
-    const operations: EtcdOperation[] = [{ kind: "put", key: first, value: String(this.value++) }];
+    const leased = this.#random.chance(0.15) ? this.#leased() : {};
+    const operations: EtcdOperation[] = [{ kind: "put", key: first, value: String(this.value++), ...leased }];
     for (const key of others) {
       const drawn = this.#random.below(10);
       if (drawn < 4) operations.push(this.#read());
@@ -252,15 +263,14 @@ class Draw {
     const seen = [...this.#memory.seen.values()];
     if (seen.length === 0 || this.#random.chance(0.5)) return undefined;
     const { key, modRevision, createRevision = 0, version = 0, value } = this.#random.pick(seen);
+    const operator = this.#random.pick(["=", "!=", "<", ">"] as const);
     return this.#random.pick<EtcdCompare>([
-      { key, target: "mod", operator: "=", operand: modRevision },
-      { key, target: "create", operator: "=", operand: createRevision },
-      { key, target: "version", operator: ">", operand: version },
-      { key, target: "version", operator: "!=", operand: version },
+      { key, target: "mod", operator, operand: modRevision },
+      { key, target: "create", operator, operand: createRevision },
+      { key, target: "version", operator, operand: version },
+      { key, target: "create", operator, operand: 0 },
       { key, target: "lease", operator: "=", operand: "" },
-      ...(value === undefined
-        ? []
-        : [{ key, target: "value", operator: "=", operand: value as string } as const]),
+      ...(value === undefined ? [] : [{ key, target: "value", operator, operand: value as string } as const]),
       { ...ALL_KEYS, target: "mod", operator: "<", operand: modRevision + 1 },
     ]);
   }
