@@ -351,7 +351,7 @@ function changesOfLogs(told: Told): Deed[] {
  * What leaders cut off where a node broke a rule of its log, be it long ago; and snapshots that nodes installed shortly
  * before they answered. That a log is cut to agree with the leader's is nothing unusual.
  */
-function logChanges({ run, verdict, witness, answeredAt, from, until }: Told): FinishedRun["trace"] {
+function logChanges({ run, verdict, witness, answeredAt, placeOf, from, until }: Told): FinishedRun["trace"] {
   const { node, index } = fields(verdict.evidence ?? null);
   const touches = ({ from: first, previousLast }: Fields): boolean =>
     typeof index !== "number" || (Number(first) <= index && index <= Number(previousLast));
@@ -363,7 +363,7 @@ function logChanges({ run, verdict, witness, answeredAt, from, until }: Told): F
           : event.time >= from - SHORTLY && !verdict.anomalies.some(({ name }) => name.startsWith("equal-")))
       : event.kind === "snapshot-restored" &&
         event.time >= from - SHORTLY &&
-        witness.some((op) => op.node === event.node && answeredAt(op) >= event.time);
+        witness.some((op) => (placeOf(op)?.node ?? op.node) === event.node && answeredAt(op) >= event.time);
   return run.trace.filter(
     (event) =>
       (event.kind === "log-truncated" || event.kind === "snapshot-restored") &&

@@ -237,6 +237,19 @@ describe("how a node knew that its answer was up to date", () => {
     for (const other of [at(9), at(8, 2.6)]) expect(other).toEqual([]);
   });
 
+  it("not at all, if it led and took a read index below what it had committed", () => {
+    const given = (index: number) =>
+      told(2.5, {
+        led: 2,
+        trace: [
+          event(1, "n1", "entries-committed", { index }),
+          event(2.5, "n1", "read-allowed", { index: 9 }),
+        ],
+      });
+    expect(given(10)[0]).toContain("the read index 9, though it had itself committed entry 10");
+    expect(given(9)).toEqual([]);
+  });
+
   it("not at all, if it led and went by a heartbeat from before it was asked", () => {
     const upon = (sent: number) =>
       told(

@@ -151,8 +151,18 @@ export function tellAssurance(run: Seen, operation: Operation, known: Known): st
     return [
       `At ${at(answered.sent)} ${node} had made sure that it still led, and ${whose(operation)} was given the read index ${allowed}; in that moment it answered. It should have waited until it had carried out all up to there, but had come only to entry ${reached}.`,
     ];
-  if (led !== undefined && answered.sent !== asked.arrived)
-    return joinedRound(run, operation, asked, answered);
+  const committed = run.trace.findLast(
+    (event) =>
+      event.kind === "entries-committed" && event.node === node && event.time < Number(asked.arrived),
+  )?.detail.index;
+  if (led !== undefined && answered.sent !== asked.arrived) {
+    const joined = joinedRound(run, operation, asked, answered);
+    return joined.length > 0 || !(Number(allowed) < Number(committed))
+      ? joined
+      : [
+          `${node}, the leader, gave ${whose(operation)} the read index ${allowed}, though it had itself committed entry ${committed} before that came.`,
+        ];
+  }
   if (answered.sent !== asked.arrived)
     return assured(run.messages, journeys, operation, { request: asked, answer: answered });
   const hasty = `${node}${led === undefined ? ", which did not lead," : ""} answered ${whose(operation)} in the moment it was asked`;

@@ -22,6 +22,8 @@ export function tellFaults(found: Told): string[] {
   const moat = moatOf(run.history);
   const near = scene.spans
     .map((span) => withVictims(run, outsideOf(moat, span)))
+    // What was healed along with all else has no word of its own for that.
+    .map((span) => (span.until < run.history.end ? { ...span, healed: span.healed ?? {} } : span))
     .filter(
       (span) =>
         span.from <= until && span.until >= from - SHORTLY && span.refused === undefined && span.bites !== 0,
@@ -69,7 +71,7 @@ export function outsideOf(moat: Moat | undefined, span: FaultSpan): FaultSpan {
         span.from <= moat.from &&
         span.nodes.length > 0 &&
         span.nodes.every((node) => moat.core.includes(node)));
-  return isOver ? { ...span, until: Math.max(span.from, moat.from), healed: span.healed ?? {} } : span;
+  return isOver ? { ...span, until: Math.max(span.from, moat.from) } : span;
 }
 
 /** Victims for whom a fault was over sooner, as they belong to the quorum that was healed first. */

@@ -199,7 +199,7 @@ const anomalies: readonly (readonly [name: string, entry: Entry])[] = [
     { what: "a client was shown a state of the store that had been compacted away" },
   ],
   ["compaction went back", { what: "the history was compacted at a revision that was compacted already" }],
-  ["false compaction", { what: "something was refused as compacted although nobody had compacted that far" }],
+  ["false compaction", { what: "something was refused as compacted although nobody had compacted it away" }],
   [
     "refusal of a past revision",
     { what: "a client was refused a past revision as if it were still to come" },

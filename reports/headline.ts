@@ -134,6 +134,12 @@ function byNode(
       promise: ONCE,
       known: "lost write",
     };
+  if (anomaly.name === "lost update" && anomaly.guarantee === "transaction guards")
+    return {
+      what: "a transaction was told that its conditions held although one of them did not",
+      promise: "The conditions of a transaction are judged as they were sent, by the state right before it.",
+      known: "guard that should have failed",
+    };
   if (deletedAfter(told) !== undefined)
     return {
       what: "a client that asked for an old state of the store was shown another",

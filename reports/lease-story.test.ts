@@ -111,6 +111,7 @@ describe("the end of a lease", () => {
     expect(told(late, "1 n1")).toMatch(
       /After that, at 12\.000 s, a renewal for 5\.0 s was confirmed all the same: .* must not be renewed/,
     );
+    expect(told(late, "1 n2, 10 n1", { finder: "n2" })).toContain("n1 renewed it as a new leader");
   });
 
   it("may have been asked for by one that did not lead, and did not know of a renewal", () => {

@@ -68,7 +68,7 @@ export function tellExpiry(run: Run, known: Known, event: Event, name: string): 
         : reign.from > last.time && time - reign.from >= last.ttl
           ? ", which was in order: a new leader has to give a lease its full time again, and that was over"
           : `, rightly: it had last been ${last.did} at ${at(last.time)}, for ${lasting(last.ttl)}`;
-  const found = `At ${at(time)} ${node}, leader of term ${reign.term} since ${at(reign.from)}, found ${name} due and began to end it${lived}.${late === undefined ? "" : ` After that, at ${at(late.time)}, a renewal for ${lasting(late.ttl)} was confirmed all the same: a lease that is due, or whose end is on its way into the log, must not be renewed.`}${ended(run, time, detail.lease)}`;
+  const found = `At ${at(time)} ${node}, leader of term ${reign.term} since ${at(reign.from)}, found ${name} due and began to end it${lived}.${late === undefined ? "" : renewedLate(late, reigns, time)}${ended(run, time, detail.lease)}`;
   if (last === undefined || isOver) return [found];
   const isNew = last.time <= reign.from && time - reign.from < last.ttl;
   return [
@@ -78,6 +78,13 @@ export function tellExpiry(run: Run, known: Known, event: Event, name: string): 
       : prolonged(renewals, time)),
     ...jumped(known, last.time, event),
   ];
+}
+
+/** Of a renewal after a leader had found the lease `due`: a later leader cannot know of that. */
+function renewedLate({ time, ttl, by }: Renewal, reigns: readonly Reign[], due: Nanos): string {
+  return reigns.some(({ node, from }) => node === by && from > due && from <= time)
+    ? ` After that, at ${at(time)}, ${by} renewed it as a new leader, who counts afresh: a lease has not ended before the log says so.`
+    : ` After that, at ${at(time)}, a renewal for ${lasting(ttl)} was confirmed all the same: a lease that is due, or whose end is on its way into the log, must not be renewed.`;
 }
 
 /** Of a lease that a client kept alive within one operation: what became of its last attempts. */

@@ -420,3 +420,21 @@ it("tells of a read that no majority had confirmed since it came", () => {
   expect(confirmed(2.4)).toContain("nobody had confirmed that it leads");
   expect(confirmed(2.6)).not.toContain("no majority");
 });
+
+it("tells of a follower that was counted though it had refused, or had kept another entry", () => {
+  const counted = (word: string, held: number) => {
+    const trace = [
+      event(1, "n1", "become-leader", { term: 3 }),
+      ...[2, 3].map((term) => event(1, "n1", "entry-made", { index: 9, term })),
+      event(1, "n1", "entries-appended", { entries: [1] }),
+      event(1, "n2", "entries-appended", { entries: [held] }),
+      event(3, "n1", "entries-committed", { index: 9, term: 3, holders: ["n1", "n2"] }),
+    ];
+    return told(trace, [3, "n1", 3, 9], { name: "commit-durable" }, [
+      message("n2", "n1", `${word} 9, term 3`, 1, 3),
+    ]);
+  };
+  expect(counted("refuses", 0)).toContain("It counted n2 as well, whose word of 1.000 s was a refusal");
+  expect(counted("has", 0)).toContain("its entry 9 was of term 2");
+  expect(counted("has", 1)).not.toContain("never appended");
+});

@@ -666,7 +666,36 @@ function holders(
       : "";
   return [
     `When ${node} committed entry ${index}, ${who} had told it of having that.${hasty}${own}${elected}`,
+    ...miscounted({ trace, messages }, { node, term, index, time }, nodes),
   ];
+}
+
+/** Whom a leader counted though they had refused, or had `confirmed` an entry in whose place they had another. */
+function miscounted(
+  run: Seen,
+  { node, term, index, time }: Pick<Moment, "node" | "term" | "index" | "time">,
+  confirmed: readonly NodeId[],
+): string[] {
+  const rivals = logEntries(run, time).filter((entry) => entry.index === index);
+  const entry = rivals.find(({ commit }) => commit?.leader === node && commit.time === time);
+  return (entry?.commit?.holders ?? []).flatMap((holder) => {
+    if (entry?.copies.has(holder)) return [];
+    const other = rivals.findLast(({ copies }) => copies.has(holder));
+    if (confirmed.includes(holder))
+      return other === undefined
+        ? []
+        : `But ${holder} had never appended it: its entry ${index} was of term ${other.term}, and had to be replaced first.`;
+    const refusal = run.messages.findLast(
+      ({ from, to, what, arrived }) =>
+        from === holder &&
+        to === node &&
+        what === `refuses ${index}, term ${term}` &&
+        (arrived ?? Infinity) <= time,
+    );
+    return refusal === undefined
+      ? []
+      : `It counted ${holder} as well, whose word of ${at(refusal.sent)} was a refusal: "${refusal.what}".`;
+  });
 }
 
 /** Of a leader that committed what was not on its own disk yet: whether it counted itself. */

@@ -789,3 +789,11 @@ describe("what lies between a mistake and a read that shows it", () => {
     expect(restored({ 70: [] })).not.toContain("Only the leader ends leases");
   });
 });
+
+it("calls it no lost update when a condition is taken to hold that does not, and nothing is overwritten", async () => {
+  const compare = [{ key: "kv/0", target: "mod", operator: "=", operand: 2 }];
+  const puts = ["1", "2"].map((value) => ({ f: "put", value: { key: "kv/0", value } }));
+  const script = [...puts, { f: "txn", value: { compare } }].map((call) => ({ ...call, at: 0, thread: 0 }));
+  const found = story(await real({ workload: "kv", faults: [], script, bug: "compare-mixes-revisions" }));
+  expect(found?.headline).toContain("told that its conditions held although one of them did not");
+});

@@ -62,7 +62,7 @@ function judgeFuture(record: EtcdRecord, revision: number, known: Highest, findi
   );
 }
 
-/** Refused as compacted, though nobody had compacted that far. */
+/** Refused as compacted, though nobody had compacted it away. */
 function judgeRefusal(
   record: Asking,
   revision: number,
@@ -79,7 +79,7 @@ function judgeRefusal(
     GUARANTEE,
     eventsOf(record),
     () =>
-      `${told(record)} was refused as compacted at revision ${revision}, but nobody had compacted that far.`,
+      `${told(record)} was refused as compacted at revision ${revision}, but nobody had compacted it away.`,
   );
 }
 
