@@ -143,3 +143,15 @@ describe("the core that has to recover", () => {
     expect(await coreAfter(5, 1, async () => {})).toHaveLength(3);
   });
 });
+
+it.each([
+  ["vote-forgotten", /had broken a rule of raft, .* after 6\d\.\d virtual seconds/],
+  ["", /no progress after 100\.0 virtual seconds/],
+])(
+  "waits a minute for a run to begin once a rule is broken, else as long as it may (bug: %j)",
+  async (bug, end) => {
+    const stage = await simulated.boot(parsePlan({ nodes: 3, seed: 1, bug }), { messages: false });
+    expect(await stage.drive(new Promise(() => {}), 100 * SECOND)).toMatch(end);
+    await stage.close(false);
+  },
+);

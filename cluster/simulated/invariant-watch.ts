@@ -178,6 +178,11 @@ export class InvariantWatch {
     this.#guarded(() => this.#invariants.wiped(member))();
   }
 
+  /** When the first rule was seen to break; infinite while none has. */
+  get brokenAt(): Nanos {
+    return this.#violation?.time ?? Number.POSITIVE_INFINITY;
+  }
+
   verdict(): Verdict {
     const found = this.#violation;
     if (found === undefined) {

@@ -25,6 +25,8 @@ const KEPT_MESSAGES = 400_000;
 function calm({ rate }: Plan): WorldOptions {
   return { eventsPerSecond: rate > 0 ? 20_000 + 100 * rate : 10_000_000, burst: 1_000_000 };
 }
+/** How long a cluster is given to come up after it has broken a rule: the verdict stands, and waiting can be costly. */
+const HOPE: Nanos = 60 * SECOND;
 const ABILITIES: ReadonlySet<Ability> = new Set([
   "processes",
   "power",
@@ -69,6 +71,7 @@ class SimulatedStage implements Stage<KvApi> {
   readonly #sites: SiteWatch;
   readonly #truth: GroundTruth;
   readonly #messages: MessageRecord[] = [];
+  #isUp = false;
 
   constructor(world: World, plan: Plan, keepMessages: boolean) {
     const mean = plan.network.latencyMs * MILLISECOND;
@@ -96,6 +99,7 @@ class SimulatedStage implements Stage<KvApi> {
     this.cluster = new SimulatedCluster(world, network, plan, this.#watch, this.#truth, correspondence);
     world.onTrace((event) => {
       if (!HOT.has(event.kind)) this.#trace.push(event);
+      this.#isUp ||= event.kind === "phase-load";
       if (event.kind === "become-leader") chronicle?.elected(event.node, this.#messages.at(-1));
     });
     if (keepMessages) {
@@ -129,12 +133,15 @@ class SimulatedStage implements Stage<KvApi> {
         failure = { error };
       },
     );
-    const verdict = await world.run(() => settled, world.now + limit);
+    const isHopeless = (): boolean => !this.#isUp && world.now > this.#watch.brokenAt + HOPE;
+    const verdict = await world.run(() => settled || isHopeless(), world.now + limit);
     if (failure !== undefined) throw failure.error;
     const at = `after ${(world.now / 1e9).toFixed(1)} virtual seconds`;
     switch (verdict) {
       case "done":
-        return undefined;
+        return settled
+          ? undefined
+          : `the cluster had broken a rule of raft, and not all its nodes served ${at}`;
       case "storm":
         return `the nodes kept each other busy without end (an event storm) ${at}`;
       case "limit":

@@ -166,6 +166,14 @@ describe("shrink", () => {
     expect(plan.script).toHaveLength(3);
   });
 
+  it("begins no run for which its budget would not last", async () => {
+    const script = Array.from({ length: 20 }, (_, value) => ({ at: value, thread: 0, f: "write", value }));
+    const { run, spent } = failing((plan) => (plan.script?.length === 20 ? ["register: stale read"] : []));
+    const costly = () => 300 * spent();
+    await shrink({ ...start, script }, { run, spent: costly });
+    expect(costly()).toBeCloseTo(0.9);
+  });
+
   it("keeps the failure and little else", async () => {
     const plan = resolvePlan({ bug: "quorum-half", nodes: 5, duration: 20, rate: 20, seed: 5 });
     const before = await play(plan);

@@ -149,6 +149,8 @@ class Shrinking {
   /** The stretch of the budget that is this round's, and the part of that which may be used for now. */
   #budget = { from: 0, size: 1 };
   #allowed = 1;
+  /** The part of the budget that the longest run took: none is begun with less left. */
+  #costliest = 0;
   runs = 1;
 
   constructor(options: ShrinkOptions, failures: readonly Failure[], first: Found) {
@@ -173,7 +175,7 @@ class Shrinking {
   }
 
   get #isOver(): boolean {
-    return this.#spent >= this.#allowed;
+    return this.#spent >= this.#allowed || this.#options.spent() + this.#costliest >= 1;
   }
 
   /** From a plan that draws what to do to the smallest script of some rounds, which search short runs and slice the first in turn. */
@@ -511,7 +513,9 @@ class Shrinking {
     if (this.#isOver) return undefined;
     this.runs++;
     try {
+      const before = this.#options.spent();
       const run = await this.#options.run(plan);
+      this.#costliest = Math.max(this.#costliest, this.#options.spent() - before);
       const failure = sameFailure(this.#failures, run.result);
       if (failure === undefined || (await this.#failsAnyway(plan, failure))) return undefined;
       return { plan, run, failure };
