@@ -123,10 +123,10 @@ describe("authorization", () => {
         .does(1, "act", read(0, 2), { allowed: true })
         .verdict().anomalies[0]?.explanation;
     expect(told(0)).toMatch(
-      / on keys 0 and 1 as u .* no right to read key 1 at any time meanwhile; of those asked for, only key 0, the first of them\.$/,
+      / on keys 0 and 1 as u .* no right to read key 1 at any time meanwhile; of those asked for, it had one only to key 0, the first of them\.$/,
     );
     expect(told(1)).toMatch(
-      / no right to read key 0 at any time meanwhile; of those asked for, only key 1\.$/,
+      / no right to read key 0 at any time meanwhile; of those asked for, it had one only to key 1\.$/,
     );
   });
 

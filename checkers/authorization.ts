@@ -122,7 +122,7 @@ function judge(history: History<RightsSignature>) {
           : "";
         const lack = only
           ? `had no right to ${missing[0]} ${named(barred)} at any time meanwhile, only to ${other}${both}`
-          : `${isPart ? `did not have both the right to read and to write` : `had no right to ${missing.join(" or ")}`} ${named(barred)} at any time meanwhile${open.length === 0 ? "" : `; of those asked for, only ${named(open)}${open.at(-1) === act.input.from + open.length - 1 ? `, the first of them` : ""}`}${never}`;
+          : `${isPart ? `did not have both the right to read and to write` : `had no right to ${missing.join(" or ")}`} ${named(barred)} at any time meanwhile${open.length === 0 ? "" : `; of those asked for, it had one only to ${named(open)}${open.at(-1) === act.input.from + open.length - 1 ? `, the first of them` : ""}`}${never}`;
         return `${tell()} and was allowed to, though ${user} ${lack}.${doubt}${lapsed === undefined ? "" : ` ${tellLapse(lapsed)}`}`;
       });
     } else if (!allowed && lacking(true).length === 0)

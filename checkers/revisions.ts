@@ -281,6 +281,8 @@ class RevisionCheck {
       const later = writer === undefined ? [] : [writer];
       this.#findings.add("read from the future", STATE, eventsOf(...later, reply), () => {
         const by = later.map((write) => `, by ${told(write)}`).join("");
+        if (sight.modRevision === undefined)
+          return `${told(reply)} found ${JSON.stringify(value)} in ${key} when the store was at revision ${at}, but by what clients were answered that was written only at revision ${modRevision}${by}.`;
         return `${told(reply)} shows ${key} as changed at revision ${modRevision}${by}, in what is to be the state of revision ${at}.`;
       });
       return;
@@ -293,7 +295,8 @@ class RevisionCheck {
     const name = guarded ? "lost update" : modRevision === 0 ? "lost write" : "stale value";
     this.#findings.add(name, guarded ? "transaction guards" : STATE, eventsOf(latest.by, reply), () => {
       if (guarded) {
-        const taken = modRevision === 0 ? "missing" : `last changed at revision ${modRevision}`;
+        const still = value === undefined ? "" : `still ${JSON.stringify(value)}, as `;
+        const taken = modRevision === 0 ? "missing" : `${still}last changed at revision ${modRevision}`;
         return `${told(reply)} made revision ${reply.revision}, and took ${key} for ${taken}, though ${toldChange(latest)}.`;
       }
       const shown = modRevision === 0 ? "as not existing" : `as last changed at revision ${modRevision}`;

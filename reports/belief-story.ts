@@ -159,7 +159,7 @@ function leaseWords(run: FinishedRun, op: Operation): string {
 }
 
 function sideWords({ term }: Reign, { answers, nodes }: Side): string {
-  return `${counted(answers.length, "operation")} succeeded at ${listed(nodes)}, in term ${term}`;
+  return `${counted(answers.length, "operation")} got an answer at ${listed(nodes)}, in term ${term}`;
 }
 
 function reignWords(reign: Reign): string {

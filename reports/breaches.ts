@@ -323,7 +323,7 @@ function tellShortened(
   const word = confirmed.find(
     ({ from, term, index }) => from === node && term === detail.term && index === detail.previousLast,
   );
-  return ` After that append its log ended at entry ${last}${word === undefined ? "" : `; yet the leader took it to have entry ${word.index}, by an acknowledgement that left ${node} at ${at(word.sent)}${word.sent > time ? ", when the earlier write of that entry was durable" : ""}`}.`;
+  return ` After that append its log ended at entry ${last}${word === undefined ? "" : `; yet the leader took it to have entry ${word.index}, by an acknowledgement that left ${node} at ${at(word.sent)}${word.sent > time ? ": it had been waiting for the fsync of the entry that was gone by then" : ""}`}.`;
 }
 
 /** Whether an entry that a node cut off its log was written in the very term in which it did so. A restart may undo a write. */
@@ -356,7 +356,9 @@ function acknowledged(confirmed: readonly Confirmation[], left: Nanos, { node, d
   const first = confirmed.find(
     ({ from, to, sent, term }) => from === node && to === detail.to && sent > left && term === detail.term,
   );
-  return first === undefined ? "" : `, and told it at ${at(first.sent)} of having entry ${first.index}`;
+  return first === undefined
+    ? ""
+    : `, and told it at ${at(first.sent)} of having entry ${first.index}, instead of refusing its append`;
 }
 
 /**

@@ -148,7 +148,7 @@ describe("the report of a violation", () => {
     const story = await text(opened.page.locator("#story"));
     expect(story).toMatch(/ cut off from /);
     expect(story).toMatch(/two nodes took themselves for the leader, n\d in term 2 and n\d in term 3/);
-    expect(story).toContain("clients of both were answered");
+    expect(story).toContain("clients on both sides were answered");
     expect(story).toContain("commit-durable");
   });
 

@@ -18,9 +18,10 @@ import { type Split, splits } from "./journeys.ts";
 import { tellExpiry, tellLeftKey } from "./lease-story.ts";
 import { tellQueue } from "./lock-story.ts";
 import { isFor } from "./logs.ts";
-import { tellKnown, tellOperations, tellPassedOn } from "./operation-story.ts";
+import { tellKnown, tellOperations, tellPassedOn, tellStaleRead } from "./operation-story.ts";
 import { ruleOf } from "./raft-rules.ts";
 import { tellReasons } from "./raft-story.ts";
+import { tellDoubleCount, tellStall } from "./replication-story.ts";
 import { type Deed, momentOf, type Told } from "./scene.ts";
 import { tellLoaded } from "./state-story.ts";
 import { at, capital, counted, sentence, whose } from "./wording.ts";
@@ -42,6 +43,7 @@ export function tellCauses(
     ...tellOperations(told, concerned),
     ...breachesOf(told),
     ...brokenRules(told),
+    ...tellDoubleCount(told.log),
     ...stranded(told),
     ...queues(told),
     ...tellLeftKey(told.run, told.until, told.anomaly.explanation),
@@ -56,7 +58,11 @@ export function tellCauses(
     ...loaded(told).filter((deed) => !deeds.some((other) => other.sentence.includes(deed.sentence))),
   );
   if (deeds.length === 0) deeds.push(...tellKnown(told), ...upheavals(told));
-  deeds.push(...tellPassedOn(told));
+  // These name no mistake.
+  deeds.push(
+    ...tellPassedOn(told),
+    ...concerned.flatMap((op) => (op.f === "watch" ? [] : tellStall(told.log, op))),
+  );
   return { causes: inOrder(deeds), effects: inOrder(outcomes.filter(isEffect)) };
 }
 
@@ -97,8 +103,8 @@ function tellRivals({ scene }: Told, rivals: Rivals | undefined): Deed[] {
       time: rivals.from,
       sentence:
         older.term === newer.term
-          ? `${opening}, ${older.node} and ${newer.node} both took themselves for the leader of term ${older.term}, and clients of both were answered.`
-          : `${opening}, two nodes took themselves for the leader, ${older.node} in term ${older.term} and ${newer.node} in term ${newer.term}, and clients of both were answered. A leader that was deposed may believe in itself for a while, but it must confirm no write, and answer nothing that promises to be up to date.`,
+          ? `${opening}, ${older.node} and ${newer.node} both took themselves for the leader of term ${older.term}, and clients on both sides were answered.`
+          : `${opening}, two nodes took themselves for the leader, ${older.node} in term ${older.term} and ${newer.node} in term ${newer.term}, and clients on both sides were answered. A leader that was deposed may believe in itself for a while, but it must confirm no write, and answer nothing that promises to be up to date.`,
     },
   ];
 }
@@ -141,7 +147,7 @@ function brokenRules(told: Told): Deed[] {
           : `The first rule inside the cluster that was seen to break was ${rule}`;
         // Why a read of the proof was answered too early is told with that read.
         const isOfProof =
-          name === "read-linearizable" && told.witness.some((op) => told.answeredAt(op) === time);
+          name === "read-linearizable" && tellStaleRead(told).some((deed) => deed.time === time);
         const reasons = isOfProof
           ? []
           : tellReasons(run, scene, verdict.evidence ?? null, { name }, anomaly.explanation);
@@ -200,7 +206,7 @@ function queues({ run, exchanges, witness }: Told): Deed[] {
 
 /** What the log says of requests whose clients were told otherwise, unless that is told of the operation itself. */
 function truths(
-  { run, anomaly, until, journeys, exchanges, log }: Told,
+  { run, anomaly, until, journeys, exchanges, log, placeOf }: Told,
   concerned: readonly Operation[],
 ): Deed[] {
   if (concerned.some((operation) => tellMixup(run, { exchanges, journeys }, operation).length > 0)) return [];
@@ -214,6 +220,15 @@ function truths(
           log.some((entry) => entry.commit && isFor(entry, operation)),
     );
   const found = verdict?.anomalies.filter((other) => other !== anomaly && !isTold(other)) ?? [];
+  // Of each kind one: that of the last operation which is concerned, if there is such.
+  const rank = ({ time }: Anomaly): number =>
+    Math.max(
+      0,
+      ...concerned
+        .filter(({ invokeTime }) => invokeTime === time)
+        .map((op) => placeOf(op)?.entries.at(-1) ?? 1),
+    );
+  found.sort((a, b) => rank(b) - rank(a));
   const kinds = found.filter(({ name }, i) => i === found.findIndex((other) => other.name === name));
   return kinds.map(({ name, explanation, time = until }) => ({
     time,
@@ -255,7 +270,7 @@ function partings(told: Told): Deed[] {
     .filter(({ index }) => index !== entry)
     .map(({ index, time, what }) => ({
       time,
-      sentence: `${time >= broken ? "As a result, by" : "By"} ${at(time)} nodes had not done the same at entry ${index}: ${what}.`,
+      sentence: `${time >= broken ? "As a result, from" : "From"} ${at(time)} on nodes did not do the same at entry ${index}: ${what}.`,
     }));
 }
 
@@ -264,7 +279,7 @@ function heldAt({ log }: Told, index: number): string {
   const [entry, another] = log.filter((each) => each.index === index);
   return entry === undefined || another !== undefined
     ? ""
-    : ` Yet in all logs it was the same: "${entry.what}".`;
+    : ` Yet in all logs it was the same, "${entry.what}": what a node does with an entry must follow from the log alone.`;
 }
 
 /** The entry that is told of with the rule that it broke. */
@@ -339,7 +354,7 @@ function changesOfLogs(told: Told): Deed[] {
     sentence:
       event.kind === "log-truncated"
         ? `At ${at(event.time)} ${event.node} replaced ${entries(event)} of its log by what the leader of term ${String(event.detail.term)} had.`
-        : `At ${at(event.time)} ${event.node} installed a snapshot that the leader of term ${String(event.detail.term)} had sent it, up to entry ${String(event.detail.index)}.`,
+        : `At ${at(event.time)} ${event.node} received a snapshot up to entry ${String(event.detail.index)} from the leader of term ${String(event.detail.term)}, in the place of entries that it lacked; a snapshot is installed once it is on the disk.`,
   }));
   const more = cuts.length - CUTS_TOLD;
   if (more <= 0) return last;
@@ -386,7 +401,7 @@ function lostSnapshot({ trace }: FinishedRun, node: NodeId, by: Nanos, reason: s
   );
   return loss === undefined || !reason.includes("is missing or damaged")
     ? ""
-    : ` ${node} had taken that snapshot for saved${saved === undefined ? "" : ` at ${at(saved.time)}`}, and with that had given up older ones (entry 1 is in no log: a cluster begins with a snapshot). But what the file held had not been synced, and was lost with the power at ${at(loss.time)}: a node may rely on a snapshot only once that is durable.`;
+    : ` Entry 1 is in no log: a cluster begins with a snapshot. ${node} had treated ${saved === undefined ? "the one that it needed" : `the one up to entry ${String(saved.detail.index)}`} as saved${saved === undefined ? "" : ` at ${at(saved.time)}, and with that had given up older ones`}. But what the file held had not been synced, and was lost with the power at ${at(loss.time)}: a node may rely on a snapshot only once that is durable.`;
 }
 
 function ends({ run, verdict, from, until }: Told): Deed[] {

@@ -35,7 +35,7 @@ describe("a client that asks again for data that may be old", () => {
     const found = mistake(read, request("range", 1), request("give-up", 3), weaker);
     expect(found?.time).toBe(3e9);
     expect(found?.sentence).toBe(
-      "Process 0's read had got no answer from n1 when its client gave up on that attempt, at 3.000 s: its client sent n2 another request (serializable range), which may be answered with old data, and passed off the answer to that as the one to the first.",
+      "Process 0's read had got no answer from n1 when that attempt timed out or lost its connection, at 3.000 s: its client sent n2 another request (serializable range), which may be answered with old data, and passed off the answer to that as the one to the first.",
     );
     expect(mistake(read, request("range", 1), weaker)).toEqual(found);
   });
@@ -63,7 +63,7 @@ describe("a client that sends a write twice", () => {
   it("made a mistake, as only the last outcome is reported", () => {
     const twice = [request("put", 1), request("put", 3, "n2")];
     expect(mistake(write, ...twice)?.sentence).toBe(
-      "Process 0's write had got no answer from n1 when its client gave up on that attempt, at 3.000 s: its client sent the same put to n2 a second time, and reported only what became of the second. The first may have taken effect all the same.",
+      "Process 0's write had got no answer from n1 when that attempt timed out or lost its connection, at 3.000 s: its client sent the same put to n2 a second time, and reported only what became of the second. The first may have taken effect all the same.",
     );
     expect(mistake(write.replace(/fail.*/, "ok write(x)"), ...twice)?.sentence).toContain(
       "and reported only what the second was answered.",

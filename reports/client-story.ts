@@ -1,4 +1,5 @@
 /** How clients came to their answers, and nodes to theirs, as the recorded messages show it. */
+import type { Fields } from "../src/history/fault-spans.ts";
 import type { History, Operation } from "../src/history/history.ts";
 import type { Nanos, NodeId } from "../src/history/op.ts";
 import type { MessageRecord } from "../src/result.ts";
@@ -66,7 +67,7 @@ function repetition(exchanges: Exchanges, operation: Operation): Mistake | undef
   );
   // Whoever asks again for data is wrong only to pass the answer off as one to the first request.
   if (again === undefined || (again.what === SERIALIZABLE && type !== "ok")) return undefined;
-  const unanswered = `Process ${process}'s ${f} had got no answer from ${node} when its client gave up on that attempt, at ${at(again.sent)}`;
+  const unanswered = `Process ${process}'s ${f} had got no answer from ${node} when that attempt timed out or lost its connection, at ${at(again.sent)}`;
   if (again.what === SERIALIZABLE)
     return {
       what: "a client that got no answer asked again for data that may be old, and passed them off as the newest",
@@ -274,12 +275,15 @@ function assured(
   ];
 }
 
-/** The read that had come to a node last when it asked the leader. */
+/** The read that had come to a node last when it asked the leader, if that was still waiting. */
 function forWhom(messages: FinishedRun["messages"], node: NodeId, time: Nanos): string {
   const read = messages.findLast(
     ({ to, what, arrived }) => to === node && what === "range" && within(arrived, 0, time),
   );
-  return read?.process === undefined ? "" : `, asked for a read of process ${read.process}`;
+  const isOver = messages.some(
+    ({ from, asked, sent }) => from === node && asked === read?.sent && sent <= time,
+  );
+  return read?.process === undefined || isOver ? "" : `, asked for a read of process ${read.process}`;
 }
 
 function within(time: Nanos | null, from: Nanos, until: Nanos): boolean {
@@ -347,17 +351,26 @@ function oldRequest(trace: FinishedRun["trace"], node: NodeId, kind: string, tim
     (event) => event.kind === "recovered" && event.node === node && event.time <= time,
   );
   if (start === undefined) return "";
+  // It may have lost its log, and been sent it again.
+  const isOlder = ({ index, term }: Fields): boolean =>
+    trace.some(
+      (event) =>
+        event.kind === "entry-made" &&
+        event.time < start.time &&
+        event.detail.index === index &&
+        event.detail.term === term,
+    );
   const [old, another] = trace.filter(
     (event) =>
       event.kind === "carried-out" &&
       event.node === node &&
       event.time === time &&
       event.detail.did === kind &&
-      Number(event.detail.index) <= Number(start.detail.last),
+      (Number(event.detail.index) <= Number(start.detail.last) || isOlder(event.detail)),
   );
   return old === undefined
     ? ""
-    : ` In that moment ${node} carried out ${another === undefined ? `entry ${String(old.detail.index)}, ` : ""}${article(kind)} that it had been asked for before its restart: nobody there waits for the outcome of that any more.`;
+    : ` In that moment ${node} carried out ${another === undefined ? `entry ${String(old.detail.index)}, ` : ""}${article(kind)} that it had been asked for before its restart${Number(old.detail.index) > Number(start.detail.last) ? " (it had lost that from its log, and the leader had sent it again)" : ""}: nobody there waits for the outcome of that any more.`;
 }
 
 /** That a node cannot tell its requests from those of before a restart. */
@@ -374,7 +387,7 @@ function sameNumbers(trace: FinishedRun["trace"], node: NodeId, time: Nanos): st
   const start = between.findLast(({ kind }) => kind === "process-started") ?? last;
   const isLost = between.some(({ kind, detail }) => kind === "power-lost" && Number(detail.lostNames) > 0);
   const why = isLost ? ", as it had been lost with the file that held it" : "";
-  return ` It numbers its requests anew after each start, and tells those of one start from those of another by a count of its starts, which it keeps on its disk. After the restart of ${at(start.time)} that count was the same as before (${String(last.detail.incarnation)})${why}: so it gave new requests the numbers of old ones.`;
+  return ` ${node} numbers its requests anew after each start, and tells those of one start from those of another by a count of its starts, which it keeps on its disk. After the restart of ${at(start.time)} that count was the same as before (${String(last.detail.incarnation)})${why}: so it gave new requests the numbers of old ones, and took the outcome of an old one for theirs.`;
 }
 
 /** When the newest heartbeat had been sent that a majority of the nodes, the leader included, had answered by then. */

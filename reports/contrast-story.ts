@@ -18,7 +18,7 @@ export function tellContrasts(
     if (operation?.completeIndex !== last) return [];
     const isSame = JSON.stringify(answer) === JSON.stringify(operation.output);
     const answered = isSame
-      ? ": the answer is the same, and right for that request"
+      ? ": the answer is the same as in this run, and right for that request"
       : `: that is answered ${shown(answer, 400)}`;
     // All that a watch is told is too much for a sentence.
     return `If ${whose(operation)} of ${at(operation.invokeTime)} is made ${change}, it never fails${answer === undefined || operation.f === "watch" ? "" : answered}.`;

@@ -36,3 +36,10 @@ it("tells what a node should have found on its disk, if it crashed before it had
   );
   expect(tellUnread({ trace: [...trace, event(3, "n1", "recovered")] }, crash)).toEqual([]);
 });
+
+it("names no term of a member whose inside was not seen", async () => {
+  const run = await real({ faults: [], script: [] });
+  const nodeEnds = [{ node: "n2", time: 1e9, kind: "crash", reason: "SIGSEGV" }] as const;
+  const found = story({ ...run, trace: [], messages: [], result: { ...run.result!, nodeEnds } });
+  expect(told(found, "What was seen")).toBe("At 1.000 s, n2 crashed: SIGSEGV.");
+});

@@ -6,16 +6,18 @@ import { tellStored } from "./disk-story.ts";
 
 export const CRASH = "crash";
 
-/** Of the first crash, with the node's term and its last entry as evidence; none if no node crashed. */
+/** Of the first crash, with the node's term and its last entry as evidence, where known; none if no node crashed. */
 export function crashVerdicts({ result, trace }: Pick<FinishedRun, "result" | "trace">): Verdict[] {
   const end = result?.nodeEnds.find(({ kind }) => kind === "crash");
   if (end === undefined) return [];
   const { time, node, reason } = end;
   const own = trace.filter((event) => event.node === node && event.time <= time);
-  const term = own.findLast(({ kind }) => kind.startsWith("become-"))?.detail.term ?? 0;
+  const term = own.findLast(({ kind }) => kind.startsWith("become-"))?.detail.term ?? null;
   const index = own.findLast(({ detail }) => "last" in detail)?.detail.last ?? 0;
   const explanation = `${node} crashed: ${reason}${thrownIn(end)}`;
-  const anomalies = [{ name: CRASH, guarantee: "no crash", explanation, witness: [] }];
+  const anomalies = [
+    { name: CRASH, guarantee: "no crash", explanation, witness: [], ...(term === null && { time }) },
+  ];
   const evidence = { time, node, term, index };
   return [{ checker: CRASH, validity: "invalid", reason: explanation, checked: 1, anomalies, evidence }];
 }

@@ -1,15 +1,15 @@
 import { type FaultSpan, type Fields, fields, type Moat, moatOf } from "../src/history/fault-spans.ts";
-import type { Nanos } from "../src/history/op.ts";
+import type { Nanos, NodeId } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
 import { isRemoval, lostBy, strikesLater, tellReset, tellSpan } from "./fault-words.ts";
 import { ENDS } from "./leadership.ts";
-import type { Told } from "./scene.ts";
+import type { Deed, Told } from "./scene.ts";
 import { at, capital, counted, listed } from "./wording.ts";
 
 /** How long before the witness a fault may have ended and still count as "shortly before". */
 export const SHORTLY: Nanos = 5e9;
 const FAULTS_TOLD = 6;
-const ENDS_TOLD = 3;
+const ENDS_TOLD = 4;
 /** What is over for a node when it is healed as part of a quorum. */
 const MENDED: ReadonlySet<string> = new Set(["kill", "stop", "power", "pause"]);
 
@@ -47,17 +47,38 @@ export function tellFaults(found: Told): string[] {
         ? moat !== undefined && moat.until < from && moat.core.length < scene.nodes.length
           ? besieged({ ...found, from: moat.until }).join(" ")
           : "No fault had been injected before."
-        : `No fault was in force; the last one before (${last.fault}) had ended at ${at(last.until)}: ${tellSpan(last, scene.nodes)}.`,
+        : `No fault was in force; the last one before (${last.fault}) had begun at ${at(last.from)} and ended at ${at(last.until)}: ${tellSpan(last, scene.nodes)}.`,
     ];
   }
-  const sentences = near.slice(-FAULTS_TOLD).map((span) => {
-    const shortly = span.until < from ? "earlier, " : "";
-    const reset = span.until < run.history.end ? tellReset(span) : undefined;
-    return `${capital(`${shortly}${tellTime(span, run.history.end)}`)}, ${tellSpan(span, scene.nodes)} (${span.fault})${reset === undefined ? "" : `; ${reset}`}${spared(moat, span)}.`;
-  });
+  const ends = outages(found, near);
+  // Where each of its restarts is told with its time, the span in which they came says nothing more.
+  const isSpelt = (span: FaultSpan): boolean => {
+    if (span.fault !== "restart") return false;
+    const own = run.trace.filter(
+      ({ kind, time }) => ENDS.has(kind) && time >= span.from && time <= Math.min(span.until, until),
+    );
+    return (
+      own.length > 0 &&
+      own.every(({ time, node }) => ends.some((end) => end.time === time && end.node === node))
+    );
+  };
+  const sentences = near
+    .slice(-FAULTS_TOLD)
+    .filter((span) => !isSpelt(span))
+    .map((span) => {
+      const shortly = span.until < from ? "earlier, " : "";
+      const reset = span.until < run.history.end ? tellReset(span) : undefined;
+      return `${capital(`${shortly}${tellTime(span, run.history.end)}`)}, ${tellSpan(span, scene.nodes)} (${span.fault})${reset === undefined ? "" : `; ${reset}`}${spared(moat, span)}.`;
+    });
   if (near.length > FAULTS_TOLD)
     sentences.push(`${near.length - FAULTS_TOLD} earlier ones are in the table of faults.`);
-  return [...sentences, ...siege, ...outages(found, near), ...freezes(found, near), ...isolations(found)];
+  return [
+    ...sentences,
+    ...siege,
+    ...ends.map(({ sentence }) => sentence),
+    ...freezes(found, near),
+    ...isolations(found),
+  ];
 }
 
 /** What a quorum is healed of ends with that: from then on the others are cut off from it in any case. */
@@ -101,9 +122,12 @@ function withVictims({ trace }: FinishedRun, span: FaultSpan): FaultSpan {
  * Who went down shortly before or meanwhile, besides those whom a fault is said to have struck: hunts and quick restarts
  * do not say when they struck, and what that cost. The node that broke a rule is always among them.
  */
-function outages({ run, verdict, witness, from, until }: Told, near: readonly FaultSpan[]): string[] {
+function outages(
+  { run, verdict, witness, from, until }: Told,
+  near: readonly FaultSpan[],
+): (Deed & { readonly node: NodeId })[] {
   const { node: broken } = fields(verdict.evidence ?? null);
-  const untold = run.trace.filter(({ kind, time, node, detail }) => {
+  const untold = run.trace.filter(({ kind, time, node }) => {
     if (!ENDS.has(kind) || time < from - SHORTLY || time > until) return false;
     // Who ends by itself is no victim.
     if (run.result?.nodeEnds.some((end) => end.node === node && end.time === time)) return false;
@@ -111,16 +135,11 @@ function outages({ run, verdict, witness, from, until }: Told, near: readonly Fa
       (span) =>
         [...span.nodes, fields(span.did).victim].includes(node) && span.from <= time && span.until >= time,
     );
-    const costs = kind === "power-lost" && lostBy([detail as Fields]) !== "";
-    return (
-      by.length === 0 ||
-      ((costs || node === broken || witness.some((op) => op.node === node)) &&
-        by.every(({ fault }) => strikesLater(fault)))
-    );
+    return by.every(({ fault }) => strikesLater(fault));
   });
-  const foremost = untold
-    .toSorted((a, b) => Number(a.node === broken) - Number(b.node === broken))
-    .slice(-ENDS_TOLD);
+  const weight = ({ node, detail }: (typeof untold)[number]): number =>
+    node === broken ? 2 : Number(lostBy([detail as Fields]) !== "" || witness.some((op) => op.node === node));
+  const foremost = untold.toSorted((a, b) => weight(a) - weight(b)).slice(-ENDS_TOLD);
   const told = untold.filter((end) => foremost.includes(end));
   return told.map(({ kind, time, node, detail }) => {
     const lost = lostBy([detail as Fields]) || ", when all that it had written was synced";
@@ -129,7 +148,11 @@ function outages({ run, verdict, witness, from, until }: Told, near: readonly Fa
     );
     const back =
       began === undefined || began.time > until ? "" : `; it was started again at ${at(began.time)}`;
-    return `At ${at(time)} ${node} ${kind === "power-lost" ? `lost its power${lost}` : "was killed"}${back}.`;
+    return {
+      time,
+      node,
+      sentence: `At ${at(time)} ${node} ${kind === "power-lost" ? `lost its power${lost}` : "was killed"}${back}.`,
+    };
   });
 }
 
@@ -190,5 +213,5 @@ function weather({ run: { result, plan } }: Told): string {
     return `, but the network itself loses ${Number((100 * plan.network.loss).toPrecision(3))} % of all packets: ${counted(late, "message")} had to be sent again, and came late with all behind ${late === 1 ? "it" : "them"}`;
   return deeds.length === 0
     ? ""
-    : `, but the network itself ${listed(deeds)} between members, which they have to tolerate`;
+    : `, but the network itself ${listed(deeds)} between members in the whole run, which they have to tolerate`;
 }

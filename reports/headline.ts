@@ -111,7 +111,12 @@ function byNode(
       known: "mixed-up answers",
     };
   if (concerned.some((operation) => journeys.repeated(operation).length > 1))
-    return { what: "one write was carried out more than once", promise: ONCE, known: "duplicate write" };
+    return {
+      what: "one write was carried out more than once",
+      promise:
+        "One request is carried out once at most: a second time may undo what came between, even if it does no harm in this run.",
+      known: "duplicate write",
+    };
   const confirmed = witness.filter(({ type }) => type === "ok");
   const isGone = confirmed.some((operation) =>
     journeys.entriesOf(operation).some((entry) => goneAfterRestart(told, operation, entry) !== undefined),
@@ -134,7 +139,11 @@ function byNode(
       promise: ONCE,
       known: "lost write",
     };
-  if (anomaly.name === "lost update" && anomaly.guarantee === "transaction guards")
+  if (
+    anomaly.name === "lost update" &&
+    anomaly.guarantee === "transaction guards" &&
+    told.verdict.checker === "etcd"
+  )
     return {
       what: "a transaction was told that its conditions held although one of them did not",
       promise: "The conditions of a transaction are judged as they were sent, by the state right before it.",

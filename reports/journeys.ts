@@ -19,6 +19,8 @@ export interface Entry {
   readonly refused: string | undefined;
   /** Whether the conditions held on which it was to do something, if there were any. */
   readonly held: boolean | undefined;
+  /** The revision that it made, if it changed anything. */
+  readonly made: number | undefined;
   /** By node, when it first carried it out. */
   readonly by: ReadonlyMap<NodeId, Nanos>;
 }
@@ -54,6 +56,7 @@ export class Journeys {
         asked,
         refused: typeof detail.refused === "string" ? detail.refused : undefined,
         held: typeof detail.held === "boolean" ? detail.held : undefined,
+        made: detail.changed === undefined ? undefined : Number(detail.revision),
         by: new Map(),
       };
       entries.set(place, entry);
@@ -85,8 +88,8 @@ export class Journeys {
   }
 
   /**
-   * What a node carried out in the very moment in which it gave an answer of that kind, if that was one entry. Those of
-   * which it is known who had asked for them count only if `owned`.
+   * What a node carried out in the very moment in which it gave an answer of that kind, if that was one entry, or one
+   * with the revision of the answer. Those of which it is known who had asked for them count only if `owned`.
    */
   doneAt(node: NodeId, time: Nanos, answer: string | undefined, owned: boolean): Event["detail"] | undefined {
     const done = (this.#byNode.get(node) ?? []).filter(
@@ -95,7 +98,9 @@ export class Journeys {
         (owned || event.detail.process === undefined) &&
         answer?.startsWith(`${String(event.detail.did).replace(/^(user|role)-.*/, "auth")}: `),
     );
-    return done.length === 1 ? done[0]?.detail : undefined;
+    const fitting =
+      done.length > 1 ? done.filter(({ detail }) => answer?.endsWith(`: revision ${detail.revision}`)) : done;
+    return fitting.length === 1 ? fitting[0]?.detail : undefined;
   }
 
   /** What a node carried out in the place of an entry, if that was another one. */
@@ -207,7 +212,9 @@ export function tellJourney(
   const effect =
     first.held === true && second.held === false
       ? ` Entry ${first.index} found its conditions to hold, and took effect; after that, entry ${second.index} found that they hold no more.`
-      : "";
+      : first.made === undefined || second.made === undefined
+        ? ""
+        : ` Entry ${first.index} made revision ${first.made}, and entry ${second.index} revision ${second.made}.`;
   return [
     {
       time: Math.min(...second.by.values()),
@@ -336,7 +343,7 @@ export function tellPreparation({ trace }: Pick<FinishedRun, "trace">): Deed[] {
       ? `; it changed nothing: the store stayed at revision ${revision}`
       : "";
   const wrong = isEmpty
-    ? " But a store at revision 1 is empty, so they did hold: conditions have to be judged by the state before the transaction. No other request had put an account, so the only state in which one exists is that after this transaction's own puts: the outcome fits conditions that were judged after the puts."
+    ? " But a store at revision 1 is empty, so they should have held: conditions have to be judged by the state before the transaction. No other request had put an account, so the only state in which one exists is that after this transaction's own puts: the outcome fits conditions that were judged after the puts."
     : "";
   return [
     {
@@ -351,7 +358,7 @@ function proposed(reigns: readonly Reign[], { node, invokeTime }: Operation, { t
   const reign = reigns.find((each) => each.node === node && each.term === term && each.from > invokeTime);
   return reign === undefined
     ? ""
-    : ` Its client had sent it once. ${node} had taken it as a follower, which passes proposals on to its leader, and it was still unanswered when the leader changed: ${node} took office itself, at ${at(reign.from)}, and then put it into its log more than once. What was proposed once must not be proposed again because there is a new leader.`;
+    : ` Its client had sent it once. ${node} had taken it as a follower, and it was still waiting there when ${node} took office itself, at ${at(reign.from)}. Then ${node} proposed it, as it had waited for a leader, and proposed it again, as the leader had changed. What was proposed once must not be proposed again because there is a new leader.`;
 }
 
 /** Whether the network may deliver a message twice; streams never do. */
@@ -393,7 +400,7 @@ function twice(
         : `, as it learnt of the new leader, which ${first.to} had become at ${at(reign.from)}: a proposal that was passed on once must not be proposed again`;
     return ` ${node} had passed it on to ${first.to} twice in one moment, at ${at(first.sent)}${wait}.`;
   }
-  return ` ${node} had passed it on to ${first.to} once, at ${at(first.sent)}, as a datagram, but the network delivered that twice, at ${at(Number(first.arrived))} and at ${at(Number(second.arrived))}: a proposal has to go by a way that delivers at most once.`;
+  return ` ${node} had passed it on to ${first.to} once, at ${at(first.sent)}, as a datagram, but the network delivered that twice, at ${[...new Set(copies.map(({ arrived }) => at(Number(arrived))))].join(" and at ")}: a proposal has to go by a way that delivers at most once, also where other messages do not.`;
 }
 
 /**
@@ -426,7 +433,7 @@ export function tellReplay(
   return [
     {
       time: event.time,
-      sentence: `${listed([...nodes].sort())} carried out entry ${String(index)}, ${article(String(did))} of term ${String(term)}, again after a restart, and ${effectOf(event)}; the first time, at ${at(before.time)}, ${before.node} ${event.detail.refused !== undefined && before.detail.refused === undefined ? "had accepted it" : effectOf(before)}.`,
+      sentence: `${listed([...nodes].sort())} carried out entry ${String(index)}, ${article(String(did))} of term ${String(term)}, again after a restart, and ${nodes.size > 1 ? "each " : ""}${effectOf(event)}; the first time, at ${at(before.time)}, ${before.node} ${event.detail.refused !== undefined && before.detail.refused === undefined ? "had accepted it" : effectOf(before)}.`,
     },
   ];
 }

@@ -2,6 +2,7 @@
 import type { Nanos, NodeId } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
 import { copyOf } from "./disk-story.ts";
+import { logEntries, stepOf } from "./logs.ts";
 import { at } from "./wording.ts";
 
 /** Nothing where the disks were not seen. */
@@ -37,9 +38,15 @@ export function tellWhyBehind(
   const isOnMajority =
     2 * nodes.filter((each) => copyOf({ trace }, each, index, time)?.synced !== undefined).length >
     nodes.length;
+  const entry = logEntries({ trace }, time).findLast((each) => each.index === index && each.copies.has(node));
+  const came = entry && stepOf(entry, node, "appended")?.time;
+  const late =
+    came !== undefined && came > first.time
+      ? `: it had reached ${node} only at ${at(came)}, when ${first.node} had carried it out already`
+      : "";
   if (copy.synced === undefined)
     return [
-      `${node} was still writing entry ${index} to its own disk, since ${at(copy.written)}${copy.written > first.time ? `: it had come to that only after ${first.node} had carried it out, at ${at(first.time)}` : ""}. ${isOnMajority ? `That lag by itself is no mistake: a majority had it without ${node}, so it was committed. ` : ""}${isAuthor ? "Even the leader" : "A node"} carries out an entry only once its own copy is durable.`,
+      `${node} was still writing entry ${index} to its own disk, since ${at(copy.written)}${late}. ${isOnMajority ? `That lag by itself is no mistake: a majority had it without ${node}, so it was committed. ` : ""}${isAuthor ? "Even the leader" : "A node"} carries out an entry only once its own copy is durable.`,
     ];
   if (start !== undefined && start.time > copy.written)
     return [

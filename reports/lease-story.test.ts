@@ -94,7 +94,7 @@ describe("the end of a lease", () => {
     });
     const tell = (...more: MessageRecord[]) =>
       told(acquired, "1 n1", { messages: [answer("lease-grant", 2e9), ...more] });
-    expect(tell()).toMatch(/rightly: .* 5\.0 s from 2\.000 s, .* too late for the next /);
+    expect(tell()).toMatch(/rightly: .* for 5\.0 s upon a request of 2\.000 s, .* had sent no keepalive /);
     expect(tell(tried)).toMatch(/rightly: .* no keepalive that its client had sent since \(1 in all/);
     expect(tell(tried, answer("lease-keep-alive", 6e9))).not.toContain("rightly");
   });
@@ -154,7 +154,7 @@ describe("the end of a lease", () => {
       const known = (ttl: number, leaders = "1 n2, 4 n1, 7 n2") =>
         told(renewed.replaceAll('"ttl":5', `"ttl":${ttl}`), leaders);
       expect(known(7)).toContain(
-        "It had led before, in term 1, when the lease was granted at 2.000 s: by what it knew then, its time was over at 9.000 s",
+        "It had led before, in term 1, when the lease was granted at 2.000 s: by what n2 knew then, the lease was due at 9.000 s",
       );
       for (const other of [known(5), known(8), known(7, "1 n2, 1.5 n1, 7 n2")])
         expect(other).not.toContain("led before");

@@ -42,13 +42,13 @@ export function tellExpiry(run: Run, known: Known, event: Event, name: string): 
     const meanwhile =
       late === undefined
         ? ""
-        : ` Before it was carried out, at ${at(late.time)}, ${late.by} renewed the lease, which was not due by its count.`;
+        : ` At ${at(late.time)}, before that was carried out, ${late.by} renewed the lease, which was not due by its count.`;
     const unknown =
       last === undefined || last.by === node || last.did === "granted"
         ? " It went by a count of its own, but only the leader's is valid: a new leader counts afresh, and renewals are known to it alone."
         : ` It did not know that ${last.by} had renewed the lease at ${at(last.time)}: renewals are known to the leader alone, so a node that leads no more must stop ending leases.`;
     return [
-      `At ${at(time)} ${node}${reign === undefined ? "" : `, which had taken itself for the leader of term ${reign.term} until ${at(reign.until)},`} found ${name} due and asked for its end, though it did not lead.${unknown}${end && ` Like any proposal, that request was passed on to the leader, as soon as one could be reached.${meanwhile}${end}`}`,
+      `At ${at(time)} ${node}${reign === undefined ? "" : `, which had taken itself for the leader of term ${reign.term} until ${at(reign.until)},`} found ${name} due and asked for its end, though it did not lead.${unknown}${end && ` Like any proposal, that request was passed on to the leader.${meanwhile}${end}`}`,
     ];
   }
   const isOver = last !== undefined && time - last.asked >= last.ttl;
@@ -100,7 +100,7 @@ function unrenewed({ history, messages }: Run, lease: Json | undefined, due: Nan
   if (confirmed === undefined || !(due - confirmed >= ttl)) return "";
   const attempts = own.filter(({ what, sent }) => what === "lease-keep-alive" && sent > confirmed);
   const [first, tries] = [attempts[0], attempts.length];
-  return `, rightly: it was good for ${lasting(ttl)} from ${at(confirmed)}, and ${tries === 0 ? `${owner.node} could tell its client so only at ${at(answer?.sent ?? confirmed)}, too late for the next of its regular keepalives` : `no keepalive that its client had sent since (${tries} in all, the first at ${at(first?.sent ?? confirmed)}) had succeeded`}`;
+  return `, rightly: it had last been granted or renewed for ${lasting(ttl)} upon a request of ${at(confirmed)}, and ${tries === 0 ? `its client, whom ${owner.node} answered that request only at ${at(answer?.sent ?? confirmed)}, had sent no keepalive since` : `no keepalive that its client had sent since (${tries} in all, the first at ${at(first?.sent ?? confirmed)}) had succeeded`}`;
 }
 
 /** That a lease ended when its first time was over: then it may never have been renewed, whatever clients were told. */
@@ -170,7 +170,7 @@ function shortened(
     Math.abs(given - left - electionTicks * tickMs * 1e6) < NEAR
   )
     return [
-      `${rule} On taking office it went by what was then the last checkpoint, entry ${String(last.detail.index)}, of ${at(made)}, which said that ${lasting(left)} were left (and added an election timeout). But that does not count the renewal of ${at(renewal.time)}${made < renewal.time ? "" : ", at which the checkpoint was already on its way through the log"}: whoever renews a lease has to take back what a checkpoint says of it, and no entry had.`,
+      `${rule} On taking office it went by what was then the last checkpoint, entry ${String(last.detail.index)}, of ${at(made)}, which said that ${lasting(left)} were left (and added an election timeout). But that does not count the renewal of ${at(renewal.time)}${made < renewal.time ? "" : ", at which the checkpoint was already on its way through the log"}: whoever renews a lease has to take back what a checkpoint says of it, and no committed entry had.`,
     ];
   const earlier = reigns.filter((each) => each.node === node && each.from < from);
   const known = renewals.findLast((each) =>
@@ -197,9 +197,10 @@ function shortened(
     return [
       `${rule} ${last === undefined ? "There was no checkpoint. " : ""}That fits the deadline which ${node} had from the grant, about ${at(deadline)} (a leader looks at deadlines once a tick), kept as it was when ${node} took office: renewals do not go through the log, so it knew of none.`,
     ];
+  const since = (known?.did === "granted" ? granted : undefined) ?? known?.time ?? 0;
   if (known === undefined || before === undefined || expiry - due > NEAR || due > expiry) return [rule];
   return [
-    `${rule} It had led before, in term ${before.term}, when the lease was ${known.did} at ${at(known.time)}: by what it knew then, its time was over at ${at(known.time + known.ttl)}, and it still went by that: renewals under other leaders do not go through the log.`,
+    `${rule} It had led before, in term ${before.term}, when the lease was ${known.did} at ${at(since)}: by what ${node} knew then, the lease was due at ${at(since + known.ttl)}, and ${node} still went by that: renewals under other leaders do not go through the log.`,
   ];
 }
 

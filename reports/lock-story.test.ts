@@ -39,6 +39,13 @@ describe("the queue of a lock", () => {
     expect(told([granted])).toEqual([]);
   });
 
+  it("is told of whoever got it at once, but had lost its key", () => {
+    const deleted = { ...waits, kind: "carried-out", detail: { index: 11, changed: "deleted l/c" } };
+    expect(told([deleted, granted], { fence: 0 })[0]).toMatch(
+      /It was not made to wait, .* deleted on n1 by entry 11/,
+    );
+  });
+
   it("names who had left it by giving up", () => {
     const before = "100ms 1@n2 invoke acquire(l)\n900ms 1@n2 fail acquire(l) ! gave up";
     const ended = { ...waits, kind: "carried-out", detail: { revision: 5, process: 1, asked: 0.8e9 } };

@@ -21,18 +21,27 @@ export function tellQueue(
   const [waits, granted] = [of("lock-waits", ownership), of("lock-granted", ownership)];
   const asked = exchanges.requestsOf(operation).find(({ what }) => what === "lock")?.sent;
   if (granted === undefined) return [];
-  const isGone = ({ output: own }: Operation): boolean =>
-    trace.some(
-      ({ kind, time, detail }) =>
-        kind === "lock-freed-by-lease" &&
-        time <= granted.time &&
-        detail.key === fields(own ?? null).ownership,
-    );
+  const freed = new Set(
+    trace.flatMap(({ kind, time, detail }) =>
+      kind === "lock-freed-by-lease" && time <= granted.time ? [detail.key] : [],
+    ),
+  );
+  const isGone = ({ output: own }: Operation): boolean => freed.has(fields(own ?? null).ownership);
   const holder = holderAhead(history, Number(granted.detail.revision), granted.time, operation, isGone);
   const ahead =
     holder === undefined
       ? ""
       : ` Process ${holder.process}, with token ${String(fields(holder.output ?? null).fence)}, was still before it: whoever waits has to wait for all before it.`;
+  if (waits === undefined && fields(output).fence === 0) {
+    const made = trace.find(
+      (event) =>
+        event.kind === "carried-out" &&
+        event.node === node &&
+        event.detail.revision === granted.detail.revision,
+    );
+    const sentence = `Process ${process}'s request for the lock${asked === undefined ? "" : `, sent at ${at(asked)},`} created its key on ${node} at ${at(made?.time ?? granted.time)}. It was not made to wait, and ${node} gave it the lock at ${at(granted.time)}.${ahead}${tellGone(trace, granted)}`;
+    return [{ time: granted.time, sentence }];
+  }
   if (waits === undefined) {
     const sentence = `${node} gave process ${process} the lock at ${at(granted.time)} (token ${String(granted.detail.revision)}), without making it wait.${ahead}`;
     return holder === undefined ? [] : [{ time: granted.time, sentence }];
@@ -52,16 +61,26 @@ export function tellQueue(
       : token === undefined
         ? `, when ${node} had learnt at ${at(left.time)} that the lease of whoever was before it had ended`
         : `, when ${node} had learnt at ${at(left.time)} that the key of token ${String(token)} had left the queue with its lease (${whyEnded(history, trace, left)})`;
-  const lost =
-    fields(output).fence === 0
-      ? ` Its own key was gone by then (so its client found no token): when the wait is over, ${node} has to look whether the waiter still has its key, and refuse it if not.`
-      : "";
+  const lost = fields(output).fence === 0 ? tellGone(trace, granted) : "";
   return [
     {
       time: granted.time,
       sentence: `Process ${process} had ${asked === undefined ? "waited for the lock" : `asked ${node} for the lock at ${at(asked)}, had to wait`} (token ${String(waits.detail.revision)}), and ${node} gave it the lock at ${at(granted.time)}${why}.${ahead}${lost}`,
     },
   ];
+}
+
+/** That the key was gone for which a lock was granted, and since when its node knew. */
+function tellGone(
+  trace: FinishedRun["trace"],
+  { node, time, detail: { key } }: FinishedRun["trace"][number],
+): string {
+  const end = trace.find(
+    (event) => event.node === node && event.time <= time && event.detail.changed === `deleted ${key}`,
+  );
+  const known =
+    end === undefined ? "" : `, deleted on ${node} by entry ${String(end.detail.index)} at ${at(end.time)}`;
+  return ` Its own key was gone by then${known} (so its client found no token): before it gives the lock, ${node} has to look whether the waiter still has its key, and refuse it if not.`;
 }
 
 /** Who had let go of the lock while another waited. */
@@ -72,7 +91,7 @@ function released({ client }: History, from: Nanos, until: Nanos): string {
   );
   return release === undefined
     ? ""
-    : `, after process ${release.process} had released it (asked at ${at(release.invokeTime)})`;
+    : `, after process ${release.process} had asked to release it, at ${at(release.invokeTime)}`;
 }
 
 /** Who had asked for the end of the lease with which a key left the queue. */
@@ -93,13 +112,20 @@ function holderAhead(
   operation: Operation,
   isGone: (holder: Operation) => boolean,
 ): Operation | undefined {
+  const releases = new Map(
+    client
+      .filter(({ f, invokeTime }) => f === "release" && invokeTime < time)
+      .map((op) => [op.process, op.invokeIndex]),
+  );
   return client.findLast((op) => {
     if (op === operation || op.f !== "acquire" || op.type !== "ok" || op.completeTime > time || isGone(op))
       return false;
     const { fence } = fields(op.output);
-    const next = client.find(
-      (later) => later.process === op.process && later.invokeIndex > op.invokeIndex && later.f === "release",
+    return (
+      typeof fence === "number" &&
+      fence > 0 &&
+      fence < token &&
+      (releases.get(op.process) ?? -1) < op.invokeIndex
     );
-    return typeof fence === "number" && fence > 0 && fence < token && (next?.invokeTime ?? time) >= time;
   });
 }

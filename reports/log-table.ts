@@ -71,7 +71,7 @@ export function logTable({ until, nodes, rows }: LogExcerpt): Html | undefined {
     ({ entry, operation }) =>
       html`<tr><td class="num">${entry.index}</td><td class="num">${entry.term}</td><td class="value">${operation && `${whose(operation)}: `}${shortened(entry.what, 200)}</td><td>${commitWords(entry)}</td>${nodes.map((node) => html`<td>${copyCell(entry.copies.get(node))}</td>`)}</tr>`,
   );
-  return html`<h3>The logs, until ${at(until)}</h3><p class="muted">A part of them. An entry is appended in memory first, and durable when its fsync has ended. After a restart a node carries out again what came after its snapshot, once it knows that to be committed. Two rows with one index are different entries.</p>
+  return html`<h3>The logs, until ${at(until)}</h3><p class="muted">A part of them, and nothing that came later, be it in the same millisecond. An entry is appended in memory first, and durable when its fsync has ended. After a restart a node carries out again what came after its snapshot, once it knows that to be committed. Two rows with one index are different entries.</p>
 <div class="scroll"><table id="logs"><thead><tr><th class="num">Index</th><th class="num">Term</th><th>Entry</th><th>Committed</th>${nodes.map((node) => html`<th>On ${node}</th>`)}</tr></thead><tbody>${body}</tbody></table></div>`;
 }
 

@@ -9,7 +9,7 @@ describe("the copies of entries 2 and 3 of term 2, and of another entry 2 of ter
     [2, 2],
     [3, 2],
     [2, 3],
-  ].map(([index = 0, term = 0]) => event(1, "n1", "entry-made", { index, term }));
+  ].map(([index = 0, term = 0], number) => event(1, "n1", "entry-made", { number, index, term }));
   const did = (seconds: number, what: string, entries: number[], node = "n1") =>
     event(seconds, node, `entries-${what}`, { first: 2, entries });
   const logged = (...more: ClusterEvent[]) =>

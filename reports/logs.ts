@@ -1,7 +1,7 @@
 /** The members' logs, entry by entry, as they had come to be by some moment. Only the simulator sees them. */
 import { strings } from "../src/history/fault-spans.ts";
 import type { Operation } from "../src/history/history.ts";
-import type { Nanos, NodeId } from "../src/history/op.ts";
+import type { Json, Nanos, NodeId } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
 import { listed } from "./wording.ts";
 
@@ -52,7 +52,7 @@ export interface LogEntry {
 
 /** Every entry that any node had had by then, in the order in which they were made. Linear in the trace. */
 export function logEntries({ trace }: Pick<FinishedRun, "trace">, until: Nanos): readonly LogEntry[] {
-  const entries: LogEntry[] = [];
+  const entries = new Map<Json | undefined, LogEntry>();
   const committed = new Map<number, LogEntry>();
   const logs = new Map<NodeId, NodeLog>();
   for (const event of trace) {
@@ -60,9 +60,10 @@ export function logEntries({ trace }: Pick<FinishedRun, "trace">, until: Nanos):
     if (time > until) break;
     const log = logs.get(node) ?? new NodeLog(node);
     logs.set(node, log);
-    const named = (): LogEntry[] => (detail.entries as number[]).flatMap((number) => entries[number] ?? []);
+    const named = (): LogEntry[] =>
+      (Array.isArray(detail.entries) ? detail.entries : []).flatMap((number) => entries.get(number) ?? []);
     const index = Number(detail.index);
-    if (kind === "entry-made") entries.push(entryOf(event));
+    if (kind === "entry-made") entries.set(detail.number, entryOf(event));
     else if (kind === "entries-appended") log.append(named(), time);
     else if (kind === "entries-synced") log.sync(named(), time);
     else if (kind === "entries-read") log.recover(Number(detail.first), named(), time);
@@ -81,7 +82,7 @@ export function logEntries({ trace }: Pick<FinishedRun, "trace">, until: Nanos):
         committed.set(entry.index, entry);
       }
   }
-  return entries;
+  return [...entries.values()];
 }
 
 /** Whether an entry is a request that was sent for this operation. The next may begin in the moment in which it ends. */
@@ -161,7 +162,8 @@ class NodeLog {
   restore(index: number, committed: ReadonlyMap<number, LogEntry>, time: Nanos): void {
     const replaced = { time, did: "replaced by a snapshot" } as const;
     this.cut(index + 1, replaced);
-    for (let i = this.#applied + 1; i <= index; i++) {
+    // Entries are committed without gaps, from the second on.
+    for (let i = this.#applied + 1; i <= Math.min(index, committed.size + 1); i++) {
       const entry = committed.get(i);
       if (this.#held[i] !== entry) this.#note(this.#held[i], replaced);
       this.#held[i] = entry;

@@ -1,14 +1,14 @@
 /** What became of the operations that prove a violation: on their way into the log, and on the way to their answers. */
 import { fields } from "../src/history/fault-spans.ts";
 import type { Operation } from "../src/history/history.ts";
-import type { Nanos } from "../src/history/op.ts";
+import type { Json, Nanos } from "../src/history/op.ts";
 import { mayBeOld, mistakeOf, tellAssurance, tellMixup, tellPages } from "./client-story.ts";
 import { copyOf } from "./disk-story.ts";
 import { tellSeniority } from "./election-story.ts";
 import { type Entry, tellHaste, tellJourney, tellLag, tellPreparation, tellReplay } from "./journeys.ts";
 import { tellWhyBehind } from "./lag-story.ts";
 import { LEASED, renewedBy } from "./lease-story.ts";
-import { tellReplication, tellStall } from "./replication-story.ts";
+import { tellReplication } from "./replication-story.ts";
 import { tellRights } from "./rights-story.ts";
 import type { Deed, Told } from "./scene.ts";
 import { snapshotBefore, tellCatchUp } from "./watch-words.ts";
@@ -42,16 +42,10 @@ export function tellOperations(told: Told, concerned: readonly Operation[]): Dee
           ...(goneAfterRestart(told, operation, entry) ?? []),
         ]),
       ...tellReplication(told, operation),
-      ...tellStall(told.log, operation),
       ...tellJourney(run, journeys, operation, scene),
       ...(anomaly.guarantee === "reads at a revision" ? of(operation, tellPages(exchanges, operation)) : []),
     ]),
-    ...(last !== undefined && STALE.has(anomaly.name)
-      ? of(
-          last,
-          tellAssurance(run, last, { nodes: scene.nodes, journeys, exchanges, led: ledTerm(told, last) }),
-        )
-      : []),
+    ...tellStaleRead(told),
     ...(last === undefined ? [] : of(last, tellRenewal(told, last))),
     ...(anomaly.guarantee.startsWith("authorization") ? tellRights(told) : []),
     ...(anomaly.name === "forbidden act" && last !== undefined
@@ -84,6 +78,15 @@ export function tellOperations(told: Told, concerned: readonly Operation[]): Dee
         witness.some((op) => placeOf(op)?.entries.includes(Number(detail.index))),
     ),
   ];
+}
+
+/** How the node that gave a stale answer had made sure that it was not. */
+export function tellStaleRead(told: Told): Deed[] {
+  const { run, scene, journeys, exchanges, anomaly, witness, answeredAt } = told;
+  const last = witness.at(-1);
+  if (last === undefined || !STALE.has(anomaly.name)) return [];
+  const known = { nodes: scene.nodes, journeys, exchanges, led: ledTerm(told, last) };
+  return tellAssurance(run, last, known).map((sentence) => ({ time: answeredAt(last), sentence }));
 }
 
 /** Of a request that the log does not hold as it was sent: how far its node was when it took it. */
@@ -225,21 +228,28 @@ export function tellShown(told: Told): Deed[] {
   const read = witness.findLast(({ input, type }) => type === "ok" && Number(fields(input).revision) > 0);
   if (anomaly.name !== "read from the future" || read === undefined) return [];
   const asked = Number(fields(read.input).revision);
-  const { revision, entries } = fields(read.output ?? null);
-  const shown = Math.max(
-    ...(Array.isArray(entries) ? entries : []).map((entry) => Number(fields(entry).modRevision)),
-  );
+  const { revision, shown } = newestIn(read.output ?? null);
   if (shown !== asked + 1) return [];
-  const newest =
-    revision === shown
-      ? ", which was the newest as well: this run alone does not tell whether it went one too far or ignored what was asked"
-      : "";
+  const isRepeated = told.run.history.client.every(({ completeTime }) => completeTime <= read.completeTime);
+  const later = newestIn(told.run.result?.contrasts?.experiments?.[0]?.answer ?? null);
+  const which =
+    isRepeated && later.revision > shown && later.shown >= shown
+      ? `. In another run, with the store at revision ${later.revision}, it showed that of revision ${later.shown}: so it ${later.shown === shown ? "goes one too far" : "ignores what is asked"}`
+      : ": this run alone does not tell whether it went one too far or ignored what was asked";
+  const newest = revision === shown ? `, which was the newest as well${which}` : "";
   return [
     {
       time: read.completeTime,
       sentence: `${capital(whose(read))} had asked for the state of revision ${asked}. ${read.node} showed that of revision ${shown}, the one after it${newest}.`,
     },
   ];
+}
+
+/** Of the answer to a range: the revision of the store, and that of the newest change that it shows. */
+function newestIn(answer: Json): { readonly revision: number; readonly shown: number } {
+  const { revision, entries } = fields(answer);
+  const changes = (Array.isArray(entries) ? entries : []).map((entry) => Number(fields(entry).modRevision));
+  return { revision: Number(revision), shown: Math.max(...changes) };
 }
 
 /** Whose answer about a lease the last one of the proof was, if a follower had passed it on. */
@@ -270,6 +280,6 @@ function tellRenewal({ run, exchanges, witness, placeOf }: Told, operation: Oper
       : [renewal.node, renewal.asked, renewal.time];
   if (answered === undefined || asked !== answered) return [];
   return [
-    `${node}, the leader, answered for the lease in the moment it was asked, at ${at(answered)}: it should have heard from a majority first that it still leads, and carried out all that had been committed when it was asked.`,
+    `${node}, taking itself for the leader, answered for the lease in the moment it was asked, at ${at(answered)}: it should have heard from a majority first that it still leads, and carried out all that had been committed when it was asked.`,
   ];
 }

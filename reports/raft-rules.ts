@@ -71,9 +71,9 @@ const rules: { readonly [name: string]: Rule } = {
       "Until then another node can still be elected and overwrite them, even if a majority has them (figure 8 of the paper).",
   },
   "acknowledge-durable": {
-    demands: "a node may say that it has an entry only once that is on its disk",
+    demands: "a node may say that it has an entry, or count itself for it, only once that is on its disk",
     otherwise:
-      "What it has counts towards the majority: if it lost its power now, a write that was confirmed could be gone.",
+      "What it has counts towards the majority: after a loss of power, a write that was confirmed could be gone.",
   },
   "durable-survives-restart": {
     demands: "what was on a disk must be there after a restart",
@@ -106,7 +106,8 @@ const rules: { readonly [name: string]: Rule } = {
   },
   progress: {
     demands: "a leader may count an entry for a node only once it is on that node's disk, its own included",
-    otherwise: "A leader that counts an entry earlier could commit one that too few nodes have.",
+    otherwise:
+      "Where a copy is counted that is not there, an entry could be committed that too few nodes have.",
   },
   "inflight-limit": {
     demands: "a leader may have no more appends under way to a follower than its limit",

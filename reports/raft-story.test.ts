@@ -155,7 +155,7 @@ describe("the moment in which a rule of raft broke", () => {
         ...confirmed,
         message("n1", "n2", `heartbeat (committed: ${committed}), term 2`, 4.9, 5),
       ]);
-    expect(safety(9)).toContain("n2 had another entry 8, and had never confirmed to n1 in that term");
+    expect(safety(9)).toContain("n2 had another entry 8, and had never confirmed to n1 in term 2");
     expect(safety(9, message("n2", "n1", "has 7, term 2", 4))).toContain("never confirmed");
     expect(safety(9, message("n2", "n1", "has 8, term 2", 4))).not.toContain("confirmed to");
     expect(safety(7)).not.toContain("confirmed to");
@@ -400,7 +400,7 @@ it("tells that a deposed leader had not heard of its successor, unless it had", 
 it("tells of a candidate that gave its log for newer than it was", () => {
   const claimed = (lastTerm: number) => {
     const trace = [
-      event(1, "n1", "entry-made", { index: 8, term: 2 }),
+      event(1, "n1", "entry-made", { number: 0, index: 8, term: 2 }),
       event(1, "n1", "entries-appended", { entries: [0] }),
       event(2, "n1", "vote-sent", { term: 3, lastIndex: 8, lastTerm }),
     ];
@@ -425,7 +425,7 @@ it("tells of a follower that was counted though it had refused, or had kept anot
   const counted = (word: string, held: number) => {
     const trace = [
       event(1, "n1", "become-leader", { term: 3 }),
-      ...[2, 3].map((term) => event(1, "n1", "entry-made", { index: 9, term })),
+      ...[2, 3].map((term, number) => event(1, "n1", "entry-made", { number, index: 9, term })),
       event(1, "n1", "entries-appended", { entries: [1] }),
       event(1, "n2", "entries-appended", { entries: [held] }),
       event(3, "n1", "entries-committed", { index: 9, term: 3, holders: ["n1", "n2"] }),

@@ -45,7 +45,7 @@ const STEPS: { readonly [kind: string]: (event: Event, nodes: readonly NodeId[])
     `${detail.pre === true ? "promised its vote" : "gave its vote"} of term ${String(detail.term)} to ${memberName(Number(detail.to), nodes)}`,
   "log-truncated": (event) => `replaced ${entries(event)} of its log by what its leader had`,
   "process-started": () => "was started again",
-  "snapshot-restored": () => "installed a snapshot of its leader",
+  "snapshot-restored": () => "received a snapshot of its leader",
 };
 
 /** Rules about what a node has to remember: there it matters that it did not forget by a restart. */
@@ -125,7 +125,7 @@ function reasons(
   run: Watched,
   scene: Stage,
   moment: Moment,
-  { name }: Pick<Anomaly, "name">,
+  { name, explanation = "" }: Pick<Anomaly, "name"> & Partial<Pick<Anomaly, "explanation">>,
   about = "",
 ): string[] {
   const { node, time } = moment;
@@ -136,6 +136,7 @@ function reasons(
     ...(name === "acknowledge-durable"
       ? [...(recut(run, moment) ?? tellUnsynced(run, moment)), ...alike(run, moment), ...alone(scene, moment)]
       : []),
+    ...(name === "progress" && explanation.includes("its own disk") ? tellUnsynced(run, moment) : []),
     ...(name === "promise-survives-restart" && !isDamaging(run) ? tellForgottenVote(run, node, time) : []),
     ...(name === "log-matching"
       ? [
@@ -425,19 +426,23 @@ function alone({ nodes }: Stage, { node }: Moment): string[] {
       ];
 }
 
+/** Each takes a pass over the trace. */
+const WORDS_TRIED = 50;
+
 /** That a follower, too, spoke of having an entry that was not on its disk yet. */
-function alike({ trace, messages }: Seen, { node }: Moment): string[] {
+function alike({ trace, messages }: Seen, { node, time }: Moment): string[] {
   const isUnsynced = (from: NodeId, index: number, by: Nanos): boolean => {
     const copy = copyOf({ trace }, from, index, by);
     return copy !== undefined && copy.synced === undefined;
   };
-  const word = confirmations(messages).find(
-    ({ from, index, sent }) => from !== node && isUnsynced(from, index, sent),
-  );
+  const word = confirmations(messages)
+    .filter(({ sent }) => sent >= time)
+    .slice(0, WORDS_TRIED)
+    .find(({ from, index, sent }) => from !== node && isUnsynced(from, index, sent));
   return word === undefined
     ? []
     : [
-        `It is not a matter of one node or role: at ${at(word.sent)} ${word.from} told ${word.to} of having entry ${word.index}, which was still being written to its disk.`,
+        `It is not a matter of one node or role: ${word.sent > time ? "after that moment (with which the table of logs ends), " : ""}at ${at(word.sent)} ${word.from} told ${word.to} of having entry ${word.index}, which was still being written to its disk.`,
       ];
 }
 
@@ -467,7 +472,7 @@ function ownBefore(
   const reign = reigns.find(({ term }) => term === last?.detail.of);
   return reign === undefined
     ? ""
-    : ` Its own entry ${index - 1} had been written by ${reign.node === node ? "itself" : reign.node} as leader of term ${reign.term}, and a later leader had put another in that place on other nodes.`;
+    : ` Its own entry ${index - 1} had been written by ${reign.node === node ? "itself" : reign.node} as leader of term ${reign.term}, and the leader of a later term had put another in that place on other nodes.`;
 }
 
 /** A follower that took its own entry for committed on the word of a leader that had never compared it with its own. */
@@ -484,7 +489,7 @@ function unconfirmed({ messages }: Seen, { node, time, index }: Moment): string[
   return isKnown
     ? []
     : [
-        `A heartbeat of ${word.from} had just told ${node} that all up to entry ${committed} is committed, which was true of the leader's own log. But ${node} had another entry ${index}, and had never confirmed to ${word.from} in that term that the two agree there: it must take for committed only what is known to be the same. Either the heartbeat must name no more than its receiver has confirmed, or the follower must not believe more.`,
+        `A heartbeat of ${word.from} had just told ${node} that all up to entry ${committed} is committed, which was true of the leader's own log. But ${node} had another entry ${index}, and had never confirmed to ${word.from} in term ${term} that the two agree there: it must take for committed only what is known to be the same. Either the heartbeat must name no more than its receiver has confirmed, or the follower must not believe more.`,
       ];
 }
 
@@ -546,7 +551,7 @@ function newerLeader({ messages }: Seen, { reigns }: Stage, { time, node, term }
   );
   const isUnheard = news.length > 0 && news.every(({ arrived }) => arrived === null || arrived > time);
   const why = isUnheard
-    ? ` All that ${node} had been sent of that term was lost, or still held up in the network.`
+    ? ` All that ${node} had been sent of that term was ${news.every(({ arrived }) => arrived === null) ? "lost" : "still held up in the network"}.`
     : "";
   return [`${newer.node} had been elected for term ${newer.term} before, at ${at(newer.from)}.${why}`];
 }
@@ -628,7 +633,10 @@ function learners(explanation: string): string[] {
 /** An entry that changes who the members are does not count itself: as in etcd, it holds once it is applied. */
 function change({ trace }: Seen, { index }: Moment): string[] {
   const done = trace.find(({ kind, detail }) => kind === "carried-out" && detail.index === index);
-  const made = trace.findLast(({ kind, detail }) => kind === "entry-made" && detail.index === index);
+  const made = trace.findLast(
+    ({ kind, detail }) =>
+      kind === "entry-made" && detail.index === index && detail.term === done?.detail.term,
+  );
   return done?.detail.did === "configuration"
     ? [
         `Entry ${index} itself is to change who counts${made === undefined ? "" : ` ("${String(made.detail.what)}")`}, but that holds only once it is applied.`,

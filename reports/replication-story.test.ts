@@ -3,7 +3,7 @@ import type { ClusterEvent } from "../src/cluster.ts";
 import { parseHistory } from "../src/history/notation.ts";
 import { reigns } from "./leadership.ts";
 import { logEntries } from "./logs.ts";
-import { tellReplication, tellStall, tellTwins, tellUsurper } from "./replication-story.ts";
+import { tellDoubleCount, tellReplication, tellStall, tellTwins, tellUsurper } from "./replication-story.ts";
 import { event } from "./testdata/trace.ts";
 
 const has = (node: string, number: number) => event(2.5, node, "entries-appended", { entries: [number] });
@@ -11,12 +11,12 @@ const commits = (seconds: number, node: string, term: number) =>
   event(seconds, node, "entries-committed", { index: 8, term, holders: ["n1", node] });
 const own = [
   event(1, "n2", "become-leader", { term: 2 }),
-  event(2.5, "n2", "entry-made", { index: 8, term: 2, what: "put of x", process: 0, asked: 2e9 }),
+  event(2.5, "n2", "entry-made", { number: 0, index: 8, term: 2, what: "put of x", process: 0, asked: 2e9 }),
   has("n2", 0),
 ];
 const rival = [
   event(2.5, "n3", "become-leader", { term: 2 }),
-  event(2.5, "n3", "entry-made", { index: 8, term: 2, what: "empty" }),
+  event(2.5, "n3", "entry-made", { number: 1, index: 8, term: 2, what: "empty" }),
 ];
 
 /** Of a write through n1 from 2 s to 4 s, which n2 has made entry 8 of term 2. */
@@ -30,9 +30,13 @@ function told(type: string, ...more: ClusterEvent[]): string | undefined {
 }
 
 it("tells which of two leaders of a term took a write, whom it counted, and who of these had another", () => {
-  const counted = (number: number) => told("ok", ...rival, has("n1", number), commits(3, "n2", 2));
-  expect(counted(0)).toMatch(/entry 8 in the log of n2, .* n1 had passed it on\. .* n1 and n2 to have it\.$/);
-  expect(counted(1)).toContain("But n1 had another entry 8");
+  expect(told("ok", ...rival, has("n1", 0), commits(3, "n2", 2))).toMatch(
+    /entry 8 in the log of n2, .* n1 had passed it on\. .* n1 and n2 to have it\.$/,
+  );
+  const twice = (number: number) =>
+    tellDoubleCount(logEntries({ trace: [...own, ...rival, has("n1", number), commits(3, "n2", 2)] }, 9e9));
+  expect(twice(1)[0]?.sentence).toContain("n2 counted n1 for its entry 8, though n1 had that of the other");
+  expect(twice(0)).toEqual([]);
 });
 
 it("tells how a write that was given up came to be committed, and why its client did not hear of it", () => {

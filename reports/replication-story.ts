@@ -23,7 +23,10 @@ export function tellReplication(
     scene.reigns.filter((reign) => reign.term === term && reign.from <= commit.time).length > 1;
   if (!isDisputed && operation.type !== "fail") return [];
   const passed = author === operation.node ? "" : `, to which ${operation.node} had passed it on`;
-  const became = `At ${at(made)} ${whose(operation)} became entry ${index} in the log of ${author}, leader of term ${term}${passed}.`;
+  const elected = scene.reigns.find(
+    (reign) => reign.node === author && reign.term === term && reign.from > operation.invokeTime,
+  );
+  const became = `At ${at(made)} ${whose(operation)} became entry ${index} in the log of ${author}, leader of term ${term}${passed}${elected === undefined ? "" : `; it had had to wait for a leader, which ${author} became at ${at(elected.from)}`}.`;
   const committed =
     commit.term === term
       ? `${author} committed it at ${at(commit.time)}, ${counting(commit)}.`
@@ -31,23 +34,28 @@ export function tellReplication(
   return [
     {
       time: made,
-      sentence: [became, committed, ...mistaken(log, entry), ...unheard(run, entry, operation)].join(" "),
+      sentence: [became, committed, ...unheard(run, entry, operation)].join(" "),
     },
   ];
 }
 
-/** Who was counted for an entry, and had another of the same index and term. */
-function mistaken(log: readonly LogEntry[], { index, term, copies, commit }: LogEntry): string[] {
-  const others = (commit?.holders ?? []).filter(
-    (node) =>
-      !copies.has(node) &&
-      log.some((twin) => twin.index === index && twin.term === term && twin.copies.has(node)),
-  );
-  return others.length === 0
-    ? []
-    : [
-        `But ${listed(others)} had another entry ${index} of that term, from another leader, and took the two for the same.`,
-      ];
+/** The first time that a leader counted a node which had another entry of the same index and term. */
+export function tellDoubleCount(log: readonly LogEntry[]): Deed[] {
+  const twins = new Map<string, LogEntry[]>();
+  for (const entry of log) {
+    const place = `${entry.index} ${entry.term}`;
+    twins.set(place, [...(twins.get(place) ?? []), entry]);
+  }
+  for (const { index, term, copies, commit } of log) {
+    const others = twins.get(`${index} ${term}`) ?? [];
+    const node = commit?.holders.find(
+      (holder) => !copies.has(holder) && others.some((twin) => twin.copies.has(holder)),
+    );
+    if (commit === undefined || node === undefined) continue;
+    const sentence = `At ${at(commit.time)} ${commit.leader} counted ${node} for its entry ${index}, though ${node} had that of the other leader. A follower answers any leader of its term, and takes entries of one index and term for the same: so each leader can find a majority, for writes and for reads.`;
+    return [{ time: commit.time, sentence }];
+  }
+  return [];
 }
 
 /** Why the client of a write that was committed got no answer. */
@@ -76,7 +84,7 @@ export function tellStall(
     if (entry.commit === undefined || appended === undefined || durable?.did !== "durable") continue;
     const since = Math.max(appended.time, entry.commit.time, invokeTime);
     if (Math.min(durable.time, completeTime) - since < STALL) continue;
-    const sentence = `${node} waited for its disk with entry ${entry.index} ("${entry.what}") from ${at(appended.time)} to ${at(durable.time)}, though that was committed at ${at(entry.commit.time)}. So long it carried out nothing from there on, and whatever needs it to be up to date had to wait: reads, the queue of a lock, and on a leader keepalives.`;
+    const sentence = `${node} waited for its disk with entry ${entry.index} ("${entry.what}") from ${at(appended.time)} to ${at(durable.time)}, though that was committed at ${at(entry.commit.time)}. So long it carried out nothing from there on, and whatever needs it to be up to date had to wait: linearizable reads, the queue of a lock, and on a leader keepalives.`;
     return [{ time: appended.time, sentence }];
   }
   return [];
@@ -100,10 +108,13 @@ export function tellUsurper(
   const others = (commit?.leader === node ? commit.holders : []).filter(
     (holder) => !copies.has(holder) && log.some((other) => other.index === index && other.copies.has(holder)),
   );
+  const isPast = others.every((holder) =>
+    log.some((other) => other.index === index && stepOf(other, holder, "carried out")),
+  );
   return others.length === 0
     ? []
     : [
-        `${node} counted ${listed(others)} towards a majority for its own entry ${index}; but the entry ${index} there was the other one.`,
+        `${node} counted ${listed(others)} towards a majority for its own entry ${index}; but the entry ${index} there was the other one.${isPast ? " A follower compares no entry that it has committed already: it just answers that it has it." : ""}`,
       ];
 }
 

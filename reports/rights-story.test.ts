@@ -59,7 +59,7 @@ function told(
 describe("an act that was allowed without a right", () => {
   const enrolled = changes.slice(0, 2);
   const allowed = { access: "read", allowed: true } as const;
-  const knew = "it was not behind, so the mistake is in how it checked this request";
+  const knew = "it was not behind, so the mistake is in how such a request is checked";
 
   it("was so by a node that knew better", () => {
     const found = told(enrolled, allowed, 2);
@@ -86,7 +86,7 @@ describe("an act that was allowed without a right", () => {
 describe("an act that was refused in spite of a right", () => {
   const refused = { access: "write", allowed: false } as const;
   const fits = "its refusal fits the rights that u had before that.";
-  const lookedUp = "kept since they were looked up before";
+  const lookedUp = "they had been looked up before";
 
   it("was so by a node that had carried out the grant, and may go by what it had looked up", () => {
     const found = told(changes, refused, 3);
@@ -112,7 +112,7 @@ describe("an act that was refused in spite of a right", () => {
       sent: 6.5e9,
       arrived: 7e9,
     };
-    const alone = "n2 refused it by itself, at 6.500 s";
+    const alone = "n2 refused .* act by itself, at 6.500 s";
     expect(told(changes, refused, 2, { messages: [answer] })).toMatch(
       new RegExp(`${alone}.* would have come after process 0's grant, entry 3, and been allowed`),
     );

@@ -15,7 +15,7 @@ export function tellRights(told: Told): Deed[] {
       : [
           {
             time: setup.completeTime,
-            sentence: `By ${at(setup.completeTime)} ${whose(setup)} had switched authentication on for the whole cluster.`,
+            sentence: `By ${at(setup.completeTime)} ${whose(setup)} had switched authentication on, by an entry of the log.`,
           },
         ];
   const refusal = anomaly.name === "refused right" ? tellRefusal(told, act) : tellConsent(told, act, setup);
@@ -46,7 +46,7 @@ function tellConsent(
   if (place === undefined || last === 0 || reached < last || isRestored || journeys.entriesOf(act).length > 1)
     return [];
   return [
-    `When ${node} allowed it, it had carried out ${listed([...(on === undefined ? [] : [`the switch (entry ${on})`]), ...known.flatMap((operation) => placeOf(operation)?.entries.map((entry) => `${whose(operation)} (entry ${entry})`) ?? [])])}: it was not behind, so the mistake is in how it checked this request.`,
+    `When ${node} allowed it, it had carried out ${listed([...(on === undefined ? [] : [`the switch (entry ${on})`]), ...known.flatMap((operation) => placeOf(operation)?.entries.map((entry) => `${whose(operation)} (entry ${entry})`) ?? [])])}: it was not behind, so the mistake is in how such a request is checked.`,
   ];
 }
 
@@ -61,7 +61,7 @@ function tellRefusal({ run, witness, placeOf, exchanges }: Told, act: Operation)
   const answer = exchanges.lastAnswerTo(act);
   if (entries.length === 0 && isWrite && reached < entry && answer !== undefined)
     return [
-      `${node} refused it by itself, at ${at(answer.sent)}, by the rights that it knew then: the request never came into the log. Rights to write have to be judged there, where it would have come after ${whose(grant)}, entry ${entry}, and been allowed.`,
+      `${node} refused ${whose(act)} by itself, at ${at(answer.sent)}, by the rights that it knew then: the request never came into the log. Rights to write have to be judged when an entry is carried out: there it would have come after ${whose(grant)}, entry ${entry}, and been allowed.`,
     ];
   if (reached < entry) return [];
   const earlier = run.history.client.filter(
@@ -74,7 +74,7 @@ function tellRefusal({ run, witness, placeOf, exchanges }: Told, act: Operation)
   const before =
     earlier.length === 0
       ? ""
-      : ` It is as if they had been kept since they were looked up before, for ${listed(earlier.slice(-2).map((op) => `${whose(op)} of ${at(op.invokeTime)}`))}${earlier.some((op) => op.node !== node) ? " (for a write, every node does so when it carries it out)" : ""}.`;
+      : ` As with a cache that is not cleared: they had been looked up before, for ${listed(earlier.slice(-2).map((op) => `${whose(op)} of ${at(op.invokeTime)}`))}${earlier.some((op) => op.node !== node) ? " (for a write, every node does so when it carries it out)" : ""}.`;
   return [
     `When ${node} refused it, it had carried out ${whose(grant)}, entry ${entry}, already, so it was not behind; yet its refusal fits the rights that ${String(fields(act.input).user)} had before that.${before}`,
   ];

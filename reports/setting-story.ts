@@ -66,7 +66,7 @@ export function tellSetting(
     ...(entries.some(({ request }) => request === undefined) ? probes(trace) : []),
     ...(plan.place === "simulated" && isCut && plan.raftkv.peerTransport === "stream"
       ? [
-          "Members speak over streams, as with TCP: what is sent while a link is cut may arrive when it is healed.",
+          "Members speak over streams, as with TCP: what is sent while a link is cut may arrive when it is healed, at the next retransmission.",
         ]
       : []),
     ...(settings.length === 0 ? [] : [`Unlike by default, ${listed(settings)}.`]),

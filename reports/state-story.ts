@@ -127,7 +127,7 @@ function tellSnapshot({ trace }: Traced, loaded: Event, about: string): Flaw[] {
   if (isAhead && (next.did === "lease-grant" || Object.keys(held).length > 0 || isTakenAfter(trace, index)))
     flaws.push({
       lease: String(next.lease),
-      sentence: `Entry ${index + 1} is ${article(String(next.did))}, and ${which} already holds its effect: the snapshot is labelled with too low an index, so that this entry is carried out twice.`,
+      sentence: `Entry ${index + 1} is ${article(String(next.did))}, and ${which} already holds its effect: the snapshot is labelled with too low an index, so that this entry is carried out a second time, or refused then as done already.`,
     });
   else if (detail.leases !== undefined)
     flaws.push(...tellLeases(before, fields(detail.leases), node, which, about, others));
@@ -178,7 +178,7 @@ function tellLeases(
       return {
         lease,
         key: String(key),
-        sentence: `${by} had put key ${String(key)} on lease ${lease}, so ${which} has to say so; but after that, ${node} knew the lease without that key, so that the key stays when the lease ends.`,
+        sentence: `${by} had put key ${String(key)} on lease ${lease}, so ${which} has to say so; but after that, ${node} knew the lease without ${strings(held[lease]).length === 0 ? "any" : "that"} key, so that the key stays when the lease ends.`,
       };
     return [];
   });

@@ -67,7 +67,7 @@ describe("the story of a stale read from a deposed leader", () => {
 
   it("says in short who was cut off, who led, and that both answered", () => {
     expect(told(found, "How it came to that")).toBe(
-      "While n1 was cut off from n2 and n3, two nodes took themselves for the leader, n1 in term 1 and n2 in term 2, and clients of both were answered. A leader that was deposed may believe in itself for a while, but it must confirm no write, and answer nothing that promises to be up to date.",
+      "While n1 was cut off from n2 and n3, two nodes took themselves for the leader, n1 in term 1 and n2 in term 2, and clients on both sides were answered. A leader that was deposed may believe in itself for a while, but it must confirm no write, and answer nothing that promises to be up to date.",
     );
   });
 
@@ -90,7 +90,7 @@ describe("the story of a stale read from a deposed leader", () => {
       const witness = parseHistory(history).client.map(({ invokeIndex }) => invokeIndex);
       const other = story(made(history, deposed, [invalid("linearizable", anomaly("stale read", witness))]));
       expect(told(other, "How it came to that")).toBe(
-        `${opening}, two nodes took themselves for the leader, n1 in term 1 and n2 in term 2, and clients of both were answered. A leader that was deposed may believe in itself for a while, but it must confirm no write, and answer nothing that promises to be up to date.`,
+        `${opening}, two nodes took themselves for the leader, n1 in term 1 and n2 in term 2, and clients on both sides were answered. A leader that was deposed may believe in itself for a while, but it must confirm no write, and answer nothing that promises to be up to date.`,
       );
     });
   });
@@ -261,10 +261,14 @@ describe("the story says only what the data shows", () => {
        1s nemesis ok     start-restart {"power":true}
        2s 1@n1 invoke read(x)
        3s 1@n1 ok     read(x) 1`,
-      "1.5 n2 process-ended 0",
+      [1.1, 1.2, 1.3, 1.4, 1.5].map((time) => `${time} n2 process-ended 0`).join("\n"),
       [invalid("linearizable", anomaly("stale read", [2, 3]))],
     );
-    expect(told(story(run), "What was broken at the time")).toBe(
+    // Few are told one by one instead.
+    expect(told(story({ ...run, trace: run.trace.slice(-1) }), "What was broken at the time")).toBe(
+      "At 1.500 s n2 was killed.",
+    );
+    expect(told(story(run), "What was broken at the time")).toContain(
       "Between 1.000 s and 3.000 s, n2 lost power and was started again within milliseconds (restart).",
     );
   });
@@ -279,10 +283,10 @@ describe("the story says only what the data shows", () => {
       );
     };
     expect(weather(calm, { "datagram-duplicated": 13 })).toBe(
-      "No fault was injected in this run, but the network itself duplicated 13 datagrams between members, which they have to tolerate.",
+      "No fault was injected in this run, but the network itself duplicated 13 datagrams between members in the whole run, which they have to tolerate.",
     );
     expect(weather(calm, { "datagram-duplicated": 1, "datagram-lost": 2 })).toBe(
-      "No fault was injected in this run, but the network itself duplicated 1 datagram and lost 2 datagrams between members, which they have to tolerate.",
+      "No fault was injected in this run, but the network itself duplicated 1 datagram and lost 2 datagrams between members in the whole run, which they have to tolerate.",
     );
     expect(weather(calm, { "segment-sent-again": 2 })).toBe("No fault was injected in this run.");
     expect(weather(calm, { "segment-sent-again": 2 }, 0.01)).toBe(
@@ -315,7 +319,7 @@ describe("the story says only what the data shows", () => {
       ]),
     );
     expect(told(found, "How it came to that")).toBe(
-      "While n1 was cut off from n2 and n3, n1 and n2 both took themselves for the leader of term 1, and clients of both were answered. From 3.000 s on, n1 and n2 both led term 1; a term has one leader at most.",
+      "While n1 was cut off from n2 and n3, n1 and n2 both took themselves for the leader of term 1, and clients on both sides were answered. From 3.000 s on, n1 and n2 both led term 1; a term has one leader at most.",
     );
     expect(told(found, "What the nodes believed")).not.toContain("Meanwhile");
   });
@@ -478,10 +482,10 @@ describe("the story says only what the data shows", () => {
       return told(story({ ...run, trace }), "How it came to that");
     };
     expect(tell(7)).toMatch(
-      / As a result, by [0-9.]+ s nodes had not done the same at entry 3: n1 gave out lease 1; n2 gave out lease 2\.$/,
+      / As a result, from [0-9.]+ s on nodes did not do the same at entry 3: n1 gave out lease 1; n2 gave out lease 2\.$/,
     );
     expect(tell(7, grant("n1", 1, 5), grant("n2", 1, 6))).toMatch(
-      /^By [0-9.]+ s nodes had not done the same at entry 1: /,
+      /^From [0-9.]+ s on nodes did not do the same at entry 1: /,
     );
     expect(tell(3).match(/nodes did not do the same/g)).toHaveLength(1);
     const own = { process: 0, asked: 4e9 };
@@ -565,7 +569,7 @@ describe("the story says only what the data shows", () => {
       15s 0@n2 ok     read(x) 1`;
     const found = story(made(history, "", [invalid("linearizable", anomaly("stale read", [4, 5]))]));
     expect(told(found, "What was broken at the time")).toBe(
-      "No fault was in force; the last one before (kill) had ended at 2.000 s: n1 was down.",
+      "No fault was in force; the last one before (kill) had begun at 1.000 s and ended at 2.000 s: n1 was down.",
     );
   });
 
@@ -714,7 +718,7 @@ describe("the story of a real run", () => {
     const found = story(await real({ workload: "register", bug: "quorum-half", seed: 5, duration: 12 }));
     expect(found?.headline).toContain("split brain");
     expect(told(found, "How it came to that")).toMatch(
-      /While .* cut off from .*, two nodes took themselves for the leader, n\d in term 2 and n\d in term 3, and clients of both were answered\./,
+      /While .* cut off from .*, two nodes took themselves for the leader, n\d in term 2 and n\d in term 3, and clients on both sides were answered\./,
     );
     expect(told(found, "How it came to that")).toContain("commit-durable");
     expect(JSON.stringify(found?.chapters)).not.toContain("quorum-half");

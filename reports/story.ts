@@ -129,7 +129,10 @@ export function tellStory(run: FinishedRun, scene: Scene): Story | undefined {
   ];
   const { causes, effects } = tellCauses(told, rivals, concerned);
   const chapters = [
-    { title: witness.length > 0 ? "What clients saw" : "What was seen", sentences: seen },
+    {
+      title: anomaly.witness.length > 0 && witness.length > 0 ? "What clients saw" : "What was seen",
+      sentences: seen,
+    },
     { title: "What was broken at the time", sentences: tellFaults(told) },
     { title: "How it came to that", sentences: [...causes, ...moment.slice(1)] },
     { title: "What came after it", sentences: effects },

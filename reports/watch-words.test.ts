@@ -67,7 +67,9 @@ it("tells of a snapshot only if the watch lost something over it", () => {
     const trace = [{ time, node, kind: "snapshot-restored", detail: {} }];
     return snapshotBefore({ history, trace }, { ...anomaly, name, time: 1.007e9 }, [watch]).join();
   };
-  expect(told(1.006e9)).toMatch(/^The watch had been open since .* n1 had installed a snapshot, at 1\.006 s/);
+  expect(told(1.006e9)).toMatch(
+    /^The watch had been open since .* n1 had installed a snapshot, received at 1\.006 s/,
+  );
   for (const other of [told(1.004e9), told(1.008e9), told(1.006e9, "missed event", "n2")])
     expect(other).toBe("");
 });

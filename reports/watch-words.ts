@@ -139,7 +139,7 @@ export function snapshotBefore(
       `It had been told so at ${at(before?.time ?? 0)} already. In between, at ${at(snapshot.time)}, ${snapshot.node} had installed a snapshot: after that, a watch catches up from the store's history. ${REPLAYED}.`,
     ];
   return [
-    `${since}${snapshot.node} had installed a snapshot, at ${at(snapshot.time)}${brought}: changes that reach a node inside a snapshot are not carried out one by one there, so its watches have to catch up with them from the store's history. This one went on without doing so.`,
+    `${since}${snapshot.node} had installed a snapshot, received at ${at(snapshot.time)}${brought}: changes that reach a node inside a snapshot are not carried out one by one there, so its watches have to catch up with them from the store's history. This one went on without doing so.`,
   ];
 }
 
@@ -183,7 +183,7 @@ export function tellCatchUp(
       });
     else if (Number(revision) <= known)
       found.push({
-        time: created.time,
+        time: watch.invokeTime,
         sentence: `When the watch was opened, ${node} had come to revision ${known} already: ${stream.start === known ? `revision ${known}` : `revisions ${stream.start} to ${known}`} had to be taken from the store's history${inPieces}, and only later ones could be told as they came.${unfitting(stream, Number(revision), watchMaxEvents, anomaly)}`,
       });
   }
@@ -226,9 +226,13 @@ export function tellCatchUp(
   const bookmark = messages.find(
     ({ process: to, what, sent }) =>
       to === process &&
-      sent > (paused?.time ?? now) &&
+      sent >= (paused?.time ?? now) &&
       sent <= wrong &&
       Number(/^watch: progress, revision (\d+)/.exec(what)?.[1]) >= Number(revision),
+  );
+  const isAsked = messages.some(
+    ({ what, arrived, process: by }) =>
+      by === process && what === "watch-progress" && arrived === bookmark?.sent,
   );
   if (
     anomaly.name === "event behind a bookmark" &&
@@ -237,7 +241,7 @@ export function tellCatchUp(
   )
     found.push({
       time: bookmark.sent,
-      sentence: `At ${at(bookmark.sent)} ${node} sent the bookmark all the same, while it still held back revision ${revision}.`,
+      sentence: `At ${at(bookmark.sent)} ${node} sent the bookmark all the same${isAsked ? ", on a request for progress that had just come from the client" : ""}, while it still held back revision ${revision}.`,
     });
   const sent = messages.filter(
     ({ from, what, process: to }) =>

@@ -19,14 +19,14 @@ export const kvExperiments: Experimenter = (calls, anomaly) => {
 };
 
 /** A number of a key, compared with each of its other numbers. */
-function comparisons({ compare: [first] = [] }: EtcdTxn): Experiment[] {
+function comparisons({ compare: [first, another] = [] }: EtcdTxn): Experiment[] {
   const numbers = [
     ["version", "version", 2],
     ["create", "create revision", 3],
     ["mod", "last revision", 4],
   ] as const;
   const [target, name] = numbers.find(([each]) => each === first?.target) ?? [];
-  if (target === undefined) return [];
+  if (target === undefined || another !== undefined) return [];
   const key = `${PREFIX}0`;
   const before = [put(`${PREFIX}1`, "a"), put(key, "b"), put(key, "c")];
   return numbers

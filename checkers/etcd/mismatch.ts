@@ -138,7 +138,7 @@ export function difference(
       guarantee: VERSIONS,
       since: 0,
       explain: () =>
-        `${told(by)} shows ${key} with ${numbers(shown.createRevision, shown.version)}, but it should have ${numbers(actual.created, actual.version)}: ${told(actual.by)} changed it last, at revision ${actual.modified}${actual.vanished === 0 ? "" : `, and it had been deleted at revision ${actual.vanished} before it was created again, from when on its versions count from 1, and not on from those before`}.`,
+        `${told(by)} shows ${key} with ${numbers(shown.createRevision, shown.version)}, but it should have ${numbers(actual.created, actual.version)}: ${told(actual.by)} changed it last, at revision ${actual.modified}${actual.vanished === 0 ? "" : `, and it had been deleted at revision ${actual.vanished} before it was created again. A key that is created again starts at version 1: it does not go on counting`}.`,
     };
   if (shown.lease !== undefined && shown.lease !== actual.lease)
     return { ...found("wrong lease", as), guarantee: LEASES };

@@ -2,6 +2,7 @@
 import type { WatchResponse } from "../api.ts";
 import type { Command } from "../kv/command.ts";
 import { NO_LEASE } from "../kv/lease-id.ts";
+import type { RequestOp } from "../kv/request.ts";
 import { commandOf } from "../node/entry-command.ts";
 import { isUpdate } from "../node/membership.ts";
 import { proposerOf } from "../node/proposal.ts";
@@ -120,11 +121,10 @@ function describeCommand(command: Command): string {
     case "delete-range":
       return `delete of ${command.key}${command.rangeEnd ? ` up to ${command.rangeEnd}` : ""}`;
     case "txn": {
-      const changes = command.success.filter((step) => step.kind !== "range").map(describeCommand);
+      const [then, otherwise] = [describeBranch(command.success), describeBranch(command.failure)];
       const keys = [...new Set(command.compare.map(({ key }) => JSON.stringify(key)))];
       const condition = keys.length === 0 ? "" : ` with a condition on ${keys.join(", ")}`;
-      const some = changes.length > 3 ? [...changes.slice(0, 2), `${changes.length - 2} more`] : changes;
-      return `txn${some.length === 0 ? "" : ` (${some.join(", ")})`}${condition}`;
+      return `txn${then && ` (${then})`}${condition}${otherwise && ` (else ${otherwise})`}`;
     }
     case "compact":
       return `compaction at revision ${command.revision}`;
@@ -141,4 +141,9 @@ function describeCommand(command: Command): string {
     default:
       return command.kind;
   }
+}
+
+function describeBranch(steps: readonly RequestOp[]): string {
+  const changes = steps.filter((step) => step.kind !== "range").map(describeCommand);
+  return (changes.length > 3 ? [...changes.slice(0, 2), `${changes.length - 2} more`] : changes).join(", ");
 }

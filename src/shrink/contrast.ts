@@ -86,7 +86,8 @@ async function experiment(
       value: input,
     }));
   const control = await inTurn(calls);
-  const [anomaly] = anomaliesOf(control.result, failure.checker);
+  // By whatever name: a cycle of transactions has another one once they do not overlap.
+  const anomaly = anomaliesOf(control.result, failure.checker).at(0);
   const outcomes = [];
   for (const { change, calls: changed } of anomaly === undefined ? [] : experiments(calls, anomaly)) {
     const tried = await inTurn(changed);
