@@ -13,6 +13,11 @@ import { describeEntry } from "./describe.ts";
 
 type Detail = ClusterEvent["detail"];
 
+/** Later entries are not followed: that makes a trace two thirds longer, and a run so long is read once it is shrunk. */
+const LAST_FOLLOWED: Index = 20_000;
+
+const followed = (entries: readonly Entry[]) => entries.filter(({ index }) => index <= LAST_FOLLOWED);
+
 export interface Surroundings {
   readonly tell: (node: NodeId, kind: string, detail: Detail) => void;
   readonly nameOf: (member: MemberId) => string;
@@ -35,15 +40,15 @@ export class LogChronicle {
     const { firstIndex: first, lastIndex: last } = storage;
     const read = last < first ? [] : storage.entries(first, last + 1, Number.POSITIVE_INFINITY);
     this.#commits.set(node, core.commit);
-    this.#around.tell(node, "entries-read", { first, entries: this.#numbers(node, read) });
+    this.#around.tell(node, "entries-read", { first, entries: this.#numbers(node, followed(read)) });
   }
 
   /** A member's core has handed out a batch. */
   ready(node: NodeId, core: RaftCore, { append }: Ready): void {
     const { tell, nameOf } = this.#around;
-    if (append !== undefined && append.entries.length > 0)
-      tell(node, "entries-appended", { entries: this.#numbers(node, append.entries) });
-    const { commit: index, role, term } = core;
+    this.#tellOf(node, "entries-appended", append?.entries ?? []);
+    const { role, term } = core;
+    const index = Math.min(core.commit, LAST_FOLLOWED);
     if (role === "leader" && index > (this.#commits.get(node) ?? 0)) {
       const holders = core.status().progress.filter(({ match }) => match >= index);
       tell(node, "entries-committed", { index, term, holders: holders.map(({ member }) => nameOf(member)) });
@@ -53,8 +58,12 @@ export class LogChronicle {
 
   /** Entries have become durable. */
   synced(node: NodeId, entries: readonly Entry[]): void {
-    if (entries.length > 0)
-      this.#around.tell(node, "entries-synced", { entries: this.#numbers(node, entries) });
+    this.#tellOf(node, "entries-synced", entries);
+  }
+
+  #tellOf(node: NodeId, kind: string, all: readonly Entry[]): void {
+    const entries = this.#numbers(node, followed(all));
+    if (entries.length > 0) this.#around.tell(node, kind, { entries });
   }
 
   #numbers(node: NodeId, entries: readonly Entry[]): number[] {
