@@ -44,3 +44,11 @@ export const appendExperiments: Experimenter = (calls) => {
   const change = "in which an unrelated key is changed just before the txn that reads the range";
   return [{ change, calls: calls.toSpliced(-1, 0, { f: "txn", value: [["append", "other/0", 0]] }) }];
 };
+
+/** What is allowed wrongly may be checked against the wrong right, or not at all. */
+export const rightsExperiments: Experimenter = (calls, { name }) => {
+  const without = calls.filter(({ f }) => f !== "grant");
+  return name === "forbidden act" && without.length < calls.length
+    ? [{ change: "in which nobody is granted any right", calls: without }]
+    : [];
+};

@@ -20,6 +20,7 @@ import type { Call, Outcome } from "../src/history/op.ts";
 import type { Random } from "../src/runtime/random.ts";
 import { MILLISECOND } from "../src/runtime/runtime.ts";
 import { type Simpler, simplifier, untyped, type WorkloadFactory } from "../src/workload.ts";
+import { rightsExperiments } from "./experiments.ts";
 import { parseOptions } from "./options.ts";
 import { attemptWrite, ok } from "./outcome.ts";
 import { replaced } from "./simpler.ts";
@@ -47,6 +48,7 @@ type Memory = {
 export const rights: WorkloadFactory<KvApi> = {
   name: "rights",
   summary: "gives and takes rights to ranges of keys: users can do what they may, and nothing else",
+  experiments: rightsExperiments,
   simpler: simplifier<RightsSignature>({ act: simplerAct }),
   create({ options }) {
     const parsed = parseOptions("rights", Options, options);

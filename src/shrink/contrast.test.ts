@@ -80,6 +80,23 @@ describe("experiments tell apart", () => {
     ]);
   });
 
+  it("a wrong check of rights from none", async () => {
+    const keys = { user: "user0", from: 0, to: 1 };
+    const allowed = async (bug: string) => {
+      const outcomes = await tried(
+        "rights",
+        bug,
+        ["setup", null],
+        ["enrol", { user: "user0" }],
+        ["grant", { ...keys, access: "read" }],
+        ["act", { ...keys, how: "nested put", access: "write" }],
+      );
+      return outcomes?.map(({ answer }) => answer);
+    };
+    expect(await allowed("any-right-suffices")).toEqual([{ allowed: false }]);
+    expect(await allowed("nested-txn-unchecked")).toEqual([{ allowed: true }]);
+  });
+
   it("a range that misses the newest key from one that misses all", async () => {
     const range = ["range", ["k0/", "k00"], null];
     const outcomes = await tried(
