@@ -6,8 +6,9 @@
  */
 import type { Nanos, NodeId } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
+import { tellWhyBehind } from "./lag-story.ts";
 import { doubleReigns, type Reign } from "./leadership.ts";
-import { at, listed } from "./wording.ts";
+import { at, lasting, listed } from "./wording.ts";
 
 type Event = FinishedRun["trace"][number];
 
@@ -19,12 +20,14 @@ export interface Breach {
   readonly rules: readonly string[];
   /** What it breaks, as a clause, if the invariants have no name for it. */
   readonly demands?: string;
+  /** Whether it was undone at once. */
+  readonly isHarmless?: boolean;
 }
 
 const REFUSE = "a node has to refuse leaders of terms before its own";
 const ELECT = "a candidate may lead only with the votes that a majority gave it in that term";
 const KEEP = "a follower has to keep what its leader sent it";
-const WAIT = "a new leader must let nobody answer reads before it has committed an entry of its term";
+const WAIT = "a new leader must fix no read index before it has committed an entry of its term";
 
 /** What a process knows until it ends: a term or vote that had not reached its disk may be gone after a restart. */
 interface Memory {
@@ -37,6 +40,8 @@ interface Memory {
   readonly newLeader?: Nanos | undefined;
   /** The first entry of this term that it committed as its leader, which it led since then. */
   readonly first?: { readonly index: number; readonly since: Nanos };
+  /** Whether it was told of for allowing a read before that. */
+  readonly isHasty?: boolean;
   /** The earlier term whose leader it confirmed last: with every heartbeat, but told once. */
   readonly confirmed?: number;
 }
@@ -153,6 +158,8 @@ export function breaches(
         memories.set(node, { ...now, newLeader: time });
         break;
       case "first-commit-of-term":
+        // Of one leader, one read that it allowed too early says all.
+        if (now.isHasty) break;
         memories.set(node, {
           ...now,
           newLeader: undefined,
@@ -200,6 +207,7 @@ export function breaches(
             sentence: `At ${at(time)}${cause === undefined ? "" : `, when ${cause},`} ${node} cut ${entries(event)} off its log, though ${had}; a follower has to keep what its leader sent, and may cut only where an entry conflicts, which none did.${tellShortened(confirmed, event, cause)}`,
             rules: [],
             demands: KEEP,
+            isHarmless: endAfter(event, cause) >= Number(detail.previousLast),
           });
         }
         break;
@@ -220,7 +228,7 @@ export function breaches(
           found.push({
             time,
             node,
-            sentence: `At ${at(time)} ${node}, leader of term ${term} since ${at(now.first.since)}, gave ${String(detail.to)} the read index ${String(detail.index)}, which it had fixed when the question came, and which is before the first that ${node} committed in that term, entry ${now.first.index}; until it has committed one, a new leader cannot know what is committed.`,
+            sentence: `At ${at(time)} ${node}, leader of term ${term} since ${at(now.first.since)}, gave ${String(detail.to)} the read index ${String(detail.index)}, which it had fixed when the question came, and which is before the first that ${node} committed in that term, entry ${now.first.index}; until it has committed one, a new leader cannot know what is committed.${tellQuestion({ trace, messages }, event)}`,
             rules: [],
             demands: WAIT,
           });
@@ -229,11 +237,11 @@ export function breaches(
           break;
         }
         if (now.newLeader === undefined) break;
-        memories.set(node, { ...now, newLeader: undefined });
+        memories.set(node, { ...now, newLeader: undefined, isHasty: true });
         found.push({
           time,
           node,
-          sentence: `At ${at(time)} ${node}, leader of term ${term} since ${at(now.newLeader)}, let ${String(detail.to)} answer a read, and had committed no entry of that term yet; until it has, a new leader cannot know what is committed.`,
+          sentence: `At ${at(time)} ${node}, leader of term ${term} since ${at(now.newLeader)}, let ${String(detail.to)} answer a read, and had committed no entry of that term yet; until it has, a new leader cannot know what is committed.${tellQuestion({ trace, messages }, event)}`,
           rules: [],
           demands: WAIT,
         });
@@ -309,14 +317,40 @@ function whyKept(
     : `since ${at(earlier)} at the latest it held nothing that the leader of term ${term} did not`;
 }
 
+/** Where a log ended after the append for which it was cut; NaN if that is not known. */
+function endAfter({ detail }: Pick<Event, "detail">, cause = ""): number {
+  const [, brought] = /^"append (?:\d+\.\.)?(\d+|nothing),/.exec(cause) ?? [];
+  return brought === "nothing" ? Number(detail.from) - 1 : Number(brought);
+}
+
+/** When the question had come to a new leader that it answered with too low a read index, and why it knew no better then. */
+function tellQuestion(run: Pick<FinishedRun, "trace" | "messages">, { node, time, detail }: Event): string {
+  const { messages, trace } = run;
+  const answer = messages.find(
+    ({ from, sent, what }) => from === node && sent === time && what.startsWith("read-index-response"),
+  );
+  const came = messages.find(
+    ({ to, sent, what }) => to === node && sent === answer?.asked && what.startsWith("read-index,"),
+  )?.arrived;
+  const first = trace.find(
+    (event) =>
+      event.kind === "first-commit-of-term" && event.node === node && event.detail.term === detail.term,
+  );
+  if (typeof came !== "number" || came > Number(first?.time)) return "";
+  const commit = first === undefined ? "" : `, ${lasting(first.time - came)} before its first commit`;
+  return [
+    ` The question had come at ${at(came)}${commit}: it should have been kept waiting.`,
+    ...tellWhyBehind(run, node, Number(detail.index) + 1, came).map((why) => `As of then: ${why}`),
+  ].join(" ");
+}
+
 /** That the append for which a log was cut brought back less than was confirmed of it. */
 function tellShortened(
   confirmed: readonly Confirmation[],
   { node, time, detail }: Event,
   cause = "",
 ): string {
-  const [, brought] = /^"append (?:\d+\.\.)?(\d+|nothing),/.exec(cause) ?? [];
-  const last = brought === "nothing" ? Number(detail.from) - 1 : Number(brought);
+  const last = endAfter({ detail }, cause);
   if (last >= Number(detail.previousLast))
     return " The same append put that back, and it had to be written anew.";
   if (Number.isNaN(last)) return "";

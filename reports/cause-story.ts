@@ -7,6 +7,7 @@ import { type Fields, fields, strings } from "../src/history/fault-spans.ts";
 import type { Operation } from "../src/history/history.ts";
 import type { Json, Nanos, NodeId } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
+import { tellDrift, tellOrphans } from "./aftermath.ts";
 import type { Rivals } from "./belief-story.ts";
 import { entries, memberName } from "./breaches.ts";
 import { tellUpheavals } from "./circumstances.ts";
@@ -38,11 +39,12 @@ export function tellCauses(
   const moment = told.witness.length === 0 ? momentOf(told.verdict) : undefined;
   const isEffect = ({ time }: Deed): boolean => moment !== undefined && time >= moment;
   const outcomes = [...partings(told), ...ends(told)];
+  const orphans = tellOrphans(told);
   const deeds = [
     ...tellRivals(told, rivals),
-    ...tellOperations(told, concerned),
     ...breachesOf(told),
     ...brokenRules(told),
+    ...tellOperations(told, concerned),
     ...tellDoubleCount(told.log),
     ...stranded(told),
     ...queues(told),
@@ -53,17 +55,27 @@ export function tellCauses(
     ...changesOfLogs(told),
     ...outcomes.filter((deed) => !isEffect(deed)),
   ];
-  // The first snapshot that was wrong need not be the one behind the wrong answer.
+  // What broke the first rule need not be what is behind the wrong answer; if it is, it is told already.
   deeds.push(
-    ...loaded(told).filter((deed) => !deeds.some((other) => other.sentence.includes(deed.sentence))),
+    ...[...loaded(told), ...(orphans.length > 0 ? orphans : tellDrift(told))].filter(
+      (deed) => !deeds.some((other) => other.sentence.includes(deed.sentence)),
+    ),
   );
   if (deeds.length === 0) deeds.push(...tellKnown(told), ...upheavals(told));
   // These name no mistake.
-  deeds.push(
-    ...tellPassedOn(told),
-    ...concerned.flatMap((op) => (op.f === "watch" ? [] : tellStall(told.log, op))),
-  );
+  deeds.push(...tellPassedOn(told), ...stalls(told, concerned));
   return { causes: inOrder(deeds), effects: inOrder(outcomes.filter(isEffect)) };
+}
+
+/** Of the nodes that were asked, and of the leader where a lease had to be kept alive. */
+function stalls({ log, scene }: Told, concerned: readonly Operation[]): Deed[] {
+  return concerned.flatMap((operation) => {
+    const { f, completeTime } = operation;
+    const leader =
+      f === "acquire" ? scene.reigns.findLast(({ from }) => from <= completeTime)?.node : undefined;
+    const nodes = f === "watch" ? [] : [operation.node, leader];
+    return nodes.flatMap((node) => (node === undefined ? [] : tellStall(log, { ...operation, node })));
+  });
 }
 
 /** Of the node that gave the last answer of the proof. */
@@ -109,7 +121,10 @@ function tellRivals({ scene }: Told, rivals: Rivals | undefined): Deed[] {
   ];
 }
 
-function breachesOf({ forbidden, until }: Told): Deed[] {
+function breachesOf({ forbidden: all, until }: Told): Deed[] {
+  // One of those that did no harm shows that it is a habit.
+  const example = all.findLast(({ isHarmless }) => isHarmless);
+  const forbidden = all.filter((breach) => !breach.isHarmless || breach === example);
   // One more takes no more room than to count it.
   if (forbidden.length <= BREACHES_TOLD + 1) return [...forbidden];
   // The first began it, and the last are nearest to what is to be explained.
@@ -120,7 +135,7 @@ function breachesOf({ forbidden, until }: Told): Deed[] {
     ...forbidden.slice(0, 1),
     {
       time: first?.time ?? 0,
-      sentence: `Rules of raft were broken ${more} before ${at(last[0]?.time ?? until)}.`,
+      sentence: `Rules of raft were broken at least ${more} before ${at(last[0]?.time ?? until)}.`,
     },
     ...last,
   ];
@@ -401,7 +416,7 @@ function lostSnapshot({ trace }: FinishedRun, node: NodeId, by: Nanos, reason: s
   );
   return loss === undefined || !reason.includes("is missing or damaged")
     ? ""
-    : ` Entry 1 is in no log: a cluster begins with a snapshot. ${node} had treated ${saved === undefined ? "the one that it needed" : `the one up to entry ${String(saved.detail.index)}`} as saved${saved === undefined ? "" : ` at ${at(saved.time)}, and with that had given up older ones`}. But what the file held had not been synced, and was lost with the power at ${at(loss.time)}: a node may rely on a snapshot only once that is durable.`;
+    : ` Every log begins at entry 2, after a first snapshot, so a node always needs one. ${node} had treated ${saved === undefined ? "the one that it needed" : `the one up to entry ${String(saved.detail.index)}`} as saved${saved === undefined ? "" : ` at ${at(saved.time)}, and with that had given up older ones`}. But what the file held had not been synced, and was lost with the power at ${at(loss.time)}: a node may rely on a snapshot only once that is durable.`;
 }
 
 function ends({ run, verdict, from, until }: Told): Deed[] {
@@ -427,7 +442,7 @@ function ends({ run, verdict, from, until }: Told): Deed[] {
         return {
           time,
           sentence: [
-            `${capital(node)} ${again}${ended} at ${at(time)}: ${sentence(reason + thrownIn(end))}${lostSnapshot(run, node, time, reason)}`,
+            `${capital(node)} ${again}${ended} at ${at(time)}: "${reason}"${thrownIn(end)}.${lostSnapshot(run, node, time, reason)}`,
             ...(kind === "crash" ? tellUnread(run, end) : []),
           ].join(" "),
         };

@@ -127,7 +127,7 @@ describe("a node that answers a write with the outcome of another", () => {
   it("may have forgotten in a restart whose the other was", () => {
     const trace = [entry(7, "txn", other, "n2", 1.5), event(2.5, "n1", "process-started"), entry(7, "txn")];
     expect(told("txn: revision 1", trace)).toMatch(
-      /of entry 7, process 1's write of 1\.000 s\. n1 had been asked for that before it was started again at 2\.500 s, carried it out now from its log, and took it for the new request all the same\.$/,
+      /of entry 7, process 1's write of 1\.000 s\. n1 had been asked for that older one before it was started again at 2\.500 s, carried it out now from its log, and took it for the new request all the same\.$/,
     );
   });
 

@@ -335,7 +335,7 @@ export function tellMixup(
   const forgotten =
     start === undefined
       ? ""
-      : ` ${node} had been asked for that before it was started again at ${at(start.time)}, carried it out now from its log, and took it for the new request all the same.`;
+      : ` ${node} had been asked for that older one before it was started again at ${at(start.time)}, carried it out now from its log, and took it for the new request all the same.`;
   const later =
     own.length === 0
       ? ""
@@ -360,12 +360,20 @@ function oldRequest(trace: FinishedRun["trace"], node: NodeId, kind: string, tim
         event.detail.index === index &&
         event.detail.term === term,
     );
+  const isOthers = ({ index }: Fields): boolean =>
+    trace.some(
+      (event) =>
+        event.kind === "entry-made" &&
+        event.detail.index === index &&
+        (event.detail.proposer ?? node) !== node,
+    );
   const [old, another] = trace.filter(
     (event) =>
       event.kind === "carried-out" &&
       event.node === node &&
       event.time === time &&
       event.detail.did === kind &&
+      !isOthers(event.detail) &&
       (Number(event.detail.index) <= Number(start.detail.last) || isOlder(event.detail)),
   );
   return old === undefined

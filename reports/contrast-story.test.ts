@@ -40,7 +40,7 @@ it("tells what came of experiments, without pointing at events of another run", 
   ];
   const result = { contrasts: { seeds: 8, failing: 8, cures: [], experiments } } as unknown as RunResult;
   expect(tellContrasts({ result }, []).slice(1)).toEqual([
-    "Another run, with a put more, fails too: its last answer is 1. The read is stale.",
+    "Another run, with a put more, breaks a promise too: its last answer is 1. The read is stale.",
     "Another run, with a put less, breaks no promise: its last answer is 2.",
   ]);
 });

@@ -108,7 +108,7 @@ it("tells of what a node wrote behind a damaged place of its log, unless that wa
   const start = (seconds: number, torn: number) => event(seconds, "recovered", { last: 7, torn });
   const told = (...trace: ClusterEvent[]) => tellUnreadable({ trace }, "n1", 9e9).join(" ");
   expect(told(event(1, "power-lost"), start(2, 30), event(4, "process-ended"), start(5, 80))).toMatch(
-    /read its log before, at 2\.000 s, .* since it had lost its power at 1\.000 s: the last 30 bytes could not be read\./,
+    /read its log at 2\.000 s, .* since it had lost its power at 1\.000 s: the last 30 bytes could not be read\./,
   );
   expect(told(start(2, 30), event(4.9, "wal-repaired"), start(5, 80))).toBe("");
   expect(told(start(2, 30))).toBe("");

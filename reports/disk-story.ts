@@ -125,9 +125,19 @@ export function tellUnreadable({ trace }: Seen, node: NodeId, time: Nanos): stri
   if (first === undefined || last === undefined || first === last || last !== now) return [];
   if (own.some(({ kind, time: done }) => kind === "wal-repaired" && done >= first.time)) return [];
   const cause = own.findLast(({ kind, time: done }) => ENDS.has(kind) && done <= first.time);
+  const synced = own.filter(
+    ({ kind, time: done }) => kind === "synced" && done > first.time && done < last.time,
+  );
+  const kept = [
+    ["term", "term"],
+    ["last", "new entries up to"],
+  ].flatMap(([field = "", words]) => {
+    const newest = synced.findLast(({ detail }) => Number(detail[field]) > Number(first.detail[field]));
+    return newest === undefined ? [] : `${words} ${String(newest.detail[field])}, by ${at(newest.time)}`;
+  });
   const since = cause === undefined ? "" : `, since it had lost its power at ${at(cause.time)}`;
   return [
-    `When it had read its log before, at ${at(first.time)}, the end of that was damaged${since}: the last ${String(first.detail.torn)} bytes could not be read. It should have cut them off, but left them there and wrote on behind them. Now it could read its log up to that place again and no further, so all that it had written since was lost to it, though it was on the disk.`,
+    `When it had read its log at ${at(first.time)}, after an earlier restart, the end of that was damaged${since}: the last ${String(first.detail.torn)} bytes could not be read. It should have cut them off, but left them there and wrote on behind them. Now it could read its log up to that place again and no further, so all that it had synced since${kept.length === 0 ? "" : ` (${kept.join("; ")})`} was out of its reach, though that was on the disk.`,
   ];
 }
 

@@ -81,7 +81,7 @@ describe("a violation is named after what became of the operations that prove it
     ],
     [
       "a confirmed write in whose place a node has another, unless it is the same",
-      "some carried out another entry in its place (lost write)",
+      "node carried out another entry in its place (lost write)",
       [done(1.5, "n1", 7), done(3, "n3", 7, { term: 3, process: 5 })],
       [done(1.5, "n1", 7), done(3, "n3", 7)],
     ],
@@ -132,7 +132,7 @@ describe("a violation is named after what became of the operations that prove it
       event(3, node, "carried-out", { index: 3, term: 2, did: "lease-grant", gave: lease });
     const trace = [grant("n1", "lease 1"), grant("n2", "lease 2")];
     expect(headline({ trace, guarantee: "reads at a revision" })).toMatch(
-      /: nodes held different data for the same moment .* \(replicas diverged\)\.$/,
+      /: there were different data for the same moment .* \(replicas diverged\)\.$/,
     );
     expect(headline({ trace })).toMatch(PLAIN);
   });

@@ -1,6 +1,7 @@
 /** A violation in one sentence, for somebody who has never heard of any of this. */
 import { fields, strings } from "../src/history/fault-spans.ts";
 import type { Operation } from "../src/history/history.ts";
+import { tellDrift } from "./aftermath.ts";
 import type { Rivals } from "./belief-story.ts";
 import { mistakeOf, tellMixup } from "./client-story.ts";
 import { tellSeniority } from "./election-story.ts";
@@ -54,6 +55,9 @@ export interface Finding {
   readonly known?: string;
   readonly isByClient?: boolean;
 }
+
+/** Checkers that take all answers for those of one store: what they call it says little if there were two. */
+const REVISIONS: ReadonlySet<string> = new Set(["revisions", "linearizable", "etcd"]);
 
 const ONCE = "A write that was confirmed has taken effect, once.";
 
@@ -135,7 +139,7 @@ function byNode(
   // That each of two leaders has a log of its own says it better.
   if (isReplaced && rivals === undefined)
     return {
-      what: "a write was confirmed to its client, but not all nodes have it: some carried out another entry in its place",
+      what: "a write was confirmed to its client, but at least one node carried out another entry in its place",
       promise: ONCE,
       known: "lost write",
     };
@@ -161,10 +165,13 @@ function byNode(
       promise: "The candidate who has waited longest leads, and an observer is shown that one.",
       known: "wrong leader shown",
     };
-  return anomaly.guarantee === "reads at a revision" && splits(run).some(({ time }) => time <= until)
+  const isDrifted = rivals === undefined && REVISIONS.has(told.verdict.checker) && tellDrift(told).length > 0;
+  return isDrifted ||
+    (anomaly.guarantee === "reads at a revision" && splits(run).some(({ time }) => time <= until))
     ? {
-        what: "nodes held different data for the same moment of the store's history, and clients were shown both",
-        promise: "Nodes that have come to the same revision hold the same data.",
+        what: "there were different data for the same moment of the store's history, and clients were shown both",
+        promise:
+          "Nodes that have carried out the same entries are at the same revision, and hold the same data.",
         known: "replicas diverged",
       }
     : undefined;

@@ -96,7 +96,7 @@ export class Journeys {
       (event) =>
         event.time === time &&
         (owned || event.detail.process === undefined) &&
-        answer?.startsWith(`${String(event.detail.did).replace(/^(user|role)-.*/, "auth")}: `),
+        answer?.startsWith(`${String(event.detail.did).replace(/^(user|role|auth)-.*/, "auth")}: `),
     );
     const fitting =
       done.length > 1 ? done.filter(({ detail }) => answer?.endsWith(`: revision ${detail.revision}`)) : done;

@@ -154,7 +154,7 @@ describe("the end of a lease", () => {
       const known = (ttl: number, leaders = "1 n2, 4 n1, 7 n2") =>
         told(renewed.replaceAll('"ttl":5', `"ttl":${ttl}`), leaders);
       expect(known(7)).toContain(
-        "It had led before, in term 1, when the lease was granted at 2.000 s: by what n2 knew then, the lease was due at 9.000 s",
+        "n2 had led before, in term 1, when the lease was granted at 2.000 s: by what n2 knew then, the lease was due at 9.000 s",
       );
       for (const other of [known(5), known(8), known(7, "1 n2, 1.5 n1, 7 n2")])
         expect(other).not.toContain("led before");

@@ -66,8 +66,8 @@ export function tellExpiry(run: Run, known: Known, event: Event, name: string): 
       : !isOver
         ? `, only ${lasting(time - last.time)} ${since}${waited}`
         : reign.from > last.time && time - reign.from >= last.ttl
-          ? ", which was in order: a new leader has to give a lease its full time again, and that was over"
-          : `, rightly: it had last been ${last.did} at ${at(last.time)}, for ${lasting(last.ttl)}`;
+          ? ", which was in order: a new leader has to give a lease its full time again (and adds an election timeout), and that was over"
+          : `, rightly: it had last been ${last.did} at ${at((last.did === "granted" ? grantedOn(run, node, detail.lease, time) : undefined) ?? last.time)}, for ${lasting(last.ttl)}`;
   const found = `At ${at(time)} ${node}, leader of term ${reign.term} since ${at(reign.from)}, found ${name} due and began to end it${lived}.${late === undefined ? "" : renewedLate(late, reigns, time)}${ended(run, time, detail.lease)}`;
   if (last === undefined || isOver) return [found];
   const isNew = last.time <= reign.from && time - reign.from < last.ttl;
@@ -179,14 +179,7 @@ function shortened(
   const before = earlier.findLast((each) => known !== undefined && each.from <= known.time);
   const due = known === undefined ? 0 : Math.max(known.time + known.ttl, from);
   const [grant] = renewals;
-  // Each node counts from when it has carried the grant out itself.
-  const granted = run.trace.findLast(
-    (event) =>
-      event.node === node &&
-      event.time <= expiry &&
-      event.detail.did === "lease-grant" &&
-      event.detail.lease === lease,
-  )?.time;
+  const granted = grantedOn(run, node, lease, expiry);
   const deadline = (granted ?? grant?.time ?? 0) + (grant?.ttl ?? 0);
   if (
     known === undefined &&
@@ -200,8 +193,19 @@ function shortened(
   const since = (known?.did === "granted" ? granted : undefined) ?? known?.time ?? 0;
   if (known === undefined || before === undefined || expiry - due > NEAR || due > expiry) return [rule];
   return [
-    `${rule} It had led before, in term ${before.term}, when the lease was ${known.did} at ${at(since)}: by what ${node} knew then, the lease was due at ${at(since + known.ttl)}, and ${node} still went by that: renewals under other leaders do not go through the log.`,
+    `${rule} ${last === undefined ? "There was no checkpoint. " : ""}${node} had led before, in term ${before.term}, when the lease was ${known.did} at ${at(since)}: by what ${node} knew then, the lease was due at ${at(since + known.ttl)}, and ${node} still went by that: renewals do not go through the log, so it knew of none under other leaders.`,
   ];
+}
+
+/** Each node counts from when it has carried the grant out itself. */
+function grantedOn({ trace }: Run, node: NodeId, lease: Json | undefined, by: Nanos): Nanos | undefined {
+  return trace.findLast(
+    (event) =>
+      event.node === node &&
+      event.time <= by &&
+      event.detail.did === "lease-grant" &&
+      event.detail.lease === lease,
+  )?.time;
 }
 
 /** When a lease was ended indeed: that takes an entry of the log. */

@@ -68,10 +68,10 @@ describe("the queue of a lock", () => {
     );
     const left = event(4, "lock-freed-by-lease", "l/b", 5);
     expect(told([waits, left, granted])[0]).toContain(
-      "when n1 had learnt at 4.000 s that the lease of whoever was before it had ended",
+      "after n1 had learnt at 4.000 s that the lease of whoever was before it had ended",
     );
     expect(told([event(1, "lock-waits", "l/b", 3), waits, left, granted])[0]).toContain(
-      "when n1 had learnt at 4.000 s that the key of token 3 had left the queue",
+      "after n1 had learnt at 4.000 s that the key of token 3 had left the queue",
     );
   });
 

@@ -59,8 +59,8 @@ export function tellQueue(
     left === undefined
       ? released(history, waits.time, granted.time)
       : token === undefined
-        ? `, when ${node} had learnt at ${at(left.time)} that the lease of whoever was before it had ended`
-        : `, when ${node} had learnt at ${at(left.time)} that the key of token ${String(token)} had left the queue with its lease (${whyEnded(history, trace, left)})`;
+        ? `, after ${node} had learnt at ${at(left.time)} that the lease of whoever was before it had ended`
+        : `, after ${node} had learnt at ${at(left.time)} that the key of token ${String(token)} had left the queue with its lease (${whyEnded(history, trace, left)})`;
   const lost = fields(output).fence === 0 ? tellGone(trace, granted) : "";
   return [
     {

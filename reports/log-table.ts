@@ -4,7 +4,7 @@ import type { Operation } from "../src/history/history.ts";
 import type { Nanos, NodeId } from "../src/history/op.ts";
 import { crashVerdicts } from "./crash-story.ts";
 import { type Html, html, shortened } from "./html.ts";
-import { counting, isFor, type LogEntry, type Step, stepOf } from "./logs.ts";
+import { counting, isFor, type LogEntry, type Step } from "./logs.ts";
 import { momentOf, type Told } from "./scene.ts";
 import { at, whose } from "./wording.ts";
 
@@ -39,13 +39,22 @@ export function logExcerpt(told: Told, operations: readonly Operation[]): LogExc
     const { entries = [], reached = [] } = placeOf(operation) ?? {};
     return entries.length > 0 ? entries : reached;
   });
+  // What a node had proposed, and carried out in the moment of an answer, may be what that answer is of.
+  for (const operation of witness)
+    for (const { index, proposer, copies } of log)
+      if (
+        proposer === operation.node &&
+        copies.get(proposer ?? "")?.some(({ time }) => time === told.answeredAt(operation))
+      )
+        proved.push(index);
   const points = [...broken, ...proved];
   const begun = Math.min(...operations.map(({ invokeTime }) => invokeTime));
   const around = witness.length === 0 ? AROUND : 0;
   // Not every request can be followed into the log: of others, the moment of their answer tells.
   const isAnswerTo = (entry: LogEntry, operation: Operation): boolean =>
     entry.request === undefined &&
-    stepOf(entry, operation.node ?? "", "carried out")?.time === told.answeredAt(operation) &&
+    entry.copies.get(operation.node ?? "")?.some(({ time }) => time === told.answeredAt(operation)) ===
+      true &&
     placeOf(operation)?.entries.includes(entry.index) === true;
   const rows = log
     .filter(
@@ -71,7 +80,7 @@ export function logTable({ until, nodes, rows }: LogExcerpt): Html | undefined {
     ({ entry, operation }) =>
       html`<tr><td class="num">${entry.index}</td><td class="num">${entry.term}</td><td class="value">${operation && `${whose(operation)}: `}${shortened(entry.what, 200)}</td><td>${commitWords(entry)}</td>${nodes.map((node) => html`<td>${copyCell(entry.copies.get(node))}</td>`)}</tr>`,
   );
-  return html`<h3>The logs, until ${at(until)}</h3><p class="muted">A part of them, and nothing that came later, be it in the same millisecond. An entry is appended in memory first, and durable when its fsync has ended. After a restart a node carries out again what came after its snapshot, once it knows that to be committed. Two rows with one index are different entries.</p>
+  return html`<h3>The logs, until ${at(until)}</h3><p class="muted">A part of them, up to and with that very instant; times are rounded. An entry is appended in memory first, and durable when its fsync has ended. After a restart a node carries out again what came after its snapshot, once it knows that to be committed. Two rows with one index are different entries.</p>
 <div class="scroll"><table id="logs"><thead><tr><th class="num">Index</th><th class="num">Term</th><th>Entry</th><th>Committed</th>${nodes.map((node) => html`<th>On ${node}</th>`)}</tr></thead><tbody>${body}</tbody></table></div>`;
 }
 
@@ -84,8 +93,8 @@ function commitWords({ index, commit }: LogEntry): string {
 function copyCell(steps: readonly Step[] | undefined): Html {
   if (steps === undefined) return html`–`;
   const lines = steps.map(
-    ({ time, did, revision }) =>
-      `${at(time)} ${did}${revision === undefined ? "" : `, revision ${revision}`}`,
+    ({ time, did, revision, error }) =>
+      `${at(time)} ${did}${revision === undefined ? "" : `, revision ${revision}`}${error === undefined ? "" : ` (${error})`}`,
   );
   if (lines.length > MOST_STEPS) lines.splice(MOST_STEPS / 2, lines.length - MOST_STEPS, "…");
   return html`${lines.map((line) => html`<div>${line}</div>`)}`;

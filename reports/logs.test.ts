@@ -25,6 +25,12 @@ describe("the copies of entries 2 and 3 of term 2, and of another entry 2 of ter
     ]);
   });
 
+  it("are not durable by the fsync of an earlier copy", () => {
+    const again = [did(2, "appended", [1]), did(3, "synced", [0, 1])];
+    expect(steps(...again)[1]).toBe("appended, cut off, appended");
+    expect(steps(...again, did(4, "synced", [1]))[1]).toBe("appended, cut off, appended, durable");
+  });
+
   it("are after a restart what was read from the disk", () => {
     expect(steps(did(2, "synced", [0]), did(3, "read", [0]))).toEqual([
       "appended, durable",

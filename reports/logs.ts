@@ -20,9 +20,13 @@ export interface Step {
     | "replaced by a snapshot"
     | "got in a snapshot"
     | "gone after a restart"
+    | "gone on starting as a new member"
+    | "read back as something else"
     | "found after a restart";
   /** The revision of the store after it was carried out. */
   readonly revision?: number;
+  /** Why it was refused. */
+  readonly error?: string;
 }
 
 export interface Commit {
@@ -40,6 +44,7 @@ export interface LogEntry {
   readonly term: number;
   /** "put of k, proposed by n2" */
   readonly what: string;
+  readonly proposer: string | undefined;
   /** Who had it first, and when. */
   readonly author: NodeId;
   readonly made: Nanos;
@@ -66,7 +71,7 @@ export function logEntries({ trace }: Pick<FinishedRun, "trace">, until: Nanos):
     if (kind === "entry-made") entries.set(detail.number, entryOf(event));
     else if (kind === "entries-appended") log.append(named(), time);
     else if (kind === "entries-synced") log.sync(named(), time);
-    else if (kind === "entries-read") log.recover(Number(detail.first), named(), time);
+    else if (kind === "entries-read") log.recover(event, named());
     else if (kind === "log-truncated") log.cut(Number(detail.from), { time, did: "cut off" });
     else if (kind === "snapshot-restored") log.restore(index, committed, time);
     else if (kind === "carried-out") log.carryOut(event);
@@ -102,11 +107,12 @@ export function counting({ leader, holders }: Commit): string {
     : `taking ${listed(holders) || "nobody"} to have it`;
 }
 
-function entryOf({ time, node, detail: { index, term, what, process, asked } }: Event): LogEntry {
+function entryOf({ time, node, detail: { index, term, what, proposer, process, asked } }: Event): LogEntry {
   return {
     index: Number(index),
     term: Number(term),
     what: String(what),
+    proposer: typeof proposer === "string" ? proposer : undefined,
     author: node,
     made: time,
     request: typeof process === "number" ? { process, asked: Number(asked) } : undefined,
@@ -122,8 +128,12 @@ class NodeLog {
   readonly #held: (LogEntry | undefined)[] = [];
   /** All that it ever held, by index and term: a faulty node may carry out what it had cut off. */
   readonly #had = new Map<string, LogEntry>();
+  /** How often an entry is on its way to the disk: what was cut off and appended again is durable with the last. */
+  readonly #unsynced = new Map<LogEntry, number>();
   /** Up to which entry its state has come. */
   #applied = 0;
+  /** A node that was wiped comes back as another member. */
+  #member: Json | undefined;
 
   constructor(node: NodeId) {
     this.#node = node;
@@ -133,25 +143,36 @@ class NodeLog {
     for (const entry of entries) {
       this.cut(entry.index, { time, did: "cut off" });
       this.#hold(entry);
+      this.#unsynced.set(entry, (this.#unsynced.get(entry) ?? 0) + 1);
       this.#note(entry, { time, did: "appended" });
     }
   }
 
   sync(entries: readonly LogEntry[], time: Nanos): void {
-    for (const entry of entries)
-      if (this.#held[entry.index] === entry) this.#note(entry, { time, did: "durable" });
+    for (const entry of entries) {
+      const left = (this.#unsynced.get(entry) ?? 1) - 1;
+      this.#unsynced.set(entry, left);
+      if (left === 0 && this.#held[entry.index] === entry) this.#note(entry, { time, did: "durable" });
+    }
   }
 
   cut(from: number, step: Step): void {
     for (const entry of this.#held.splice(from)) this.#note(entry, step);
   }
 
-  recover(first: number, read: readonly LogEntry[], time: Nanos): void {
-    const gone = { time, did: "gone after a restart" } as const;
+  recover({ time, detail }: Event, read: readonly LogEntry[]): void {
+    const first = Number(detail.first);
+    const gone = {
+      time,
+      did: detail.member === this.#member ? "gone after a restart" : "gone on starting as a new member",
+    } as const;
+    this.#member = detail.member;
+    this.#unsynced.clear();
     this.cut(first + read.length, gone);
     for (const entry of read) {
       const before = this.#held[entry.index];
-      if (before !== entry) this.#note(before, gone);
+      if (before !== entry)
+        this.#note(before, entry.made === time ? { time, did: "read back as something else" } : gone);
       if (before !== entry || entry.copies.get(this.#node)?.at(-1)?.did === "appended")
         this.#note(entry, { time, did: "found after a restart" });
       this.#hold(entry);
@@ -163,8 +184,9 @@ class NodeLog {
     const replaced = { time, did: "replaced by a snapshot" } as const;
     this.cut(index + 1, replaced);
     // Entries are committed without gaps, from the second on.
-    for (let i = this.#applied + 1; i <= Math.min(index, committed.size + 1); i++) {
+    for (let i = 2; i <= Math.min(index, committed.size + 1); i++) {
       const entry = committed.get(i);
+      if (i <= this.#applied && this.#held[i] === entry) continue;
       if (this.#held[i] !== entry) this.#note(this.#held[i], replaced);
       this.#held[i] = entry;
       this.#note(entry, { time, did: "got in a snapshot" });
@@ -176,7 +198,8 @@ class NodeLog {
     this.#applied = Number(index);
     const entry = this.#had.get(`${index} ${term}`);
     const did = entry && stepOf(entry, this.#node, "carried out") ? "carried out again" : "carried out";
-    if (refused !== undefined) this.#note(entry, { time, did: "refused" });
+    if (refused !== undefined)
+      this.#note(entry, { time, did: "refused", error: String(refused).replace("etcdserver: ", "") });
     else this.#note(entry, typeof revision === "number" ? { time, did, revision } : { time, did });
   }
 

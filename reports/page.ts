@@ -205,7 +205,8 @@ function operationTable(
 ): Html {
   const left = operations.length - MOST_WITNESSES;
   const places = operations.slice(0, MOST_WITNESSES).map((op) => {
-    const place = placeOf(op);
+    // A watch is answered again and again.
+    const place = op.f === "watch" ? undefined : placeOf(op);
     return place && placeWords(place);
   });
   const isPlaced = places.some((place) => place !== undefined);

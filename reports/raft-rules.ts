@@ -104,7 +104,7 @@ const rules: { readonly [name: string]: Rule } = {
     demands: "a read must see every commit from before it began",
     otherwise: "A client could be shown an old state as the newest.",
   },
-  progress: {
+  "match-durable": {
     demands: "a leader may count an entry for a node only once it is on that node's disk, its own included",
     otherwise:
       "Where a copy is counted that is not there, an entry could be committed that too few nodes have.",

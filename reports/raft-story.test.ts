@@ -100,7 +100,7 @@ describe("the moment in which a rule of raft broke", () => {
     const matching = (what: string) =>
       told(trace, [5, "n2", 2, 8], { name: "log-matching" }, [message("n1", "n2", what, 4.9, 5)]);
     expect(matching("append 8..9, term 2")).toMatch(
-      /n2 took that entry from n1, .* Its own entry 7 had been written by n3 as leader of term 1, /,
+      /n2 took entry \d+ from n1, .* Its own entry 7 had been written by n3 as leader of term 1, /,
     );
     expect(matching("append 80, term 2")).not.toContain("took that entry");
   });
@@ -221,11 +221,11 @@ describe("the moment in which a rule of raft broke", () => {
     const safety = { name: "state-machine-safety", written: 3, committed: 2 };
     const other = event(3, "n3", "become-leader", { term: 3 });
     expect(told([leads, other], [5, "n3", 3], safety)).toContain(
-      "n3 had written the entry of term 3, as the leader of that term. What was committed there before is of n1, leader of term 2 since 2.000 s.",
+      "n3 had written the entry of term 3, as the leader of that term. The entry that was committed first is of n1, leader of term 2 since 2.000 s.",
     );
     const done = event(4, "n2", "carried-out", { index: 9, term: 2 });
     expect(told([leads, other, done], [5, "n3", 3, 9], safety)).toContain(
-      "leader of term 2 since 2.000 s; n2 had carried it out by then.",
+      "leader of term 2 since 2.000 s; n2 had carried it out by 5.000 s.",
     );
     expect(told([leads], [5, "n3", 3], safety)).not.toContain("had written");
   });

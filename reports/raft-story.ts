@@ -136,7 +136,7 @@ function reasons(
     ...(name === "acknowledge-durable"
       ? [...(recut(run, moment) ?? tellUnsynced(run, moment)), ...alike(run, moment), ...alone(scene, moment)]
       : []),
-    ...(name === "progress" && explanation.includes("its own disk") ? tellUnsynced(run, moment) : []),
+    ...(name === "match-durable" && explanation.includes("its own disk") ? tellUnsynced(run, moment) : []),
     ...(name === "promise-survives-restart" && !isDamaging(run) ? tellForgottenVote(run, node, time) : []),
     ...(name === "log-matching"
       ? [
@@ -455,7 +455,7 @@ function mismatched({ trace, messages }: Seen, { reigns }: Stage, { node, time, 
   return append === undefined
     ? []
     : [
-        `${node} took that entry from ${append.from}, though its own entry ${index - 1} has another term than the leader's: a follower has to compare the term of the previous entry, and refuse if it differs.${ownBefore(trace, reigns, { node, index, time })}`,
+        `At ${at(time)} ${node} took entry ${index} from ${append.from}, though its own entry ${index - 1} has another term than the leader's: a follower has to compare the term of the previous entry, and refuse if it differs.${ownBefore(trace, reigns, { node, index, time })}`,
       ];
 }
 
@@ -531,10 +531,14 @@ function beforeOwnCommit(
 }
 
 /** Why no client noticed that a read was answered from an old state. */
-function harmless({ trace }: Seen, { node, time }: Moment): string[] {
+function harmless({ trace }: Seen, { node, time, index }: Moment): string[] {
   const done = trace.filter((event) => event.kind === "carried-out" && event.time <= time);
   const reached = Number(done.findLast((event) => event.node === node)?.detail.index);
   const missed = done.filter(({ detail }) => Number(detail.index) > reached);
+  if (missed.length === 0 && reached > index)
+    return [
+      `${node} happened to have come to entry ${reached} by then, so that it missed nothing which anybody had carried out.`,
+    ];
   return missed.length > 0 && missed.every(({ detail }) => detail.did === "nothing")
     ? [
         `All that ${node} missed was the empty entry with which a new leader begins, so its answer happened to be right.`,
@@ -602,9 +606,9 @@ function rival(
       kind === "carried-out" && detail.index === index && detail.term === term && when <= time,
   );
   const by = [...new Set(done.map(({ node }) => node))].sort();
-  const fate = by.length === 0 ? "" : `; ${listed(by)} had carried it out by then`;
+  const fate = by.length === 0 ? "" : `; ${listed(by)} had carried it out by ${at(time)}`;
   return [
-    `What was committed there before is of ${reign.node}, leader of term ${term} since ${at(reign.from)}${fate}.`,
+    `The entry that was committed first is of ${reign.node}, leader of term ${term} since ${at(reign.from)}${fate}.`,
   ];
 }
 

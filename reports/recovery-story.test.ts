@@ -172,17 +172,17 @@ describe("a leader that refused proposals", () => {
 
     it("tells since when, and what was lost", () => {
       expect(told([...begun, dropped(11, "transferring")], [call(true)])).toContain(
-        "At 5.000 s n1 had begun to hand over its office to n3. The message that tells n3 to stand for election was lost, and the handover was neither completed nor given up: a leader takes no proposals during one, and has to give it up after an election timeout. Because of that, n1 refused 1 proposal at 11.000 s.",
+        "At 5.000 s n1 had begun to hand over its office to n3. The message that tells n3 to stand for election was lost, and the handover was neither completed nor given up: a leader takes no proposals during one, and has to give it up after an election timeout. With that handover pending, n1 refused 1 proposal at 11.000 s.",
       );
       expect(told([...begun, dropped(11, "transferring")], [call(false)])).toMatch(
-        /to n3\. The handover was neither completed nor given up: .*\. Because/,
+        /to n3\. The handover was neither completed nor given up: .*\. With that/,
       );
     });
 
     it("does not say that a handover had no end if it had one", () => {
       const end = event(12, "n1", "transfer-aborted", { term: 2, to: 3 });
       expect(told([...begun, dropped(11, "transferring"), end], [call(true)])).toMatch(
-        /its office to n3\. Because of that, n1 refused 1 proposal at 11\.000 s\.$/,
+        /its office to n3\. With that handover pending, n1 refused 1 proposal at 11\.000 s\.$/,
       );
     });
   });

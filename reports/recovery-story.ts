@@ -243,7 +243,7 @@ function refusals(
   const refused = `refused ${counted(same.length, "proposal")} ${when}`;
   const begun = reason === "transferring" ? handover(run, nodes, first, until) : [];
   return begun.length > 0
-    ? [...begun, `Because of that, ${first.node} ${refused}.`]
+    ? [...begun, `With that handover pending, ${first.node} ${refused}.`]
     : [`${first.node} ${refused}, because ${REFUSALS[reason] ?? reason}.`];
 }
 

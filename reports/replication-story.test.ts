@@ -74,9 +74,11 @@ it("tells of a long wait for a disk during an operation, and not of a short one"
 });
 
 it("tells whom a leader counted for an entry that was another there, and of one that had been cut off", () => {
+  const later = event(2.5, "n3", "entry-made", { number: 1, index: 8, term: 3 });
   const usurped = (...more: ClusterEvent[]) =>
-    tellUsurper(logEntries({ trace: [...own, ...rival, ...more] }, 9e9), "n2", 8, 2).join();
+    tellUsurper(logEntries({ trace: [...own, later, ...more] }, 9e9), "n2", 8, 2).join();
   expect(usurped(has("n1", 1), commits(3, "n2", 2))).toContain("n2 counted n1 towards a majority");
+  expect(usurped(commits(2.4, "n2", 2), has("n1", 1))).toContain("which never got there");
   expect(usurped(has("n1", 0), commits(3, "n2", 2))).toBe("");
   expect(usurped(event(3, "n2", "log-truncated", { from: 8 }))).toContain("off its log at 3.000 s");
 });

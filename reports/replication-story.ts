@@ -52,7 +52,7 @@ export function tellDoubleCount(log: readonly LogEntry[]): Deed[] {
       (holder) => !copies.has(holder) && others.some((twin) => twin.copies.has(holder)),
     );
     if (commit === undefined || node === undefined) continue;
-    const sentence = `At ${at(commit.time)} ${commit.leader} counted ${node} for its entry ${index}, though ${node} had that of the other leader. A follower answers any leader of its term, and takes entries of one index and term for the same: so each leader can find a majority, for writes and for reads.`;
+    const sentence = `At ${at(commit.time)} ${commit.leader} counted ${node} for its entry ${index}, though ${node} had that of the other leader. A follower answers any leader of its term, and cannot tell two entries apart that have one index and term: so each leader can find a majority, for writes and for reads.`;
     return [{ time: commit.time, sentence }];
   }
   return [];
@@ -105,17 +105,34 @@ export function tellUsurper(
     return [
       `${node} had cut its entry ${index} of term ${term} off its log at ${at(last.time)}, yet that was what it found there now.`,
     ];
-  const others = (commit?.leader === node ? commit.holders : []).filter(
-    (holder) => !copies.has(holder) && log.some((other) => other.index === index && other.copies.has(holder)),
+  const ousted = log.find(
+    (each) => each !== entry && each.index === index && each.commit && stepOf(each, node, "cut off"),
   );
-  const isPast = others.every((holder) =>
-    log.some((other) => other.index === index && stepOf(other, holder, "carried out")),
-  );
-  return others.length === 0
-    ? []
-    : [
-        `${node} counted ${listed(others)} towards a majority for its own entry ${index}; but the entry ${index} there was the other one.${isPast ? " A follower compares no entry that it has committed already: it just answers that it has it." : ""}`,
-      ];
+  if (ousted?.commit !== undefined) {
+    const counted = ousted.commit.holders.includes(node)
+      ? `, counting ${node} by its word from before that cut`
+      : "";
+    return [
+      `${node} had had the entry of term ${ousted.term} until it cut that off at ${at(stepOf(ousted, node, "cut off")?.time ?? 0)}. ${ousted.commit.leader} committed it at ${at(ousted.commit.time)}${counted}. When ${node} was told that entry ${index} is committed, it took that to mean what it had there now.`,
+    ];
+  }
+  return commit?.leader === node ? tellMiscount(log, entry) : [];
+}
+
+/** Whom a leader counted for an entry that they never had, unless they had its twin from another leader of that term. */
+export function tellMiscount(log: readonly LogEntry[], { index, term, copies, commit }: LogEntry): string[] {
+  if (commit === undefined) return [];
+  const { leader, time, holders } = commit;
+  const rivals = log.filter((other) => other.index === index);
+  return holders.flatMap((holder) => {
+    const other = rivals.findLast((each) => each.copies.has(holder));
+    if (copies.has(holder) || other === undefined || other.term === term) return [];
+    const counted = `At ${at(time)} ${leader} counted ${holder} towards a majority for its entry ${index} of term ${term}`;
+    if (Number(other.copies.get(holder)?.[0]?.time) > time)
+      return `${counted}, which never got there: what is lost on the way, as with a broken connection, is not sent again to a follower that is taken to have it.`;
+    const isPast = Number(stepOf(other, holder, "carried out")?.time) <= time;
+    return `${counted}; but the entry ${index} there was of term ${other.term}.${isPast ? " As raft allows, a follower compares no entry that it has committed already: it just answers that it has it." : ""}`;
+  });
 }
 
 /** Of different entries with the same index and term. */

@@ -11,7 +11,8 @@ const FUNCTIONS: { readonly [name: string]: string } = {
   "register write": "A write is a put.",
   "register cas": "A cas [old, new] is a txn that puts the new value if the key has the old one.",
   "register stale-read": "A stale-read is a serializable range: it may show an old state, but no wrong one.",
-  "rights setup": "The setup adds the user root, and switches authentication on.",
+  "rights setup":
+    "The setup adds the user root, and switches authentication on; the last is shown as its entry.",
   "rights enrol":
     "An enrol is three requests, which add a user, add a role without rights, and give it to the user; the last is shown as its entry.",
   "rights grant": 'A grant gives a right to the keys from "from" up to, and without, "to".',
@@ -33,7 +34,7 @@ const FUNCTIONS: { readonly [name: string]: string } = {
   "lease read":
     'A read lists all keys, each with its lease; it is "settled" if it comes after a time without faults.',
   "lock acquire":
-    'An acquire is granted a lease, keeps it alive, and asks for the lock with it. Its place in the queue is a key on that lease; its token (fence) is the revision that created the key, or 0 if the client did not find the key afterwards; "renewed" counts nanoseconds from its call to the last renewal. Of what is left of a lease, a margin for clocks is taken off.',
+    'An acquire is granted a lease, keeps it alive, and asks for the lock with it. Its place in the queue is a key on that lease; its token (fence) is the revision that created the key, or 0 if the client did not find the key afterwards, by the read with which an acquire ends; "renewed" counts nanoseconds from its call to the last renewal. Of what is left of a lease, a margin for clocks is taken off.',
   "election campaign":
     "A campaign creates a key and waits until that is the oldest. The term of such an election among clients is the revision that created the key: it has nothing to do with raft's.",
   "election proclaim": "A proclaim changes the value of the winner's key.",

@@ -459,7 +459,7 @@ describe("the story says only what the data shows", () => {
     const trace = [leader, ...[20, 21, 22, 23, 24, 25, 26, 27, 28].map(cut)];
     const run = { ...made("41s 0@n2 invoke read(x)", "", [inside]), trace };
     expect(told(story(run), "How it came to that")).toMatch(
-      / At 21\.000 s n2 cut .* Rules of raft were broken 3 more times before 25\.000 s\. At 25\.000 s n2 cut .* At 28\.000 s n2 cut /,
+      / At 21\.000 s n2 cut .* Rules of raft were broken at least 3 more times before 25\.000 s\. At 25\.000 s n2 cut .* At 28\.000 s n2 cut /,
     );
   });
 
@@ -661,7 +661,7 @@ describe("the story says only what the data shows", () => {
     expect(told(found, "What was broken at the time")).toBe(
       "From 1.000 s to 2.000 s, n3 had no power (power).",
     );
-    expect(told(found, "How it came to that")).toBe("n3 exited at 2.000 s: The log has a gap.");
+    expect(told(found, "How it came to that")).toBe('n3 exited at 2.000 s: "the log has a gap".');
     const headline = (unserving: string): string | undefined =>
       story(
         made(

@@ -124,6 +124,9 @@ export function tellStory(run: FinishedRun, scene: Scene): Story | undefined {
   const moment = witness.length > 0 ? [] : tellMoment(run, scene, verdict.evidence ?? null, anomaly);
   const seen = [
     ...whatHappened(told, origin?.sentence),
+    ...(finding?.known === "lost write" && anomaly.name === "stale read"
+      ? ["So it looks from outside; but the write was not late, it was lost."]
+      : []),
     ...moment.slice(0, 1),
     ...inNumbers(proof, from, until),
   ];
@@ -243,6 +246,10 @@ function whatHappened(
   }
   if (anomaly.name === "no progress" && witness.length === 0) {
     const end = run.trace.at(-1)?.time ?? until;
+    if (run.result?.phases.load === undefined)
+      sentences.push(
+        "No operation was made: before the first, the tester writes through every node, again and again until that is confirmed, and not every node ever confirmed it.",
+      );
     sentences.push(...tellRecovery(run, scene, { nodes: scene.nodes }, 0, end));
   }
   return sentences;

@@ -537,8 +537,8 @@ describe("followers and progress", () => {
   });
 
   it.each([
-    ["progress", { match: 2, next: 3, inflight: 0 }],
-    ["progress", { match: 1, next: 1, inflight: 0 }],
+    ["match-durable", { match: 2, next: 3, inflight: 0 }],
+    ["match-durable", { match: 1, next: 1, inflight: 0 }],
     ["inflight-limit", { match: 0, next: 3, inflight: 3 }],
   ])("are looked at now and then: %s %o", (invariant, claim) => {
     const { n1, n3 } = committed();
@@ -668,7 +668,7 @@ describe("reads", () => {
       member: 3,
       index: 1,
       message: expect.stringContaining(
-        "n3 takes its state at index 1 for new enough to answer a read, though index 2",
+        "n3 may answer a read from index 1 on (its read index), though index 2",
       ),
     });
   });

@@ -357,10 +357,10 @@ export class RaftInvariants {
       const isOwn = member === leader.id;
       const counted = `counts ${isOwn ? "itself" : `n${member}`} as having entry ${match}`;
       if (match >= next)
-        leader.fail("progress", match, `${counted}, and yet would send it entry ${next} next`);
+        leader.fail("match-durable", match, `${counted}, and yet would send it entry ${next} next`);
       if (comparable && node !== undefined && !follower.disk.holds(node))
         leader.fail(
-          "progress",
+          "match-durable",
           match,
           `${counted}, but ${isOwn ? "its own disk" : "the disk there"} ends at entry ${follower.disk.last.index}`,
         );
@@ -424,7 +424,7 @@ export class RaftInvariants {
       shadow.fail(
         "read-linearizable",
         read.index,
-        `takes its state at index ${read.index} for new enough to answer a read, though index ${commit} had been committed before ${again ? "it took that read up again" : "that read reached it"}`,
+        `may answer a read from index ${read.index} on (its read index), though index ${commit} had been committed before ${again ? "it took that read up again" : "that read reached it"}`,
       );
   }
 

@@ -47,7 +47,7 @@ export class LogTree {
         member,
         entry,
         known.by === member
-          ? `holds something else on n${member} than n${member} had first put there`
+          ? `has changed its content on n${member}`
           : `differs between n${member} and n${known.by}`,
       );
     return known;

@@ -52,7 +52,7 @@ export type Invariant =
   /** A read that began after a commit sees it (thesis 6.4). With lease reads: only while clocks drift in bounds. */
   | "read-linearizable"
   /** A leader counts as matching only what the follower's disk holds; 0 <= match < next (thesis 10.2.1). */
-  | "progress"
+  | "match-durable"
   /** No more append messages are under way to a follower than allowed. */
   | "inflight-limit";
 

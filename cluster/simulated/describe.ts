@@ -144,6 +144,10 @@ function describeCommand(command: Command): string {
 }
 
 function describeBranch(steps: readonly RequestOp[]): string {
-  const changes = steps.filter((step) => step.kind !== "range").map(describeCommand);
+  const changes = steps.flatMap((step) => {
+    if (step.kind !== "range") return describeCommand(step);
+    // Of reads, only these can make a transaction fail.
+    return step.revision ? `read at revision ${step.revision}` : [];
+  });
   return (changes.length > 3 ? [...changes.slice(0, 2), `${changes.length - 2} more`] : changes).join(", ");
 }

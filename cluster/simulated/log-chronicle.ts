@@ -7,6 +7,7 @@
  */
 import type { ClusterEvent } from "../../src/cluster.ts";
 import type { NodeId } from "../../src/history/op.ts";
+import { PROPOSAL_HEADER_BYTES, proposerOf } from "../node/proposal.ts";
 import { sameEntry } from "../raft/log-tree.ts";
 import type { Entry, Index, LogStorage, MemberId, RaftCore, Ready } from "../raft/message.ts";
 import { describeEntry } from "./describe.ts";
@@ -40,7 +41,11 @@ export class LogChronicle {
     const { firstIndex: first, lastIndex: last } = storage;
     const read = last < first ? [] : storage.entries(first, last + 1, Number.POSITIVE_INFINITY);
     this.#commits.set(node, core.commit);
-    this.#around.tell(node, "entries-read", { first, entries: this.#numbers(node, followed(read)) });
+    this.#around.tell(node, "entries-read", {
+      member: core.status().id,
+      first,
+      entries: this.#numbers(node, followed(read)),
+    });
   }
 
   /** A member's core has handed out a batch. */
@@ -80,6 +85,7 @@ export class LogChronicle {
         index,
         term,
         what: describeEntry(entry, nameOf),
+        ...(entry.data.length >= PROPOSAL_HEADER_BYTES && { proposer: nameOf(proposerOf(entry.data)) }),
         ...askerOf(entry),
       });
       return number;

@@ -1,0 +1,58 @@
+import { expect, it } from "vitest";
+import type { ClusterEvent } from "../src/cluster.ts";
+import type { Operation } from "../src/history/history.ts";
+import { parseHistory } from "../src/history/notation.ts";
+import { tellDrift, tellOrphans } from "./aftermath.ts";
+import { logEntries } from "./logs.ts";
+import { event } from "./testdata/trace.ts";
+
+const has = (node: string, number: number) => event(1, node, "entries-appended", { entries: [number] });
+const done = (node: string, term: number, revision: number) =>
+  event(2, node, "carried-out", { index: 2, term, revision });
+
+/** n1 has confirmed a write as entry 2 of term 2; then `reader` answers a read. */
+function known(reader: string, ...more: ClusterEvent[]) {
+  const { client } = parseHistory(`
+    1s 0@n1 invoke write(x) 1
+    2s 0@n1 ok     write(x)
+    5s 1@${reader} invoke read(x)
+    6s 1@${reader} ok     read(x) null`);
+  const made = event(1, "n1", "entry-made", { number: 0, index: 2, term: 2, process: 0, asked: 1e9 });
+  return {
+    log: logEntries({ trace: [made, has("n1", 0), done("n1", 2, 2), ...more] }, 9e9),
+    witness: client,
+    answeredAt: ({ completeTime }: Operation) => completeTime,
+    placeOf: ({ node = "" }: Operation) => ({ entries: [], isRefused: false, node, reached: 2 }),
+  };
+}
+
+const rival = [
+  event(1, "n2", "entry-made", { number: 1, index: 2, term: 3, what: "empty" }),
+  has("n2", 1),
+  event(1, "n2", "entries-committed", { index: 2 }),
+  done("n2", 3, 1),
+];
+const orphans = (...given: Parameters<typeof known>) =>
+  tellOrphans(known(...given)).map(({ sentence }) => sentence);
+
+it("tells why a write was confirmed that nobody had committed, and who answered without it", () => {
+  expect(orphans("n2", ...rival)).toEqual([
+    expect.stringMatching(/^No leader had committed .* entry 2 of term 3 for one about its own/),
+    expect.stringMatching(/^So n2 answered process 1's read .* without process 0's write/),
+  ]);
+  expect(orphans("n2", has("n2", 0))).toEqual([]);
+});
+
+it("tells that its own node missed it only if a snapshot had undone it there", () => {
+  expect(orphans("n1", ...rival)).toHaveLength(1);
+  expect(orphans("n1", ...rival, event(3, "n1", "snapshot-restored", { index: 2 })).slice(1)).toEqual([
+    expect.stringContaining("that undid process 0's write"),
+    expect.stringMatching(/^So n1 answered/),
+  ]);
+});
+
+it("tells of nodes that one entry brought to different revisions", () => {
+  const drift = (revision: number) => tellDrift(known("n2", has("n2", 0), done("n2", 2, revision)));
+  expect(drift(3)[1]?.sentence).toMatch(/by n2, .* to revision 3; the same entry brought n1 to revision 2/);
+  expect(drift(2)).toEqual([]);
+});

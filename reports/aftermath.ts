@@ -1,0 +1,85 @@
+/** How what had gone wrong in the logs reached clients: the links from a broken rule to the answers that prove it. */
+import type { Operation } from "../src/history/history.ts";
+import type { Nanos, NodeId } from "../src/history/op.ts";
+import { isFor, type LogEntry, type Step, stepOf } from "./logs.ts";
+import { tellMiscount } from "./replication-story.ts";
+import type { Deed, Told } from "./scene.ts";
+import { at, capital, listed, whose } from "./wording.ts";
+
+type Known = Pick<Told, "log" | "witness" | "answeredAt" | "placeOf">;
+
+const dated = (operation: Operation): string => `${whose(operation)} of ${at(operation.invokeTime)}`;
+
+/** Of each confirmed write of the proof in whose place another entry was committed: what became of it, and who missed it. */
+export function tellOrphans({ log, witness, answeredAt, placeOf }: Known): Deed[] {
+  const answered = witness.filter(({ type }) => type === "ok");
+  return answered.flatMap((write) => {
+    const { node = "" } = write;
+    const entry = log.find((each) => isFor(each, write) && stepOf(each, node, "carried out"));
+    const rival = log.find(
+      (each) => each !== entry && each.index === entry?.index && each.commit !== undefined,
+    );
+    if (entry === undefined || rival === undefined) return [];
+    const { index, term } = entry;
+    const deeds = [entry, rival].flatMap((each) =>
+      tellMiscount(log, each).map((sentence): Deed => ({ time: each.commit?.time ?? 0, sentence })),
+    );
+    if (entry.commit === undefined && Number(rival.commit?.time) <= answeredAt(write))
+      deeds.push({
+        time: answeredAt(write),
+        sentence: `No leader had committed ${dated(write)}, entry ${index} of term ${term}. But appends and heartbeats tell how far the log is committed by index alone: ${node} took the word about entry ${index} of term ${rival.term} for one about its own, carried that out at ${at(answeredAt(write))}, and confirmed it.`,
+      });
+    const loss = lossOf(entry, node);
+    if (loss?.did === "replaced by a snapshot")
+      deeds.push({
+        time: loss.time + 1,
+        sentence: `The snapshot of ${at(loss.time)} replaced the store of ${node}: that undid ${dated(write)} there, and the revision that it had made.`,
+      });
+    for (const later of answered) {
+      const [by, time] = [placeOf(later)?.node ?? "", answeredAt(later)];
+      if (time <= answeredAt(write) || hasEffect(entry, by, time) || !hasEffect(rival, by, time)) continue;
+      deeds.push({
+        time,
+        sentence: `So ${by} answered ${dated(later)} from a store without ${dated(write)}: its entry ${index} was "${rival.what}", of term ${rival.term}.`,
+      });
+    }
+    return deeds;
+  });
+}
+
+/** Of operations of the proof: that nodes were at different revisions after the very same entry. */
+export function tellDrift({ log, witness, answeredAt, placeOf }: Known): Deed[] {
+  return witness.flatMap((operation) => {
+    const { entries = [], reached = 0, node = "" } = placeOf(operation) ?? {};
+    const time = answeredAt(operation);
+    const index = entries.at(-1) ?? reached;
+    const entry = log.findLast((each) => each.index <= index && revisionAt(each, node, time) !== undefined);
+    const own = entry && revisionAt(entry, node, time);
+    if (entry === undefined || operation.type !== "ok" || operation.f === "watch") return [];
+    const others = [...entry.copies].flatMap(([other, steps]) => {
+      const first = steps.find(({ revision }) => revision !== undefined)?.revision;
+      return other === node || first === undefined || first === own ? [] : `${other} to revision ${first}`;
+    });
+    if (others.length === 0) return [];
+    const sentence = `${capital(dated(operation))} was answered by ${node}, which entry ${entry.index} had brought to revision ${own}; the same entry brought ${listed(others.sort())}.`;
+    return { time, sentence };
+  });
+}
+
+function revisionAt({ copies }: LogEntry, node: NodeId, by: Nanos): number | undefined {
+  return copies.get(node)?.findLast(({ time, revision }) => time <= by && revision !== undefined)?.revision;
+}
+
+/** What is only cut off a log stays in the store. */
+function lossOf(entry: LogEntry, node: NodeId): Step | undefined {
+  return stepOf(entry, node, "replaced by a snapshot") ?? stepOf(entry, node, "gone after a restart");
+}
+
+/** Whether an entry had gone into a node's store by then, and had stayed there. */
+function hasEffect(entry: LogEntry, node: NodeId, by: Nanos): boolean {
+  const done =
+    stepOf(entry, node, "carried out") ??
+    stepOf(entry, node, "refused") ??
+    stepOf(entry, node, "got in a snapshot");
+  return done !== undefined && done.time <= by && !(Number(lossOf(entry, node)?.time) <= by);
+}
