@@ -48,6 +48,8 @@ type Memory = {
 export const rights: WorkloadFactory<KvApi> = {
   name: "rights",
   summary: "gives and takes rights to ranges of keys: users can do what they may, and nothing else",
+  // A change of a right and an act that it concerns have to meet.
+  narrow: { users: 1, keys: 2, newcomers: 0, changes: 0.5 },
   experiments: rightsExperiments,
   simpler: simplifier<RightsSignature>({ act: simplerAct }),
   create({ options }) {
