@@ -426,7 +426,7 @@ function ends({ run, verdict, from, until }: Told): Deed[] {
       .filter(({ node, time }) => (time <= until || node === broken) && time >= from - SHORTLY)
       .filter(({ time }) => verdict.checker !== CRASH || time !== momentOf(verdict))
       // A member that was removed has to end.
-      .filter(({ reason }) => !reason.startsWith("Removed from the cluster"))
+      .filter(({ reason }) => !/^removed from the cluster/i.test(reason))
       .filter(
         (end, i, all) =>
           i === all.findIndex(({ node, reason }) => node === end.node && reason === end.reason),

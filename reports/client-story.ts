@@ -9,6 +9,8 @@ import type { Journeys } from "./journeys.ts";
 import type { Reign } from "./leadership.ts";
 import { article, at, lasting, listed, whose } from "./wording.ts";
 
+/** No request is under way for so long without being held up. */
+const HELD: Nanos = 500e6;
 const WRITES: ReadonlySet<string> = new Set(["put", "txn", "delete-range"]);
 const SERIALIZABLE = "serializable range";
 
@@ -46,10 +48,17 @@ function confusion(
   if (type !== "ok" || answer === undefined || asked >= invokeTime) return undefined;
   const earlier = askedFor(history, process, asked);
   if (earlier === undefined) return undefined;
+  const came = exchanges.requestOf(answer)?.arrived;
+  const held =
+    Number(came) - asked > HELD ? " (a connection keeps what it cannot deliver yet, and tries again)" : "";
+  const way =
+    typeof came === "number"
+      ? ` That request had reached ${node} at ${at(came)}${held}, and was answered at ${at(answer.sent)}.`
+      : "";
   return {
     what: "a client took the answer to an earlier request for that to a later one",
     time: operation.completeTime,
-    sentence: `What process ${process}'s client took for the answer to its ${nameOf(operation)} was ${node}'s late answer to its ${nameOf(earlier)} of ${at(earlier.invokeTime)}, for which it had given up waiting at ${at(earlier.completeTime)}. ${node} had answered each request rightly.`,
+    sentence: `What process ${process}'s client took for the answer to its ${nameOf(operation)} was ${node}'s late answer to its ${nameOf(earlier)} of ${at(earlier.invokeTime)}, for which it had given up waiting at ${at(earlier.completeTime)}.${way} ${node} had answered each request rightly.`,
   };
 }
 

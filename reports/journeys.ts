@@ -261,10 +261,14 @@ export function splits({ trace, history }: Pick<FinishedRun, "trace" | "history"
   const asked = new Map<string, Event["detail"]>();
   /** By index: who came to which outcome. */
   const entries = new Map<number, Map<string, Outcome>>();
+  /** Since when a node has had its store from a snapshot: then it differs from others in that, too. */
+  const rebuilt = new Map<NodeId, Nanos>();
   const seen = new Set<string>();
   const found: { readonly index: number; readonly time: Nanos; readonly outcomes: Map<string, Outcome> }[] =
     [];
   for (const { kind, node, time, detail } of trace) {
+    if ((kind === "installed" || (kind === "recovered" && Number(detail.snapshot) > 1)) && !rebuilt.has(node))
+      rebuilt.set(node, time);
     if (kind !== "carried-out") continue;
     const index = Number(detail.index);
     if (detail.process !== undefined && !asked.has(placeOf(detail))) asked.set(placeOf(detail), detail);
@@ -292,7 +296,10 @@ export function splits({ trace, history }: Pick<FinishedRun, "trace" | "history"
     });
     const alone = told.find(({ nodes, asked: node }) => nodes.length === 1 && nodes[0] === node);
     const who =
-      alone?.name !== undefined && told.length === 2 && told.every(({ name }) => name === alone.name)
+      alone?.name !== undefined &&
+      !(Number(rebuilt.get(String(alone.asked))) <= time) &&
+      told.length === 2 &&
+      told.every(({ name }) => name === alone.name)
         ? `. It is the same entry for all; ${String(alone.asked)} differs from the others in being the node that the client had asked`
         : "";
     return { index, time, what: `${told.map(({ words }) => words).join("; ")}${who}` };

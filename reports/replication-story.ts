@@ -61,7 +61,11 @@ export function tellDoubleCount(log: readonly LogEntry[]): Deed[] {
 /** Why the client of a write that was committed got no answer. */
 function unheard({ trace }: Traced, entry: LogEntry, operation: Operation): string[] {
   const { type, node = "", invokeTime, completeTime } = operation;
-  const done = stepOf(entry, node, "carried out") ?? stepOf(entry, node, "refused");
+  // The operation may have ended after the moment up to which the logs are known.
+  const done = trace.find(
+    ({ kind, node: by, detail }) =>
+      kind === "carried-out" && by === node && detail.index === entry.index && detail.term === entry.term,
+  );
   const end = trace.find(
     (event) =>
       ENDS.has(event.kind) && event.node === node && event.time > invokeTime && event.time <= completeTime,

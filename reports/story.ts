@@ -30,7 +30,7 @@ import { tellMoment } from "./raft-story.ts";
 import { tellRecovery } from "./recovery-story.ts";
 import { momentOf, type Scene, type Told } from "./scene.ts";
 import { tellSetting } from "./setting-story.ts";
-import { doubt, makerOf, originOf } from "./value-origin.ts";
+import { disownedWrite, doubt, makerOf, originOf } from "./value-origin.ts";
 import { heardAt } from "./watch-words.ts";
 import { at, capital, counted, dated, lasting, listed, sentence } from "./wording.ts";
 
@@ -113,7 +113,7 @@ export function tellStory(run: FinishedRun, scene: Scene): Story | undefined {
     until,
   };
   const rivals = rivalsOf(told);
-  const origin = originOf(run, anomaly, witness);
+  const origin = originOf(run, anomaly, witness) ?? disownedWrite(run, witness, until);
   const concerned =
     origin === undefined || witness.includes(origin.operation) ? witness : [origin.operation, ...witness];
   const finding = findingOf(told, rivals, concerned);
@@ -128,7 +128,11 @@ export function tellStory(run: FinishedRun, scene: Scene): Story | undefined {
       ? ["So it looks from outside; but the write was not late, it was lost."]
       : []),
     ...moment.slice(0, 1),
-    ...inNumbers(proof, from, until),
+    ...inNumbers(
+      proof,
+      from,
+      origin?.operation.type === "fail" ? Math.max(until, origin.operation.completeTime) : until,
+    ),
   ];
   const { causes, effects } = tellCauses(told, rivals, concerned);
   const chapters = [
@@ -252,7 +256,7 @@ function whatHappened(
       );
     sentences.push(...tellRecovery(run, scene, { nodes: scene.nodes }, 0, end));
   }
-  return sentences;
+  return sentences.filter((said) => said === origin || !origin.includes(said));
 }
 
 function inNumbers(proof: readonly Operation[], from: Nanos, until: Nanos): string[] {

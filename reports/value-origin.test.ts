@@ -1,8 +1,9 @@
 import { expect, it } from "vitest";
 import { parseHistory } from "../src/history/notation.ts";
 import type { Json } from "../src/history/op.ts";
+import type { RunResult } from "../src/result.ts";
 import { Journeys } from "./journeys.ts";
-import { makerOf } from "./value-origin.ts";
+import { disownedWrite, makerOf } from "./value-origin.ts";
 
 it("says who made a revision that nobody had been told of", () => {
   const history = parseHistory(`
@@ -34,4 +35,26 @@ it("says who made a revision that nobody had been told of", () => {
   expect(told({ revision: 3 })).toEqual(["Revision 3 was made by entry 9."]);
   expect(told({ ...failed, revision: 4 })).toEqual([]);
   expect(told(failed, "stale read")).toEqual([]);
+});
+
+it("adds to a proof the write that was reported as failed, if it had been carried out by then", () => {
+  const history = parseHistory(`
+    1s 1@n1 invoke write(x) 2
+    2s 1@n1 fail   write(x) 2 ! connection lost
+    3s 0@n1 invoke cas(x) [null,3]
+    4s 0@n1 ok     cas(x) false`);
+  const found = (time: number) => {
+    const anomalies = [{ name: "failed yet applied", time }];
+    const verdicts = [{ checker: "ground-truth", anomalies, evidence: { process: 1, asked: 1e9 } }];
+    return disownedWrite(
+      { history, result: { verdicts } as unknown as RunResult },
+      history.client.slice(1),
+      4e9,
+    );
+  };
+  expect(found(2e9)).toEqual({
+    operation: history.client[0],
+    sentence: expect.stringContaining("A lost connection does not tell"),
+  });
+  expect(found(5e9)).toBeUndefined();
 });

@@ -2,10 +2,11 @@
 import type { Anomaly } from "../src/checker.ts";
 import { fields } from "../src/history/fault-spans.ts";
 import type { Operation } from "../src/history/history.ts";
-import type { Json } from "../src/history/op.ts";
+import type { Json, Nanos } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
+import { askedFor } from "./exchanges.ts";
 import type { Journeys } from "./journeys.ts";
-import { at } from "./wording.ts";
+import { at, whose } from "./wording.ts";
 
 /** Undefined if several operations could have written it, since then it tells nothing. */
 export function originOf(
@@ -42,6 +43,22 @@ export function originOf(
   return { operation, sentence: `But ${who} wrote ${JSON.stringify(value)} to ${operation.key}.` };
 }
 
+/** The first write that was reported as failed and had taken effect by then: whatever else clients saw may come from it. */
+export function disownedWrite(
+  { history, result }: Pick<FinishedRun, "history" | "result">,
+  witness: readonly Operation[],
+  until: Nanos,
+): ReturnType<typeof originOf> {
+  const { anomalies: [first] = [], evidence = null } =
+    result?.verdicts.find(({ checker }) => checker === "ground-truth") ?? {};
+  const operation = askedFor(history, fields(evidence).process, fields(evidence).asked);
+  if (first?.name !== "failed yet applied" || Number(first.time) > until || operation?.type !== "fail")
+    return undefined;
+  if (witness.length === 0 || witness.includes(operation)) return undefined;
+  const reported = `That goes by what clients reported, and leaves out ${whose(operation)} of ${at(operation.invokeTime)}, which was reported as failed at ${at(operation.completeTime)} ("${operation.error}") and yet was carried out.`;
+  return { operation, sentence: [reported, ...doubt(operation.error)].join(" ") };
+}
+
 /** What made a revision that nobody had been told of. */
 export function makerOf(
   { history, trace }: Pick<FinishedRun, "history" | "trace">,
@@ -49,7 +66,7 @@ export function makerOf(
   { name, explanation }: Anomaly,
   witness: readonly Operation[],
 ): string[] {
-  const missing = Number(/there was a revision (\d+)/.exec(explanation)?.[1]);
+  const missing = Number(/(?:there was a|nobody made) revision (\d+)/.exec(explanation)?.[1]);
   // The first with a revision made it: what changes nothing leaves it as it is.
   const made = trace.find(({ kind, detail }) => kind === "carried-out" && detail.revision === missing);
   if (name !== "revision without a write" || made === undefined) return [];
