@@ -773,6 +773,8 @@ export class Node {
     this.#runtime.trace("snapshot-saved", { index });
     this.#snapshots.removeBefore(index);
     this.#wal.release(index);
+    // Whoever is being sent a snapshot goes on from there: without the entries since, it would need the next, for ever.
+    if (this.raft.status().progress.some(({ state }) => state === "snapshot")) return;
     const keepFrom = this.log.indexBehind(index, this.#options.catchUpEntries, MAX_CATCH_UP_BYTES);
     if (keepFrom < this.log.firstIndex) return;
     this.log.compact(keepFrom);
