@@ -98,6 +98,18 @@ export function proofOf(
   return history.client.filter(({ invokeTime }) => typeof time !== "number" || invokeTime <= time).slice(-1);
 }
 
+/**
+ * Whether a cluster is blamed for not serving an operation that failed without asking it: a part of a script may release
+ * a lock that it never acquired. In the simulator, every answer takes time.
+ */
+export function isUnasked(run: Pick<Run, "result" | "history">, failure: Failure): boolean {
+  return (
+    failure.checker === "liveness" &&
+    failure.anomaly === "no progress" &&
+    proofOf(run, failure).some(({ invokeTime, completeTime }) => completeTime === invokeTime)
+  );
+}
+
 /** What one checker has found. */
 export function anomaliesOf({ verdicts }: RunResult, checker: string): readonly Anomaly[] {
   return verdicts

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { workloads } from "../../workloads/index.ts";
 import { History } from "../history/history.ts";
-import { type Plan, UsageError } from "../plan.ts";
+import { type Plan, parsePlan, UsageError } from "../plan.ts";
 import { assemble, workloadOf } from "../registry.ts";
 import { type Run, run } from "../runner/run.ts";
 import { resolvePlan } from "../runner/swarm.ts";
 import { seededRandom } from "../runtime/random.ts";
 import { SECOND } from "../runtime/runtime.ts";
-import { failureOf, shows } from "./failure.ts";
+import { failureOf, isUnasked, shows } from "./failure.ts";
 import { portable, scripted, scriptOf, sizeOf } from "./script.ts";
 import { shrink } from "./shrink.ts";
 import { variations } from "./variations.ts";
@@ -318,4 +318,18 @@ describe("shrink", () => {
     const plan = resolvePlan({ nodes: 3, duration: 5, faults: [] });
     await expect(shrink(plan, { run: play, spent: () => 0 })).rejects.toThrow(UsageError);
   });
+});
+
+it("does not take an operation that failed by itself for one that was not served", async () => {
+  const heal = { at: 0, f: "heal-all", value: null };
+  const late = (f: string, value: number | null) => ({ at: 100, thread: 0, f, value });
+  const stalled = { checker: "liveness", anomaly: "no progress" };
+  const alone = await play(
+    parsePlan({ workload: "lock", faults: [], script: [heal, late("release", null)] }),
+  );
+  const slow = await play(
+    parsePlan({ faults: [], timeout: 0.001, script: [heal, { ...late("write", 1), key: "r0" }] }),
+  );
+  expect([alone, slow].map(({ result }) => shows(result, stalled))).toEqual([true, true]);
+  expect([alone, slow].map((each) => isUnasked(each, stalled))).toEqual([true, false]);
 });

@@ -13,7 +13,16 @@ import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
 import type { ShrinkHints } from "../workload.ts";
 import { ddmin } from "./ddmin.ts";
 import { descend, LEAST, shortenings } from "./descend.ts";
-import { type Failure, failuresOf, isSeen, LIVENESS, lastWitness, sameFailure, shows } from "./failure.ts";
+import {
+  type Failure,
+  failuresOf,
+  isSeen,
+  isUnasked,
+  LIVENESS,
+  lastWitness,
+  sameFailure,
+  shows,
+} from "./failure.ts";
 import {
   joined,
   operationsOf,
@@ -517,7 +526,8 @@ class Shrinking {
       const run = await this.#options.run(plan);
       this.#costliest = Math.max(this.#costliest, this.#options.spent() - before);
       const failure = sameFailure(this.#failures, run.result);
-      if (failure === undefined || (await this.#failsAnyway(plan, failure))) return undefined;
+      if (failure === undefined || isUnasked(run, failure) || (await this.#failsAnyway(plan, failure)))
+        return undefined;
       return { plan, run, failure };
     } catch (error) {
       // Some simpler plans are none: a partition of one node, a knob that contradicts another.
