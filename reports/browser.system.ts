@@ -166,7 +166,7 @@ describe("the report of a violation", () => {
     const before = await picture(page);
     await page.locator("[data-action=violation]").click();
     expect(await picture(page)).not.toBe(before);
-    const proof = page.locator("#story table tbody tr").last();
+    const proof = page.locator("#story table").first().locator("tbody tr").last();
     const details = await text(page.locator("#details"));
     for (const column of [0, 1, 3]) expect(details).toContain(await text(proof.locator("td").nth(column)));
     expect(await page.evaluate("document.activeElement.id")).toBe("timeline-frame");
