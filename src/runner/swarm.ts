@@ -94,8 +94,8 @@ function draw(
   const snapshotEvery = pick("snapshot", [20, 100, 1_000]);
   const catchUpEntries = pick("catch-up", [0, 10, 200]);
   const pieces = pick("snapshot-chunk", [64, 4_096, 524_288]);
-  // A snapshot in small pieces takes seconds on such a link. With so short a log every member that lags needs one,
-  // and the run would test little else.
+  // A snapshot in small pieces takes seconds on such a link. Whether every member then recovers within the bound,
+  // with so short a log, is not known: runs must not fail for their settings alone.
   const hasty = snapshotEvery === 20 && catchUpEntries < 200 && (loss > 0 || latencyMs > 1);
   return {
     nodes: pick("nodes", [3, 3, 3, 5, 5, 4, 7]),
