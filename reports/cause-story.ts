@@ -2,17 +2,19 @@
  * How it came to a violation, in the order in which it happened: who led beside whom, what clients and nodes did wrong,
  * rules broken, logs cut, leases ended, nodes gone.
  */
+
 import type { Anomaly } from "../src/checker.ts";
 import { type Fields, fields, strings } from "../src/history/fault-spans.ts";
 import type { Operation } from "../src/history/history.ts";
 import type { Json, Nanos, NodeId } from "../src/history/op.ts";
+import { CRASH } from "../src/result.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
 import { tellDrift, tellOrphans } from "./aftermath.ts";
 import type { Rivals } from "./belief-story.ts";
 import { entries, memberName } from "./breaches.ts";
 import { tellUpheavals } from "./circumstances.ts";
 import { tellMixup } from "./client-story.ts";
-import { CRASH, tellUnread, thrownIn } from "./crash-story.ts";
+import { tellUnread, thrownIn } from "./crash-story.ts";
 import { SHORTLY } from "./fault-story.ts";
 import { tellSpan } from "./fault-words.ts";
 import { type Split, splits } from "./journeys.ts";

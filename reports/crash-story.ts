@@ -1,10 +1,8 @@
 /** A node that crashed, told as a violation inside the cluster: no checker need have objected. */
 import type { Verdict } from "../src/checker.ts";
-import type { NodeEnd } from "../src/result.ts";
+import { CRASH, type NodeEnd } from "../src/result.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
 import { tellStored } from "./disk-story.ts";
-
-export const CRASH = "crash";
 
 /** Of the first crash, with the node's term and its last entry as evidence, where known; none if no node crashed. */
 export function crashVerdicts({ result, trace }: Pick<FinishedRun, "result" | "trace">): Verdict[] {

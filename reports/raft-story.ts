@@ -1,12 +1,14 @@
 /** What led a node to break a rule of raft, as the trace and the messages show it. */
+
 import type { Anomaly } from "../src/checker.ts";
 import { type Fields, fields, strings } from "../src/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../src/history/op.ts";
+import { CRASH } from "../src/result.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
 import { answered, arrival, confirmations, entries, isOfTerm, memberName, votersOf } from "./breaches.ts";
 import { tellLastHeard } from "./circumstances.ts";
 import { hasCommitted, tellLease } from "./client-story.ts";
-import { CRASH, tellUnread } from "./crash-story.ts";
+import { tellUnread } from "./crash-story.ts";
 import { copyOf, tellForgottenVote, tellStored, tellUnreadable, tellUnsynced } from "./disk-story.ts";
 import { lostBy } from "./fault-words.ts";
 import { tellWhyBehind } from "./lag-story.ts";

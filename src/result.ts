@@ -23,6 +23,9 @@ export interface NodeEnd {
   readonly functions?: readonly string[];
 }
 
+/** The checker that stands for a node that crashed. */
+export const CRASH = "crash";
+
 /** A message between two hosts, for the space-time diagram. Times as in the history. */
 export interface MessageRecord {
   readonly from: string;

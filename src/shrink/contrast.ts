@@ -6,11 +6,11 @@
  */
 
 import { type Plan, type ScriptedCall, UsageError } from "../plan.ts";
-import type { Contrast, Contrasts } from "../result.ts";
+import { type Contrast, type Contrasts, CRASH } from "../result.ts";
 import type { Run } from "../runner/run.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import type { Experiment, ShrinkHints } from "../workload.ts";
-import { anomaliesOf, CRASH, type Failure, failureOf, LIVENESS, shows } from "./failure.ts";
+import { anomaliesOf, type Failure, failureOf, LIVENESS, shows } from "./failure.ts";
 import { operationsOf, scripted } from "./script.ts";
 import { variations } from "./variations.ts";
 

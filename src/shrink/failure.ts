@@ -2,7 +2,7 @@
 import { type Anomaly, precedence } from "../checker.ts";
 import { fields } from "../history/fault-spans.ts";
 import type { Operation } from "../history/history.ts";
-import type { RunResult } from "../result.ts";
+import { CRASH, type RunResult } from "../result.ts";
 import type { Run } from "../runner/run.ts";
 
 /** A failure signature: the checker and the name of the anomaly. Where, when and to whom it happened may change. */
@@ -10,9 +10,6 @@ export interface Failure {
   readonly checker: string;
   readonly anomaly: string;
 }
-
-/** The checker that stands for a node that crashed. */
-export const CRASH = "crash";
 
 /** The checker of what raft itself promises. */
 const RAFT = "raft-invariants";
