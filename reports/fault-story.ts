@@ -1,5 +1,5 @@
 import { type FaultSpan, type Fields, fields, type Moat, moatOf } from "../src/history/fault-spans.ts";
-import type { Nanos, NodeId } from "../src/history/op.ts";
+import { IDLE, type Nanos, type NodeId } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
 import { isRemoval, lostBy, strikesLater, tellReset, tellSpan } from "./fault-words.ts";
 import { ENDS } from "./leadership.ts";
@@ -18,7 +18,8 @@ const INSTANT: ReadonlySet<string> = new Set(["compact", "snapshot", "defragment
 
 export function tellFaults(found: Told): string[] {
   const { scene, from, until, run } = found;
-  if (run.history.nemesis.length === 0) return [`No fault was injected in this run${weather(found)}.`];
+  if (run.history.nemesis.every(({ f }) => f === IDLE))
+    return [`No fault was injected in this run${weather(found)}.`];
   const moat = moatOf(run.history);
   const near = scene.spans
     .map((span) => withVictims(run, outsideOf(moat, span)))

@@ -17,7 +17,7 @@ import { workloads } from "../workloads/index.ts";
 import type { Checker } from "./checker.ts";
 import type { Ability } from "./cluster.ts";
 import type { Fault } from "./fault.ts";
-import type { Json, NodeId, Signature } from "./history/op.ts";
+import { IDLE, type Json, type NodeId, type Signature } from "./history/op.ts";
 import type { Place } from "./place.ts";
 import { datagramFaults, type Plan, parsePlan, type ScriptedCall, suggestion, UsageError } from "./plan.ts";
 import type { Test } from "./runner/run.ts";
@@ -169,7 +169,12 @@ function checkersFor({ script, availability: { outage, recovery } }: Plan): read
 }
 
 function requireScript(script: readonly ScriptedCall[], { concurrency, faults: names }: Plan): void {
-  const known = ["heal-core", "heal-all", ...names.flatMap((name) => [`start-${name}`, `heal-${name}`])];
+  const known = [
+    IDLE,
+    "heal-core",
+    "heal-all",
+    ...names.flatMap((name) => [`start-${name}`, `heal-${name}`]),
+  ];
   script.forEach(({ thread, f, value }, i) => {
     if (thread !== undefined && thread >= concurrency)
       throw new UsageError(

@@ -3,7 +3,7 @@ import type { Anomaly, Checker } from "./checker.ts";
 import type { Client } from "./client.ts";
 import type { OpGenerator } from "./generator/generator.ts";
 import type { History, Operation } from "./history/history.ts";
-import type { Json, Nanos, NodeId, Process, Signature } from "./history/op.ts";
+import type { Call, Json, Nanos, NodeId, Process, Signature } from "./history/op.ts";
 import type { ScriptedCall } from "./plan.ts";
 import type { Random } from "./runtime/random.ts";
 import type { Runtime } from "./runtime/runtime.ts";
@@ -52,6 +52,11 @@ export interface ShrinkHints {
    * value may come back by being made simpler again and again.
    */
   readonly simpler?: Simplifier;
+  /**
+   * Calls of other functions that may stand in for one, the plainest first: a read for a compare-and-set. None may come
+   * back by standing in again and again.
+   */
+  readonly standIns?: (call: Pick<Call, "f" | "value">) => readonly Call[];
   /** Options with which it takes fewest operations until something happens, such as pages of one key. */
   readonly narrow?: WorkloadOptions["options"];
   /**

@@ -30,7 +30,7 @@ import { requestOf, resultOf } from "./kv-requests.ts";
 import { parseOptions } from "./options.ts";
 import { attemptRead, attemptWrite, ok } from "./outcome.ts";
 import { patience } from "./patience.ts";
-import { simplerKv } from "./simpler.ts";
+import { kvStandIns, simplerKv } from "./simpler.ts";
 import { WatchClient } from "./watch-client.ts";
 
 const weight = z.number().int().min(0).max(1000);
@@ -76,6 +76,7 @@ export const kvWorkload: WorkloadFactory<KvApi> = {
   summary:
     "etcd's mix of reads, writes, transactions, leases and compactions is answered as one store would answer it",
   simpler: simplerKv,
+  standIns: kvStandIns,
   experiments: kvExperiments,
   revisions: ["revision", "start", "until", "operand", "compact"],
   create(options) {

@@ -21,6 +21,7 @@ import type { Random } from "../src/runtime/random.ts";
 import type { Workload, WorkloadFactory } from "../src/workload.ts";
 import { parseOptions } from "./options.ts";
 import { attemptRead, attemptWrite, ok } from "./outcome.ts";
+import { registerStandIns } from "./simpler.ts";
 import { stateful } from "./stateful.ts";
 
 /** What a reply tells of the register: its value (null if the key does not exist) and both revisions. */
@@ -66,6 +67,7 @@ type Options = z.infer<typeof Options>;
 export const registerWorkload: WorkloadFactory<KvApi> = {
   name: "register",
   summary: "reads, writes and compare-and-sets of single keys are linearizable",
+  standIns: registerStandIns,
   create(options) {
     const parsed = parseOptions("register", Options, options.options);
     if (parsed.read + parsed.write + parsed.cas + parsed.staleRead === 0)

@@ -1,7 +1,8 @@
-/** What operations become when one thing less is asked of them: see `ShrinkHints.simpler`. */
+/** What operations become when one thing less is asked of them: see `ShrinkHints.simpler` and `standIns`. */
 import type { EtcdOperation, EtcdRange, EtcdSignature, EtcdTxn } from "../checkers/etcd/signature.ts";
 import type { TransactionSignature } from "../checkers/transactions/transaction.ts";
 import type { WatchRequest, WatchSignature } from "../checkers/watch-signature.ts";
+import type { Call } from "../src/history/op.ts";
 import { type Simpler, simplifier } from "../src/workload.ts";
 
 export const simplerWatches = simplifier<WatchSignature>({
@@ -19,6 +20,22 @@ export const simplerKv = simplifier<EtcdSignature>({
 });
 
 export const simplerTransactions = simplifier<TransactionSignature>({ txn: fewer });
+
+/** A cas is a read and a write in one, and a write may be there only for the revision that it is answered. */
+export function registerStandIns({ f, value }: Call): Call[] {
+  const read = { f: "read", value: null };
+  if (f === "cas" && Array.isArray(value)) return [read, { f: "write", value: value[1] }];
+  return f === "read" ? [] : [read];
+}
+
+/** A txn of one step and no condition is that step. */
+export function kvStandIns({ f, value }: Call): Call[] {
+  if (f !== "txn" || value === null) return [];
+  const { compare = [], success: [step, another] = [] } = value as EtcdTxn;
+  if (compare.length > 0 || step === undefined || another !== undefined) return [];
+  const { kind, ...request } = step;
+  return [{ f: kind, value: request }];
+}
 
 function simplerWatching(watching: WatchSignature["watch"]["in"]): Simpler<typeof watching>[] {
   const { watches } = watching;
@@ -60,6 +77,7 @@ function simplerTxn<Txn extends EtcdTxn>(txn: Txn): Simpler<Txn>[] {
 
 function simplerOperation(operation: EtcdOperation): Simpler<EtcdOperation>[] {
   if (operation.kind === "txn") return simplerTxn(operation);
+  if (operation.kind === "put") return omitted(operation, "previous", "lease");
   return operation.kind === "range" ? simplerRange(operation) : omitted(operation, "previous");
 }
 

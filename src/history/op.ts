@@ -26,6 +26,9 @@ export type NodeId = string;
 /** Thread and process of the nemesis. It is never retired. */
 export const NEMESIS = -1;
 
+/** The function of the nemesis that does nothing: a script lasts until its last call. */
+export const IDLE = "idle";
+
 /** What each function of a workload takes and gives back. Declare with `type`: an interface has no index signature. */
 export type Signature = { readonly [f: string]: { readonly in: Json; readonly out: Json } };
 

@@ -17,6 +17,7 @@ import { stagger, timeLimit } from "../generator/timing.ts";
 import { History } from "../history/history.ts";
 import {
   type Call,
+  IDLE,
   type Json,
   type Nanos,
   NEMESIS,
@@ -268,6 +269,7 @@ class Recording<Api> {
   }
 
   async #perform(call: Call): Promise<Json> {
+    if (call.f === IDLE) return null;
     if (call.f === "heal-core") return this.#healCore();
     if (call.f === "heal-all") return this.#healAll();
     const name = call.f.slice(call.f.indexOf("-") + 1);

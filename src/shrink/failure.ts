@@ -25,6 +25,11 @@ export function isSeen(checker: string): boolean {
   return !INSIDE.has(checker);
 }
 
+/** Whether a client was answered wrongly. */
+export function hasSymptom(result: RunResult): boolean {
+  return failuresOf(result).some(({ checker }) => isSeen(checker) && !LIVENESS.has(checker));
+}
+
 /** The failure that a result's summary tells of; undefined if it holds none. */
 export function failureOf(result: RunResult): Failure | undefined {
   return failuresOf(result)[0];

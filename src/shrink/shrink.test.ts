@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { workloads } from "../../workloads/index.ts";
 import { History } from "../history/history.ts";
-import { type Plan, parsePlan, UsageError } from "../plan.ts";
+import { type Plan, type PlanInput, parsePlan, UsageError } from "../plan.ts";
 import { assemble, workloadOf } from "../registry.ts";
 import { type Run, run } from "../runner/run.ts";
 import { resolvePlan } from "../runner/swarm.ts";
@@ -264,6 +264,43 @@ describe("shrink", () => {
       { f: "put" },
       { f: "watch", value: { watches: [{ start: 3, previous: false, fragment: false }] } },
     ]);
+  });
+
+  /** A script of the register workload, shrunk from the first seed with which it shows `anomaly`. */
+  const shrunkFrom = async (bug: string, anomaly: string, script: PlanInput["script"]) => {
+    for (let seed = 1; seed <= 100; seed++) {
+      const given = resolvePlan({ bug, nodes: 3, faults: ["kill", "partition"], seed, script });
+      if (failureOf((await play(given)).result)?.anomaly !== anomaly) continue;
+      const { plan } = await shrink(given, { ...within(2_000), workload: workloadOf(given) });
+      return { functions: plan.script?.map(({ f }) => f), ...failureOf((await play(plan)).result) };
+    }
+    throw new Error(`no seed shows ${anomaly}`);
+  };
+
+  it("keeps what clients saw of a script, though less would show inside", async () => {
+    const race = [0, 1].map((thread) => ({ at: 3, thread, f: "cas", key: "r0", value: [null, thread] }));
+    const { anomaly, functions } = await shrunkFrom("compare-before-log", "lost update", race);
+    expect(anomaly).toBe("lost update");
+    expect(functions).toHaveLength(2);
+  });
+
+  it("lets a write and a read stand in for two cas, where the same defect shows in them", async () => {
+    const shrunk = await shrunkFrom("quorum-half", "cas that should have succeeded", [
+      { at: 2, f: "start-partition", value: { shape: "isolate-leader" } },
+      { at: 5, thread: 0, f: "cas", key: "r0", value: [null, 1] },
+      { at: 6, thread: 1, f: "cas", key: "r0", value: [1, 2] },
+    ]);
+    expect(shrunk.anomaly).toBe("stale read");
+    expect(shrunk.functions?.slice(-2)).toEqual(["write", "read"]);
+  });
+
+  it("keeps no operation only to make the run last", async () => {
+    const { functions } = await shrunkFrom("vote-not-persisted", "promise-survives-restart", [
+      { at: 3, f: "start-kill", value: { target: "all" } },
+      { at: 4, f: "heal-kill", value: null },
+      { at: 5, thread: 0, f: "read", key: "r0", value: null },
+    ]);
+    expect(functions).toEqual(["start-kill", "heal-kill", "idle"]);
   });
 
   it("gives the size of the whole run if there was no time for a script", async () => {

@@ -5,7 +5,7 @@
  */
 import type { Moment } from "../fault.ts";
 import { fields } from "../history/fault-spans.ts";
-import type { Nanos } from "../history/op.ts";
+import { IDLE, type Nanos } from "../history/op.ts";
 import { type Plan, parsePlan, type ScriptedCall, UsageError } from "../plan.ts";
 import type { Run } from "../runner/run.ts";
 import { seededRandom } from "../runtime/random.ts";
@@ -16,6 +16,7 @@ import { descend, LEAST, shortenings } from "./descend.ts";
 import {
   type Failure,
   failuresOf,
+  hasSymptom,
   isSeen,
   isUnasked,
   LIVENESS,
@@ -121,6 +122,8 @@ const MOMENTS: ReadonlySet<string> = new Set([
 ]);
 /** It begins to wait that long before, at most. */
 const WAIT: Nanos = 200 * MILLISECOND;
+/** Seconds after the end of a run at which a call is added. */
+const LINGER = 0.1;
 /** Times are rounded to these, in seconds, the coarsest that still fails. */
 const ROUNDING = [0.1, 0.01, 0.001];
 
@@ -154,6 +157,8 @@ class Shrinking {
   readonly #all: readonly Failure[];
   /** Whether only what clients saw is wanted. */
   #insists: boolean;
+  /** Whether clients have to see something, whichever signature is kept. */
+  #needsSymptom = false;
   best: Found;
   /** The stretch of the budget that is this round's, and the part of that which may be used for now. */
   #budget = { from: 0, size: 1 };
@@ -220,7 +225,10 @@ class Shrinking {
     this.#budget = { from: 0, size: 1 };
     this.#allowed = THINNED;
     if (this.#plan.script === undefined) await this.#script();
+    this.#needsSymptom = hasSymptom(this.best.run.result);
     await this.#reduce(THINNED);
+    await this.#idle();
+    while (await this.#substitute()) await this.#reduce(THINNED);
     await this.#thinHeals();
     this.#allowed = SETTLED;
     await this.#trigger();
@@ -409,8 +417,9 @@ class Shrinking {
   async #thinUnits(kind: "faults" | "operations", least: number): Promise<void> {
     const { script } = this.#plan;
     if (script === undefined) return;
-    const units = unitsOf(script);
-    const rest: readonly Unit[] = kind === "faults" ? units.operations : units.faults;
+    const units = unitsOf(script.filter(({ f }) => f !== IDLE));
+    const idle = script.filter(({ f }) => f === IDLE);
+    const rest: readonly Unit[] = [...(kind === "faults" ? units.operations : units.faults), idle];
     let left = units[kind].length;
     const fails = async (part: readonly Unit[]) => {
       const seeds = Math.ceil((WORTH * (left - part.length)) / left);
@@ -421,10 +430,43 @@ class Shrinking {
     await ddmin(units[kind], fails, least);
   }
 
-  /** A fault whose end does not matter lasts until the run is over. */
+  /** A script ends with its last call: takes out those that are there only so that it lasts until the failure. */
+  async #idle(): Promise<void> {
+    const { plan, run, failure } = this.best;
+    const { script = [] } = plan;
+    if (script.length === 0 || isSeen(failure.checker)) return;
+    const idle = { at: run.history.end / SECOND + LINGER, f: IDLE, value: null };
+    if (await this.#acceptSeeds([...script, idle], 1)) await this.#reduce(THINNED);
+  }
+
+  /**
+   * Lets a plainer function stand in for one call, in its place or after all others; true if one did. One defect has many
+   * symptoms, and a read that misses a write is easier to follow than two revisions that do not fit. So the symptom may
+   * change, as long as clients see one, and the run has any signature of the first, such as the rule that broke inside.
+   */
+  async #substitute(): Promise<boolean> {
+    const { plan, run } = this.best;
+    const { script = [] } = plan;
+    if (script.length > TOLERABLE) return false;
+    const last = run.history.end / SECOND + LINGER;
+    const failures = this.#needsSymptom ? this.#all : this.#failures;
+    for (const [i, call] of [...script.entries()].reverse())
+      for (const standIn of call.thread === undefined ? [] : (this.#hints.standIns?.(call) ?? []))
+        for (const at of [call.at, last]) {
+          const plainer = scripted(plan, script.with(i, { ...call, ...standIn, at }));
+          const found = await this.#fail(plainer, failures);
+          if (found === undefined) continue;
+          this.#take(found);
+          this.#failures = [found.failure];
+          return true;
+        }
+    return false;
+  }
+
+  /** A fault whose end does not matter lasts until the run is over, and that is as soon as it can be. */
   async #thinHeals(): Promise<void> {
     for (const call of this.#plan.script ?? [])
-      if (call.thread === undefined && call.f.startsWith("heal-"))
+      if (call.thread === undefined && (call.f.startsWith("heal-") || call.f === IDLE))
         await this.#acceptSeeds(
           (this.#plan.script ?? []).filter((other) => other !== call),
           1,
@@ -518,14 +560,15 @@ class Shrinking {
   }
 
   /** The run of a plan, if it fails as the first one did. */
-  async #fail(plan: Plan): Promise<Found | undefined> {
+  async #fail(plan: Plan, failures = this.#failures): Promise<Found | undefined> {
     if (this.#isOver) return undefined;
     this.runs++;
     try {
       const before = this.#options.spent();
       const run = await this.#options.run(plan);
       this.#costliest = Math.max(this.#costliest, this.#options.spent() - before);
-      const failure = sameFailure(this.#failures, run.result);
+      const failure = sameFailure(failures, run.result);
+      if (this.#needsSymptom && !hasSymptom(run.result)) return undefined;
       if (failure === undefined || isUnasked(run, failure) || (await this.#failsAnyway(plan, failure)))
         return undefined;
       return { plan, run, failure };
