@@ -234,7 +234,7 @@ function judgeAlive(
     "lease: gone after its ttl",
     [lease.grant.completeIndex, lease.renewal.completeIndex, ...keyOf(put), observation.completeIndex],
     () =>
-      `Lease ${lease.id}, granted to ${who(lease.grant)} for ${lease.ttl} s, was ${lease.renewal === lease.grant ? "never renewed" : `last renewed by ${who(lease.renewal)}`}. Counted from ${(Math.max(lease.lastRenewal, since) / SECOND).toFixed(3)} s, ${since > lease.lastRenewal ? "from when on clients knew of no change of leader (a new one would count afresh)" : "the latest that its time can have begun"}, and with an allowance of ${expirySlack / SECOND} s, it should have been gone for ${(over / SECOND).toFixed(3)} s when ${who(observation)} ${how}.`,
+      `Lease ${lease.id}, granted to ${who(lease.grant)} for ${lease.ttl} s, was ${lease.renewal === lease.grant ? "never renewed" : `last renewed by ${who(lease.renewal)}`}. Counted from ${(Math.max(lease.lastRenewal, since) / SECOND).toFixed(3)} s, ${since > lease.lastRenewal ? "since when clients had seen the same leader (a new one would count afresh)" : "the latest that its time can have begun"}, and with an allowance of ${expirySlack / SECOND} s, it had to be gone by ${((observation.invokeTime - over) / SECOND).toFixed(3)} s; but ${(over / SECOND).toFixed(3)} s after that, ${who(observation)} ${how}.`,
   );
 }
 

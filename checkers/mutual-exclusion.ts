@@ -101,7 +101,7 @@ function judgeOwnership(history: History<LockSignature>, findings: Findings): vo
         "mutual exclusion",
         [acquire.invokeIndex, acquire.completeIndex],
         () =>
-          `${who(acquire)} was given the lock when ${acquire.output.ownership}, the key of its own place in the queue, was gone: whoever has lost its place while it waited must be refused, or anybody else may get the lock, too.`,
+          `${who(acquire)} was given the lock when ${acquire.output.ownership}, the key of its own place in the queue, was gone: whoever has lost its place must be refused, or anybody else may get the lock, too.`,
       );
 }
 

@@ -20,6 +20,7 @@ function known(reader: string, ...more: ClusterEvent[]) {
   const made = event(1, "n1", "entry-made", { number: 0, index: 2, term: 2, process: 0, asked: 1e9 });
   return {
     log: logEntries({ trace: [made, has("n1", 0), done("n1", 2, 2), ...more] }, 9e9),
+    run: { messages: [] },
     witness: client,
     answeredAt: ({ completeTime }: Operation) => completeTime,
     placeOf: ({ node = "" }: Operation) => ({ entries: [], isRefused: false, node, reached: 2 }),
@@ -53,6 +54,14 @@ it("tells that its own node missed it only if a snapshot had undone it there", (
 
 it("tells of nodes that one entry brought to different revisions", () => {
   const drift = (revision: number) => tellDrift(known("n2", has("n2", 0), done("n2", 2, revision)));
-  expect(drift(3)[1]?.sentence).toMatch(/by n2, .* to revision 3; the same entry brought n1 to revision 2/);
+  expect(drift(3)[1]?.sentence).toMatch(
+    /by n2, .* to revision 3; the same entry had brought n1 to revision 2/,
+  );
   expect(drift(2)).toEqual([]);
+});
+
+it("does not hold what one node came to before its restart against what another came to after its own", () => {
+  const again = (node: string) => event(4, node, "carried-out", { index: 2, term: 2, revision: 3 });
+  const [drift] = tellDrift(known("n2", has("n2", 0), done("n2", 2, 2), again("n1"), again("n2")));
+  expect(drift?.sentence).toMatch(/n1, before its restart, to revision 2 and n2 itself, before its restart,/);
 });

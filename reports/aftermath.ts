@@ -1,6 +1,7 @@
 /** How what had gone wrong in the logs reached clients: the links from a broken rule to the answers that prove it. */
 import type { Operation } from "../src/history/history.ts";
 import type { Nanos, NodeId } from "../src/history/op.ts";
+import { confirmations } from "./breaches.ts";
 import { isFor, type LogEntry, type Step, stepOf } from "./logs.ts";
 import { tellMiscount } from "./replication-story.ts";
 import type { Deed, Told } from "./scene.ts";
@@ -11,7 +12,13 @@ type Known = Pick<Told, "log" | "witness" | "answeredAt" | "placeOf">;
 const dated = (operation: Operation): string => `${whose(operation)} of ${at(operation.invokeTime)}`;
 
 /** Of each confirmed write of the proof in whose place another entry was committed: what became of it, and who missed it. */
-export function tellOrphans({ log, witness, answeredAt, placeOf }: Known): Deed[] {
+export function tellOrphans({
+  run,
+  log,
+  witness,
+  answeredAt,
+  placeOf,
+}: Known & { readonly run: Pick<Told["run"], "messages"> }): Deed[] {
   const answered = witness.filter(({ type }) => type === "ok");
   return answered.flatMap((write) => {
     const { node = "" } = write;
@@ -22,12 +29,19 @@ export function tellOrphans({ log, witness, answeredAt, placeOf }: Known): Deed[
     if (entry === undefined || rival === undefined) return [];
     const { index, term } = entry;
     const deeds = [entry, rival].flatMap((each) =>
-      tellMiscount(log, each).map((sentence): Deed => ({ time: each.commit?.time ?? 0, sentence })),
+      tellMiscount(log, confirmations(run.messages), each).map(
+        (sentence): Deed => ({ time: each.commit?.time ?? 0, sentence }),
+      ),
     );
     if (entry.commit === undefined && Number(rival.commit?.time) <= answeredAt(write))
       deeds.push({
         time: answeredAt(write),
         sentence: `No leader had committed ${dated(write)}, entry ${index} of term ${term}. But appends and heartbeats tell how far the log is committed by index alone: ${node} took the word about entry ${index} of term ${rival.term} for one about its own, carried that out at ${at(answeredAt(write))}, and confirmed it.`,
+      });
+    if (rival.term > term && Number(entry.commit?.time) < rival.made && !entry.copies.has(rival.author))
+      deeds.push({
+        time: rival.made,
+        sentence: `${rival.author}, which had never got ${dated(write)}, led term ${rival.term}, and at ${at(rival.made)} put an entry ${index} of its own in that place.`,
       });
     const loss = lossOf(entry, node);
     if (loss?.did === "replaced by a snapshot")
@@ -58,10 +72,13 @@ export function tellDrift({ log, witness, answeredAt, placeOf }: Known): Deed[] 
     if (entry === undefined || operation.type !== "ok" || operation.f === "watch") return [];
     const others = [...entry.copies].flatMap(([other, steps]) => {
       const first = steps.find(({ revision }) => revision !== undefined)?.revision;
-      return other === node || first === undefined || first === own ? [] : `${other} to revision ${first}`;
+      const when = (revisionAt(entry, other, time) ?? first) === first ? "" : ", before its restart,";
+      return first === undefined || first === own
+        ? []
+        : `${other}${other === node ? " itself" : ""}${when} to revision ${first}`;
     });
     if (others.length === 0) return [];
-    const sentence = `${capital(dated(operation))} was answered by ${node}, which entry ${entry.index} had brought to revision ${own}; the same entry brought ${listed(others.sort())}.`;
+    const sentence = `${capital(dated(operation))} was answered by ${node}, which entry ${entry.index} had brought to revision ${own}; the same entry had brought ${listed(others.sort())}.`;
     return { time, sentence };
   });
 }

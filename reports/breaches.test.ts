@@ -152,7 +152,7 @@ describe("breaches of raft in a trace", () => {
         5 n3 log-truncated 2 from=7 previousLast=9
         6 n2 log-truncated 3 from=8 previousLast=8`),
     ).toEqual([
-      "At 6.000 s n2 cut entry 8 off its log, though since 3.000 s at the latest it held nothing that the leader of term 3 did not; a follower has to keep what its leader sent, and may cut only where an entry conflicts, which none did.",
+      "At 6.000 s n2 cut entry 8 off its log, though its log had agreed with that of the leader of term 3 since 3.000 s; a follower has to keep what its leader sent, and may cut only where an entry conflicts, which none did.",
     ]);
   });
 

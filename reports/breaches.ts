@@ -6,7 +6,7 @@
  */
 import type { Nanos, NodeId } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
-import { tellWhyBehind } from "./lag-story.ts";
+import { tellWhyUnaware } from "./lag-story.ts";
 import { doubleReigns, type Reign } from "./leadership.ts";
 import { at, lasting, listed } from "./wording.ts";
 
@@ -20,8 +20,8 @@ export interface Breach {
   readonly rules: readonly string[];
   /** What it breaks, as a clause, if the invariants have no name for it. */
   readonly demands?: string;
-  /** Whether it was undone at once. */
-  readonly isHarmless?: boolean;
+  /** The entries that a follower cut off though it had to keep them. */
+  readonly cut?: { readonly first: number; readonly last: number };
 }
 
 const REFUSE = "a node has to refuse leaders of terms before its own";
@@ -97,9 +97,9 @@ export function breaches(
       (event) => event.kind === "become-pre-candidate" && event.node === node && event.time <= from,
     );
     if (stood !== undefined && asked !== undefined && stood.time === asked.time)
-      return ` ${node} had not waited for any answer to its pre-vote either.`;
+      return ` ${node} had not waited for any answer to its pre-vote either: as if 1 of ${nodes.length} were a majority.`;
     return isByPromises
-      ? ` ${node} had become leader before anybody had answered its request for votes: all that it had from others were promises (pre-votes), which are no votes.`
+      ? ` ${node} had become leader before anybody had answered its request for votes: all that it had from others were promises (pre-votes), so these were counted as votes.`
       : "";
   };
   const both = (older: Reign, newer: Reign): string => {
@@ -187,7 +187,8 @@ export function breaches(
         break;
       }
       case "log-truncated":
-        if (now.term > term)
+        if (now.term > term) {
+          memories.set(node, { ...now, confirmed: term });
           found.push({
             time,
             node,
@@ -195,7 +196,7 @@ export function breaches(
             rules: [],
             demands: REFUSE,
           });
-        else {
+        } else {
           memories.set(node, { ...now, cut: now.cut ?? time });
           // Of two leaders of one term, each may have a log of its own.
           const had = winners(term).length < 2 ? whyKept(trace, confirmed, event, now.cut) : undefined;
@@ -204,10 +205,10 @@ export function breaches(
           found.push({
             time,
             node,
-            sentence: `At ${at(time)}${cause === undefined ? "" : `, when ${cause},`} ${node} cut ${entries(event)} off its log, though ${had}; a follower has to keep what its leader sent, and may cut only where an entry conflicts, which none did.${tellShortened(confirmed, event, cause)}`,
+            sentence: `At ${at(time)}${cause === undefined ? "" : `, when ${cause},`} ${node} cut ${entries(event)} off its log, though ${had}; a follower has to keep what its leader sent, and may cut only where an entry conflicts, which none did.${tellShortened(trace, confirmed, event, cause)}`,
             rules: [],
             demands: KEEP,
-            isHarmless: endAfter(event, cause) >= Number(detail.previousLast),
+            cut: { first: Number(detail.from), last: Number(detail.previousLast) },
           });
         }
         break;
@@ -218,7 +219,7 @@ export function breaches(
         found.push({
           time,
           node,
-          sentence: `At ${at(time)} ${node}, in term ${now.term} since ${at(now.since)}, still confirmed ${String(detail.to)} as the leader of term ${term}${acknowledged(confirmed, now.since, event)}; a node has to refuse leaders of terms before its own, or they go on believing that they lead.`,
+          sentence: `At ${at(time)} ${node}, in term ${now.term} since ${at(now.since)}, still confirmed ${String(detail.to)} as the leader of term ${term}${acknowledged(confirmed, now.since, event)}; a node has to refuse leaders of terms before its own.`,
           rules: [],
           demands: REFUSE,
         });
@@ -314,7 +315,7 @@ function whyKept(
   if (isOfTerm(trace, cut)) return `it had got that from the same leader, in term ${term}`;
   return earlier === undefined
     ? undefined
-    : `since ${at(earlier)} at the latest it held nothing that the leader of term ${term} did not`;
+    : `its log had agreed with that of the leader of term ${term} since ${at(earlier)}`;
 }
 
 /** Where a log ended after the append for which it was cut; NaN if that is not known. */
@@ -340,12 +341,13 @@ function tellQuestion(run: Pick<FinishedRun, "trace" | "messages">, { node, time
   const commit = first === undefined ? "" : `, ${lasting(first.time - came)} before its first commit`;
   return [
     ` The question had come at ${at(came)}${commit}: it should have been kept waiting.`,
-    ...tellWhyBehind(run, node, Number(detail.index) + 1, came).map((why) => `As of then: ${why}`),
+    ...tellWhyUnaware(run, node, Number(detail.index), came),
   ].join(" ");
 }
 
 /** That the append for which a log was cut brought back less than was confirmed of it. */
 function tellShortened(
+  trace: FinishedRun["trace"],
   confirmed: readonly Confirmation[],
   { node, time, detail }: Event,
   cause = "",
@@ -357,7 +359,14 @@ function tellShortened(
   const word = confirmed.find(
     ({ from, term, index }) => from === node && term === detail.term && index === detail.previousLast,
   );
-  return ` After that append its log ended at entry ${last}${word === undefined ? "" : `; yet the leader took it to have entry ${word.index}, by an acknowledgement that left ${node} at ${at(word.sent)}${word.sent > time ? ": it had been waiting for the fsync of the entry that was gone by then" : ""}`}.`;
+  const mayBeBack = trace.some(
+    (event) =>
+      event.kind === "entries-appended" &&
+      event.node === node &&
+      event.time > time &&
+      event.time <= Number(word?.sent),
+  );
+  return ` After that append its log ended at entry ${last}${word === undefined ? "" : `; yet the leader took it to have entry ${word.index}, by an acknowledgement that left ${node} at ${at(word.sent)}${word.sent > time && !mayBeBack ? ": that had been made before the cut, and had waited for an fsync" : ""}`}.`;
 }
 
 /** Whether an entry that a node cut off its log was written in the very term in which it did so. A restart may undo a write. */

@@ -45,6 +45,7 @@ export function tellCauses(
   const deeds = [
     ...tellRivals(told, rivals),
     ...breachesOf(told),
+    ...needlessCuts(told),
     ...brokenRules(told),
     ...tellOperations(told, concerned),
     ...tellDoubleCount(told.log),
@@ -123,10 +124,30 @@ function tellRivals({ scene }: Told, rivals: Rivals | undefined): Deed[] {
   ];
 }
 
+/** A follower that cuts its log without need does so often: only the cuts that matter are told, and the others counted. */
+function needlessCuts({ forbidden, log, verdict }: Told): Deed[] {
+  const all = forbidden.flatMap(({ cut, ...breach }) => (cut === undefined ? [] : { ...breach, ...cut }));
+  const broken = Number(fields(verdict.evidence ?? null).index);
+  const near = all.filter(({ first, last }) => first <= broken + 1 && broken <= last);
+  const suspects = near.length > 0 ? near : all;
+  const lasting = suspects.filter(({ node, time, last }) => {
+    const copy = log.findLast(({ index }) => index === last)?.copies.get(node);
+    return copy?.some((step) => step.did === "appended" && step.time >= time) !== true;
+  });
+  // What was put back was not durable for a while, on whichever node.
+  const latest = [...new Map(suspects.map((cut) => [cut.node, cut])).values()];
+  const told = (lasting.length > 0 ? lasting : latest).slice(-CUTS_TOLD);
+  const more = all.length - told.length;
+  if (more === 0) return told;
+  const time = Math.max(...told.map((cut) => cut.time));
+  return [
+    ...told,
+    { time, sentence: `Followers cut their logs without a conflict ${counted(more, "more time")}.` },
+  ];
+}
+
 function breachesOf({ forbidden: all, until }: Told): Deed[] {
-  // One of those that did no harm shows that it is a habit.
-  const example = all.findLast(({ isHarmless }) => isHarmless);
-  const forbidden = all.filter((breach) => !breach.isHarmless || breach === example);
+  const forbidden = all.filter(({ cut }) => cut === undefined);
   // One more takes no more room than to count it.
   if (forbidden.length <= BREACHES_TOLD + 1) return [...forbidden];
   // The first began it, and the last are nearest to what is to be explained.
@@ -287,7 +308,7 @@ function partings(told: Told): Deed[] {
     .filter(({ index }) => index !== entry)
     .map(({ index, time, what }) => ({
       time,
-      sentence: `${time >= broken ? "As a result, from" : "From"} ${at(time)} on nodes did not do the same at entry ${index}: ${what}.`,
+      sentence: `${time >= broken ? "As a result, by" : "By"} ${at(time)} nodes had not done the same at entry ${index}: ${what}.`,
     }));
 }
 
@@ -371,7 +392,7 @@ function changesOfLogs(told: Told): Deed[] {
     sentence:
       event.kind === "log-truncated"
         ? `At ${at(event.time)} ${event.node} replaced ${entries(event)} of its log by what the leader of term ${String(event.detail.term)} had.`
-        : `At ${at(event.time)} ${event.node} received a snapshot up to entry ${String(event.detail.index)} from the leader of term ${String(event.detail.term)}, in the place of entries that it lacked; a snapshot is installed once it is on the disk.`,
+        : `At ${at(event.time)} ${event.node} received a snapshot up to entry ${String(event.detail.index)} from the leader of term ${String(event.detail.term)}, in the place of entries that it lacked.`,
   }));
   const more = cuts.length - CUTS_TOLD;
   if (more <= 0) return last;

@@ -35,7 +35,7 @@ describe("a client that asks again for data that may be old", () => {
     const found = mistake(read, request("range", 1), request("give-up", 3), weaker);
     expect(found?.time).toBe(3e9);
     expect(found?.sentence).toBe(
-      "Process 0's read had got no answer from n1 when that attempt timed out or lost its connection, at 3.000 s: its client sent n2 another request (serializable range), which may be answered with old data, and passed off the answer to that as the one to the first.",
+      "Process 0's read had got no answer from n1 by 3.000 s, 2.0 s after it was sent. Then its client sent n2 another request (serializable range), which may be answered with old data, and passed off the answer to that as the one to the first.",
     );
     expect(mistake(read, request("range", 1), weaker)).toEqual(found);
   });
@@ -63,7 +63,7 @@ describe("a client that sends a write twice", () => {
   it("made a mistake, as only the last outcome is reported", () => {
     const twice = [request("put", 1), request("put", 3, "n2")];
     expect(mistake(write, ...twice)?.sentence).toBe(
-      "Process 0's write had got no answer from n1 when that attempt timed out or lost its connection, at 3.000 s: its client sent the same put to n2 a second time, and reported only what became of the second. The first may have taken effect all the same.",
+      "Process 0's write had got no answer from n1 by 3.000 s, 2.0 s after it was sent. Then its client tried the same put on n2 a second time, and reported only what became of the second. The first may have taken effect all the same.",
     );
     expect(mistake(write.replace(/fail.*/, "ok write(x)"), ...twice)?.sentence).toContain(
       "and reported only what the second was answered.",
@@ -115,7 +115,7 @@ describe("a node that answers a write with the outcome of another", () => {
 
   it("is known by the entry that it carried out in that moment", () => {
     const mixedUp =
-      "What n1 answered to process 0's cas, at 3.000 s, is the outcome of another request: of entry 7, process 1's write of 1.000 s";
+      "What n1 answered to process 0's cas of 2.000 s, at 3.000 s, is the outcome of another request: of entry 7, process 1's write of 1.000 s";
     expect(told("txn: revision 1", [entry(7, "txn", other)])).toBe(`${mixedUp}.`);
     const later = entry(8, "txn", own, "n1", 3.5);
     expect(told("txn: revision 1", [entry(7, "txn", other), later])).toBe(
@@ -133,7 +133,7 @@ describe("a node that answers a write with the outcome of another", () => {
 
   it("is known by the kind of its answer if no entry is", () => {
     expect(told("lease-revoke: revision 1")).toBe(
-      "What n1 answered to process 0's cas, at 3.000 s, is the outcome of another request: its client had sent a txn, and this is what a lease-revoke is answered.",
+      "What n1 answered to process 0's cas of 2.000 s, at 3.000 s, is the outcome of another request: its client had sent a txn, and got the answer to a lease-revoke.",
     );
     const trace = [
       event(1.5, "n1", "recovered", { last: 7 }),

@@ -76,12 +76,12 @@ function repetition(exchanges: Exchanges, operation: Operation): Mistake | undef
   );
   // Whoever asks again for data is wrong only to pass the answer off as one to the first request.
   if (again === undefined || (again.what === SERIALIZABLE && type !== "ok")) return undefined;
-  const unanswered = `Process ${process}'s ${f} had got no answer from ${node} when that attempt timed out or lost its connection, at ${at(again.sent)}`;
+  const unanswered = `Process ${process}'s ${f} had got no answer from ${node} by ${at(again.sent)}, ${lasting(again.sent - first.sent)} after it was sent`;
   if (again.what === SERIALIZABLE)
     return {
       what: "a client that got no answer asked again for data that may be old, and passed them off as the newest",
       time: again.sent,
-      sentence: `${unanswered}: its client sent ${again.to} another request (${SERIALIZABLE}), which may be answered with old data, and passed off the answer to that as the one to the first.`,
+      sentence: `${unanswered}. Then its client sent ${again.to} another request (${SERIALIZABLE}), which may be answered with old data, and passed off the answer to that as the one to the first.`,
     };
   const outcome =
     type === "ok"
@@ -92,7 +92,7 @@ function repetition(exchanges: Exchanges, operation: Operation): Mistake | undef
   return {
     what: "a client sent a write twice, though the first might have taken effect",
     time: again.sent,
-    sentence: `${unanswered}: its client sent the same ${again.what} to ${again.to} a second time${outcome}. The first may have taken effect all the same.`,
+    sentence: `${unanswered}. Then its client tried the same ${again.what} on ${again.to} a second time${outcome}. The first may have taken effect all the same.`,
   };
 }
 
@@ -316,7 +316,7 @@ export function tellMixup(
   if (done === undefined)
     return / revision \d+$/.test(answer.what) && kind !== asked?.what
       ? [
-          `What ${node} answered to ${whose(operation)}, at ${at(answer.sent)}, is the outcome of another request: its client had sent a ${asked?.what}, and this is what ${article(kind)} is answered.${oldRequest(trace, node, kind, answer.sent)}${sameNumbers(trace, node, answer.sent)}`,
+          `What ${node} answered to ${whose(operation)} of ${at(invokeTime)}, at ${at(answer.sent)}, is the outcome of another request: its client had sent a ${asked?.what}, and got the answer to ${article(kind)}.${oldRequest(trace, node, kind, answer.sent)}${sameNumbers(trace, node, answer.sent)}`,
         ]
       : [];
   const own = journeys.entriesOf(operation).map(({ index }) => index);
@@ -350,7 +350,7 @@ export function tellMixup(
       ? ""
       : `; the ${operation.f} of ${at(invokeTime)} itself is entry ${listed(own.map(String))}`;
   return [
-    `What ${node} answered to ${whose(operation)}, at ${at(answer.sent)}, is the outcome of another request: of entry ${String(done.index)}, ${whole}${other !== undefined && other.invokeTime < invokeTime ? ` of ${at(other.invokeTime)}` : ""}${later}.${forgotten}${sameNumbers(trace, node, answer.sent)}`,
+    `What ${node} answered to ${whose(operation)} of ${at(invokeTime)}, at ${at(answer.sent)}, is the outcome of another request: of entry ${String(done.index)}, ${whole}${other !== undefined && other.invokeTime < invokeTime ? ` of ${at(other.invokeTime)}` : ""}${later}.${forgotten}${sameNumbers(trace, node, answer.sent)}`,
   ];
 }
 
@@ -387,7 +387,7 @@ function oldRequest(trace: FinishedRun["trace"], node: NodeId, kind: string, tim
   );
   return old === undefined
     ? ""
-    : ` In that moment ${node} carried out ${another === undefined ? `entry ${String(old.detail.index)}, ` : ""}${article(kind)} that it had been asked for before its restart${Number(old.detail.index) > Number(start.detail.last) ? " (it had lost that from its log, and the leader had sent it again)" : ""}: nobody there waits for the outcome of that any more.`;
+    : ` In that moment ${node} carried out ${another === undefined ? `entry ${String(old.detail.index)}, ` : ""}${article(kind)} that it had been asked for before its restart${Number(old.detail.index) > Number(start.detail.last) ? " (it had lost that from its log, and the leader had sent it again)" : ""}: the outcome of that should have gone to nobody.`;
 }
 
 /** That a node cannot tell its requests from those of before a restart. */

@@ -36,11 +36,11 @@ it("tells what the changed operation is answered, unless it is a watch", () => {
 it("tells what came of experiments, without pointing at events of another run", () => {
   const experiments = [
     { change: "with a put more", answer: 1, found: "the read (event 4) is stale" },
-    { change: "with a put less", answer: 2 },
+    { change: "with a put less", answer: 2, conclusion: "it takes that put" },
   ];
   const result = { contrasts: { seeds: 8, failing: 8, cures: [], experiments } } as unknown as RunResult;
   expect(tellContrasts({ result }, []).slice(1)).toEqual([
     "Another run, with a put more, breaks a promise too: its last answer is 1. The read is stale.",
-    "Another run, with a put less, breaks no promise: its last answer is 2.",
+    "Another run, with a put less, breaks no promise: its last answer is 2. So it takes that put.",
   ]);
 });

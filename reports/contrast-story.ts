@@ -24,10 +24,10 @@ export function tellContrasts(
     return `If ${whose(operation)} of ${at(operation.invokeTime)} is made ${change}, it never fails${answer === undefined || operation.f === "watch" ? "" : answered}.`;
   });
   const often = `Run with ${seeds} seeds, each of which gives it another timing, this script fails like this with ${failing === seeds ? "all" : failing} of them.`;
-  const others = experiments.map(({ change, answer, found }) => {
+  const others = experiments.map(({ change, answer, found, conclusion }) => {
     // Its events are not those of this report.
     const why = found === undefined ? "" : ` ${sentence(found.replace(/ \(events? \d[^)]*\)/g, ""))}`;
-    return `Another run, ${change}, ${found === undefined ? "breaks no promise" : "breaks a promise too"}: its last answer is ${shown(answer, 400)}.${why}`;
+    return `Another run, ${change}, ${found === undefined ? "breaks no promise" : "breaks a promise too"}: its last answer is ${shown(answer, 400)}.${conclusion === undefined ? why : ` So ${conclusion}.`}`;
   });
   const again =
     changes.length === 0 ? "" : " It was run with the same seeds again, with one thing changed at a time:";

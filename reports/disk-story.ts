@@ -109,7 +109,7 @@ export function tellForgottenVote(run: Seen, node: NodeId, time: Nanos): string[
     ];
   if (Number(end.detail.lostNames) > 0)
     return [
-      `${sent}. The file that holds this vote had been synced at ${at(synced)}, but not the directory with the file's name: when ${node} lost its power, at ${at(end.time)}, that name was lost, and with it all that the file held.`,
+      `${sent}. The file of the write-ahead log that holds this vote had been synced at ${at(synced)}, but not the directory with the file's name: when ${node} lost its power, at ${at(end.time)}, that name was lost, and with it all that the file held.`,
     ];
   if (unreadable.length === 0)
     return [`${sent}; its write for that had been synced at ${at(synced)}. ${lacks}`];

@@ -56,7 +56,11 @@ export function tellFaults(found: Told): string[] {
   const isSpelt = (span: FaultSpan): boolean => {
     if (span.fault !== "restart") return false;
     const own = run.trace.filter(
-      ({ kind, time }) => ENDS.has(kind) && time >= span.from && time <= Math.min(span.until, until),
+      ({ kind, time, node }) =>
+        ENDS.has(kind) &&
+        time >= span.from &&
+        time <= Math.min(span.until, until) &&
+        !isByItself(run, node, time),
     );
     return (
       own.length > 0 &&
@@ -130,8 +134,7 @@ function outages(
   const { node: broken } = fields(verdict.evidence ?? null);
   const untold = run.trace.filter(({ kind, time, node }) => {
     if (!ENDS.has(kind) || time < from - SHORTLY || time > until) return false;
-    // Who ends by itself is no victim.
-    if (run.result?.nodeEnds.some((end) => end.node === node && end.time === time)) return false;
+    if (isByItself(run, node, time)) return false;
     const by = near.filter(
       (span) =>
         [...span.nodes, fields(span.did).victim].includes(node) && span.from <= time && span.until >= time,
@@ -155,6 +158,11 @@ function outages(
       sentence: `At ${at(time)} ${node} ${kind === "power-lost" ? `lost its power${lost}` : "was killed"}${back}.`,
     };
   });
+}
+
+/** Who ends by itself is no victim. */
+function isByItself({ result }: FinishedRun, node: NodeId, time: Nanos): boolean {
+  return result?.nodeEnds.some((end) => end.node === node && end.time === time) === true;
 }
 
 /** Who was kept away from a quorum that was healed first. */

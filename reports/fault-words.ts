@@ -74,8 +74,10 @@ export function tellSpan(span: FaultSpan, nodes: readonly NodeId[]): string {
       ? `${listed(struck)} ${were} ${hunted}`
       : `the tester lay in wait to have nodes ${hunted}`;
   // Simulated nodes can be started again in the very moment of their end.
-  if (span.fault === "kill" && struck.length > 0 && span.healed !== null && at(span.until) === at(span.from))
-    return `${listed(struck)} ${were} killed and started again at once`;
+  const isBrief = struck.length > 0 && span.healed !== null && at(span.until) === at(span.from);
+  if (isBrief && span.fault === "kill") return `${listed(struck)} ${were} killed and started again at once`;
+  if (isBrief && span.fault === "power")
+    return `${listed(struck)} had no power for an instant${tellLoss(did)}`;
   if (span.fault === "restart") {
     const [victims, wereAll] = struck.length > 0 ? [listed(struck), were] : ["nodes", "were"];
     const ended = did.power === true ? `lost power and ${wereAll}` : `${wereAll} killed and`;
@@ -108,17 +110,15 @@ function tellLoss({ effects = null }: Fields): string {
 const FILES_TOLD = 3;
 
 export function lostBy(losses: readonly Fields[]): string {
-  const lost = [
-    ["lostPages", "page"],
-    ["tornPages", "torn page"],
-    ["lostNames", "directory change"],
-  ].flatMap(([field = "", word = ""]) => {
+  const total = (field: string, word: string): string[] => {
     const count = losses.reduce((sum, loss) => sum + Number(loss[field] ?? 0), 0);
-    return count === 0 ? [] : counted(count, word);
-  });
+    return count === 0 ? [] : [counted(count, word)];
+  };
+  const pages = listed([...total("lostPages", "page"), ...total("tornPages", "torn page")]);
   const files = [...new Set(losses.flatMap((loss) => strings(loss.files)))].sort();
   const where = files.length === 0 || files.length > FILES_TOLD ? "" : ` (of ${listed(files)})`;
-  return lost.length === 0 ? "" : `, and lost what was not synced: ${listed(lost)}${where}`;
+  const lost = [...(pages === "" ? [] : [pages + where]), ...total("lostNames", "directory change")];
+  return lost.length === 0 ? "" : `, and lost what was not synced: ${listed(lost)}`;
 }
 
 /** A member that was removed, and of which the history does not say as whom it came back. */

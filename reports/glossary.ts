@@ -418,7 +418,7 @@ const guarantees: readonly (readonly [prefix: string, promise: string])[] = [
   ],
   [
     "outcomes are true",
-    "A write is carried out once if it was confirmed, never if it failed for good, and at most once if nobody knows.",
+    "A write is carried out once, as it was sent, if it was confirmed, never if it failed for good, and at most once if nobody knows.",
   ],
   [
     "strict serializability",

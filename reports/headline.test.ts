@@ -132,7 +132,7 @@ describe("a violation is named after what became of the operations that prove it
       event(3, node, "carried-out", { index: 3, term: 2, did: "lease-grant", gave: lease });
     const trace = [grant("n1", "lease 1"), grant("n2", "lease 2")];
     expect(headline({ trace, guarantee: "reads at a revision" })).toMatch(
-      /: there were different data for the same moment .* \(replicas diverged\)\.$/,
+      /: there were different data for the same moment .* \(diverged state\)\.$/,
     );
     expect(headline({ trace })).toMatch(PLAIN);
   });
@@ -187,5 +187,5 @@ it("names the rule that was broken first, if the one that was seen to break only
   expect(told(2)).toMatch(
     /: a node has to refuse leaders of terms before its own\. .* another rule broke \(log-matching\)\.$/,
   );
-  expect(told(3)).toMatch(/: logs that have an entry of the same term .* \(log-matching\)\.$/);
+  expect(told(3)).toMatch(/: entries of the same index and term .* \(log-matching\)\.$/);
 });

@@ -18,7 +18,9 @@ export function headline(told: Told, rivals: Rivals | undefined, finding: Findin
   const entry = meaning(anomaly.name);
   if (entry === undefined) {
     const unnoticed =
-      run.history.client.length > 0 ? ", though what clients were told does not show it in this run" : "";
+      run.history.client.length > 0
+        ? ", though the answers to clients in this run do not contradict each other"
+        : "";
     if (anomaly.witness.length > 0)
       return `A promise was broken: ${anomaly.guarantee} does not hold (${anomaly.name}).`;
     const demands = demandedOf(told);
@@ -75,7 +77,7 @@ function byClient(
   concerned: readonly Operation[],
 ): Finding | undefined {
   const promise =
-    "A client reports what it was answered to the very request, and says so if it does not know.";
+    "A client sends a write once, reports what it was answered to that very request, and says so if it does not know.";
   for (const operation of concerned) {
     const mistake = mistakeOf(run, exchanges, operation);
     if (mistake !== undefined) return { what: mistake.what, promise, isByClient: true };
@@ -165,6 +167,13 @@ function byNode(
       promise: "The candidate who has waited longest leads, and an observer is shown that one.",
       known: "wrong leader shown",
     };
+  if (anomaly.name === "lock without ownership")
+    return {
+      what: meaning(anomaly.name)?.what ?? anomaly.name,
+      promise:
+        "A lock is given only to a client whose key is the first in its queue: nothing else keeps others out.",
+      known: anomaly.name,
+    };
   const isDrifted = rivals === undefined && REVISIONS.has(told.verdict.checker) && tellDrift(told).length > 0;
   return isDrifted ||
     (anomaly.guarantee === "reads at a revision" && splits(run).some(({ time }) => time <= until))
@@ -172,7 +181,7 @@ function byNode(
         what: "there were different data for the same moment of the store's history, and clients were shown both",
         promise:
           "Nodes that have carried out the same entries are at the same revision, and hold the same data.",
-        known: "replicas diverged",
+        known: "diverged state",
       }
     : undefined;
 }

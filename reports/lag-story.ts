@@ -56,3 +56,16 @@ export function tellWhyBehind(
     ? []
     : [`${node} had entry ${index} in its log, but had not learnt yet that it is committed.`];
 }
+
+/** Of a new leader that took its log for committed up to `known` only. */
+export function tellWhyUnaware(
+  run: Pick<FinishedRun, "trace">,
+  node: NodeId,
+  known: number,
+  time: Nanos,
+): string[] {
+  const last = logEntries(run, time).findLast(({ commit }) => commit !== undefined)?.index ?? known + 1;
+  return tellWhyBehind(run, node, Math.max(last, known + 1), time).map(
+    (why) => `It knew the log to be committed only up to entry ${known} then. ${why}`,
+  );
+}

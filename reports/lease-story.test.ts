@@ -126,7 +126,7 @@ describe("the end of a lease", () => {
   });
 
   describe("came too early if a new leader did not count anew", () => {
-    const rule = "A new leader has to give a lease its full time again, unless a checkpoint";
+    const rule = "A new leader has to give a lease its full time again, unless the log";
 
     it("which gave it less than its time", () => {
       expect(told(renewed, "1 n1, 7 n2")).toMatch(

@@ -62,7 +62,7 @@ export function tellExpiry(run: Run, known: Known, event: Event, name: string): 
       : "";
   const lived =
     last === undefined
-      ? unrenewed(run, detail.lease, time)
+      ? unrenewed(run, node, detail.lease, time)
       : !isOver
         ? `, only ${lasting(time - last.time)} ${since}${waited}`
         : reign.from > last.time && time - reign.from >= last.ttl
@@ -88,7 +88,8 @@ function renewedLate({ time, ttl, by }: Renewal, reigns: readonly Reign[], due: 
 }
 
 /** Of a lease that a client kept alive within one operation: what became of its last attempts. */
-function unrenewed({ history, messages }: Run, lease: Json | undefined, due: Nanos): string {
+function unrenewed(run: Run, leader: NodeId, lease: Json | undefined, due: Nanos): string {
+  const { history, messages } = run;
   const owner = history.client.find(({ output }) => fields(output ?? null).lease === lease);
   if (owner === undefined) return "";
   const own = messages.filter(
@@ -100,7 +101,12 @@ function unrenewed({ history, messages }: Run, lease: Json | undefined, due: Nan
   if (confirmed === undefined || !(due - confirmed >= ttl)) return "";
   const attempts = own.filter(({ what, sent }) => what === "lease-keep-alive" && sent > confirmed);
   const [first, tries] = [attempts[0], attempts.length];
-  return `, rightly: it had last been granted or renewed for ${lasting(ttl)} upon a request of ${at(confirmed)}, and ${tries === 0 ? `its client, whom ${owner.node} answered that request only at ${at(answer?.sent ?? confirmed)}, had sent no keepalive since` : `no keepalive that its client had sent since (${tries} in all, the first at ${at(first?.sent ?? confirmed)}) had succeeded`}`;
+  const granted = answer?.what.startsWith("lease-grant") ? grantedOn(run, leader, lease, due) : undefined;
+  const last =
+    granted === undefined
+      ? `last been granted or renewed for ${lasting(ttl)} upon a request of ${at(confirmed)}`
+      : `been granted for ${lasting(ttl)}, which ${leader} had carried out at ${at(granted)}`;
+  return `, rightly: it had ${last}, and ${tries === 0 ? `its client, whom ${owner.node} answered that request only at ${at(answer?.sent ?? confirmed)}, had sent no keepalive since` : `no keepalive that its client had sent since (${tries} in all, the first at ${at(first?.sent ?? confirmed)}) had succeeded`}`;
 }
 
 /** That a lease ended when its first time was over: then it may never have been renewed, whatever clients were told. */
@@ -149,7 +155,7 @@ function shortened(
 ): string[] {
   const { node, from, expiry } = reign;
   const given = expiry - from;
-  const rule = `A new leader has to give a lease its full time again, unless a checkpoint made since its last renewal says how little was left; ${node} ended it ${lasting(given)} after taking office.`;
+  const rule = `A new leader has to give a lease its full time again, unless the log says how little was left (a checkpoint, made since its last renewal); ${node} ended it ${lasting(given)} after taking office.`;
   const last = run.trace.findLast(
     ({ kind, time, detail }) =>
       kind === "carried-out" && time <= from && String(lease) in fields(detail.remaining ?? null),

@@ -42,7 +42,7 @@ describe("the queue of a lock", () => {
   it("is told of whoever got it at once, but had lost its key", () => {
     const deleted = { ...waits, kind: "carried-out", detail: { index: 11, changed: "deleted l/c" } };
     expect(told([deleted, granted], { fence: 0 })[0]).toMatch(
-      /It was not made to wait, .* deleted on n1 by entry 11/,
+      /No key was ahead of it in the queue, .* deleted on n1 by entry 11/,
     );
   });
 
@@ -61,10 +61,10 @@ describe("the queue of a lock", () => {
 
   it("is told to whoever waited for the lock, with the last one to leave", () => {
     expect(told([waits, granted])).toEqual([
-      "Process 0 had waited for the lock (token 4), and n1 gave it the lock at 5.000 s.",
+      "Process 0 had waited for the lock (with a key of revision 4, its token), and n1 gave it the lock at 5.000 s.",
     ]);
     expect(told([waits, granted], { messages: [request] })[0]).toContain(
-      "had asked n1 for the lock at 1.500 s, had to wait (token 4), and n1 gave it the lock at 5.000 s.",
+      "had asked n1 for the lock at 1.500 s, had to wait (with a key of revision 4, its token), and n1 gave it the lock at 5.000 s.",
     );
     const left = event(4, "lock-freed-by-lease", "l/b", 5);
     expect(told([waits, left, granted])[0]).toContain(

@@ -39,7 +39,7 @@ export function tellQueue(
         event.node === node &&
         event.detail.revision === granted.detail.revision,
     );
-    const sentence = `Process ${process}'s request for the lock${asked === undefined ? "" : `, sent at ${at(asked)},`} created its key on ${node} at ${at(made?.time ?? granted.time)}. It was not made to wait, and ${node} gave it the lock at ${at(granted.time)}.${ahead}${tellGone(trace, granted)}`;
+    const sentence = `Process ${process}'s request for the lock${asked === undefined ? "" : `, sent at ${at(asked)},`} created its key on ${node} at ${at(made?.time ?? granted.time)}. ${holder === undefined ? "No key was ahead of it in the queue" : "It was not made to wait"}, and ${node} gave it the lock at ${at(granted.time)}.${ahead}${tellGone(trace, granted)}`;
     return [{ time: granted.time, sentence }];
   }
   if (waits === undefined) {
@@ -65,7 +65,7 @@ export function tellQueue(
   return [
     {
       time: granted.time,
-      sentence: `Process ${process} had ${asked === undefined ? "waited for the lock" : `asked ${node} for the lock at ${at(asked)}, had to wait`} (token ${String(waits.detail.revision)}), and ${node} gave it the lock at ${at(granted.time)}${why}.${ahead}${lost}`,
+      sentence: `Process ${process} had ${asked === undefined ? "waited for the lock" : `asked ${node} for the lock at ${at(asked)}, had to wait`} (with a key of revision ${String(waits.detail.revision)}, its token), and ${node} gave it the lock at ${at(granted.time)}${why}.${ahead}${lost}`,
     },
   ];
 }
@@ -80,7 +80,7 @@ function tellGone(
   );
   const known =
     end === undefined ? "" : `, deleted on ${node} by entry ${String(end.detail.index)} at ${at(end.time)}`;
-  return ` Its own key was gone by then${known} (so its client found no token): before it gives the lock, ${node} has to look whether the waiter still has its key, and refuse it if not.`;
+  return ` Its own key was gone by then${known}: before it gives the lock, ${node} has to look whether the key is still there, and refuse if not. The acquire ended a little later, with a read of that key, which found none: hence "fence": 0 in its answer.`;
 }
 
 /** Who had let go of the lock while another waited. */

@@ -10,7 +10,7 @@ import { at, whose } from "./wording.ts";
 
 const MOST_ENTRIES = 10;
 /** Entries on either side of one at which a rule broke. */
-const AROUND = 2;
+const AROUND = 1;
 /** Of one copy: a node carries an entry out again after every restart. */
 const MOST_STEPS = 8;
 
@@ -25,10 +25,14 @@ export interface LogExcerpt {
 }
 
 /**
- * The entries at which a rule broke, those of the proof, those of other `operations`, and then the nearest of what else
- * was made since the first of these began.
+ * The entries at which a rule broke, those of the proof, those that `sentences` name, those of other `operations`, and
+ * then the nearest of what else was made since the first of these began.
  */
-export function logExcerpt(told: Told, operations: readonly Operation[]): LogExcerpt {
+export function logExcerpt(
+  told: Told,
+  operations: readonly Operation[],
+  sentences: readonly string[],
+): LogExcerpt {
   const { run, scene, log, witness, placeOf, until } = told;
   const broken = [...(run.result?.verdicts ?? []), ...crashVerdicts(run)].flatMap((verdict) => {
     const index = Number(fields(verdict.evidence ?? null).index);
@@ -47,6 +51,8 @@ export function logExcerpt(told: Told, operations: readonly Operation[]): LogExc
         copies.get(proposer ?? "")?.some(({ time }) => time === told.answeredAt(operation))
       )
         proved.push(index);
+  for (const [, index] of sentences.join(" ").matchAll(/(?<!begins at )\bentry (\d+)/gi))
+    proved.push(Number(index));
   const points = [...broken, ...proved];
   const begun = Math.min(...operations.map(({ invokeTime }) => invokeTime));
   const around = witness.length === 0 ? AROUND : 0;

@@ -23,7 +23,8 @@ const STALE: ReadonlySet<string> = new Set([
   "own write not read",
 ]);
 
-const CHANGED = "acknowledged, not carried out as sent";
+/** The anomaly of a request that the log does not hold as it was sent. */
+export const CHANGED = "acknowledged, not carried out as sent";
 
 /** By the time at which it mattered. `concerned` are the operations that prove it, and the one that it is about. */
 export function tellOperations(told: Told, concerned: readonly Operation[]): Deed[] {

@@ -42,9 +42,8 @@ const rules: { readonly [name: string]: Rule } = {
     otherwise: "Its own copy counts towards the majority: without it, a committed entry could be lost.",
   },
   "log-matching": {
-    demands: "logs that have an entry of the same term at the same place must be the same up to there",
-    otherwise:
-      "Otherwise nobody would notice a difference further back, and nodes could apply different entries.",
+    demands: "entries of the same index and term must be the same, and so must the logs before them",
+    otherwise: "Otherwise nobody would notice the difference, and nodes could apply different entries.",
   },
   "log-terms-monotone": {
     demands: "terms must never decrease along a log",

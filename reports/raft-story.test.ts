@@ -173,7 +173,7 @@ describe("the moment in which a rule of raft broke", () => {
     expect(early(written, event(4.5, "n2", "synced", span(8)))).not.toContain("write entry 8");
     const cut = event(4.5, "n2", "log-truncated", { term: 2, from: 8, previousLast: 9 });
     expect(early(written, cut, event(4.6, "n2", "written", span(7)))).toContain(
-      "n2 had had entry 8, but had cut entries 8 to 9 off its log at 4.500 s",
+      "n2 had appended entry 8, but had cut entries 8 to 9 off its log at 4.500 s",
     );
   });
 
@@ -279,7 +279,7 @@ describe("an entry that was committed too early", () => {
 
   it("has an author, if it is of an older term", () => {
     expect(told(trace, [6, "n1", 4, 11], old)).toMatch(
-      /n3 had written entry 11 as leader of term 2, and nobody had committed it; n1 did, before any entry of term 4\.$/,
+      /n3 had written entry 11 as leader of term 2, and nobody had committed it; n1 did by counting its copies, before any entry of term 4\.$/,
     );
     expect(told(trace.slice(2), [6, "n1", 4, 11], old)).not.toContain("entry 11");
   });

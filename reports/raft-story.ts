@@ -2,7 +2,7 @@
 import type { Anomaly } from "../src/checker.ts";
 import type { Json } from "../src/history/op.ts";
 import { CRASH } from "../src/result.ts";
-import { arrival } from "./breaches.ts";
+import { arrival, confirmations } from "./breaches.ts";
 import { tellLastHeard } from "./circumstances.ts";
 import { tellUnread } from "./crash-story.ts";
 import { tellForgottenVote, tellStored, tellUnreadable, tellUnsynced } from "./disk-story.ts";
@@ -21,7 +21,7 @@ import {
   twoAuthors,
 } from "./raft/entries.ts";
 import { type Moment, momentOf, type Seen, STEPS, type Stage, type Watched } from "./raft/moment.ts";
-import { beforeOwnCommit, byLease, confirmedByFew, harmless, unasked } from "./raft/reads.ts";
+import { askedAgain, beforeOwnCommit, byLease, confirmedByFew, harmless, unasked } from "./raft/reads.ts";
 import { droppedVote, elected, falseClaim, newerLeader, tellLoss, voters } from "./raft/votes.ts";
 import { tellTwins, tellUsurper } from "./replication-story.ts";
 import { tellState } from "./state-story.ts";
@@ -102,6 +102,9 @@ function reasons(
       ? [...(recut(run, moment) ?? tellUnsynced(run, moment)), ...alike(run, moment), ...alone(scene, moment)]
       : []),
     ...(name === "match-durable" && explanation.includes("its own disk") ? tellUnsynced(run, moment) : []),
+    ...(name === "match-durable"
+      ? ["What a leader counts is checked only now and then: it may have been wrong since earlier."]
+      : []),
     ...(name === "promise-survives-restart" && !isDamaging(run) ? tellForgottenVote(run, node, time) : []),
     ...(name === "log-matching"
       ? [
@@ -131,14 +134,18 @@ function reasons(
         ]
       : []),
     ...(name.endsWith("-survives-restart") || STATES.has(name) ? [] : newerLeader(run, scene, moment)),
-    ...(name === "read-linearizable" && about === "" ? harmless(run, moment) : []),
+    ...(name === "read-linearizable" && about === ""
+      ? explanation.endsWith("up again")
+        ? askedAgain(moment)
+        : harmless(run, moment)
+      : []),
     ...(name === "read-linearizable" && about === "" && run.plan.raftkv.readMode === "lease"
       ? byLease(run, scene, moment)
       : []),
     ...(ELECTIONS.has(name) ? voters(run, scene, moment) : []),
     ...author(run, scene, moment, name),
     ...(name === "state-machine-safety"
-      ? tellUsurper(logEntries(run, time), node, moment.index, moment.written)
+      ? tellUsurper(logEntries(run, time), confirmations(run.messages), node, moment.index, moment.written)
       : []),
     ...(COMMITS.has(name) ? [...holders(run, scene, moment), ...change(run, moment)] : []),
     ...(name === "commit-own-term" ? tooEarly(run, moment) : []),

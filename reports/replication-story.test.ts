@@ -69,16 +69,25 @@ it("tells of a long wait for a disk during an operation, and not of a short one"
     ];
     return tellStall(logEntries({ trace }, 9e9), read!);
   };
-  expect(stalls(5)[0]?.sentence).toMatch(/^n1 waited .* entry 8 .* from 2\.500 s to 5\.000 s/);
+  expect(stalls(5)[0]?.sentence).toMatch(/^n1 waited .* entry 8 from 2\.500 s to 5\.000 s/);
   expect(stalls(3.1)).toEqual([]);
 });
 
 it("tells whom a leader counted for an entry that was another there, and of one that had been cut off", () => {
   const later = event(2.5, "n3", "entry-made", { number: 1, index: 8, term: 3 });
   const usurped = (...more: ClusterEvent[]) =>
-    tellUsurper(logEntries({ trace: [...own, later, ...more] }, 9e9), "n2", 8, 2).join();
+    tellUsurper(logEntries({ trace: [...own, later, ...more] }, 9e9), [], "n2", 8, 2).join();
   expect(usurped(has("n1", 1), commits(3, "n2", 2))).toContain("n2 counted n1 towards a majority");
-  expect(usurped(commits(2.4, "n2", 2), has("n1", 1))).toContain("which never got there");
+  expect(usurped(commits(2.4, "n2", 2), has("n1", 1))).toContain("which had not got there");
   expect(usurped(has("n1", 0), commits(3, "n2", 2))).toBe("");
   expect(usurped(event(3, "n2", "log-truncated", { from: 8 }))).toContain("off its log at 3.000 s");
+});
+
+it("speaks of a follower's answer only if it gave one", () => {
+  const later = event(2.5, "n3", "entry-made", { number: 1, index: 8, term: 3 });
+  const done = event(2.8, "n1", "carried-out", { index: 8, term: 3 });
+  const log = logEntries({ trace: [...own, later, has("n1", 1), done, commits(3, "n2", 2)] }, 9e9);
+  const word = { from: "n1", to: "n2", sent: 2.9e9, arrived: 3e9, index: 8, term: 2 };
+  expect(tellUsurper(log, [word], "n2", 8, 2).join()).toContain("it just answers");
+  expect(tellUsurper(log, [], "n2", 8, 2).join()).not.toContain("answers");
 });

@@ -1,6 +1,7 @@
 /** How a write came to be committed where that is not a matter of course, and what two logs held where they differ. */
 import type { Operation } from "../src/history/history.ts";
 import type { Nanos, NodeId } from "../src/history/op.ts";
+import type { Confirmation } from "./breaches.ts";
 import { ENDS } from "./leadership.ts";
 import { counting, isFor, type LogEntry, stepOf } from "./logs.ts";
 import type { Deed, Told } from "./scene.ts";
@@ -10,6 +11,7 @@ type Traced = Pick<Told["run"], "trace">;
 
 /** An fsync that takes longer holds up more than the requests of that moment. */
 const STALL: Nanos = 400e6;
+const STALLS_TOLD = 5;
 
 /** Of a write in a term that had several leaders, and of one that was reported as failed. */
 export function tellReplication(
@@ -83,20 +85,26 @@ export function tellStall(
   log: readonly LogEntry[],
   { node = "", invokeTime, completeTime }: Operation,
 ): Deed[] {
-  for (const entry of log) {
-    const [appended, durable] = entry.copies.get(node) ?? [];
-    if (entry.commit === undefined || appended === undefined || durable?.did !== "durable") continue;
-    const since = Math.max(appended.time, entry.commit.time, invokeTime);
-    if (Math.min(durable.time, completeTime) - since < STALL) continue;
-    const sentence = `${node} waited for its disk with entry ${entry.index} ("${entry.what}") from ${at(appended.time)} to ${at(durable.time)}, though that was committed at ${at(entry.commit.time)}. So long it carried out nothing from there on, and whatever needs it to be up to date had to wait: linearizable reads, the queue of a lock, and on a leader keepalives.`;
-    return [{ time: appended.time, sentence }];
+  /** By the end of each fsync, the first entry that waited for it. */
+  const stalls = new Map<Nanos, { readonly index: number; readonly since: Nanos }>();
+  for (const { index, commit, copies } of log) {
+    const [appended, durable] = copies.get(node) ?? [];
+    if (commit === undefined || appended === undefined || durable?.did !== "durable") continue;
+    const waited = Math.min(durable.time, completeTime) - Math.max(appended.time, commit.time, invokeTime);
+    if (waited >= STALL && !stalls.has(durable.time))
+      stalls.set(durable.time, { index, since: appended.time });
   }
-  return [];
+  const [first] = stalls.values();
+  if (first === undefined) return [];
+  const each = [...stalls].map(([end, { index, since }]) => `entry ${index} from ${at(since)} to ${at(end)}`);
+  const sentence = `${node} waited for its disk with what the others had committed: with ${listed(each.slice(-STALLS_TOLD))}. Meanwhile it carried out nothing from there on, and whatever needs it to be up to date had to wait: linearizable reads, the queue of a lock, and on a leader keepalives.`;
+  return [{ time: first.since, sentence }];
 }
 
 /** Of an entry that a node committed in the place of another: whom it counted wrongly, or that it had cut it off before. */
 export function tellUsurper(
   log: readonly LogEntry[],
+  words: readonly Confirmation[],
   node: NodeId,
   index: number,
   term: number | undefined,
@@ -120,23 +128,34 @@ export function tellUsurper(
       `${node} had had the entry of term ${ousted.term} until it cut that off at ${at(stepOf(ousted, node, "cut off")?.time ?? 0)}. ${ousted.commit.leader} committed it at ${at(ousted.commit.time)}${counted}. When ${node} was told that entry ${index} is committed, it took that to mean what it had there now.`,
     ];
   }
-  return commit?.leader === node ? tellMiscount(log, entry) : [];
+  return commit?.leader === node ? tellMiscount(log, words, entry) : [];
 }
 
 /** Whom a leader counted for an entry that they never had, unless they had its twin from another leader of that term. */
-export function tellMiscount(log: readonly LogEntry[], { index, term, copies, commit }: LogEntry): string[] {
+export function tellMiscount(
+  log: readonly LogEntry[],
+  words: readonly Confirmation[],
+  { index, term, copies, commit }: LogEntry,
+): string[] {
   if (commit === undefined) return [];
   const { leader, time, holders } = commit;
-  const rivals = log.filter((other) => other.index === index);
-  return holders.flatMap((holder) => {
-    const other = rivals.findLast((each) => each.copies.has(holder));
-    if (copies.has(holder) || other === undefined || other.term === term) return [];
-    const counted = `At ${at(time)} ${leader} counted ${holder} towards a majority for its entry ${index} of term ${term}`;
-    if (Number(other.copies.get(holder)?.[0]?.time) > time)
-      return `${counted}, which never got there: what is lost on the way, as with a broken connection, is not sent again to a follower that is taken to have it.`;
-    const isPast = Number(stepOf(other, holder, "carried out")?.time) <= time;
-    return `${counted}; but the entry ${index} there was of term ${other.term}.${isPast ? " As raft allows, a follower compares no entry that it has committed already: it just answers that it has it." : ""}`;
-  });
+  const otherOf = (holder: NodeId) => log.findLast((each) => each.index === index && each.copies.has(holder));
+  const lacking = holders.filter((holder) => !copies.has(holder) && (otherOf(holder)?.term ?? term) !== term);
+  const heard = words.filter(
+    (word) => word.to === leader && word.term === commit.term && word.index >= index && word.sent <= time,
+  );
+  const silent = lacking.filter((holder) => !heard.some(({ from }) => from === holder));
+  const counted = (whom: string): string =>
+    `At ${at(time)} ${leader} counted ${whom} towards a majority for its entry ${index} of term ${term}`;
+  return [
+    ...(silent.length === 0 ? [] : [`${counted(listed(silent))}, which had not got there.`]),
+    ...lacking.flatMap((holder) => {
+      const other = otherOf(holder);
+      if (silent.includes(holder) || other === undefined) return [];
+      const isPast = Number(stepOf(other, holder, "carried out")?.time) <= time;
+      return `${counted(holder)}; but the entry ${index} there was of term ${other.term}.${isPast ? " Once a follower accepts an append, it compares no entry that it has committed already: it just answers that it has it." : ""}`;
+    }),
+  ];
 }
 
 /** Of different entries with the same index and term. */

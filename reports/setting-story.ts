@@ -44,8 +44,6 @@ const FUNCTIONS: { readonly [name: string]: string } = {
     "A txn here reads lists (r), reads ranges of them, and appends to them, all in one txn of the store (if it appends, after a first request that fetches those lists); in its answer, the last number of a step is a revision.",
   "bank transfer":
     "A transfer reads two accounts, and then writes both: it has failed for good if the read has.",
-  "bank read":
-    "The accounts are opened before the first operation, by one txn that puts them all on the condition that none exists.",
 };
 
 /** `operations` and `entries` are those that the report shows. */
@@ -65,6 +63,11 @@ export function tellSetting(
   return [
     ...(operations.length === 0 ? [] : [clients]),
     ...(entries.some(({ request }) => request === undefined) ? probes(trace) : []),
+    ...(plan.workload === "bank"
+      ? [
+          "The accounts are opened before the first operation, by one txn that puts them all on the condition that none exists.",
+        ]
+      : []),
     ...(plan.place === "simulated" && isCut && plan.raftkv.peerTransport === "stream"
       ? [
           "Members speak over streams, as with TCP: what is sent while a link is cut may arrive when it is healed, at the next retransmission.",

@@ -46,7 +46,7 @@ describe("a node that holds other data than others", () => {
     it("lacks a lease that had been granted before it, as others may", () => {
       const without = recovered({ 80: ["a"] });
       expect(told([...leased, without])).toMatch(
-        /^Entry 3 had granted lease 70, which had not ended by then, so the snapshot up to entry 6 from which n2 was started again .* n2 knew of no such lease\.$/,
+        /^Entry 3 had granted lease 70, which no entry up to the snapshot had ended, so the snapshot up to entry 6 from which n2 was started again .* n2 knew of no such lease: it was not saved, or not loaded\.$/,
       );
       expect(told([...leased, recovered({ 80: ["a"] }, "n3"), without])).toMatch(/ Neither did n3, /);
       expect(told([...leased, recovered({ 70: [], 80: ["a"] }, "n3"), without])).not.toContain("n3");

@@ -112,7 +112,7 @@ function tellSnapshot({ trace }: Traced, loaded: Event, about: string): Flaw[] {
   );
   if (added !== undefined && blank !== undefined && detail.users === blank)
     found.push(
-      `Entry ${String(added.detail.index)} had added a user${enabled === undefined ? "" : `, and entry ${String(enabled.detail.index)} had switched authentication on`}, so ${which} has to hold that; but after it, ${node} had no users, roles or rights at all: they were not saved, or not loaded.`,
+      `Entry ${String(added.detail.index)} had added a user${enabled === undefined ? "" : `, and entry ${String(enabled.detail.index)} had switched authentication on`}, so ${which} has to hold that; but after it, ${node} had no users, roles or rights at all${enabled === undefined ? "" : ", and checked nothing"}: they were not saved, or not loaded.`,
     );
   const flaws = found.map((sentence): Flaw => ({ sentence }));
   const next = trace.find(
@@ -127,7 +127,7 @@ function tellSnapshot({ trace }: Traced, loaded: Event, about: string): Flaw[] {
   if (isAhead && (next.did === "lease-grant" || Object.keys(held).length > 0 || isTakenAfter(trace, index)))
     flaws.push({
       lease: String(next.lease),
-      sentence: `Entry ${index + 1} is ${article(String(next.did))}, and ${which} already holds its effect: the snapshot is labelled with too low an index, so that this entry is carried out a second time, or refused then as done already.`,
+      sentence: `Entry ${index + 1} is ${article(String(next.did))}, and ${which} already holds its effect: the snapshot is labelled with too low an index, so that the node will take this entry for one that is still to be carried out.`,
     });
   else if (detail.leases !== undefined)
     flaws.push(...tellLeases(before, fields(detail.leases), node, which, about, others));
@@ -164,7 +164,7 @@ function tellLeases(
       return {
         lease,
         isUnknown: true,
-        sentence: `${by} had granted lease ${lease}, which had not ended by then, so ${which} has to hold it; but after that, ${node} knew of no such lease.${alike === "" ? "" : ` Neither did ${alike}, after a restart from such a snapshot.`}`,
+        sentence: `${by} had granted lease ${lease}, which no entry up to the snapshot had ended, so ${which} has to hold it; but after that, ${node} knew of no such lease: it was not saved, or not loaded.${alike === "" ? "" : ` Neither did ${alike}, after a restart from such a snapshot.`}`,
       };
     }
     // A later transaction or deletion may have taken the key from the lease, and does not tell of it.

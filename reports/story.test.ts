@@ -371,7 +371,7 @@ describe("the story says only what the data shows", () => {
     const inside = [invalid("raft-invariants", anomaly("equal-state", [], "raft: equal-state"))];
     const rule = "nodes that applied the same entries must hold the same data (equal-state).";
     expect(story(made(calm, "", inside))?.headline).toBe(
-      `A rule inside the cluster was broken, though what clients were told does not show it in this run: ${rule}`,
+      `A rule inside the cluster was broken, though the answers to clients in this run do not contradict each other: ${rule}`,
     );
     expect(story(made("", "", inside))?.headline).toBe(`A rule inside the cluster was broken: ${rule}`);
   });
@@ -444,7 +444,7 @@ describe("the story says only what the data shows", () => {
     ).toMatch(/ n1 was frozen from 35\.000 s to 36\.000 s\.$/);
   });
 
-  it("of many deeds that raft forbids, the first and the last are told", () => {
+  it("of many deeds that raft forbids, some are told and the others counted", () => {
     const inside = {
       ...invalid("raft-invariants", anomaly("log-matching", [], "raft: log-matching")),
       evidence: { time: 40e9, node: "n2", term: 5 },
@@ -459,7 +459,13 @@ describe("the story says only what the data shows", () => {
     const trace = [leader, ...[20, 21, 22, 23, 24, 25, 26, 27, 28].map(cut)];
     const run = { ...made("41s 0@n2 invoke read(x)", "", [inside]), trace };
     expect(told(story(run), "How it came to that")).toMatch(
-      / At 21\.000 s n2 cut .* Rules of raft were broken at least 3 more times before 25\.000 s\. At 25\.000 s n2 cut .* At 28\.000 s n2 cut /,
+      / At 26\.000 s n2 cut .* At 28\.000 s n2 cut .* without a conflict 5 more times\./,
+    );
+    const votes = trace
+      .slice(1)
+      .map((each, i) => ({ ...each, kind: "vote-granted", detail: { term: 5, to: i } }));
+    expect(told(story({ ...run, trace: votes }), "How it came to that")).toMatch(
+      / at 21\.000 s; .* Rules of raft were broken at least 3 more times before 25\.000 s\. .* at 28\.000 s; /,
     );
   });
 
@@ -482,10 +488,10 @@ describe("the story says only what the data shows", () => {
       return told(story({ ...run, trace }), "How it came to that");
     };
     expect(tell(7)).toMatch(
-      / As a result, from [0-9.]+ s on nodes did not do the same at entry 3: n1 gave out lease 1; n2 gave out lease 2\.$/,
+      / As a result, by [0-9.]+ s nodes had not done the same at entry 3: n1 gave out lease 1; n2 gave out lease 2\.$/,
     );
     expect(tell(7, grant("n1", 1, 5), grant("n2", 1, 6))).toMatch(
-      /^From [0-9.]+ s on nodes did not do the same at entry 1: /,
+      /^By [0-9.]+ s nodes had not done the same at entry 1: /,
     );
     expect(tell(3).match(/nodes did not do the same/g)).toHaveLength(1);
     const own = { process: 0, asked: 4e9 };

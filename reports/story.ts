@@ -25,6 +25,7 @@ import { Beliefs } from "./leadership.ts";
 import { LEASED, renewedBy } from "./lease-story.ts";
 import { type LogExcerpt, logExcerpt } from "./log-table.ts";
 import { logEntries } from "./logs.ts";
+import { CHANGED } from "./operation-story.ts";
 import { ruleOf } from "./raft-rules.ts";
 import { tellMoment } from "./raft-story.ts";
 import { tellRecovery } from "./recovery-story.ts";
@@ -120,7 +121,6 @@ export function tellStory(run: FinishedRun, scene: Scene): Story | undefined {
   const proof = proofOf(run, concerned, certificate);
   const { client } = run.history;
   const rest = client.length > FEW ? [] : client.filter((operation) => !proof.includes(operation));
-  const logs = logExcerpt(told, [...proof, ...rest]);
   const moment = witness.length > 0 ? [] : tellMoment(run, scene, verdict.evidence ?? null, anomaly);
   const seen = [
     ...whatHappened(told, origin?.sentence),
@@ -135,6 +135,7 @@ export function tellStory(run: FinishedRun, scene: Scene): Story | undefined {
     ),
   ];
   const { causes, effects } = tellCauses(told, rivals, concerned);
+  const logs = logExcerpt(told, [...proof, ...rest], [...causes, ...moment]);
   const chapters = [
     {
       title: anomaly.witness.length > 0 && witness.length > 0 ? "What clients saw" : "What was seen",
@@ -220,9 +221,13 @@ function thePromise(told: Told): string[] {
   const said = promise(anomaly.guarantee);
   const rule = anomaly.guarantee.startsWith("raft: ") ? ruleOf(anomaly.name) : undefined;
   const demands = rule && demandedOf(told);
-  const first = demands === undefined ? "" : `${demands}. And ${anomaly.name}: `;
+  const first = demands === undefined ? "" : `and ${anomaly.name}: `;
   if (rule !== undefined)
-    return [sentence(first + rule.demands), rule.otherwise, ...(said === undefined ? [] : [said])];
+    return [
+      ...(demands === undefined ? [] : [sentence(demands)]),
+      `${sentence(first + rule.demands)} ${rule.otherwise}`,
+      ...(said === undefined ? [] : [said]),
+    ];
   // "watch: ordered" is a promise about watches.
   return said === undefined ? [] : [`${capital(anomaly.guarantee.replace(/: (.*)/, " ($1)"))}: ${said}`];
 }
@@ -231,7 +236,9 @@ function whatHappened(
   { run, journeys, exchanges, anomaly, scene, witness, from, until }: Told,
   origin = "",
 ): string[] {
-  const when = anomaly.time === undefined ? "" : `at ${at(anomaly.time)}, `;
+  // What is not in the log has no time but that at which it was sent.
+  const dating = anomaly.name === CHANGED ? "asked at" : "at";
+  const when = anomaly.time === undefined ? "" : `${dating} ${at(anomaly.time)}, `;
   const sentences = [
     ...(anomaly.guarantee.startsWith("election")
       ? ["This is about an election among clients, whose terms are not those of raft."]

@@ -76,6 +76,8 @@ export interface Contrasts {
     readonly answer: Json;
     /** The explanation of what was wrong; none if the run was valid. */
     readonly found?: string;
+    /** What follows from that, if the workload says. */
+    readonly conclusion?: string;
   }[];
 }
 

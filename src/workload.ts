@@ -79,6 +79,8 @@ export type Experimenter = (calls: Experiment["calls"], anomaly: Anomaly) => rea
 export interface Experiment {
   /** To go on from "a run": "with one more put before the last range". */
   readonly change: string;
+  /** What follows if it passes, and if it fails, to go on from "so": "the version is not what is compared". */
+  readonly means?: { readonly passing: string; readonly failing: string };
   /** They are made one after another. A correct system must pass. */
   readonly calls: readonly Omit<ScriptedCall, "at">[];
 }

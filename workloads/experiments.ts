@@ -31,7 +31,11 @@ function comparisons({ compare: [first, another] = [] }: EtcdTxn): Experiment[] 
   const before = [put(`${PREFIX}1`, "a"), put(key, "b"), put(key, "c")];
   return numbers
     .filter(([other]) => other !== target)
-    .map(([, , operand]) => ({
+    .map(([, other, operand]) => ({
+      means: {
+        passing: `it is not the ${other} that is compared instead`,
+        failing: `the outcome fits a comparison of the ${other} instead of the ${name}`,
+      },
       change: `in which a key has version 2, create revision 3 and last revision 4, and a txn asks whether its ${name} is ${operand}`,
       calls: [...before, { f: "txn", value: { compare: [{ key, target, operator: "=", operand }] } }],
     }));
@@ -42,13 +46,22 @@ export const appendExperiments: Experimenter = (calls) => {
   const steps = (calls.at(-1)?.value ?? []) as TransactionSignature["txn"]["in"];
   if (!steps.some(([kind]) => kind === "range")) return [];
   const change = "in which an unrelated key is changed just before the txn that reads the range";
-  return [{ change, calls: calls.toSpliced(-1, 0, { f: "txn", value: [["append", "other/0", 0]] }) }];
+  const means = {
+    passing: "the range goes wrong only about the newest change of the store",
+    failing: "it does not matter which change is the newest",
+  };
+  return [{ change, means, calls: calls.toSpliced(-1, 0, { f: "txn", value: [["append", "other/0", 0]] }) }];
 };
 
 /** What is allowed wrongly may be checked against the wrong right, or not at all. */
 export const rightsExperiments: Experimenter = (calls, { name }) => {
   const without = calls.filter(({ f }) => f !== "grant");
+  const means = {
+    passing:
+      "such a request is checked, but what was granted is taken to allow more than it does at that time",
+    failing: "it does not matter what was granted",
+  };
   return name === "forbidden act" && without.length < calls.length
-    ? [{ change: "in which nobody is granted any right", calls: without }]
+    ? [{ change: "in which nobody is granted any right", means, calls: without }]
     : [];
 };

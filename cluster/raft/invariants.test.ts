@@ -667,9 +667,7 @@ describe("reads", () => {
       invariant: "read-linearizable",
       member: 3,
       index: 1,
-      message: expect.stringContaining(
-        "n3 may answer a read from index 1 on (its read index), though index 2",
-      ),
+      message: expect.stringContaining("n3 takes 1 as the read index for a read, though index 2"),
     });
   });
 

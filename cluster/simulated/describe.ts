@@ -123,7 +123,7 @@ function describeCommand(command: Command): string {
     case "txn": {
       const [then, otherwise] = [describeBranch(command.success), describeBranch(command.failure)];
       const keys = [...new Set(command.compare.map(({ key }) => JSON.stringify(key)))];
-      const condition = keys.length === 0 ? "" : ` with a condition on ${keys.join(", ")}`;
+      const condition = keys.length === 0 ? "" : ` with a condition on ${abridged(keys)}`;
       return `txn${then && ` (${then})`}${condition}${otherwise && ` (else ${otherwise})`}`;
     }
     case "compact":
@@ -149,5 +149,9 @@ function describeBranch(steps: readonly RequestOp[]): string {
     // Of reads, only these can make a transaction fail.
     return step.revision ? `read at revision ${step.revision}` : [];
   });
-  return (changes.length > 3 ? [...changes.slice(0, 2), `${changes.length - 2} more`] : changes).join(", ");
+  return abridged(changes);
+}
+
+function abridged(items: readonly string[]): string {
+  return (items.length > 3 ? [...items.slice(0, 2), `${items.length - 2} more`] : items).join(", ");
 }

@@ -294,7 +294,7 @@ function change(sent: KvRequest, command: Command): string {
     const looked = new Set(command.compare.map(({ key }) => key));
     const ignored = sent.compare.filter(({ key }) => !looked.has(key)).map(({ key }) => key);
     if (ignored.length > 0)
-      return `it had a condition on ${ignored.join(" and ")}, and has none on ${ignored.length === 1 ? "it" : "them"} there${looked.size === 0 ? "" : " (in its place stands one that the client had not sent)"}, so ${ignored.length === 1 ? "that key was" : "these keys were"} not compared any more when it was carried out: whether the condition holds was decided before the request had its place in the log`;
+      return `it had a condition on ${ignored.join(" and ")}, and has none on ${ignored.length === 1 ? "it" : "them"} there${looked.size === 0 ? "" : ` (in its place stands one on ${[...looked].map((key) => JSON.stringify(key)).join(" and ")}, which the client had not sent)`}. So ${ignored.length === 1 ? "that key was" : "these keys were"} not compared any more when it was carried out: whether the condition holds was decided before the request had its place in the log`;
   }
   const held = new Map(Object.entries(command));
   const differing = Object.entries(sent)

@@ -241,7 +241,7 @@ export class InvariantWatch {
           .filter((part) => digests[part] !== first.digests[part])
           .map((part) =>
             part === "users"
-              ? `${PARTS.users} (authentication is ${state.auth.enabled ? "now on" : "now off, so that nothing is checked"})`
+              ? `${PARTS.users} (authentication is ${state.auth.enabled ? "on there" : "off there"})`
               : PARTS[part],
           );
       }

@@ -1,7 +1,7 @@
 /** Why a read was allowed from too old a state. */
 import { answered } from "../breaches.ts";
 import { hasCommitted, tellLease } from "../client-story.ts";
-import { tellWhyBehind } from "../lag-story.ts";
+import { tellWhyUnaware } from "../lag-story.ts";
 import { at, lasting, listed } from "../wording.ts";
 import type { Moment, Seen, Stage, Watched } from "./moment.ts";
 
@@ -65,7 +65,7 @@ export function beforeOwnCommit(
     ? []
     : [
         `${node} had led term ${term} for only ${lasting(time - reign.from)}, and had committed no entry of that term yet: until it has, a new leader cannot know what is committed, and must not answer reads.`,
-        ...tellWhyBehind(run, node, index + 1, time),
+        ...tellWhyUnaware(run, node, index, time),
       ];
 }
 
@@ -83,4 +83,11 @@ export function harmless({ trace }: Seen, { node, time, index }: Moment): string
         `All that ${node} missed was the empty entry with which a new leader begins, so its answer happened to be right.`,
       ]
     : [];
+}
+
+/** Of a read that had waited, and may be older than the commit which it missed. */
+export function askedAgain({ node }: Moment): string[] {
+  return [
+    `The read had been waiting on ${node}, unconfirmed, so ${node} had begun another round of confirmation (ReadIndex) for it, after that commit. The rule counts from there: the waiting read itself may be older than the commit, and rightly miss it, but a new read would have been given the same index.`,
+  ];
 }

@@ -75,12 +75,16 @@ export function elected({ trace }: Seen, { nodes, reigns }: Stage, { node, term,
       event.detail.pre !== true,
   );
   if (vote === undefined) return [];
-  const granted = `${node} had granted that vote at ${at(vote.time)}, where it had to compare the two logs and refuse; it is seen when the answer leaves.`;
+  const granted = `${node} had granted that vote at ${at(vote.time)}, where it had to compare the two logs (by the term of the last entry, then by length) and refuse.`;
+  const commit = logEntries({ trace }, vote.time).findLast(
+    (entry) => entry.index === index && entry.copies.has(node),
+  )?.commit;
+  const fate = commit === undefined ? "" : `, which ${commit.leader} had committed at ${at(commit.time)}`;
   return reign === undefined || nodes[Number(vote.detail.to) - 1] !== reign.node
     ? [granted]
     : [
         granted,
-        `${reign.node} became leader of term ${term} at ${at(reign.from)}, without entry ${index} of the voter's log.`,
+        `${reign.node} became leader of term ${term} at ${at(reign.from)}, without entry ${index} of the voter's log${fate}.`,
       ];
 }
 

@@ -89,12 +89,17 @@ async function experiment(
   // By whatever name: a cycle of transactions has another one once they do not overlap.
   const anomaly = anomaliesOf(control.result, failure.checker).at(0);
   const outcomes = [];
-  for (const { change, calls: changed } of anomaly === undefined ? [] : experiments(calls, anomaly)) {
+  for (const { change, means, calls: changed } of anomaly === undefined ? [] : experiments(calls, anomaly)) {
     const tried = await inTurn(changed);
     const last = tried.history.client.at(-1);
     const found = anomaliesOf(tried.result, failure.checker)[0]?.explanation;
     if (last?.type === "ok" && (found !== undefined || isPassed(tried, failure)))
-      outcomes.push({ change, answer: last.output, ...(found !== undefined && { found }) });
+      outcomes.push({
+        change,
+        answer: last.output,
+        ...(found !== undefined && { found }),
+        ...(means && { conclusion: found === undefined ? means.passing : means.failing }),
+      });
   }
   return outcomes;
 }

@@ -445,17 +445,16 @@ class Shrinking {
    * change, as long as clients see one, and the run has any signature of the first, such as the rule that broke inside.
    */
   async #substitute(): Promise<boolean> {
-    const { plan, run } = this.best;
+    const { plan, run, failure } = this.best;
     const { script = [] } = plan;
     if (script.length > TOLERABLE) return false;
     const last = run.history.end / SECOND + LINGER;
-    const failures = this.#needsSymptom ? this.#all : this.#failures;
     for (const [i, call] of [...script.entries()].reverse())
       for (const standIn of call.thread === undefined ? [] : (this.#hints.standIns?.(call) ?? []))
         for (const at of [call.at, last]) {
           const plainer = scripted(plan, script.with(i, { ...call, ...standIn, at }));
-          const found = await this.#fail(plainer, failures);
-          if (found === undefined) continue;
+          const found = await this.#fail(plainer, this.#needsSymptom ? this.#all : [failure]);
+          if (found === undefined || !(this.#needsSymptom || shows(found.run.result, failure))) continue;
           this.#take(found);
           this.#failures = [found.failure];
           return true;
