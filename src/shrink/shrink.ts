@@ -136,7 +136,7 @@ export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk
   const sorted = plan.script === undefined ? plan : { ...plan, script: joined([plan.script]) };
   const shrinking = new Shrinking(options, failures, { plan: sorted, run: first, failure });
   if (plan.script === undefined) await shrinking.search();
-  await shrinking.finish();
+  await shrinking.finish(plan.script !== undefined);
   const { plan: smallest, failure: left, run } = shrinking.best;
   const size = sizeOf(smallest.script ?? scriptOf(run.history, smallest.concurrency, Infinity));
   return { plan: smallest, failure: left, size, runs: shrinking.runs };
@@ -159,6 +159,8 @@ class Shrinking {
   #insists: boolean;
   /** Whether clients have to see something, whichever signature is kept. */
   #needsSymptom = false;
+  /** A short run that was passed over, as clients saw nothing in it. */
+  #reserve: Found | undefined;
   best: Found;
   /** The stretch of the budget that is this round's, and the part of that which may be used for now. */
   #budget = { from: 0, size: 1 };
@@ -204,8 +206,9 @@ class Shrinking {
       this.best = first;
       // What only those see who look inside is better than what nobody can take in.
       if (round > 0 && callsOf((smallest ?? first).plan) > TOLERABLE) this.#insists = false;
-      if (round % 2 === 1) await this.#slice(SHORTENED);
-      else if (await this.#shorten(round)) {
+      const hasReserve = !this.#insists && this.#takeReserve();
+      if (!hasReserve && round % 2 === 1) await this.#slice(SHORTENED);
+      else if (hasReserve || (await this.#shorten(round))) {
         await this.#descend();
         await this.#strip();
       } else continue;
@@ -217,15 +220,22 @@ class Shrinking {
       if (callsOf((smallest ?? first).plan) <= READABLE) break;
     }
     this.#take(smallest ?? first);
-    this.#failures = [this.best.failure];
+    this.#failures = callsOf(this.#plan) > TOLERABLE ? this.#all : [this.best.failure];
   }
 
-  /** From a script to the plainest one. */
-  async finish(): Promise<void> {
+  #takeReserve(): boolean {
+    if (this.#reserve === undefined) return false;
+    this.#take(this.#reserve);
+    this.#reserve = undefined;
+    return true;
+  }
+
+  /** From a script to the plainest one. What clients saw stays, unless a search has failed to make it small. */
+  async finish(isGiven: boolean): Promise<void> {
     this.#budget = { from: 0, size: 1 };
     this.#allowed = THINNED;
     if (this.#plan.script === undefined) await this.#script();
-    this.#needsSymptom = hasSymptom(this.best.run.result);
+    this.#needsSymptom = hasSymptom(this.best.run.result) && (isGiven || callsOf(this.#plan) <= TOLERABLE);
     await this.#reduce(THINNED);
     await this.#idle();
     while (await this.#substitute()) await this.#reduce(THINNED);
@@ -264,6 +274,7 @@ class Shrinking {
       short ??= found;
     }
     if (short === undefined) return false;
+    if (short === this.#reserve) this.#reserve = undefined;
     this.#take(short);
     const seen = this.#failures.filter(({ checker }) => isSeen(checker));
     if (this.#insists && isSeen(short.failure.checker)) this.#failures = seen;
@@ -301,6 +312,7 @@ class Shrinking {
           const found = await this.#fail({ ...plan, seed: plan.seed + seed });
           if (found !== undefined && this.#isWanted(found.failure)) return found;
           other ??= found;
+          this.#reserve ??= found;
         }
       }
     return other;
