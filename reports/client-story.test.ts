@@ -92,6 +92,9 @@ it("a client may take a late answer to an earlier request for that to a later on
     "What process 0's client took for the answer to its read of y was n1's late answer to its read of x of 1.000 s, for which it had given up waiting at 2.000 s.",
   );
   expect(mistake(reads, ...requests, answer("range: revision 1", 3, 3.5, 4))).toBeUndefined();
+  // A connection that was held up delivers both at once.
+  const both = [3, 1].map((asked) => answer("range: revision 1", asked, 3.5, 4));
+  expect(mistake(reads, ...requests, ...both)).toBeUndefined();
   // A watch goes on from one operation to the next.
   const watches = reads.replace(/read\([xy]\)/g, "watch");
   expect(mistake(watches, ...requests, answer("watch: events of revision 1", 1, 3.5, 4))).toBeUndefined();

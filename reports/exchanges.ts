@@ -8,7 +8,7 @@ export class Exchanges {
   /** Those that are for an operation of the history, in the order in which they arrived or were lost. */
   readonly #byProcess = new Map<Process, MessageRecord[]>();
 
-  /** The last one that arrived in a moment: every operation is asked for its own. */
+  /** By the moment of arrival; of several, the answer to the newest request, since older ones had been given up. */
   readonly #answers = new Map<Process, Map<Nanos, MessageRecord>>();
 
   constructor({ messages }: Pick<FinishedRun, "messages">) {
@@ -20,6 +20,7 @@ export class Exchanges {
       else own.push(message);
       if (message.to !== CLIENTS || message.arrived === null) continue;
       const answers = this.#answers.get(process) ?? new Map<Nanos, MessageRecord>();
+      if (Number(answers.get(message.arrived)?.asked) > Number(message.asked)) continue;
       this.#answers.set(process, answers.set(message.arrived, message));
     }
   }
