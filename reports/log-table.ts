@@ -51,8 +51,9 @@ export function logExcerpt(
         copies.get(proposer ?? "")?.some(({ time }) => time === told.answeredAt(operation))
       )
         proved.push(index);
-  for (const [, index] of sentences.join(" ").matchAll(/(?<!begins at )\bentry (\d+)/gi))
-    proved.push(Number(index));
+  const named = [...sentences.join(" ").matchAll(/(?<!begins at )\bentry (\d+)/gi)].map(([, index]) =>
+    Number(index),
+  );
   const points = [...broken, ...proved];
   const begun = Math.min(...operations.map(({ invokeTime }) => invokeTime));
   const around = witness.length === 0 ? AROUND : 0;
@@ -65,12 +66,16 @@ export function logExcerpt(
   const rows = log
     .filter(
       ({ made, index }) =>
-        made >= begun || proved.includes(index) || broken.some((point) => Math.abs(point - index) <= around),
+        made >= begun ||
+        proved.includes(index) ||
+        named.includes(index) ||
+        broken.some((point) => Math.abs(point - index) <= around),
     )
     .map((entry) => {
       const operation = operations.find((each) => isFor(entry, each) || isAnswerTo(entry, each));
       const distances = points.map((point) => Math.abs(point - entry.index));
-      return { entry, operation, distance: Math.min(operation === undefined ? Infinity : 1, ...distances) };
+      const rank = named.includes(entry.index) ? 0.5 : operation === undefined ? Infinity : 1;
+      return { entry, operation, distance: Math.min(rank, ...distances) };
     })
     .filter(({ distance }) => distance < Infinity)
     .sort((a, b) => a.distance - b.distance || b.entry.index - a.entry.index)
