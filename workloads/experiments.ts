@@ -57,8 +57,7 @@ export const appendExperiments: Experimenter = (calls) => {
 export const rightsExperiments: Experimenter = (calls, { name }) => {
   const without = calls.filter(({ f }) => f !== "grant");
   const means = {
-    passing:
-      "such a request is checked, but what was granted is taken to allow more than it does at that time",
+    passing: "such a request is not always let through: here it took a grant, though that did not cover it",
     failing: "it does not matter what was granted",
   };
   return name === "forbidden act" && without.length < calls.length
