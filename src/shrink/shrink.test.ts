@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { workloads } from "../../workloads/index.ts";
 import { History } from "../history/history.ts";
+import type { Call } from "../history/op.ts";
 import { type Plan, type PlanInput, parsePlan, UsageError } from "../plan.ts";
 import { assemble, workloadOf } from "../registry.ts";
 import { type Run, run } from "../runner/run.ts";
@@ -78,6 +79,25 @@ describe("a script", () => {
         ({ plan } = random.pick(simpler));
       }
       expect(plan.script).not.toEqual(whole.script);
+    },
+  );
+
+  it.each(workloads.filter((each) => each.standIns))(
+    "of a $name run is passed by a clean cluster with stand-ins for its calls",
+    async ({ name, simpler, standIns }) => {
+      const drawn = resolvePlan({ workload: name, duration: 10, faults: [], nodes: 3, seed: 1 });
+      const whole = scriptOf((await play(drawn)).history, drawn.concurrency, Infinity);
+      // A txn has one only once it has been made simpler.
+      const standIn = ({ f, value }: Call): Call | undefined => {
+        const [next] = simpler?.({ f, value }) ?? [];
+        return standIns?.({ f, value }).at(-1) ?? (next && standIn({ f, value: next.value }));
+      };
+      const plain = whole.map((call) =>
+        call.thread === undefined ? call : { ...call, ...standIn({ f: call.f, value: call.value }) },
+      );
+      expect(plain).not.toEqual(whole);
+      const { result } = await play(scripted(drawn, plain));
+      expect(result.validity, result.summary).toBe("valid");
     },
   );
 
@@ -219,6 +239,18 @@ describe("shrink", () => {
       failing((plan) => (plan.seed === 7 ? [seen, inside] : rare(plan))),
     );
     expect(failure.checker).toBe("linearizable");
+  });
+
+  it("goes back to a short run that it had passed over, if what clients saw cannot be made small", async () => {
+    const [inside, seen] = ["raft-invariants: log-matching", "linearizable: stale read"];
+    const { run } = failing((plan) => {
+      if (plan === start) return [seen, inside];
+      // Later rounds search other seeds, and only the first of all has a script that fails.
+      if (plan.seed === start.seed && plan.disk.syncMs > start.disk.syncMs) return [inside];
+      return plan.seed === start.seed + 100 && plan.script === undefined ? [seen] : [];
+    });
+    const { plan } = await shrink(start, { run, spent: () => 0 });
+    expect(plan.script).toEqual([]);
   });
 
   it("does not take a cluster that fails to recover for what else it broke", async () => {
