@@ -59,6 +59,8 @@ export const raftkv: System<KvApi> = {
     if (entry === undefined) return UNCAUGHT.test(line) ? line : undefined;
     return entry.level === FATAL ? `${entry.msg}: ${entry.reason}` : undefined;
   },
+  // A new member asks the others who it is, and not for ever. To be told that it is nobody is another matter.
+  abandoned: (line) => /cannot join the cluster: \S+: /.test(line),
 };
 
 /** An entry of the log; undefined if the line is none. */
