@@ -391,7 +391,7 @@ describe("shrink", () => {
 
 it("does not take an operation that failed by itself for one that was not served", async () => {
   const heal = { at: 0, f: "heal-all", value: null };
-  const late = (f: string, value: number | null) => ({ at: 100, thread: 0, f, value });
+  const late = (f: string, value: Call["value"]) => ({ at: 100, thread: 0, f, value });
   const stalled = { checker: "liveness", anomaly: "no progress" };
   const alone = await play(
     parsePlan({ workload: "lock", faults: [], script: [heal, late("release", null)] }),
@@ -401,4 +401,9 @@ it("does not take an operation that failed by itself for one that was not served
   );
   expect([alone, slow].map(({ result }) => shows(result, stalled))).toEqual([true, true]);
   expect([alone, slow].map((each) => isUnasked(each, stalled))).toEqual([true, false]);
+
+  const script = [heal, late("release", null), late("acquire", { ttl: 2 })];
+  const both = parsePlan({ workload: "lock", faults: [], timeout: 0.001, script });
+  const { plan } = await shrink(both, within(150));
+  expect(plan.script?.map(({ f }) => f)).toContain("acquire");
 });
