@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { fields } from "../src/history/fault-spans.ts";
-import { logTable } from "./log-table.ts";
+import { logExcerpt, logTable } from "./log-table.ts";
+import { logEntries } from "./logs.ts";
 import { real, story } from "./testdata/stories.ts";
 
 const storyOf = async (bug: string) =>
@@ -25,4 +26,20 @@ it("shows of a long log ten entries at most, and among them the writes of the pr
 
 it("shows nothing of a rule about votes", async () => {
   expect(logTable((await storyOf("vote-forgotten")).logs)).toBeUndefined();
+});
+
+it("shows the entries that a story names, but not where a log begins", async () => {
+  const run = await real({ nodes: 3, seed: 1, duration: 1, faults: [] });
+  const until = run.history.end;
+  const told = {
+    run,
+    until,
+    log: logEntries(run, until),
+    scene: { nodes: [] },
+    witness: [],
+    placeOf: () => undefined,
+    answeredAt: () => 0,
+  };
+  const { rows } = logExcerpt(told, [], ["Entry 7 came after entry 4.", "The log begins at entry 2."]);
+  expect(rows.map(({ entry }) => entry.index)).toEqual([4, 7]);
 });

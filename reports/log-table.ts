@@ -5,7 +5,7 @@ import type { Nanos, NodeId } from "../src/history/op.ts";
 import { crashVerdicts } from "./crash-story.ts";
 import { type Html, html, shortened } from "./html.ts";
 import { counting, isFor, type LogEntry, type Step } from "./logs.ts";
-import { momentOf, type Told } from "./scene.ts";
+import { momentOf, type Scene, type Told } from "./scene.ts";
 import { at, whose } from "./wording.ts";
 
 const MOST_ENTRIES = 10;
@@ -29,7 +29,9 @@ export interface LogExcerpt {
  * then the nearest of what else was made since the first of these began.
  */
 export function logExcerpt(
-  told: Told,
+  told: Pick<Told, "run" | "log" | "witness" | "placeOf" | "until" | "answeredAt"> & {
+    readonly scene: Pick<Scene, "nodes">;
+  },
   operations: readonly Operation[],
   sentences: readonly string[],
 ): LogExcerpt {
