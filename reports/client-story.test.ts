@@ -22,7 +22,7 @@ function answer(what: string, asked: number, sent: number, arrived: number): Mes
 /** What the client did wrong in the last operation of a history. */
 function mistake(text: string, ...messages: readonly MessageRecord[]): Mistake | undefined {
   const history = parseHistory(text);
-  return mistakeOf({ history }, new Exchanges({ messages }), history.client.at(-1)!);
+  return mistakeOf({ history, trace: [] }, new Exchanges({ messages }), history.client.at(-1)!);
 }
 
 describe("a client that asks again for data that may be old", () => {
@@ -68,6 +68,17 @@ describe("a client that sends a write twice", () => {
     expect(mistake(write.replace(/fail.*/, "ok write(x)"), ...twice)?.sentence).toContain(
       "and reported only what the second was answered.",
     );
+  });
+
+  it("is said to have lost its connection only if its node went down between the two", () => {
+    const history = parseHistory(write);
+    const exchanges = new Exchanges({ messages: [request("put", 1), request("put", 3)] });
+    const downAt = (seconds: number, node: string) =>
+      mistakeOf({ history, trace: [event(seconds, node, "process-ended")] }, exchanges, history.client[0]!)
+        ?.sentence;
+    expect(downAt(2, "n1")).toContain("n1 had gone down at 2.000 s");
+    for (const other of [downAt(0.5, "n1"), downAt(4, "n1"), downAt(2, "n2")])
+      expect(other).not.toContain("down");
   });
 
   it("made none if the first had been refused, or if the second is another request", () => {

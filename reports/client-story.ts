@@ -27,11 +27,11 @@ export interface Mistake {
 }
 
 export function mistakeOf(
-  { history }: Pick<FinishedRun, "history">,
+  { history, trace }: Pick<FinishedRun, "history" | "trace">,
   exchanges: Exchanges,
   operation: Operation,
 ): Mistake | undefined {
-  return confusion(history, exchanges, operation) ?? repetition(exchanges, operation);
+  return confusion(history, exchanges, operation) ?? repetition(trace, exchanges, operation);
 }
 
 /** An answer to a request of an earlier operation. */
@@ -63,7 +63,11 @@ function confusion(
 }
 
 /** A second request for the same operation, while it was not known what had become of the first. */
-function repetition(exchanges: Exchanges, operation: Operation): Mistake | undefined {
+function repetition(
+  trace: FinishedRun["trace"],
+  exchanges: Exchanges,
+  operation: Operation,
+): Mistake | undefined {
   const { process, f, node, type } = operation;
   const [first, ...more] = exchanges.requestsOf(operation);
   if (first === undefined) return undefined;
@@ -76,7 +80,13 @@ function repetition(exchanges: Exchanges, operation: Operation): Mistake | undef
   );
   // Whoever asks again for data is wrong only to pass the answer off as one to the first request.
   if (again === undefined || (again.what === SERIALIZABLE && type !== "ok")) return undefined;
-  const unanswered = `Process ${process}'s ${f} had got no answer from ${node} by ${at(again.sent)}, ${lasting(again.sent - first.sent)} after it was sent`;
+  const end = trace.find(
+    (event) =>
+      event.kind === "process-ended" && event.node === node && within(event.time, first.sent, again.sent),
+  );
+  const why =
+    end === undefined ? "" : `: ${node} had gone down at ${at(end.time)}, and the connection with it`;
+  const unanswered = `Process ${process}'s ${f} had got no answer from ${node} by ${at(again.sent)}, ${lasting(again.sent - first.sent)} after it was sent${why}`;
   if (again.what === SERIALIZABLE)
     return {
       what: "a client that got no answer asked again for data that may be old, and passed them off as the newest",
