@@ -63,5 +63,5 @@ it("tells of nodes that one entry brought to different revisions", () => {
 it("does not hold what one node came to before its restart against what another came to after its own", () => {
   const again = (node: string) => event(4, node, "carried-out", { index: 2, term: 2, revision: 3 });
   const [drift] = tellDrift(known("n2", has("n2", 0), done("n2", 2, 2), again("n1"), again("n2")));
-  expect(drift?.sentence).toMatch(/n1, before its restart, to revision 2 and n2 itself, before its restart,/);
+  expect(drift?.sentence).toMatch(/n1 and n2 to revision 2 \(before a restart\)/);
 });

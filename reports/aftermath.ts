@@ -72,13 +72,15 @@ export function tellDrift({ log, witness, answeredAt, placeOf }: Known): Deed[] 
     if (entry === undefined || operation.type !== "ok" || operation.f === "watch") return [];
     const others = [...entry.copies].flatMap(([other, steps]) => {
       const first = steps.find(({ revision }) => revision !== undefined)?.revision;
-      const when = (revisionAt(entry, other, time) ?? first) === first ? "" : ", before its restart,";
-      return first === undefined || first === own
-        ? []
-        : `${other}${other === node ? " itself" : ""}${when} to revision ${first}`;
+      const when = (revisionAt(entry, other, time) ?? first) === first ? "" : " (before a restart)";
+      return first === undefined || first === own ? [] : { other, where: `to revision ${first}${when}` };
     });
     if (others.length === 0) return [];
-    const sentence = `${capital(dated(operation))} was answered by ${node}, which entry ${entry.index} had brought to revision ${own}; the same entry had brought ${listed(others.sort())}.`;
+    const groups = [...new Set(others.map(({ where }) => where))].map((where) => {
+      const alike = others.flatMap((each) => (each.where === where ? each.other : []));
+      return `${listed(alike.sort())} ${where}`;
+    });
+    const sentence = `${capital(dated(operation))} was answered by ${node}, which entry ${entry.index} had brought to revision ${own}; the same entry had brought ${groups.sort().join(", and ")}.`;
     return { time, sentence };
   });
 }

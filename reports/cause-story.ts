@@ -439,7 +439,7 @@ function lostSnapshot({ trace }: FinishedRun, node: NodeId, by: Nanos, reason: s
   );
   return loss === undefined || !reason.includes("is missing or damaged")
     ? ""
-    : ` Every log begins at entry 2, after a first snapshot, so a node always needs one. ${node} had treated ${saved === undefined ? "the one that it needed" : `the one up to entry ${String(saved.detail.index)}`} as saved${saved === undefined ? "" : ` at ${at(saved.time)}, and with that had given up older ones`}. But what the file held had not been synced, and was lost with the power at ${at(loss.time)}: a node may rely on a snapshot only once that is durable.`;
+    : ` In this store even a new log follows a snapshot (of the founding members), so no node can start without one. ${node} had treated ${saved === undefined ? "the one that it needed" : `the one up to entry ${String(saved.detail.index)}`} as saved${saved === undefined ? "" : ` at ${at(saved.time)}, and with that had given up older ones`}. But what the file held had not been synced, and was lost with the power at ${at(loss.time)}: a node may rely on a snapshot only once that is durable.`;
 }
 
 function ends({ run, verdict, from, until }: Told): Deed[] {

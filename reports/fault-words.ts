@@ -58,7 +58,10 @@ export function tellSpan(span: FaultSpan, nodes: readonly NodeId[]): string {
     return `${String(did.leader)} was asked to hand over its office to ${String(did.successor)}`;
   if (span.cut.length > 0) {
     const handover = `${String(did.leader)} was asked to hand over its office to ${String(did.successor)}, and `;
-    const again = span.fault === "flapping" && fields(span.healed).flips !== 0 ? ", again and again" : "";
+    const again =
+      span.fault === "flapping" && fields(span.healed).flips !== 0
+        ? `, the links being cut and restored in turn, for ${lasting(Number(did.periodMs) * 1e6)} each`
+        : "";
     return `${span.fault === "transfer-cut" ? handover : ""}${tellCut(span.cut, nodes)}${again}`;
   }
   if (span.fault === "clock") return tellClock(span);

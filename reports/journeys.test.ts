@@ -99,7 +99,7 @@ describe("the way of an operation through the log", () => {
     reigns = [{ node: "n2", term: 2, from: 1.4e9, until: 9e9, end: "end of run" }];
     const request = { from: "clients", to: "n2", what: "put", process: 0, sent: 1e9, arrived: 1.1e9 };
     expect(told([request])).toMatch(
-      /Its client had sent it once\. .* n2 took office itself, at 1\.400 s.* proposed it again/,
+      /Its client had sent it once\. .* n2 took office itself, at 1\.400 s.* put it into its log twice/,
     );
     expect(told([request, { ...request, sent: 1.2e9 }])).toBe(
       `${twice} Each request that its client had sent became one of them.`,

@@ -242,7 +242,7 @@ export function tellHaste(
     const missing = missed(operation, reached, witness, placeOf);
     return missing === undefined
       ? []
-      : `${node} had taken ${whose(operation)} at ${at(Number(taken))}, when it had carried out the log up to entry ${reached} only, and not yet ${whose(missing.operation)}, entry ${missing.entry}. In the log it came after that, as entry ${placeOf(operation)?.entries.at(-1)}, and there it had to be refused: its answer fits the rights at its arrival, not those at its place in the log.`;
+      : `${node} had taken ${whose(operation)} at ${at(Number(taken))}, when it had carried out the log up to entry ${reached} only, and not yet ${whose(missing.operation)}, entry ${missing.entry}. In the log it came after that, as entry ${placeOf(operation)?.entries.at(-1)}, and there it had to be refused: its answer fits the rights that ${node} knew when it arrived, not those at its place in the log.`;
   });
 }
 
@@ -365,7 +365,7 @@ function proposed(reigns: readonly Reign[], { node, invokeTime }: Operation, { t
   const reign = reigns.find((each) => each.node === node && each.term === term && each.from > invokeTime);
   return reign === undefined
     ? ""
-    : ` Its client had sent it once. ${node} had taken it as a follower, and it was still waiting there when ${node} took office itself, at ${at(reign.from)}. Then ${node} proposed it, as it had waited for a leader, and proposed it again, as the leader had changed. What was proposed once must not be proposed again because there is a new leader.`;
+    : ` Its client had sent it once. ${node} had taken it as a follower, and it was still waiting there when ${node} took office itself, at ${at(reign.from)}. Then ${node} put it into its log twice. A request that has waited for a leader is to be proposed once: the news that the leader has changed must not make a node propose it again.`;
 }
 
 /** Whether the network may deliver a message twice; streams never do. */

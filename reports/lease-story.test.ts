@@ -66,7 +66,7 @@ const renewed = `${granted}
 describe("the end of a lease", () => {
   it("came so long after its last renewal", () => {
     expect(told(renewed, "1 n1")).toBe(
-      "At 9.000 s n1, leader of term 1 since 1.000 s, found the lease due and began to end it, only 3.0 s after a renewal for 5.0 s had been confirmed. At 9.500 s entry 12 ended it, first on n1.",
+      "At 9.000 s n1, leader of term 1 since 1.000 s, found the lease due and began to end it, only 3.0 s after a renewal for 5.0 s had been confirmed by n1 itself. At 9.500 s entry 12 ended it, first on n1.",
     );
     expect(told(granted, "1 n1")).toContain(
       "began to end it, rightly: it had last been granted at 2.000 s, for 5.0 s.",

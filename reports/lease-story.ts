@@ -55,7 +55,7 @@ export function tellExpiry(run: Run, known: Known, event: Event, name: string): 
   const since =
     last === undefined
       ? ""
-      : `after ${last.did === "granted" ? `it had been granted for ${lasting(last.ttl)}` : `a renewal for ${lasting(last.ttl)} had been confirmed`}`;
+      : `after ${last.did === "granted" ? `it had been granted for ${lasting(last.ttl)}` : `a renewal for ${lasting(last.ttl)} had been confirmed by ${last.by === node ? `${node} itself` : last.by}`}`;
   const waited =
     last !== undefined && last.time - last.asked > 2 * NEAR
       ? ` (its client counts from ${at(last.asked)}, when it had asked)`

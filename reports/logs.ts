@@ -20,7 +20,7 @@ export interface Step {
     | "replaced by a snapshot"
     | "got in a snapshot"
     | "gone after a restart"
-    | "gone on starting as a new member"
+    | "wiped to join as a new member"
     | "read back as something else"
     | "found after a restart";
   /** The revision of the store after it was carried out. */
@@ -164,7 +164,7 @@ class NodeLog {
     const first = Number(detail.first);
     const gone = {
       time,
-      did: detail.member === this.#member ? "gone after a restart" : "gone on starting as a new member",
+      did: detail.member === this.#member ? "gone after a restart" : "wiped to join as a new member",
     } as const;
     this.#member = detail.member;
     this.#unsynced.clear();

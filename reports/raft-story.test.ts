@@ -47,6 +47,16 @@ describe("the moment in which a rule of raft broke", () => {
     );
   });
 
+  it("is told with the round that the rule counts from, if a read had been waiting", () => {
+    const read = (since: string) =>
+      told([leads], [3, "n1", 2, 8], {
+        name: "read-linearizable",
+        explanation: `index 9 had been committed before ${since}`,
+      });
+    expect(read("it took that read up again")).toContain("n1 had begun another round of confirmation");
+    expect(read("that read reached it")).not.toContain("another round");
+  });
+
   it("is told with who was elected without an entry that a voter had", () => {
     const won = (term: number, to: number) =>
       told(
@@ -303,9 +313,11 @@ describe("an entry that was committed too early", () => {
     ];
     const early = { name: "commit-durable" };
     expect(told(trace, [6, "n1", 4, 11], early, messages)).toContain(
-      "When n1 committed entry 11, n2 had told it of having that.",
+      "When n1 committed entry 11, n2 had acknowledged it.",
     );
-    expect(told(trace, [6, "n1", 4, 11], early, messages.slice(1))).toContain("no other node had told it");
+    expect(told(trace, [6, "n1", 4, 11], early, messages.slice(1))).toContain(
+      "no other node had acknowledged it",
+    );
   });
 
   it("may be known to others whose messages were not kept", () => {

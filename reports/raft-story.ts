@@ -176,7 +176,11 @@ function where(
   const leaders = reigns.filter((reign) => reign.term === term && reign.from <= time && reign.until >= time);
   const own = leaders.find((reign) => reign.node === node);
   if (own !== undefined) return ` on ${node}, leader of term ${term} since ${at(own.from)}${on}`;
-  const led = leaders.length === 0 ? "" : `, led by ${listed(leaders.map((reign) => reign.node))}`;
+  // Others may have elected the candidate meanwhile, but the voter did not know of a leader.
+  const led =
+    leaders.length === 0 || rule === "vote-up-to-date"
+      ? ""
+      : `, led by ${listed(leaders.map((reign) => reign.node))}`;
   return ` on ${node}, in term ${term}${led}${on}`;
 }
 

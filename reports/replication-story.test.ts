@@ -88,6 +88,6 @@ it("speaks of a follower's answer only if it gave one", () => {
   const done = event(2.8, "n1", "carried-out", { index: 8, term: 3 });
   const log = logEntries({ trace: [...own, later, has("n1", 1), done, commits(3, "n2", 2)] }, 9e9);
   const word = { from: "n1", to: "n2", sent: 2.9e9, arrived: 3e9, index: 8, term: 2 };
-  expect(tellUsurper(log, [word], "n2", 8, 2).join()).toContain("it just answers");
+  expect(tellUsurper(log, [word], "n2", 8, 2).join()).toContain("just answers");
   expect(tellUsurper(log, [], "n2", 8, 2).join()).not.toContain("answers");
 });

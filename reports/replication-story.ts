@@ -153,7 +153,7 @@ export function tellMiscount(
       const other = otherOf(holder);
       if (silent.includes(holder) || other === undefined) return [];
       const isPast = Number(stepOf(other, holder, "carried out")?.time) <= time;
-      return `${counted(holder)}; but the entry ${index} there was of term ${other.term}.${isPast ? " Once a follower accepts an append, it compares no entry that it has committed already: it just answers that it has it." : ""}`;
+      return `${counted(holder)}; but the entry ${index} there was of term ${other.term}.${isPast ? " A follower that accepts an append does not compare entries that it has committed already, and just answers that it has them; that shortcut is sound as long as the other rules are kept." : ""}`;
     }),
   ];
 }

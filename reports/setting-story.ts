@@ -16,6 +16,7 @@ const FUNCTIONS: { readonly [name: string]: string } = {
   "rights enrol":
     "An enrol is three requests, which add a user, add a role without rights, and give it to the user; the last is shown as its entry.",
   "rights grant": 'A grant gives a right to the keys from "from" up to, and without, "to".',
+  "rights suspend": "A suspend takes its role from a user, and with that all rights.",
   "rights act":
     'An act is a request in the name of a user, for the numbered keys from "from" up to, and without, "to"; its access is the right that it takes: to read, to write, or both.',
   "snapshot backup":
@@ -34,7 +35,7 @@ const FUNCTIONS: { readonly [name: string]: string } = {
   "lease read":
     'A read lists all keys, each with its lease; it is "settled" if it comes after a time without faults.',
   "lock acquire":
-    'An acquire is granted a lease, keeps it alive, and asks for the lock with it. Its place in the queue is a key on that lease; its token (fence) is the revision that created the key, or 0 if the client did not find the key afterwards, by the read with which an acquire ends; "renewed" counts nanoseconds from its call to the last renewal. Of what is left of a lease, a margin for clocks is taken off.',
+    'An acquire is granted a lease, keeps it alive, and asks for the lock with it. Its place in the queue is a key on that lease; its token (fence) is the revision that created the key, or 0 if the client did not find the key afterwards, by the read with which an acquire ends; "renewed" counts nanoseconds from its call to the last renewal. Of what is left of a lease, a margin for clocks (clockSlackMs, by default 0.5 s) is taken off.',
   "election campaign":
     "A campaign creates a key and waits until that is the oldest. The term of such an election among clients is the revision that created the key: it has nothing to do with raft's.",
   "election proclaim": "A proclaim changes the value of the winner's key.",

@@ -597,7 +597,7 @@ describe("the story says only what the data shows", () => {
       1s 0@n1 invoke cas(${key}) [1,7]
       2s 0@n1 ${end}`;
     /** The write belongs to the proof as soon as it is known which one it was. */
-    const both = "2 operations within 4.0 s prove it, from 1.000 s to 5.000 s; they are listed below.";
+    const both = "2 operations within 4.0 s show it, from 1.000 s to 5.000 s; they are listed below.";
 
     it("may be that of another register", () => {
       expect(seen("value never written", write("y", "ok cas(y) true"))).toBe(

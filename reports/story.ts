@@ -270,7 +270,7 @@ function inNumbers(proof: readonly Operation[], from: Nanos, until: Nanos): stri
   const [first, another] = proof;
   if (first === undefined || another === undefined) return [];
   return [
-    `${counted(proof.length, "operation")} within ${lasting(until - Math.min(first.invokeTime, from))} prove it, from ${at(first.invokeTime)} to ${at(until)}; they are listed below.`,
+    `${counted(proof.length, "operation")} within ${lasting(until - Math.min(first.invokeTime, from))} show it, from ${at(first.invokeTime)} to ${at(until)}; they are listed below.`,
   ];
 }
 

@@ -113,7 +113,7 @@ export function holders(
       ? ` ${node} had sent it to ${listed([...new Set(sent.map(({ to }) => to))].sort())} at ${at(Math.max(...sent.map((each) => each.sent)))}, and nobody had answered yet: to have sent it must not count.`
       : "";
   return [
-    `When ${node} committed entry ${index}, ${who} had told it of having that.${hasty}${own}${elected}`,
+    `When ${node} committed entry ${index}, ${who} had acknowledged it.${hasty}${own}${elected}`,
     ...miscounted({ trace, messages }, { node, term, index, time }, nodes),
   ];
 }
