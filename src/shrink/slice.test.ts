@@ -25,3 +25,15 @@ it.each([
   for (const slice of small) if (shows((await play(slice)).result, failure)) failing++;
   expect(failing).toBeGreaterThan(0);
 });
+
+it("loses more messages only where some were lost, and not of a cluster that was stuck", async () => {
+  const worst = async (loss: number, checker: string) => {
+    const plan = parsePlan({ nodes: 3, faults: [], duration: 1, seed: 1, network: { loss } });
+    const slices = new Slices(plan, await play(plan), { checker, anomaly: "any" }, {});
+    const random = seededRandom(1);
+    return Math.max(...Array.from({ length: 50 }, () => slices.draw(random).network.loss));
+  };
+  expect(await worst(0.01, "linearizable")).toBeGreaterThan(0.01);
+  expect(await worst(0, "linearizable")).toBe(0);
+  expect(await worst(0.01, "liveness")).toBe(0.01);
+});

@@ -29,6 +29,8 @@ const MOST = 64;
 const LEADS = [0.3, 1, 3, 10];
 /** Seconds by which operations may come later: with the same seed, and so the same leader, they meet other luck. */
 const NUDGE = 0.02;
+/** A failure that took the loss of one certain message comes again sooner where this part of all is lost. */
+const LOSS = 0.1;
 
 /** A call of a client, and what it may be in a slice. */
 interface Piece {
@@ -43,6 +45,7 @@ export class Slices {
   readonly #plan: Plan;
   /** The second at which the cluster was ready for the first call. */
   readonly #ready: number;
+  readonly #isStuck: boolean;
   readonly #faults: readonly Unit[];
   readonly #proof: Piece[] = [];
   readonly #others: Piece[] = [];
@@ -53,7 +56,8 @@ export class Slices {
   constructor(plan: Plan, run: Run, failure: Failure, hints: ShrinkHints) {
     const { history } = run;
     const proof = proofOf(run, failure);
-    const isCut = plan.script === undefined && proof.length > 0 && !LIVENESS.has(failure.checker);
+    this.#isStuck = LIVENESS.has(failure.checker);
+    const isCut = plan.script === undefined && proof.length > 0 && !this.#isStuck;
     const end = isCut ? Math.max(...proof.flatMap((op) => [op.invokeIndex + 1, op.completeIndex])) : Infinity;
     this.#plan = portable(scripted(plan, scriptOf(history, plan.concurrency, end)), history, hints);
     this.#ready = (run.result.phases.load ?? 0) / SECOND;
@@ -92,10 +96,18 @@ export class Slices {
       at: Math.max(call.at, from) - sooner,
     }));
     const plan = scripted(this.#plan, script);
-    const calm = (random.chance(0.3) && calmNetwork(plan)) || plan;
-    if (random.chance(0.4)) return calm;
+    const network = this.#network(random);
+    if (random.chance(0.4)) return { ...plan, network };
     const nodes = random.chance(0.5) ? Math.min(plan.nodes, 3) : plan.nodes;
-    return { ...calm, nodes, seed: plan.seed + random.below(1_000_000) };
+    return { ...plan, network, nodes, seed: plan.seed + random.below(1_000_000) };
+  }
+
+  #network(random: Random): Plan["network"] {
+    const { network } = this.#plan;
+    if (random.chance(0.3)) return calmNetwork(this.#plan)?.network ?? network;
+    // On so bad a network, a cluster may get stuck for no other reason.
+    const isWorse = network.loss > 0 && !this.#isStuck && random.chance(0.5);
+    return isWorse ? { ...network, loss: Math.max(network.loss, LOSS) } : network;
   }
 
   /** Few as often as many. The very first may have prepared the ground for all. */
