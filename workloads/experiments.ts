@@ -1,6 +1,7 @@
 /** Runs that tell apart what a smallest run cannot, since its numbers coincide: see `ShrinkHints.experiments`. */
 import type { EtcdRange, EtcdTxn } from "../checkers/etcd/signature.ts";
 import type { TransactionSignature } from "../checkers/transactions/transaction.ts";
+import type { Call, Json } from "../src/history/op.ts";
 import type { Experiment, Experimenter } from "../src/workload.ts";
 import { PREFIX } from "./kv-load.ts";
 
@@ -42,22 +43,39 @@ function comparisons({ compare: [first, another] = [] }: EtcdTxn): Experiment[] 
 }
 
 /** What a range misses may be any key, or only the newest. */
-export const appendExperiments: Experimenter = (calls) => {
-  const steps = (calls.at(-1)?.value ?? []) as TransactionSignature["txn"]["in"];
-  if (!steps.some(([kind]) => kind === "range")) return [];
+export const appendExperiments: Experimenter = (calls, { explanation }) => {
+  const stepsOf = (call?: Pick<Call, "value">) => (call?.value ?? []) as TransactionSignature["txn"]["in"];
+  if (!stepsOf(calls.at(-1)).some(([kind]) => kind === "range")) return [];
   const change = "in which an unrelated key is changed just before the txn that reads the range";
   const means = {
-    passing: "the range goes wrong only about the newest change of the store",
+    passing: "the fault has to do with the last change before that txn",
     failing: "it does not matter which change is the newest",
   };
-  return [{ change, means, calls: calls.toSpliced(-1, 0, { f: "txn", value: [["append", "other/0", 0]] }) }];
+  const after = (key: Json) => calls.toSpliced(-1, 0, { f: "txn", value: [["append", key, 0]] });
+  const unrelated = { change, means, calls: after("other/0") };
+  const [, key] =
+    stepsOf(calls.at(-2)).find(
+      ([kind, key]) => kind === "append" && explanation.includes(`without ${key},`),
+    ) ?? [];
+  if (key === undefined) return [unrelated];
+  const again = {
+    change: `in which ${key} is appended to once more just before that txn`,
+    means: {
+      passing:
+        "the range is not just a revision behind: it shows what the last change altered, and misses what that created",
+      failing: "it goes wrong about a key that was there before, too",
+    },
+    calls: after(key),
+  };
+  return [unrelated, again];
 };
 
 /** What is allowed wrongly may be checked against the wrong right, or not at all. */
 export const rightsExperiments: Experimenter = (calls, { name }) => {
   const without = calls.filter(({ f }) => f !== "grant");
   const means = {
-    passing: "such a request is not always let through: here it took a grant, though that did not cover it",
+    passing:
+      "such a request is checked, but a right that had been granted was taken to allow it, which it did not",
     failing: "it does not matter what was granted",
   };
   return name === "forbidden act" && without.length < calls.length

@@ -97,7 +97,7 @@ describe("experiments tell apart", () => {
     expect(await allowed("nested-txn-unchecked")).toEqual([{ allowed: true }]);
   });
 
-  it("a range that misses the newest key from one that misses all", async () => {
+  it("a range that misses the newest key from one that misses all, or is a revision behind", async () => {
     const range = ["range", ["k0/", "k00"], null];
     const outcomes = await tried(
       "append",
@@ -105,6 +105,7 @@ describe("experiments tell apart", () => {
       ["txn", [["append", "k0/0", 1]]],
       ["txn", [range]],
     );
-    expect(outcomes?.map(({ found }) => found)).toEqual([undefined]);
+    expect(outcomes?.map(({ found }) => found)).toEqual([undefined, undefined]);
+    expect(JSON.stringify(outcomes?.[1]?.answer)).toContain('"k0/0",[1,0]');
   });
 });
