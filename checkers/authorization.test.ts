@@ -106,9 +106,11 @@ describe("authorization", () => {
           { allowed: true },
         )
         .verdict().anomalies[0]?.explanation;
-    const never = "enrolled without any, and given none";
+    const never = "it was never granted any";
     expect(told(enrolled())).toMatch(
-      new RegExp(`no right to read or write keys 0 to 2 at any time meanwhile: it was ${never}`),
+      new RegExp(
+        `no right to read or write keys 0 to 2 at any time meanwhile: a new user has none, and ${never}`,
+      ),
     );
     const revoked = enrolled()
       .does(0, "grant", grant(0, 3, "readwrite"))

@@ -118,7 +118,7 @@ function judge(history: History<RightsSignature>) {
         const open = cells(act.input).filter((cell) => !barred.includes(cell));
         // Whoever does not know the workload may think that an enrolment gives rights.
         const never = own.every(({ span }) => span === undefined)
-          ? ": it was enrolled without any, and given none"
+          ? ": a new user has none, and it was never granted any"
           : "";
         const lack = only
           ? `had no right to ${missing[0]} ${named(barred)} at any time meanwhile, only to ${other}${both}`

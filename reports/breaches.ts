@@ -124,8 +124,17 @@ export function breaches(
     }));
   // Only the latest messages are kept, and with other members a majority is another.
   const isCounted = ({ node, term }: Reign): boolean =>
-    ballots.some(({ from, what }) => from === node && what === `vote for me, term ${term}`);
+    ballots.some(({ from, what }) => from === node && what === `vote for me, term ${term}`) ||
+    // Its requests may never have arrived, and then there is no record of them.
+    trace.some(
+      (event) =>
+        event.kind === "become-candidate" &&
+        event.node === node &&
+        event.detail.term === term &&
+        event.time > keptSince,
+    );
   const ballots = messages.filter(({ what }) => what.startsWith("yes") || what.startsWith("vote for me"));
+  const keptSince = messages.find(({ arrived }) => arrived !== null)?.arrived ?? Infinity;
   const isFixed = !trace.some(({ kind }) => kind === "config-applied");
   for (const reign of isFixed ? reigns : []) {
     const { node, term, from } = reign;
@@ -269,6 +278,13 @@ export function confirmations(messages: FinishedRun["messages"]): Confirmation[]
   });
 }
 
+/** Messages whose first word does not say what they are. */
+const GLOSSES: { readonly [word: string]: string } = {
+  alive: "the answer to a heartbeat",
+  has: "the answer to an append",
+  yes: "a vote",
+};
+
 /**
  * The word of another node on which a node did something: what it does on a message, it does in the instant in which that
  * arrives. Undefined if there was none, or several at once.
@@ -298,7 +314,15 @@ export function arrival(messages: FinishedRun["messages"], node: NodeId, time: N
         other.sent > sent &&
         (other.arrived ?? time) < time,
     );
-  return `"${what}" arrived from ${from}${isCopy ? " for the second time" : isLate ? " (overtaken by a later append)" : ""}`;
+  const isResent =
+    /^append \d/.test(what) &&
+    messages.some((other) => other.to === node && other.what === what && (other.arrived ?? time) < time);
+  const gloss = isLate
+    ? "overtaken by a later append"
+    : isResent
+      ? "which had sent that before, too, as a leader may"
+      : GLOSSES[what.replace(/[ ,].*/, "")];
+  return `"${what}" arrived from ${from}${isCopy ? " for the second time" : gloss === undefined ? "" : ` (${gloss})`}`;
 }
 
 /** Why what a follower cut off cannot have been in conflict; `earlier` is when it had cut for the same leader before. */
@@ -366,7 +390,7 @@ function tellShortened(
       event.time > time &&
       event.time <= Number(word?.sent),
   );
-  return ` After that append its log ended at entry ${last}${word === undefined ? "" : `; yet the leader took it to have entry ${word.index}, by an acknowledgement that left ${node} at ${at(word.sent)}${word.sent > time && !mayBeBack ? ": that had been made before the cut, and had waited for an fsync" : ""}`}.`;
+  return ` With what that append brought, its log ended at entry ${last}${word === undefined ? "" : `; yet the leader was told of entry ${word.index}, by an acknowledgement that left ${node} at ${at(word.sent)}${word.sent > time && !mayBeBack ? ": that had been made before the cut, and had waited for an fsync" : ""}`}.`;
 }
 
 /** Whether an entry that a node cut off its log was written in the very term in which it did so. A restart may undo a write. */

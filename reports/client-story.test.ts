@@ -35,7 +35,7 @@ describe("a client that asks again for data that may be old", () => {
     const found = mistake(read, request("range", 1), request("give-up", 3), weaker);
     expect(found?.time).toBe(3e9);
     expect(found?.sentence).toBe(
-      "Process 0's read had got no answer from n1 by 3.000 s, 2.0 s after it was sent. Then its client sent n2 another request (serializable range), which may be answered with old data, and passed off the answer to that as the one to the first.",
+      "Process 0's read had got no answer from n1 by 3.000 s, 2.0 s after it was sent. Then its client sent n2 another request (serializable range), which unlike the first may be answered with old data, and passed off the answer to that as the one to the first.",
     );
     expect(mistake(read, request("range", 1), weaker)).toEqual(found);
   });

@@ -91,7 +91,7 @@ function repetition(
     return {
       what: "a client that got no answer asked again for data that may be old, and passed them off as the newest",
       time: again.sent,
-      sentence: `${unanswered}. Then its client sent ${again.to} another request (${SERIALIZABLE}), which may be answered with old data, and passed off the answer to that as the one to the first.`,
+      sentence: `${unanswered}. Then its client sent ${again.to} another request (${SERIALIZABLE}), which unlike the first may be answered with old data, and passed off the answer to that as the one to the first.`,
     };
   const outcome =
     type === "ok"

@@ -257,7 +257,8 @@ describe("a request that was taken before a node had come as far as an operation
     tellHaste(
       new Exchanges({ messages: [...messages, { ...answer, asked: answered * 1e9 }] }),
       new Journeys({ trace: [done(3, "n3", index), done(3.2, "n3", 7)] }),
-      [write, read],
+      read,
+      [write],
       (operation) => ({ entries: [operation === write ? 7 : 8], isRefused: false, node: "n3", reached: 8 }),
     );
 

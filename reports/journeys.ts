@@ -230,20 +230,21 @@ export function tellJourney(
 export function tellHaste(
   exchanges: Exchanges,
   journeys: Journeys,
-  witness: readonly Operation[],
+  operation: Operation,
+  others: readonly Operation[],
   placeOf: (operation: Operation) => Place | undefined,
 ): string[] {
-  return witness.flatMap((operation) => {
-    const { node = "" } = operation;
-    const answer = exchanges.lastAnswerTo(operation);
-    const taken = answer && exchanges.requestOf(answer)?.arrived;
-    const reached = typeof taken === "number" ? journeys.reached(node, taken) : undefined;
-    if (reached === undefined || placeOf(operation)?.entries.length === 0) return [];
-    const missing = missed(operation, reached, witness, placeOf);
-    return missing === undefined
-      ? []
-      : `${node} had taken ${whose(operation)} at ${at(Number(taken))}, when it had carried out the log up to entry ${reached} only, and not yet ${whose(missing.operation)}, entry ${missing.entry}. In the log it came after that, as entry ${placeOf(operation)?.entries.at(-1)}, and there it had to be refused: its answer fits the rights that ${node} knew when it arrived, not those at its place in the log.`;
-  });
+  const { node = "" } = operation;
+  const answer = exchanges.lastAnswerTo(operation);
+  const taken = answer && exchanges.requestOf(answer)?.arrived;
+  const reached = typeof taken === "number" ? journeys.reached(node, taken) : undefined;
+  if (reached === undefined || placeOf(operation)?.entries.length === 0) return [];
+  const missing = missed(operation, reached, others, placeOf);
+  return missing === undefined
+    ? []
+    : [
+        `${node} had taken ${whose(operation)} at ${at(Number(taken))}, when it had carried out the log up to entry ${reached} only, and not yet ${whose(missing.operation)}, entry ${missing.entry}. In the log it came after that, as entry ${placeOf(operation)?.entries.at(-1)}, and there it had to be refused: its answer fits the rights that ${node} knew when it arrived, not those at its place in the log.`,
+      ];
 }
 
 /** What nodes did at one place of the log, if not all did the same. */

@@ -155,11 +155,17 @@ function shortened(
 ): string[] {
   const { node, from, expiry } = reign;
   const given = expiry - from;
-  const rule = `A new leader has to give a lease its full time again, unless the log says how little was left (a checkpoint, made since its last renewal); ${node} ended it ${lasting(given)} after taking office.`;
-  const last = run.trace.findLast(
-    ({ kind, time, detail }) =>
-      kind === "carried-out" && time <= from && String(lease) in fields(detail.remaining ?? null),
-  );
+  const rule = `A new leader has to give a lease its full time again, unless the log says how little was left (a checkpoint); ${node} ended it ${lasting(given)} after taking office.`;
+  // A leader begins to count when it has carried out all of earlier terms, which may be after it took office.
+  const last = run.trace
+    .filter(
+      ({ kind, time, detail }) =>
+        kind === "carried-out" &&
+        (time <= from || (time <= expiry && Number(detail.term) < reign.term)) &&
+        String(lease) in fields(detail.remaining ?? null),
+    )
+    .sort((a, b) => Number(a.detail.index) - Number(b.detail.index))
+    .at(-1);
   const made = run.trace.find(
     ({ kind, detail }) => kind === "carried-out" && detail.index === last?.detail.index,
   )?.time;
@@ -176,7 +182,7 @@ function shortened(
     Math.abs(given - left - electionTicks * tickMs * 1e6) < NEAR
   )
     return [
-      `${rule} On taking office it went by what was then the last checkpoint, entry ${String(last.detail.index)}, of ${at(made)}, which said that ${lasting(left)} were left (and added an election timeout). But that does not count the renewal of ${at(renewal.time)}${made < renewal.time ? "" : ", at which the checkpoint was already on its way through the log"}: whoever renews a lease has to take back what a checkpoint says of it, and no committed entry had.`,
+      `${rule} On taking office it went by what was then the last checkpoint, entry ${String(last.detail.index)}, of ${at(made)}, which said that ${lasting(left)} were left (and added an election timeout). But that does not count the renewal of ${at(renewal.time)}${made < renewal.time ? "" : ", at which the checkpoint was already on its way through the log"}: whoever renews a lease has to take back what a checkpoint says of it, by another entry, and no committed entry had. ${node === renewal.by ? "" : `Renewals are not in the log, so ${node} could not know better.`}`.trimEnd(),
     ];
   const earlier = reigns.filter((each) => each.node === node && each.from < from);
   const known = renewals.findLast((each) =>

@@ -4,6 +4,8 @@ import { isFor, type LogEntry, logEntries } from "./logs.ts";
 import { real } from "./testdata/stories.ts";
 import { event } from "./testdata/trace.ts";
 
+const EARLIER = "fsync of the copy from before the cut";
+
 describe("the copies of entries 2 and 3 of term 2, and of another entry 2 of term 3", () => {
   const made = [
     [2, 2],
@@ -19,16 +21,18 @@ describe("the copies of entries 2 and 3 of term 2, and of another entry 2 of ter
 
   it("are cut off from where another is appended, whatever becomes durable after that", () => {
     expect(steps(did(2, "appended", [2]), did(3, "synced", [0, 1]))).toEqual([
-      "appended, cut off",
-      "appended, cut off",
+      `appended, cut off, ${EARLIER}`,
+      `appended, cut off, ${EARLIER}`,
       "appended",
     ]);
   });
 
   it("are not durable by the fsync of an earlier copy", () => {
     const again = [did(2, "appended", [1]), did(3, "synced", [0, 1])];
-    expect(steps(...again)[1]).toBe("appended, cut off, appended");
-    expect(steps(...again, did(4, "synced", [1]))[1]).toBe("appended, cut off, appended, durable");
+    expect(steps(...again)[1]).toBe(`appended, cut off, appended, ${EARLIER}`);
+    expect(steps(...again, did(4, "synced", [1]))[1]).toBe(
+      `appended, cut off, appended, ${EARLIER}, durable`,
+    );
   });
 
   it("are after a restart what was read from the disk", () => {

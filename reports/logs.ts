@@ -13,6 +13,7 @@ export interface Step {
   readonly did:
     | "appended"
     | "durable"
+    | "fsync of the copy from before the cut"
     | "carried out"
     | "carried out again"
     | "refused"
@@ -153,6 +154,8 @@ class NodeLog {
       const left = (this.#unsynced.get(entry) ?? 1) - 1;
       this.#unsynced.set(entry, left);
       if (left === 0 && this.#held[entry.index] === entry) this.#note(entry, { time, did: "durable" });
+      else if (stepOf(entry, this.#node, "cut off") !== undefined)
+        this.#note(entry, { time, did: "fsync of the copy from before the cut" });
     }
   }
 
@@ -173,7 +176,10 @@ class NodeLog {
       const before = this.#held[entry.index];
       if (before !== entry)
         this.#note(before, entry.made === time ? { time, did: "read back as something else" } : gone);
-      if (before !== entry || entry.copies.get(this.#node)?.at(-1)?.did === "appended")
+      const last = entry.copies
+        .get(this.#node)
+        ?.findLast(({ did }) => did !== "fsync of the copy from before the cut");
+      if (before !== entry || last?.did === "appended")
         this.#note(entry, { time, did: "found after a restart" });
       this.#hold(entry);
     }

@@ -6,7 +6,7 @@ import { tellDrift, tellOrphans } from "./aftermath.ts";
 import { mayBeOld, mistakeOf, tellAssurance, tellMixup, tellPages } from "./client-story.ts";
 import { copyOf } from "./disk-story.ts";
 import { tellSeniority } from "./election-story.ts";
-import { type Entry, tellHaste, tellJourney, tellLag, tellPreparation, tellReplay } from "./journeys.ts";
+import { type Entry, tellJourney, tellLag, tellPreparation, tellReplay } from "./journeys.ts";
 import { tellWhyBehind } from "./lag-story.ts";
 import { LEASED, renewedBy } from "./lease-story.ts";
 import { tellReplication } from "./replication-story.ts";
@@ -50,9 +50,6 @@ export function tellOperations(told: Told, concerned: readonly Operation[]): Dee
     ...tellStaleRead(told),
     ...(last === undefined ? [] : of(last, tellRenewal(told, last))),
     ...(anomaly.guarantee.startsWith("authorization") ? tellRights(told) : []),
-    ...(anomaly.name === "forbidden act" && last !== undefined
-      ? of(last, tellHaste(exchanges, journeys, witness, placeOf))
-      : []),
     ...tellShown(told),
     ...(anomaly.name === "past leader" ? tellSeniority(told) : []),
     ...(anomaly.guarantee.startsWith("watch") ? tellCatchUp(run, anomaly, witness) : []),
@@ -180,16 +177,19 @@ export function tellKnown({ run, anomaly, journeys, exchanges, witness, placeOf 
       : `${whose(operation)} of ${at(operation.invokeTime)} (entry ${entry})`;
   });
   if (known.length === 0 || known.length < witness.length - 1) return [];
-  const [, key] = /read a range without ([^\s,]+)/.exec(anomaly.explanation) ?? [];
   const writes = run.history.client.filter((op) => op !== last && journeys.entriesOf(op).length > 0);
-  const creator = writes.find(({ input }) => JSON.stringify(input).includes(`"${key}"`));
-  const isNewest =
-    key !== undefined &&
-    creator !== undefined &&
-    placeOf(creator)?.entries.at(-1) === (own === undefined ? reached : own - 1);
-  const phantom = isNewest
-    ? ` The key that the range left out, ${key}, had just been created, by the newest change that the store had then.`
-    : "";
+  // In a cycle, the earlier transaction has read a range without a key of the later one, too, and rightly.
+  const [, key] =
+    [...anomaly.explanation.matchAll(/read a range without ([^\s,]+)/g)].find(([, missing]) => {
+      const creator = writes.find(({ input }) => JSON.stringify(input).includes(`"${missing}"`));
+      return (
+        creator !== undefined && placeOf(creator)?.entries.at(-1) === (own === undefined ? reached : own - 1)
+      );
+    }) ?? [];
+  const phantom =
+    key !== undefined
+      ? ` The key that its range wrongly left out, ${key}, had just been created, by the newest change that the store had then.`
+      : "";
   const began = `${whose(last)} of ${at(last.invokeTime)}`;
   const knew = isBefore
     ? `When ${node} answered ${own === undefined ? "" : "the first request of "}${began}, it had carried out ${listed(known)}`

@@ -374,7 +374,7 @@ describe("the reasons for a broken rule that is not the headline", () => {
         "a stale read",
       );
     expect(reasons([message("n1", "n2", "alive, term 2", 4, 5)])).toEqual([
-      'That was when "alive, term 2" arrived from n1.',
+      'That was when "alive, term 2" arrived from n1 (the answer to a heartbeat).',
     ]);
     expect(reasons([])).toEqual([]);
   });

@@ -21,7 +21,15 @@ import {
   twoAuthors,
 } from "./raft/entries.ts";
 import { type Moment, momentOf, type Seen, STEPS, type Stage, type Watched } from "./raft/moment.ts";
-import { askedAgain, beforeOwnCommit, byLease, confirmedByFew, harmless, unasked } from "./raft/reads.ts";
+import {
+  askedAgain,
+  beforeOwnCommit,
+  byLease,
+  confirmedByFew,
+  harmless,
+  unasked,
+  whichRead,
+} from "./raft/reads.ts";
 import { droppedVote, elected, falseClaim, newerLeader, tellLoss, voters } from "./raft/votes.ts";
 import { tellTwins, tellUsurper } from "./replication-story.ts";
 import { tellState } from "./state-story.ts";
@@ -128,6 +136,7 @@ function reasons(
     ...(STATES.has(name) ? tellState(run, moment, about) : []),
     ...(name === "read-linearizable"
       ? [
+          ...(about === "" ? whichRead(run, moment) : []),
           ...unasked(run, moment),
           ...confirmedByFew(run, scene, moment),
           ...beforeOwnCommit(run, scene, moment),

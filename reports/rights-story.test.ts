@@ -86,7 +86,7 @@ describe("an act that was allowed without a right", () => {
 describe("an act that was refused in spite of a right", () => {
   const refused = { access: "write", allowed: false } as const;
   const fits = "its refusal fits the rights that u had before that.";
-  const lookedUp = "they had been looked up before";
+  const lookedUp = "had been looked up before the grant";
 
   it("was so by a node that had carried out the grant, and may go by what it had looked up", () => {
     const found = told(changes, refused, 3);

@@ -1,11 +1,12 @@
 /** Why a node took the rights of a user for others than they were. */
 import { fields } from "../src/history/fault-spans.ts";
 import type { Operation } from "../src/history/history.ts";
+import { tellHaste } from "./journeys.ts";
 import type { Deed, Told } from "./scene.ts";
 import { at, listed, whose } from "./wording.ts";
 
 export function tellRights(told: Told): Deed[] {
-  const { run, witness, anomaly, answeredAt } = told;
+  const { run, witness, anomaly, answeredAt, exchanges, journeys, placeOf } = told;
   const act = witness.findLast(({ f }) => f === "act");
   const setup = run.history.client.find(({ f, type }) => f === "setup" && type === "ok");
   if (act === undefined) return [];
@@ -18,8 +19,12 @@ export function tellRights(told: Told): Deed[] {
             sentence: `By ${at(setup.completeTime)} ${whose(setup)} had switched authentication on, by an entry of the log.`,
           },
         ];
-  const refusal = anomaly.name === "refused right" ? tellRefusal(told, act) : tellConsent(told, act, setup);
-  return [...since, ...refusal.map((sentence) => ({ time: answeredAt(act), sentence }))];
+  const before = setup === undefined ? witness : [setup, ...witness];
+  const reasons =
+    anomaly.name === "refused right"
+      ? tellRefusal(told, act)
+      : [...tellConsent(told, act, setup), ...tellHaste(exchanges, journeys, act, before, placeOf)];
+  return [...since, ...reasons.map((sentence) => ({ time: answeredAt(act), sentence }))];
 }
 
 /** That the node knew all that speaks against what it allowed. */
@@ -74,7 +79,7 @@ function tellRefusal({ run, witness, placeOf, exchanges }: Told, act: Operation)
   const before =
     earlier.length === 0
       ? ""
-      : ` As with a cache that is not cleared: they had been looked up before, for ${listed(earlier.slice(-2).map((op) => `${whose(op)} of ${at(op.invokeTime)}`))}${earlier.some((op) => op.node !== node) ? " (for a write, every node does so when it carries it out)" : ""}.`;
+      : ` That fits a cache that is not cleared: the user's rights had been looked up before the grant, for ${listed(earlier.slice(-2).map((op) => `${whose(op)} of ${at(op.invokeTime)}`))}${earlier.some((op) => op.node !== node) ? " (for a write, every node does so when it carries it out)" : ""}.`;
   return [
     `When ${node} refused it, it had carried out ${whose(grant)}, entry ${entry}, already, so it was not behind; yet its refusal fits the rights that ${String(fields(act.input).user)} had before that.${before}`,
   ];

@@ -6,6 +6,7 @@ import {
   type WatchOperation,
 } from "../checkers/watch-signature.ts";
 import type { Anomaly } from "../src/checker.ts";
+import type { ClusterEvent } from "../src/cluster.ts";
 import { fields } from "../src/history/fault-spans.ts";
 import type { History, Operation } from "../src/history/history.ts";
 import type { Nanos } from "../src/history/op.ts";
@@ -117,26 +118,29 @@ export function snapshotBefore(
   const [stream] = streamsOf(history, anomaly, watch);
   const now = stream?.around.at(-1);
   const before = isAgain ? firstTold(stream?.heard ?? [], now) : stream?.around.at(-2);
-  const snapshot = trace.findLast(
-    ({ kind, node, time }) =>
-      kind === "snapshot-restored" &&
-      node === watch.node &&
-      before !== undefined &&
-      now !== undefined &&
-      time > before.time &&
-      time <= now.time,
-  );
+  // To install one takes time, in which the watch may be told more, and the next may come.
+  const next = (step: string, { time, node, detail }: ClusterEvent) =>
+    trace.find(
+      (event) =>
+        event.kind === step &&
+        event.node === node &&
+        event.time >= time &&
+        event.detail.index === detail.index,
+    );
+  const snapshot = trace.findLast((event) => {
+    if (event.kind !== "snapshot-restored" || event.node !== watch.node) return false;
+    const { time } = next("restored", event) ?? event;
+    return time > Number(before?.time) && time <= Number(now?.time);
+  });
   if (snapshot === undefined) return [];
   const opened = stream?.heard.find(({ response }) => response.kind === "created")?.time;
   const since = `The watch had been open since ${at(opened ?? watch.invokeTime)}. Since it had last been told anything, `;
-  const state = trace.find(
-    ({ kind, node, time }) => kind === "installed" && node === watch.node && time >= snapshot.time,
-  );
+  const state = next("installed", snapshot);
   const brought =
     state === undefined ? "" : `, which brought it to revision ${String(state.detail.revision)}`;
   if (isAgain)
     return [
-      `It had been told so at ${at(before?.time ?? 0)} already. In between, at ${at(snapshot.time)}, ${snapshot.node} had installed a snapshot: after that, a watch catches up from the store's history. ${REPLAYED}.`,
+      `It had been told so at ${at(before?.time ?? 0)} already. In between, at ${at((next("restored", snapshot) ?? snapshot).time)}, ${snapshot.node} had installed a snapshot: after that, a watch catches up from the store's history. ${REPLAYED}.`,
     ];
   return [
     `${since}${snapshot.node} had installed a snapshot, received at ${at(snapshot.time)}${brought}: changes that reach a node inside a snapshot are not carried out one by one there, so its watches have to catch up with them from the store's history. This one went on without doing so.`,

@@ -213,7 +213,7 @@ export class MemberShadow {
     this.fail(
       "acknowledge-durable",
       index,
-      `${to === this.id ? `leads term ${term} and counts itself as having` : `has acknowledged in term ${term}`} everything up to index ${index}, but its disk ends at index ${this.disk.last.index}`,
+      `${to === this.id ? `leads term ${term} and counts itself as having` : `has acknowledged in term ${term}`} everything up to index ${index}, but its log is durable only up to index ${this.disk.last.index}`,
     );
   }
 

@@ -5,6 +5,37 @@ import { tellWhyUnaware } from "../lag-story.ts";
 import { at, lasting, listed } from "../wording.ts";
 import type { Moment, Seen, Stage, Watched } from "./moment.ts";
 
+const READS_TOLD = 2;
+
+/** Raft knows no clients: the read is among those that had reached the node since its start, and had no answer yet. */
+export function whichRead({ trace, messages }: Seen, { node, time }: Moment): string[] {
+  const start = trace.findLast(
+    (event) => event.kind === "process-started" && event.node === node && event.time <= time,
+  );
+  const before = messages.filter(({ sent }) => sent < time);
+  const done = new Set(
+    before.flatMap(({ from, to, asked }) => (from === node && to === "clients" ? [asked] : [])),
+  );
+  const waiting = before.filter(
+    ({ to, what, sent, arrived, process }) =>
+      to === node &&
+      what === "range" &&
+      process !== undefined &&
+      !done.has(sent) &&
+      arrived !== null &&
+      arrived > (start?.time ?? 0) &&
+      arrived <= time,
+  );
+  return waiting.slice(-READS_TOLD).map(({ process, sent, arrived }) => {
+    const end = before.find(({ to, what, asked }) => to === node && what === "give-up" && asked === sent);
+    const fate =
+      end === undefined
+        ? ""
+        : ` Its client had given up at ${at(end.sent)}, and so saw no answer; that does not end a round of confirmation (ReadIndex) which a node has asked for.`;
+    return `${waiting.length === 1 ? "The" : "One"} read that ${node} had yet to answer was process ${process}'s of ${at(sent)}, which had reached it at ${at(Number(arrived))}.${fate}`;
+  });
+}
+
 /** That a leader took a read for confirmed when too few had answered it since that had come. */
 export function confirmedByFew(
   { messages, plan }: Watched,

@@ -65,7 +65,11 @@ export function newerLeader({ messages }: Seen, { reigns }: Stage, { time, node,
 }
 
 /** What came of a vote. */
-export function elected({ trace }: Seen, { nodes, reigns }: Stage, { node, term, index }: Moment): string[] {
+export function elected(
+  { trace }: Seen,
+  { nodes, reigns }: Stage,
+  { node, term, index, time }: Moment,
+): string[] {
   const reign = reigns.find((each) => each.term === term);
   const vote = trace.find(
     (event) =>
@@ -75,17 +79,26 @@ export function elected({ trace }: Seen, { nodes, reigns }: Stage, { node, term,
       event.detail.pre !== true,
   );
   if (vote === undefined) return [];
-  const granted = `${node} had granted that vote at ${at(vote.time)}, where it had to compare the two logs (by the term of the last entry, then by length) and refuse.`;
-  const commit = logEntries({ trace }, vote.time).findLast(
-    (entry) => entry.index === index && entry.copies.has(node),
-  )?.commit;
+  const granted = `${node} had granted that vote at ${at(vote.time)}${at(vote.time) === at(time) ? "" : " (it is checked when it is sent, after an fsync)"}, where it had to compare the two logs (by the term of the last entry, then by length) and refuse.`;
+  if (reign === undefined || nodes[Number(vote.detail.to) - 1] !== reign.node) return [granted];
+  const entry = logEntries({ trace }, vote.time).findLast(
+    (each) => each.index === index && each.copies.has(node),
+  );
+  const commit = entry?.commit;
   const fate = commit === undefined ? "" : `, which ${commit.leader} had committed at ${at(commit.time)}`;
-  return reign === undefined || nodes[Number(vote.detail.to) - 1] !== reign.node
-    ? [granted]
-    : [
-        granted,
-        `${reign.node} became leader of term ${term} at ${at(reign.from)}, without entry ${index} of the voter's log${fate}.`,
-      ];
+  if (reign.from > time)
+    return [
+      granted,
+      `${reign.node} became leader of term ${term} at ${at(reign.from)}, without entry ${index} of the voter's log${fate}.`,
+    ];
+  const late =
+    entry === undefined || entry.made < reign.from
+      ? ""
+      : ` ${entry.author} had not heard of that when it made entry ${index}, at ${at(entry.made)}, as the leader of term ${entry.term}; the request for the vote reached ${node} only after that.`;
+  return [
+    granted,
+    `This vote decided nothing: ${reign.node} had won term ${term} without it, at ${at(reign.from)}.${late}`,
+  ];
 }
 
 /** Who had elected each of the leaders of one term. */

@@ -1,0 +1,19 @@
+/** Runs whose stories once had a false sentence or lacked a link. Each plan is as `faultline hunt` had shrunk it. */
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { real, story } from "./testdata/stories.ts";
+
+it.each([
+  ["two-snapshots-under-way", /received at 2\.495 s, which brought it to revision 2/],
+  ["read-given-up", /process 1's of 2\.831 s, .* had given up at 3\.831 s/],
+  ["vote-requests-never-arrive", /"yes, term 6" from n2 .* a vote for an earlier term/],
+  ["vote-after-the-election", /decided nothing: n3 had won term 3 without it/],
+  ["checkpoint-applied-in-office", /last checkpoint, entry 21, .* does not count the renewal/],
+  ["act-overtakes-setup", /up to entry 11 only, and not yet process 4's setup, entry 12/],
+  ["append-sent-again", /"append 5, term 2" arrived from n2 \(which had sent that before/],
+  ["two-ranges-in-a-cycle", /wrongly left out, k0\/2, had just been created/],
+])("%s is told with %s", async (name, fact) => {
+  const plan = readFileSync(new URL(`testdata/plans/${name}.json`, import.meta.url), "utf8");
+  const chapters = story(await real(JSON.parse(plan)))?.chapters ?? [];
+  expect(chapters.flatMap(({ sentences }) => sentences).join(" ")).toMatch(fact);
+});
