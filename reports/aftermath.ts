@@ -1,7 +1,7 @@
 /** How what had gone wrong in the logs reached clients: the links from a broken rule to the answers that prove it. */
 import type { Operation } from "../src/history/history.ts";
 import type { Nanos, NodeId } from "../src/history/op.ts";
-import { confirmations } from "./breaches.ts";
+import { confirmations, answered as whoAnswered } from "./breaches.ts";
 import { isFor, type LogEntry, type Step, stepOf } from "./logs.ts";
 import { tellMiscount } from "./replication-story.ts";
 import type { Deed, Told } from "./scene.ts";
@@ -23,17 +23,26 @@ export function tellOrphans({
   return answered.flatMap((write) => {
     const { node = "" } = write;
     const entry = log.find((each) => isFor(each, write) && stepOf(each, node, "carried out"));
-    const rival = log.find(
-      (each) => each !== entry && each.index === entry?.index && each.commit !== undefined,
-    );
-    if (entry === undefined || rival === undefined) return [];
+    if (entry === undefined) return [];
     const { index, term } = entry;
+    const committed = log.filter((each) => each !== entry && each.commit !== undefined);
+    // The log of a later leader need not have grown so far again.
+    const rival =
+      committed.find((each) => each.index === index) ??
+      committed.findLast((each) => each.index < index && each.term > term);
+    if (rival === undefined) return [];
+    const place =
+      rival.index === index ? "in that place" : `before that place: nothing of term ${term} can follow it`;
     const deeds = [entry, rival].flatMap((each) =>
       tellMiscount(log, confirmations(run.messages), each).map(
         (sentence): Deed => ({ time: each.commit?.time ?? 0, sentence }),
       ),
     );
-    if (entry.commit === undefined && Number(rival.commit?.time) <= answeredAt(write))
+    if (
+      entry.commit === undefined &&
+      rival.index === index &&
+      Number(rival.commit?.time) <= answeredAt(write)
+    )
       deeds.push({
         time: answeredAt(write),
         sentence: `No leader had committed ${dated(write)}, entry ${index} of term ${term}. But appends and heartbeats tell how far the log is committed by index alone: ${node} took the word about entry ${index} of term ${rival.term} for one about its own, carried that out at ${at(answeredAt(write))}, and confirmed it.`,
@@ -41,7 +50,7 @@ export function tellOrphans({
     if (rival.term > term && Number(entry.commit?.time) < rival.made && !entry.copies.has(rival.author))
       deeds.push({
         time: rival.made,
-        sentence: `${rival.author}, which had never got ${dated(write)}, led term ${rival.term}, and at ${at(rival.made)} put an entry ${index} of its own in that place.`,
+        sentence: `${rival.author}, which had never got ${dated(write)}, led term ${rival.term}, and at ${at(rival.made)} put an entry ${rival.index} of its own ${place}.${wrongVotes(run, log, entry, rival)}`,
       });
     const loss = lossOf(entry, node);
     if (loss?.did === "replaced by a snapshot")
@@ -49,16 +58,47 @@ export function tellOrphans({
         time: loss.time + 1,
         sentence: `The snapshot of ${at(loss.time)} replaced the store of ${node}: that undid ${dated(write)} there, and the revision that it had made.`,
       });
+    // Only a node that builds its store anew comes to an index a second time.
+    const anew = loss === undefined ? stepOf(rival, node, "carried out") : undefined;
+    if (anew !== undefined && anew.time > answeredAt(write))
+      deeds.push({
+        time: anew.time,
+        sentence: `Since its restart, ${node} no longer knew entry ${index} to be committed, as it need not, and let it be replaced. It built its store anew from the log, and at ${at(anew.time)} carried out the other entry ${rival.index}: so ${dated(write)} was gone there, too.`,
+      });
     for (const later of answered) {
       const [by, time] = [placeOf(later)?.node ?? "", answeredAt(later)];
-      if (time <= answeredAt(write) || hasEffect(entry, by, time) || !hasEffect(rival, by, time)) continue;
+      const isUndone = by === node && Number(anew?.time) > answeredAt(write);
+      if (time <= answeredAt(write) || !hasEffect(rival, by, time)) continue;
+      if (hasEffect(entry, by, time) && !isUndone) continue;
       deeds.push({
         time,
-        sentence: `So ${by} answered ${dated(later)} from a store without ${dated(write)}: its entry ${index} was "${rival.what}", of term ${rival.term}.`,
+        sentence: `So ${by} answered ${dated(later)} from a store without ${dated(write)}: its entry ${rival.index} was "${rival.what}", of term ${rival.term}.`,
       });
     }
     return deeds;
   });
+}
+
+/** Who elected the author of `rival`, though `entry` made their logs more complete than its own. */
+function wrongVotes(
+  { messages }: Pick<Told["run"], "messages">,
+  log: Known["log"],
+  entry: LogEntry,
+  { author, term, made }: LogEntry,
+): string {
+  const isBehind = log.every(
+    (each) =>
+      each.term >= term ||
+      !each.copies.has(author) ||
+      (each.term - entry.term || each.index - entry.index) < 0,
+  );
+  const voters = whoAnswered(messages, { node: author, term }, "yes", made).filter((voter) => {
+    const last = entry.copies.get(voter)?.findLast(({ time }) => time <= made);
+    return last?.did === "durable" || last?.did.startsWith("carried out");
+  });
+  return isBehind && voters.length > 0
+    ? ` It had been elected by ${listed(voters)}, who had that write, and so the more complete log, and should have refused.`
+    : "";
 }
 
 /** Of operations of the proof: that nodes were at different revisions after the very same entry. */

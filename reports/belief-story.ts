@@ -84,7 +84,7 @@ export function tellBeliefs(told: Told, rivals: Rivals | undefined): string[] {
   if (rivals !== undefined) {
     const { older, newer, olderSide, newerSide } = rivals;
     sentences.push(
-      `Two nodes took themselves for the leader at the same time, for ${lasting(rivals.until - rivals.from)}: ${reignWords(older)}; ${reignWords(newer)}.`,
+      `${older.node} and ${newer.node} took themselves for the leader at the same time, for ${lasting(rivals.until - rivals.from)}: ${reignWords(older)}; ${reignWords(newer)}.`,
     );
     if (older.term !== newer.term)
       sentences.push(`Meanwhile ${sideWords(older, olderSide)}, and ${sideWords(newer, newerSide)}.`);

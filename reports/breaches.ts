@@ -114,14 +114,18 @@ export function breaches(
           .replace("it had", "they had")
       : one + other;
   };
-  const found: Breach[] = doubleReigns(reigns)
-    .filter(({ older, newer }) => older.term === newer.term)
-    .map(({ older, newer, from }) => ({
-      time: from,
-      node: newer.node,
-      sentence: `From ${at(from)} on, ${older.node} and ${newer.node} both led term ${older.term}; a term has one leader at most.${votes(older, newer)}${both(older, newer)}`,
-      rules: ["election-safety"],
-    }));
+  const pairs = doubleReigns(reigns).filter(({ older, newer }) => older.term === newer.term);
+  const named = new Set<Reign>();
+  const found = pairs.flatMap<Breach>(({ older, newer, from }) => {
+    const [one, other] = [older, newer].filter((reign) => !named.has(reign));
+    named.add(older).add(newer);
+    if (one === undefined) return [];
+    const sentence =
+      other === undefined
+        ? `From ${at(from)} on, ${one.node} led term ${one.term} as well.${causeOf(one)}`
+        : `From ${at(from)} on, ${older.node} and ${newer.node} both led term ${older.term}; a term has one leader at most.${votes(older, newer)}${both(older, newer)}`;
+    return { time: from, node: (other ?? one).node, sentence, rules: ["election-safety"] };
+  });
   // Only the latest messages are kept, and with other members a majority is another.
   const isCounted = ({ node, term }: Reign): boolean =>
     ballots.some(({ from, what }) => from === node && what === `vote for me, term ${term}`) ||
@@ -139,7 +143,7 @@ export function breaches(
   for (const reign of isFixed ? reigns : []) {
     const { node, term, from } = reign;
     const voters = answered(ballots, reign, "yes", from);
-    if (voters.length + 1 >= needed || winners(term).length > 1 || !isCounted(reign)) continue;
+    if (voters.length + 1 >= needed || named.has(reign) || !isCounted(reign)) continue;
     found.push({
       time: from,
       node,
@@ -390,7 +394,7 @@ function tellShortened(
       event.time > time &&
       event.time <= Number(word?.sent),
   );
-  return ` With what that append brought, its log ended at entry ${last}${word === undefined ? "" : `; yet the leader was told of entry ${word.index}, by an acknowledgement that left ${node} at ${at(word.sent)}${word.sent > time && !mayBeBack ? ": that had been made before the cut, and had waited for an fsync" : ""}`}.`;
+  return ` With what that append brought, its log ended at entry ${last}${word === undefined ? "" : `; yet the leader ${word.sent > time ? "was" : "had been"} told of entry ${word.index}, by an acknowledgement that left ${node} at ${at(word.sent)}${word.sent > time && !mayBeBack ? ": that had been made before the cut, and had waited for an fsync" : ""}`}.`;
 }
 
 /** Whether an entry that a node cut off its log was written in the very term in which it did so. A restart may undo a write. */

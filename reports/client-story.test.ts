@@ -225,7 +225,7 @@ describe("how a node knew that its answer was up to date", () => {
 
   it("not at all, if it answered at once; unless old data had been asked for", () => {
     expect(told(2, { led: 2 })).toEqual([
-      "n1 answered process 0's read in the moment it was asked, without a word from another node: a leader has to hear from a majority first, and a follower from the leader, or it may not know the newest state.",
+      "n1 answered process 0's read as soon as the request arrived, without a word from another node: a leader has to hear from a majority first, and a follower from the leader, or it may not know the newest state.",
     ]);
     expect(told(2.5, { led: 2 })).toEqual([]);
     expect(told(2, { led: 2, what: "serializable range" })).toEqual([]);
@@ -300,7 +300,7 @@ describe("how a node knew that its answer was up to date", () => {
 
     it("of which nothing more is known without heartbeats of its term, and which only a leader has", () => {
       const byLease =
-        "n1 answered process 0's read in the moment it was asked, by the lease that a leader has from a majority of the nodes.";
+        "n1 answered process 0's read as soon as the request arrived, by the lease that a leader has from a majority of the nodes.";
       expect(told(2, leased)).toEqual([byLease]);
       expect(told(2, { ...leased, led: 3 }, ...words)).toEqual([byLease]);
       expect(told(2, { readMode: "lease" }, ...words)[0]).toContain("without a word");

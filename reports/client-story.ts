@@ -185,7 +185,7 @@ export function tellAssurance(run: Seen, operation: Operation, known: Known): st
   }
   if (answered.sent !== asked.arrived)
     return assured(run.messages, journeys, operation, { request: asked, answer: answered });
-  const hasty = `${node}${led === undefined ? ", which did not lead," : ""} answered ${whose(operation)} in the moment it was asked`;
+  const hasty = `${node}${led === undefined ? ", which did not lead," : ""} answered ${whose(operation)} as soon as the request arrived`;
   if (led === undefined || run.plan.raftkv.readMode !== "lease")
     return [`${hasty}, without a word from another node${RULE}.`];
   return [

@@ -63,7 +63,7 @@ export function tellFaults(found: Told): string[] {
         !isByItself(run, node, time),
     );
     return (
-      own.length > 0 &&
+      ends.length > 0 &&
       own.every(({ time, node }) => ends.some((end) => end.time === time && end.node === node))
     );
   };

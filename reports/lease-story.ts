@@ -185,8 +185,10 @@ function shortened(
       `${rule} On taking office it went by what was then the last checkpoint, entry ${String(last.detail.index)}, of ${at(made)}, which said that ${lasting(left)} were left (and added an election timeout). But that does not count the renewal of ${at(renewal.time)}${made < renewal.time ? "" : ", at which the checkpoint was already on its way through the log"}: whoever renews a lease has to take back what a checkpoint says of it, by another entry, and no committed entry had. ${node === renewal.by ? "" : `Renewals are not in the log, so ${node} could not know better.`}`.trimEnd(),
     ];
   const earlier = reigns.filter((each) => each.node === node && each.from < from);
-  const known = renewals.findLast((each) =>
-    earlier.some((each2) => each.time >= each2.from && each.time <= each2.until),
+  const known = renewals.findLast(
+    (each) =>
+      (each.did === "granted" || each.by === node) &&
+      earlier.some((own) => each.time >= own.from && each.time <= own.until),
   );
   const before = earlier.findLast((each) => known !== undefined && each.from <= known.time);
   const due = known === undefined ? 0 : Math.max(known.time + known.ttl, from);

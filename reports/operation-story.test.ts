@@ -147,7 +147,7 @@ describe("a lease that was renewed", () => {
 
   it("must not be so in the moment in which the leader is asked", () => {
     const hasty = (node: string, time: string): string =>
-      `${node}, acting as the leader, answered for the lease in the moment it was asked, at ${time}: it should have heard from a majority first that it still leads, and carried out all that had been committed when it was asked.`;
+      `${node}, acting as the leader, answered for the lease as soon as the request arrived, at ${time}: it should have heard from a majority first that it still leads, and carried out all that had been committed when it was asked.`;
     expect(tell(3.1)).toEqual([hasty("n1", "3.100 s")]);
     expect(tell(3.3)).toEqual([]);
     const leader = (answered: number): MessageRecord[] => [

@@ -284,6 +284,6 @@ function tellRenewal({ run, exchanges, witness, placeOf }: Told, operation: Oper
       : [renewal.node, renewal.asked, renewal.time];
   if (answered === undefined || asked !== answered) return [];
   return [
-    `${node}, acting as the leader, answered for the lease in the moment it was asked, at ${at(answered)}: it should have heard from a majority first that it still leads, and carried out all that had been committed when it was asked.`,
+    `${node}, acting as the leader, answered for the lease as soon as the request arrived, at ${at(answered)}: it should have heard from a majority first that it still leads, and carried out all that had been committed when it was asked.`,
   ];
 }

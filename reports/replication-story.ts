@@ -144,18 +144,19 @@ export function tellMiscount(
   const heard = words.filter(
     (word) => word.to === leader && word.term === commit.term && word.index >= index && word.sent <= time,
   );
-  const silent = lacking.filter((holder) => !heard.some(({ from }) => from === holder));
+  // Of a leader that counts anybody without an answer, the answers that it did get explain nothing.
+  const isHeedless = holders.some(
+    (holder) => holder !== leader && !heard.some(({ from }) => from === holder),
+  );
   const counted = (whom: string): string =>
     `At ${at(time)} ${leader} counted ${whom} towards a majority for its entry ${index} of term ${term}`;
-  return [
-    ...(silent.length === 0 ? [] : [`${counted(listed(silent))}, which had not got there.`]),
-    ...lacking.flatMap((holder) => {
-      const other = otherOf(holder);
-      if (silent.includes(holder) || other === undefined) return [];
-      const isPast = Number(stepOf(other, holder, "carried out")?.time) <= time;
-      return `${counted(holder)}; but the entry ${index} there was of term ${other.term}.${isPast ? " A follower that accepts an append does not compare entries that it has committed already, and just answers that it has them; that shortcut is sound as long as the other rules are kept." : ""}`;
-    }),
-  ];
+  if (isHeedless && lacking.length > 0) return [`${counted(listed(lacking))}, which had not got there.`];
+  return lacking.flatMap((holder) => {
+    const other = otherOf(holder);
+    if (other === undefined) return [];
+    const isPast = Number(stepOf(other, holder, "carried out")?.time) <= time;
+    return `${counted(holder)}; but the entry ${index} on ${holder} was of term ${other.term}.${isPast ? " A follower that accepts an append does not compare entries that it knows to be committed, and just answers that it has them; that shortcut is sound as long as the other rules are kept." : ""}`;
+  });
 }
 
 /** Of different entries with the same index and term. */

@@ -34,7 +34,10 @@ function tellConsent(
   setup?: Operation,
 ): string[] {
   const place = placeOf(act);
-  const known = witness.filter((operation) => operation !== act);
+  // An enrol gives no right, so that one which is still under way makes no difference.
+  const known = witness.filter(
+    (op) => op !== act && (op.f !== "enrol" || op.completeIndex < act.invokeIndex),
+  );
   const entries = known.flatMap((operation) => placeOf(operation)?.entries.at(-1) ?? []);
   const on = setup && placeOf(setup)?.entries.at(-1);
   const last = Math.max(0, ...entries, on ?? 0);
@@ -73,7 +76,8 @@ function tellRefusal({ run, witness, placeOf, exchanges }: Told, act: Operation)
     (op) =>
       op.f === "act" &&
       op.type === "ok" &&
-      op.completeIndex < grant.invokeIndex &&
+      (op.completeIndex < grant.invokeIndex ||
+        Number(placeOf(op)?.entries.at(-1) ?? placeOf(op)?.reached) < entry) &&
       fields(op.input).user === fields(act.input).user,
   );
   const before =

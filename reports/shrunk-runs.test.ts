@@ -12,6 +12,13 @@ it.each([
   ["act-overtakes-setup", /up to entry 11 only, and not yet process 4's setup, entry 12/],
   ["append-sent-again", /"append 5, term 2" arrived from n2 \(which had sent that before/],
   ["two-ranges-in-a-cycle", /wrongly left out, k0\/2, had just been created/],
+  ["second-wrong-vote", /elected by n\d, who had that write.* Since its restart, n2 .* So n2 answered/],
+  [
+    "counted-without-answers",
+    /n3 counted n2 towards a majority for its entry 9 of term 3, which had not got there/,
+  ],
+  ["three-leaders", /n1 and n2 both led term 2.* n3 led term 2 as well/],
+  ["restart-that-has-not-struck", /had read its disk\. At 1\.540 s n3 lost its power/],
 ])("%s is told with %s", async (name, fact) => {
   const plan = readFileSync(new URL(`testdata/plans/${name}.json`, import.meta.url), "utf8");
   const chapters = story(await real(JSON.parse(plan)))?.chapters ?? [];
