@@ -60,6 +60,29 @@ describe.each(faults.map(({ name }) => name).filter((name) => !elsewhere.has(nam
   });
 });
 
+describe("a leader that is made deaf while it hands over", () => {
+  const handover = (deaf: boolean, bug: string) => {
+    const reads = [0, 1, 2].map((thread) => ({ at: 3.3, thread, f: "read", key: "r0", value: null }));
+    const writes = [3, 4, 5].map((thread) => ({ at: 3.1, thread, f: "write", key: "r0", value: thread }));
+    const script = [{ at: 3, f: "start-transfer-cut", value: { whom: "leader", deaf } }, ...writes, ...reads];
+    const raftkv = { readMode: "lease" } as const;
+    const plan = { nodes: 3, concurrency: 6, seed: 1, faults: ["transfer-cut"], raftkv, bug, script };
+    return run(assemble(resolvePlan(plan)), { record: () => {}, messages: false });
+  };
+
+  it("is succeeded while its lease lasts, and must not answer by that", async () => {
+    const { result } = await handover(true, "lease-survives-transfer");
+    expect(result.verdicts).toContainEqual(
+      expect.objectContaining({ checker: "linearizable", validity: "invalid" }),
+    );
+    expect((await handover(true, "")).result.validity).toBe("valid");
+  });
+
+  it("keeps its office for that long if nobody hears it either", async () => {
+    expect((await handover(false, "lease-survives-transfer")).result.validity).toBe("valid");
+  });
+});
+
 it("a swarm draws only faults that exist, and none beyond what raft can survive", () => {
   const names = faults.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining([...survivable]));

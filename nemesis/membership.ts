@@ -2,7 +2,7 @@
 import type { Cluster, LinkHandle, Members } from "../src/cluster.ts";
 import type { Fault } from "../src/fault.ts";
 import type { Json, NodeId } from "../src/history/op.ts";
-import { cutBetween, linksOf, written } from "./partition.ts";
+import { cutBetween, cutTowards, linksOf, written } from "./partition.ts";
 import { spanFault, total } from "./spans.ts";
 
 function membersOf(cluster: Cluster<unknown>): Members {
@@ -77,7 +77,10 @@ export const transfer: Fault = spanFault({
   },
 });
 
-/** A transfer that is likely to fail: the leader must notice, and go on. */
+/**
+ * A transfer that is likely to fail: the leader must notice, and go on. With `deaf`, a leader that is the victim is still
+ * heard: then the transfer succeeds behind its back, sooner than any election could, and it must not rely on its lease.
+ */
 export const transferCut: Fault = spanFault({
   name: "transfer-cut",
   summary: "asks the leader to hand its office to another member, and cuts off one of the two meanwhile",
@@ -85,14 +88,18 @@ export const transferCut: Fault = spanFault({
   leastNodes: 3,
   colour: "#117a65",
   stretch: 0.3,
-  draw: (random) => ({ whom: random.pick(["successor", "successor", "leader"]) }),
+  draw(random) {
+    const whom = random.pick(["successor", "successor", "leader"]);
+    return random.fork("deaf").chance(0.3) ? { whom: "leader", deaf: true } : { whom };
+  },
   async begin(cluster, value, random) {
     const [leader] = await cluster.leaders();
     if (leader === undefined) throw new Error("there is no leader");
     const successor = random.pick(cluster.nodes.filter((node) => node !== leader));
     const victim = value.whom === "leader" ? leader : successor;
     const transferred = attempt(membersOf(cluster).transferLeader(successor));
-    const pairs = cutBetween([victim], cluster.nodes);
+    const pairs =
+      value.deaf === true ? cutTowards(cluster.nodes, [victim]) : cutBetween([victim], cluster.nodes);
     const cut = await linksOf(cluster).spoil(pairs, { cut: true });
     return {
       evidence: { leader, successor, cut: written(pairs) },

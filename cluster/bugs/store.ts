@@ -72,9 +72,9 @@ export const storeBugs: readonly PlantedBug[] = [
     mutation: "a leader that is handing its office over goes on answering reads by its lease",
     reference: "tikv#964, tikv#1593",
     workload: "register",
-    checker: "raft-invariants",
+    checker: "linearizable",
     plan: {
-      faults: ["transfer", "partition", "pause", "delay"],
+      faults: ["transfer-cut", "partition", "pause", "delay"],
       raftkv: { readMode: "lease", checkQuorum: true },
     },
   },
