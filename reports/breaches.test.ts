@@ -105,6 +105,14 @@ describe("breaches of raft in a trace", () => {
         messages(words).map((message) => ({ ...message, arrived: message.sent })),
       );
 
+    it("also if the other leader of its term had stepped down before", () => {
+      const before = "1 n3 become-candidate 2\n2 n3 become-leader 2\n2.5 n3 become-follower 2";
+      const words = `${asks}\n1 n3>n2 vote for me, term 2\n2 n2>n3 yes, term 2`;
+      expect(elected(words, `1 n1 become-candidate 2\n${before}\n3 n1 become-leader 2`)).toEqual([
+        expect.stringMatching(/n1 became leader of term 2, though no vote/),
+      ]);
+    });
+
     it("by the votes of that term that had reached it by then", () => {
       expect(elected(`${asks}\n4 n2>n1 yes, term 2`)).toEqual([
         expect.stringMatching(/n1 became leader of term 2, though no vote .* but its own .* 2 votes of 3/),

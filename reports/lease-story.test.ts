@@ -159,6 +159,12 @@ describe("the end of a lease", () => {
       for (const other of [known(5), known(8), known(7, "1 n2, 1.5 n1, 7 n2")])
         expect(other).not.toContain("led before");
     });
+
+    it("as it did not know of a renewal by another, though it still took itself for the leader then", () => {
+      // n1 renews the lease at 6 s, which is within n2's first reign.
+      const history = renewed.replaceAll('"ttl":5', '"ttl":7');
+      expect(told(history, "1 n2, 6.5 n1, 7 n2")).toContain("when the lease was granted");
+    });
   });
 
   it("may have come from a wall clock that jumped since the last renewal", () => {

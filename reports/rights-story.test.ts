@@ -19,7 +19,8 @@ function told(
     before = "",
     more = [],
     messages = [],
-  }: { before?: string; more?: ClusterEvent[]; messages?: MessageRecord[] } = {},
+    isLastSlow = false,
+  }: { isLastSlow?: boolean; before?: string; more?: ClusterEvent[]; messages?: MessageRecord[] } = {},
 ): string {
   const settings = done.map((call, i) => {
     const output = call.startsWith("enrol") ? '{"user":"u"}' : "";
@@ -32,10 +33,13 @@ function told(
     from: 0,
     to: 1,
   };
-  const text = `${settings.slice(0, 2).join("\n")}
+  const lines = settings.flatMap((setting) => setting.split("\n"));
+  const slow = isLastSlow ? lines.pop()?.replace(/^\d+s/, "6s") : "";
+  const text = `${lines.slice(0, 4).join("\n")}
     ${before}
-    ${settings.slice(2).join("\n")}
+    ${lines.slice(4).join("\n")}
     6s 1@n2 invoke act ${JSON.stringify(deed)}
+    ${slow}
     7s 1@n2 ok     act {"allowed":${act.allowed}}`;
   const trace = done.flatMap((_, i): ClusterEvent[] => {
     const asked = (i + 1) * 1e9;
@@ -66,6 +70,12 @@ describe("an act that was allowed without a right", () => {
     expect(found).toContain("By 1.000 s process 0's setup had switched authentication on");
     expect(found).toContain(
       `When n2 allowed it, it had carried out the switch (entry 1) and process 0's enrol (entry 2): ${knew}.`,
+    );
+  });
+
+  it("was so whether or not an enrol, which gives no right, was still under way", () => {
+    expect(told(enrolled, allowed, 1, { isLastSlow: true })).toContain(
+      `it had carried out the switch (entry 1): ${knew}.`,
     );
   });
 

@@ -74,6 +74,18 @@ it("tells of a snapshot only if the watch lost something over it", () => {
     expect(other).toBe("");
 });
 
+it("goes by when a snapshot was installed, not by when it had come", () => {
+  const told = (installed: number) => {
+    const trace = [
+      { time: 1.004e9, node: "n1", kind: "snapshot-restored", detail: { index: 9 } },
+      { time: installed, node: "n1", kind: "restored", detail: { index: 9 } },
+    ];
+    return snapshotBefore({ history, trace }, { ...anomaly, name: "missed event", time: 1.007e9 }, [watch]);
+  };
+  expect(told(1.006e9)).toEqual([expect.stringContaining("had installed a snapshot, received at 1.004 s")]);
+  expect(told(1.008e9)).toEqual([]);
+});
+
 it("tells of a snapshot between the first time and the second that a watch was told the same", () => {
   const twice = {
     watches: [
