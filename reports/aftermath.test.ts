@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { ClusterEvent } from "../src/cluster.ts";
 import type { Operation } from "../src/history/history.ts";
 import { parseHistory } from "../src/history/notation.ts";
-import { tellDrift, tellOrphans } from "./aftermath.ts";
+import { tellDirtyReads, tellDrift, tellOrphans } from "./aftermath.ts";
 import { logEntries } from "./logs.ts";
 import { event } from "./testdata/trace.ts";
 
@@ -50,6 +50,38 @@ it("tells that its own node missed it only if a snapshot had undone it there", (
     expect.stringContaining("that undid process 0's write"),
     expect.stringMatching(/^So n1 answered/),
   ]);
+});
+
+it("tells of a write behind the place at which a later leader's log went another way", () => {
+  const earlier = (term: number) =>
+    orphans(
+      "n2",
+      event(1, "n1", "entries-committed", { index: 2 }),
+      event(3, "n2", "entry-made", { number: 1, index: 1, term, what: "empty" }),
+      has("n2", 1),
+      event(3, "n2", "entries-committed", { index: 1 }),
+    );
+  expect(earlier(3)).toEqual([
+    expect.stringMatching(/put an entry 1 of its own before that place: nothing of term 2 can follow it/),
+  ]);
+  expect(earlier(2)).toEqual([]);
+});
+
+it("tells of an answer from a store that a write had changed which was never committed", () => {
+  const put = event(2, "n1", "carried-out", { index: 2, term: 2, revision: 2, changed: "put x" });
+  const dirty = (reader: string, deed: ClusterEvent, ...more: ClusterEvent[]) => {
+    const made = event(1, "n1", "entry-made", { number: 0, index: 2, term: 2, what: "put of x" });
+    const log = logEntries({ trace: [made, has("n1", 0), deed, ...more] }, 9e9);
+    const given = known(reader);
+    return tellDirtyReads({ ...given, log, witness: given.witness.slice(1) }).map(({ sentence }) => sentence);
+  };
+  expect(dirty("n1", put, ...rival)).toEqual([
+    expect.stringMatching(/^So n1 answered process 1's read .* never committed: "put of x", its entry 2/),
+  ]);
+  expect(dirty("n2", put, ...rival)).toEqual([]);
+  expect(dirty("n1", done("n1", 2, 1), ...rival)).toEqual([]);
+  // It may yet be committed.
+  expect(dirty("n1", put)).toEqual([]);
 });
 
 it("tells of nodes that one entry brought to different revisions", () => {

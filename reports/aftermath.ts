@@ -79,6 +79,28 @@ export function tellOrphans({
   });
 }
 
+/** Of answers of the proof: that their node had carried out a write in whose place another entry was committed. */
+export function tellDirtyReads({ log, witness, answeredAt, placeOf }: Known): Deed[] {
+  const committed = new Map(log.flatMap((entry) => (entry.commit ? [[entry.index, entry] as const] : [])));
+  // What became of a write of the proof is told with that, and entries of one term with its two leaders.
+  const ousted = log.filter(
+    (entry) =>
+      entry.commit === undefined &&
+      (committed.get(entry.index)?.term ?? entry.term) !== entry.term &&
+      !witness.some((operation) => isFor(entry, operation)),
+  );
+  return witness.flatMap((operation) => {
+    const [node, time] = [placeOf(operation)?.node ?? "", answeredAt(operation)];
+    const entry = ousted.find(
+      (each) => hasEffect(each, node, time) && stepOf(each, node, "carried out")?.isChange,
+    );
+    const rival = entry && committed.get(entry.index);
+    if (operation.type !== "ok" || entry === undefined || rival === undefined) return [];
+    const sentence = `So ${node} answered ${dated(operation)} from a store with a write that was never committed: "${entry.what}", its entry ${entry.index} of term ${entry.term}. Appends and heartbeats tell how far the log is committed by index alone, and ${node} had taken the word about entry ${rival.index} of term ${rival.term} for one about its own.`;
+    return { time, sentence };
+  });
+}
+
 /** Who elected the author of `rival`, though `entry` made their logs more complete than its own. */
 function wrongVotes(
   { messages }: Pick<Told["run"], "messages">,

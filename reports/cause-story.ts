@@ -9,14 +9,14 @@ import type { Operation } from "../src/history/history.ts";
 import type { Json, Nanos, NodeId } from "../src/history/op.ts";
 import { CRASH } from "../src/result.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
-import { tellDrift, tellOrphans } from "./aftermath.ts";
+import { tellDirtyReads, tellDrift, tellOrphans } from "./aftermath.ts";
 import type { Rivals } from "./belief-story.ts";
 import { entries, memberName } from "./breaches.ts";
 import { tellUpheavals } from "./circumstances.ts";
 import { tellMixup } from "./client-story.ts";
 import { tellUnread, thrownIn } from "./crash-story.ts";
 import { SHORTLY } from "./fault-story.ts";
-import { tellSpan } from "./fault-words.ts";
+import { tellCut, tellSpan } from "./fault-words.ts";
 import { type Split, splits } from "./journeys.ts";
 import { tellExpiry, tellLeftKey } from "./lease-story.ts";
 import { tellQueue } from "./lock-story.ts";
@@ -41,7 +41,7 @@ export function tellCauses(
   const moment = told.witness.length === 0 ? momentOf(told.verdict) : undefined;
   const isEffect = ({ time }: Deed): boolean => moment !== undefined && time >= moment;
   const outcomes = [...partings(told), ...ends(told)];
-  const orphans = tellOrphans(told);
+  const orphans = [...tellOrphans(told), ...tellDirtyReads(told)];
   const deeds = [
     ...tellRivals(told, rivals),
     ...breachesOf(told),
@@ -112,7 +112,7 @@ function tellRivals({ scene }: Told, rivals: Rivals | undefined): Deed[] {
   const opening =
     cut === undefined
       ? `From ${at(rivals.from)} on`
-      : `${bothAnswered(cut.from, cut.until) ? "While" : "After a time in which"} ${tellSpan(cut, scene.nodes)}`;
+      : `${bothAnswered(cut.from, cut.until) ? "While" : "After a time in which"} ${cut.fault === "transfer-cut" ? tellCut(cut.cut, scene.nodes) : tellSpan(cut, scene.nodes)}`;
   return [
     {
       time: rivals.from,
@@ -306,9 +306,9 @@ function partings(told: Told): Deed[] {
   return all
     .slice(0, 1)
     .filter(({ index }) => index !== entry)
-    .map(({ index, time, what }) => ({
+    .map(({ index, time, by, what }) => ({
       time,
-      sentence: `${time >= broken ? "As a result, by" : "By"} ${at(time)} nodes had not done the same at entry ${index}: ${what}.`,
+      sentence: `${time >= broken ? "As a result, by" : "By"} ${at(by)} nodes had not done the same at entry ${index}: ${what}.`,
     }));
 }
 

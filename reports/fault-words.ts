@@ -57,12 +57,12 @@ export function tellSpan(span: FaultSpan, nodes: readonly NodeId[]): string {
   if (span.fault === "transfer-cut" && span.healed !== null && span.until === span.from)
     return `${String(did.leader)} was asked to hand over its office to ${String(did.successor)}`;
   if (span.cut.length > 0) {
-    const handover = `${String(did.leader)} was asked to hand over its office to ${String(did.successor)}, and `;
+    const handover = `, beginning just as ${String(did.leader)} was asked to hand over its office to ${String(did.successor)}`;
     const again =
       span.fault === "flapping" && fields(span.healed).flips !== 0
         ? `, the links being cut and restored in turn, for ${lasting(Number(did.periodMs) * 1e6)} each`
         : "";
-    return `${span.fault === "transfer-cut" ? handover : ""}${tellCut(span.cut, nodes)}${again}`;
+    return `${tellCut(span.cut, nodes)}${span.fault === "transfer-cut" ? handover : again}`;
   }
   if (span.fault === "clock") return tellClock(span);
   if (span.fault === "membership" && typeof did.victim === "string")

@@ -1,7 +1,7 @@
 /** A violation in one sentence, for somebody who has never heard of any of this. */
 import { fields, strings } from "../src/history/fault-spans.ts";
 import type { Operation } from "../src/history/history.ts";
-import { tellDrift } from "./aftermath.ts";
+import { tellDirtyReads, tellDrift } from "./aftermath.ts";
 import type { Rivals } from "./belief-story.ts";
 import { mistakeOf, tellMixup } from "./client-story.ts";
 import { tellSeniority } from "./election-story.ts";
@@ -144,6 +144,12 @@ function byNode(
       what: "a write was confirmed to its client, but at least one node carried out another entry in its place",
       promise: ONCE,
       known: "lost write",
+    };
+  if (tellDirtyReads(told).length > 0)
+    return {
+      what: "a client was answered from a store that held a write which was never committed",
+      promise: "A node carries out committed entries only, so that all nodes go through the same states.",
+      known: "dirty read",
     };
   if (
     anomaly.name === "lost update" &&

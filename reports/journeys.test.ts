@@ -211,9 +211,10 @@ describe("an entry that nodes carried out with different outcomes", () => {
       {
         index: 9,
         time: 1.1e9,
+        by: 1.2e9,
         what: "n2 and n3 carried out process 0's write, an entry of term 2; n1 refused process 0's write, an entry of term 2 (no such revision)",
       },
-      { index: 3, time: 4e9, what: "n1 gave out lease 7; n2 gave out lease 8" },
+      { index: 3, time: 4e9, by: 4e9, what: "n1 gave out lease 7; n2 gave out lease 8" },
     ]);
   });
 

@@ -252,6 +252,8 @@ export interface Split {
   readonly index: number;
   /** When that was first so. */
   readonly time: Nanos;
+  /** When the last of the nodes that are named had come to that entry. */
+  readonly by: Nanos;
   /** "n1 and n2 carried out a put of term 2; n3 refused it". */
   readonly what: string;
 }
@@ -278,10 +280,11 @@ export function splits({ trace, history }: Pick<FinishedRun, "trace" | "history"
     const outcomes = entries.get(index) ?? new Map<string, Outcome>();
     entries.set(index, outcomes);
     const what = outcomeOf(detail, undefined);
-    const outcome = outcomes.get(what) ?? { detail, nodes: [] };
+    const outcome = outcomes.get(what) ?? { detail, nodes: [], by: time };
     if (outcomes.size === 1 && !outcomes.has(what)) found.push({ index, time, outcomes });
     outcomes.set(what, outcome);
     outcome.nodes.push(node);
+    outcome.by = time;
   }
   return found.map(({ index, time, outcomes }) => {
     const told = [...outcomes.values()].map(({ detail, nodes }) => {
@@ -303,13 +306,15 @@ export function splits({ trace, history }: Pick<FinishedRun, "trace" | "history"
       told.every(({ name }) => name === alone.name)
         ? `. It is the same entry for all; ${String(alone.asked)} differs from the others in being the node that the client had asked`
         : "";
-    return { index, time, what: `${told.map(({ words }) => words).join("; ")}${who}` };
+    const by = Math.max(...[...outcomes.values()].map((outcome) => outcome.by));
+    return { index, time, by, what: `${told.map(({ words }) => words).join("; ")}${who}` };
   });
 }
 
 interface Outcome {
   readonly detail: Event["detail"];
   readonly nodes: NodeId[];
+  by: Nanos;
 }
 
 /** Whether it ends a lease, and no operation had asked for that: mostly the tester, who sees whether a node serves. */

@@ -26,6 +26,8 @@ export interface Step {
     | "found after a restart";
   /** The revision of the store after it was carried out. */
   readonly revision?: number;
+  /** Whether it changed any key. */
+  readonly isChange?: boolean;
   /** Why it was refused. */
   readonly error?: string;
 }
@@ -200,13 +202,14 @@ class NodeLog {
     this.#applied = index;
   }
 
-  carryOut({ time, detail: { index, term, refused, revision } }: Event): void {
+  carryOut({ time, detail: { index, term, refused, revision, changed } }: Event): void {
     this.#applied = Number(index);
     const entry = this.#had.get(`${index} ${term}`);
     const did = entry && stepOf(entry, this.#node, "carried out") ? "carried out again" : "carried out";
     if (refused !== undefined)
       this.#note(entry, { time, did: "refused", error: String(refused).replace("etcdserver: ", "") });
-    else this.#note(entry, typeof revision === "number" ? { time, did, revision } : { time, did });
+    else if (typeof revision !== "number") this.#note(entry, { time, did });
+    else this.#note(entry, { time, did, revision, ...(changed === undefined ? {} : { isChange: true }) });
   }
 
   /** Its entries up to `index` that nobody has committed yet. */

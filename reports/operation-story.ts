@@ -2,7 +2,7 @@
 import { fields } from "../src/history/fault-spans.ts";
 import type { Operation } from "../src/history/history.ts";
 import type { Json, Nanos } from "../src/history/op.ts";
-import { tellDrift, tellOrphans } from "./aftermath.ts";
+import { tellDirtyReads, tellDrift, tellOrphans } from "./aftermath.ts";
 import { mayBeOld, mistakeOf, tellAssurance, tellMixup, tellPages } from "./client-story.ts";
 import { copyOf } from "./disk-story.ts";
 import { tellSeniority } from "./election-story.ts";
@@ -85,7 +85,7 @@ export function tellStaleRead(told: Told): Deed[] {
   const last = witness.at(-1);
   if (last === undefined || !STALE.has(anomaly.name) || scene.nodes.length === 1) return [];
   // Where stores differ, the freshest answer can be wrong.
-  if (tellOrphans(told).length > 0 || tellDrift(told).length > 0) return [];
+  if ([tellOrphans, tellDirtyReads, tellDrift].some((tell) => tell(told).length > 0)) return [];
   const known = { nodes: scene.nodes, journeys, exchanges, led: ledTerm(told, last) };
   return tellAssurance(run, last, known).map((sentence) => ({ time: answeredAt(last), sentence }));
 }

@@ -47,14 +47,14 @@ describe("the moment in which a rule of raft broke", () => {
     );
   });
 
-  it("is told with the round that the rule counts from, if a read had been waiting", () => {
+  it("is told with the question that the rule counts from, if a read had been waiting", () => {
     const read = (since: string) =>
       told([leads], [3, "n1", 2, 8], {
         name: "read-linearizable",
         explanation: `index 9 had been committed before ${since}`,
       });
-    expect(read("it took that read up again")).toContain("n1 had begun another round of confirmation");
-    expect(read("that read reached it")).not.toContain("another round");
+    expect(read("it took that read up again")).toContain("n1 had asked for one once more");
+    expect(read("that read reached it")).not.toContain("once more");
   });
 
   it("is told with who was elected without an entry that a voter had", () => {

@@ -19,8 +19,17 @@ it.each([
   ],
   ["three-leaders", /n1 and n2 both led term 2.* n3 led term 2 as well/],
   ["restart-that-has-not-struck", /had read its disk\. At 1\.540 s n3 lost its power/],
+  ["third-node-comes-later", /by 1\.114 s nodes had not done the same at entry 3: n1 and n2 gave/],
+  [
+    "dirty-read",
+    /^A promise was broken: .* \(dirty read\)\..* So n2 answered process 4's read .* never committed/,
+  ],
+  [
+    "deaf-leader",
+    /n2 heard nothing from n1 and n3, beginning just as n2 was asked to hand over .* While n2 heard nothing from n1 and n3, two/,
+  ],
 ])("%s is told with %s", async (name, fact) => {
   const plan = readFileSync(new URL(`testdata/plans/${name}.json`, import.meta.url), "utf8");
-  const chapters = story(await real(JSON.parse(plan)))?.chapters ?? [];
-  expect(chapters.flatMap(({ sentences }) => sentences).join(" ")).toMatch(fact);
+  const { headline, chapters = [] } = story(await real(JSON.parse(plan))) ?? {};
+  expect([headline, ...chapters.flatMap(({ sentences }) => sentences)].join(" ")).toMatch(fact);
 });

@@ -119,6 +119,6 @@ export function harmless({ trace }: Seen, { node, time, index }: Moment): string
 /** Of a read that had waited, and may be older than the commit which it missed. */
 export function askedAgain({ node }: Moment): string[] {
   return [
-    `The read had been waiting on ${node}, unconfirmed, so ${node} had begun another round of confirmation (ReadIndex) for it, after that commit. The rule counts from there: the waiting read itself may be older than the commit, and rightly miss it, but a new read would have been given the same index.`,
+    `The read had been waiting on ${node} without a read index, so ${node} had asked for one once more, after that commit. The rule counts from there: the waiting read itself may be older than the commit, and rightly miss it, but a new read would have been given the same index.`,
   ];
 }
