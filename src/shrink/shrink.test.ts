@@ -194,6 +194,19 @@ describe("shrink", () => {
     expect(costly()).toBeCloseTo(0.9);
   });
 
+  it("lets a cut at a handover do what chance did in a long run", async () => {
+    const found = resolvePlan({
+      bug: "lease-survives-transfer",
+      faults: ["transfer", "partition", "pause", "delay"],
+      raftkv: { readMode: "lease", checkQuorum: true },
+      swarm: true,
+      seed: 29_400_217,
+    });
+    const { plan, size } = await shrink(found, within(3_000));
+    expect(plan.faults).toEqual(["transfer-cut"]);
+    expect(size.faults + size.operations).toBeLessThanOrEqual(8);
+  });
+
   it("keeps the failure and little else", async () => {
     const plan = resolvePlan({ bug: "quorum-half", nodes: 5, duration: 20, rate: 20, seed: 5 });
     const before = await play(plan);

@@ -99,6 +99,8 @@ const NARROW_NETWORK = parsePlan({ network: { window: 1 } }).network;
  * forget shows when they change, what disks do when the power goes, and how members catch up after a partition.
  */
 const TELLING = { transfer: 3, power: 1, partition: 2 };
+/** What a handover shows only when a message happens to be late at one certain moment, a cut at that moment always does. */
+const TELLING_OF_HANDOVERS = { ...TELLING, "transfer-cut": 1 };
 /** Runs of the simplest configuration among which the smallest is chosen, and the part of the budget for that. */
 const CHOICE = 40;
 const CHOOSING = 0.1;
@@ -611,7 +613,8 @@ function calm(plan: Plan): readonly Plan[] {
   // These choose another protocol, and cost nothing.
   const { preVote, checkQuorum, readMode, peerTransport } = plan.raftkv;
   const raftkv = { ...usual, preVote, checkQuorum, readMode, peerTransport };
-  return Object.entries(TELLING).map(([fault, interval]) => ({
+  const telling = plan.faults.includes("transfer") ? TELLING_OF_HANDOVERS : TELLING;
+  return Object.entries(telling).map(([fault, interval]) => ({
     ...slowed(plan),
     network: NARROW_NETWORK,
     raftkv: { ...raftkv, ...NARROW },
