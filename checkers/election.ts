@@ -228,7 +228,10 @@ class ElectionCheck {
         floor: leader?.term ?? revision + 1,
         revision,
         by: sight,
-        how: leader === null ? "was shown that nobody led" : `was shown the leader of term ${leader.term}`,
+        how:
+          leader === null
+            ? "was shown that nobody led"
+            : `was shown the candidate of term ${leader.term} as the leader`,
         isSight: true,
       });
       if (leader !== null) this.#signs.push({ term: leader.term, revision, by: sight, how: "saw it lead" });

@@ -231,7 +231,7 @@ describe("breaches of raft in a trace", () => {
       6 n2>n3 has 8, term 2
       6 n2>n1 has 9, term 3`);
     expect(told("3 n2 become-follower 3", answers)[0]).toContain(
-      "as the leader of term 2, and told it at 5.000 s of having entry 7, in an answer that bore the old term, instead of refusing its append; a node has to refuse",
+      "as the leader of term 2, and told it at 5.000 s of having entry 7, in an answer that bore the old term, instead of refusing its append of that term; a node has to refuse",
     );
   });
 

@@ -429,7 +429,7 @@ function acknowledged(confirmed: readonly Confirmation[], left: Nanos, { node, d
   );
   return first === undefined
     ? ""
-    : `, and told it at ${at(first.sent)} of having entry ${first.index}, in an answer that bore the old term, instead of refusing its append`;
+    : `, and told it at ${at(first.sent)} of having entry ${first.index}, in an answer that bore the old term, instead of refusing its append of that term`;
 }
 
 /**

@@ -233,7 +233,7 @@ function stranded({ anomaly, scene, beliefs, until }: Told): Deed[] {
     if (term <= reign.term || beliefs.of(node, until - SHORTLY)?.term !== term) return [];
     return {
       time: until,
-      sentence: `${node} had gone on to term ${term} for an election that nobody won, and stayed there, while ${reign.node} led term ${reign.term} to the end. A node gets no request served through a leader of an older term; had ${reign.node} been told of the newer one, it would have stepped down, and an election would have brought them together.`,
+      sentence: `${node} had gone on to term ${term} for an election that nobody won, and stayed there, while ${reign.node} led term ${reign.term} to the end. A node gets no request served through a leader of an older term, and takes no snapshot from one; had ${reign.node} been told of the newer one, it would have stepped down, and an election would have brought them together.`,
     };
   });
 }

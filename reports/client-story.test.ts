@@ -291,7 +291,7 @@ describe("how a node knew that its answer was up to date", () => {
 
     it("which is as old as the last word of a majority, and may be over", () => {
       expect(told(2, leased, ...words)[1]).toMatch(
-        /had answered by then was of 1\.200 s, 800 ms before.* an election timeout, 1\.0 s\.$/,
+        /had answered by then was of 1\.200 s, 800 ms before.* an election timeout, 1\.0 s: by the clock alone, it might still have held\.$/,
       );
       expect(told(2, leased, ...early)[1]).toMatch(
         /of 0\.700 s.*: it had to end by 1\.700 s, .* 300 ms later\.$/,
@@ -343,7 +343,7 @@ describe("how a node knew that its answer was up to date", () => {
     expect(told(2.1, {}, reply(2.05))).toEqual([]);
     expect(told(2.2, {}, reply(0.9))).toEqual([
       expect.stringContaining(
-        "n1 answered process 0's read by what n3 told it (read index 9, which arrived at 2.200 s) on a question of 0.900 s, from before this read had reached it at 2.000 s",
+        "At 0.900 s n1 had asked n3 for a read index. Process 0's read reached n1 only after that, at 2.000 s, and yet was answered by the reply to that question (index 9, which arrived at 2.200 s)",
       ),
     ]);
   });

@@ -4,10 +4,11 @@ import type { History, Operation } from "../src/history/history.ts";
 import type { Nanos, NodeId } from "../src/history/op.ts";
 import type { MessageRecord } from "../src/result.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
+import { isOfLog } from "./disk-story.ts";
 import { askedFor, type Exchanges } from "./exchanges.ts";
 import type { Journeys } from "./journeys.ts";
 import type { Reign } from "./leadership.ts";
-import { article, at, lasting, listed, whose } from "./wording.ts";
+import { article, at, capital, lasting, listed, whose } from "./wording.ts";
 
 /** No request is under way for so long without being held up. */
 const HELD: Nanos = 500e6;
@@ -243,7 +244,7 @@ export function tellLease(
     ...(heard === undefined
       ? []
       : [
-          `The newest heartbeat that a majority had answered by then was of ${at(heard)}, ${lasting(time - heard)} before; such a lease counts from there, and has to end before the others may elect a new leader, which is after an election timeout, ${lasting(timeout)}${time > heard + timeout ? `: it had to end by ${at(heard + timeout)}, but ${leader.node} still relied on it ${lasting(time - heard - timeout)} later` : ""}.`,
+          `The newest heartbeat that a majority had answered by then was of ${at(heard)}, ${lasting(time - heard)} before; such a lease counts from there, and has to end before the others may elect a new leader, which is after an election timeout, ${lasting(timeout)}${time > heard + timeout ? `: it had to end by ${at(heard + timeout)}, but ${leader.node} still relied on it ${lasting(time - heard - timeout)} later` : ": by the clock alone, it might still have held"}.`,
         ]),
     ...(handover === undefined || handover.detail.term !== leader.term
       ? []
@@ -274,7 +275,7 @@ function assured(
   if (told === undefined || told.arrived === null || index === undefined) return [];
   if (told.asked !== undefined && told.asked < Number(request.arrived))
     return [
-      `${node} answered ${whose(operation)} by what ${told.from} told it (read index ${index}, which arrived at ${at(told.arrived)}) on a question of ${at(told.asked)}${forWhom(messages, node, told.asked)}, from before this ${operation.f} had reached it at ${at(Number(request.arrived))}: ${JOINED}`,
+      `At ${at(told.asked)} ${node} had asked ${told.from} for a read index${forWhom(messages, node, told.asked)}. ${capital(whose(operation))} reached ${node} only after that, at ${at(Number(request.arrived))}, and yet was answered by the reply to that question (index ${index}, which arrived at ${at(told.arrived)}): ${JOINED}`,
     ];
   const when = told.arrived === answer.sent ? "in that moment" : `at ${at(answer.sent)}`;
   const reached = journeys.reached(answer.from, answer.sent, answer.what);
@@ -302,7 +303,7 @@ function forWhom(messages: FinishedRun["messages"], node: NodeId, time: Nanos): 
   const isOver = messages.some(
     ({ from, asked, sent }) => from === node && asked === read?.sent && sent <= time,
   );
-  return read?.process === undefined || isOver ? "" : `, asked for a read of process ${read.process}`;
+  return read?.process === undefined || isOver ? "" : `, for a read of process ${read.process}`;
 }
 
 function within(time: Nanos | null, from: Nanos, until: Nanos): boolean {
@@ -412,7 +413,7 @@ function sameNumbers(trace: FinishedRun["trace"], node: NodeId, time: Nanos): st
     (event) => event.node === node && event.time > before.time && event.time <= last.time,
   );
   const start = between.findLast(({ kind }) => kind === "process-started") ?? last;
-  const isLost = between.some(({ kind, detail }) => kind === "power-lost" && Number(detail.lostNames) > 0);
+  const isLost = between.some(({ kind, detail }) => kind === "power-lost" && isOfLog(detail.gone));
   const why = isLost ? ", as it had been lost with the file that held it" : "";
   return ` ${node} numbers its requests anew after each start, and tells those of one start from those of another by a count of its starts, which it keeps on its disk. After the restart of ${at(start.time)} that count was the same as before (${String(last.detail.incarnation)})${why}: so it gave new requests the numbers of old ones, and took the outcome of an old one for theirs.`;
 }

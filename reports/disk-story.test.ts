@@ -77,11 +77,25 @@ describe("a vote that a node no longer knew", () => {
 
   it("was durable, but for the name of its file", () => {
     const synced = [vote(1.8, "written"), vote(1.9, "synced")];
-    expect(told([...synced, lost({ lostNames: 1 })])).toContain("that name was lost");
+    expect(told([...synced, lost({ lostNames: 1, gone: ["wal/1.wal"] })])).toContain("that name was lost");
+    expect(told([...synced, lost({ lostNames: 1, gone: ["snap/9.snap"] })])).not.toContain("name was lost");
     expect(told([...synced, lost({ lostPages: 1 })])).toContain(
       "its write for that had been synced at 1.900 s",
     );
     expect(told([...synced, lost()])).toContain("all that it had written was synced");
+  });
+
+  it("was durable, but a later write that was not whole was read as if it were", () => {
+    const before = [vote(1.8, "written"), vote(1.9, "synced"), event(2.5, "written", append(5, 5))];
+    const readBack = (last: number, torn: number, file = "wal/1.wal") =>
+      told([
+        ...before,
+        lost({ lostPages: 1, files: [file] }),
+        event(4, "recovered", { term: 4, last, torn }),
+      ]);
+    expect(readBack(5, 0)).toMatch(/that of entry 5, begun at 2\.500 s\. .* n1 found no damage, and kept/);
+    for (const other of [readBack(4, 0), readBack(5, 30), readBack(5, 0, "snap/9.snap")])
+      expect(other).not.toContain("checksums");
   });
 
   it("was left out or not read back, if only the process had ended", () => {

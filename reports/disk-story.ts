@@ -1,5 +1,6 @@
 /** What had become durable on a node's disk and what had not, as the simulator saw it; of other runs nothing is known. */
-import type { Nanos, NodeId } from "../src/history/op.ts";
+import { strings } from "../src/history/fault-spans.ts";
+import type { Json, Nanos, NodeId } from "../src/history/op.ts";
 import type { FinishedRun } from "../src/store/run-directory.ts";
 import { lostBy } from "./fault-words.ts";
 import { ENDS } from "./leadership.ts";
@@ -107,13 +108,32 @@ export function tellForgottenVote(run: Seen, node: NodeId, time: Nanos): string[
     return [
       `${sent}, while that vote was still being written to its disk (since ${at(written)}). At ${at(end.time)} it lost its power, and with it what was not durable yet. ${DURABLE_FIRST}`,
     ];
-  if (Number(end.detail.lostNames) > 0)
+  if (isOfLog(end.detail.gone))
     return [
-      `${sent}. The file of the write-ahead log that holds this vote had been synced at ${at(synced)}, but not the directory with the file's name: when ${node} lost its power, at ${at(end.time)}, that name was lost, and with it all that the file held.`,
+      `${sent}. That vote had gone into a new file of the write-ahead log, which had been synced at ${at(synced)}, but not the directory with the file's name: when ${node} lost its power, at ${at(end.time)}, that name was lost, and with it all that the file held.`,
+    ];
+  const half = back && isOfLog(end.detail.files) ? keptHalf(run, back, end.time) : undefined;
+  if (half !== undefined)
+    return [
+      `${sent}. That vote had been durable on its disk since ${at(synced)}. ${half} Term and vote are written again along with later entries, and the last record of them counts: so what it read in that damaged place can have replaced the vote.`,
     ];
   if (unreadable.length === 0)
     return [`${sent}; its write for that had been synced at ${at(synced)}. ${lacks}`];
   return [`${sent}. That vote had been durable on its disk since ${at(synced)}.`, ...unreadable];
+}
+
+/** Whether one of these files is a part of a write-ahead log. */
+export function isOfLog(files: Json | undefined): boolean {
+  return strings(files).some((file) => file.startsWith("wal/"));
+}
+
+/** That a node, which came `back` from a loss of power that cost pages of its log, took a write for whole that was not synced. */
+function keptHalf(run: Seen, back: Seen["trace"][number], outage: Nanos): string | undefined {
+  const { node, detail } = back;
+  const copy = copyOf(run, node, Number(detail.last), outage);
+  return copy === undefined || copy.synced !== undefined || Number(detail.torn) > 0
+    ? undefined
+    : `The loss of power at ${at(outage)} took a part of its last write, that of entry ${String(detail.last)}, begun at ${at(copy.written)}. That is what checksums are for: such a write has to be found damaged and dropped. But ${node} found no damage, and kept the entry.`;
 }
 
 /** That a node went on writing behind a damaged place of its log, and cannot read what it wrote there. */
@@ -137,7 +157,7 @@ export function tellUnreadable({ trace }: Seen, node: NodeId, time: Nanos): stri
   });
   const since = cause === undefined ? "" : `, since it had lost its power at ${at(cause.time)}`;
   return [
-    `When it had read its log at ${at(first.time)}, after an earlier restart, the end of that was damaged${since}: the last ${String(first.detail.torn)} bytes could not be read. It should have cut them off, but left them there and wrote on behind them. Now it could read its log up to that place again and no further, so all that it had synced since${kept.length === 0 ? "" : ` (${kept.join("; ")})`} was out of its reach, though that was on the disk.`,
+    `When it had read its log at ${at(first.time)}, after an earlier restart, the end of that was damaged${since}: the last ${String(first.detail.torn)} bytes could not be read. It should have cut them off, but left them there and wrote on behind them. At its last start, at ${at(last.time)}, it could read its log up to that place again and no further, so all that it had synced since${kept.length === 0 ? "" : ` (${kept.join("; ")})`} was out of its reach, though that was on the disk.`,
   ];
 }
 

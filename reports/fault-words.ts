@@ -120,7 +120,10 @@ export function lostBy(losses: readonly Fields[]): string {
   const pages = listed([...total("lostPages", "page"), ...total("tornPages", "torn page")]);
   const files = [...new Set(losses.flatMap((loss) => strings(loss.files)))].sort();
   const where = files.length === 0 || files.length > FILES_TOLD ? "" : ` (of ${listed(files)})`;
-  const lost = [...(pages === "" ? [] : [pages + where]), ...total("lostNames", "directory change")];
+  const gone = [...new Set(losses.flatMap((loss) => strings(loss.gone)))].sort();
+  const which = gone.length === 0 || gone.length > FILES_TOLD ? "" : ` (and so all of ${listed(gone)})`;
+  const names = total("lostNames", "directory change").map((changes) => changes + which);
+  const lost = [...(pages === "" ? [] : [pages + where]), ...names];
   return lost.length === 0 ? "" : `, and lost what was not synced: ${listed(lost)}`;
 }
 

@@ -1,4 +1,5 @@
 /** A violation in one sentence, for somebody who has never heard of any of this. */
+import type { Anomaly } from "../src/checker.ts";
 import { fields, strings } from "../src/history/fault-spans.ts";
 import type { Operation } from "../src/history/history.ts";
 import { tellDirtyReads, tellDrift } from "./aftermath.ts";
@@ -14,7 +15,7 @@ import { doubt } from "./value-origin.ts";
 import { listed } from "./wording.ts";
 
 export function headline(told: Told, rivals: Rivals | undefined, finding: Finding | undefined): string {
-  const { run, scene, anomaly } = told;
+  const { run, anomaly } = told;
   const entry = meaning(anomaly.name);
   if (entry === undefined) {
     const unnoticed =
@@ -31,13 +32,22 @@ export function headline(told: Told, rivals: Rivals | undefined, finding: Findin
   const name = (rivals === undefined ? undefined : entry.ofTwoLeaders) ?? entry.known ?? anomaly.name;
   if (finding !== undefined)
     return `${finding.isByClient ? "A client, not the store, broke a promise" : "A promise was broken"}: ${finding.what} (${finding.known ?? `seen as: ${name}`}).`;
+  return `A promise was broken: ${whatBroke(told, anomaly)} (${name}).`;
+}
+
+/** What an anomaly means, as a clause; undefined if the glossary does not have it. */
+export function whatBroke({ run, scene }: Pick<Told, "run" | "scene">, anomaly: Anomaly): string | undefined {
+  const usual = meaning(anomaly.name)?.what;
+  if (usual === undefined || anomaly.name !== "no recovery") return usual;
   const given = fields(run.history.events[anomaly.witness.at(-1) ?? -1]?.value ?? null);
-  const unserving = anomaly.name === "no recovery" ? strings(given.unserving) : [];
+  const unserving = strings(given.unserving);
   // "nodes took no writes again": if the others did, it names those that did not.
   const isOnlyPart = unserving.length > 0 && unserving.length < scene.nodes.length;
-  const what = isOnlyPart ? entry.what.replace(/^nodes/, listed(unserving)) : entry.what;
+  const what = isOnlyPart ? usual.replace(/^nodes/, listed(unserving)) : usual;
   const whole = `though ${isOnlyPart ? "they were" : "a majority of them was"} up and connected`;
-  return `A promise was broken: ${given.core === undefined ? what : what.replace("again after the cluster had been healed", `any more, ${whole}`)} (${name}).`;
+  return given.core === undefined
+    ? what
+    : what.replace("again after the cluster had been healed", `any more, ${whole}`);
 }
 
 /** The rule that was broken first, if that is none of those by which the violation was seen. */
@@ -77,7 +87,7 @@ function byClient(
   concerned: readonly Operation[],
 ): Finding | undefined {
   const promise =
-    "A client sends a write once, reports what it was answered to that very request, and says so if it does not know.";
+    "A client makes the request that it was asked to, no weaker one, and a write once only; it reports what it was answered to that very request, and says so if it does not know.";
   for (const operation of concerned) {
     const mistake = mistakeOf(run, exchanges, operation);
     if (mistake !== undefined) return { what: mistake.what, promise, isByClient: true };

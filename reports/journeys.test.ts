@@ -234,6 +234,10 @@ describe("an entry that nodes carried out with different outcomes", () => {
       `n1 differs from the others ${asked}`,
     );
     expect(found(by("n1", true), by("n2", false), by("n3", true))[0]?.what).not.toContain(asked);
+    const led = (node: string) =>
+      found(event(1, node, "become-leader", { term: 2 }), by("n1", false), by("n2", true))[0]?.what;
+    expect(led("n1")).toContain(`${asked} (and the leader)`);
+    expect(led("n2")).not.toContain("the leader");
   });
 });
 

@@ -267,11 +267,14 @@ export function splits({ trace, history }: Pick<FinishedRun, "trace" | "history"
   /** Since when a node has had its store from a snapshot: then it differs from others in that, too. */
   const rebuilt = new Map<NodeId, Nanos>();
   const seen = new Set<string>();
+  /** Nodes with the terms that they led. */
+  const leaders = new Set<string>();
   const found: { readonly index: number; readonly time: Nanos; readonly outcomes: Map<string, Outcome> }[] =
     [];
   for (const { kind, node, time, detail } of trace) {
     if ((kind === "installed" || (kind === "recovered" && Number(detail.snapshot) > 1)) && !rebuilt.has(node))
       rebuilt.set(node, time);
+    if (kind === "become-leader") leaders.add(`${node} ${detail.term}`);
     if (kind !== "carried-out") continue;
     const index = Number(detail.index);
     if (detail.process !== undefined && !asked.has(placeOf(detail))) asked.set(placeOf(detail), detail);
@@ -296,7 +299,8 @@ export function splits({ trace, history }: Pick<FinishedRun, "trace" | "history"
         who === undefined && isOwn
           ? `process ${String(request.process)}'s ${String(request.did)}`
           : who && whose(who);
-      return { words: `${listed(nodes.sort())} ${outcomeOf(detail, name)}`, nodes, name, asked: request?.of };
+      const words = `${listed(nodes.sort())} ${outcomeOf(detail, name)}`;
+      return { words, nodes, name, asked: request?.of, term: detail.term };
     });
     const alone = told.find(({ nodes, asked: node }) => nodes.length === 1 && nodes[0] === node);
     const who =
@@ -304,7 +308,7 @@ export function splits({ trace, history }: Pick<FinishedRun, "trace" | "history"
       !(Number(rebuilt.get(String(alone.asked))) <= time) &&
       told.length === 2 &&
       told.every(({ name }) => name === alone.name)
-        ? `. It is the same entry for all; ${String(alone.asked)} differs from the others in being the node that the client had asked`
+        ? `. It is the same entry for all; ${String(alone.asked)} differs from the others in being the node that the client had asked${leaders.has(`${alone.asked} ${alone.term}`) ? " (and the leader)" : ""}`
         : "";
     const by = Math.max(...[...outcomes.values()].map((outcome) => outcome.by));
     return { index, time, by, what: `${told.map(({ words }) => words).join("; ")}${who}` };

@@ -3,6 +3,7 @@ import { parseHistory } from "../src/history/notation.ts";
 import { parsePlan } from "../src/plan.ts";
 import type { RunResult } from "../src/result.ts";
 import { renderReport } from "./page.ts";
+import { real } from "./testdata/stories.ts";
 
 it.each([
   ["in term 2, led by n1.", "2 n1 become-leader\n5 n2 vote-granted"],
@@ -41,4 +42,14 @@ it.each([
     { repeat: "" },
   );
   expect(report).toContain(`It was seen at 4.000 s on n2, ${where}`);
+});
+
+it("counts the cut by which recovery is tested among the faults", async () => {
+  const line = async (...functions: string[]) => {
+    const script = functions.map((f, i) => ({ at: 2 + i, f, value: null }));
+    const report = await renderReport(await real({ nodes: 3, seed: 1, faults: [], script }), { repeat: "" });
+    return /a script of [^<]*/.exec(report)?.[0];
+  };
+  expect(await line("heal-core", "heal-all")).toContain("; faults: a cut to test recovery;");
+  expect(await line("heal-all")).toContain("; no faults;");
 });

@@ -127,14 +127,14 @@ function verdictHeader(run: FinishedRun, story: Story | undefined, repeat: strin
         ? "vacuous"
         : result.validity;
   const injected = result?.faults.reduce((sum, { starts }) => sum + starts, 0);
-  const isCut = (moatOf(run.history)?.core.length ?? plan.nodes) < plan.nodes;
+  const cut = (moatOf(run.history)?.core.length ?? plan.nodes) < plan.nodes ? "a cut to test recovery" : "";
   const facts: (readonly [string, Content])[] = [
     ["Operations", run.history.client.length],
     [
       plan.place === "simulated" ? "Virtual time" : "Time",
       lasting((result?.counts.virtualSeconds ?? run.history.end / 1e9) * 1e9),
     ],
-    ["Faults injected", `${injected ?? "unknown"}${isCut ? ", and a cut to test recovery" : ""}`],
+    ["Faults injected", `${injected ?? "unknown"}${cut && `, and ${cut}`}`],
     ["Nodes", plan.nodes],
     ["Clients", plan.concurrency],
     ["Seed", plan.seed],
@@ -142,7 +142,7 @@ function verdictHeader(run: FinishedRun, story: Story | undefined, repeat: strin
   return html`<header class="${kind}" id="verdict">
 <span class="badge">${word.toUpperCase()}</span>
 <h1>${verdictSentence(run, story)}</h1>
-<p>${planInALine(plan)}</p>
+<p>${planInALine(plan, cut)}</p>
 <div class="repeat"><code id="repeat">${repeat}</code><button type="button" data-copy="repeat">Copy</button></div>
 <dl class="facts">${facts.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
 </header>`;
@@ -168,13 +168,15 @@ export function verdictSentence(run: FinishedRun, story: Story | undefined): str
     : `Every promise was kept in ${operations}, although ${counted(faults, "fault")} struck (${struck.map(({ fault }) => fault).join(", ")}).`;
 }
 
-function planInALine(plan: Plan): string {
+/** `besides` is what the tester broke that the plan does not name, if anything. */
+function planInALine(plan: Plan, besides: string): string {
   const rate = plan.rate > 0 ? `at ${plan.rate} operations per second` : "as fast as answers come";
   const load =
     plan.script === undefined
       ? `${counted(plan.concurrency, "client")} ${rate} for ${plan.duration} s`
       : `a script of ${counted(plan.script.length, "call")}`;
-  const faults = plan.faults.length === 0 ? "no faults" : `faults: ${plan.faults.join(", ")}`;
+  const all = besides === "" ? plan.faults : [...plan.faults, besides];
+  const faults = all.length === 0 ? "no faults" : `faults: ${all.join(", ")}`;
   const bug = plan.bug === "" ? "" : `; planted bug: ${plan.bug}`;
   return `${plan.workload} on ${counted(plan.nodes, "node")} of ${plan.system} (${plan.place}), ${load}; ${faults}; seed ${plan.seed}${bug}.`;
 }

@@ -53,7 +53,7 @@ describe("the moment in which a rule of raft broke", () => {
         name: "read-linearizable",
         explanation: `index 9 had been committed before ${since}`,
       });
-    expect(read("it took that read up again")).toContain("n1 had asked for one once more");
+    expect(read("it asked for a read index for it once more")).toContain("n1 had asked for one once more");
     expect(read("that read reached it")).not.toContain("once more");
   });
 
@@ -73,7 +73,7 @@ describe("the moment in which a rule of raft broke", () => {
     const votes = [event(1, "n2", "vote-sent", { term: 2, to: "n1", isOwn: false })];
     const vote = { term: 2, vote: 1 };
     const [written, synced] = [event(0.8, "n2", "written", vote), event(0.9, "n2", "synced", vote)];
-    const lost = (lostNames = 0) => event(2, "n2", "power-lost", { lostNames, lostPages: 1 });
+    const lost = (...gone: string[]) => event(2, "n2", "power-lost", { gone, lostPages: 1 });
     const forgot = (trace: readonly ClusterEvent[], faults: readonly string[] = [], sent = votes) =>
       told(
         [...trace, ...sent].sort((a, b) => a.time - b.time),
@@ -90,7 +90,9 @@ describe("the moment in which a rule of raft broke", () => {
     expect(forgot(killed, ["disk-error"])).not.toContain("killed");
     expect(forgot(killed, [], [])).not.toContain("killed");
     expect(forgot([written, lost()])).toContain("still being written to its disk (since 0.800 s)");
-    expect(forgot([written, synced, lost(1)])).toContain("but not the directory with the file's name");
+    expect(forgot([written, synced, lost("wal/1.wal")])).toContain(
+      "but not the directory with the file's name",
+    );
     expect(forgot([written, synced, lost()])).toContain("its write for that had been synced at 0.900 s");
   });
 
@@ -298,7 +300,7 @@ describe("an entry that was committed too early", () => {
     const done = event(7, "n1", "carried-out", { index: 11, term: 4, did: "configuration" });
     const early = { name: "commit-durable" };
     expect(told([...trace, done], [6, "n1", 4, 11], early)).toMatch(
-      /Entry 11 itself is to change who counts, but that holds only once it is applied\./,
+      /Entry 11 itself is to change who counts, but in this store, as in etcd, that holds only once it is applied\./,
     );
     expect(told([...trace, done], [6, "n1", 4, 10], early)).not.toContain("who counts");
   });
@@ -356,7 +358,7 @@ describe("an entry that was committed too early", () => {
     const own = { first: 12, last: 12, of: 4 };
     const writing = [...trace, event(5.5, "n1", "written", own)];
     expect(told(writing, [6, "n1", 4, 11], old)).toMatch(
-      /Entry 12, its first of term 4, .* n1 itself was still writing it to its own disk, since 5\.500 s/,
+      /Entry 12, the first of term 4, .* n1 itself was still writing it to its own disk, since 5\.500 s/,
     );
     const durable = [...writing, event(5.8, "n1", "synced", own)];
     expect(told(durable, [6, "n1", 4, 11], old)).not.toContain("Entry 12");

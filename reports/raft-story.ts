@@ -144,7 +144,7 @@ function reasons(
       : []),
     ...(name.endsWith("-survives-restart") || STATES.has(name) ? [] : newerLeader(run, scene, moment)),
     ...(name === "read-linearizable" && about === ""
-      ? explanation.endsWith("up again")
+      ? explanation.endsWith("once more")
         ? askedAgain(moment)
         : harmless(run, moment)
       : []),
@@ -202,7 +202,7 @@ function restarts({ trace }: Seen, { time, node }: Moment, rule: string): string
   if (last === undefined || !MEMORIES.has(rule)) return [];
   return [
     starts.length === 1
-      ? `${node} had never been restarted, so no disk is to blame: that happened in its memory.`
+      ? `${node} had never been restarted, so no disk is to blame: the running node disregarded or dropped what it had in its memory.`
       : `${node} had been started again at ${at(last.time)}.`,
   ];
 }

@@ -188,6 +188,14 @@ describe("a leader that refused proposals", () => {
   });
 });
 
+it("tells of snapshots that were offered to the end, unless the follower began to take one", () => {
+  const offers = [12, 55].map((sent) => message("n1", "n2", "snapshot hello", sent));
+  const refused = "offered it a snapshot instead, 2 times, first at 12.000 s; n2 took none";
+  expect(told([leads], [...offers, ...followers])).toContain(refused);
+  const taken = message("n2", "n1", "snapshot taken", 13);
+  expect(told([leads], [...offers, taken, ...followers])).not.toContain("took none");
+});
+
 it("tells of a snapshot that was lost, unless the leader went on after it", () => {
   const lost = message("n1", "n2", "snapshot frame", 12, true);
   expect(told([leads], [lost, ...followers])).toContain("at 12.000 s did not arrive whole");

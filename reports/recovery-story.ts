@@ -122,7 +122,7 @@ function whoLed(
   ];
 }
 
-/** Why a follower gets no further: it lacks what it has confirmed, a snapshot was lost, or the leader has as many appends under way as it may. */
+/** Why a follower gets no further: it lacks what it has confirmed, a snapshot was lost or is not taken, or the leader has as many appends under way as it may. */
 function stuck(
   { messages, plan }: Pick<FinishedRun, "messages" | "plan">,
   { node: leader, term }: Reign,
@@ -145,6 +145,14 @@ function stuck(
   if (last?.what.startsWith("snapshot") && last.arrived === null && last.sent < until - SILENT)
     return [
       `A snapshot that ${leader} sent to ${follower} at ${at(last.sent)} did not arrive whole, and it never sent a snapshot or an entry there again: what fails has to be tried again.`,
+    ];
+  const offers = messages.filter(
+    ({ from, to, what }) => from === leader && to === follower && what === "snapshot hello",
+  );
+  const isTaken = messages.some(({ from, what }) => from === follower && what.startsWith("snapshot"));
+  if (!isTaken && offers.length > 1 && offers.some(({ arrived }) => Number(arrived) > until - SILENT))
+    return [
+      `${leader} had dropped from its log what ${follower} lacked, and offered it a snapshot instead, ${offers.length} times, first at ${at(offers[0]?.sent ?? 0)}; ${follower} took none of them.`,
     ];
   const appends = messages.filter(
     ({ from, to, what }) =>

@@ -97,7 +97,7 @@ export function tellStall(
   const [first] = stalls.values();
   if (first === undefined) return [];
   const each = [...stalls].map(([end, { index, since }]) => `entry ${index} from ${at(since)} to ${at(end)}`);
-  const sentence = `${node} waited for its disk with what the others had committed: with ${listed(each.slice(-STALLS_TOLD))}. Meanwhile it carried out nothing from there on, and whatever needs it to be up to date had to wait: linearizable reads, the queue of a lock, and on a leader keepalives.`;
+  const sentence = `${node} waited for its disk with entries that the others committed meanwhile: it was writing ${listed(each.slice(-STALLS_TOLD))}, and those behind them waited too. Meanwhile it carried out nothing from there on, and whatever needs it to be up to date had to wait: linearizable reads, the queue of a lock, and on a leader keepalives.`;
   return [{ time: first.since, sentence }];
 }
 

@@ -95,7 +95,7 @@ const SETTINGS: readonly ((plan: Plan) => string)[] = [
   ({ network }) => `a message takes about ${network.latencyMs} ms`,
   ({ network }) => `the network loses ${percent(network.loss)} of all packets`,
   ({ network, raftkv }) =>
-    `a client counts as slow once more than ${network.window + raftkv.watchBuffer} messages are on their way to it (network.window and raftkv.watchBuffer)`,
+    `a client counts as slow once more than ${network.window + raftkv.watchBuffer} messages are on their way to it (network.window, ${network.window}, plus raftkv.watchBuffer, ${raftkv.watchBuffer})`,
   ({ disk }) => `an fsync takes about ${disk.syncMs} ms`,
   ({ raftkv }) => `the election timeout is ${raftkv.electionTicks * raftkv.tickMs} ms`,
   ({ raftkv }) => `pre-vote is ${raftkv.preVote ? "on" : "off"}`,

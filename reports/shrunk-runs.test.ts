@@ -28,6 +28,11 @@ it.each([
     "deaf-leader",
     /n2 heard nothing from n1 and n3, beginning just as n2 was asked to hand over .* While n2 heard nothing from n1 and n3, two/,
   ],
+  ["torn-write-replaces-vote", /that of entry 23, .* n7 found no damage, and kept the entry/],
+  [
+    "snapshots-of-an-older-term",
+    /offered it a snapshot instead, .* n1 took none .* takes no snapshot from one/,
+  ],
 ])("%s is told with %s", async (name, fact) => {
   const plan = readFileSync(new URL(`testdata/plans/${name}.json`, import.meta.url), "utf8");
   const { headline, chapters = [] } = story(await real(JSON.parse(plan))) ?? {};

@@ -104,7 +104,7 @@ describe("a snapshot without a lease", () => {
       start,
     ];
     expect(told(taken(6))).toMatch(/^Entry 6 is a lease-revoke, .* already holds its effect/);
-    expect(told(taken(5))).toContain("n2 knew of no such lease");
+    expect(told(taken(5))).toContain("n2 knew of no lease at all");
   });
 
   it("is told of the node that answered, if that is the lease in question", () => {

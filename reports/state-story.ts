@@ -164,7 +164,7 @@ function tellLeases(
       return {
         lease,
         isUnknown: true,
-        sentence: `${by} had granted lease ${lease}, which no entry up to the snapshot had ended, so ${which} has to hold it; but after that, ${node} knew of no such lease: it was not saved, or not loaded.${alike === "" ? "" : ` Neither did ${alike}, after a restart from such a snapshot.`}`,
+        sentence: `${by} had granted lease ${lease}, which no entry up to the snapshot had ended, so ${which} has to hold it; but after that, ${node} knew of ${Object.keys(held).length === 0 ? "no lease at all" : "no such lease"}: it was not saved, or not loaded.${alike === "" ? "" : ` Neither did ${alike}, after a restart from such a snapshot.`}`,
       };
     }
     // A later transaction or deletion may have taken the key from the lease, and does not tell of it.

@@ -18,8 +18,8 @@ import { tellContrasts } from "./contrast-story.ts";
 import { crashVerdicts } from "./crash-story.ts";
 import { askedFor, Exchanges } from "./exchanges.ts";
 import { tellFaults } from "./fault-story.ts";
-import { gravity, meaning, promise } from "./glossary.ts";
-import { demandedOf, findingOf, headline } from "./headline.ts";
+import { gravity, promise } from "./glossary.ts";
+import { demandedOf, findingOf, headline, whatBroke } from "./headline.ts";
 import { Journeys, type Place, placeInLog } from "./journeys.ts";
 import { Beliefs } from "./leadership.ts";
 import { LEASED, renewedBy } from "./lease-story.ts";
@@ -78,6 +78,8 @@ export function tellStory(run: FinishedRun, scene: Scene): Story | undefined {
   const until = Math.max(
     from,
     ...times,
+    // A write that was given up may take effect long after that.
+    anomaly.name === "failed yet applied" ? (anomaly.time ?? from) : from,
     ...witness.map((op) => Math.min(heardAt(op, anomaly.time) ?? op.completeTime, end)),
   );
   const beliefs = new Beliefs(run, scene.reigns);
@@ -287,7 +289,8 @@ function proofOf(
   return [...witness, ...more].sort((a, b) => a.invokeIndex - b.invokeIndex);
 }
 
-function others({ run, anomaly }: Told): string[] {
+function others(told: Told): string[] {
+  const { run, anomaly } = told;
   const sentences: string[] = [];
   for (const verdict of run.result?.verdicts ?? []) {
     if (verdict.validity !== "invalid") continue;
@@ -295,8 +298,8 @@ function others({ run, anomaly }: Told): string[] {
     for (const other of verdict.anomalies)
       if (other.name !== anomaly.name && !found.has(other.name)) found.set(other.name, other);
     if (found.size === 0 || INSIDE.has(verdict.checker)) continue;
-    const names = [...found.keys()].map((name) => {
-      const what = meaning(name)?.what;
+    const names = [...found].map(([name, other]) => {
+      const what = whatBroke(told, other);
       return what === undefined ? name : `${name} (${what})`;
     });
     sentences.push(`The ${verdict.checker} checker also found: ${listed(names)}.`);

@@ -15,7 +15,7 @@ it("says who made a revision that nobody had been told of", () => {
     6s 0@n1 ok     write(x) {"revision":4}`);
   const witness = history.client.filter(({ type }) => type === "ok");
   const explanation =
-    "the write by process 0 (event 4) shows that there was a revision 3, but nobody made it";
+    "the write by process 0 (event 4) shows that there was a revision 3, but no write accounts for it";
   const anomaly = { name: "revision without a write", guarantee: "", explanation, witness: [] };
   const told = (detail: { [field: string]: Json }, name = anomaly.name) => {
     const trace = [{ time: 5e9, node: "n1", kind: "carried-out", detail: { index: 9, term: 2, ...detail } }];

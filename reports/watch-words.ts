@@ -225,7 +225,7 @@ export function tellCatchUp(
   if (paused !== undefined)
     found.push({
       time: paused.time,
-      sentence: `At ${at(paused.time)} ${node} took this client for slow and held back its events from then on, since too many responses were still on their way there (to any of its watches, bookmarks too); later the watch had to catch up from the store's history${anomaly.explanation.includes("never got") && isSkipped ? "" : (AFTER_A_PAUSE[anomaly.name] ?? "")}.`,
+      sentence: `At ${at(paused.time)} ${node} took this client for slow and held back all events that it had not sent yet, since too many responses were still on their way there (to any of its watches, bookmarks too); later the watch had to catch up from the store's history${anomaly.explanation.includes("never got") && isSkipped ? "" : (AFTER_A_PAUSE[anomaly.name] ?? "")}.`,
     });
   const bookmark = messages.find(
     ({ process: to, what, sent }) =>

@@ -62,7 +62,7 @@ export const appendExperiments: Experimenter = (calls, { explanation }) => {
     change: `in which ${key} is appended to once more just before that txn`,
     means: {
       passing:
-        "the range is not just a revision behind: it shows what the last change altered, and misses what that created",
+        "the range is not just a revision behind: it shows a key that the last change only altered, as there, and misses one that the last change created, as here",
       failing: "it goes wrong about a key that was there before, too",
     },
     calls: after(key),
@@ -75,7 +75,7 @@ export const rightsExperiments: Experimenter = (calls, { name }) => {
   const without = calls.filter(({ f }) => f !== "grant");
   const means = {
     passing:
-      "such a request is checked, but a right that had been granted was taken to allow it, which it did not",
+      "such a request is checked, but against too little: in the failing run, the right that had been granted was taken to cover it, which it does not",
     failing: "it does not matter what was granted",
   };
   return name === "forbidden act" && without.length < calls.length

@@ -79,7 +79,7 @@ function judgeRealTime({ replies }: Timeline, findings: Findings): void {
       ORDER,
       eventsOf(earlier, record),
       () =>
-        `${told(record)} was answered at revision ${revision}, although ${told(earlier)} had been answered at revision ${known} before the ${record.f} was asked for.`,
+        `${told(record)} was answered at revision ${revision}, although ${told(earlier)} had been answered at revision ${known} before the former was asked for.`,
     );
   }
 }
@@ -146,7 +146,7 @@ function judgeGaps(timeline: Timeline, deadlines: Deadlines, findings: Findings)
     );
     const lack =
       available === 0
-        ? "nobody made it: no write was acknowledged with it, and none of unknown outcome had begun by then"
+        ? "no write accounts for it: none was acknowledged with it, and none of unknown outcome had begun by then"
         : `nobody was left to make it: up to there ${missing} revisions belong to no acknowledged write, and only ${available} of unknown outcome had begun by then`;
     findings.add(
       "revision without a write",

@@ -424,7 +424,7 @@ export class RaftInvariants {
       shadow.fail(
         "read-linearizable",
         read.index,
-        `takes ${read.index} as the read index for a read, though index ${commit} had been committed before ${again ? "it took that read up again" : "that read reached it"}`,
+        `takes ${read.index} as the read index for a read, though index ${commit} had been committed before ${again ? "it asked for a read index for it once more" : "that read reached it"}`,
       );
   }
 

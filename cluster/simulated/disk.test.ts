@@ -175,6 +175,18 @@ describe("disk", () => {
       expect(seen).toEqual(new Set([6, 106]));
     });
 
+    it("says which files are gone with their names", () => {
+      const counts = new Set<number>();
+      for (let seed = 0; seed < 20; seed++) {
+        const { host, disk } = new Machine(seed);
+        for (const path of ["f", "g"]) disk.open(path);
+        const { gone } = host.disk.powerOff();
+        expect(gone).toEqual(["f", "g"].filter((path) => !host.disk.exists(path)));
+        counts.add(gone.length);
+      }
+      expect(counts).toEqual(new Set([0, 1, 2]));
+    });
+
     it("counts a sync whose process died before it was done as not done", () => {
       for (const end of ["kill", "powerOff"] as const) {
         let lost = 0;

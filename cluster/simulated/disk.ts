@@ -117,7 +117,8 @@ export class SimulatedDisk {
     for (const inode of this.#names.values()) inode.abandonSyncs();
   }
 
-  powerOff(): DiskLoss {
+  /** `gone` are the files that have lost their names, and with them all that they held. */
+  powerOff(): DiskLoss & { readonly gone: readonly string[] } {
     const random = this.#chaos;
     let lostNames = 0;
     for (const change of this.#changes) {
@@ -128,6 +129,7 @@ export class SimulatedDisk {
     let lostPages = 0;
     let tornPages = 0;
     const files: string[] = [];
+    const gone = [...this.#names.keys()].filter((path) => !this.#durableNames.has(path));
     this.#names = new Map(this.#durableNames);
     for (const [path, inode] of this.#names) {
       const loss = inode.powerOff(random);
@@ -139,7 +141,7 @@ export class SimulatedDisk {
     this.#faults.count("lostPages", lostPages);
     this.#faults.count("tornPages", tornPages);
     this.#faults.count("lostNames", lostNames);
-    return { lostPages, tornPages, lostNames, files };
+    return { lostPages, tornPages, lostNames, files, gone };
   }
 
   list(directory: string): string[] {

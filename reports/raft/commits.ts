@@ -79,7 +79,7 @@ export function change({ trace }: Seen, { index }: Moment): string[] {
   );
   return done?.detail.did === "configuration"
     ? [
-        `Entry ${index} itself is to change who counts${made === undefined ? "" : ` ("${String(made.detail.what)}")`}, but that holds only once it is applied.`,
+        `Entry ${index} itself is to change who counts${made === undefined ? "" : ` ("${String(made.detail.what)}")`}, but in this store, as in etcd, that holds only once it is applied.`,
       ]
     : [];
 }
@@ -187,6 +187,6 @@ export function tooEarly({ trace }: Seen, { node, term, index, time }: Moment): 
   const copy = copyOf({ trace }, node, own, time);
   if (copy === undefined || copy.synced !== undefined) return [];
   return [
-    `Entry ${own}, its first of term ${term}, was not committed yet: that takes a majority, and ${node} itself was still writing it to its own disk, since ${at(copy.written)}. Entry ${index} should have waited for that.`,
+    `Entry ${own}, the first of term ${term}, was not committed yet: that takes a majority, and ${node} itself was still writing it to its own disk, since ${at(copy.written)}. Entry ${index} should have waited for that.`,
   ];
 }

@@ -118,7 +118,7 @@ export function recut(run: Seen, moment: Moment): string[] | undefined {
   if (cut === undefined || (copyOf(run, node, index, time) !== undefined && !isOfTerm(run.trace, cut)))
     return undefined;
   return [
-    `${node} had appended entry ${index}, but had cut ${entries(cut)} off its log at ${at(cut.time)}, and it was not on its disk now. Its acknowledgement of that entry stood all the same.`,
+    `${node} had appended entry ${index}, but had cut ${entries(cut)} off its log at ${at(cut.time)}, and had no durable copy of it since: what it had written before that cut does not count any more. Its acknowledgement of that entry stood all the same.`,
   ];
 }
 
