@@ -294,6 +294,7 @@ export const events = [
   { name: "crash", where: "node", summary: "a member's code threw" },
   { name: "fault-start", where: "nemesis", summary: "a fault began" },
   { name: "fault-cut", where: "nemesis", summary: "a fault that had waited for its moment cut a member off" },
+  { name: "fault-stall", where: "nemesis", summary: "a fault held back what a member sends to its clients" },
   { name: "fault-heal", where: "nemesis", summary: "a fault was healed" },
   { name: "phase-load", where: "nemesis", summary: "load and faults began" },
   { name: "phase-recovery", where: "nemesis", summary: "faults ended, recovery began" },

@@ -1,6 +1,6 @@
 /** Every fault against a simulated cluster: it bites, it is healed, and what a cluster must survive it survives. */
 import { describe, expect, it } from "vitest";
-import type { Plan } from "../src/plan.ts";
+import type { Plan, PlanInput } from "../src/plan.ts";
 import { assemble } from "../src/registry.ts";
 import type { RunResult } from "../src/result.ts";
 import { run } from "../src/runner/run.ts";
@@ -14,14 +14,17 @@ const settings: { readonly [fault: string]: Partial<Plan["raftkv"]> & { readonly
   outrun: { snapshotEvery: 20, catchUpEntries: 10 },
   "snapshot-hunt": { snapshotEvery: 20 },
   "lease-hunt": { workload: "lease" },
+  "compaction-hunt": { workload: "watch" },
+  "watch-hunt": { workload: "watch" },
 };
 
-/** Faults that wait for elections need another that deposes leaders. */
+/** Faults that wait for elections or changes need another that brings them about. */
 const companions: { readonly [fault: string]: readonly string[] } = {
   "leader-hunt": ["kill"],
   "commit-hunt": ["kill"],
   "voter-restart": ["kill"],
   "truncation-hunt": ["pause"],
+  "member-hunt": ["membership"],
 };
 
 /** Beyond what raft promises to survive: here a violation is a success of the checkers. */
@@ -58,6 +61,26 @@ describe.each(faults.map(({ name }) => name).filter((name) => !elsewhere.has(nam
     expect(results.at(-1)?.faults[0]?.bites).toBeGreaterThan(0);
     if (!beyond.has(name)) expect(results.map(({ validity }) => validity)).not.toContain("invalid");
   });
+});
+
+it.each<[fault: string, bug: string, plan: PlanInput]>([
+  ["depose", "read-without-quorum", {}],
+  ["member-hunt", "vote-not-persisted", { faults: ["membership"] }],
+  ["compaction-hunt", "watch-skips-compacted", { workload: "watch", workloadOptions: { compactions: 0 } }],
+  ["watch-hunt", "progress-ahead", { workload: "watch" }],
+])("%s shows %s, which the same runs do not without it", async (fault, bug, { faults = [], ...given }) => {
+  const validities = async (plan: { readonly bug?: string; readonly faults: string[] }) => {
+    const found: string[] = [];
+    for (let seed = 0; seed < 3; seed++) {
+      const base = { nodes: 3, duration: 20, rate: 20, faultInterval: 5, swarm: true, seed };
+      const test = assemble({ ...resolvePlan({ ...base, ...given, ...plan }), faults: plan.faults });
+      found.push((await run(test, { record: () => {}, messages: false })).result.validity);
+    }
+    return found;
+  };
+  expect(await validities({ bug, faults: [...faults, fault] })).toContain("invalid");
+  expect(await validities({ bug, faults })).not.toContain("invalid");
+  expect(await validities({ faults: [...faults, fault] })).not.toContain("invalid");
 });
 
 describe("a leader that is made deaf while it hands over", () => {

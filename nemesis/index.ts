@@ -2,6 +2,7 @@
 import type { Fault } from "../src/fault.ts";
 import { adminFaults } from "./admin.ts";
 import { clock } from "./clock.ts";
+import { depose } from "./depose.ts";
 import { diskFaults, rotFaults } from "./disk.ts";
 import { membership, transfer, transferCut } from "./membership.ts";
 import { packetFaults, reset } from "./packet.ts";
@@ -29,5 +30,6 @@ export const faults: readonly Fault[] = [
   transfer,
   transferCut,
   ...adminFaults,
+  depose,
   ...triggeredFaults,
 ];

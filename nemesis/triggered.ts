@@ -3,7 +3,7 @@
  * commit; a listener on the protocol's own events always does. Figure 8 of the raft paper was not met in 540,000
  * simulated seconds of blind faults, and within half a CPU-second by isolating fresh leaders.
  */
-import type { Cluster, ClusterEvent } from "../src/cluster.ts";
+import type { Ability, Cluster, ClusterEvent } from "../src/cluster.ts";
 import type { Fault } from "../src/fault.ts";
 import type { Json, NodeId } from "../src/history/op.ts";
 import type { Random } from "../src/runtime/random.ts";
@@ -53,6 +53,28 @@ const freeze: Blow = async (cluster, node, hold, _random, runtime) => {
   return 1;
 };
 
+/**
+ * Drops the history that a watch has yet to catch up with. A cluster without a leader refuses: that is no bite. Only
+ * for faults with "compact" in their names, by which checkers know of compactions that no client has asked for.
+ */
+const compact: Blow = async ({ can }) =>
+  (await can.admin?.compact(0).then(
+    () => 1,
+    () => 0,
+  )) ?? 0;
+
+/** While its clients read nothing, a node's watches fall behind; then they have to catch up, if they still can. */
+const starve: Blow = async (cluster, node, hold, _random, runtime) => {
+  const handle = await cluster.can.clients?.stall(node);
+  if (handle === undefined) return 0;
+  runtime.trace("fault-stall", { victim: node, hold });
+  await sleep(runtime, hold);
+  return total(await handle.heal());
+};
+
+/** What all blows but `compact` and `starve` can do with. */
+const USUAL: readonly Ability[] = ["links", "processes", "power"];
+
 interface Trigger {
   readonly name: string;
   readonly summary: string;
@@ -61,6 +83,8 @@ interface Trigger {
   /** Kinds of protocol events to strike at. */
   readonly on: readonly string[];
   readonly blows: readonly Blow[];
+  /** What they take; the usual unless said otherwise. */
+  readonly needs?: readonly Ability[];
   /** Chance to strike at each such event, and how long to hold, drawn per span. */
   readonly chances: readonly number[];
   readonly holdMs: readonly [low: number, high: number];
@@ -72,7 +96,7 @@ function triggered(trigger: Trigger): Fault {
   return spanFault({
     name: trigger.name,
     summary: trigger.summary,
-    needs: ["events", "links", "processes", "power"],
+    needs: ["events", ...(trigger.needs ?? USUAL)],
     colour: trigger.colour,
     leastNodes: trigger.leastNodes,
     stretch: 1.5,
@@ -178,5 +202,40 @@ export const triggeredFaults: readonly Fault[] = [
     chances: [0.3, 1],
     holdMs: [500, 6_000],
     lagMs: 5,
+  }),
+  triggered({
+    name: "member-hunt",
+    summary: "strikes members right after they took over a change of the membership",
+    colour: "#0e6655",
+    leastNodes: 3,
+    on: ["config-applied"],
+    blows: [crash, freeze, isolate],
+    chances: [0.2, 0.6],
+    holdMs: [1, 3_000],
+    lagMs: 20,
+  }),
+  triggered({
+    name: "compaction-hunt",
+    summary: "compacts the store's history just as a watch has to catch up with it",
+    colour: "#566573",
+    leastNodes: 1,
+    on: ["watch-from-past", "watch-paused"],
+    blows: [compact],
+    needs: ["admin"],
+    chances: [0.2, 1],
+    holdMs: [0, 0],
+    lagMs: 20,
+  }),
+  triggered({
+    name: "watch-hunt",
+    summary: "starves watches: a member's clients read nothing for a while",
+    colour: "#21618c",
+    leastNodes: 1,
+    on: ["watch-from-past", "watch-from-future", "watch-progress"],
+    blows: [starve],
+    needs: ["clients"],
+    chances: [0.1, 0.5],
+    holdMs: [100, 3_000],
+    lagMs: 20,
   }),
 ];

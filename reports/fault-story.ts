@@ -179,7 +179,7 @@ function besieged({ run, scene, from, until }: Told): string[] {
 
 /** Who was frozen shortly before or meanwhile, if a fault is told that does not say whom it froze, and when. */
 function freezes({ run, from, until }: Told, near: readonly FaultSpan[]): string[] {
-  if (!near.some(({ fault }) => strikesLater(fault))) return [];
+  if (!near.some(({ fault }) => strikesLater(fault) || fault === "depose")) return [];
   const steps = run.trace.filter(
     ({ kind, time }) => /^process-(paused|resumed)$/.test(kind) && time <= until,
   );
@@ -193,18 +193,19 @@ function freezes({ run, from, until }: Told, near: readonly FaultSpan[]): string
     .slice(-ENDS_TOLD);
 }
 
-/** Whom hunts had cut off shortly before or meanwhile. */
+/** Whom hunts had cut off, from the others or from its clients, shortly before or meanwhile. */
 function isolations({ run, from, until }: Told): string[] {
   return run.trace
     .filter(
       ({ kind, time, detail }) =>
-        kind === "fault-cut" && time <= until && time + Number(detail.hold) >= from - SHORTLY,
+        /^fault-(cut|stall)$/.test(kind) && time <= until && time + Number(detail.hold) >= from - SHORTLY,
     )
     .slice(-ENDS_TOLD)
-    .map(
-      ({ time, detail: { victim, hold, isMuted } }) =>
-        `From ${at(time)} to ${at(time + Number(hold))}, ${isMuted ? `nothing that ${victim} sent arrived` : `${victim} was cut off from the others`}.`,
-    );
+    .map(({ kind, time, detail: { victim, hold, isMuted } }) => {
+      const cut = isMuted ? `nothing that ${victim} sent arrived` : `${victim} was cut off from the others`;
+      const what = kind === "fault-stall" ? `all that ${victim} sent to its clients was held back` : cut;
+      return `From ${at(time)} to ${at(time + Number(hold))}, ${what}.`;
+    });
 }
 
 /** What a simulated network did to datagrams by itself, if no fault can have done it. */

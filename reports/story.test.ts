@@ -774,6 +774,8 @@ describe("what lies between a mistake and a read that shows it", () => {
       );
     expect(cut(18)).toContain("From 18.000 s to 20.000 s, n2 was cut off");
     expect(cut(2)).not.toContain("n2 was cut off");
+    const stall = of(stale, [did(18, "tester", "fault-stall", { victim: "n2", hold: 2e9 })]);
+    expect(told(stall, "What was broken at the time")).toContain("all that n2 sent to its clients was held");
   });
 
   it.each([

@@ -23,6 +23,7 @@ export interface Abilities {
   readonly links?: Links;
   /** Links that do more than lose what they carry: delay, double, reorder, alter it. */
   readonly packets?: true;
+  readonly clients?: Clients;
   readonly clocks?: Clocks;
   readonly disks?: Disks;
   readonly members?: Members;
@@ -82,6 +83,11 @@ export interface Links {
 export interface LinkHandle {
   /** Undoes it; returns what it did: messages dropped, delayed, duplicated, … */
   heal(): Promise<{ readonly [effect: string]: number }>;
+}
+
+export interface Clients {
+  /** Holds back what a node sends to its clients, as if they did not read; it arrives in order when that is healed. */
+  stall(node: NodeId): Promise<LinkHandle>;
 }
 
 export interface Clocks {

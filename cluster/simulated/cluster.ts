@@ -267,6 +267,9 @@ export class SimulatedCluster implements Cluster<KvApi> {
         reset: async (a, b) => (this.#core.has(a) && this.#core.has(b) ? SPARED : this.#network.reset(a, b)),
         resetClients: async (node) => this.#strike(node, () => this.#network.reset(node, CLIENTS)),
       },
+      clients: {
+        stall: async (node) => this.#spoil([[node, CLIENTS]], { hold: true }),
+      },
       clocks: {
         jump: async (node, by) =>
           this.#strike(node, (host) => {

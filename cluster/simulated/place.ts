@@ -32,6 +32,7 @@ const ABILITIES: ReadonlySet<Ability> = new Set([
   "power",
   "links",
   "packets",
+  "clients",
   "clocks",
   "disks",
   "members",
