@@ -23,6 +23,7 @@ const within = (count: number) => {
   };
   return { run: counted, spent: () => runs / count };
 };
+const THOUSANDS_OF_RUNS = { timeout: 300_000 };
 
 describe("a script", () => {
   it.each(["register", "lock", "watch"])("of a %s run is the same run again", async (workload) => {
@@ -194,7 +195,7 @@ describe("shrink", () => {
     expect(costly()).toBeCloseTo(0.9);
   });
 
-  it("lets a cut at a handover do what chance did in a long run", async () => {
+  it("lets a cut at a handover do what chance did in a long run", THOUSANDS_OF_RUNS, async () => {
     const found = resolvePlan({
       bug: "lease-survives-transfer",
       faults: ["transfer", "partition", "pause", "delay"],
@@ -204,6 +205,13 @@ describe("shrink", () => {
     });
     const { plan, size } = await shrink(found, within(3_000));
     expect(plan.faults).toEqual(["transfer-cut"]);
+    expect(size.faults + size.operations).toBeLessThanOrEqual(8);
+  });
+
+  it("finds with few clients what takes a second operation of one of them", THOUSANDS_OF_RUNS, async () => {
+    const bug = "rights-checked-on-arrival";
+    const found = resolvePlan({ workload: "rights", bug, swarm: true, seed: 31_600_001 });
+    const { size } = await shrink(found, { ...within(3_000), workload: workloadOf(found) });
     expect(size.faults + size.operations).toBeLessThanOrEqual(8);
   });
 

@@ -12,7 +12,7 @@ import { seededRandom } from "../runtime/random.ts";
 import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
 import type { ShrinkHints } from "../workload.ts";
 import { ddmin } from "./ddmin.ts";
-import { descend, LEAST, shortenings } from "./descend.ts";
+import { calmNetwork, descend, LEAST, shortenings } from "./descend.ts";
 import {
   type Failure,
   failuresOf,
@@ -91,6 +91,8 @@ const PASSES = 8;
  * disks, more is lost or late.
  */
 const SLOW = { nodes: 3, rate: 20, syncMs: 50 };
+/** In a short run, few of many clients get to a second operation, and so to use what their first has left: a login, say. */
+const FEW_CLIENTS = 3;
 /** How soon a member takes a snapshot, stops to tell a slow client, and records how long leases have left. */
 const NARROW = { ...LEAST, leaseCheckpointMs: 1_000 };
 const NARROW_NETWORK = parsePlan({ network: { window: 1 } }).network;
@@ -595,26 +597,27 @@ class Shrinking {
 
 /**
  * With the faults of the plan, with partitions besides, and with partitions alone; and once more with such limits that what
- * takes many operations elsewhere takes few.
+ * takes many operations elsewhere takes few; and with few clients.
  */
 function unfavourable(plan: Plan): readonly Plan[] {
   const slow = slowed(plan);
   // With so short a log, members might never catch up on a bad network, and for no other reason.
   const narrow = { ...slow, network: NARROW_NETWORK, raftkv: { ...plan.raftkv, ...NARROW } };
-  if (plan.faults.length === 0) return [slow, narrow];
+  if (plan.faults.length === 0) return [slow, narrow, withFewClients(plan)];
   const others = plan.faults.filter((fault) => fault !== "partition");
-  return [slow, { ...slow, faults: [...others, "partition"] }, { ...slow, faults: ["partition"] }, narrow];
+  const partitioned = [[...others, "partition"], ["partition"]].map((faults) => ({ ...slow, faults }));
+  return [slow, ...partitioned, narrow, withFewClients(plan)];
 }
 
 /** Settings as they are by default make for quick runs: there are many to search. */
 function calm(plan: Plan): readonly Plan[] {
-  if (plan.faults.length === 0) return [];
+  if (plan.faults.length === 0) return [withFewClients(plan)];
   const { raftkv: usual } = parsePlan({});
   // These choose another protocol, and cost nothing.
   const { preVote, checkQuorum, readMode, peerTransport } = plan.raftkv;
   const raftkv = { ...usual, preVote, checkQuorum, readMode, peerTransport };
   const telling = plan.faults.includes("transfer") ? TELLING_OF_HANDOVERS : TELLING;
-  return Object.entries(telling).map(([fault, interval]) => ({
+  const struck = Object.entries(telling).map(([fault, interval]) => ({
     ...slowed(plan),
     network: NARROW_NETWORK,
     raftkv: { ...raftkv, ...NARROW },
@@ -622,6 +625,13 @@ function calm(plan: Plan): readonly Plan[] {
     faultInterval: Math.min(plan.faultInterval, interval),
     rate: SLOW.rate / 2,
   }));
+  return [...struck, withFewClients(plan)];
+}
+
+/** Few clients, and nothing wrong but slow disks. */
+function withFewClients(plan: Plan): Plan {
+  const concurrency = Math.min(plan.concurrency, FEW_CLIENTS);
+  return { ...slowed(calmNetwork(plan) ?? plan), concurrency, faults: [] };
 }
 
 function slowed(plan: Plan): Plan {
