@@ -171,7 +171,7 @@ class RevisionCheck {
       const later = this.#writes.get(after) as Answered;
       this.#findings.add("revision without a write", ORDER, eventsOf(earlier, later), () => {
         if (unknown === 0)
-          return `${told(earlier)} made revision ${before}, and ${told(later)} revision ${after}, but nobody made revision ${before + 1}: no write was acknowledged with it, and none was reported to have an unknown outcome.`;
+          return `${told(earlier)} made revision ${before}, and ${told(later)} revision ${after}, but no answer accounts for revision ${before + 1}: no write was acknowledged with it, and none was reported to have an unknown outcome.`;
         return `Up to ${told(later)}, at revision ${after}, ${missing} revisions belong to no acknowledged write, but only ${unknown} of unknown outcome could have made them; the last gap begins after revision ${before}.`;
       });
       return;

@@ -74,13 +74,14 @@ export function breaches(
     const stood = trace.findLast(
       (event) => event.kind === "become-candidate" && event.node === node && event.time <= from,
     );
-    const others = messages.flatMap(({ from: voter, to, what, sent, arrived }) => {
+    const others = messages.flatMap((message) => {
+      const { from: voter, to, what, sent, arrived } = message;
       const [, word, of] = /^(yes|no), term (\d+)$/.exec(what) ?? [];
       if (to !== node || arrived === null || arrived > from || arrived < (stood?.time ?? from)) return [];
       const heard = `"${what}" from ${voter} at ${at(arrived)}`;
       if (word === "no" && Number(of) === term) return `${heard}, but a refusal is no vote`;
       return word === "yes" && Number(of) < term
-        ? `${heard}, but that was a vote for an earlier term: it had been under way since ${at(sent)}, and meanwhile, at ${at(stood?.time ?? from)}, ${node} had stood again, for term ${term}`
+        ? `${heard}, but that was a vote for an earlier term: it had been under way since ${at(sent)}${behind(messages, message)}, and meanwhile, at ${at(stood?.time ?? from)}, ${node} had stood again, for term ${term}`
         : [];
     });
     const upon = trace.find(
@@ -420,6 +421,16 @@ function promised(
     ({ from, sent, index, term }) =>
       from === node && sent < time && term === Number(detail.term) && index >= Number(detail.from),
   );
+}
+
+/** That a message had to wait for an earlier one between the same two nodes, as on a stream it must. */
+function behind(messages: FinishedRun["messages"], late: FinishedRun["messages"][number]): string {
+  const first = messages.find(
+    ({ from, to, arrived }) => from === late.from && to === late.to && arrived === late.arrived,
+  );
+  return first === undefined || first.sent >= late.sent
+    ? ""
+    : ` (stuck behind a message of ${at(first.sent)} that was held up: a stream keeps its order)`;
 }
 
 /** What a node that had left a term went on to tell the leader of that term of its log. */

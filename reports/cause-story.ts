@@ -392,7 +392,7 @@ function changesOfLogs(told: Told): Deed[] {
     sentence:
       event.kind === "log-truncated"
         ? `At ${at(event.time)} ${event.node} replaced ${entries(event)} of its log by what the leader of term ${String(event.detail.term)} had.`
-        : `At ${at(event.time)} ${event.node} received a snapshot up to entry ${String(event.detail.index)} from the leader of term ${String(event.detail.term)}, in the place of entries that it lacked, and which the leader had dropped from its log.`,
+        : `At ${at(event.time)} ${event.node} received a snapshot up to entry ${String(event.detail.index)} from the leader of term ${String(event.detail.term)}, as the leader had dropped from its log what it needed next.`,
   }));
   const more = cuts.length - CUTS_TOLD;
   if (more <= 0) return last;

@@ -291,10 +291,10 @@ describe("how a node knew that its answer was up to date", () => {
 
     it("which is as old as the last word of a majority, and may be over", () => {
       expect(told(2, leased, ...words)[1]).toMatch(
-        /had answered by then was of 1\.200 s, 800 ms before.* an election timeout, 1\.0 s: by the clock alone, it might still have held\.$/,
+        /had answered by then was of 1\.200 s, 800 ms before.* after 900 ms \(an election timeout less one tick.*\): by the clock alone, it might still have held\.$/,
       );
       expect(told(2, leased, ...early)[1]).toMatch(
-        /of 0\.700 s.*: it had to end by 1\.700 s, .* 300 ms later\.$/,
+        /of 0\.700 s.*: it had to end by 1\.600 s, .* 400 ms later\.$/,
       );
     });
 

@@ -235,7 +235,8 @@ export function tellLease(
   time: Nanos,
 ): string[] {
   const { electionTicks, tickMs } = plan.raftkv;
-  const timeout = electionTicks * tickMs * 1e6;
+  // A node counts ticks, and its first may come at once.
+  const timeout = (electionTicks - 1) * tickMs * 1e6;
   const heard = lastMajority(messages, nodes, leader, time);
   const handover = trace.findLast(
     (event) => event.kind === "transfer-started" && event.node === leader.node && event.time <= time,
@@ -244,7 +245,7 @@ export function tellLease(
     ...(heard === undefined
       ? []
       : [
-          `The newest heartbeat that a majority had answered by then was of ${at(heard)}, ${lasting(time - heard)} before; such a lease counts from there, and has to end before the others may elect a new leader, which is after an election timeout, ${lasting(timeout)}${time > heard + timeout ? `: it had to end by ${at(heard + timeout)}, but ${leader.node} still relied on it ${lasting(time - heard - timeout)} later` : ": by the clock alone, it might still have held"}.`,
+          `The newest heartbeat that a majority had answered by then was of ${at(heard)}, ${lasting(time - heard)} before; such a lease counts from there, and has to end before the others may elect a new leader, which is after ${lasting(timeout)} (an election timeout less one tick, since nodes count in ticks)${time > heard + timeout ? `: it had to end by ${at(heard + timeout)}, but ${leader.node} still relied on it ${lasting(time - heard - timeout)} later` : ": by the clock alone, it might still have held"}.`,
         ]),
     ...(handover === undefined || handover.detail.term !== leader.term
       ? []

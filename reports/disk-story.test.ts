@@ -126,5 +126,8 @@ it("tells of what a node wrote behind a damaged place of its log, unless that wa
   );
   expect(told(start(2, 30), event(4.9, "wal-repaired"), start(5, 80))).toBe("");
   expect(told(start(2, 30))).toBe("");
+  const torn = (seconds: number) => event(seconds, "power-lost", { files: ["wal/1.wal"] });
+  expect(told(torn(1), start(2, 0), start(5, 80))).toContain("at 2.000 s, it noticed no damage");
+  expect(told(torn(1), start(2, 0), torn(4), start(5, 80))).toBe("");
   expect(told(start(2, 30), start(5, 80), start(6, 0))).toBe("");
 });

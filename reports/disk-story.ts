@@ -142,6 +142,7 @@ export function tellUnreadable({ trace }: Seen, node: NodeId, time: Nanos): stri
   const starts = own.filter(({ kind, detail }) => kind === "recovered" && Number(detail.torn) > 0);
   const [first, last] = [starts[0], starts.at(-1)];
   const now = own.findLast(({ kind }) => kind === "recovered");
+  if (now !== undefined && now === last && first === last) return tellOverlooked(own, now);
   if (first === undefined || last === undefined || first === last || last !== now) return [];
   if (own.some(({ kind, time: done }) => kind === "wal-repaired" && done >= first.time)) return [];
   const cause = own.findLast(({ kind, time: done }) => ENDS.has(kind) && done <= first.time);
@@ -158,6 +159,16 @@ export function tellUnreadable({ trace }: Seen, node: NodeId, time: Nanos): stri
   const since = cause === undefined ? "" : `, since it had lost its power at ${at(cause.time)}`;
   return [
     `When it had read its log at ${at(first.time)}, after an earlier restart, the end of that was damaged${since}: the last ${String(first.detail.torn)} bytes could not be read. It should have cut them off, but left them there and wrote on behind them. At its last start, at ${at(last.time)}, it could read its log up to that place again and no further, so all that it had synced since${kept.length === 0 ? "" : ` (${kept.join("; ")})`} was out of its reach, though that was on the disk.`,
+  ];
+}
+
+/** That the damage which a node found `now` is older than its last start, at which it had noticed none. */
+function tellOverlooked(own: Seen["trace"], now: Seen["trace"][number]): string[] {
+  const damage = own.findLast(({ kind, detail }) => kind === "power-lost" && isOfLog(detail.files));
+  const start = own.find(({ kind, time }) => kind === "recovered" && time >= Number(damage?.time));
+  if (damage === undefined || start === undefined || start === now) return [];
+  return [
+    `The loss of power at ${at(damage.time)} had damaged the end of its log, and no later one did. When ${now.node} read the log after that, at ${at(start.time)}, it noticed no damage, cut nothing off, and wrote on behind that place; but a write that is not whole has to be found by its checksum, and cut off. At ${at(now.time)} it could not read the last ${String(now.detail.torn)} bytes, and with them lost what it had synced since.`,
   ];
 }
 

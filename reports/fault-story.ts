@@ -173,7 +173,7 @@ function besieged({ run, scene, from, until }: Told): string[] {
   if (outside.length === 0) return [];
   const were = outside.length === 1 ? "was" : "were";
   return [
-    `${moat.until < from ? "Earlier, from" : "From"} ${at(moat.from)} to ${at(moat.until)}, ${listed(outside)} ${were} cut off, to see whether ${listed(moat.core)} recover without ${outside.length === 1 ? "it" : "them"}.`,
+    `${moat.until < from ? "Earlier, from" : "From"} ${at(moat.from)} to ${at(moat.until)}, ${listed(outside)} ${were} cut off${outside.length === 1 ? "" : " from the rest, not from each other"}, to see whether ${listed(moat.core)} recover without ${outside.length === 1 ? "it" : "them"}.`,
   ];
 }
 

@@ -130,7 +130,7 @@ describe("the end of a lease", () => {
 
     it("which gave it less than its time", () => {
       expect(told(renewed, "1 n1, 7 n2")).toMatch(
-        new RegExp(`${rule} .*; n2 ended it 2\\.0 s after taking office\\.$`),
+        new RegExp(`${rule} .*; n2 found it due 2\\.0 s after taking office\\.$`),
       );
       expect(told(granted, "1 n1, 3 n2")).not.toContain(rule);
     });

@@ -48,7 +48,7 @@ export function tellExpiry(run: Run, known: Known, event: Event, name: string): 
         ? " It went by a count of its own, but only the leader's is valid: a new leader counts afresh, and renewals are known to it alone."
         : ` It did not know that ${last.by} had renewed the lease at ${at(last.time)}: renewals are known to the leader alone, so a node that leads no more must stop ending leases.`;
     return [
-      `At ${at(time)} ${node}${reign === undefined ? "" : `, which had taken itself for the leader of term ${reign.term} until ${at(reign.until)},`} found ${name} due and asked for its end, though it did not lead.${unknown}${end && ` Like any proposal, that request was passed on to the leader.${meanwhile}${end}`}`,
+      `At ${at(time)} ${node}${reign === undefined ? "" : `, which had taken itself for the leader of term ${reign.term} until ${at(reign.until)},`} found ${name} due and asked for its end, though it did not lead.${unknown}${end && ` Like any proposal, that request was passed on to the leader, as soon as it could get there.${meanwhile}${end}`}`,
     ];
   }
   const isOver = last !== undefined && time - last.asked >= last.ttl;
@@ -155,7 +155,7 @@ function shortened(
 ): string[] {
   const { node, from, expiry } = reign;
   const given = expiry - from;
-  const rule = `A new leader has to give a lease its full time again, unless the log says how little was left (a checkpoint); ${node} ended it ${lasting(given)} after taking office.`;
+  const rule = `A new leader has to give a lease its full time again, unless the log says how little was left (a checkpoint); ${node} found it due ${lasting(given)} after taking office.`;
   // A leader begins to count when it has carried out all of earlier terms, which may be after it took office.
   const last = run.trace
     .filter(

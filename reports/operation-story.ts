@@ -238,7 +238,7 @@ export function tellShown(told: Told): Deed[] {
   const later = newestIn(told.run.result?.contrasts?.experiments?.[0]?.answer ?? null);
   const which =
     isRepeated && later.revision > shown && later.shown >= shown
-      ? `. In another run, with the store at revision ${later.revision}, it showed that of revision ${later.shown}: so it ${later.shown === shown ? "goes one too far" : "ignores what is asked"}`
+      ? `. Asked the same in another run, with the store at revision ${later.revision}, it showed that of revision ${later.shown}: so it ${later.shown === shown ? "goes one too far" : "ignores what is asked"}`
       : ": this run alone does not tell whether it went one too far or ignored what was asked";
   const newest = revision === shown ? `, which was the newest as well${which}` : "";
   return [

@@ -174,7 +174,7 @@ function planInALine(plan: Plan, besides: string): string {
   const load =
     plan.script === undefined
       ? `${counted(plan.concurrency, "client")} ${rate} for ${plan.duration} s`
-      : `a script of ${counted(plan.script.length, "call")}`;
+      : `a script of ${counted(plan.script.length, "call")}${plan.script.some(({ thread }) => thread === undefined) ? ", those of the nemesis included" : ""}`;
   const all = besides === "" ? plan.faults : [...plan.faults, besides];
   const faults = all.length === 0 ? "no faults" : `faults: ${all.join(", ")}`;
   const bug = plan.bug === "" ? "" : `; planted bug: ${plan.bug}`;

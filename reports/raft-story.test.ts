@@ -291,7 +291,7 @@ describe("an entry that was committed too early", () => {
 
   it("has an author, if it is of an older term", () => {
     expect(told(trace, [6, "n1", 4, 11], old)).toMatch(
-      /n3 had written entry 11 as leader of term 2, and nobody had committed it; n1 did by counting its copies, before any entry of term 4\.$/,
+      /n3 had written entry 11 as leader of term 2, and nobody had committed it; n1 committed it by counting its copies, before any entry of term 4 was committed\.$/,
     );
     expect(told(trace.slice(2), [6, "n1", 4, 11], old)).not.toContain("entry 11");
   });

@@ -69,7 +69,7 @@ describe("an act that was allowed without a right", () => {
     const found = told(enrolled, allowed, 2);
     expect(found).toContain("By 1.000 s process 0's setup had switched authentication on");
     expect(found).toContain(
-      `When n2 allowed it, it had carried out the switch (entry 1) and process 0's enrol (entry 2): ${knew}.`,
+      `When n2 allowed process 1's act, it had carried out the switch (entry 1) and process 0's enrol (entry 2): ${knew}.`,
     );
   });
 

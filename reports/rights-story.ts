@@ -54,7 +54,7 @@ function tellConsent(
   if (place === undefined || last === 0 || reached < last || isRestored || journeys.entriesOf(act).length > 1)
     return [];
   return [
-    `When ${node} allowed it, it had carried out ${listed([...(on === undefined ? [] : [`the switch (entry ${on})`]), ...known.flatMap((operation) => placeOf(operation)?.entries.map((entry) => `${whose(operation)} (entry ${entry})`) ?? [])])}: it was not behind, so the mistake is in how such a request is checked.`,
+    `When ${node} allowed ${whose(act)}, it had carried out ${listed([...(on === undefined ? [] : [`the switch (entry ${on})`]), ...known.flatMap((operation) => placeOf(operation)?.entries.map((entry) => `${whose(operation)} (entry ${entry})`) ?? [])])}: it was not behind, so the mistake is in how such a request is checked.`,
   ];
 }
 

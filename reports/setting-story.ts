@@ -92,7 +92,8 @@ const percent = (share: number): string => `${Number((100 * share).toPrecision(3
 const SETTINGS: readonly ((plan: Plan) => string)[] = [
   ({ raftkv }) =>
     `members speak over ${raftkv.peerTransport === "datagram" ? "datagrams (which may overtake each other or arrive twice, and are not sent again if lost)" : "streams"}`,
-  ({ network }) => `a message takes about ${network.latencyMs} ms`,
+  ({ network }) =>
+    `a message takes about ${network.latencyMs} ms (one in a thousand some twenty times as long)`,
   ({ network }) => `the network loses ${percent(network.loss)} of all packets`,
   ({ network, raftkv }) =>
     `a client counts as slow once more than ${network.window + raftkv.watchBuffer} messages are on their way to it (network.window, ${network.window}, plus raftkv.watchBuffer, ${raftkv.watchBuffer})`,

@@ -228,7 +228,8 @@ function thePromise(told: Told): string[] {
     return [
       ...(demands === undefined ? [] : [sentence(demands)]),
       `${sentence(first + rule.demands)} ${rule.otherwise}`,
-      ...(said === undefined ? [] : [said]),
+      // What a state machine holds is not the protocol's business.
+      ...(said === undefined || anomaly.name === "equal-state" ? [] : [said]),
     ];
   // "watch: ordered" is a promise about watches.
   return said === undefined ? [] : [`${capital(anomaly.guarantee.replace(/: (.*)/, " ($1)"))}: ${said}`];

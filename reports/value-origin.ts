@@ -66,7 +66,7 @@ export function makerOf(
   { name, explanation }: Anomaly,
   witness: readonly Operation[],
 ): string[] {
-  const missing = Number(/(?:there was a|nobody made) revision (\d+)/.exec(explanation)?.[1]);
+  const missing = Number(/(?:there was a|no answer accounts for) revision (\d+)/.exec(explanation)?.[1]);
   // The first with a revision made it: what changes nothing leaves it as it is.
   const made = trace.find(({ kind, detail }) => kind === "carried-out" && detail.revision === missing);
   if (name !== "revision without a write" || made === undefined) return [];

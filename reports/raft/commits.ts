@@ -59,7 +59,7 @@ export function author(run: Pick<Seen, "trace">, { reigns }: Stage, moment: Mome
       ...rival(run, reigns, moment),
     ];
   return [
-    `${reign.node} had written entry ${index} as leader of term ${written}, and nobody had committed it; ${node} did by counting its copies, before any entry of term ${term}.`,
+    `${reign.node} had written entry ${index} as leader of term ${written}, and nobody had committed it; ${node} committed it by counting its copies, before any entry of term ${term} was committed.`,
   ];
 }
 
