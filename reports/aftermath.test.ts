@@ -86,10 +86,16 @@ it("tells of an answer from a store that a write had changed which was never com
 
 it("tells of nodes that one entry brought to different revisions", () => {
   const drift = (revision: number) => tellDrift(known("n2", has("n2", 0), done("n2", 2, revision)));
-  expect(drift(3)[1]?.sentence).toMatch(
-    /by n2, .* to revision 3; the same entry had brought n1 to revision 2/,
-  );
+  expect(drift(3)[1]?.sentence).toMatch(/by n2, .* to revision 3; the same entry brought n1 to revision 2/);
   expect(drift(2)).toEqual([]);
+});
+
+it("tells of a node that came to another revision only after the answer, when it did", () => {
+  const late = event(7, "n3", "carried-out", { index: 2, term: 2, revision: 3 });
+  expect(tellDrift(known("n1", has("n3", 0), late))[0]).toEqual({
+    time: 7e9,
+    sentence: expect.stringContaining("brought n3 to revision 3 (later, at 7.000 s)"),
+  });
 });
 
 it("does not hold what one node came to before its restart against what another came to after its own", () => {

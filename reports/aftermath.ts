@@ -133,17 +133,19 @@ export function tellDrift({ log, witness, answeredAt, placeOf }: Known): Deed[] 
     const own = entry && revisionAt(entry, node, time);
     if (entry === undefined || operation.type !== "ok" || operation.f === "watch") return [];
     const others = [...entry.copies].flatMap(([other, steps]) => {
-      const first = steps.find(({ revision }) => revision !== undefined)?.revision;
-      const when = (revisionAt(entry, other, time) ?? first) === first ? "" : " (before a restart)";
-      return first === undefined || first === own ? [] : { other, where: `to revision ${first}${when}` };
+      const first = steps.find(({ revision }) => revision !== undefined);
+      if (first === undefined || first.revision === own) return [];
+      const isPast = (revisionAt(entry, other, time) ?? first.revision) !== first.revision;
+      const when = isPast ? " (before a restart)" : first.time > time ? ` (later, at ${at(first.time)})` : "";
+      return { other, done: first.time, where: `to revision ${first.revision}${when}` };
     });
     if (others.length === 0) return [];
     const groups = [...new Set(others.map(({ where }) => where))].map((where) => {
       const alike = others.flatMap((each) => (each.where === where ? each.other : []));
       return `${listed(alike.sort())} ${where}`;
     });
-    const sentence = `${capital(dated(operation))} was answered by ${node}, which entry ${entry.index} had brought to revision ${own}; the same entry had brought ${groups.sort().join(", and ")}.`;
-    return { time, sentence };
+    const sentence = `${capital(dated(operation))} was answered by ${node}, which entry ${entry.index} had brought to revision ${own}; the same entry brought ${groups.sort().join(", and ")}.`;
+    return { time: Math.max(time, ...others.map(({ done }) => done)), sentence };
   });
 }
 

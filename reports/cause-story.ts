@@ -15,6 +15,7 @@ import { entries, memberName } from "./breaches.ts";
 import { tellUpheavals } from "./circumstances.ts";
 import { tellMixup } from "./client-story.ts";
 import { tellUnread, thrownIn } from "./crash-story.ts";
+import { tellLeftTail } from "./disk-story.ts";
 import { SHORTLY } from "./fault-story.ts";
 import { tellCut, tellSpan } from "./fault-words.ts";
 import { type Split, splits } from "./journeys.ts";
@@ -392,7 +393,7 @@ function changesOfLogs(told: Told): Deed[] {
     sentence:
       event.kind === "log-truncated"
         ? `At ${at(event.time)} ${event.node} replaced ${entries(event)} of its log by what the leader of term ${String(event.detail.term)} had.`
-        : `At ${at(event.time)} ${event.node} received a snapshot up to entry ${String(event.detail.index)} from the leader of term ${String(event.detail.term)}, as the leader had dropped from its log what it needed next.`,
+        : `At ${at(event.time)} ${event.node} received a snapshot up to entry ${String(event.detail.index)} from the leader of term ${String(event.detail.term)}, as the leader had dropped from its log the entries that ${event.node} needed next.`,
   }));
   const more = cuts.length - CUTS_TOLD;
   if (more <= 0) return last;
@@ -466,7 +467,7 @@ function ends({ run, verdict, from, until }: Told): Deed[] {
           time,
           sentence: [
             `${capital(node)} ${again}${ended} at ${at(time)}: "${reason}"${thrownIn(end)}.${lostSnapshot(run, node, time, reason)}`,
-            ...(kind === "crash" ? tellUnread(run, end) : []),
+            ...(kind === "crash" ? tellUnread(run, end) : tellLeftTail(run, node, time, reason)),
           ].join(" "),
         };
       })

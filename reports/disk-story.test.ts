@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { ClusterEvent } from "../src/cluster.ts";
 import type { Json } from "../src/history/op.ts";
-import { copyOf, tellForgottenVote, tellUnreadable, tellUnsynced } from "./disk-story.ts";
+import { copyOf, tellForgottenVote, tellLeftTail, tellUnreadable, tellUnsynced } from "./disk-story.ts";
 
 type Detail = { readonly [field: string]: Json };
 
@@ -130,4 +130,13 @@ it("tells of what a node wrote behind a damaged place of its log, unless that wa
   expect(told(torn(1), start(2, 0), start(5, 80))).toContain("at 2.000 s, it noticed no damage");
   expect(told(torn(1), start(2, 0), torn(4), start(5, 80))).toBe("");
   expect(told(start(2, 30), start(5, 80), start(6, 0))).toBe("");
+});
+
+it("tells of a torn end that a node left in its log, if it later refuses that log", () => {
+  const started = [event(1, "process-started"), event(2, "recovered", { torn: 56 })];
+  const told = (reason: string, trace = started) => tellLeftTail({ trace }, "n1", 5e9, reason).join();
+  const damaged = "wal/2.wal is damaged at byte 423 of 593";
+  expect(told(damaged)).toMatch(/at 2\.000 s, .* the last 56 bytes .* wrote on behind them/);
+  expect(told("the disk is full")).toBe("");
+  expect(told(damaged, started.toSpliced(1, 0, event(1.5, "wal-repaired")))).toBe("");
 });

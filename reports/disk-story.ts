@@ -162,6 +162,19 @@ export function tellUnreadable({ trace }: Seen, node: NodeId, time: Nanos): stri
   ];
 }
 
+/** Of a node that ended at `time` for damage amid its log: that it had left a torn end there, and written on behind it. */
+export function tellLeftTail({ trace }: Seen, node: NodeId, time: Nanos, reason: string): string[] {
+  const own = trace.filter((event) => event.node === node && event.time <= time);
+  const start = own.findLast(({ kind, detail }) => kind === "recovered" && Number(detail.torn) > 0);
+  if (start === undefined || !reason.includes(".wal is damaged")) return [];
+  // A node cuts before it reports what it has read.
+  const began = own.findLast((event) => event.kind === "process-started" && event.time <= start.time);
+  if (own.some(({ kind, time: done }) => kind === "wal-repaired" && done >= Number(began?.time))) return [];
+  return [
+    `When it had read its log at ${at(start.time)}, after an earlier restart, the last ${String(start.detail.torn)} bytes could not be read: a torn end, as a loss of power leaves it. It should have cut them off, but left them there and wrote on behind them. So now the damage was in the middle of the log, where a node rightly refuses to go on.`,
+  ];
+}
+
 /** That the damage which a node found `now` is older than its last start, at which it had noticed none. */
 function tellOverlooked(own: Seen["trace"], now: Seen["trace"][number]): string[] {
   const damage = own.findLast(({ kind, detail }) => kind === "power-lost" && isOfLog(detail.files));

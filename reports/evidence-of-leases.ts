@@ -15,6 +15,7 @@ const SECOND = 1_000_000_000;
 type LockOperation = Operation<LockSignature>;
 type Acquire = OperationOf<LockSignature, "acquire"> & { readonly type: "ok" };
 const LOCK = "the lock";
+const STILL_HELD = "it was given the lock, which another still holds then.";
 
 /** Whoever is given the lock finds it free; whoever counts under it is the first to go on from that number. */
 export function evidenceOfLock(
@@ -26,7 +27,7 @@ export function evidenceOfLock(
     const { f, output } = operation;
     if (f === "acquire")
       return [
-        inTime(operation as Operation, swap(LOCK, null, taken(output.fence))),
+        { ...inTime(operation as Operation, swap(LOCK, null, taken(output.fence))), misfit: STILL_HELD },
         ...endOfHold(client, operation),
       ];
     if (f !== "increment" || !output.written) return [];

@@ -100,7 +100,9 @@ describe("an act that was refused in spite of a right", () => {
 
   it("was so by a node that had carried out the grant, and may go by what it had looked up", () => {
     const found = told(changes, refused, 3);
-    expect(found).toContain("When n2 refused it, it had carried out process 0's grant, entry 3, already");
+    expect(found).toContain(
+      "When n2 refused process 1's act, it had carried out process 0's grant, entry 3, already",
+    );
     expect(found).toContain(fits);
     expect(found).not.toContain(lookedUp);
     const act = (user: string) => `

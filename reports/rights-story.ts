@@ -85,6 +85,6 @@ function tellRefusal({ run, witness, placeOf, exchanges }: Told, act: Operation)
       ? ""
       : ` That fits a cache that is not cleared: the user's rights had been looked up before the grant, for ${listed(earlier.slice(-2).map((op) => `${whose(op)} of ${at(op.invokeTime)}`))}${earlier.some((op) => op.node !== node) ? " (for a write, every node does so when it carries it out)" : ""}.`;
   return [
-    `When ${node} refused it, it had carried out ${whose(grant)}, entry ${entry}, already, so it was not behind; yet its refusal fits the rights that ${String(fields(act.input).user)} had before that.${before}`,
+    `When ${node} refused ${whose(act)}, it had carried out ${whose(grant)}, entry ${entry}, already, so it was not behind; yet its refusal fits the rights that ${String(fields(act.input).user)} had before that.${before}`,
   ];
 }

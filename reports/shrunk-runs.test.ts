@@ -36,6 +36,7 @@ it.each([
   ["written-behind-a-torn-write", /at 4\.706 s, it noticed no damage, cut nothing off, and wrote on behind/],
   ["vote-stuck-in-a-stream", /under way since 5\.152 s \(stuck behind a message of 4\.004 s/],
   ["revision-without-an-answer", /no answer accounts for revision 3.* Revision 3 was made by entry 11/],
+  ["torn-end-amid-the-log", /is damaged at byte 423 of 593"\. When it had read its log at 2\.400 s/],
 ])("%s is told with %s", async (name, fact) => {
   const plan = readFileSync(new URL(`testdata/plans/${name}.json`, import.meta.url), "utf8");
   const { headline, chapters = [] } = story(await real(JSON.parse(plan))) ?? {};

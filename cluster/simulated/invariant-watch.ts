@@ -241,7 +241,7 @@ export class InvariantWatch {
           .filter((part) => digests[part] !== first.digests[part])
           .map((part) =>
             part === "users"
-              ? `${PARTS.users} (the first of the two has authentication switched ${state.auth.enabled ? "on" : "off"})`
+              ? `${PARTS.users} (authentication is ${state.auth.enabled ? "on" : "off"} on that node now)`
               : PARTS[part],
           );
       }
