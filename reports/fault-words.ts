@@ -44,7 +44,7 @@ const HUNTED: { readonly [fault: string]: string } = {
   "lease-hunt": "cut off or frozen when a lease was due",
   "member-hunt": "cut off, killed or frozen right after a change of the membership",
   "compaction-hunt": "overtaken by a compaction of the history as a watch had to catch up",
-  "watch-hunt": "unable to get anything to clients for a while, with a watch open",
+  "watch-hunt": "kept from reaching clients for a while, with a watch open",
 };
 
 /** Whether a fault strikes again and again, or at its moment, so that its start does not know whom. */
