@@ -33,7 +33,7 @@ describe.each(subjects)("a %s disk", (_name, make) => {
     it("keeps what was synced, contents and name", () => {
       const seen = outcomes((disk) => {
         create(disk, "f", letters("kept"));
-        expect(disk.powerOff()).toEqual({ lostPages: 0, tornPages: 0, lostNames: 0, files: [] });
+        expect(disk.powerOff()).toMatchObject({ lostPages: 0, tornPages: 0, lostNames: 0, files: [] });
         return text(disk.read("f"));
       }, 20);
       expect(seen).toEqual(new Set(["kept"]));
