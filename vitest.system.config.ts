@@ -3,7 +3,7 @@ import { defineConfig } from "vitest/config";
 
 export default defineConfig({
   test: {
-    include: ["{src,workloads,nemesis,checkers,cluster,reports}/**/*.system.ts"],
+    include: ["{src,systems,reports,cluster,workloads,nemesis,checkers,core}/**/*.system.ts"],
     testTimeout: 600_000,
     hookTimeout: 120_000,
     fileParallelism: false,

@@ -3,7 +3,7 @@
  *
  *   npm run bench:boot [-- place [boots]]
  */
-import { parsePlan } from "../src/plan.ts";
+import { parsePlan } from "../core/plan.ts";
 import { lookUp, places } from "../src/registry.ts";
 
 const SIZES = [3, 5];

@@ -4,8 +4,9 @@
  *
  *   npm run bench:check-jobs [-- OPERATIONS]
  */
-import { checkAll } from "../checkers/compose.ts";
-import { Budget } from "../src/checker.ts";
+
+import { Budget } from "../core/checker.ts";
+import { checkAll } from "../core/compose.ts";
 import { withHelp } from "../src/cli/check-jobs.ts";
 import { checkersOf } from "../src/cli/check-source.ts";
 import { closedLoop } from "./closed-loop.ts";

@@ -4,10 +4,10 @@
  * outcome lasts ten times as long, and its process is replaced; half of them take effect in time, a quarter later,
  * a quarter never.
  */
-import { ColumnsBuilder } from "../src/history/columns.ts";
-import { History } from "../src/history/history.ts";
-import type { Json } from "../src/history/op.ts";
-import { type Random, seededRandom } from "../src/runtime/random.ts";
+import { ColumnsBuilder } from "../core/history/columns.ts";
+import { History } from "../core/history/history.ts";
+import type { Json } from "../core/history/op.ts";
+import { type Random, seededRandom } from "../core/runtime/random.ts";
 
 export interface Shape {
   /** reg: half reads, a quarter writes, a quarter compare-and-sets. kv: half gets, a tenth puts, the rest appends. */

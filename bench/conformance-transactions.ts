@@ -15,9 +15,9 @@ import { type Analysis, analyseLists, analyseRegisters } from "../checkers/trans
 import { implied } from "../checkers/transactions/anomalies.ts";
 import { levels } from "../checkers/transactions/commit-order.ts";
 import type { TransactionSignature } from "../checkers/transactions/transaction.ts";
-import { weakIsolationChecker } from "../checkers/weak-isolation.ts";
-import { Budget } from "../src/checker.ts";
-import type { History } from "../src/history/history.ts";
+import { weakIsolationChecker } from "../checkers/transactions/weak-isolation.ts";
+import { Budget } from "../core/checker.ts";
+import type { History } from "../core/history/history.ts";
 
 const STEPS = 20_000_000;
 

@@ -11,10 +11,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { specifications } from "../checkers/catalogue.ts";
+import { specifications } from "../checkers/catalogue/catalogue.ts";
 import { readHistory } from "../checkers/library.ts";
-import { Budget, type Validity } from "../src/checker.ts";
-import type { Json } from "../src/history/op.ts";
+import { Budget, type Validity } from "../core/checker.ts";
+import type { Json } from "../core/history/op.ts";
 
 const STEPS = 1_000_000;
 /** Milliseconds after which the engine has compiled what was hot. */

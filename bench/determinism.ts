@@ -11,10 +11,10 @@ import { createHash } from "node:crypto";
 import { argv, execPath, stdout } from "node:process";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import type { PlanInput } from "../src/plan.ts";
+import type { PlanInput } from "../core/plan.ts";
+import { run } from "../core/runner/run.ts";
+import { resolvePlan } from "../core/search/swarm.ts";
 import { assemble } from "../src/registry.ts";
-import { run } from "../src/runner/run.ts";
-import { resolvePlan } from "../src/runner/swarm.ts";
 import { workloads } from "../workloads/index.ts";
 
 const HEAPS = [256, 2_048];

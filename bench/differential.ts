@@ -8,8 +8,8 @@
  * of its kind left the store. Exit code 1 if anything differed.
  */
 import { parseArgs } from "node:util";
-import { Differential } from "../cluster/etcd/differential.ts";
-import { isInstalled } from "../cluster/etcd/real-etcd.ts";
+import { Differential } from "../systems/raftkv/api/testing/differential.ts";
+import { isInstalled } from "../systems/raftkv/api/testing/real-etcd.ts";
 
 const { values: options } = parseArgs({
   options: {

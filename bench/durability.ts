@@ -14,10 +14,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { ChannelCredentials } from "@grpc/grpc-js";
-import { KVClient, type PutRequest } from "../cluster/etcd/generated/rpc.ts";
-import { isInstalled } from "../cluster/etcd/real-etcd.ts";
-import { freePort } from "../cluster/live/ports.ts";
-import { pause } from "../cluster/server/processes.ts";
+import { KVClient, type PutRequest } from "../systems/etcd/protocol/generated/rpc.ts";
+import { isInstalled } from "../systems/raftkv/api/testing/real-etcd.ts";
+import { freePort } from "../systems/raftkv/live/testing/ports.ts";
+import { pause } from "../systems/raftkv/server/testing/processes.ts";
 
 const megabytes = Number(process.argv[2] ?? 200);
 const valueSizes = process.argv.length > 3 ? process.argv.slice(3).map(Number) : [100, 1024];

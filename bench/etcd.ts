@@ -9,13 +9,13 @@
  */
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { etcdChecker } from "../checkers/etcd/checker.ts";
 import type { EtcdEntry, EtcdOperation, EtcdResult, EtcdSignature } from "../checkers/etcd/signature.ts";
-import { etcdChecker } from "../checkers/etcd.ts";
-import { Budget } from "../src/checker.ts";
-import { ColumnsBuilder } from "../src/history/columns.ts";
-import { History } from "../src/history/history.ts";
-import type { Op } from "../src/history/op.ts";
-import { type Random, seededRandom } from "../src/runtime/random.ts";
+import { Budget } from "../core/checker.ts";
+import { ColumnsBuilder } from "../core/history/columns.ts";
+import { History } from "../core/history/history.ts";
+import type { Op } from "../core/history/op.ts";
+import { type Random, seededRandom } from "../core/runtime/random.ts";
 
 const CLIENTS = 100;
 const KEYS = 1_000;

@@ -5,7 +5,7 @@
  *
  * Exit code 1 if an invariant broke; the steps that broke it are printed.
  */
-import { describeAction, explore, type Scope } from "../cluster/raft/exhaustive.ts";
+import { describeAction, explore, type Scope } from "../systems/raftkv/raft/testing/exhaustive.ts";
 
 const base: Scope = {
   members: 3,

@@ -6,10 +6,10 @@
  */
 import { readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
-import { asCalled, linearizable } from "../checkers/linearizable.ts";
+import { asCalled, linearizable } from "../checkers/linearizable/checker.ts";
 import { kv } from "../checkers/models/kv.ts";
 import { register } from "../checkers/models/register.ts";
-import { Budget, type Validity, type Verdict } from "../src/checker.ts";
+import { Budget, type Validity, type Verdict } from "../core/checker.ts";
 import { readHistory } from "../src/store/history-file.ts";
 import { peakMemory } from "./peak-memory.ts";
 

@@ -14,11 +14,11 @@ import { parseArgs } from "node:util";
 import zlib from "node:zlib";
 import type { DescField, DescMessage } from "@bufbuild/protobuf";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
-import { FrameWriter, PREFACE } from "../cluster/etcd/http2/frames.ts";
-import { ROUTES } from "../cluster/etcd/routes.ts";
-import { methodSchemas } from "../cluster/etcd/schema.ts";
-import { pause, ServerCluster, type ServerProcess } from "../cluster/server/processes.ts";
-import { type Random, seededRandom } from "../src/runtime/random.ts";
+import { type Random, seededRandom } from "../core/runtime/random.ts";
+import { FrameWriter, PREFACE } from "../systems/raftkv/api/http2/frames.ts";
+import { ROUTES } from "../systems/raftkv/api/routes.ts";
+import { methodSchemas } from "../systems/raftkv/api/schema.ts";
+import { pause, ServerCluster, type ServerProcess } from "../systems/raftkv/server/testing/processes.ts";
 import { framed, LoadConnection } from "./grpc-load.ts";
 import { broken, noise, type PeerTarget, peerBytes, peerSnapshot, peerTalk } from "./lying-peer.ts";
 

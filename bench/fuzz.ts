@@ -10,8 +10,8 @@ import { parseArgs } from "node:util";
 import { disagreement } from "../checkers/linearizable/testdata/cross-check.ts";
 import { type Subject, subjects } from "../checkers/linearizable/testdata/subjects.ts";
 import { type AnyAction, eventsOf, tinyHistory } from "../checkers/linearizable/testdata/tiny-history.ts";
-import { printEvents } from "../src/history/notation.ts";
-import { seededRandom } from "../src/runtime/random.ts";
+import { printEvents } from "../core/history/notation.ts";
+import { seededRandom } from "../core/runtime/random.ts";
 
 const { values } = parseArgs({
   options: {

@@ -9,9 +9,9 @@ import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { JepsenPrinter } from "../src/history/formats/edn-print.ts";
-import type { Json, Op } from "../src/history/op.ts";
-import { seededRandom } from "../src/runtime/random.ts";
+import { JepsenPrinter } from "../core/history/formats/edn-print.ts";
+import type { Json, Op } from "../core/history/op.ts";
+import { seededRandom } from "../core/runtime/random.ts";
 import { readHistory } from "../src/store/history-file.ts";
 import { writeEvents } from "./write-events.ts";
 

@@ -6,9 +6,9 @@
  * Exit code 1 if anything was acknowledged and is gone.
  */
 import { fileURLToPath } from "node:url";
-import { killStorm } from "../cluster/server/kill-storm.ts";
-import { ServerCluster } from "../cluster/server/processes.ts";
-import { seededRandom } from "../src/runtime/random.ts";
+import { seededRandom } from "../core/runtime/random.ts";
+import { killStorm } from "../systems/raftkv/server/testing/kill-storm.ts";
+import { ServerCluster } from "../systems/raftkv/server/testing/processes.ts";
 
 const kills = Number(process.argv[2] ?? 2_000);
 const seed = Number(process.argv[3] ?? 1);

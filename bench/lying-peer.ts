@@ -1,16 +1,16 @@
 /** What peers might say that are broken, or lie: bytes for the fuzzer. */
 
-import { encodeCommand } from "../cluster/kv/codec.ts";
-import type { Command } from "../cluster/kv/command.ts";
-import { Store } from "../cluster/kv/store.ts";
-import { frameOf } from "../cluster/live/frames.ts";
-import { encodeHello } from "../cluster/live/handshake.ts";
-import { encodeUpdate } from "../cluster/node/membership.ts";
-import { encodeProposal } from "../cluster/node/proposal.ts";
-import { type PeerMessage, peerProtocol, snapshotProtocol } from "../cluster/node/protocol.ts";
-import { framesOf } from "../cluster/node/snapshot-format.ts";
-import type { Configuration } from "../cluster/raft/message.ts";
-import type { Random } from "../src/runtime/random.ts";
+import type { Random } from "../core/runtime/random.ts";
+import { encodeCommand } from "../systems/raftkv/kv/codec.ts";
+import type { Command } from "../systems/raftkv/kv/command.ts";
+import { Store } from "../systems/raftkv/kv/store.ts";
+import { frameOf } from "../systems/raftkv/live/frames.ts";
+import { encodeHello } from "../systems/raftkv/live/handshake.ts";
+import { encodeUpdate } from "../systems/raftkv/node/membership.ts";
+import { encodeProposal } from "../systems/raftkv/node/proposal.ts";
+import { type PeerMessage, peerProtocol, snapshotProtocol } from "../systems/raftkv/node/protocol.ts";
+import { framesOf } from "../systems/raftkv/node/snapshot-format.ts";
+import type { Configuration } from "../systems/raftkv/raft/message.ts";
 
 /** Whom a peer believes to speak to, and how far it has come. */
 export interface PeerTarget {

@@ -3,10 +3,11 @@
  *
  *   npm run bench:planted [-- bug...]
  */
-import { plantedBugs } from "../cluster/bugs.ts";
-import { type PlanInput, parsePlan } from "../src/plan.ts";
+
+import { type PlanInput, parsePlan } from "../core/plan.ts";
+import { run } from "../core/runner/run.ts";
 import { assemble, lookUp } from "../src/registry.ts";
-import { run } from "../src/runner/run.ts";
+import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
 
 const LIMIT_MS = 300_000;
 /** Of every kind some; the simulator's client has none on real machines. */

@@ -5,7 +5,7 @@
 import { execFileSync } from "node:child_process";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { median } from "../src/statistics.ts";
+import { median } from "../core/statistics.ts";
 import { nameOf, type Shape } from "./closed-loop.ts";
 import type { Costs } from "./fresh-check.ts";
 import { costsOf, journalOf, ours, type Program } from "./fresh-process.ts";

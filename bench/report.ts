@@ -13,11 +13,11 @@ import { join } from "node:path";
 import { argv, cpuUsage, stdout } from "node:process";
 import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
-import { asCalled, linearizable } from "../checkers/linearizable.ts";
+import { asCalled, linearizable } from "../checkers/linearizable/checker.ts";
 import { register } from "../checkers/models/register.ts";
-import { renderReport } from "../reports/page.ts";
-import { Budget } from "../src/checker.ts";
-import { parsePlan } from "../src/plan.ts";
+import { Budget } from "../core/checker.ts";
+import { parsePlan } from "../core/plan.ts";
+import { renderReport } from "../reports/pages/run.ts";
 import { closedLoop } from "./closed-loop.ts";
 
 const OPENINGS = 5;

@@ -11,13 +11,14 @@
  *
  *   npm run bench:search [-- starts [bug...]]
  */
-import { type PlantedBug, plantedBugs } from "../cluster/bugs.ts";
-import { type Plan, parsePlan } from "../src/plan.ts";
+
+import { type Plan, parsePlan } from "../core/plan.ts";
+import { type Run, run } from "../core/runner/run.ts";
+import { cellsOf, Guidance } from "../core/search/guidance.ts";
+import { resolvePlan, survivable } from "../core/search/swarm.ts";
+import { median } from "../core/statistics.ts";
 import { assemble, lookUp } from "../src/registry.ts";
-import { cellsOf, Guidance } from "../src/runner/guidance.ts";
-import { type Run, run } from "../src/runner/run.ts";
-import { resolvePlan, survivable } from "../src/runner/swarm.ts";
-import { median } from "../src/statistics.ts";
+import { type PlantedBug, plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
 
 /** Simulated events after which a start is given up: about four CPU-seconds, but the same on every machine. */
 const LIMIT = 2_000_000;

@@ -14,9 +14,9 @@ import fs from "node:fs";
 import { hrtime } from "node:process";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import * as pb from "../cluster/etcd/generated/rpc.ts";
-import { isInstalled, RealEtcd } from "../cluster/etcd/real-etcd.ts";
-import { ServerCluster } from "../cluster/server/processes.ts";
+import * as pb from "../systems/etcd/protocol/generated/rpc.ts";
+import { isInstalled, RealEtcd } from "../systems/raftkv/api/testing/real-etcd.ts";
+import { ServerCluster } from "../systems/raftkv/server/testing/processes.ts";
 import { framed, type Listener, LoadConnection } from "./grpc-load.ts";
 
 const { values: options } = parseArgs({

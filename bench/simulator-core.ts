@@ -5,10 +5,10 @@
  */
 import { Host } from "../cluster/simulated/host.ts";
 import { SimulatedNetwork } from "../cluster/simulated/network.ts";
-import { Agenda, type EventHandler, Lane } from "../src/runtime/agenda.ts";
-import { seededRandom } from "../src/runtime/random.ts";
-import { type Connection, type Protocol, SECOND } from "../src/runtime/runtime.ts";
-import { World } from "../src/runtime/world.ts";
+import { Agenda, type EventHandler, Lane } from "../core/runtime/agenda.ts";
+import { seededRandom } from "../core/runtime/random.ts";
+import { type Connection, type Protocol, SECOND } from "../core/runtime/runtime.ts";
+import { World } from "../core/runtime/world.ts";
 
 const NUMBERS: Protocol<number> = {
   name: "numbers",

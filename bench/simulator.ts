@@ -11,10 +11,10 @@
  * still grows by a third and more, since they take caches and half of each core away.
  */
 import { argv, cpuUsage, resourceUsage, stdout } from "node:process";
-import type { PlanInput } from "../src/plan.ts";
+import type { PlanInput } from "../core/plan.ts";
+import { run } from "../core/runner/run.ts";
+import { resolvePlan } from "../core/search/swarm.ts";
 import { assemble } from "../src/registry.ts";
-import { run } from "../src/runner/run.ts";
-import { resolvePlan } from "../src/runner/swarm.ts";
 import { profile } from "./profile.ts";
 
 interface Load {
@@ -85,7 +85,7 @@ function partOf(url: string, functionName: string): string {
   if (top === "cluster" && /^raft\/(invariants|member-shadow|log-tree)/.test(rest))
     return "invariants of raft";
   if (top === "checkers" || rest.startsWith("history/")) return "checkers";
-  if (rest.startsWith("runtime/")) return "src/runtime";
+  if (rest.startsWith("runtime/")) return "core/runtime";
   if (top === "cluster") return `cluster/${rest.includes("/") ? rest.split("/")[0] : ""}`;
   return "driver, generators, workload, faults";
 }

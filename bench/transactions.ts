@@ -13,7 +13,7 @@ import { argv, cpuUsage, execPath, resourceUsage, stdout } from "node:process";
 import { fileURLToPath } from "node:url";
 import { type Analysis, analyseLists, analyseRegisters } from "../checkers/transactions/analysis.ts";
 import { simulateDatabase } from "../checkers/transactions/testdata/simulated-database.ts";
-import { Budget } from "../src/checker.ts";
+import { Budget } from "../core/checker.ts";
 
 type Isolation = Parameters<typeof simulateDatabase>[0]["isolation"];
 

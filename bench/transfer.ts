@@ -7,16 +7,16 @@
  *   npm run bench:transfer [-- replays [bug...]]
  */
 import { cpuUsage } from "node:process";
-import { plantedBugs } from "../cluster/bugs.ts";
-import { script } from "../src/generator/script.ts";
-import { NEMESIS } from "../src/history/op.ts";
-import { type Plan, type PlanInput, parsePlan } from "../src/plan.ts";
+import { script } from "../core/generator/script.ts";
+import { NEMESIS } from "../core/history/op.ts";
+import { type Plan, type PlanInput, parsePlan } from "../core/plan.ts";
+import { type Run, run } from "../core/runner/run.ts";
+import { SECOND } from "../core/runtime/runtime.ts";
+import { shows } from "../core/shrink/failure.ts";
+import { shrink } from "../core/shrink/shrink.ts";
 import { assemble, lookUp } from "../src/registry.ts";
-import { type Run, run } from "../src/runner/run.ts";
-import { SECOND } from "../src/runtime/runtime.ts";
-import { shows } from "../src/shrink/failure.ts";
-import { shrink } from "../src/shrink/shrink.ts";
 import { hunt } from "../src/zoo/hunt.ts";
+import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
 
 /** CPU-seconds for finding a failure, and for shrinking it. */
 const HUNT = 30;

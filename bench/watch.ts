@@ -11,7 +11,7 @@ import { spawnSync } from "node:child_process";
 import { argv, cpuUsage, execPath, memoryUsage, resourceUsage, stdout } from "node:process";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { watchChecker } from "../checkers/watch.ts";
+import { watchChecker } from "../checkers/watch/checker.ts";
 import type {
   Change,
   ObservedEvent,
@@ -19,11 +19,11 @@ import type {
   ObservedVersion,
   WatchRequest,
   WatchSignature,
-} from "../checkers/watch-signature.ts";
-import { Budget } from "../src/checker.ts";
-import { History } from "../src/history/history.ts";
-import type { Nanos, Op } from "../src/history/op.ts";
-import { type Random, seededRandom } from "../src/runtime/random.ts";
+} from "../checkers/watch/signature.ts";
+import { Budget } from "../core/checker.ts";
+import { History } from "../core/history/history.ts";
+import type { Nanos, Op } from "../core/history/op.ts";
+import { type Random, seededRandom } from "../core/runtime/random.ts";
 
 const MILLISECOND = 1_000_000;
 const KEYS = 1_000;

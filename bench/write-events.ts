@@ -1,6 +1,6 @@
 /** Writes histories of any length to files, for those that read them in a process of their own. */
 import { closeSync, openSync, writeSync } from "node:fs";
-import type { Op } from "../src/history/op.ts";
+import type { Op } from "../core/history/op.ts";
 
 const BLOCK = 1 << 20;
 

@@ -1,5 +1,5 @@
 /** How long things took, counted by the millisecond: as many as come, in the same small space. */
-import type { Json, Nanos } from "../src/history/op.ts";
+import type { Json, Nanos } from "../core/history/op.ts";
 
 const MILLISECOND = 1_000_000;
 /** Longer ones are told apart no more; the greatest is known all the same. */

@@ -4,8 +4,8 @@
  * One broken promise often shows in thousands of places, so only the first few of each name are told in words,
  * and none twice in the same; all are counted.
  */
-import type { Anomaly, Verdict } from "../src/checker.ts";
-import type { Json, NodeId, Process } from "../src/history/op.ts";
+import type { Anomaly, Verdict } from "../core/checker.ts";
+import type { Json, NodeId, Process } from "../core/history/op.ts";
 
 /** Anomalies of one name that are told in words. */
 const TOLD_PER_NAME = 5;

@@ -1,7 +1,7 @@
 /** A checker of one object, lifted to histories of many: every key is judged alone. */
-import { Budget, type Checker, type Verdict } from "../src/checker.ts";
-import type { Json, Signature } from "../src/history/op.ts";
-import { worst } from "./compose.ts";
+import { Budget, type Checker, type Verdict } from "../core/checker.ts";
+import { worst } from "../core/compose.ts";
+import type { Json, Signature } from "../core/history/op.ts";
 
 /**
  * Sound only for properties that hold of the whole exactly if they hold of each key: linearizability and what is

@@ -1,15 +1,15 @@
 /** The judgements that are asked for most, as functions of a history. */
-import { Budget, type Verdict } from "../src/checker.ts";
-import { detectFormat, historyFrom } from "../src/history/formats/format.ts";
-import { FormatError, TextSource } from "../src/history/formats/text-source.ts";
-import type { History } from "../src/history/history.ts";
-import type { Signature } from "../src/history/op.ts";
+import { Budget, type Verdict } from "../core/checker.ts";
+import { detectFormat, historyFrom } from "../core/history/formats/format.ts";
+import { FormatError, TextSource } from "../core/history/formats/text-source.ts";
+import type { History } from "../core/history/history.ts";
+import type { Signature } from "../core/history/op.ts";
+import { linearizable, type Translation } from "./linearizable/checker.ts";
 import type { Model } from "./linearizable/model.ts";
-import { linearizable, type Translation } from "./linearizable.ts";
+import { listAppendChecker, rwRegisterChecker } from "./transactions/checker.ts";
 import type { TransactionSignature } from "./transactions/transaction.ts";
-import { listAppendChecker, rwRegisterChecker } from "./transactions.ts";
-import { watchChecker } from "./watch.ts";
-import type { WatchSignature } from "./watch-signature.ts";
+import { watchChecker } from "./watch/checker.ts";
+import type { WatchSignature } from "./watch/signature.ts";
 
 /** Steps of a search that is given no budget: some seconds. */
 const STEPS = 20_000_000;

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { UsageError } from "../src/plan.ts";
+import { UsageError } from "../core/plan.ts";
 
 /** Where the compiled code is: beside this file, or, run from source, what was built of it. */
 const built = new URL(import.meta.url.endsWith(".ts") ? "../dist/" : "../", import.meta.url);

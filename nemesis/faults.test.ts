@@ -1,10 +1,10 @@
 /** Every fault against a simulated cluster: it bites, it is healed, and what a cluster must survive it survives. */
 import { describe, expect, it } from "vitest";
-import type { Plan, PlanInput } from "../src/plan.ts";
+import type { Plan, PlanInput } from "../core/plan.ts";
+import type { RunResult } from "../core/result.ts";
+import { run } from "../core/runner/run.ts";
+import { resolvePlan, survivable } from "../core/search/swarm.ts";
 import { assemble } from "../src/registry.ts";
-import type { RunResult } from "../src/result.ts";
-import { run } from "../src/runner/run.ts";
-import { resolvePlan, survivable } from "../src/runner/swarm.ts";
 import { faults } from "./index.ts";
 
 /** What makes a fault possible to see where the default plan would hide it. */

@@ -1,14 +1,14 @@
 /** The faults by name. */
-import type { Fault } from "../src/fault.ts";
-import { adminFaults } from "./admin.ts";
-import { clock } from "./clock.ts";
-import { depose } from "./depose.ts";
-import { diskFaults, rotFaults } from "./disk.ts";
-import { membership, transfer, transferCut } from "./membership.ts";
-import { packetFaults, reset } from "./packet.ts";
-import { flapping, outrun, partition } from "./partition.ts";
-import { compactKill, kill, pause, power, restart, rollingRestart, stop } from "./process.ts";
-import { triggeredFaults } from "./triggered.ts";
+import type { Fault } from "../core/fault.ts";
+import { clock } from "./clock/skew.ts";
+import { adminFaults } from "./consensus/admin.ts";
+import { membership, transfer, transferCut } from "./consensus/membership.ts";
+import { depose } from "./consensus/stale-leader.ts";
+import { triggeredFaults } from "./consensus/triggered.ts";
+import { diskFaults, rotFaults } from "./disk/storage.ts";
+import { packetFaults, reset } from "./network/packet.ts";
+import { flapping, outrun, partition } from "./network/partition.ts";
+import { compactKill, kill, pause, power, restart, rollingRestart, stop } from "./process/lifecycle.ts";
 
 export const faults: readonly Fault[] = [
   partition,

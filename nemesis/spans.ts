@@ -2,12 +2,12 @@
  * Most faults are spans: something breaks, stays broken for a while, and is healed. A span fault says only what it
  * draws and how it breaks and heals; schedule, bookkeeping, evidence and the guaranteed heal are here.
  */
-import type { Ability, Cluster } from "../src/cluster.ts";
-import type { Fault, FaultOptions, Injector, Moment } from "../src/fault.ts";
-import type { Context, OpGenerator, Step } from "../src/generator/generator.ts";
-import { type Call, type Json, type Nanos, NEMESIS } from "../src/history/op.ts";
-import type { Random } from "../src/runtime/random.ts";
-import { MILLISECOND, type Runtime, SECOND } from "../src/runtime/runtime.ts";
+import type { Ability, Cluster } from "../core/cluster.ts";
+import type { Fault, FaultOptions, Injector, Moment } from "../core/fault.ts";
+import type { Context, OpGenerator, Step } from "../core/generator/generator.ts";
+import { type Call, type Json, type Nanos, NEMESIS } from "../core/history/op.ts";
+import type { Random } from "../core/runtime/random.ts";
+import { MILLISECOND, type Runtime, SECOND } from "../core/runtime/runtime.ts";
 
 /** Damage in force. */
 export interface Damage {

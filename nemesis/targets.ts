@@ -1,10 +1,10 @@
 /** Whom a fault hits. A target is drawn as a name and resolved to members only when the fault strikes. */
-import type { Cluster } from "../src/cluster.ts";
-import type { FaultOptions } from "../src/fault.ts";
-import type { NodeId } from "../src/history/op.ts";
-import { UsageError } from "../src/plan.ts";
-import type { Random } from "../src/runtime/random.ts";
-import { isCut } from "./partition.ts";
+import type { Cluster } from "../core/cluster.ts";
+import type { FaultOptions } from "../core/fault.ts";
+import type { NodeId } from "../core/history/op.ts";
+import { UsageError } from "../core/plan.ts";
+import type { Random } from "../core/runtime/random.ts";
+import { isCut } from "./network/partition.ts";
 
 export const targets = [
   "one",

@@ -1,9 +1,9 @@
 /** Plans for properties of fast-check. They shrink as by `faultline shrink`, one thing less at a time. */
 import { Arbitrary, integer, type Random, type Stream, stream, Value } from "fast-check";
-import { type Plan, type PlanInput, UsageError } from "./plan.ts";
+import { type Plan, type PlanInput, UsageError } from "../core/plan.ts";
+import { resolvePlan } from "../core/search/swarm.ts";
+import { type Move, shortenings, simplifications } from "../core/shrink/descend.ts";
 import { assemble } from "./registry.ts";
-import { resolvePlan } from "./runner/swarm.ts";
-import { type Move, shortenings, simplifications } from "./shrink/descend.ts";
 
 /** Seeds tried for each simplification: without one fault, the next election ends differently. */
 const SEEDS = 15;

@@ -5,26 +5,26 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { parse as parseYaml } from "yaml";
 import { z } from "zod";
-import { specifications } from "../checkers/catalogue.ts";
-import { guess } from "../checkers/recognition.ts";
+import { specifications } from "../checkers/catalogue/catalogue.ts";
+import { guess } from "../checkers/catalogue/recognition.ts";
 import { anomalyKinds } from "../checkers/transactions/anomalies.ts";
 import { models } from "../checkers/transactions/models.ts";
-import { equivalentMutants, plantedBugs } from "../cluster/bugs.ts";
-import { settings } from "../cluster/server/settings.ts";
+import { Budget } from "../core/checker.ts";
+import { History } from "../core/history/history.ts";
+import type { Op } from "../core/history/op.ts";
+import { Plan, type PlanInput, parsePlan, withSetting } from "../core/plan.ts";
+import { run } from "../core/runner/run.ts";
+import { survivable } from "../core/search/swarm.ts";
 import { runTally } from "../examples/run-tally.ts";
 import { faults } from "../nemesis/index.ts";
 import { targets } from "../nemesis/targets.ts";
-import { meaning, promise } from "../reports/glossary.ts";
-import { ruleOf } from "../reports/raft-rules.ts";
+import { meaning, promise } from "../reports/explain/glossary.ts";
+import { equivalentMutants, plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
+import { ruleOf } from "../systems/raftkv/explain/raft-rules.ts";
+import { settings } from "../systems/raftkv/server/settings.ts";
 import { workloads } from "../workloads/index.ts";
-import { Budget } from "./checker.ts";
 import { planFlags } from "./cli/plan-options.ts";
-import { History } from "./history/history.ts";
-import type { Op } from "./history/op.ts";
-import { Plan, type PlanInput, parsePlan, withSetting } from "./plan.ts";
 import { assemble, listCheckers, lookUp } from "./registry.ts";
-import { run } from "./runner/run.ts";
-import { survivable } from "./runner/swarm.ts";
 import { scenarios } from "./scenarios/index.ts";
 import type { FormName } from "./scenarios/scenario.ts";
 import { cellsOf, Matrix, parseSuite, Suite } from "./suite/suite.ts";
@@ -272,7 +272,7 @@ describe("docs/workloads.md", () => {
     );
     // Workloads of transactions share some.
     const shared = source.includes("shapeOptions")
-      ? (/shapeOptions = \{[\s\S]*?\n\};/.exec(read("workloads/transactional.ts"))?.[0] ?? "")
+      ? (/shapeOptions = \{[\s\S]*?\n\};/.exec(read("workloads/transactions/transactional.ts"))?.[0] ?? "")
       : "";
     const declared = [...(schema + shared).matchAll(/^\s+(\w+): /gm)].map(([, option]) => option as string);
     expect(firsts(options).sort()).toEqual(declared.sort());
@@ -318,14 +318,14 @@ describe("docs/faults.md", () => {
   });
 
   it("has every shape of a partition", () => {
-    const source = read("nemesis/partition.ts");
+    const source = read("nemesis/network/partition.ts");
     const shapes = source.slice(source.indexOf("const shapes = {"), source.indexOf("} as const satisfies"));
     const named = [...shapes.matchAll(/^ {2}"?([\w-]+)"?: \(/gm)].map(([, name]) => name as string);
     expect(firsts(rows(section(text, "Shapes of a partition"), "Name"))).toEqual(named);
   });
 
   it("has every triggered fault with its events", () => {
-    const source = read("nemesis/triggered.ts");
+    const source = read("nemesis/consensus/triggered.ts");
     const declared = [...source.matchAll(/name: "([\w-]+)"[\s\S]*?on: \[([^\]]*)\]/g)].map(([, name, on]) => [
       name,
       (on as string).replaceAll('"', "`"),
@@ -366,37 +366,37 @@ describe("docs/checkers.md", () => {
   /** Where each checker's anomalies are named. */
   const sources: { readonly [checker: string]: readonly string[] } = {
     linearizable: ["checkers/linearizable/explanation.ts", "checkers/models/mutex.ts"],
-    revisions: ["checkers/revisions.ts"],
+    revisions: ["checkers/etcd/revisions.ts"],
     etcd: ["order", "mismatch", "execution", "leases", "replay", "compaction", "refused"].map(
       (file) => `checkers/etcd/${file}.ts`,
     ),
-    watch: ["checkers/judged-watch.ts", "checkers/watch-log.ts"],
-    "mutual-exclusion": ["checkers/mutual-exclusion.ts"],
-    lease: ["checkers/lease.ts"],
-    registry: ["checkers/registry.ts"],
-    authorization: ["checkers/authorization.ts"],
-    set: ["checkers/set.ts"],
-    "causal-reverse": ["checkers/causal-reverse.ts"],
-    bank: ["checkers/bank.ts"],
-    counter: ["checkers/counter.ts"],
-    "unique-ids": ["checkers/unique-ids.ts"],
-    "total-queue": ["checkers/total-queue.ts"],
-    queue: ["checkers/queue.ts"],
-    kafka: ["checkers/kafka.ts"],
-    replica: ["checkers/replica.ts"],
-    snapshot: ["checkers/snapshot.ts"],
-    config: ["checkers/config.ts"],
-    election: ["checkers/election.ts"],
-    "long-fork": ["checkers/long-fork.ts"],
-    g2: ["checkers/g2.ts"],
-    monotonic: ["checkers/monotonic.ts"],
-    sequential: ["checkers/sequential.ts"],
-    "session-guarantees": ["checkers/session.ts"],
-    causal: ["checkers/causal.ts"],
-    availability: ["checkers/availability.ts"],
-    liveness: ["checkers/liveness.ts", "src/runner/run.ts"],
-    "raft-invariants": ["cluster/raft/violation.ts"],
-    "ground-truth": ["cluster/simulated/ground-truth.ts"],
+    watch: ["checkers/watch/comparison.ts", "checkers/watch/log.ts"],
+    "mutual-exclusion": ["checkers/coordination/mutual-exclusion.ts"],
+    lease: ["checkers/coordination/lease.ts"],
+    registry: ["checkers/coordination/registry.ts"],
+    authorization: ["checkers/etcd/authorization.ts"],
+    set: ["checkers/collections/set.ts"],
+    "causal-reverse": ["checkers/ordering/causal-reverse.ts"],
+    bank: ["checkers/transactions/bank.ts"],
+    counter: ["checkers/collections/counter.ts"],
+    "unique-ids": ["checkers/collections/unique-ids.ts"],
+    "total-queue": ["checkers/collections/total-queue.ts"],
+    queue: ["checkers/collections/queue.ts"],
+    kafka: ["checkers/collections/kafka.ts"],
+    replica: ["checkers/etcd/replica.ts"],
+    snapshot: ["checkers/etcd/snapshot.ts"],
+    config: ["checkers/coordination/config.ts"],
+    election: ["checkers/coordination/election.ts"],
+    "long-fork": ["checkers/transactions/long-fork.ts"],
+    g2: ["checkers/transactions/g2.ts"],
+    monotonic: ["checkers/ordering/monotonic.ts"],
+    sequential: ["checkers/ordering/sequential.ts"],
+    "session-guarantees": ["checkers/ordering/session.ts"],
+    causal: ["checkers/ordering/causal.ts"],
+    availability: ["checkers/progress/availability.ts"],
+    liveness: ["checkers/progress/liveness.ts", "core/runner/run.ts"],
+    "raft-invariants": ["systems/raftkv/raft/violation.ts"],
+    "ground-truth": ["systems/raftkv/observers/ground-truth.ts"],
     logs: ["cluster/real/stage.ts"],
   };
 
@@ -499,7 +499,7 @@ describe("docs/history.md", () => {
   });
 
   it("has every format", () => {
-    const named = [...read("src/history/formats/format.ts").matchAll(/^ +name: "([^"]+)"/gm)];
+    const named = [...read("core/history/formats/format.ts").matchAll(/^ +name: "([^"]+)"/gm)];
     expect(firsts(rows(text, "Format"))).toEqual(named.map(([, name]) => name));
   });
 

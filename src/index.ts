@@ -1,21 +1,12 @@
 /** The public API: what is needed to test a system of one's own, and to run plans from code. */
 
 export * from "../checkers/index.ts";
-export type { KvApi } from "../cluster/api.ts";
 export { dockerPlace } from "../cluster/docker/place.ts";
 export { processPlace } from "../cluster/processes/place.ts";
-export { simulated } from "../cluster/simulated/place.ts";
-export type { Control, Invocation, MemberSpec, Membership, Peer, System } from "../cluster/systems/system.ts";
-export { faults } from "../nemesis/index.ts";
-export { spanFault } from "../nemesis/spans.ts";
-export { drawTarget, resolveTarget, targets } from "../nemesis/targets.ts";
-export { workloads } from "../workloads/index.ts";
-export { parseOptions } from "../workloads/options.ts";
-export { attemptRead, attemptWrite, ok } from "../workloads/outcome.ts";
-export { stateful } from "../workloads/stateful.ts";
-export type { Client, Handlers, InvokeContext } from "./client.ts";
-export type * from "./cluster.ts";
-export type { Fault, FaultOptions, Injector } from "./fault.ts";
+export type { Control, Invocation, MemberSpec, Membership, Peer, System } from "../cluster/real/system.ts";
+export type { Client, Handlers, InvokeContext } from "../core/client.ts";
+export type * from "../core/cluster.ts";
+export type { Fault, FaultOptions, Injector } from "../core/fault.ts";
 export {
   any,
   concat,
@@ -36,22 +27,29 @@ export {
   synchronize,
   untilOk,
   weightedMix,
-} from "./generator/combinators.ts";
-export * from "./generator/distributions.ts";
-export type { Context, OpGenerator, Step } from "./generator/generator.ts";
-export { concurrentKeys, everyKey, rotatingKeys, sequentialKeys } from "./generator/independent.ts";
-export { simulate } from "./generator/simulate.ts";
-export { clients, eachProcess, eachThread, nemesis, onThreads, reserve } from "./generator/threads.ts";
-export { cycleTimes, delay, delayUntil, flipFlop, sleep, stagger, timeLimit } from "./generator/timing.ts";
-export type { Observed, Place, Stage } from "./place.ts";
-export { type Plan, type PlanInput, parsePlan, UsageError } from "./plan.ts";
-export { assemble, nodeNames, places } from "./registry.ts";
-export type { RunResult } from "./result.ts";
-export { type Run, run, type Sink, type Test } from "./runner/run.ts";
-export { resolvePlan } from "./runner/swarm.ts";
-export { type Random, seededRandom } from "./runtime/random.ts";
-export { MILLISECOND, type Runtime, SECOND } from "./runtime/runtime.ts";
-export { version } from "./version.ts";
+} from "../core/generator/combinators.ts";
+export * from "../core/generator/distributions.ts";
+export type { Context, OpGenerator, Step } from "../core/generator/generator.ts";
+export { concurrentKeys, everyKey, rotatingKeys, sequentialKeys } from "../core/generator/independent.ts";
+export { simulate } from "../core/generator/simulate.ts";
+export { clients, eachProcess, eachThread, nemesis, onThreads, reserve } from "../core/generator/threads.ts";
+export {
+  cycleTimes,
+  delay,
+  delayUntil,
+  flipFlop,
+  sleep,
+  stagger,
+  timeLimit,
+} from "../core/generator/timing.ts";
+export type { Observed, Place, Stage } from "../core/place.ts";
+export { type Plan, type PlanInput, parsePlan, UsageError } from "../core/plan.ts";
+export type { RunResult } from "../core/result.ts";
+export { type Run, run, type Sink, type Test } from "../core/runner/run.ts";
+export { type Random, seededRandom } from "../core/runtime/random.ts";
+export { MILLISECOND, type Runtime, SECOND } from "../core/runtime/runtime.ts";
+export { resolvePlan } from "../core/search/swarm.ts";
+export { version } from "../core/version.ts";
 export {
   type Experiment,
   type Experimenter,
@@ -62,4 +60,14 @@ export {
   type Workload,
   type WorkloadFactory,
   type WorkloadOptions,
-} from "./workload.ts";
+} from "../core/workload.ts";
+export { faults } from "../nemesis/index.ts";
+export { spanFault } from "../nemesis/spans.ts";
+export { drawTarget, resolveTarget, targets } from "../nemesis/targets.ts";
+export { simulated } from "../systems/raftkv/simulated/place.ts";
+export type { KvApi } from "../workloads/etcd/api.ts";
+export { workloads } from "../workloads/index.ts";
+export { parseOptions } from "../workloads/options.ts";
+export { attemptRead, attemptWrite, ok } from "../workloads/outcome.ts";
+export { stateful } from "../workloads/stateful.ts";
+export { assemble, nodeNames, places } from "./registry.ts";

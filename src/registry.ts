@@ -1,29 +1,36 @@
 /** Everything by name, and how a plan becomes a test. Sees all parts; seen by the command line and the public API only. */
-import { availability } from "../checkers/availability.ts";
-import { liveness } from "../checkers/liveness.ts";
-import { stats } from "../checkers/stats.ts";
-import type { KvApi } from "../cluster/api.ts";
-import { mutants } from "../cluster/bugs.ts";
+import { availability } from "../checkers/progress/availability.ts";
+import { liveness } from "../checkers/progress/liveness.ts";
+import { stats } from "../checkers/progress/stats.ts";
 import { dockerPlace } from "../cluster/docker/place.ts";
 import { processPlace } from "../cluster/processes/place.ts";
-import { retrying } from "../cluster/retrying.ts";
-import { simulated } from "../cluster/simulated/place.ts";
-import { events, sites } from "../cluster/sites.ts";
-import { systems } from "../cluster/systems/index.ts";
+import type { Checker } from "../core/checker.ts";
+import type { Ability } from "../core/cluster.ts";
+import type { Fault } from "../core/fault.ts";
+import { IDLE, type Json, type NodeId, type Signature } from "../core/history/op.ts";
+import type { Place } from "../core/place.ts";
+import {
+  datagramFaults,
+  type Plan,
+  parsePlan,
+  type ScriptedCall,
+  suggestion,
+  UsageError,
+} from "../core/plan.ts";
+import type { Test } from "../core/runner/run.ts";
+import { seededRandom } from "../core/runtime/random.ts";
+import { SECOND } from "../core/runtime/runtime.ts";
+import type { Workload, WorkloadFactory } from "../core/workload.ts";
 import { faults } from "../nemesis/index.ts";
-import { parseGrudge, partitionShapes } from "../nemesis/partition.ts";
+import { parseGrudge, partitionShapes } from "../nemesis/network/partition.ts";
 import { targets } from "../nemesis/targets.ts";
+import { retrying } from "../systems/etcd/retrying.ts";
+import { systems } from "../systems/index.ts";
+import { mutants } from "../systems/raftkv/bugs/catalogue.ts";
+import { events, sites } from "../systems/raftkv/coverage-points.ts";
+import { simulated } from "../systems/raftkv/simulated/place.ts";
+import type { KvApi } from "../workloads/etcd/api.ts";
 import { workloads } from "../workloads/index.ts";
-import type { Checker } from "./checker.ts";
-import type { Ability } from "./cluster.ts";
-import type { Fault } from "./fault.ts";
-import { IDLE, type Json, type NodeId, type Signature } from "./history/op.ts";
-import type { Place } from "./place.ts";
-import { datagramFaults, type Plan, parsePlan, type ScriptedCall, suggestion, UsageError } from "./plan.ts";
-import type { Test } from "./runner/run.ts";
-import { seededRandom } from "./runtime/random.ts";
-import { SECOND } from "./runtime/runtime.ts";
-import type { Workload, WorkloadFactory } from "./workload.ts";
 
 export const places: readonly Place<KvApi>[] = [simulated, processPlace(systems), dockerPlace(systems)];
 

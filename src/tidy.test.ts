@@ -3,12 +3,14 @@ import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, normalize, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { mutants } from "../cluster/bugs.ts";
-import { events, type Site, sites } from "../cluster/sites.ts";
-import { version } from "./version.ts";
+import { version } from "../core/version.ts";
+import { mutants } from "../systems/raftkv/bugs/catalogue.ts";
+import { events, type Site, sites } from "../systems/raftkv/coverage-points.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
-const folders = ["src", "workloads", "nemesis", "checkers", "cluster", "reports", "bench"];
+/** The house, from the roof down: a folder may import those of later floors. */
+const floors = [["src"], ["systems"], ["reports", "cluster", "workloads", "nemesis"], ["checkers"], ["core"]];
+const folders = [...floors.flat(), "bench"];
 
 interface Source {
   readonly path: string;
@@ -40,183 +42,48 @@ function read(path: string): Source {
 
 const sources = folders.flatMap(list).map(read);
 const isTest = (path: string): boolean => /\.(test|system)\.ts$/.test(path);
-const product = sources.filter((source) => !isTest(source.path) && !source.path.startsWith("bench/"));
+/** What only tests and benches use: it stays out of the package. */
+const isScaffolding = (path: string): boolean => /\/(testing|testdata)\//.test(path);
+const own = sources.filter((source) => !isTest(source.path) && !source.path.startsWith("bench/"));
+const product = own.filter((source) => !isScaffolding(source.path));
 
-const ports = ["client", "workload", "fault", "checker", "cluster", "place", "plan", "result"].map(
-  (name) => `src/${name}.ts`,
-);
+const floorOf = (path: string): number =>
+  floors.findIndex((floor) => floor.includes(path.split("/")[0] as string));
 
-/** For each part, the longest matching prefix counts: what it may import besides itself. */
-const arrows: { readonly [part: string]: readonly string[] } = {
-  "src/history/": [],
-  "src/generator/": ["src/history/", "src/runtime/random.ts"],
-  "src/runtime/": ["src/history/", "src/cluster.ts"],
-  ...Object.fromEntries(
-    ports.map((port) => [port, [...ports, "src/history/", "src/generator/", "src/runtime/"]]),
-  ),
-  "src/runner/": [...ports, "src/history/", "src/generator/", "src/runtime/", "checkers/compose.ts"],
-  "src/shrink/": [...ports, "src/history/", "src/runner/", "src/runtime/"],
-  "src/futures/": ["src/statistics.ts", ...ports, "src/runner/", "src/shrink/failure.ts"],
-  "src/statistics.ts": ["src/runtime/random.ts"],
-  "src/zoo/": ["src/statistics.ts", ...ports, "src/history/", "src/runner/", "src/shrink/failure.ts"],
-  "src/scenarios/": [...ports, "src/history/", "src/shrink/failure.ts"],
-  "src/suite/": [...ports, "src/history/", "src/shrink/failure.ts"],
-  "src/tune/": [
-    "src/statistics.ts",
-    ...ports,
-    "src/history/",
-    "src/runner/run.ts",
-    "src/runtime/",
-    "checkers/service.ts",
+/** Parts that may import less than their floor allows: what they may, besides themselves. */
+const narrower: { readonly [part: string]: readonly string[] } = {
+  "core/history/": [],
+  "core/generator/": ["core/history/", "core/runtime/random.ts"],
+  "core/runtime/": ["core/history/", "core/cluster.ts"],
+  "systems/etcd/": ["core/", "cluster/", "workloads/"],
+  "systems/raftkv/raft/": [],
+  "systems/raftkv/kv/": ["workloads/etcd/request.ts"],
+  "systems/raftkv/node/": [
+    "systems/raftkv/raft/",
+    "systems/raftkv/kv/",
+    "systems/etcd/errors.ts",
+    "workloads/etcd/api.ts",
+    "workloads/etcd/request.ts",
+    "core/history/",
+    "core/runtime/",
   ],
-  "src/store/": [...ports, "src/history/", "src/suite/"],
-  "checkers/": ["src/checker.ts", "src/history/", "src/runtime/runtime.ts"],
-  "checkers/testdata/": ["src/history/"],
-  "checkers/linearizable/testdata/": ["checkers/", "src/checker.ts", "src/history/", "src/runtime/random.ts"],
-  "checkers/transactions/testdata/": ["checkers/", "src/checker.ts", "src/history/", "src/runtime/random.ts"],
-  "workloads/": [
-    ...ports,
-    "src/history/",
-    "src/generator/",
-    "src/runtime/",
-    "checkers/",
-    "cluster/api.ts",
-    "cluster/kv/request.ts",
-  ],
-  "nemesis/": [...ports, "src/history/", "src/generator/", "src/runtime/"],
-  "cluster/raft/": [],
-  "cluster/kv/": [],
-  "cluster/api.ts": ["cluster/kv/request.ts"],
-  "cluster/bugs.ts": ["cluster/bugs/"],
-  "cluster/bugs/": [],
-  "cluster/sites.ts": [],
-  "cluster/errors.ts": ["cluster/kv/", "cluster/api.ts"],
-  "cluster/retrying.ts": ["cluster/api.ts", "cluster/errors.ts", "src/history/", "src/runtime/"],
-  "cluster/node/": [
-    "cluster/raft/",
-    "cluster/kv/",
-    "cluster/api.ts",
-    "cluster/errors.ts",
-    "src/history/",
-    "src/runtime/",
-  ],
-  "cluster/etcd/": ["cluster/node/", "cluster/kv/", "cluster/api.ts", "cluster/live/", "src/runtime/"],
-  "cluster/live/": [
-    "cluster/raft/",
-    "cluster/kv/",
-    "cluster/node/",
-    "cluster/api.ts",
-    "cluster/errors.ts",
-    "src/history/",
-    "src/runtime/",
-  ],
-  "cluster/etcd-client/": [
-    "cluster/etcd/generated/",
-    "cluster/etcd/convert.ts",
-    "cluster/etcd/rpc.ts",
-    "cluster/kv/request.ts",
-    "cluster/api.ts",
-    "cluster/errors.ts",
-    "src/history/",
-    "src/runtime/",
-  ],
-  "cluster/server/": ["cluster/", "src/plan.ts", "src/history/", "src/runtime/"],
-  "cluster/installation.ts": ["src/plan.ts"],
-  "cluster/systems/": ["cluster/", "src/plan.ts", "src/history/", "src/runtime/"],
-  "cluster/real/": [
-    "cluster/fuse/",
-    "cluster/systems/",
-    "cluster/installation.ts",
-    ...ports,
-    "src/history/",
-    "src/runtime/",
-  ],
-  "cluster/processes/": [
-    "cluster/fuse/",
-    "cluster/real/",
-    "cluster/systems/",
-    "src/runtime/",
-    "cluster/installation.ts",
-    ...ports,
-    "src/history/",
-  ],
-  "cluster/docker/": [
-    "cluster/fuse/",
-    "cluster/real/",
-    "cluster/systems/",
-    "cluster/installation.ts",
-    ...ports,
-    "src/history/",
-  ],
-  "cluster/disk/": ["src/cluster.ts", "src/history/", "src/runtime/"],
-  "cluster/fuse/": [
-    "cluster/disk/",
-    "cluster/installation.ts",
-    "src/cluster.ts",
-    "src/history/",
-    "src/runtime/",
-  ],
-  "reports/testdata/": ["reports/", "src/"],
-  "cluster/fuse/testdata/": ["cluster/", "src/cluster.ts", "src/history/", "src/runtime/"],
-  "cluster/simulated/": ["cluster/", ...ports, "src/history/", "src/runtime/"],
-  "reports/": [
-    ...ports,
-    "checkers/service.ts",
-    // What operations of these histories say.
-    "checkers/lease.ts",
-    "checkers/mutual-exclusion.ts",
-    "checkers/watch-signature.ts",
-    "checkers/etcd/signature.ts",
-    "src/history/",
-    "src/store/",
-    "src/futures/",
-    "src/zoo/",
-    "src/suite/",
-    "src/tune/",
-    "src/runtime/runtime.ts",
-    "src/statistics.ts",
-    "src/version.ts",
-  ],
-  "src/compare/": [
-    ...ports,
-    "src/history/",
-    "src/store/",
-    "src/suite/",
-    "src/tune/paired.ts",
-    "src/statistics.ts",
-    "src/runtime/random.ts",
-    "reports/",
-  ],
-  "src/serve/": ["src/store/", "reports/", "src/version.ts"],
-  "src/registry.ts": [
-    "checkers/",
-    "cluster/",
-    "nemesis/",
-    "workloads/",
-    ...ports,
-    "src/history/",
-    "src/runner/",
-    "src/runtime/",
-  ],
-  "src/arbitrary.ts": [...ports, "src/registry.ts", "src/runner/swarm.ts", "src/shrink/descend.ts"],
-  "src/index.ts": ["src/", "checkers/", "cluster/", "nemesis/", "workloads/", "reports/"],
-  "src/cli/": ["src/", "checkers/", "cluster/", "nemesis/", "workloads/", "reports/"],
-  "src/version.ts": [],
 };
 
-function partOf(path: string): string | undefined {
-  return Object.keys(arrows)
-    .filter((part) => path.startsWith(part))
-    .sort((a, b) => b.length - a.length)[0];
+function mayImport(path: string, target: string): boolean {
+  if (isScaffolding(target)) return false;
+  if (target.startsWith("src/cli/") && !path.startsWith("src/cli/")) return false;
+  const part = Object.keys(narrower).find((prefix) => path.startsWith(prefix));
+  if (part !== undefined)
+    return [part, ...(narrower[part] ?? [])].some((prefix) => target.startsWith(prefix));
+  return target.split("/")[0] === path.split("/")[0] || floorOf(target) > floorOf(path);
 }
 
 /** Code of real clusters. */
 const real = [
-  "cluster/live/",
-  "cluster/server/",
-  "cluster/etcd/",
-  "cluster/etcd-client/",
-  "cluster/systems/",
+  "systems/etcd/",
+  "systems/raftkv/live/",
+  "systems/raftkv/server/",
+  "systems/raftkv/api/",
   "cluster/fuse/",
   "cluster/real/",
   "cluster/processes/",
@@ -246,7 +113,7 @@ const banned: readonly (readonly [what: string, pattern: RegExp, instead: string
 /** The exceptions, each with its reason. */
 const excused: { readonly [path: string]: readonly string[] } = {
   // Yields to the event loop so that promises of the tester's side run; takes no time and no value from it.
-  "src/runtime/world.ts": ["timers"],
+  "core/runtime/world.ts": ["timers"],
   // Takes the moment of the run as an argument for its name.
   "src/store/run-directory.ts": ["Date"],
 };
@@ -257,21 +124,15 @@ function withoutComments(text: string): string {
 
 describe("the tree", () => {
   it("keeps the arrows", () => {
-    const broken: string[] = [];
-    for (const { path, imports } of product) {
-      const part = partOf(path);
-      if (part === undefined) {
-        broken.push(`${path} belongs to no part`);
-        continue;
-      }
-      const allowed = arrows[part] as readonly string[];
-      for (const target of imports) {
-        const own = partOf(target) === part;
-        if (!own && !allowed.some((prefix) => target.startsWith(prefix)))
-          broken.push(`${path} must not know ${target}`);
-      }
-    }
+    const broken = product.flatMap(({ path, imports }) =>
+      imports.filter((target) => !mayImport(path, target)).map((target) => `${path} must not know ${target}`),
+    );
     expect(broken).toEqual([]);
+  });
+
+  it("knows the built-in store by name only in systems/ and src/", () => {
+    const naming = product.filter(({ path, text }) => floorOf(path) > 1 && /raftkv/i.test(text));
+    expect(naming.map(({ path }) => path)).toEqual([]);
   });
 
   it("does not touch real time, chance or I/O where it must be deterministic", () => {
@@ -314,7 +175,7 @@ describe("the tree", () => {
       "cluster/docker/dockerode.d.ts",
     ];
     const used = new Set(sources.flatMap((source) => source.imports));
-    const dead = product.map(({ path }) => path).filter((path) => !used.has(path) && !entries.includes(path));
+    const dead = own.map(({ path }) => path).filter((path) => !used.has(path) && !entries.includes(path));
     expect(dead).toEqual([]);
   });
 
@@ -329,7 +190,7 @@ describe("the tree", () => {
 describe("planted bugs", () => {
   const planted = new Map<string, string[]>();
   for (const { path, text } of product) {
-    if (!path.startsWith("cluster/") || path === "cluster/bugs.ts") continue;
+    if (!path.startsWith("systems/raftkv/") || path.startsWith("systems/raftkv/bugs/")) continue;
     for (const [, name] of text.matchAll(/\bbug\s*[!=]==\s*"([a-z-]+)"/g)) {
       planted.set(name as string, [...(planted.get(name as string) ?? []), path]);
     }
@@ -346,7 +207,7 @@ describe("planted bugs", () => {
 
 describe("sites", () => {
   const table: readonly Site[] = [...sites, ...events];
-  const elsewhere = product.filter(({ path }) => path !== "cluster/sites.ts");
+  const elsewhere = product.filter(({ path }) => path !== "systems/raftkv/coverage-points.ts");
 
   it("have names of their own", () => {
     expect(new Set(table.map((site) => site.name)).size).toBe(table.length);
@@ -363,8 +224,8 @@ describe("sites", () => {
     const reporting = /\b(?:trace|reach|reached)(?:\?\.)?\(\s*(?:[\w.]+,\s*)?(?:\{\s*kind: )?"([a-z-]+)"/g;
     const known = new Set(table.map((site) => site.name));
     // The world passes on what it is told, and the tests have a small one of their own.
-    const own = elsewhere.filter(({ path }) => !/^src\/runtime\/world\.ts$|\/testdata\//.test(path));
-    const unknown = own.flatMap(({ path, text }) =>
+    const reporters = elsewhere.filter(({ path }) => !/^core\/runtime\/world\.ts$|\/testdata\//.test(path));
+    const unknown = reporters.flatMap(({ path, text }) =>
       [...text.matchAll(reporting)]
         .filter(([, name]) => !known.has(name as string))
         .map(([, name]) => `${path}: ${name}`),

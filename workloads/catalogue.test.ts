@@ -1,14 +1,14 @@
 /** Jepsen's catalogue of data types and weak consistency: clean builds pass, lost answers or not; planted bugs do not. */
 import { describe, expect, it } from "vitest";
-import type { KvRequest, KvResponse } from "../cluster/api.ts";
-import { Store } from "../cluster/kv/store.ts";
-import { Budget } from "../src/checker.ts";
-import { parsePlan } from "../src/plan.ts";
+import { Budget } from "../core/checker.ts";
+import { parsePlan } from "../core/plan.ts";
+import { run } from "../core/runner/run.ts";
+import { seededRandom } from "../core/runtime/random.ts";
 import { assemble } from "../src/registry.ts";
-import { run } from "../src/runner/run.ts";
-import { seededRandom } from "../src/runtime/random.ts";
+import { Store } from "../systems/raftkv/kv/store.ts";
+import type { KvRequest, KvResponse } from "./etcd/api.ts";
 import { workloads } from "./index.ts";
-import { playOnSingleCopy, type SingleCopyOptions } from "./single-copy.ts";
+import { playOnSingleCopy, type SingleCopyOptions } from "./testing/single-copy.ts";
 
 type Options = { readonly [name: string]: number | boolean };
 

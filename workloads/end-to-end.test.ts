@@ -1,15 +1,15 @@
 /** Workloads on a small simulated cluster without faults: clean builds pass, planted bugs do not, seeds repeat. */
 import { describe, expect, it } from "vitest";
-import type { KvResponse } from "../cluster/api.ts";
-import { Store } from "../cluster/kv/store.ts";
-import { Budget } from "../src/checker.ts";
-import { parsePlan } from "../src/plan.ts";
+import { Budget } from "../core/checker.ts";
+import { parsePlan } from "../core/plan.ts";
+import { run } from "../core/runner/run.ts";
+import { seededRandom } from "../core/runtime/random.ts";
 import { assemble } from "../src/registry.ts";
-import { run } from "../src/runner/run.ts";
-import { seededRandom } from "../src/runtime/random.ts";
+import { Store } from "../systems/raftkv/kv/store.ts";
+import type { KvResponse } from "./etcd/api.ts";
+import { set } from "./generic/set.ts";
 import { workloads } from "./index.ts";
-import { set } from "./set.ts";
-import { playOnSingleCopy } from "./single-copy.ts";
+import { playOnSingleCopy } from "./testing/single-copy.ts";
 
 type Options = { readonly [name: string]: number | boolean | string };
 

@@ -1,31 +1,32 @@
 /** The workloads by name. */
-import type { KvApi } from "../cluster/api.ts";
-import type { WorkloadFactory } from "../src/workload.ts";
-import { append } from "./append.ts";
-import { bank } from "./bank.ts";
-import { causal } from "./causal.ts";
-import { config } from "./config.ts";
-import { counter } from "./counter.ts";
-import { election } from "./election.ts";
-import { g2 } from "./g2.ts";
-import { kvWorkload } from "./kv.ts";
-import { lease } from "./lease.ts";
-import { lock } from "./lock.ts";
-import { longFork } from "./long-fork.ts";
-import { mirror } from "./mirror.ts";
-import { monotonic } from "./monotonic.ts";
-import { none } from "./none.ts";
-import { queue } from "./queue.ts";
-import { registerWorkload } from "./register.ts";
-import { registry } from "./registry.ts";
-import { replica } from "./replica.ts";
-import { rights } from "./rights.ts";
-import { sequential } from "./sequential.ts";
-import { set } from "./set.ts";
-import { snapshot } from "./snapshot.ts";
-import { uniqueIds } from "./unique-ids.ts";
-import { watch } from "./watch.ts";
-import { wr } from "./wr.ts";
+
+import type { WorkloadFactory } from "../core/workload.ts";
+import { lock } from "./coordination/lock.ts";
+import type { KvApi } from "./etcd/api.ts";
+import { causal } from "./etcd/causal.ts";
+import { config } from "./etcd/config.ts";
+import { election } from "./etcd/election.ts";
+import { g2 } from "./etcd/g2.ts";
+import { kvWorkload } from "./etcd/kv.ts";
+import { lease } from "./etcd/lease.ts";
+import { longFork } from "./etcd/long-fork.ts";
+import { mirror } from "./etcd/mirror.ts";
+import { monotonic } from "./etcd/monotonic.ts";
+import { registry } from "./etcd/registry.ts";
+import { replica } from "./etcd/replica.ts";
+import { rights } from "./etcd/rights.ts";
+import { sequential } from "./etcd/sequential.ts";
+import { snapshot } from "./etcd/snapshot.ts";
+import { watch } from "./etcd/watch.ts";
+import { counter } from "./generic/counter.ts";
+import { none } from "./generic/none.ts";
+import { queue } from "./generic/queue.ts";
+import { registerWorkload } from "./generic/register.ts";
+import { set } from "./generic/set.ts";
+import { uniqueIds } from "./generic/unique-ids.ts";
+import { append } from "./transactions/append.ts";
+import { bank } from "./transactions/bank.ts";
+import { wr } from "./transactions/wr.ts";
 
 export const workloads: readonly WorkloadFactory<KvApi>[] = [
   registerWorkload,

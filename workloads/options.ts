@@ -1,7 +1,7 @@
 /** Validation of a plan's `workloadOptions`. */
 import type { z } from "zod";
-import type { Json } from "../src/history/op.ts";
-import { parse } from "../src/plan.ts";
+import type { Json } from "../core/history/op.ts";
+import { parse } from "../core/plan.ts";
 
 /** Throws a UsageError that names the workload and each wrong option. `schema` should be strict and give defaults. */
 export function parseOptions<T>(

@@ -1,9 +1,9 @@
 /** What operations become when one thing less is asked of them: see `ShrinkHints.simpler` and `standIns`. */
 import type { EtcdOperation, EtcdRange, EtcdSignature, EtcdTxn } from "../checkers/etcd/signature.ts";
 import type { TransactionSignature } from "../checkers/transactions/transaction.ts";
-import type { WatchRequest, WatchSignature } from "../checkers/watch-signature.ts";
-import type { Call } from "../src/history/op.ts";
-import { type Simpler, simplifier } from "../src/workload.ts";
+import type { WatchRequest, WatchSignature } from "../checkers/watch/signature.ts";
+import type { Call } from "../core/history/op.ts";
+import { type Simpler, simplifier } from "../core/workload.ts";
 
 export const simplerWatches = simplifier<WatchSignature>({
   txn: (txn) => within(txn, "changes", fewer(txn.changes)),

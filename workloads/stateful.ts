@@ -1,8 +1,8 @@
 /** Generators with a memory: what they ask next depends on what they asked and on what they heard. */
 
-import type { Context, OpGenerator, Step } from "../src/generator/generator.ts";
-import type { Call, Nanos, Op, Signature, Thread } from "../src/history/op.ts";
-import type { Random } from "../src/runtime/random.ts";
+import type { Context, OpGenerator, Step } from "../core/generator/generator.ts";
+import type { Call, Nanos, Op, Signature, Thread } from "../core/history/op.ts";
+import type { Random } from "../core/runtime/random.ts";
 
 /** The next call and the memory once it has been made; or the earliest time to ask again. */
 export type Drawn<S extends Signature, Memory> =

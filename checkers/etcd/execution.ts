@@ -1,5 +1,5 @@
 /** Carries out requests on the replayed store, and holds their answers against it. */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 
 import type { Ranks } from "./keyspace.ts";
 import type { Leases } from "./leases.ts";

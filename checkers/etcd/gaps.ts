@@ -4,7 +4,7 @@
  * their likelihood.
  */
 import { lowerBound } from "../bisect.ts";
-import { any, type Course, Courses, DELETE, EXISTS, PUT, WIDE } from "./courses.ts";
+import { any, type Course, Courses, DELETE, EXISTS, PUT, WIDE } from "./key-histories.ts";
 import { identity } from "./mismatch.ts";
 import type { Deadlines } from "./order.ts";
 import { type Reach, reachOf } from "./reach.ts";

@@ -1,6 +1,6 @@
 /** What a reply says of the store against what is so: the name of the difference, and a sentence. */
-import type { History } from "../../src/history/history.ts";
-import type { Json } from "../../src/history/op.ts";
+import type { History } from "../../core/history/history.ts";
+import type { Json } from "../../core/history/op.ts";
 import { who } from "../findings.ts";
 import type { Ranks } from "./keyspace.ts";
 import { type EtcdEntry, type EtcdRecord, type EtcdSignature, partsOf } from "./signature.ts";

@@ -4,17 +4,17 @@
  * Revisions that nobody owns are filled with writes of unknown outcome, by a depth-first search: it goes back only if
  * something does not fit that may depend on a choice. What cannot depend on any is a violation at once.
  */
-import type { Budget } from "../../src/checker.ts";
+import type { Budget } from "../../core/checker.ts";
 import type { Findings } from "../findings.ts";
 import { Blame } from "./conflict.ts";
-import { WIDE } from "./courses.ts";
 import { Execution } from "./execution.ts";
+import { Prospects, shows } from "./feasibility.ts";
 import { Gaps } from "./gaps.ts";
+import { WIDE } from "./key-histories.ts";
 import type { Ranks } from "./keyspace.ts";
 import { Leases } from "./leases.ts";
 import { type Mismatch, ORDER, Origins, show, told } from "./mismatch.ts";
 import { type Deadlines, eventsOf } from "./order.ts";
-import { Prospects, shows } from "./prospects.ts";
 import type { EtcdRecord } from "./signature.ts";
 import { type Mark, Store } from "./store.ts";
 import type { Recollection, Timeline } from "./timeline.ts";

@@ -1,6 +1,6 @@
 /** The acknowledged operations of a history that name a revision: so many that none is kept as an object. */
-import type { Columns } from "../../src/history/columns.ts";
-import { operationAt } from "../../src/history/operation.ts";
+import type { Columns } from "../../core/history/columns.ts";
+import { operationAt } from "../../core/history/operation.ts";
 import type { EtcdRecord } from "./signature.ts";
 
 /** What a reply does: surely make its revision, show the state at it, or neither; a revocation may have made it. */

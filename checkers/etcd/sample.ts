@@ -1,6 +1,6 @@
 /** The first few operations decided in another way, without believing their revisions. */
-import { Budget } from "../../src/checker.ts";
-import type { History } from "../../src/history/history.ts";
+import { Budget } from "../../core/checker.ts";
+import type { History } from "../../core/history/history.ts";
 import { type Action, PENDING } from "../linearizable/model.ts";
 import { search } from "../linearizable/search.ts";
 import { type EtcdAnswer, type EtcdCall, etcd } from "../models/etcd.ts";

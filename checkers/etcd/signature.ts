@@ -1,7 +1,7 @@
 /** What a history of etcd's key-value operations says: requests, and the answers to them. */
-import type { Operation } from "../../src/history/history.ts";
-import type { Json } from "../../src/history/op.ts";
-import type { WatchSignature } from "../watch-signature.ts";
+import type { Operation } from "../../core/history/history.ts";
+import type { Json } from "../../core/history/op.ts";
+import type { WatchSignature } from "../watch/signature.ts";
 
 /** One existing key in an answer. What is missing was not told. */
 export type EtcdEntry = {

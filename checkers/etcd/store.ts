@@ -1,5 +1,5 @@
 /** The newest state of a store while its history is replayed, with a way back. */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import { type Keyspace, RankSet } from "./keyspace.ts";
 import type { EtcdRecord } from "./signature.ts";
 

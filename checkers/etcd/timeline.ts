@@ -2,9 +2,9 @@
  * What the replies of a history claim, in the order of the revisions they name: who made each of them, what was seen
  * of the state after it, and which writes of unknown outcome there are for those that nobody owns.
  */
-import type { History } from "../../src/history/history.ts";
-import { operationAt } from "../../src/history/operation.ts";
-import type { ObservedEvent } from "../watch-signature.ts";
+import type { History } from "../../core/history/history.ts";
+import { operationAt } from "../../core/history/operation.ts";
+import type { ObservedEvent } from "../watch/signature.ts";
 import { ByRevision } from "./by-revision.ts";
 import { Keyspace } from "./keyspace.ts";
 import { identity } from "./mismatch.ts";

@@ -1,10 +1,10 @@
 /** The watches of a history of etcd's operations, judged with what its other operations tell of the changes. */
-import type { Checker } from "../../src/checker.ts";
-import { History } from "../../src/history/history.ts";
-import type { Json, Op } from "../../src/history/op.ts";
+import type { Checker } from "../../core/checker.ts";
+import { History } from "../../core/history/history.ts";
+import type { Json, Op } from "../../core/history/op.ts";
 import { Findings } from "../findings.ts";
-import { watchChecker } from "../watch.ts";
-import type { Change, WatchSignature } from "../watch-signature.ts";
+import { watchChecker } from "../watch/checker.ts";
+import type { Change, WatchSignature } from "../watch/signature.ts";
 import { judgeRefused } from "./refused.ts";
 import {
   type EtcdOperation,

@@ -4,7 +4,7 @@
  * A million operations fit in a few dozen megabytes, and algorithms over them need no objects. Only for models that
  * offer `access`, as these promise that values are all there is to their states.
  */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import type { Access, Model } from "./model.ts";
 import { ValueNumbers } from "./value-numbers.ts";
 

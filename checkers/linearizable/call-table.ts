@@ -2,10 +2,10 @@
  * The calls of a history by the objects they concern, those of one object side by side: to go after what is strewn
  * over the history, key by key, takes longer than to judge it.
  */
-import { type Columns, NONE, TYPES } from "../../src/history/columns.ts";
-import type { History, Operation } from "../../src/history/history.ts";
-import type { Json, Signature } from "../../src/history/op.ts";
-import { operationAt } from "../../src/history/operation.ts";
+import { type Columns, NONE, TYPES } from "../../core/history/columns.ts";
+import type { History, Operation } from "../../core/history/history.ts";
+import type { Json, Signature } from "../../core/history/op.ts";
+import { operationAt } from "../../core/history/operation.ts";
 import { placesBy } from "./counting-sort.ts";
 import type { ObjectCall } from "./parts.ts";
 

@@ -1,13 +1,13 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Budget } from "../../src/checker.ts";
-import type { Json } from "../../src/history/op.ts";
+import { Budget } from "../../core/checker.ts";
+import type { Json } from "../../core/history/op.ts";
 import { type RegisterCall, register } from "../models/register.ts";
 import { claimedLinearization } from "./claimed-order.ts";
 import { decide } from "./decision.ts";
-import { isLinearizable } from "./exhaustive.ts";
 import { isLinearization } from "./linearization.ts";
 import { type Action, PENDING } from "./model.ts";
+import { isLinearizable } from "./testing/exhaustive.ts";
 
 type RegisterAction = Action<RegisterCall, Json>;
 

@@ -6,7 +6,7 @@
  * No way is believed blindly. An order has been replayed, whoever proposed it. A violation that was found without
  * searching comes down to a few operations, and the search has to find these contradictory, too.
  */
-import { Budget } from "../../src/checker.ts";
+import { Budget } from "../../core/checker.ts";
 import { claimedLinearization } from "./claimed-order.ts";
 import type { Member } from "./contradiction.ts";
 import { isLinearization } from "./linearization.ts";

@@ -2,7 +2,7 @@
  * Who still needs a state, and who can still bring it about. For models that offer `access`; for others it knows
  * nothing, and forbids nothing.
  */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import type { Access, Action, Model } from "./model.ts";
 import type { Timeline } from "./timeline.ts";
 import type { Transitions } from "./transitions.ts";

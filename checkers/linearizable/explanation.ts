@@ -1,5 +1,5 @@
 /** Names a violation and tells it in plain words, from the few operations that contradict each other. */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import { who } from "../findings.ts";
 import { type Access, type Action, type Model, PENDING } from "./model.ts";
 

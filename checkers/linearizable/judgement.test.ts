@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { Budget } from "../../src/checker.ts";
-import { historyOf } from "../../src/history/excerpt.ts";
-import { History } from "../../src/history/history.ts";
-import type { Op } from "../../src/history/op.ts";
-import { type Random, seededRandom } from "../../src/runtime/random.ts";
-import { asCalled, linearizable } from "../linearizable.ts";
+import { Budget } from "../../core/checker.ts";
+import { historyOf } from "../../core/history/excerpt.ts";
+import { History } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import { type Random, seededRandom } from "../../core/runtime/random.ts";
+import { asCalled, linearizable } from "./checker.ts";
 import type { Translation } from "./parts.ts";
 import { type AnyCall, type Subject, subjects } from "./testdata/subjects.ts";
 import { eventsOf, tinyHistory } from "./testdata/tiny-history.ts";

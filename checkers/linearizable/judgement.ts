@@ -2,8 +2,8 @@
  * From the answers about single objects to a verdict on a history. Others may find answers before: what they found is
  * used where it is what would be found here, so the verdict does not depend on how the work was shared.
  */
-import { type Anomaly, Budget, type Judgement, type OpenPart, type Verdict } from "../../src/checker.ts";
-import type { Signature } from "../../src/history/op.ts";
+import { type Anomaly, Budget, type Judgement, type OpenPart, type Verdict } from "../../core/checker.ts";
+import type { Signature } from "../../core/history/op.ts";
 import type { Decision, Method } from "./decision.ts";
 import { type Part, partsOf, type Reading } from "./parts.ts";
 import { type Answer, holdsWith, type Question, questionsOf } from "./questions.ts";

@@ -4,7 +4,7 @@
  * Required are name, summary, init, step and key. Each optional one says what it buys; a model without them is checked just as
  * correctly, only slower or with a longer witness.
  */
-import type { Json, NodeId, Process } from "../../src/history/op.ts";
+import type { Json, NodeId, Process } from "../../core/history/op.ts";
 import type { RegisterCall } from "../models/register.ts";
 import type { ObjectHistory } from "./object-history.ts";
 

@@ -2,10 +2,10 @@
  * The parts of a history that concern one object each. Operations become objects only for those who ask: of a long
  * history most never do.
  */
-import type { OpenPart } from "../../src/checker.ts";
-import { type Excerpt, excerptOf } from "../../src/history/excerpt.ts";
-import type { History, Operation } from "../../src/history/history.ts";
-import type { Json, Signature } from "../../src/history/op.ts";
+import type { OpenPart } from "../../core/checker.ts";
+import { type Excerpt, excerptOf } from "../../core/history/excerpt.ts";
+import type { History, Operation } from "../../core/history/history.ts";
+import type { Json, Signature } from "../../core/history/op.ts";
 import { type Accesses, AccessReader, type Intervals, intervals, NEVER } from "./accesses.ts";
 import { CallTable } from "./call-table.ts";
 import { type Action, type Called, type Model, PENDING } from "./model.ts";

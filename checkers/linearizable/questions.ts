@@ -2,8 +2,8 @@
  * A history of many objects as questions about one object each, or about a part of it that no operation connects
  * with the others; asked of a register instead, where the model can be seen as one.
  */
-import { type Anomaly, Budget } from "../../src/checker.ts";
-import type { Signature } from "../../src/history/op.ts";
+import { type Anomaly, Budget } from "../../core/checker.ts";
+import type { Signature } from "../../core/history/op.ts";
 import { register } from "../models/register.ts";
 import { components } from "./components.ts";
 import { crossCheck, type Decision, decideObject } from "./decision.ts";

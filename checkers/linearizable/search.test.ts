@@ -1,18 +1,18 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Budget } from "../../src/checker.ts";
-import { printEvents } from "../../src/history/notation.ts";
-import type { Json } from "../../src/history/op.ts";
-import { seededRandom } from "../../src/runtime/random.ts";
+import { Budget } from "../../core/checker.ts";
+import { printEvents } from "../../core/history/notation.ts";
+import type { Json } from "../../core/history/op.ts";
+import { seededRandom } from "../../core/runtime/random.ts";
 import { type CounterCall, counter } from "../models/counter.ts";
 import { type RegisterCall, register } from "../models/register.ts";
 import { decide } from "./decision.ts";
-import { isLinearizable } from "./exhaustive.ts";
 import { type Action, PENDING } from "./model.ts";
 import { search } from "./search.ts";
 import { disagreement } from "./testdata/cross-check.ts";
 import { subjects } from "./testdata/subjects.ts";
 import { eventsOf, tinyHistory } from "./testdata/tiny-history.ts";
+import { isLinearizable } from "./testing/exhaustive.ts";
 import { blinded, itemOf, minimalWitness, withoutExpendable } from "./witness.ts";
 
 const seed = 20_261_121;

@@ -18,7 +18,7 @@
  *   pending operations work any number of times. That forgets who has used which, which is what makes them
  *   expensive; and if nothing explains the answers even so, nothing does.
  */
-import type { Budget } from "../../src/checker.ts";
+import type { Budget } from "../../core/checker.ts";
 import { Configurations } from "./configurations.ts";
 import { Demand } from "./demand.ts";
 import type { Action, Model } from "./model.ts";

@@ -1,14 +1,14 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Budget } from "../../src/checker.ts";
-import type { Json } from "../../src/history/op.ts";
+import { Budget } from "../../core/checker.ts";
+import type { Json } from "../../core/history/op.ts";
 import { fifoQueue, type QueueCall } from "../models/queue.ts";
 import { type RegisterCall, register } from "../models/register.ts";
 import { crossCheck, Disagreement, decide } from "./decision.ts";
-import { isLinearizable } from "./exhaustive.ts";
 import { isLinearization } from "./linearization.ts";
 import { type Action, type DirectDecision, type Model, PENDING } from "./model.ts";
 import { listed } from "./object-history.ts";
+import { isLinearizable } from "./testing/exhaustive.ts";
 import { decideByValues } from "./unique-values.ts";
 
 type RegisterAction = Action<RegisterCall, Json>;

@@ -1,5 +1,5 @@
 /** Numbers for values: equal values, and only they, have equal numbers. */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 
 /**
  * From 0 in the order of first appearance. Compared is the JSON text, in which numbers and strings differ; integers,

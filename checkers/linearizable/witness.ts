@@ -10,8 +10,8 @@
  * - The answer of any operation may be forgotten: it may then take effect at any time since its invocation, or never.
  *   What is left over contradicts itself whatever those others did, so they are no part of the witness.
  */
-import { Budget } from "../../src/checker.ts";
-import type { Json } from "../../src/history/op.ts";
+import { Budget } from "../../core/checker.ts";
+import type { Json } from "../../core/history/op.ts";
 import { type Access, type Action, type Model, PENDING } from "./model.ts";
 import { search } from "./search.ts";
 

@@ -1,5 +1,5 @@
 /** A number that is added to. */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import type { Model } from "../linearizable/model.ts";
 
 export type CounterCall =

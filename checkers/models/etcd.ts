@@ -2,7 +2,7 @@
  * A store of keys with etcd's revisions, transactions, ranges and leases, all keys at once, as plainly as it can be
  * said: the definition that the replay of a whole history (checkers/etcd) is held against.
  */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import {
   type EtcdCompare,
   type EtcdEntry,

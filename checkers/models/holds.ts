@@ -5,7 +5,7 @@
  * the acquire writes it, and everything up to the release reads it. These values are unique, and a register with
  * unique values is easy (see linearizable/decision.ts).
  */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import { type Action, PENDING, type RegisterView } from "../linearizable/model.ts";
 import { listed } from "../linearizable/object-history.ts";
 import type { MutexCall } from "./mutex.ts";

@@ -1,5 +1,5 @@
 /** A string that can be appended to: what a key holds in a store with get, put and append. */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import { NONE } from "../linearizable/accesses.ts";
 import type { Model, RegisterView } from "../linearizable/model.ts";
 import type { ObjectHistory } from "../linearizable/object-history.ts";

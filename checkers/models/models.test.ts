@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { Budget, type Verdict } from "../../src/checker.ts";
-import { History } from "../../src/history/history.ts";
-import { parseHistory } from "../../src/history/notation.ts";
-import type { Json, Op } from "../../src/history/op.ts";
+import { Budget, type Verdict } from "../../core/checker.ts";
+import { History } from "../../core/history/history.ts";
+import { parseHistory } from "../../core/history/notation.ts";
+import type { Json, Op } from "../../core/history/op.ts";
 import type { EtcdOperation, EtcdTxn } from "../etcd/signature.ts";
+import { asCalled, linearizable } from "../linearizable/checker.ts";
 import type { Model } from "../linearizable/model.ts";
-import { asCalled, linearizable } from "../linearizable.ts";
 import { counter } from "./counter.ts";
 import { type EtcdCall, etcd, etcdOutcome } from "./etcd.ts";
 import { kv } from "./kv.ts";

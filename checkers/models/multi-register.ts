@@ -1,5 +1,5 @@
 /** Registers that are read and written together. */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import type { Action, Model, RegisterView } from "../linearizable/model.ts";
 import { listed } from "../linearizable/object-history.ts";
 import { type RegisterCall, register } from "./register.ts";

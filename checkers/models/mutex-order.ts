@@ -5,7 +5,7 @@
  * one of the other kind completes that cannot come before it. Of several, the one that must be done first goes first
  * (J. R. Jackson, "Scheduling a production line to minimize maximum tardiness", 1955), one of unknown outcome last.
  */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import { type Action, type DirectDecision, PENDING } from "../linearizable/model.ts";
 import type { MutexCall } from "./mutex.ts";
 

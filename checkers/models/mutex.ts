@@ -1,5 +1,5 @@
 /** Locks. Who fails to get one may be told so: `false` as an answer says that nothing changed, null nothing. */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import type { Model } from "../linearizable/model.ts";
 import { registerOfHolds } from "./holds.ts";
 import { decideMutex } from "./mutex-order.ts";

@@ -1,5 +1,5 @@
 /** Operations on a register of numbers that stand for others. A million of them need no objects. */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import { Accesses, type Intervals, intervals, NEVER, NONE } from "../linearizable/accesses.ts";
 import { type Action, type Called, PENDING } from "../linearizable/model.ts";
 import type { ObjectHistory } from "../linearizable/object-history.ts";

@@ -8,7 +8,7 @@
  * If there is a cycle there is one of two values: of all that are left, the one whose enqueue ended first, and the
  * one whose dequeue ended first.
  */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import { type Action, type DirectDecision, PENDING } from "../linearizable/model.ts";
 import type { QueueCall } from "./queue.ts";
 import { textOf } from "./value.ts";

@@ -1,5 +1,5 @@
 /** Collections that values are put into and taken from. To take from an empty one answers null, which is no value. */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import { lowerBound } from "../bisect.ts";
 import type { Model } from "../linearizable/model.ts";
 import { powerSet } from "../linearizable/power-set.ts";

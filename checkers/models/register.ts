@@ -1,5 +1,5 @@
 /** One value that is read, written, and compared and set. */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import type { Model } from "../linearizable/model.ts";
 import { show, textOf } from "./value.ts";
 

@@ -1,5 +1,5 @@
 /** JSON values as the contents of objects: compared by their text, and shown in sentences. */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 
 /** Equal for equal values only. Strings, the common case, are spared the quoting; a prefix keeps them apart. */
 export function textOf(value: Json): string {

@@ -1,5 +1,5 @@
 /** A register that counts its changes, as a key of etcd does, and tells the count with every answer. */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import type { Model } from "../linearizable/model.ts";
 import type { RegisterCall } from "./register.ts";
 import { show, textOf } from "./value.ts";

@@ -1,7 +1,8 @@
 /** Everything about a history of transactions: its anomalies, and the consistency models they leave. */
-import type { Budget } from "../../src/checker.ts";
-import type { History } from "../../src/history/history.ts";
-import type { Json } from "../../src/history/op.ts";
+import type { Budget } from "../../core/checker.ts";
+import type { History } from "../../core/history/history.ts";
+import type { Json } from "../../core/history/op.ts";
+import { listReason, type Reason, registerReason, tellCycle } from "./cycle-explanation.ts";
 import { findCycles } from "./cycles.ts";
 import { Dependencies } from "./dependencies.ts";
 import { Discoveries } from "./discoveries.ts";
@@ -13,7 +14,6 @@ import { addProcessOrder, addRealTimeOrder } from "./order.ts";
 import { findRegisterAnomalies } from "./register-anomalies.ts";
 import { Registers } from "./registers.ts";
 import { OK, type TransactionTable } from "./table.ts";
-import { listReason, type Reason, registerReason, tellCycle } from "./telling.ts";
 import type { TransactionSignature } from "./transaction.ts";
 import { inferVersions } from "./versions.ts";
 import { show, theTransaction } from "./wording.ts";

@@ -6,8 +6,16 @@
  * PODC 2016, theorem 9), of everything (G2). Whether one anti-dependency suffices (G-single) is asked only where
  * there is a nonadjacent cycle and nothing graver (`reachability.ts`).
  */
-import type { Budget } from "../../src/checker.ts";
+import type { Budget } from "../../core/checker.ts";
 import { type CycleClass, cycleName, G0, G1C, G2, NONADJACENT, SINGLE } from "./anomalies.ts";
+import {
+  clusterAlone,
+  type Knots,
+  knots,
+  loosened,
+  nonadjacentComponents,
+  type Tangle,
+} from "./cyclic-subgraph.ts";
 import type { Dependencies, Mask } from "./dependencies.ts";
 import { type Components, components, digraph } from "./digraph.ts";
 import type { Discoveries, Discovery } from "./discoveries.ts";
@@ -15,7 +23,6 @@ import { anyReaches } from "./reachability.ts";
 import { edgesOf, plainMask, rwMask, SCOPES, type Scope } from "./scope.ts";
 import { type CycleEdge, shortestCycle } from "./shortest.ts";
 import type { TransactionTable } from "./table.ts";
-import { clusterAlone, type Knots, knots, loosened, nonadjacentComponents, type Tangle } from "./tangle.ts";
 
 /** No class at all. */
 const NOTHING = 5;

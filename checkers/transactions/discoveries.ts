@@ -1,5 +1,5 @@
 /** Anomalies as they are found. Thousands of one name may be: all are counted, and the first few can be told. */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 
 /** Anomalies of one name that are told in words. */
 const TOLD_PER_NAME = 5;

@@ -1,9 +1,9 @@
 /** The checker against what is known by other means: brute force over all orders, and databases built to be so. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Budget } from "../../src/checker.ts";
-import { History } from "../../src/history/history.ts";
-import type { Json, Op } from "../../src/history/op.ts";
+import { Budget } from "../../core/checker.ts";
+import { History } from "../../core/history/history.ts";
+import type { Json, Op } from "../../core/history/op.ts";
 import { analyseLists, analyseRegisters } from "./analysis.ts";
 import { type Isolation, simulateDatabase } from "./testdata/simulated-database.ts";
 import type { MicroOp, TransactionSignature } from "./transaction.ts";

@@ -1,5 +1,5 @@
 /** Keys in the order of ranges: numbers by size, strings by the codes of their characters. */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 
 export class KeyOrder {
   readonly #numbers: readonly (readonly [key: number, number: number])[];

@@ -2,7 +2,7 @@
  * The numbers that the store gives to versions of lists. They are claims: a longer list must have a greater number.
  * Those that hold tell the order of appends that nobody read.
  */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import { digraph } from "./digraph.ts";
 import type { Discoveries } from "./discoveries.ts";
 import type { Lists } from "./lists.ts";

@@ -6,7 +6,7 @@
  * A version is thus a length: that of the list before the element at that position was appended.
  */
 
-import type { History } from "../../src/history/history.ts";
+import type { History } from "../../core/history/history.ts";
 import { code, type Dependencies, RW, RW_PREDICATE, WR, WW, WW_COMMITTED } from "./dependencies.ts";
 import { FAIL, NONE, OK, TransactionTable } from "./table.ts";
 import type { TransactionSignature } from "./transaction.ts";

@@ -1,5 +1,5 @@
 /** Anomalies of registers that need no cycle: each shows in one read, or in two. */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import type { Discoveries } from "./discoveries.ts";
 import type { Registers } from "./registers.ts";
 import { FAIL, NONE, OK } from "./table.ts";

@@ -3,7 +3,7 @@
  * comes before what has to be inferred (`versions.ts`).
  */
 
-import type { History } from "../../src/history/history.ts";
+import type { History } from "../../core/history/history.ts";
 import { code, type Dependencies, levelOf, RW, RW_PREDICATE, WR } from "./dependencies.ts";
 import { type Digraph, digraph } from "./digraph.ts";
 import { FAIL, NONE, OK, TransactionTable } from "./table.ts";

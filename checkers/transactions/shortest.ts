@@ -6,13 +6,13 @@
  * began or c before b (Fishburn, J. Math. Psych. 1970), so a shortest cycle has at most one. It is a walk of other edges from
  * some b to some a that had ended before b began.
  */
-import type { Budget } from "../../src/checker.ts";
+import type { Budget } from "../../core/checker.ts";
 import { type CycleClass, G1C, NONADJACENT, SINGLE } from "./anomalies.ts";
+import type { Tangle } from "./cyclic-subgraph.ts";
 import { kindOf, type Mask, PASS, PROCESS, REALTIME, WW } from "./dependencies.ts";
 import { components } from "./digraph.ts";
 import { plainMask, rwMask, type Scope } from "./scope.ts";
 import { NONE, OK, type TransactionTable } from "./table.ts";
-import type { Tangle } from "./tangle.ts";
 
 /** A step from a transaction to another. */
 export interface CycleEdge {

@@ -1,7 +1,7 @@
 /** A history of transactions as columns of numbers: one pass over the history, some sixty bytes a transaction. */
-import type { History } from "../../src/history/history.ts";
-import type { Json } from "../../src/history/op.ts";
-import type { Values } from "../../src/history/values.ts";
+import type { History } from "../../core/history/history.ts";
+import type { Json } from "../../core/history/op.ts";
+import type { Values } from "../../core/history/values.ts";
 import { KeyOrder } from "./key-order.ts";
 import { PairNumbers } from "./pair-numbers.ts";
 import { type MicroOp, MicroOpReader, RANGE, READ, type TransactionSignature, WRITE } from "./transaction.ts";

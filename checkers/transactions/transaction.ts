@@ -2,8 +2,8 @@
  * Transactions as lists of micro-operations, in Elle's form (Kingsbury and Alvaro, "Elle: Inferring Isolation
  * Anomalies from Experimental Observations", VLDB 2020), with versions and ranges besides.
  */
-import type { Json } from "../../src/history/op.ts";
-import type { Values } from "../../src/history/values.ts";
+import type { Json } from "../../core/history/op.ts";
+import type { Values } from "../../core/history/values.ts";
 
 /**
  * One step of a transaction. Lists: `["append", key, element]` and `["r", key, [elements]]`. Registers:

@@ -3,7 +3,7 @@
  * keep certain promises. Orders of the second kind hold by contradiction (`dependencies.ts`): if a transaction read
  * one version and wrote another, then the first came before the second, or else there is a G1c.
  */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import { code, kindOf, LEVELS, type Level, levelOf, WW, WW_COMMITTED, WW_VIEW } from "./dependencies.ts";
 import { components, type Digraph, digraph } from "./digraph.ts";
 import type { Discoveries } from "./discoveries.ts";

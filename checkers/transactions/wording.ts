@@ -1,5 +1,5 @@
 /** Transactions in words. */
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import { who } from "../findings.ts";
 import { NONE, type TransactionTable } from "./table.ts";
 import type { MicroOp } from "./transaction.ts";

@@ -4,7 +4,7 @@
  *
  * Both hold the same page as long as it is synced; a write to one of these makes the cache a copy of its own first.
  */
-import type { Random } from "../../src/runtime/random.ts";
+import type { Random } from "../../core/runtime/random.ts";
 
 export const PAGE = 4096;
 const SECTOR = 512;

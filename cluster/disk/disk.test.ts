@@ -1,8 +1,8 @@
 /** What is true of every disk that can be spoilt: the simulated one, and the one that real members have. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { DiskFault } from "../../src/cluster.ts";
-import { SECOND } from "../../src/runtime/runtime.ts";
+import type { DiskFault } from "../../core/cluster.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
 import { ServedSubject, type Subject, subjects } from "../fuse/testdata/subjects.ts";
 import { PAGE } from "./contents.ts";
 import { File, FileTree } from "./tree.ts";

@@ -1,7 +1,7 @@
 /** What is wrong with one disk, simulated or mounted, and how often that was felt. */
-import type { DiskFault } from "../../src/cluster.ts";
-import type { Nanos } from "../../src/history/op.ts";
-import type { Random } from "../../src/runtime/random.ts";
+import type { DiskFault } from "../../core/cluster.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import type { Random } from "../../core/runtime/random.ts";
 
 type Effect =
   | "slowed"

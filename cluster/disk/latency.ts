@@ -1,7 +1,7 @@
 /** How long syncs take: never less than half of the mean, and now and then a lot. */
-import type { Nanos } from "../../src/history/op.ts";
-import type { Random } from "../../src/runtime/random.ts";
-import { MILLISECOND } from "../../src/runtime/runtime.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import type { Random } from "../../core/runtime/random.ts";
+import { MILLISECOND } from "../../core/runtime/runtime.ts";
 
 export interface SyncLatency {
   /** Mean time of a sync that does not stall. */

@@ -5,7 +5,7 @@
  * Without a journal a name is durable only when its directory was synced, which is all that POSIX promises. With one,
  * as ext4 and XFS have it, changes of names become durable in their order, and all of them with any sync.
  */
-import type { Random } from "../../src/runtime/random.ts";
+import type { Random } from "../../core/runtime/random.ts";
 import { Contents } from "./contents.ts";
 
 export interface Attributes {

@@ -3,9 +3,9 @@ import { once } from "node:events";
 import fs from "node:fs";
 import { Writable } from "node:stream";
 import type Docker from "dockerode";
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import type { Member, MemberOptions } from "../real/machines.ts";
-import type { MemberSpec } from "../systems/system.ts";
+import type { MemberSpec } from "../real/system.ts";
 
 /** Seconds that a member may take to end when it is asked to. */
 const FAREWELL = 10;

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import fs from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type Docker from "dockerode";
-import { UsageError } from "../../src/plan.ts";
+import { UsageError } from "../../core/plan.ts";
 import { onPath } from "../installation.ts";
 import { progress } from "./engine.ts";
 

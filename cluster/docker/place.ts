@@ -1,16 +1,16 @@
 /** Containers of a Docker daemon, in real time. */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import type { Ability } from "../../src/cluster.ts";
-import type { Place } from "../../src/place.ts";
-import { type Plan, UsageError } from "../../src/plan.ts";
+import type { Ability } from "../../core/cluster.ts";
+import type { Place } from "../../core/place.ts";
+import { type Plan, UsageError } from "../../core/plan.ts";
 import { lacksFuse } from "../fuse/mounts.ts";
 import { program } from "../installation.ts";
 import { lacksClocks } from "../real/clocks.ts";
-import { Custody } from "../real/custody.ts";
-import { lacksDetour } from "../real/detour.ts";
+import { lacksDetour } from "../real/packet-tunnel.ts";
+import { Custody } from "../real/resources.ts";
 import { bootReal, requireReal } from "../real/stage.ts";
-import type { System } from "../systems/system.ts";
+import type { System } from "../real/system.ts";
 import { type Survey, survey } from "./engine.ts";
 import { DockerMachines } from "./machines.ts";
 

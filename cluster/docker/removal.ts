@@ -1,7 +1,7 @@
 /** Removes what a run has at the daemon: containers, volumes, its network, and the firewall's table. */
 import type Docker from "dockerode";
-import { detourOf, tunnelOf } from "../real/detour.ts";
 import { Firewall } from "../real/firewall.ts";
+import { detourOf, tunnelOf } from "../real/packet-tunnel.ts";
 import { reapAbandoned } from "../real/reap.ts";
 import { connect } from "./engine.ts";
 import { HOST, host, labelsOf, nameOf, RUN, TOOLS } from "./labels.ts";

@@ -7,7 +7,7 @@ import { once } from "node:events";
 import http2 from "node:http2";
 import net from "node:net";
 import { type Duplex, pipeline } from "node:stream";
-import type { NodeId } from "../../src/history/op.ts";
+import type { NodeId } from "../../core/history/op.ts";
 import { freeNetwork } from "../real/addresses.ts";
 
 export interface Ends {

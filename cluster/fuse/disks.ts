@@ -2,8 +2,8 @@
 import { type ChildProcess, fork } from "node:child_process";
 import fs from "node:fs";
 import { join } from "node:path";
-import type { DiskFault } from "../../src/cluster.ts";
-import type { Json, Nanos } from "../../src/history/op.ts";
+import type { DiskFault } from "../../core/cluster.ts";
+import type { Json, Nanos } from "../../core/history/op.ts";
 import type { DiskLoss } from "../disk/tree.ts";
 import { program } from "../installation.ts";
 

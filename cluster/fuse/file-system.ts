@@ -1,8 +1,8 @@
 /** A disk that the kernel asks, and that does to its files what the tester wants. All of it is in memory. */
 import { constants } from "node:os";
-import type { DiskFault } from "../../src/cluster.ts";
-import type { Nanos } from "../../src/history/op.ts";
-import type { Random } from "../../src/runtime/random.ts";
+import type { DiskFault } from "../../core/cluster.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import type { Random } from "../../core/runtime/random.ts";
 import { DiskFaults } from "../disk/faults.ts";
 import { drawSyncLatency, USUAL_STALLS } from "../disk/latency.ts";
 import { Directory, type DiskLoss, File, FileTree, type Item, type Place } from "../disk/tree.ts";

@@ -1,7 +1,7 @@
 /** How members that are processes are connected with each other and with the tester. */
 
-import type { Links } from "../../src/cluster.ts";
-import type { NodeId } from "../../src/history/op.ts";
+import type { Links } from "../../core/cluster.ts";
+import type { NodeId } from "../../core/history/op.ts";
 import type { Outage } from "../real/machines.ts";
 
 export interface Fabric {

@@ -4,8 +4,8 @@
  */
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
-import type { LinkFault, LinkHandle, Links } from "../../src/cluster.ts";
-import type { Json, NodeId } from "../../src/history/op.ts";
+import type { LinkFault, LinkHandle, Links } from "../../core/cluster.ts";
+import type { Json, NodeId } from "../../core/history/op.ts";
 import { program } from "../installation.ts";
 import { freeNetwork } from "../real/addresses.ts";
 import { reapAbandoned } from "../real/reap.ts";

@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Custody } from "../real/custody.ts";
 import { isKept } from "../real/mark.ts";
+import { Custody } from "../real/resources.ts";
 import { machine, machineWithoutRuns, tracesOf } from "../real/testdata/traces.ts";
 import { lacksNamespaces, Namespaces, removeAbandoned } from "./namespaces.ts";
 

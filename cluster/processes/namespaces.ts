@@ -10,12 +10,12 @@ import { execFile } from "node:child_process";
 import fs from "node:fs";
 import { networkInterfaces } from "node:os";
 import { promisify } from "node:util";
-import type { NodeId } from "../../src/history/op.ts";
+import type { NodeId } from "../../core/history/op.ts";
 import { lacksCapabilities, lacksCommands } from "../installation.ts";
-import { TunnelDetour } from "../real/detour.ts";
 import { Firewall } from "../real/firewall.ts";
 import { type Detour, FirewallLinks, type Switch } from "../real/firewall-links.ts";
 import { MARK } from "../real/mark.ts";
+import { TunnelDetour } from "../real/packet-tunnel.ts";
 import { reapAbandoned } from "../real/reap.ts";
 import type { Fabric } from "./fabric.ts";
 

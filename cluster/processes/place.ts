@@ -1,18 +1,18 @@
 /** Real processes on this machine, in real time. */
 import { join } from "node:path";
-import type { Ability } from "../../src/cluster.ts";
-import type { NodeId } from "../../src/history/op.ts";
-import type { Place } from "../../src/place.ts";
-import { type Plan, UsageError } from "../../src/plan.ts";
+import type { Ability } from "../../core/cluster.ts";
+import type { NodeId } from "../../core/history/op.ts";
+import type { Place } from "../../core/place.ts";
+import { type Plan, UsageError } from "../../core/plan.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
 import { lacksFuse } from "../fuse/mounts.ts";
 import { lacksClocks } from "../real/clocks.ts";
-import { Custody } from "../real/custody.ts";
-import { lacksDetour } from "../real/detour.ts";
 import type { Machines } from "../real/machines.ts";
+import { lacksDetour } from "../real/packet-tunnel.ts";
+import { Custody } from "../real/resources.ts";
 import { bootReal, nodesOf, requireReal } from "../real/stage.ts";
 import { disksFor, inDirectory, onDisk } from "../real/storage.ts";
-import type { System } from "../systems/system.ts";
+import type { System } from "../real/system.ts";
 import type { Fabric } from "./fabric.ts";
 import { loopback } from "./loopback.ts";
 import { lacksNamespaces, Namespaces } from "./namespaces.ts";

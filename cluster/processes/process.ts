@@ -1,10 +1,10 @@
 /** A member that is a process of this machine. */
 import { type ChildProcess, spawn } from "node:child_process";
 import fs from "node:fs";
-import type { Json } from "../../src/history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import type { Member, MemberOptions } from "../real/machines.ts";
 import { environmentOf } from "../real/mark.ts";
-import type { MemberSpec } from "../systems/system.ts";
+import type { MemberSpec } from "../real/system.ts";
 
 /** How long a member may take to end when it is asked to. */
 const FAREWELL_MS = 10_000;

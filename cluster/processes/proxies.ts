@@ -8,10 +8,10 @@
 import fs from "node:fs";
 import net from "node:net";
 import { parentPort, workerData } from "node:worker_threads";
-import type { LinkFault } from "../../src/cluster.ts";
-import type { NodeId } from "../../src/history/op.ts";
-import { seededRandom } from "../../src/runtime/random.ts";
-import { MILLISECOND } from "../../src/runtime/runtime.ts";
+import type { LinkFault } from "../../core/cluster.ts";
+import type { NodeId } from "../../core/history/op.ts";
+import { seededRandom } from "../../core/runtime/random.ts";
+import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { marked, variableOf } from "../real/mark.ts";
 import { type Fronts, MEMBER, type Order, TESTER } from "./loopback.ts";
 

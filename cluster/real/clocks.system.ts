@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { afterEach, describe, expect, it } from "vitest";
-import { SECOND } from "../../src/runtime/runtime.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
 import { lacksClocks, ProcessClocks } from "./clocks.ts";
 
 const missing = lacksClocks();

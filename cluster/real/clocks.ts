@@ -1,9 +1,9 @@
 /** Wall clocks of members that are processes: jumps and drift, which outlive the process that they were done to. */
 import fs from "node:fs";
 import { basename } from "node:path";
-import type { Clocks } from "../../src/cluster.ts";
-import type { Json, Nanos, NodeId } from "../../src/history/op.ts";
-import { MILLISECOND, type Runtime, type Timer } from "../../src/runtime/runtime.ts";
+import type { Clocks } from "../../core/cluster.ts";
+import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
+import { MILLISECOND, type Runtime, type Timer } from "../../core/runtime/runtime.ts";
 import { ProcessClock, vdsoOf } from "./vdso.ts";
 
 /** A drift is many small jumps. */

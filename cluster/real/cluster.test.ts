@@ -3,13 +3,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import type { Disks, LinkHandle } from "../../src/cluster.ts";
-import { parsePlan } from "../../src/plan.ts";
+import type { Disks, LinkHandle } from "../../core/cluster.ts";
+import { parsePlan } from "../../core/plan.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
-import type { Control, Membership, System } from "../systems/system.ts";
 import { RealCluster } from "./cluster.ts";
 import type { Machines, Member } from "./machines.ts";
 import { RealRuntime } from "./runtime.ts";
+import type { Control, Membership, System } from "./system.ts";
 
 /** Counts its lives, and does nothing else. */
 class IdleMember implements Member {

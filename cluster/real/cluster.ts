@@ -16,17 +16,17 @@ import type {
   Members,
   Power,
   Recovery,
-} from "../../src/cluster.ts";
-import type { Json, Nanos, NodeId } from "../../src/history/op.ts";
-import type { Plan } from "../../src/plan.ts";
-import type { NodeEnd } from "../../src/result.ts";
-import { MILLISECOND, SECOND } from "../../src/runtime/runtime.ts";
+} from "../../core/cluster.ts";
+import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
+import type { Plan } from "../../core/plan.ts";
+import type { NodeEnd } from "../../core/result.ts";
+import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
-import type { Control, MemberSpec, Membership, System } from "../systems/system.ts";
 import { ProcessClocks } from "./clocks.ts";
 import type { Machines, Member, Outage } from "./machines.ts";
 import { environmentOf } from "./mark.ts";
 import type { RealRuntime } from "./runtime.ts";
+import type { Control, MemberSpec, Membership, System } from "./system.ts";
 
 /** How long the tester's own requests wait for an answer. */
 const OWN_TIMEOUT: Nanos = 2 * SECOND;

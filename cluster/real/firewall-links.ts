@@ -1,6 +1,6 @@
 /** Links between members that are spoilt by a firewall on the bridge between them. */
-import type { LinkFault, LinkHandle, Links } from "../../src/cluster.ts";
-import type { Json, NodeId } from "../../src/history/op.ts";
+import type { LinkFault, LinkHandle, Links } from "../../core/cluster.ts";
+import type { Json, NodeId } from "../../core/history/op.ts";
 import { type AddressPairs, type Firewall, packetsOf, unable } from "./firewall.ts";
 import type { Outage } from "./machines.ts";
 

@@ -5,7 +5,7 @@
  * carries a text out in one transaction, so a partition of any shape begins and ends at one moment, and the counters
  * of other faults go on counting.
  */
-import type { LinkFault } from "../../src/cluster.ts";
+import type { LinkFault } from "../../core/cluster.ts";
 
 /** Directed pairs of IP addresses. */
 export type AddressPairs = readonly (readonly [from: string, to: string])[];

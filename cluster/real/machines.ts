@@ -1,8 +1,8 @@
 /** The machines that members run on, be they processes or containers: all that a cluster knows of its place. */
-import type { LinkHandle, Links } from "../../src/cluster.ts";
-import type { Json, NodeId } from "../../src/history/op.ts";
+import type { LinkHandle, Links } from "../../core/cluster.ts";
+import type { Json, NodeId } from "../../core/history/op.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
-import type { MemberSpec } from "../systems/system.ts";
+import type { MemberSpec } from "./system.ts";
 
 export interface Machines {
   /** IP address of a member; the ports on it are the member's own. */

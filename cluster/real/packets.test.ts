@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { MILLISECOND } from "../../src/runtime/runtime.ts";
+import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { PacketFaults } from "./packets.ts";
 
 const pairs = [["10.0.0.1", "10.0.0.2"]] as const;

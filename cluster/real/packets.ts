@@ -2,9 +2,9 @@
  * What becomes of packets on links that delay, double, alter them or let them overtake each other. Arithmetic alone:
  * `relay.ts` carries it out.
  */
-import type { LinkFault } from "../../src/cluster.ts";
-import { seededRandom } from "../../src/runtime/random.ts";
-import { MILLISECOND } from "../../src/runtime/runtime.ts";
+import type { LinkFault } from "../../core/cluster.ts";
+import { seededRandom } from "../../core/runtime/random.ts";
+import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { AddressPairs } from "./firewall.ts";
 
 /** Mean time that an overtaken packet stays behind: some later ones pass it. */

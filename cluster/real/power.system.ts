@@ -3,12 +3,12 @@ import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import type { DiskFault, Disks, Power, Processes } from "../../src/cluster.ts";
-import { parsePlan } from "../../src/plan.ts";
-import { SECOND } from "../../src/runtime/runtime.ts";
-import type { KvRequest } from "../api.ts";
+import type { DiskFault, Disks, Power, Processes } from "../../core/cluster.ts";
+import { parsePlan } from "../../core/plan.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
+import { systems } from "../../systems/index.ts";
+import type { KvRequest } from "../../workloads/etcd/api.ts";
 import { processPlace } from "../processes/place.ts";
-import { systems } from "../systems/index.ts";
 
 const place = processPlace(systems);
 const missing = place.lacks?.("power") ?? place.lacks?.("disks");

@@ -6,7 +6,7 @@
 import { createSocket } from "node:dgram";
 import { argv, stdin, stdout } from "node:process";
 import { createInterface } from "node:readline";
-import type { LinkFault } from "../../src/cluster.ts";
+import type { LinkFault } from "../../core/cluster.ts";
 import type { AddressPairs } from "./firewall.ts";
 import { addressesOf, finishChecksum, packetOf } from "./frame.ts";
 import { PacketFaults } from "./packets.ts";

@@ -1,9 +1,9 @@
 /** The tester's runtime in real time. */
 import { hrtime } from "node:process";
-import type { ClusterEvent } from "../../src/cluster.ts";
-import type { Json, Nanos } from "../../src/history/op.ts";
-import { type Random, seededRandom } from "../../src/runtime/random.ts";
-import { type Clock, MILLISECOND, type Runtime, type Timer } from "../../src/runtime/runtime.ts";
+import type { ClusterEvent } from "../../core/cluster.ts";
+import type { Json, Nanos } from "../../core/history/op.ts";
+import { type Random, seededRandom } from "../../core/runtime/random.ts";
+import { type Clock, MILLISECOND, type Runtime, type Timer } from "../../core/runtime/runtime.ts";
 
 /** Node's timers overflow beyond. */
 const LONGEST_MS = 0x7fff_ffff;

@@ -1,15 +1,15 @@
 /** A booted cluster of real members, in real time. */
 import fs from "node:fs";
-import type { Verdict } from "../../src/checker.ts";
-import type { Ability } from "../../src/cluster.ts";
-import type { Nanos, NodeId } from "../../src/history/op.ts";
-import type { Observed, Stage } from "../../src/place.ts";
-import { type Plan, parsePlan, UsageError } from "../../src/plan.ts";
-import { SECOND } from "../../src/runtime/runtime.ts";
-import type { System } from "../systems/system.ts";
+import type { Verdict } from "../../core/checker.ts";
+import type { Ability } from "../../core/cluster.ts";
+import type { Nanos, NodeId } from "../../core/history/op.ts";
+import type { Observed, Stage } from "../../core/place.ts";
+import { type Plan, parsePlan, UsageError } from "../../core/plan.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
 import { RealCluster } from "./cluster.ts";
 import type { Machines } from "./machines.ts";
 import { RealRuntime } from "./runtime.ts";
+import type { System } from "./system.ts";
 
 /** Findings that a verdict shows. */
 const SHOWN = 20;

@@ -3,16 +3,16 @@ import { execFile, spawnSync } from "node:child_process";
 import fs from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { Ability } from "../../src/cluster.ts";
-import type { NodeId } from "../../src/history/op.ts";
-import type { Plan } from "../../src/plan.ts";
-import { MILLISECOND } from "../../src/runtime/runtime.ts";
+import type { Ability } from "../../core/cluster.ts";
+import type { NodeId } from "../../core/history/op.ts";
+import type { Plan } from "../../core/plan.ts";
+import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { ServedDisks } from "../fuse/disks.ts";
-import type { System } from "../systems/system.ts";
-import type { Custody } from "./custody.ts";
 import type { Storage } from "./machines.ts";
 import { MARK } from "./mark.ts";
+import type { Custody } from "./resources.ts";
 import { nodesOf } from "./stage.ts";
+import type { System } from "./system.ts";
 
 const execute = promisify(execFile);
 const COPY_DURABLY =

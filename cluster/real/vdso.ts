@@ -8,8 +8,8 @@
  */
 import fs from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
-import type { Nanos } from "../../src/history/op.ts";
-import { SECOND } from "../../src/runtime/runtime.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
 
 /** Seconds, nanoseconds and microseconds to add, each 64 bits: what the replaced functions read. */
 const OFFSET_BYTES = 24;

@@ -7,8 +7,8 @@ import {
   MILLISECOND,
   type NodeRuntime,
   SECOND,
-} from "../../src/runtime/runtime.ts";
-import { World } from "../../src/runtime/world.ts";
+} from "../../core/runtime/runtime.ts";
+import { World } from "../../core/runtime/world.ts";
 import type { DiskOptions } from "./disk.ts";
 import { Host } from "./host.ts";
 import { PAGE } from "./inode.ts";

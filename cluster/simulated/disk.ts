@@ -4,10 +4,10 @@
  * (creation, renaming, removal) survives or not by itself. After the models in FoundationDB (AsyncFileNonDurable)
  * and Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014.
  */
-import type { DiskFault } from "../../src/cluster.ts";
-import type { Nanos } from "../../src/history/op.ts";
-import type { EventHandler, Lane } from "../../src/runtime/agenda.ts";
-import type { Random } from "../../src/runtime/random.ts";
+import type { DiskFault } from "../../core/cluster.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import type { EventHandler, Lane } from "../../core/runtime/agenda.ts";
+import type { Random } from "../../core/runtime/random.ts";
 import {
   type Disk,
   DiskError,
@@ -15,8 +15,8 @@ import {
   type DiskFile,
   type Done,
   MICROSECOND,
-} from "../../src/runtime/runtime.ts";
-import type { Actor, World } from "../../src/runtime/world.ts";
+} from "../../core/runtime/runtime.ts";
+import type { Actor, World } from "../../core/runtime/world.ts";
 import { DiskFaults } from "../disk/faults.ts";
 import { drawSyncLatency, type SyncLatency, USUAL_STALLS } from "../disk/latency.ts";
 import type { DiskLoss } from "../disk/tree.ts";

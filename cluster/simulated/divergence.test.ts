@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { World } from "../../src/runtime/world.ts";
+import { World } from "../../core/runtime/world.ts";
 import { findDivergence, type WatchedRun } from "./divergence.ts";
 import { busyWorld, type Flaw } from "./testdata/busy-world.ts";
 

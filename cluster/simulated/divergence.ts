@@ -2,8 +2,8 @@
  * Finds where two runs that should be equal part ways: the first is written down whole, the second is compared with
  * it event by event. Each runs once, so that chance that is real cannot move the difference between two looks at it.
  */
-import type { Nanos } from "../../src/history/op.ts";
-import type { World } from "../../src/runtime/world.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import type { World } from "../../core/runtime/world.ts";
 
 /** Makes a world, hands it to `watch` before anything happens in it, and runs it to its end. */
 export type WatchedRun = (watch: (world: World) => void) => void | Promise<void>;

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { MILLISECOND, type NodeRuntime, type Protocol, SECOND } from "../../src/runtime/runtime.ts";
-import { WALL_EPOCH, World } from "../../src/runtime/world.ts";
+import { MILLISECOND, type NodeRuntime, type Protocol, SECOND } from "../../core/runtime/runtime.ts";
+import { WALL_EPOCH, World } from "../../core/runtime/world.ts";
 import { Host } from "./host.ts";
 import { SimulatedNetwork } from "./network.ts";
 

@@ -5,9 +5,9 @@
  * Taking the power leaves the disk alone: unsynced data is lost in part, peers hear nothing. A paused process keeps
  * its clocks running; what was due meanwhile happens late, in order, when it resumes.
  */
-import type { Json, Nanos, NodeId } from "../../src/history/op.ts";
-import { type EventHandle, type Lane, NO_EVENT } from "../../src/runtime/agenda.ts";
-import type { Random } from "../../src/runtime/random.ts";
+import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
+import { type EventHandle, type Lane, NO_EVENT } from "../../core/runtime/agenda.ts";
+import type { Random } from "../../core/runtime/random.ts";
 import {
   type Clock,
   type Disk,
@@ -15,8 +15,8 @@ import {
   type NodeRuntime,
   SECOND,
   type Timer,
-} from "../../src/runtime/runtime.ts";
-import { type Actor, WALL_EPOCH, type World } from "../../src/runtime/world.ts";
+} from "../../core/runtime/runtime.ts";
+import { type Actor, WALL_EPOCH, type World } from "../../core/runtime/world.ts";
 import type { DiskLoss } from "../disk/tree.ts";
 import { type DiskOptions, SimulatedDisk } from "./disk.ts";
 import type { Endpoint, SimulatedNetwork } from "./network.ts";

@@ -4,9 +4,9 @@
  * Files only grow and shrink at the end, so the two differ from one offset on; appending, syncing and losing the
  * power cost what was written since, not what the file holds.
  */
-import type { Nanos } from "../../src/history/op.ts";
-import type { Random } from "../../src/runtime/random.ts";
-import type { DiskErrorCode } from "../../src/runtime/runtime.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import type { Random } from "../../core/runtime/random.ts";
+import type { DiskErrorCode } from "../../core/runtime/runtime.ts";
 
 export const PAGE = 4096;
 const SECTOR = 512;

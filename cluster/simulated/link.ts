@@ -4,11 +4,11 @@
  * Each link draws from streams of its own, one for the weather and one for faults, so that the traffic of one link
  * does not shift another's, and a fault does not shift the weather.
  */
-import type { LinkFault } from "../../src/cluster.ts";
-import type { Nanos } from "../../src/history/op.ts";
-import type { EventHandler, Lane } from "../../src/runtime/agenda.ts";
-import type { Random } from "../../src/runtime/random.ts";
-import { MICROSECOND, MILLISECOND, SECOND } from "../../src/runtime/runtime.ts";
+import type { LinkFault } from "../../core/cluster.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import type { EventHandler, Lane } from "../../core/runtime/agenda.ts";
+import type { Random } from "../../core/runtime/random.ts";
+import { MICROSECOND, MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 
 /** The time a message takes: base of the pair, plus jitter (exponential), plus now and then a tail (exponential). */
 export interface LatencyProfile {

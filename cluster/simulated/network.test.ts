@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { LinkFault } from "../../src/cluster.ts";
+import type { LinkFault } from "../../core/cluster.ts";
 import {
   type Connection,
   type ConnectionHandlers,
@@ -9,8 +9,8 @@ import {
   type NodeRuntime,
   type Protocol,
   SECOND,
-} from "../../src/runtime/runtime.ts";
-import { World } from "../../src/runtime/world.ts";
+} from "../../core/runtime/runtime.ts";
+import { World } from "../../core/runtime/world.ts";
 import { Host } from "./host.ts";
 import { type NetworkOptions, type Passage, SimulatedNetwork } from "./network.ts";
 

@@ -2,10 +2,10 @@
  * A network that misbehaves on request: hosts, one link in each direction between any two, streams and datagrams
  * over them. Clients are hosts too, so that they can be cut off from nodes.
  */
-import type { LinkFault } from "../../src/cluster.ts";
-import type { Nanos } from "../../src/history/op.ts";
-import type { Lane } from "../../src/runtime/agenda.ts";
-import type { Random } from "../../src/runtime/random.ts";
+import type { LinkFault } from "../../core/cluster.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import type { Lane } from "../../core/runtime/agenda.ts";
+import type { Random } from "../../core/runtime/random.ts";
 import {
   type Connection,
   type ConnectionHandlers,
@@ -14,8 +14,8 @@ import {
   type Network,
   type Protocol,
   SECOND,
-} from "../../src/runtime/runtime.ts";
-import type { Actor, World } from "../../src/runtime/world.ts";
+} from "../../core/runtime/runtime.ts";
+import type { Actor, World } from "../../core/runtime/world.ts";
 import { ActiveFault, type LatencyProfile, Link, type LinkSite, LOCAL_AREA } from "./link.ts";
 import { type End, openStream, type Pipe } from "./stream.ts";
 

@@ -1,8 +1,13 @@
 import { expect, it } from "vitest";
-import type { Nanos } from "../../src/history/op.ts";
-import { MILLISECOND, SECOND } from "../../src/runtime/runtime.ts";
-import { World } from "../../src/runtime/world.ts";
-import { CLIENT_PORT, type ClientMessage, clientProtocol, type ServerMessage } from "../node/protocol.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
+import { World } from "../../core/runtime/world.ts";
+import {
+  CLIENT_PORT,
+  type ClientMessage,
+  clientProtocol,
+  type ServerMessage,
+} from "../../systems/raftkv/node/protocol.ts";
 import { Host } from "./host.ts";
 import { SimulatedNetwork } from "./network.ts";
 

@@ -4,9 +4,9 @@
  * does not know, and that is how an overload outlives its cause (Bronson et al., Metastable Failures in Distributed
  * Systems, HotOS 2021).
  */
-import type { Nanos } from "../../src/history/op.ts";
-import type { Network, Runtime } from "../../src/runtime/runtime.ts";
-import { CLIENT_PORT, type ClientMessage } from "../node/protocol.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import type { Network, Runtime } from "../../core/runtime/runtime.ts";
+import { CLIENT_PORT, type ClientMessage } from "../../systems/raftkv/node/protocol.ts";
 
 /** `network` for a node that is busy for `work` with each request of a client. Members speak to each other past the line. */
 export function laborious(network: Network, runtime: Runtime, work: Nanos): Network {

@@ -6,10 +6,10 @@
  * goodbye (FIN) travel through the same queues. A reset does not queue. An end whose peer lost its power learns
  * nothing until it sends, or until its own patience ends: the connection is half-open.
  */
-import type { Nanos } from "../../src/history/op.ts";
-import { type EventHandle, NO_EVENT } from "../../src/runtime/agenda.ts";
-import type { Connection, ConnectionHandlers, Protocol } from "../../src/runtime/runtime.ts";
-import type { Actor } from "../../src/runtime/world.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import { type EventHandle, NO_EVENT } from "../../core/runtime/agenda.ts";
+import type { Connection, ConnectionHandlers, Protocol } from "../../core/runtime/runtime.ts";
+import type { Actor } from "../../core/runtime/world.ts";
 import type { Link } from "./link.ts";
 import type { Endpoint, Listener, SimulatedNetwork } from "./network.ts";
 

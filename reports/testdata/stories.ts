@@ -1,10 +1,10 @@
-import { faultSpans } from "../../src/history/fault-spans.ts";
-import { type PlanInput, parsePlan } from "../../src/plan.ts";
+import { faultSpans } from "../../core/history/fault-spans.ts";
+import { type PlanInput, parsePlan } from "../../core/plan.ts";
 import { assemble } from "../../src/registry.ts";
-import { run } from "../../src/runner/run.ts";
+import { run } from "../../core/runner/run.ts";
 import type { FinishedRun } from "../../src/store/run-directory.ts";
-import { membersOf, reigns } from "../leadership.ts";
-import { type Story, tellStory } from "../story.ts";
+import { membersOf, reigns } from "../explain/leadership.ts";
+import { type Story, tellStory } from "../explain/story.ts";
 
 export function story(finished: FinishedRun): Story | undefined {
   const spans = faultSpans(finished.history);

@@ -1,5 +1,5 @@
-import type { ClusterEvent } from "../../src/cluster.ts";
-import type { Json } from "../../src/history/op.ts";
+import type { ClusterEvent } from "../../core/cluster.ts";
+import type { Json } from "../../core/history/op.ts";
 
 /** What a node did, so many seconds after the start of the run. */
 export function event(

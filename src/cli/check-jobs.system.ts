@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { isDivisible } from "../checker.ts";
-import { History } from "../history/history.ts";
-import type { Json, Op } from "../history/op.ts";
-import { seededRandom } from "../runtime/random.ts";
+import { isDivisible } from "../../core/checker.ts";
+import { History } from "../../core/history/history.ts";
+import type { Json, Op } from "../../core/history/op.ts";
+import { seededRandom } from "../../core/runtime/random.ts";
 import { checkersOf } from "./check-source.ts";
 
 const main = fileURLToPath(new URL("../../dist/src/cli/main.js", import.meta.url));

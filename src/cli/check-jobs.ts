@@ -1,8 +1,8 @@
 /** Shares the work of checkers that judge objects apart among threads. */
 import { fileURLToPath } from "node:url";
 import Tinypool from "tinypool";
-import { type Checker, type Divisible, isDivisible, type Judgement } from "../checker.ts";
-import type { History } from "../history/history.ts";
+import { type Checker, type Divisible, isDivisible, type Judgement } from "../../core/checker.ts";
+import type { History } from "../../core/history/history.ts";
 import { type CheckerSource, checkersOf } from "./check-source.ts";
 import type { SettleTask } from "./check-worker.ts";
 

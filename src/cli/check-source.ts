@@ -1,7 +1,7 @@
 /** Where the checkers of a history come from, as plain data: a thread makes them anew, as they cannot be sent. */
-import { type Conventions, specifications } from "../../checkers/catalogue.ts";
-import type { Checker } from "../checker.ts";
-import type { Plan } from "../plan.ts";
+import { type Conventions, specifications } from "../../checkers/catalogue/catalogue.ts";
+import type { Checker } from "../../core/checker.ts";
+import type { Plan } from "../../core/plan.ts";
 import { assemble, lookUp } from "../registry.ts";
 
 export type CheckerSource =

@@ -1,6 +1,6 @@
 /** What a worker thread of a check does: settles what is to be said about one object. */
-import { isDivisible } from "../checker.ts";
-import { type Excerpt, historyOf } from "../history/excerpt.ts";
+import { isDivisible } from "../../core/checker.ts";
+import { type Excerpt, historyOf } from "../../core/history/excerpt.ts";
 import { type CheckerSource, checkersOf } from "./check-source.ts";
 
 export interface SettleTask {

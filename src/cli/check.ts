@@ -1,17 +1,17 @@
 /** `faultline check FILE`: judges a history again: a run of ours, or what was recorded by anybody. */
 import { stdout } from "node:process";
 import { Command } from "commander";
-import { type Specification, specifications } from "../../checkers/catalogue.ts";
-import { checkAll, worst } from "../../checkers/compose.ts";
-import { guess, mismatch } from "../../checkers/recognition.ts";
+import { type Specification, specifications } from "../../checkers/catalogue/catalogue.ts";
+import { guess, mismatch } from "../../checkers/catalogue/recognition.ts";
 import { models as consistencyModels, modelNamed } from "../../checkers/transactions/models.ts";
+import { Budget, type Checker, type Verdict } from "../../core/checker.ts";
+import { checkAll, worst } from "../../core/compose.ts";
+import type { History } from "../../core/history/history.ts";
+import type { Json } from "../../core/history/op.ts";
+import { parsePlan, UsageError } from "../../core/plan.ts";
+import { exitCode, type RunResult } from "../../core/result.ts";
 import { workloads } from "../../workloads/index.ts";
-import { Budget, type Checker, type Verdict } from "../checker.ts";
-import type { History } from "../history/history.ts";
-import type { Json } from "../history/op.ts";
-import { parsePlan, UsageError } from "../plan.ts";
 import { assemble, lookUp } from "../registry.ts";
-import { exitCode, type RunResult } from "../result.ts";
 import { historyFile, readHistory } from "../store/history-file.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { withHelp } from "./check-jobs.ts";

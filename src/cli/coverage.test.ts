@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { sitesOf } from "../../cluster/sites.ts";
+import { sitesOf } from "../../systems/raftkv/coverage-points.ts";
 import { unreachedSites } from "./coverage.ts";
 
 describe("unreached sites", () => {

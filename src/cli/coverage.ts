@@ -1,5 +1,5 @@
 /** What a sweep as a whole has shown: sites that no seed reached. */
-import { type Site, sitesOf } from "../../cluster/sites.ts";
+import { type Site, sitesOf } from "../../systems/raftkv/coverage-points.ts";
 import type { SeedResult } from "./sweep-worker.ts";
 
 type Reaching = Pick<SeedResult, "reached">;

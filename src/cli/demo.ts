@@ -5,8 +5,8 @@
 import { cpuUsage, stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
-import type { PlanInput } from "../plan.ts";
-import type { RunResult } from "../result.ts";
+import type { PlanInput } from "../../core/plan.ts";
+import type { RunResult } from "../../core/result.ts";
 import { execute } from "./execute.ts";
 import { storeOption } from "./plan-options.ts";
 import { printResult } from "./print.ts";

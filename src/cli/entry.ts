@@ -6,7 +6,7 @@ import { stderr, stdout } from "node:process";
 import { inspect } from "node:util";
 import { type Command, CommanderError } from "commander";
 import pc from "picocolors";
-import { UsageError } from "../plan.ts";
+import { UsageError } from "../../core/plan.ts";
 
 const USAGE = 254;
 const BROKEN = 255;

@@ -1,13 +1,13 @@
 /** Runs one plan with everything a person wants kept: journal, trace, result, report. */
 
-import { renderReport } from "../../reports/page.ts";
-import type { Op } from "../history/op.ts";
-import { NEMESIS } from "../history/op.ts";
-import { type Plan, type PlanInput, UsageError } from "../plan.ts";
+import type { Op } from "../../core/history/op.ts";
+import { NEMESIS } from "../../core/history/op.ts";
+import { type Plan, type PlanInput, UsageError } from "../../core/plan.ts";
+import { type Run, run } from "../../core/runner/run.ts";
+import { resolvePlan } from "../../core/search/swarm.ts";
+import { contrasts } from "../../core/shrink/contrast.ts";
+import { renderReport } from "../../reports/pages/run.ts";
 import { assemble, workloadOf } from "../registry.ts";
-import { type Run, run } from "../runner/run.ts";
-import { resolvePlan } from "../runner/swarm.ts";
-import { contrasts } from "../shrink/contrast.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { planFlags } from "./plan-options.ts";

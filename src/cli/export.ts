@@ -2,9 +2,9 @@
 import { closeSync, openSync, writeSync } from "node:fs";
 import { stdout } from "node:process";
 import { Command, Option } from "commander";
-import { JepsenPrinter } from "../history/formats/edn-print.ts";
-import type { Op } from "../history/op.ts";
-import { UsageError } from "../plan.ts";
+import { JepsenPrinter } from "../../core/history/formats/edn-print.ts";
+import type { Op } from "../../core/history/op.ts";
+import { UsageError } from "../../core/plan.ts";
 import { historyFile, readHistory } from "../store/history-file.ts";
 
 const printers: { readonly [format: string]: () => (event: Op) => string } = {

@@ -1,5 +1,5 @@
 /** Failing seeds by what failed: a thousand seeds that trip over one bug are one finding. */
-import type { Failure } from "../shrink/failure.ts";
+import type { Failure } from "../../core/shrink/failure.ts";
 import type { SeedResult } from "./sweep-worker.ts";
 
 export interface Finding {

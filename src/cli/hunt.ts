@@ -2,8 +2,8 @@
 import { stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
-import { plantedBugs } from "../../cluster/bugs.ts";
-import { UsageError } from "../plan.ts";
+import { UsageError } from "../../core/plan.ts";
+import { plantedBugs } from "../../systems/raftkv/bugs/catalogue.ts";
 import { lookUp } from "../registry.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { huntingPlan } from "../zoo/hunt.ts";

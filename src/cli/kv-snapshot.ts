@@ -2,11 +2,15 @@
 import fs from "node:fs";
 import { stdout } from "node:process";
 import { Command, Option } from "commander";
-import { hexId } from "../../cluster/live/identity.ts";
-import { configureFounder } from "../../cluster/server/configuration.ts";
-import { restoreSnapshot, SnapshotFileError, snapshotStatus } from "../../cluster/server/saved-snapshot.ts";
-import { merge, SettingsError, settings } from "../../cluster/server/settings.ts";
-import { UsageError } from "../plan.ts";
+import { UsageError } from "../../core/plan.ts";
+import { hexId } from "../../systems/raftkv/live/identity.ts";
+import { configureFounder } from "../../systems/raftkv/server/configuration.ts";
+import {
+  restoreSnapshot,
+  SnapshotFileError,
+  snapshotStatus,
+} from "../../systems/raftkv/server/saved-snapshot.ts";
+import { merge, SettingsError, settings } from "../../systems/raftkv/server/settings.ts";
 
 /** What `restore` is told, of all that a server is. */
 const FOUNDER_SETTINGS: ReadonlySet<string> = new Set([
@@ -63,7 +67,7 @@ function saveCommand(): Command {
         user:
           user === undefined ? undefined : { name: user.slice(0, colon), password: user.slice(colon + 1) },
       };
-      const { saveSnapshot } = await import("../../cluster/server/snapshot-save.ts");
+      const { saveSnapshot } = await import("../../systems/raftkv/server/snapshot-save.ts");
       try {
         await saveSnapshot(source, path);
       } catch (error) {

@@ -3,11 +3,12 @@ import fs from "node:fs";
 import { join } from "node:path";
 import { stdout } from "node:process";
 import { Command, Option } from "commander";
-import { makeDirectoryNow } from "../../cluster/live/disk.ts";
-import { createAuthority } from "../../cluster/server/certificates.ts";
-import { configure } from "../../cluster/server/configuration.ts";
-import { EXPERIMENT, withExperiment } from "../../cluster/server/experiment.ts";
-import { inspect, NoDataDirectory } from "../../cluster/server/inspect.ts";
+import { UsageError } from "../../core/plan.ts";
+import { makeDirectoryNow } from "../../systems/raftkv/live/disk.ts";
+import { createAuthority } from "../../systems/raftkv/server/certificates.ts";
+import { configure } from "../../systems/raftkv/server/configuration.ts";
+import { EXPERIMENT, withExperiment } from "../../systems/raftkv/server/experiment.ts";
+import { inspect, NoDataDirectory } from "../../systems/raftkv/server/inspect.ts";
 import {
   fromEnvironment,
   fromFile,
@@ -15,8 +16,7 @@ import {
   merge,
   SettingsError,
   settings,
-} from "../../cluster/server/settings.ts";
-import { UsageError } from "../plan.ts";
+} from "../../systems/raftkv/server/settings.ts";
 import { snapshotCommand } from "./kv-snapshot.ts";
 
 export function kvCommand(): Command {
@@ -45,7 +45,7 @@ function startCommand(): Command {
         return withExperiment(configure(merge(sources)), process.env[EXPERIMENT]);
       });
       // With gRPC and all that: the other commands shall not wait for it.
-      const { serve } = await import("../../cluster/server/main.ts");
+      const { serve } = await import("../../systems/raftkv/server/main.ts");
       process.exitCode = await serve(configuration);
     });
 }

@@ -1,11 +1,11 @@
 /** `faultline list KIND`: what can be named in a plan, one a line, name first. */
 import { stdout } from "node:process";
 import { Argument, Command } from "commander";
-import { specifications } from "../../checkers/catalogue.ts";
-import { plantedBugs } from "../../cluster/bugs.ts";
-import { sites } from "../../cluster/sites.ts";
-import { systems } from "../../cluster/systems/index.ts";
+import { specifications } from "../../checkers/catalogue/catalogue.ts";
 import { faults } from "../../nemesis/index.ts";
+import { systems } from "../../systems/index.ts";
+import { plantedBugs } from "../../systems/raftkv/bugs/catalogue.ts";
+import { sites } from "../../systems/raftkv/coverage-points.ts";
 import { workloads } from "../../workloads/index.ts";
 import { listCheckers, places } from "../registry.ts";
 import { scenarios } from "../scenarios/index.ts";

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** The command line. */
 import { Command } from "commander";
-import { version } from "../version.ts";
+import { version } from "../../core/version.ts";
 import { checkCommand } from "./check.ts";
 import { compareCommand } from "./compare.ts";
 import { demoCommand } from "./demo.ts";

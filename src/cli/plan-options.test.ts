@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { Plan, type PlanInput, parsePlan } from "../plan.ts";
+import { Plan, type PlanInput, parsePlan } from "../../core/plan.ts";
 import { planFlags, planInput } from "./plan-options.ts";
 
 /** A value for every group of settings that a plan has. */

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { type Command, Option } from "commander";
 import { parse as parseYaml } from "yaml";
-import type { Json } from "../history/op.ts";
-import { Plan, type PlanInput, parsePlan, UsageError, withSetting } from "../plan.ts";
+import type { Json } from "../../core/history/op.ts";
+import { Plan, type PlanInput, parsePlan, UsageError, withSetting } from "../../core/plan.ts";
 
 export interface PlanFlags {
   readonly config?: string;

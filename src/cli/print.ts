@@ -1,8 +1,8 @@
 /** What a run came to, on a terminal. */
 import { stdout } from "node:process";
 import pc from "picocolors";
-import { counted } from "../../reports/wording.ts";
-import type { Verdict } from "../checker.ts";
+import type { Verdict } from "../../core/checker.ts";
+import { counted } from "../../reports/html/format.ts";
 import type { Executed } from "./execute.ts";
 
 const colours = { valid: pc.green, invalid: pc.red, unknown: pc.yellow } as const;

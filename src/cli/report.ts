@@ -2,8 +2,8 @@
 import { writeFileSync } from "node:fs";
 import { stdout } from "node:process";
 import { Command } from "commander";
-import { renderReport } from "../../reports/page.ts";
-import { UsageError } from "../plan.ts";
+import { UsageError } from "../../core/plan.ts";
+import { renderReport } from "../../reports/pages/run.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { repeatLine } from "./execute.ts";
 import { seconds } from "./plan-options.ts";

@@ -2,7 +2,7 @@
 import { stdout } from "node:process";
 import { Argument, Command, Option } from "commander";
 import pc from "picocolors";
-import type { PlanInput } from "../plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import { lookUp } from "../registry.ts";
 import { scenarios } from "../scenarios/index.ts";
 import { departure, FORMS, type FormName, planOf, type Scenario, shownBy } from "../scenarios/scenario.ts";

@@ -1,7 +1,7 @@
 /** `faultline run`: one plan, from boot to report. */
 import { randomInt } from "node:crypto";
 import { Command } from "commander";
-import { exitCode } from "../result.ts";
+import { exitCode } from "../../core/result.ts";
 import { execute } from "./execute.ts";
 import { addPlanOptions, type PlanFlags, planInput, storeOption } from "./plan-options.ts";
 import { printResult } from "./print.ts";

@@ -1,7 +1,7 @@
 /** What a worker thread of a suite does: a simulated run, of which only what it came to is kept. */
-import type { PlanInput } from "../plan.ts";
-import type { Run } from "../runner/run.ts";
-import { failureOf } from "../shrink/failure.ts";
+import type { PlanInput } from "../../core/plan.ts";
+import type { Run } from "../../core/runner/run.ts";
+import { failureOf } from "../../core/shrink/failure.ts";
 import type { Attempt } from "../suite/trial.ts";
 import { Measured } from "../tune/metrics.ts";
 import { tryPlan } from "./trial.ts";

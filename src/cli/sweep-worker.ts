@@ -1,11 +1,11 @@
 /** What a worker thread of a sweep does: runs seeds one after the other and says what each came to. */
 
-import type { Validity } from "../checker.ts";
-import type { PlanInput } from "../plan.ts";
-import type { RunResult } from "../result.ts";
-import { cellsOf } from "../runner/guidance.ts";
-import type { Run } from "../runner/run.ts";
-import { type Failure, failureOf } from "../shrink/failure.ts";
+import type { Validity } from "../../core/checker.ts";
+import type { PlanInput } from "../../core/plan.ts";
+import type { RunResult } from "../../core/result.ts";
+import type { Run } from "../../core/runner/run.ts";
+import { cellsOf } from "../../core/search/guidance.ts";
+import { type Failure, failureOf } from "../../core/shrink/failure.ts";
 import { tryPlan } from "./trial.ts";
 
 export interface SweepTask {

@@ -1,5 +1,5 @@
 /** What a worker thread of a study does: one run, of which only what was measured is kept. */
-import type { PlanInput } from "../plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import type { Reading } from "../tune/conclusion.ts";
 import { Measured } from "../tune/metrics.ts";
 import { tryPlan } from "./trial.ts";

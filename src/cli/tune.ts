@@ -5,8 +5,7 @@ import { fileURLToPath } from "node:url";
 import { Argument, Command, Option } from "commander";
 import pc from "picocolors";
 import Tinypool from "tinypool";
-import { renderTuning } from "../../reports/tune-page.ts";
-import { type PlanInput, UsageError } from "../plan.ts";
+import { type PlanInput, UsageError } from "../../core/plan.ts";
 import { places } from "../registry.ts";
 import { builtinStudies } from "../tune/builtin.ts";
 import {
@@ -17,6 +16,7 @@ import {
   type Reading,
   type Standing,
 } from "../tune/conclusion.ts";
+import { renderTuning } from "../tune/page.ts";
 import { type Candidate, candidatesOf, parseStudy, type Study } from "../tune/study.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { printItems } from "./list.ts";

@@ -1,9 +1,9 @@
 /** What a process of a hunt does. Processes and not threads, because CPU time is counted by process. */
 import { cpuUsage } from "node:process";
-import type { Plan } from "../plan.ts";
+import type { Plan } from "../../core/plan.ts";
+import { type Run, run } from "../../core/runner/run.ts";
+import { shrink } from "../../core/shrink/shrink.ts";
 import { assemble, workloadOf } from "../registry.ts";
-import { type Run, run } from "../runner/run.ts";
-import { shrink } from "../shrink/shrink.ts";
 import { type Hunt, hunt, type Quarry } from "../zoo/hunt.ts";
 import type { Bones } from "../zoo/matrix.ts";
 

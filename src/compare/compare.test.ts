@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { type PlanInput, parsePlan } from "../plan.ts";
+import { type PlanInput, parsePlan } from "../../core/plan.ts";
+import { run } from "../../core/runner/run.ts";
 import { assemble } from "../registry.ts";
-import { run } from "../runner/run.ts";
 import type { FinishedRun } from "../store/run-directory.ts";
 import type { CellSummary, SuiteFinding, SuiteSummary } from "../suite/summary.ts";
 import type { Trial } from "../suite/trial.ts";

@@ -1,7 +1,7 @@
 /** A comparison as text and as a page. */
-import { htmlDocument } from "../../reports/document.ts";
-import { type Html, html, shortened } from "../../reports/html.ts";
-import { styleSheet } from "../../reports/style.ts";
+import { htmlDocument } from "../../reports/html/document.ts";
+import { type Html, html, shortened } from "../../reports/html/html.ts";
+import { styleSheet } from "../../reports/html/style.ts";
 import { type Comparison, conclusion, type Standing, type Value } from "./comparison.ts";
 
 /** A value as a person reads it: "3.1 [2.9..3.4]". */

@@ -1,5 +1,5 @@
 /** Two times that a suite was run, or two suites with cells in common. */
-import { isCertain, likelier, likelihood } from "../statistics.ts";
+import { isCertain, likelier, likelihood } from "../../core/statistics.ts";
 import type { CellState, CellSummary, SuiteSummary } from "../suite/summary.ts";
 import type { Trial } from "../suite/trial.ts";
 import { type Difference, namesIn, type Section, type Standing } from "./comparison.ts";

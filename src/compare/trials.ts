@@ -2,7 +2,7 @@
  * How clients fared in two suites, by the trials that both ran: pair by pair, so that neither the plan nor the faults
  * that a seed drew make a difference.
  */
-import type { Interval } from "../statistics.ts";
+import type { Interval } from "../../core/statistics.ts";
 import { grouped } from "../suite/summary.ts";
 import type { Trial } from "../suite/trial.ts";
 import { holm, interval, isSignificant, pairedTest } from "../tune/paired.ts";

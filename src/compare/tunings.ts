@@ -1,6 +1,6 @@
 /** Two tunings, as `faultline tune --json` writes them: the figures of each setting in each network. */
 import { z } from "zod";
-import { parse } from "../plan.ts";
+import { parse } from "../../core/plan.ts";
 import { type Difference, namesIn, type Section } from "./comparison.ts";
 
 /** As much of a tuning as is compared. JSON has null where a bound is infinite. */

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { type Plan, UsageError } from "../plan.ts";
+import { type Plan, UsageError } from "../../core/plan.ts";
+import { type Run, run } from "../../core/runner/run.ts";
+import { seededRandom } from "../../core/runtime/random.ts";
+import { resolvePlan } from "../../core/search/swarm.ts";
 import { assemble } from "../registry.ts";
-import { type Run, run } from "../runner/run.ts";
-import { resolvePlan } from "../runner/swarm.ts";
-import { seededRandom } from "../runtime/random.ts";
 import { areApart, explore, noReturn, steepest } from "./futures.ts";
 
 const play = async (plan: Plan): Promise<Run> => run(assemble(plan), { record: () => {}, messages: false });

@@ -1,5 +1,5 @@
 /** Scenarios of locks and leases: what an owner may believe. */
-import type { PlanInput } from "../plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import type { Scenario } from "./scenario.ts";
 
 /** Owners count under the lock, and half of the time they pause between reading the counter and writing it. */

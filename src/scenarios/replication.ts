@@ -1,5 +1,5 @@
 /** Scenarios of replication: who leads, and what a read is worth. */
-import type { PlanInput } from "../plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import type { Scenario } from "./scenario.ts";
 
 /** The leader is cut off again and again, and clients on both sides go on. */

@@ -1,7 +1,7 @@
 /** A scenario: a bug that people come to reproduce, as a plan in two forms. One fails as its story says, one does not. */
-import { type PlanInput, withSetting } from "../plan.ts";
-import { exitCode, type RunResult } from "../result.ts";
-import { type Failure, shows } from "../shrink/failure.ts";
+import { type PlanInput, withSetting } from "../../core/plan.ts";
+import { exitCode, type RunResult } from "../../core/result.ts";
+import { type Failure, shows } from "../../core/shrink/failure.ts";
 
 export const FORMS = ["broken", "right"] as const;
 export type FormName = (typeof FORMS)[number];

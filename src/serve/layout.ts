@@ -1,8 +1,9 @@
 /** What all pages share: the frame, the look of the reports, and the keys. */
-import { type Content, type Html, html } from "../../reports/html.ts";
-import { styleSheet } from "../../reports/style.ts";
+
+import { version } from "../../core/version.ts";
+import { type Content, type Html, html } from "../../reports/html/html.ts";
+import { styleSheet } from "../../reports/html/style.ts";
 import type { RunState } from "../store/run-list.ts";
-import { version } from "../version.ts";
 
 export interface PageParts {
   readonly title: string;

@@ -1,8 +1,8 @@
 /** One run: its verdict, and the way to everything that it left. */
 
 import { z } from "zod";
-import { type Html, html, shortened, shown } from "../../reports/html.ts";
-import { counted } from "../../reports/wording.ts";
+import { counted } from "../../reports/html/format.ts";
+import { type Html, html, shortened, shown } from "../../reports/html/html.ts";
 import type { StoredFile } from "../store/run-files.ts";
 import { begun, type ListedRun } from "../store/run-list.ts";
 import { address, tone } from "./layout.ts";

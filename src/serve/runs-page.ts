@@ -1,6 +1,6 @@
 /** The list of runs. */
 import { setImmediate } from "node:timers/promises";
-import { type Html, html, shortened } from "../../reports/html.ts";
+import { type Html, html, shortened } from "../../reports/html/html.ts";
 import { begun, type ListedRun, type RunList, STATES } from "../store/run-list.ts";
 import { address, notice, select, tone } from "./layout.ts";
 

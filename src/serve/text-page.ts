@@ -1,5 +1,5 @@
 /** A text file, a piece at a time, however long it is. */
-import { type Html, html } from "../../reports/html.ts";
+import { type Html, html } from "../../reports/html/html.ts";
 import { readPart } from "../store/run-files.ts";
 
 const PIECE = 1 << 16;

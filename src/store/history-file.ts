@@ -2,13 +2,19 @@
 import { closeSync, existsSync, openSync, readSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { StringDecoder } from "node:string_decoder";
-import { detectFormat, type Format, historyFrom, journal, notEmpty } from "../history/formats/format.ts";
-import { JournalReader } from "../history/formats/journal.ts";
-import { readJsonLines } from "../history/formats/json.ts";
-import { FormatError, TextSource } from "../history/formats/text-source.ts";
-import { type History, MalformedHistory } from "../history/history.ts";
-import type { Json } from "../history/op.ts";
-import { UsageError } from "../plan.ts";
+import {
+  detectFormat,
+  type Format,
+  historyFrom,
+  journal,
+  notEmpty,
+} from "../../core/history/formats/format.ts";
+import { JournalReader } from "../../core/history/formats/journal.ts";
+import { readJsonLines } from "../../core/history/formats/json.ts";
+import { FormatError, TextSource } from "../../core/history/formats/text-source.ts";
+import { type History, MalformedHistory } from "../../core/history/history.ts";
+import type { Json } from "../../core/history/op.ts";
+import { UsageError } from "../../core/plan.ts";
 import { isRobustnessReport, ROBUSTNESS_REPORT, readRobustnessReport } from "./robustness-report.ts";
 
 export interface StoredHistory {

@@ -5,7 +5,7 @@
  * by SIGKILL, leaves every invocation it sent. Only the machine losing power can take the tail.
  */
 import { closeSync, openSync, writeSync } from "node:fs";
-import type { Op } from "../history/op.ts";
+import type { Op } from "../../core/history/op.ts";
 
 export class Journal {
   readonly #descriptor: number;

@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { specifications } from "../../checkers/catalogue.ts";
-import { guess } from "../../checkers/recognition.ts";
-import { Budget } from "../checker.ts";
+import { specifications } from "../../checkers/catalogue/catalogue.ts";
+import { guess } from "../../checkers/catalogue/recognition.ts";
+import { Budget } from "../../core/checker.ts";
 import { readHistory } from "./history-file.ts";
 
 let directory: string;

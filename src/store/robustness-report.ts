@@ -1,12 +1,12 @@
 /** Finds and reads the folders that etcd's robustness tests leave behind. */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { readJsonValues } from "../history/formats/json.ts";
-import { type ClientReport, readRobustness } from "../history/formats/robustness.ts";
-import { FormatError, TextSource } from "../history/formats/text-source.ts";
-import { History, MalformedHistory } from "../history/history.ts";
-import type { Json } from "../history/op.ts";
-import { UsageError } from "../plan.ts";
+import { readJsonValues } from "../../core/history/formats/json.ts";
+import { type ClientReport, readRobustness } from "../../core/history/formats/robustness.ts";
+import { FormatError, TextSource } from "../../core/history/formats/text-source.ts";
+import { History, MalformedHistory } from "../../core/history/history.ts";
+import type { Json } from "../../core/history/op.ts";
+import { UsageError } from "../../core/plan.ts";
 
 export const ROBUSTNESS_REPORT = "report of etcd's robustness tests";
 

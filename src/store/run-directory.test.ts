@@ -2,9 +2,9 @@ import { appendFileSync, mkdtempSync, readFileSync, readlinkSync, rmSync, writeF
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { journal } from "../history/formats/format.ts";
-import type { Op } from "../history/op.ts";
-import { parsePlan, UsageError } from "../plan.ts";
+import { journal } from "../../core/history/formats/format.ts";
+import type { Op } from "../../core/history/op.ts";
+import { parsePlan, UsageError } from "../../core/plan.ts";
 import { readHistory } from "./history-file.ts";
 import { RunDirectory } from "./run-directory.ts";
 

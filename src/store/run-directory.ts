@@ -24,12 +24,12 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import type { ClusterEvent } from "../cluster.ts";
-import { journal } from "../history/formats/format.ts";
-import { History } from "../history/history.ts";
-import type { NodeId } from "../history/op.ts";
-import { type Plan, parsePlan, UsageError } from "../plan.ts";
-import { cameToItsEnd, type MessageRecord, type RunResult } from "../result.ts";
+import type { ClusterEvent } from "../../core/cluster.ts";
+import { journal } from "../../core/history/formats/format.ts";
+import { History } from "../../core/history/history.ts";
+import type { NodeId } from "../../core/history/op.ts";
+import { type Plan, parsePlan, UsageError } from "../../core/plan.ts";
+import { cameToItsEnd, type MessageRecord, type RunResult } from "../../core/result.ts";
 import { readHistory, readValues, type StoredHistory } from "./history-file.ts";
 import { Journal } from "./journal.ts";
 import { type LogLine, readMemberLog } from "./member-log.ts";

@@ -3,7 +3,7 @@
  * first lines of its plan and its result, and only if somebody asks for it.
  */
 import { join } from "node:path";
-import type { Json } from "../history/op.ts";
+import type { Json } from "../../core/history/op.ts";
 import { foldersIn, readPart } from "./run-files.ts";
 
 /** vacuous: valid, but a fault never bit. unfinished: under way, or its tester died. */

@@ -10,7 +10,7 @@
  */
 import { appendFileSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { UsageError } from "../plan.ts";
+import { UsageError } from "../../core/plan.ts";
 import { parseSuite, type Suite } from "../suite/suite.ts";
 import type { SuiteSummary } from "../suite/summary.ts";
 import type { Trial } from "../suite/trial.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type PlanInput, UsageError } from "../plan.ts";
+import { type PlanInput, UsageError } from "../../core/plan.ts";
 import { builtinSuites } from "./builtin.ts";
 import { cellsOf, parseSuite, type SuiteInput } from "./suite.ts";
 

@@ -1,5 +1,5 @@
 /** What a suite came to: cell by cell, and finding by finding, beside what it came to before. */
-import { toothlessFaults } from "../result.ts";
+import { toothlessFaults } from "../../core/result.ts";
 import type { Cell, Suite } from "./suite.ts";
 import { signatureOf, type Trial } from "./trial.ts";
 

@@ -1,7 +1,7 @@
 /** A trial: one cell of a suite with one seed, and what came of it. */
-import type { Validity } from "../checker.ts";
-import type { FaultSummary, RunResult } from "../result.ts";
-import type { Failure } from "../shrink/failure.ts";
+import type { Validity } from "../../core/checker.ts";
+import type { FaultSummary, RunResult } from "../../core/result.ts";
+import type { Failure } from "../../core/shrink/failure.ts";
 
 /** What one run came to. */
 export interface Attempt extends Pick<RunResult, "validity" | "summary" | "counts" | "faults" | "traceHash"> {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../runtime/random.ts";
+import { seededRandom } from "../../core/runtime/random.ts";
 import { conclude, figure, type Reading } from "./conclusion.ts";
 import { parseStudy, type StudyInput } from "./study.ts";
 

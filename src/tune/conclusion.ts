@@ -1,7 +1,7 @@
 /** From what was measured to an answer: what to set, what to keep away from, and how sure that is. */
-import type { Validity } from "../checker.ts";
-import type { PlanInput } from "../plan.ts";
-import type { Interval } from "../statistics.ts";
+import type { Validity } from "../../core/checker.ts";
+import type { PlanInput } from "../../core/plan.ts";
+import type { Interval } from "../../core/statistics.ts";
 import { type Metric, metrics, type Sample } from "./metrics.ts";
 import {
   holm,

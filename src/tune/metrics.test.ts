@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { Verdict } from "../checker.ts";
-import type { ClusterEvent } from "../cluster.ts";
-import { parseHistory } from "../history/notation.ts";
-import { SECOND } from "../runtime/runtime.ts";
+import type { Verdict } from "../../core/checker.ts";
+import type { ClusterEvent } from "../../core/cluster.ts";
+import { parseHistory } from "../../core/history/notation.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
 import { Measured, metrics } from "./metrics.ts";
 
 interface Told {

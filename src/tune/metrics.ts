@@ -1,11 +1,11 @@
 /** What is measured of a run: each metric makes one number of it, or none if the run does not speak of it. */
-import { Service } from "../../checkers/service.ts";
-import type { FaultSpan } from "../history/fault-spans.ts";
-import { faultSpans } from "../history/fault-spans.ts";
-import type { Operation } from "../history/history.ts";
-import type { Json, Nanos } from "../history/op.ts";
-import type { Run } from "../runner/run.ts";
-import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
+import { Service } from "../../checkers/progress/service.ts";
+import type { FaultSpan } from "../../core/history/fault-spans.ts";
+import { faultSpans } from "../../core/history/fault-spans.ts";
+import type { Operation } from "../../core/history/history.ts";
+import type { Json, Nanos } from "../../core/history/op.ts";
+import type { Run } from "../../core/runner/run.ts";
+import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 
 export interface Sample {
   readonly value: number;

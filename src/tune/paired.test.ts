@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type Random, seededRandom } from "../runtime/random.ts";
+import { type Random, seededRandom } from "../../core/runtime/random.ts";
 import {
   holm,
   interval,

@@ -1,6 +1,6 @@
 /** What a few runs say of settings that were tried with the same seeds: means, differences, and how many more it takes. */
-import { type Random, seededRandom } from "../runtime/random.ts";
-import type { Interval } from "../statistics.ts";
+import { type Random, seededRandom } from "../../core/runtime/random.ts";
+import type { Interval } from "../../core/statistics.ts";
 
 /** Of all figures here: one in twenty may mislead. */
 const LEVEL = 0.05;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { UsageError } from "../../core/plan.ts";
 import { requireRunnable } from "../cli/sweep.ts";
-import { UsageError } from "../plan.ts";
 import { builtinStudies } from "./builtin.ts";
 import { candidatesOf, parseStudy, type StudyInput } from "./study.ts";
 

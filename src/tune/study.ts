@@ -8,7 +8,7 @@ import {
   suggestion,
   UsageError,
   withSetting,
-} from "../plan.ts";
+} from "../../core/plan.ts";
 import { metrics } from "./metrics.ts";
 
 /** A network to try settings in: what it adds to a plan. */

@@ -1,9 +1,9 @@
 /** A hunt: seed after seed with a planted bug, until a run fails, and on until clients alone could tell. */
-import type { Plan, PlanInput } from "../plan.ts";
-import { CRASH, type RunResult } from "../result.ts";
-import type { Run } from "../runner/run.ts";
-import { resolvePlan } from "../runner/swarm.ts";
-import { isSeen } from "../shrink/failure.ts";
+import type { Plan, PlanInput } from "../../core/plan.ts";
+import { CRASH, type RunResult } from "../../core/result.ts";
+import type { Run } from "../../core/runner/run.ts";
+import { resolvePlan } from "../../core/search/swarm.ts";
+import { isSeen } from "../../core/shrink/failure.ts";
 
 /** What a hunt looks for, and where. */
 export interface Quarry {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type Plan, parsePlan } from "../plan.ts";
-import type { Run } from "../runner/run.ts";
+import { type Plan, parsePlan } from "../../core/plan.ts";
+import type { Run } from "../../core/runner/run.ts";
 import { type Hunt, hunt, type Sighting } from "./hunt.ts";
 import { control, row, score } from "./matrix.ts";
 

@@ -1,5 +1,5 @@
 /** From many hunts to a table that says how far the tester can be trusted. */
-import { type Estimate, estimate, median } from "../statistics.ts";
+import { type Estimate, estimate, median } from "../../core/statistics.ts";
 import type { Hunt, Quarry } from "./hunt.ts";
 
 /** How small a failing run of a bug became. */

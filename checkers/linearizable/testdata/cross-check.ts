@@ -1,14 +1,14 @@
 /** Holds every way to decide a history against the definition. */
-import { Budget } from "../../../src/checker.ts";
-import { History } from "../../../src/history/history.ts";
-import type { Json } from "../../../src/history/op.ts";
-import { etcdChecker } from "../../etcd.ts";
+import { Budget } from "../../../core/checker.ts";
+import { History } from "../../../core/history/history.ts";
+import type { Json } from "../../../core/history/op.ts";
+import { etcdChecker } from "../../etcd/checker.ts";
 import type { EtcdSignature } from "../../etcd/signature.ts";
-import { asCalled, linearizable } from "../../linearizable.ts";
+import { asCalled, linearizable } from "../checker.ts";
 import { type RegisterCall, register } from "../../models/register.ts";
 import { components } from "../components.ts";
 import { type Decision, decide } from "../decision.ts";
-import { isLinearizable } from "../exhaustive.ts";
+import { isLinearizable } from "../testing/exhaustive.ts";
 import { isLinearization } from "../linearization.ts";
 import { type Action, type Model, PENDING } from "../model.ts";
 import { listed } from "../object-history.ts";

@@ -1,6 +1,6 @@
 /** For each model, calls that random histories are made of: few enough values that they meet each other. */
-import type { Json } from "../../../src/history/op.ts";
-import type { Random } from "../../../src/runtime/random.ts";
+import type { Json } from "../../../core/history/op.ts";
+import type { Random } from "../../../core/runtime/random.ts";
 import { counter } from "../../models/counter.ts";
 import type { EtcdCompare, EtcdOperation } from "../../etcd/signature.ts";
 import { type EtcdAnswer, type EtcdCall, type EtcdState, etcd, etcdOutcome } from "../../models/etcd.ts";

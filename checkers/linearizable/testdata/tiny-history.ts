@@ -1,6 +1,6 @@
 /** Random histories of a few operations: most of them nearly right, which is where a checker can be wrong. */
-import type { Json, Op } from "../../../src/history/op.ts";
-import type { Random } from "../../../src/runtime/random.ts";
+import type { Json, Op } from "../../../core/history/op.ts";
+import type { Random } from "../../../core/runtime/random.ts";
 import { type Action, PENDING } from "../model.ts";
 import type { AnyCall, AnyModel, Draw, Subject } from "./subjects.ts";
 

@@ -8,8 +8,8 @@
  * before the next begins. `x:=1@7` and `x==1@7` name version 7. `a..z=x:1,2;y:3` reads a range of lists, and
  * `a..z==x:1;y:3` one of registers.
  */
-import { History } from "../../../src/history/history.ts";
-import type { Op } from "../../../src/history/op.ts";
+import { History } from "../../../core/history/history.ts";
+import type { Op } from "../../../core/history/op.ts";
 import type { Entry, MicroOp, TransactionSignature } from "../transaction.ts";
 
 export function scripted(text: string): History<TransactionSignature> {

@@ -3,10 +3,10 @@
  * known. Clients run in a closed loop; every transaction has a snapshot, reads from it, and at its end either commits
  * at once or fails.
  */
-import { type Built, ColumnsBuilder } from "../../../src/history/columns.ts";
-import { History } from "../../../src/history/history.ts";
-import type { Json, Op } from "../../../src/history/op.ts";
-import { type Random, seededRandom } from "../../../src/runtime/random.ts";
+import { type Built, ColumnsBuilder } from "../../../core/history/columns.ts";
+import { History } from "../../../core/history/history.ts";
+import type { Json, Op } from "../../../core/history/op.ts";
+import { type Random, seededRandom } from "../../../core/runtime/random.ts";
 import type { MicroOp, TransactionSignature } from "../transaction.ts";
 
 /**

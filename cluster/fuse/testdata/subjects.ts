@@ -1,7 +1,7 @@
 /** The two disks that can be spoilt, simulated and served to the kernel, behind one face: what must be true of both. */
 import { constants } from "node:os";
-import type { DiskFault } from "../../../src/cluster.ts";
-import { seededRandom } from "../../../src/runtime/random.ts";
+import type { DiskFault } from "../../../core/cluster.ts";
+import { seededRandom } from "../../../core/runtime/random.ts";
 import {
   type Disk,
   DiskError,
@@ -9,8 +9,8 @@ import {
   MILLISECOND,
   type NodeRuntime,
   SECOND,
-} from "../../../src/runtime/runtime.ts";
-import { World } from "../../../src/runtime/world.ts";
+} from "../../../core/runtime/runtime.ts";
+import { World } from "../../../core/runtime/world.ts";
 import { FileSystem } from "../file-system.ts";
 import { DIRECTORY, type Request, ROOT } from "../protocol.ts";
 import { Host } from "../../simulated/host.ts";

@@ -1,7 +1,7 @@
 /** A world in which something of everything happens, from a seed; run as a program, it prints the trace hash. */
 import { pathToFileURL } from "node:url";
-import { type Connection, MILLISECOND, type NodeRuntime, type Protocol, SECOND } from "../../../src/runtime/runtime.ts";
-import { World } from "../../../src/runtime/world.ts";
+import { type Connection, MILLISECOND, type NodeRuntime, type Protocol, SECOND } from "../../../core/runtime/runtime.ts";
+import { World } from "../../../core/runtime/world.ts";
 import { Host } from "../host.ts";
 import { SimulatedNetwork } from "../network.ts";
 

@@ -1,0 +1,51 @@
+/** Which specification a history is meant for, and what in it does not fit the one it is held against. */
+import type { History } from "../../core/history/history.ts";
+import { transactions } from "./calls.ts";
+import { type Specification, specifications } from "./catalogue.ts";
+import { anything, shapeOf } from "./shape.ts";
+
+/** The first specification that a history seems to be meant for. */
+export function guess(history: History): Specification | undefined {
+  return specifications.find(
+    (specification) =>
+      mismatch(specification, history) === undefined && (specification.fits?.(history) ?? true),
+  );
+}
+
+/** What a specification cannot judge in a history, in words; undefined if there is nothing. */
+export function mismatch({ name, calls }: Specification, history: History): string | undefined {
+  const { columns, rows } = history;
+  const { functions, values } = columns;
+  const strange = functions.find((f) => !(f in calls));
+  if (strange !== undefined)
+    return `model ${name} has no function ${strange}; it has ${Object.keys(calls).join(", ")}`;
+  if (columns.untimed && calls !== transactions)
+    return `model ${name} is about real time, and the history does not tell what ended before what began`;
+  const expected = functions.map((f) => {
+    const [given, answered] = (calls[f] as string).split(" -> ") as [string, string];
+    return { f, given, answered, input: shapeOf(given), output: shapeOf(answered) };
+  });
+  for (const row of rows) {
+    const { f, given, answered, input, output } = expected[columns.f[row] as number] as (typeof expected)[0];
+    const wrong = (
+      index: number | undefined,
+      what: string,
+      code: number | undefined,
+      shape: string,
+    ): string =>
+      `event ${index}: ${f} ${what} ${excerpt(JSON.stringify(values.decode(code as number)))}, where model ${name} has ${shape}`;
+    if (input !== anything && !input(values.decode(columns.input[row] as number)))
+      return wrong(columns.invokeIndex[row], "is given", columns.input[row], given);
+    if (output === anything || columns.type[row] !== 0) continue;
+    if (!output(values.decode(columns.output[row] as number)))
+      return wrong(columns.completeIndex[row], "answers", columns.output[row], answered);
+  }
+  return undefined;
+}
+
+/** Characters of a value that an error shows. */
+const SHOWN = 80;
+
+function excerpt(text: string): string {
+  return text.length <= SHOWN ? text : `${text.slice(0, SHOWN)}…`;
+}

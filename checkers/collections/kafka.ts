@@ -1,0 +1,295 @@
+/**
+ * Logs like Kafka's: whoever sends a message to a key is told its offset, whoever polls gets what follows in the
+ * order of offsets. Offsets may have gaps. After Jepsen's kafka workload (jepsen/src/jepsen/tests/kafka.clj), without
+ * the isolation of transactions.
+ */
+import type { Checker } from "../../core/checker.ts";
+import type { History, Operation } from "../../core/history/history.ts";
+import type { Json } from "../../core/history/op.ts";
+import { Findings, who } from "../findings.ts";
+import { visitPrecedents } from "../precedence.ts";
+
+type Key = Json;
+type Send = readonly ["send", Key, Json];
+/** What was sent with its offset, which may be unknown; or what was sent, if nobody told an offset. */
+type Sent = readonly ["send", Key, readonly [offset: number | null, message: Json] | Json];
+type Entries = readonly (readonly [offset: number | null, message: Json])[];
+type Polled = readonly ["poll"] | readonly ["poll", { readonly [key: string]: Entries }];
+
+export type KafkaSignature = {
+  send: { in: readonly Send[]; out: readonly Sent[] };
+  poll: { in: readonly Polled[]; out: readonly Polled[] };
+  txn: { in: readonly (Send | Polled)[]; out: readonly (Sent | Polled)[] };
+  /** From here on a process polls these keys, from wherever. */
+  assign: { in: readonly Key[]; out: Json };
+  /** The same, but which of these it polls is up to the system, at any time. */
+  subscribe: { in: readonly Key[]; out: Json };
+  /** The process goes on with another client. */
+  crash: { in: Json; out: Json };
+};
+
+type Act = Operation<KafkaSignature>;
+
+/** A message of one key. All are different. */
+interface Message {
+  readonly text: string;
+  sender: Act | undefined;
+  poller: Act | undefined;
+  offset: number | undefined;
+  /** Who told the offset. */
+  by: Act | undefined;
+}
+
+interface Log {
+  readonly messages: Map<string, Message>;
+  readonly byOffset: Map<number, Message>;
+}
+
+export const kafka: Checker<KafkaSignature> = {
+  name: "kafka",
+  check: (history) => new Judge(history).verdict(),
+};
+
+class Judge {
+  readonly #history: History<KafkaSignature>;
+  readonly #findings = new Findings();
+  readonly #logs = new Map<string, Log>();
+  #polled = 0;
+  /** Why polls do not tell whose message they got, if so. */
+  #doubt: string | undefined;
+
+  constructor(history: History<KafkaSignature>) {
+    this.#history = history;
+  }
+
+  verdict() {
+    for (const act of this.#history.client) this.#noteSends(act);
+    if (this.#doubt !== undefined)
+      return new Findings().verdict("kafka", this.#logs.size, "keys", { doubt: this.#doubt });
+    for (const act of this.#history.client) this.#notePolls(act);
+    for (const [key, log] of this.#logs) {
+      this.#judgeOrder(key, log);
+      this.#judgeLosses(key, log);
+    }
+    this.#judgeContinuity();
+    let sent = 0;
+    let unseen = 0;
+    for (const { messages } of this.#logs.values())
+      for (const { sender, poller } of messages.values()) {
+        if (sender?.type !== "ok") continue;
+        sent++;
+        if (poller === undefined) unseen++;
+      }
+    return this.#findings.verdict("kafka", this.#polled, "polled messages", {
+      doubt: sent === 0 ? "no message was sent for certain, so none could be lost" : undefined,
+      evidence: { sent, unseen, keys: this.#logs.size },
+    });
+  }
+
+  #message(key: string, value: Json): Message {
+    let log = this.#logs.get(key);
+    if (log === undefined) {
+      log = { messages: new Map(), byOffset: new Map() };
+      this.#logs.set(key, log);
+    }
+    const text = JSON.stringify(value);
+    let message = log.messages.get(text);
+    if (message === undefined) {
+      message = { text, sender: undefined, poller: undefined, offset: undefined, by: undefined };
+      log.messages.set(text, message);
+    }
+    return message;
+  }
+
+  #noteSends(act: Act): void {
+    if (act.f !== "send" && act.f !== "txn") return;
+    act.input.forEach((step, i) => {
+      if (step[0] !== "send") return;
+      const [, key, value] = step;
+      const message = this.#message(nameOf(key), value);
+      if (message.sender !== undefined)
+        this.#doubt ??= `${message.text} was sent to ${nameOf(key)} twice, so a poll does not tell which it got`;
+      message.sender = act;
+      const answer = act.output?.[i]?.[2] as Json | undefined;
+      if (!Array.isArray(answer) || answer.length !== 2 || JSON.stringify(answer[1]) !== message.text) return;
+      this.#place(nameOf(key), message, answer[0], act);
+    });
+  }
+
+  #notePolls(act: Act): void {
+    for (const [key, entries] of polledBy(act))
+      for (const [offset, value] of entries) {
+        const message = this.#message(key, value);
+        this.#polled++;
+        this.#judgeOrigin(key, message, act);
+        message.poller ??= act;
+        this.#place(key, message, offset, act);
+      }
+  }
+
+  #judgeOrigin(key: string, { text, sender }: Message, act: Act): void {
+    if (sender === undefined || sender.invokeIndex > act.completeIndex)
+      this.#findings.add(
+        "unexpected message",
+        "log: nothing from nowhere",
+        [act.completeIndex],
+        () => `${who(act)} polled ${text} from ${key}, which nobody had tried to send by then.`,
+      );
+    else if (sender.type === "fail")
+      this.#findings.add(
+        "aborted read",
+        "log: a failed send has no effect",
+        [sender.completeIndex, act.completeIndex],
+        () =>
+          `${who(act)} polled ${text} from ${key}, although the send by ${who(sender)} had definitely failed (${sender.error}).`,
+      );
+    else if (sender === act)
+      this.#findings.add(
+        "precommitted read",
+        "log: only what is committed is polled",
+        [act.completeIndex],
+        () => `${who(act)} polled ${text} from ${key} in the transaction that sent it.`,
+      );
+  }
+
+  /** Somebody tells where a message is. */
+  #place(key: string, message: Message, offset: Json, act: Act): void {
+    if (typeof offset !== "number") return;
+    const { byOffset } = this.#logs.get(key) as Log;
+    const { by: before, offset: known } = message;
+    if (before !== undefined && known !== offset)
+      this.#findings.add(
+        "duplicated message",
+        "log: each message once",
+        [before.completeIndex, act.completeIndex],
+        () =>
+          `${message.text} is in ${key} at offset ${known} for ${who(before)}, and at ${offset} for ${who(act)}.`,
+      );
+    const other = byOffset.get(offset);
+    if (other !== undefined && other !== message)
+      this.#findings.add(
+        "inconsistent offsets",
+        "log: one message at each offset",
+        [(other.by as Act).completeIndex, act.completeIndex],
+        () =>
+          `Offset ${offset} of ${key} has ${other.text} for ${who(other.by as Act)}, and ${message.text} for ${who(act)}.`,
+      );
+    else byOffset.set(offset, message);
+    if (before !== undefined) return;
+    message.offset = offset;
+    message.by = act;
+  }
+
+  /** What was sent after another message had been acknowledged comes behind it. */
+  #judgeOrder(key: string, { messages }: Log): void {
+    const sends: { text: string; offset: number; invokeIndex: number; completeIndex: number; sender: Act }[] =
+      [];
+    for (const { text, offset, sender } of messages.values())
+      if (offset !== undefined && sender?.type === "ok")
+        sends.push({
+          text,
+          offset,
+          sender,
+          invokeIndex: sender.invokeIndex,
+          completeIndex: sender.completeIndex,
+        });
+    visitPrecedents(
+      sends,
+      ({ offset }) => offset,
+      (later, earlier) => {
+        if (later.offset > earlier.offset) return;
+        this.#findings.add(
+          "message out of order",
+          "log: offsets grow",
+          [earlier.completeIndex, later.invokeIndex, later.completeIndex],
+          () =>
+            `${who(earlier.sender)} had sent ${earlier.text} to ${key}, at offset ${earlier.offset}, before ${who(later.sender)} began to send ${later.text}, which is at offset ${later.offset}.`,
+        );
+      },
+    );
+  }
+
+  /** Whoever got to an offset shows that all before it could be polled. */
+  #judgeLosses(key: string, { messages }: Log): void {
+    let last: Message | undefined;
+    for (const message of messages.values())
+      if (message.poller !== undefined && message.offset !== undefined)
+        if (last === undefined || message.offset > (last.offset as number)) last = message;
+    if (last === undefined) return;
+    const { poller: reader, offset: reached, text: seen } = last as Required<Message> & { poller: Act };
+    for (const { text, offset, sender, poller } of messages.values()) {
+      if (sender?.type !== "ok" || poller !== undefined) continue;
+      if (offset === undefined || offset > (reached as number)) continue;
+      this.#findings.add(
+        "lost message",
+        "log: nothing acknowledged is lost",
+        [sender.completeIndex, reader.completeIndex],
+        () =>
+          `${who(sender)} was told that ${text} is in ${key} at offset ${offset}. Nobody ever polled it, though ${who(reader)} got to ${seen} at offset ${reached}.`,
+      );
+    }
+  }
+
+  /** A process that polls again gets what follows. */
+  #judgeContinuity(): void {
+    const offsets = new Map<
+      string,
+      { readonly order: readonly number[]; readonly place: Map<number, number> }
+    >();
+    for (const [key, { messages }] of this.#logs) {
+      const order = [...messages.values()]
+        .filter(({ poller, offset }) => poller !== undefined && offset !== undefined)
+        .map(({ offset }) => offset as number)
+        .sort((a, b) => a - b);
+      offsets.set(key, { order, place: new Map(order.map((offset, i) => [offset, i])) });
+    }
+    /** By process and key: the last offset polled, and by what; undefined for a process that the system assigns keys. */
+    const positions = new Map<
+      number,
+      Map<string, { readonly offset: number; readonly act: Act }> | undefined
+    >();
+    for (const act of this.#history.client) {
+      const { process, f } = act;
+      if (f === "subscribe") positions.set(process, undefined);
+      else if (f === "assign" || f === "crash") positions.set(process, new Map());
+      if (!positions.has(process)) positions.set(process, new Map());
+      const own = positions.get(process);
+      if (own === undefined) continue;
+      for (const [key, entries] of polledBy(act))
+        for (const [offset] of entries) {
+          if (offset === null) continue;
+          const before = own.get(key);
+          own.set(key, { offset, act });
+          if (before === undefined) continue;
+          const { order, place } = offsets.get(key) as {
+            order: readonly number[];
+            place: Map<number, number>;
+          };
+          const witness = [before.act.completeIndex, act.completeIndex];
+          if (offset <= before.offset)
+            this.#findings.add(
+              "poll went back",
+              "log: polls go on",
+              witness,
+              () => `${who(act)} polled offset ${offset} of ${key}, after offset ${before.offset}.`,
+            );
+          else if ((place.get(offset) as number) > (place.get(before.offset) as number) + 1)
+            this.#findings.add("skipped message", "log: polls go on", witness, () => {
+              const missed = order[(place.get(before.offset) as number) + 1];
+              return `${who(act)} polled offset ${offset} of ${key} right after offset ${before.offset}, and was never given offset ${missed}, which others polled.`;
+            });
+        }
+    }
+  }
+}
+
+/** What an operation polled, key by key, in its order. */
+function* polledBy(act: Act): Generator<[string, Entries]> {
+  if ((act.f !== "poll" && act.f !== "txn") || act.type !== "ok") return;
+  for (const step of act.output) if (step[0] === "poll") yield* Object.entries(step[1] ?? {});
+}
+
+/** As the keys of what is polled are written. */
+function nameOf(key: Key): string {
+  return typeof key === "string" ? key : JSON.stringify(key);
+}

@@ -1,0 +1,26 @@
+/** What is asked of reads that may lag behind: that everybody has caught up in the end. */
+import type { History, OperationOf } from "../../core/history/history.ts";
+import type { Json } from "../../core/history/op.ts";
+
+type Adding<Out extends Json> = {
+  add: { in: number; out: null };
+  read: { in: null; out: Out };
+};
+
+/**
+ * Reads after which their processes did nothing more, and that began when no add was under way any more. None in a
+ * history whose end is not known.
+ */
+export function lastReads<Out extends Json>(
+  history: History<Adding<Out>>,
+): readonly (OperationOf<Adding<Out>, "read"> & { readonly type: "ok" })[] {
+  if (history.columns.unfinished) return [];
+  const last = new Map(history.client.map(({ process, invokeIndex }) => [process, invokeIndex]));
+  let end = -1;
+  for (const { invokeIndex, completeIndex } of history.byFunction("add"))
+    end = Math.max(end, Number.isFinite(completeIndex) ? completeIndex : invokeIndex);
+  return history
+    .byFunction("read")
+    .filter((read) => read.type === "ok")
+    .filter(({ process, invokeIndex }) => invokeIndex > end && last.get(process) === invokeIndex);
+}

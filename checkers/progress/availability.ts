@@ -1,0 +1,83 @@
+/**
+ * Availability: how long nobody is served, and how long after a fault some still are not.
+ *
+ * An outage lasts from the moment when somebody asks until one who asked then or later has been served, whether requests
+ * hang, time out or are refused.
+ */
+import type { Checker } from "../../core/checker.ts";
+import { faultSpans } from "../../core/history/fault-spans.ts";
+import type { Operation } from "../../core/history/history.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
+import { Findings, who } from "../findings.ts";
+import { Service } from "./service.ts";
+
+/** What is too long; without a bound, anything is allowed. */
+export interface Bounds {
+  /** Without any service. */
+  readonly outage: Nanos | undefined;
+  /** From the end of a fault until everything is served. */
+  readonly recovery: Nanos | undefined;
+}
+
+/** Errors that say something of the store or the way to it, and nothing of the request. */
+const UNSERVED = /^(?:UNAVAILABLE|DEADLINE_EXCEEDED|CANCELLED|RESOURCE_EXHAUSTED)\b/;
+
+/** Judges what clients asked while load and faults went on: until everything begins to be healed. */
+export function availability({ outage, recovery }: Bounds): Checker {
+  return {
+    name: "availability",
+    check(history) {
+      const findings = new Findings();
+      const healing = history.nemesis.find(({ f }) => f === "heal-core" || f === "heal-all");
+      const end = healing?.time ?? Number.POSITIVE_INFINITY;
+      const asked = history.client.filter(({ invokeTime }) => invokeTime < end);
+      const service = new Service(history);
+      const last = Math.min(end, history.events.at(-1)?.time ?? 0);
+      let longest: Nanos = 0;
+      let told: Nanos = 0;
+      for (const { invokeTime, invokeIndex } of asked) {
+        const back = Math.min(last, service.after(invokeTime));
+        longest = Math.max(longest, back - invokeTime);
+        if (outage === undefined || back - invokeTime <= outage || invokeTime < told) continue;
+        told = back;
+        findings.add("long outage", "availability", [invokeIndex], () => {
+          return `From ${seconds(invokeTime)} on, nobody was served for ${seconds(back - invokeTime)}; ${seconds(outage)} are allowed.`;
+        });
+      }
+      const spans = faultSpans(history).filter(({ from, refused }) => from < end && refused === undefined);
+      let slowest: Nanos = 0;
+      for (const [i, { fault, until }] of spans.entries()) {
+        // While another fault is in force, or has just begun, nothing is promised of the one before.
+        const others = spans.filter((other, j) => j !== i && other.until > until);
+        const calm = Math.min(end, ...others.map(({ from }) => from));
+        const latest = asked.findLast(
+          (each) => each.invokeTime >= until && each.completeTime <= calm && !isServed(each),
+        );
+        if (latest === undefined) continue;
+        const since = latest.invokeTime - until;
+        slowest = Math.max(slowest, since);
+        if (recovery === undefined || since <= recovery) continue;
+        findings.add("slow recovery", "availability", [latest.invokeIndex, latest.completeIndex], () => {
+          return `${seconds(since)} after the end of ${fault}, ${latest.f} by ${who(latest)} was still not served (${latest.error}); everything has to be after ${seconds(recovery)}.`;
+        });
+      }
+      return findings.verdict("availability", asked.length, "operations", {
+        evidence: {
+          served: asked.filter(isServed).length,
+          longestOutageMs: Math.round(longest / 1e6),
+          slowestRecoveryMs: Math.round(slowest / 1e6),
+        },
+      });
+    },
+  };
+}
+
+/** A refusal that answers the question is service; an unknown outcome is none. */
+function isServed({ type, error }: Operation): boolean {
+  return type === "ok" || (type === "fail" && !UNSERVED.test(error));
+}
+
+function seconds(nanos: Nanos): string {
+  return `${(nanos / SECOND).toFixed(1)} s`;
+}

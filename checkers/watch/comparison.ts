@@ -1,0 +1,574 @@
+/** One watch against the log of all changes: what it was told, and what it should have been told. */
+import type { OperationOf } from "../../core/history/history.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import { lowerBound } from "../bisect.ts";
+import type { Delays } from "../delays.ts";
+import { type Findings, who } from "../findings.ts";
+import { type Account, type Entry, proof, replaced, sameVersion, witnessOf } from "./change.ts";
+import { passing, pieces, waiting } from "./explanation.ts";
+import { type EventLog, isOf, type KeyRange } from "./log.ts";
+import {
+  describe,
+  describeRequest,
+  matches,
+  type ObservedEvent,
+  type ObservedResponse,
+  type WatchOperation,
+  type WatchRequest,
+  type WatchSignature,
+} from "./signature.ts";
+import type { WatchStream } from "./stream.ts";
+
+/** What a watch is compared with, and where what is found goes. */
+export interface Reference {
+  readonly log: EventLog;
+  readonly compactions: {
+    /** Whether the state before `revision` may have been gone before the event `index`. */
+    mayHideStateBefore(revision: number, index: number): boolean;
+    /** Whether the store may have been compacted at `revision` before the event `index`. */
+    mayBeAt(revision: number, index: number): boolean;
+    /** Those that were acknowledged before `time`. */
+    before(time: Nanos): readonly OperationOf<WatchSignature, "compact">[];
+  };
+  readonly delays: Delays;
+  readonly findings: Findings;
+}
+
+/** An event that did not come in its place in the log; compared when its revision is over. */
+interface Displaced {
+  readonly event: ObservedEvent;
+  readonly time: Nanos;
+  /** What was delivered just before it, of the same revision. */
+  readonly neighbour: ObservedEvent | undefined;
+}
+
+/** A change passed over, and whether it came before all that was delivered. */
+interface Missed {
+  readonly entry: Entry;
+  readonly operation: WatchOperation;
+  readonly atStart: boolean;
+}
+
+const KEPT = " A compaction at that very revision had been asked for, and has to keep it.";
+
+export class JudgedWatch {
+  readonly #stream: WatchStream;
+  readonly #request: WatchRequest;
+  readonly #reference: Reference;
+  /** Invocation of the operation that opened it. */
+  readonly #opened: number;
+  /** The operation that told what is being judged, and when it was told. */
+  #operation: WatchOperation;
+  #time: Nanos = 0;
+  readonly #keys: KeyRange;
+  /** Changes of the keys asked for, and perhaps of others. */
+  readonly #changes: readonly Entry[];
+  /** First revision it owes; undefined while unknown: a watch from "now" that was never said to be created. */
+  #first: number | undefined;
+  /** First revision that is compared; undefined before the first event. */
+  #from: number | undefined;
+  /** The change to be delivered next, or to be passed over. */
+  #next = 0;
+  /** Position of the first change of the last revision delivered. */
+  #group = 0;
+  /** Events of the last revision that did not come in their place. */
+  readonly #displaced: Displaced[] = [];
+  /** Nothing was delivered before the last revision. */
+  #beginning = true;
+  readonly #missed = new Map<Entry, Missed>();
+  /** Events that came behind later ones, or are not in the log of what it asked for: wrong, but not missing. */
+  readonly #strays = new Set<string>();
+  #lastEvent = 0;
+  #lastDelivered: ObservedEvent | undefined;
+  #lastBookmark = 0;
+  /** The last response promised more of its revision. */
+  #unfinished = false;
+  events = 0;
+  bookmarks = 0;
+  compacted = false;
+
+  constructor(stream: WatchStream, reference: Reference) {
+    const { request, opening } = stream;
+    this.#stream = stream;
+    this.#operation = opening;
+    this.#opened = opening.invokeIndex;
+    this.#request = request;
+    this.#reference = reference;
+    this.#keys = reference.log.keysOf(request);
+    this.#changes = reference.log.changesOf(this.#keys);
+    this.#first = request.start > 0 ? request.start : undefined;
+  }
+
+  /** The last revision it vouches for: all changes up to it have been delivered. */
+  get reached(): number {
+    return Math.max(this.#lastBookmark, this.#unfinished ? this.#lastEvent - 1 : this.#lastEvent);
+  }
+
+  /** Why it is not sure that it was told everything, if it was to be. */
+  get behind(): string | undefined {
+    const { until } = this.#operation.input;
+    if (until === 0 || this.compacted || this.reached >= until) return undefined;
+    return `a watch of ${who(this.#operation)} was to reach revision ${until} and vouches only for those up to ${this.reached}`;
+  }
+
+  /** `lead` tells of its events, if that is known: see WatchStream. */
+  hear(response: ObservedResponse, operation: WatchOperation, lead: Account | undefined): void {
+    this.#operation = operation;
+    this.#time = operation.invokeTime + response.at;
+    switch (response.kind) {
+      case "created":
+        this.#first ??= response.revision + 1;
+        break;
+      case "events":
+        this.#judgeEvents(response, lead);
+        break;
+      case "progress":
+        this.#judgeBookmark(response.revision);
+        break;
+      case "canceled":
+        if (response.compactRevision > 0) this.#judgeCompaction(response.compactRevision);
+        break;
+    }
+  }
+
+  /** To be called once it has heard everything. */
+  end(): void {
+    this.#finishRevision(this.#lastEvent <= this.reached);
+    if (this.#from === undefined && this.#first !== undefined) this.#startFrom(this.#first);
+    if (this.#from !== undefined) this.#passOver(this.reached + 1, false);
+    for (const missed of this.#missed.values()) this.#judgeMissed(missed);
+  }
+
+  #add(name: string, guarantee: string, others: readonly number[], explain: () => string): void {
+    this.#reference.findings.tell(name, `watch: ${guarantee}`, () => ({
+      witness: [...others, this.#operation.completeIndex],
+      explanation: explain(),
+      time: this.#time,
+    }));
+  }
+
+  /** From where on it was to be told, if it had not said so itself. */
+  get #origin(): string {
+    return this.#request.start > 0 || this.#first === undefined
+      ? ""
+      : ` It had begun at revision ${this.#first - 1}, and was to be told of all that came after.`;
+  }
+
+  get #self(): string {
+    return `a watch of ${who(this.#operation)} (${describeRequest(this.#request)})`;
+  }
+
+  #judgeEvents(response: ObservedResponse, lead: Account | undefined): void {
+    const before = this.#lastEvent;
+    const continues = this.#unfinished;
+    const { events } = response;
+    const time = this.#time;
+    this.events += events.length;
+    let at = this.#follow(events, lead, time);
+    let fresh = at === 0;
+    for (; at < events.length; at++) {
+      const event = events[at] as ObservedEvent;
+      const { revision } = event;
+      if (this.#first !== undefined && revision < this.#first) this.#judgeEarly(event, this.#first);
+      const repeated = revision <= this.#lastEvent && this.#isRepeated(event);
+      // What had been told in time was no lie of the bookmark.
+      if (revision <= this.#lastBookmark && !repeated) this.#judgeBehindBookmark(event);
+      if (revision > this.#lastEvent) this.#begin(revision);
+      else if (repeated) {
+        this.#judgeRepeated(event);
+        continue;
+      } else if (revision < this.#lastEvent) {
+        this.#judgeLate(event);
+        continue;
+      } else if (fresh && !continues && revision === before) this.#judgeSplit(event);
+      fresh = false;
+      this.#deliver(event, time);
+    }
+    this.#unfinished = response.fragment;
+  }
+
+  /**
+   * The common case: how many of the events are the very next changes in the log, one after another, with nothing
+   * told of them that is disputed.
+   */
+  #follow(events: readonly ObservedEvent[], lead: Account | undefined, time: Nanos): number {
+    if (lead === undefined || this.#from === undefined || this.#displaced.length > 0) return 0;
+    const least = Math.max(this.#first ?? 0, this.#lastBookmark + 1, this.#lastEvent + 1);
+    if (lead.entry.revision < least) return 0;
+    const { previous } = this.#request;
+    let followed = 0;
+    for (let account: Account | undefined = lead; followed < events.length; account = account.next) {
+      if (account === undefined) break;
+      const { entry } = account;
+      if (!entry.agreed || entry !== this.#changes[this.#next] || !this.#wants(entry)) break;
+      if ((account.event.previous !== undefined) !== (previous && entry.replaces)) break;
+      if (entry.revision > this.#lastEvent) {
+        if (this.#lastEvent >= this.#from) this.#beginning = false;
+        this.#group = this.#next;
+        this.#lastEvent = entry.revision;
+      }
+      this.#next++;
+      this.#judgeDelay(entry, time);
+      followed++;
+    }
+    if (followed > 0) this.#lastDelivered = events[followed - 1];
+    return followed;
+  }
+
+  /** Whether the same revision of the same key came before. */
+  #isRepeated({ revision, key }: ObservedEvent): boolean {
+    if (revision === this.#lastEvent) {
+      for (let at = this.#group; at < this.#next; at++)
+        if ((this.#changes[at] as Entry).key === key && this.#wants(this.#changes[at] as Entry)) return true;
+      return this.#displaced.some(({ event }) => event.key === key);
+    }
+    if (this.#strays.has(`${revision} ${key}`)) return true;
+    const entry = this.#reference.log.find(revision, key);
+    if (entry === undefined || this.#from === undefined || revision < this.#from) return false;
+    return this.#wants(entry) && !this.#missed.has(entry);
+  }
+
+  #startFrom(revision: number): void {
+    this.#from = revision;
+    this.#next = lowerBound(this.#changes, (entry) => entry.revision < revision);
+  }
+
+  /** The first event of a greater revision than all before has come. */
+  #begin(revision: number): void {
+    if (this.#from === undefined) this.#startFrom(this.#first ?? revision);
+    else this.#finishRevision(true);
+    this.#passOver(revision, this.#beginning && this.#request.start > 0);
+    this.#group = this.#next;
+    this.#lastEvent = revision;
+    this.#lastDelivered = undefined;
+  }
+
+  /** Most events are the very next change in the log. */
+  #deliver(event: ObservedEvent, time: Nanos): void {
+    const changes = this.#changes;
+    const neighbour = this.#lastDelivered;
+    this.#lastDelivered = event;
+    let entry = changes[this.#next];
+    // What was not asked for is not waited for.
+    while (entry !== undefined && !this.#wants(entry)) entry = changes[++this.#next];
+    if (entry !== undefined && entry.revision === event.revision && entry.key === event.key) {
+      this.#next++;
+      this.#judgeMatch(entry, event, time, this.#displaced.length === 0 ? undefined : neighbour);
+    } else this.#displaced.push({ event, time, neighbour });
+  }
+
+  /** What is left of the last revision was delivered out of its place, or is missing if the watch vouches for it. */
+  #finishRevision(vouched: boolean): void {
+    const revision = this.#lastEvent;
+    const changes = this.#changes;
+    const atStart = this.#beginning && this.#request.start > 0;
+    const displaced = this.#displaced;
+    // What came out of its place is judged late, but showed when it came.
+    const now = this.#time;
+    for (; this.#next < changes.length; this.#next++) {
+      const entry = changes[this.#next] as Entry;
+      if (entry.revision !== revision) break;
+      if (!this.#wants(entry)) continue;
+      const at = displaced.findIndex(({ event }) => event.key === entry.key);
+      const [found] = at < 0 ? [] : displaced.splice(at, 1);
+      if (found !== undefined) {
+        this.#time = found.time;
+        this.#judgeMatch(entry, found.event, found.time, found.neighbour);
+      } else if (vouched) this.#missed.set(entry, { entry, operation: this.#operation, atStart });
+    }
+    if (revision >= (this.#from ?? 0)) this.#beginning = false;
+    for (const { event, time } of displaced) {
+      this.#time = time;
+      this.#judgeStray(event);
+    }
+    displaced.length = 0;
+    this.#time = now;
+  }
+
+  #wants(entry: Entry): boolean {
+    if (!isOf(this.#keys, entry)) return false;
+    const { filters } = this.#request;
+    return filters.length === 0 || !filters.includes(entry.type === "put" ? "no-put" : "no-delete");
+  }
+
+  /** Goes on to the first change of `revision`; what was to be delivered before it is missing. */
+  #passOver(revision: number, atStart: boolean): void {
+    const changes = this.#changes;
+    for (; this.#next < changes.length; this.#next++) {
+      const entry = changes[this.#next] as Entry;
+      if (entry.revision >= revision) return;
+      if (this.#wants(entry)) this.#missed.set(entry, { entry, operation: this.#operation, atStart });
+    }
+  }
+
+  /** An event that is not among those it asked for. */
+  #judgeStray(event: ObservedEvent): void {
+    this.#strays.add(`${event.revision} ${event.key}`);
+    this.#judgeFilter(event);
+  }
+
+  #judgeFilter(event: ObservedEvent): void {
+    const { filters } = this.#request;
+    const unwanted =
+      !matches(this.#request, event.key) ||
+      (filters.length > 0 && filters.includes(event.type === "put" ? "no-put" : "no-delete"));
+    if (!unwanted) return;
+    this.#add(
+      "event outside the filter",
+      "filter",
+      [],
+      () =>
+        `${this.#self} got "${describe(event)}" of revision ${event.revision}.${event.key === this.#request.end ? " The end of a range does not belong to it." : ""}`,
+    );
+  }
+
+  #judgeEarly(event: ObservedEvent, first: number): void {
+    this.#add(
+      "event before the start",
+      "never before its start",
+      [],
+      () =>
+        `${this.#self} got "${describe(event)}" of revision ${event.revision}, but had to begin at revision ${first}.${waiting(this.#stream)}`,
+    );
+  }
+
+  #judgeBehindBookmark(event: ObservedEvent): void {
+    this.#add(
+      "event behind a bookmark",
+      "bookmarkable",
+      [],
+      () =>
+        `${this.#self} got "${describe(event)}" of revision ${event.revision}, though it had been told before that all up to revision ${this.#lastBookmark} was delivered.`,
+    );
+  }
+
+  #judgeRepeated(event: ObservedEvent): void {
+    const change = this.#reference.log.find(event.revision, event.key)?.write;
+    this.#add(
+      "duplicate event",
+      "unique",
+      change === undefined ? [] : [change.completeIndex],
+      () => `${this.#self} got "${describe(event)}" of revision ${event.revision} again.`,
+    );
+  }
+
+  #judgeLate(event: ObservedEvent): void {
+    this.#strays.add(`${event.revision} ${event.key}`);
+    this.#judgeFilter(event);
+    const last = this.#lastEvent;
+    this.#add(
+      "event out of order",
+      "ordered",
+      [],
+      () =>
+        `${this.#self} got "${describe(event)}" of revision ${event.revision} after an event of revision ${last}.`,
+    );
+  }
+
+  #judgeSplit({ revision, key }: ObservedEvent): void {
+    const write = this.#reference.log.find(revision, key)?.write;
+    const maker =
+      write === undefined
+        ? ""
+        : ` All were made by one ${write.f === "txn" ? "transaction" : write.f} of ${who(write)}.`;
+    this.#add(
+      "revision split over responses",
+      "atomic",
+      write === undefined ? [] : [write.completeIndex],
+      () =>
+        `${this.#self} got the changes of revision ${revision} in several responses: ${pieces(this.#stream, revision)}. None was marked as a fragment, to say that more of the revision would follow.${maker}`,
+    );
+  }
+
+  #judgeBookmark(revision: number): void {
+    this.bookmarks++;
+    const first = this.#first;
+    if (first !== undefined && revision < first - 1)
+      this.#add(
+        "bookmark before the start",
+        "never before its start",
+        [],
+        () =>
+          `${this.#self} got a bookmark (a progress notification) at revision ${revision}.${waiting(this.#stream)} A client that resumed from this bookmark would be told of changes from before revision ${first}, which it never asked for.`,
+      );
+    if (this.#unfinished)
+      this.#add(
+        "unfinished response",
+        "atomic",
+        [],
+        () =>
+          `${this.#self} got events up to revision ${this.#lastEvent} as a fragment of a response, then a bookmark at revision ${revision} instead of the rest.`,
+      );
+    const least = Math.max(this.#lastEvent, this.#lastBookmark);
+    if (revision < least)
+      this.#add(
+        "bookmark went back",
+        "bookmarkable",
+        [],
+        () =>
+          `${this.#self} had reached revision ${least} when it got a bookmark (a progress notification) at revision ${revision}.`,
+      );
+    this.#lastBookmark = Math.max(this.#lastBookmark, revision);
+    this.#unfinished = false;
+  }
+
+  #judgeCompaction(revision: number): void {
+    this.compacted = true;
+    const needed = Math.max(this.#first ?? 0, this.reached + 1);
+    if (revision <= needed && revision > Math.max(this.#first ?? 0, this.#lastEvent + 1))
+      this.#add(
+        "event behind a bookmark",
+        "bookmarkable",
+        [],
+        () =>
+          `${this.#self} had been told that all up to revision ${this.#lastBookmark} was delivered, but was ended because it still needed what a compaction at revision ${revision} had taken.`,
+      );
+    else if (revision <= needed)
+      this.#add(
+        "needless cancellation",
+        "ends with the right compaction error",
+        [],
+        () =>
+          `${this.#self} needed only what came from revision ${needed} on, but was ended because of a compaction at revision ${revision}, which keeps that.`,
+      );
+    else if (!this.#reference.compactions.mayBeAt(revision, this.#operation.completeIndex))
+      this.#add(
+        "false compaction",
+        "ends with the right compaction error",
+        [],
+        () =>
+          `${this.#self} was ended because of a compaction at revision ${revision}, which nobody had asked for.`,
+      );
+  }
+
+  #judgeMatch(entry: Entry, event: ObservedEvent, time: Nanos, neighbour: ObservedEvent | undefined): void {
+    if (event.type !== entry.type) this.#judgeFilter(event);
+    this.#judgePrevious(event, entry);
+    if (entry.hidden) this.#judgeHidden(entry);
+    if (entry.write !== undefined && neighbour !== undefined)
+      this.#judgeOrder(entry, neighbour, entry.write.completeIndex);
+    this.#judgeDelay(entry, time);
+  }
+
+  #judgeDelay({ write }: Entry, time: Nanos): void {
+    if (write !== undefined && write.invokeIndex > this.#opened)
+      this.#reference.delays.add(Math.max(0, time - write.completeTime));
+  }
+
+  /** Writes nobody saw must have come before this change, which was delivered. */
+  #judgeHidden(entry: Entry): void {
+    const { before } = entry;
+    if (before === undefined || before.revision + 1 < (this.#from as number)) return;
+    if (this.#request.filters.length > 0) return;
+    this.#add(
+      "missed event",
+      "reliable",
+      [proof(before)],
+      () =>
+        `${this.#self} got "${describe(entry)}" of revision ${entry.revision}, version ${entry.version}, but none of the changes of that key since revision ${before.revision}, version ${before.version}.`,
+    );
+  }
+
+  /** Changes of one revision come in the order of the operations that made them. */
+  #judgeOrder(entry: Entry, neighbour: ObservedEvent, write: number): void {
+    const other = this.#reference.log.find(neighbour.revision, neighbour.key);
+    if (other?.order === undefined || entry.order === undefined || other.order < entry.order) return;
+    this.#add(
+      "event out of order",
+      "ordered",
+      [write],
+      () =>
+        `${this.#self} got "${describe(entry)}" right after "${describe(neighbour)}", both of revision ${entry.revision}; they were made in the other order.`,
+    );
+  }
+
+  #judgeMissed(missed: Missed): void {
+    const { entry, operation } = missed;
+    if (this.#strays.has(`${entry.revision} ${entry.key}`)) return;
+    const { name, guarantee, rule = "" } = this.#nameOf(missed);
+    this.#reference.findings.tell(name, `watch: ${guarantee}`, () => {
+      const { words, time } = passing(this.#stream, entry.revision);
+      const compactions = this.#reference.compactions.before(time);
+      const taken = compactions.find(({ input }) => input.revision > entry.revision);
+      const owed =
+        taken === undefined
+          ? rule
+          : ` By then ${who(taken)} had compacted the history below revision ${taken.input.revision}: a watch that still needs some of it has to end with a compaction error, and must not go on without it.`;
+      const kept = compactions.find(({ input }) => rule !== "" && input.revision === entry.revision);
+      const compact = taken ?? kept;
+      return {
+        witness: [
+          proof(entry),
+          ...(compact === undefined ? [] : [compact.completeIndex]),
+          operation.completeIndex,
+        ],
+        explanation: `${this.#self} ${words}, but never got "${describe(entry)}" of revision ${entry.revision}, ${witnessOf(entry)}.${owed}${this.#origin}`,
+        time,
+      };
+    });
+  }
+
+  /** Bugs that have little in common lose events. What vouches for them, and which they are, tells them apart. */
+  #nameOf({ entry, atStart }: Missed): {
+    readonly name: string;
+    readonly guarantee: string;
+    readonly rule?: string;
+  } {
+    const { type, revision } = entry;
+    // Compacting at a revision keeps its changes: a watch may begin there.
+    const first = type === "delete" && revision === this.#request.start;
+    const compacted = first && this.#reference.compactions.mayBeAt(revision, this.#operation.completeIndex);
+    if (revision <= this.#lastEvent) {
+      if (compacted)
+        return {
+          name: "missed delete at a compaction",
+          guarantee: "resumable",
+          rule: KEPT,
+        };
+      return { name: "missed event", guarantee: atStart ? "resumable" : "reliable" };
+    }
+    // Nothing came after it: it was lost, or the bookmark was too early. If others are missing too, it was that.
+    return compacted && this.#missed.size === 1
+      ? { name: "missed event", guarantee: "resumable", rule: KEPT }
+      : { name: "event behind a bookmark", guarantee: "bookmarkable" };
+  }
+
+  #judgePrevious(event: ObservedEvent, entry: Entry): void {
+    const { previous } = event;
+    if (!this.#request.previous) {
+      if (previous !== undefined)
+        this.#add(
+          "wrong previous value",
+          "prevKV",
+          [],
+          () =>
+            `${this.#self} got a previous value with "${describe(event)}" of revision ${event.revision}, unasked.`,
+        );
+      return;
+    }
+    const expected = replaced(entry, event);
+    if (expected === undefined) return;
+    if (previous === undefined) {
+      if (expected === null) return;
+      if (this.#reference.compactions.mayHideStateBefore(event.revision, this.#operation.completeIndex))
+        return;
+      this.#add(
+        "missing previous value",
+        "prevKV",
+        [proof(expected)],
+        () =>
+          `${this.#self} got "${describe(event)}" of revision ${event.revision} without the previous value, ${expected.value} of revision ${expected.revision}, which no compaction can have taken.`,
+      );
+      return;
+    }
+    if (expected !== null && sameVersion(previous, expected)) return;
+    const { before } = entry;
+    this.#add(
+      "wrong previous value",
+      "prevKV",
+      before === undefined ? [] : [proof(before)],
+      () =>
+        `${this.#self} got "${describe(event)}" of revision ${event.revision} with the previous value ${previous.value} (revision ${previous.revision}, version ${previous.version}); it was ${expected === null ? "none: the key did not exist" : `${expected.value} (revision ${expected.revision}, version ${expected.version})`}.`,
+    );
+  }
+}

@@ -1,0 +1,54 @@
+/** What one watch went through, in words: only for those few findings that are told. */
+import type { Nanos } from "../../core/history/op.ts";
+import { describe, type ObservedEvent, type ObservedResponse } from "./signature.ts";
+import type { WatchStream } from "./stream.ts";
+
+/** Changes of one response that are named. */
+const NAMED = 3;
+
+/** How and when a watch first went past `revision`, which it did. */
+export function passing(
+  { heard }: WatchStream,
+  revision: number,
+): { readonly words: string; readonly time: Nanos } {
+  const past = heard.map(({ response, time }) => ({ ...response, time, reached: reachedBy(response) }));
+  const { kind, reached, time } = past.find((response) => response.reached >= revision) as (typeof past)[0];
+  return {
+    words:
+      kind === "progress"
+        ? `was told that all up to revision ${reached} was delivered`
+        : `got events up to revision ${reached}`,
+    time,
+  };
+}
+
+function reachedBy({ kind, revision, events }: ObservedResponse): number {
+  if (kind === "progress") return revision;
+  return events.reduce((most, event) => Math.max(most, event.revision), 0);
+}
+
+/** The changes of one revision, response by response. */
+export function pieces({ heard }: WatchStream, revision: number): string {
+  return heard
+    .map(({ response: { events } }) => events.filter((event) => event.revision === revision))
+    .filter((events) => events.length > 0)
+    .map(named)
+    .join(", then ");
+}
+
+function named(events: readonly ObservedEvent[]): string {
+  const rest = events.length - NAMED;
+  const told = events.slice(0, NAMED).map((event) => `"${describe(event)}"`);
+  return [...told, ...(rest > 0 ? [`${rest} more`] : [])].join(" and ");
+}
+
+/** That a watch waits for a revision which its member had not come to, if that is so. */
+export function waiting({
+  heard,
+  opening: { node = "its member" },
+  request: { start },
+}: WatchStream): string {
+  const created = heard.find(({ response }) => response.kind === "created")?.response.revision;
+  if (created === undefined || start <= created + 1) return "";
+  return ` When the watch began, ${node} had only come to revision ${created}: it began in the future, and was to get neither events nor bookmarks until revision ${start}.`;
+}

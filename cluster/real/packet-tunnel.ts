@@ -1,0 +1,159 @@
+/**
+ * Links that do more than lose packets, with nothing but the kernel's own means: packets of spoilt links leave the
+ * bridge by a tunnel that ends at a process (`relay.ts`), and come back through it when it is time.
+ */
+import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { createInterface } from "node:readline";
+import type { LinkFault } from "../../core/cluster.ts";
+import { lacksCapabilities, lacksCommands, program } from "../installation.ts";
+import type { AddressPairs } from "./firewall.ts";
+import type { Detour } from "./firewall-links.ts";
+import { MARK } from "./mark.ts";
+import type { Order } from "./relay.ts";
+
+const TYPE = "type ipv4_addr . ipv4_addr";
+/** A bridge takes the lowest hardware address of its ports. If that changed, whoever knew the old one would not reach it. */
+const HIGHEST = "fe:ff:ff:ff:ff:ff";
+
+/** Where packets leave the bridge, and where they go. */
+export interface Junction {
+  readonly mark: string;
+  /** The bridge's device, and an address of its own. */
+  readonly bridge: string;
+  readonly address: string;
+  /** Runs a command where the bridge is. */
+  run(words: readonly string[]): Promise<string>;
+  /** Where the relay listens. That must be in another network namespace: a tunnel has no end where it begins. */
+  readonly relay: string;
+  /** The words before a command that run it there. */
+  readonly there: readonly string[];
+}
+
+/** The tunnel, which may be among other devices of the machine. */
+export function tunnelOf(mark: string): string {
+  return `fl-${mark}`;
+}
+
+/** The table that leads into it, as nft wants it: its family and its name. */
+export function detourOf(mark: string): string {
+  return `netdev faultline-${mark}`;
+}
+
+/** Why packets cannot take a detour on this machine; undefined if they can. Tried in a namespace that is thrown away. */
+export function lacksDetour(): string | undefined {
+  if (process.getuid?.() !== 0) return "packets can be held back by root only: run it with sudo";
+  const missing = lacksCapabilities() ?? lacksCommands("ip", "bridge", "nft", "nsenter", "unshare");
+  if (missing !== undefined) return missing;
+  const attempt = [
+    "ip link add name attempt type vxlan id 1 dstport 4789",
+    `nft '${chain("netdev attempt", "attempt", ["attempt"])}'`,
+  ];
+  const { status } = spawnSync("unshare", ["--net", "sh", "-c", attempt.join(" && ")], { stdio: "ignore" });
+  return status === 0
+    ? undefined
+    : "this kernel has no VXLAN, or nftables without fwd: modprobe vxlan nft_fwd_netdev";
+}
+
+/** Frames of certain pairs of addresses are handed to the tunnel before the bridge sees them. */
+function chain(table: string, tunnel: string, ports: readonly string[]): string {
+  return [
+    `add table ${table}`,
+    `add set ${table} spoilt { ${TYPE}; }`,
+    `add chain ${table} ingress { type filter hook ingress devices = { ${ports.join(", ")} } priority -300; }`,
+    `add rule ${table} ingress ip saddr . ip daddr @spoilt fwd to ${tunnel}`,
+  ].join("; ");
+}
+
+export class TunnelDetour implements Detour {
+  readonly #junction: () => Promise<Junction>;
+  readonly #spoilt = new Map<number, AddressPairs>();
+  #built: Promise<Built> | undefined;
+
+  /** The junction is asked for when the first fault begins. */
+  constructor(junction: () => Promise<Junction>) {
+    this.#junction = junction;
+  }
+
+  async add(id: number, pairs: AddressPairs, fault: LinkFault): Promise<void> {
+    this.#built ??= build(this.#junction);
+    const { relay } = await this.#built;
+    await relay.ask({ id, pairs, fault });
+    this.#spoilt.set(id, pairs);
+    await this.#divert();
+  }
+
+  async remove(id: number): Promise<{ readonly [effect: string]: number }> {
+    if (!this.#spoilt.delete(id)) return {};
+    await this.#divert();
+    const { relay } = (await this.#built) as Built;
+    return relay.ask({ id, over: true });
+  }
+
+  /** Tells the kernel which links are spoilt now, all at one moment. */
+  async #divert(): Promise<void> {
+    const { junction } = (await this.#built) as Built;
+    const set = `${detourOf(junction.mark)} spoilt`;
+    const pairs = new Set([...this.#spoilt.values()].flat().map((pair) => pair.join(" . ")));
+    const elements = [...pairs].join(", ");
+    const add = elements === "" ? "" : `; add element ${set} { ${elements} }`;
+    await junction.run(["nft", `flush set ${set}${add}`]);
+  }
+}
+
+interface Built {
+  readonly junction: Junction;
+  readonly relay: Relay;
+}
+
+async function build(where: () => Promise<Junction>): Promise<Built> {
+  const junction = await where();
+  const { run, mark, bridge, address, relay: remote } = junction;
+  const relay = new Relay(junction);
+  const port = await relay.port;
+  const listed = JSON.parse(await run(["ip", "-j", "link", "show", "master", bridge]));
+  const ports = (listed as readonly { readonly ifname: string }[]).map(({ ifname }) => ifname);
+  const tunnel = tunnelOf(mark);
+  // Tunnels of several runs may end at one machine, which tells them by their numbers of 24 bits.
+  const id = String(Number.parseInt(mark.slice(0, 6), 16));
+  const kind = ["type", "vxlan", "id", id, "local", address, "dstport", "4789", "nolearning"];
+  // TCP hands over many segments as one, for the network card to cut. Uncut, they are too large for the way back.
+  const device = ["name", tunnel, "address", HIGHEST, "gso_max_segs", "1"];
+  await run(["ip", "link", "add", ...device, ...kind]);
+  const everything = "00:00:00:00:00:00";
+  await run(["bridge", "fdb", "append", everything, "dev", tunnel, "dst", remote, "port", port]);
+  await run(["ip", "link", "set", tunnel, "master", bridge, "up"]);
+  // The bridge sends nothing there, and does not take it for the way to those whose packets come from there.
+  const passive = ["learning", "flood", "mcast_flood", "bcast_flood"].flatMap((what) => [what, "off"]);
+  await run(["ip", "link", "set", tunnel, "type", "bridge_slave", ...passive]);
+  await run(["nft", chain(detourOf(mark), tunnel, ports)]);
+  return { junction, relay };
+}
+
+/** The tester's end of the process. It ends with the run. */
+class Relay {
+  readonly port: Promise<string>;
+  readonly #process: ChildProcess;
+  readonly #answers: AsyncIterator<string>;
+
+  constructor({ mark, there, relay, address }: Junction) {
+    const [command, ...words] = [...there, process.execPath, program("cluster/real/relay"), relay, address];
+    this.#process = spawn(command as string, words, {
+      stdio: ["pipe", "pipe", "ignore"],
+      env: { ...process.env, [MARK]: mark },
+    });
+    const { stdout } = this.#process;
+    this.#answers = createInterface(stdout as NonNullable<typeof stdout>)[Symbol.asyncIterator]();
+    this.port = this.#next();
+  }
+
+  async ask(order: Order): Promise<{ readonly [effect: string]: number }> {
+    this.#process.stdin?.write(`${JSON.stringify(order)}\n`);
+    return JSON.parse(await this.#next());
+  }
+
+  async #next(): Promise<string> {
+    const { value, done } = await this.#answers.next();
+    if (done === true) throw new Error("the process that holds packets back has ended");
+    return value;
+  }
+}

@@ -1,0 +1,44 @@
+/**
+ * Readers against a deposed leader. A frozen leader wakes up to the news that it was deposed, and one that is cut off
+ * has time to notice; this one wakes up alone, its clients' reads waiting, just after its successor has begun to commit.
+ */
+import type { Fault } from "../../core/fault.ts";
+import { MILLISECOND, type Timer } from "../../core/runtime/runtime.ts";
+import { cutBetween, linksOf, written } from "../network/partition.ts";
+import { spanFault, total } from "../spans.ts";
+
+export const depose: Fault = spanFault({
+  name: "depose",
+  summary: "freezes and cuts off the leader, and thaws it for its readers when another has begun to commit",
+  needs: ["events", "links", "processes"],
+  leastNodes: 3,
+  colour: "#4a235a",
+  stretch: 1.5,
+  draw: (random) => ({ lagMs: random.between(0, 500) }),
+  async begin(cluster, value, _random, runtime) {
+    const { events, processes } = cluster.can;
+    if (events === undefined || processes === undefined)
+      throw new Error("this place cannot hear protocol events and freeze processes");
+    const leader = (await cluster.leaders()).find((node) => processes.state(node) === "running");
+    if (leader === undefined) throw new Error("there is no leader");
+    const pairs = cutBetween([leader], cluster.nodes);
+    const cut = await linksOf(cluster).spoil(pairs, { cut: true });
+    await processes.pause(leader);
+    let timer: Timer | undefined;
+    let thawed: Promise<unknown> | undefined;
+    const thaw = () => (thawed ??= processes.resume(leader));
+    const unsubscribe = events.subscribe(["first-commit-of-term"], () => {
+      timer ??= runtime.timer(Number(value.lagMs) * MILLISECOND, thaw);
+    });
+    return {
+      evidence: { leader, cut: written(pairs) },
+      async heal() {
+        unsubscribe();
+        timer?.cancel();
+        const bites = total(await cut.heal());
+        await thaw();
+        return { evidence: { wasSucceeded: timer !== undefined }, bites };
+      },
+    };
+  },
+});

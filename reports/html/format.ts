@@ -1,0 +1,66 @@
+/** Times and spans of time as a person reads them. */
+import type { Operation } from "../../core/history/history.ts";
+import type { Nanos, Op } from "../../core/history/op.ts";
+
+/** A point in time: seconds since the start of the run, to the millisecond. */
+export function at(time: Nanos): string {
+  return `${(time / 1e9).toFixed(3)} s`;
+}
+
+/** A length of time in the unit that suits it. */
+export function lasting(span: Nanos): string {
+  if (span < 1e6) return `${Math.round(span / 1e3)} µs`;
+  if (span < 1e9) return `${short(span / 1e6)} ms`;
+  if (span < 120e9) return `${short(span / 1e9)} s`;
+  return `${short(span / 60e9)} min`;
+}
+
+function short(value: number): string {
+  return value < 10 ? value.toFixed(1) : value.toFixed(0);
+}
+
+/** Explanations name an operation by the place of its call in the history; people find it by its time. */
+export function dated(explanation: string, events: readonly Op[]): string {
+  const time = (index: string): string | undefined => {
+    const event = events[Number(index)];
+    return event && at(event.time);
+  };
+  return explanation
+    .replace(/\(event (\d+)\)/g, (place, asked) => (time(asked) ? `(asked at ${time(asked)})` : place))
+    .replace(/\bevents (\d+) and (\d+)/g, (place, asked, answered) =>
+      time(asked) && time(answered) ? `from ${time(asked)} to ${time(answered)}` : place,
+    );
+}
+
+/** "a txn", "an alarm". */
+export function article(noun: string): string {
+  return `${/^([aeio]|u(?!ser))/.test(noun) ? "an" : "a"} ${noun}`;
+}
+
+/** "1 operation", "2 operations". */
+export function counted(count: number, singular: string, plural = `${singular}s`): string {
+  return `${count} ${count === 1 ? singular : plural}`;
+}
+
+/** "a, b and c" */
+export function listed(items: readonly string[]): string {
+  if (items.length <= 1) return items[0] ?? "";
+  return `${items.slice(0, -1).join(", ")} and ${items[items.length - 1]}`;
+}
+
+/** As a sentence begins. Names of nodes stay as they are. */
+export function capital(text: string): string {
+  if (/^[a-z]+\d/.test(text)) return text;
+  return text.slice(0, 1).toUpperCase() + text.slice(1);
+}
+
+/** "process 3's read" */
+export function whose({ process, f }: Pick<Operation, "process" | "f">): string {
+  return `process ${process}'s ${f}`;
+}
+
+/** With a capital and a full stop. */
+export function sentence(text: string): string {
+  const trimmed = capital(text.trim());
+  return /[.!?…]$/.test(trimmed) ? trimmed : `${trimmed}.`;
+}

@@ -1,0 +1,78 @@
+/** What real members logged while a promise was broken, with what clients asked and heard in between. */
+import type { Operation } from "../../core/history/history.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import type { FinishedRun } from "../../src/store/run-directory.ts";
+import { at } from "../html/format.ts";
+import { type Html, html, shortened, shown } from "../html/html.ts";
+
+/** How near to something that clients saw a line has to be. */
+const NEAR: Nanos = 1e9;
+/** Lines of all members; the nearest stay. */
+const MOST = 60;
+
+interface Entry {
+  readonly time: Nanos;
+  readonly by: string;
+  readonly text: string;
+  readonly isProof: boolean;
+}
+
+/** Undefined if members were simulated, logged nothing then, or no client saw anything of it. */
+export function memberLogs(
+  { trace, logs = [] }: Pick<FinishedRun, "trace" | "logs">,
+  witness: readonly Operation[],
+): Html | undefined {
+  const began = trace.find(({ kind }) => kind === "began")?.detail.wall;
+  if (typeof began !== "number") return undefined;
+  const proof = witness.flatMap(seen);
+  const distance = (time: Nanos): Nanos => Math.min(...proof.map((entry) => Math.abs(entry.time - time)));
+  const logged: Entry[] = [];
+  for (const { node, lines } of logs)
+    for (const { wall, text } of lines) {
+      const time = (wall - began) * 1e6;
+      if (distance(time) <= NEAR) logged.push({ time, by: node, text: said(text), isProof: false });
+    }
+  if (logged.length === 0) return undefined;
+  const nearest = logged.sort((a, b) => distance(a.time) - distance(b.time)).slice(0, MOST);
+  const left = logged.length - nearest.length;
+  return html`<div class="scroll"><table><thead><tr><th class="num">When</th><th>Who</th><th>What</th></tr></thead><tbody>
+${[...proof, ...nearest]
+  .sort((a, b) => a.time - b.time)
+  .map(
+    ({ time, by, text, isProof }) =>
+      html`<tr><td class="num">${at(time)}</td><td>${by}</td><td class="value mono">${isProof ? html`<span class="badge invalid">${shortened(text, 200)}</span>` : shortened(text, 300)}</td></tr>`,
+  )}</tbody></table></div>
+<p class="muted">Marked: the operations that prove it. Members' lines are within a second of these, by each member's own clock${left > 0 ? `; ${left} more are left out` : ""}.</p>`;
+}
+
+function seen({ f, key = "", input, process, type, output, error, ...times }: Operation): readonly Entry[] {
+  const by = `process ${process}`;
+  const asked = `asks: ${f} ${key} ${input === null ? "" : shown(input, 120)}`.trimEnd();
+  const heard = type === "ok" ? `hears: ${shown(output, 120)}` : `hears: ${type}, ${shown(error, 120)}`;
+  const ends = Number.isFinite(times.completeTime);
+  return [
+    { time: times.invokeTime, by, text: asked, isProof: true },
+    ...(ends ? [{ time: times.completeTime, by, text: heard, isProof: true }] : []),
+  ];
+}
+
+/** The message of a line of JSON, then its other fields, without those that every line has. */
+function said(line: string): string {
+  if (!line.startsWith("{")) return line;
+  try {
+    const {
+      msg,
+      level: _,
+      time: _1,
+      ts: _2,
+      caller: _3,
+      pid: _4,
+      hostname: _5,
+      name: _6,
+      ...rest
+    } = JSON.parse(line);
+    return Object.keys(rest).length === 0 ? String(msg) : `${msg} ${JSON.stringify(rest)}`;
+  } catch {
+    return line;
+  }
+}

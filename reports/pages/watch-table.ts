@@ -1,0 +1,149 @@
+/** What a watch was told beside the log that it should equal, around the places where they differ. */
+import {
+  describe,
+  matches,
+  type ObservedEvent,
+  type WatchRequest,
+  type WatchSignature,
+} from "../../checkers/watch/signature.ts";
+import type { Anomaly, Verdict } from "../../core/checker.ts";
+import type { History } from "../../core/history/history.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import { type Change, changesOf, heardBy, isWatch, type WatchRecord } from "../certificate/revisions.ts";
+import { at } from "../html/format.ts";
+import { type Html, html, shortened } from "../html/html.ts";
+
+/** Rows that are as they should be, kept on each side of one that is not. */
+const AROUND = 2;
+const MOST = 20;
+
+interface Logged extends Change {
+  /** Who knows of it. */
+  readonly by: string;
+}
+
+interface Row {
+  readonly revision: number;
+  readonly change: Logged;
+  readonly told: string;
+  readonly isRight: boolean;
+}
+
+/** Undefined if the anomaly is of no watch, or the watch was told what it should have been, if not how. */
+export function watchTable(
+  { client }: Pick<History, "client">,
+  { checker }: Pick<Verdict, "checker">,
+  { witness }: Pick<Anomaly, "witness">,
+): Html | undefined {
+  if (checker !== "watch") return undefined;
+  const records = client as unknown as readonly WatchRecord[];
+  const watch = records.filter(isWatch).findLast(({ completeIndex }) => witness.includes(completeIndex));
+  if (watch === undefined) return undefined;
+  const log = logOf(records);
+  const heard = heardBy(records, watch);
+  for (const [i, request] of watch.input.watches.entries()) {
+    const responses = heard.flatMap(({ output, invokeTime }) =>
+      (output.watches[i]?.responses ?? []).map((response) => ({
+        ...response,
+        time: invokeTime + response.at,
+      })),
+    );
+    const rows = rowsOf(request, responses, log);
+    if (rows.some(({ isRight }) => !isRight)) return table(rows);
+  }
+  return undefined;
+}
+
+/** Every change that was acknowledged to its writer or told to any watch, by revision and key. */
+function logOf(records: readonly WatchRecord[]): ReadonlyMap<string, Logged> {
+  const log = new Map<string, Logged>();
+  const isWriter = (record: WatchRecord): boolean => record.f !== "watch";
+  for (const record of [...records.filter(isWriter), ...records.filter(isWatch)])
+    for (const change of changesOf(record)) {
+      const by = `process ${record.process}, who ${isWriter(record) ? "wrote" : "watched"} it`;
+      if (!log.has(nameOf(change))) log.set(nameOf(change), { ...change, by });
+    }
+  return new Map([...log].sort(([, a], [, b]) => a.revision - b.revision));
+}
+
+function nameOf({ revision, key }: Pick<Change, "revision" | "key">): string {
+  return `${revision} ${key}`;
+}
+
+type Heard = WatchSignature["watch"]["out"]["watches"][number]["responses"][number] & {
+  readonly time: Nanos;
+};
+
+function rowsOf(
+  { start, filters, ...range }: WatchRequest,
+  responses: readonly Heard[],
+  log: ReadonlyMap<string, Logged>,
+): readonly Row[] {
+  const created = responses.find(({ kind }) => kind === "created");
+  const first = start > 0 ? start : (created?.revision ?? Number.POSITIVE_INFINITY) + 1;
+  const told = new Map<
+    string,
+    { readonly event: ObservedEvent; readonly words: string[]; isRight: boolean }
+  >();
+  let last = 0;
+  for (const { events, time } of responses)
+    for (const event of events) {
+      const before = told.get(nameOf(event));
+      const isLate = event.revision < last;
+      const words = isLate ? `at ${at(time)}, after revision ${last}` : `at ${at(time)}`;
+      if (before === undefined) told.set(nameOf(event), { event, words: [words], isRight: !isLate });
+      else {
+        before.words.push(words);
+        before.isRight = false;
+      }
+      last = Math.max(last, event.revision);
+    }
+  // What it was told or promised last, it vouches for all before; of an unfinished revision the rest may have followed.
+  const end = responses.reduce((most, { kind, revision, events, fragment }) => {
+    if (kind === "progress") return Math.max(most, revision);
+    return Math.max(most, (events.at(-1)?.revision ?? 0) - (fragment ? 1 : 0));
+  }, 0);
+  const isWanted = ({ revision, key, type }: Change): boolean =>
+    revision >= first && matches(range, key) && !filters.includes(`no-${type}`);
+  return [...log.values()].flatMap((change): Row[] => {
+    const { revision } = change;
+    const found = told.get(nameOf(change));
+    const wanted = isWanted(change);
+    if (found === undefined)
+      return wanted && revision <= end ? [{ revision, change, told: "never", isRight: false }] : [];
+    const { event, words, isRight } = found;
+    const same = describe(event) === describe(change);
+    return [
+      {
+        revision,
+        change,
+        told: `${same ? "" : `${describe(event)}, `}${words.join("; again ")}${wanted ? "" : `, though ${revision < first ? "that is before its start" : "it had not asked for that"}`}`,
+        isRight: isRight && wanted && same,
+      },
+    ];
+  });
+}
+
+function table(rows: readonly Row[]): Html {
+  const isNear = (i: number): boolean =>
+    rows.slice(Math.max(0, i - AROUND), i + AROUND + 1).some(({ isRight }) => !isRight);
+  const parts: Html[] = [];
+  let passed = 0;
+  const pass = (rest = ""): void => {
+    if (passed > 0)
+      parts.push(html`<tr><td></td><td colspan="3" class="muted">${passed} more${rest}</td></tr>`);
+    passed = 0;
+  };
+  for (const [i, { revision, change, told, isRight }] of rows.entries()) {
+    if (parts.length >= MOST || !isNear(i)) {
+      passed++;
+      continue;
+    }
+    pass(" as they should be");
+    parts.push(
+      html`<tr><td class="num">${revision}</td><td class="value mono">${shortened(describe(change), 120)}</td><td>${change.by}</td><td class="value">${isRight ? told : html`<span class="badge invalid">${shortened(told, 200)}</span>`}</td></tr>`,
+    );
+  }
+  pass(parts.length >= MOST ? "" : " as they should be");
+  return html`<div class="scroll"><table><thead><tr><th class="num">Revision</th><th>The log</th><th>Known from</th><th>What the watch was told</th></tr></thead><tbody>${parts}</tbody></table></div>`;
+}

@@ -1,0 +1,157 @@
+/** Messages and entries in a few words, for space-time diagrams and tables of logs. */
+import type { WatchResponse } from "../../../workloads/etcd/api.ts";
+import type { RequestOp } from "../../../workloads/etcd/request.ts";
+import type { Command } from "../kv/command.ts";
+import { NO_LEASE } from "../kv/lease-id.ts";
+import { commandOf } from "../node/entry-command.ts";
+import { isUpdate } from "../node/membership.ts";
+import { proposerOf } from "../node/proposal.ts";
+import type { ClientMessage, PeerMessage, ServerMessage, SnapshotTransfer } from "../node/protocol.ts";
+import type { ConfigChange, Entry, MemberId } from "../raft/message.ts";
+
+export function describeMessage(protocol: string, message: unknown): string {
+  if (protocol === "peer") return describePeer(message as PeerMessage);
+  if (protocol === "client") return describeClient(message as ClientMessage | ServerMessage);
+  const transfer = message as SnapshotTransfer;
+  return `snapshot ${transfer.type}`;
+}
+
+function describePeer(message: PeerMessage): string {
+  switch (message.type) {
+    case "append": {
+      const { previousIndex, entries, term } = message;
+      const first = previousIndex + 1;
+      const span =
+        entries.length === 0
+          ? "nothing"
+          : entries.length === 1
+            ? `${first}`
+            : `${first}..${previousIndex + entries.length}`;
+      return `append ${span}, term ${term}`;
+    }
+    case "append-response":
+      return message.reject
+        ? `refuses ${message.index}, term ${message.term}`
+        : `has ${message.index}, term ${message.term}`;
+    case "heartbeat":
+      return `heartbeat (committed: ${message.commit}), term ${message.term}`;
+    case "heartbeat-response":
+      return `alive, term ${message.term}`;
+    case "vote":
+      return `vote for me, term ${message.term}`;
+    case "pre-vote":
+      return `would you vote for me, term ${message.term}`;
+    case "vote-response":
+      return `${message.reject ? "no" : "yes"}, term ${message.term}`;
+    case "pre-vote-response":
+      return `${message.reject ? "I would not" : "I would"}, term ${message.term}`;
+    case "propose":
+      return `propose ${message.entries.length}`;
+    case "read-index-response":
+      return `read-index-response ${message.index}, term ${message.term}`;
+    case "read-index":
+    case "timeout-now":
+    case "transfer-leader":
+      return `${message.type}, term ${message.term}`;
+    default:
+      return message.type;
+  }
+}
+
+function describeClient(message: ClientMessage | ServerMessage): string {
+  switch (message.kind) {
+    case "request": {
+      const { request } = message;
+      if (request.kind !== "range") return request.kind;
+      const revision = request.revision === undefined ? "" : ` at revision ${request.revision}`;
+      return `${request.serializable ? "serializable " : ""}range${revision}`;
+    }
+    case "member":
+      return message.request.kind;
+    case "response":
+      return `${message.response.kind}: revision ${message.header.revision}`;
+    case "error":
+      return message.error.message;
+    case "watch-response":
+      return describeWatch(message.response);
+    default:
+      return message.kind;
+  }
+}
+
+function describeWatch({ kind, events, header }: WatchResponse): string {
+  if (kind === "progress") return `watch: progress, revision ${header.revision}`;
+  const revisions = [...new Set(events.map((event) => event.kv.modRevision))];
+  return revisions.length === 0 ? `watch: ${kind}` : `watch: events of revision ${listed(revisions)}`;
+}
+
+function listed(revisions: readonly number[]): string {
+  const [first, last] = [revisions[0], revisions.at(-1)];
+  return first === last ? `${first}` : `${first}..${last}`;
+}
+
+/** "put of k on lease 7, proposed by n2". Never throws: a disk may have garbled it. */
+export function describeEntry(entry: Entry, nameOf: (member: MemberId) => string): string {
+  if (entry.kind === "config") return describeChange(entry.change, nameOf);
+  if (entry.data.length === 0) return "empty";
+  if (isUpdate(entry.data)) return "update of a member's addresses";
+  try {
+    return `${describeCommand(commandOf(entry))}, proposed by ${nameOf(proposerOf(entry.data))}`;
+  } catch {
+    return "bytes that are no command";
+  }
+}
+
+function describeChange({ changes }: ConfigChange, nameOf: (member: MemberId) => string): string {
+  const becomes = {
+    "add-voter": "becomes a voter",
+    "add-learner": "becomes a learner",
+    remove: "is removed",
+  };
+  const each = changes.map(({ type, member }) => `${nameOf(member)} ${becomes[type]}`);
+  return each.join(", ") || "the joint configuration ends";
+}
+
+function describeCommand(command: Command): string {
+  switch (command.kind) {
+    case "put": {
+      const { key, lease = NO_LEASE } = command;
+      return `put of ${key}${lease === NO_LEASE ? "" : ` on lease ${lease}`}`;
+    }
+    case "delete-range":
+      return `delete of ${command.key}${command.rangeEnd ? ` up to ${command.rangeEnd}` : ""}`;
+    case "txn": {
+      const [then, otherwise] = [describeBranch(command.success), describeBranch(command.failure)];
+      const keys = [...new Set(command.compare.map(({ key }) => JSON.stringify(key)))];
+      const condition = keys.length === 0 ? "" : ` with a condition on ${abridged(keys)}`;
+      return `txn${then && ` (${then})`}${condition}${otherwise && ` (else ${otherwise})`}`;
+    }
+    case "compact":
+      return `compaction at revision ${command.revision}`;
+    case "lease-grant":
+      return `grant of lease ${command.id} for ${command.ttl} s`;
+    case "lease-revoke":
+      return `end of lease ${command.id}`;
+    case "lease-checkpoint": {
+      const left = command.leases.map(
+        ({ id, remaining }) => `lease ${id} has ${remaining === 0 ? "its full time" : `${remaining} s left`}`,
+      );
+      return `checkpoint (${left.join(", ")})`;
+    }
+    default:
+      return command.kind;
+  }
+}
+
+function describeBranch(steps: readonly RequestOp[]): string {
+  const changes = steps.flatMap((step) => {
+    if (step.kind !== "range") return describeCommand(step);
+    // Of reads, only these can make a transaction fail.
+    return step.revision ? `read at revision ${step.revision}` : [];
+  });
+  return abridged(changes);
+}
+
+function abridged(items: readonly string[]): string {
+  return (items.length > 3 ? [...items.slice(0, 2), `${items.length - 2} more`] : items).join(", ");
+}

@@ -1,0 +1,267 @@
+/**
+ * Hangs the invariants of raft on every node of a simulated cluster. The first violation is kept and ends the
+ * watching: after it the observer's own picture no longer means anything.
+ */
+
+import type { SimulatedDisk } from "../../../cluster/simulated/disk.ts";
+import type { Verdict } from "../../../core/checker.ts";
+import type { Nanos, NodeId } from "../../../core/history/op.ts";
+import type { StateDigests } from "../kv/store.ts";
+import type { Hashed, NodeObserver } from "../node/observer.ts";
+import { RaftInvariants } from "../raft/invariants.ts";
+import type { Configuration, Index, MemberId, Message, RaftCore, Ready, Term } from "../raft/message.ts";
+import { Violation } from "../raft/violation.ts";
+import type { SiteWatch } from "./coverage.ts";
+import type { GroundTruth } from "./ground-truth.ts";
+import { LogChronicle } from "./log-events.ts";
+import type { Chronicle } from "./node-events.ts";
+
+type Append = NonNullable<Ready["append"]>;
+
+/** Entries by which members may be apart and it can still be told in what they differ. */
+const REMEMBERED = 4_096;
+
+/** In words. */
+const PARTS: { readonly [part in keyof StateDigests]: string } = {
+  keys: "keys or values",
+  leases: "leases, or the keys on them",
+  alarms: "alarms",
+  users: "users and rights",
+};
+
+/** An append on its way to the disk: durable once the first `end` bytes of `path` are. */
+interface Written {
+  readonly append: Append;
+  readonly path: string;
+  readonly end: number;
+}
+
+export class InvariantWatch {
+  readonly #invariants: RaftInvariants;
+  readonly #now: () => Nanos;
+  readonly #sites: SiteWatch;
+  readonly #truth: GroundTruth;
+  readonly #chronicle: Chronicle | undefined;
+  readonly #logs: LogChronicle | undefined;
+  readonly #nodes = new Map<MemberId, NodeId>();
+  /** By member; oldest first. */
+  readonly #writing = new Map<MemberId, Written[]>();
+  /** By member, how many bytes of its files have become durable since its start; kept for the chronicle only. */
+  readonly #durable = new Map<MemberId, Map<string, number>>();
+  /** Of the states after the latest entries, each by the first member that had it; by index, going round. */
+  readonly #digests: { readonly index: Index; readonly digests: StateDigests }[] = [];
+  #violation: { readonly violation: Violation; readonly time: Nanos } | undefined;
+  /** The parts of the state in which two members were seen to differ. */
+  #differing: readonly string[] = [];
+  #checks = 0;
+
+  constructor(
+    maxInflight: number,
+    now: () => Nanos,
+    sites: SiteWatch,
+    truth: GroundTruth,
+    chronicle?: Chronicle,
+  ) {
+    this.#invariants = new RaftInvariants({ maxInflight });
+    this.#now = now;
+    this.#sites = sites;
+    this.#truth = truth;
+    this.#chronicle = chronicle;
+    this.#logs =
+      chronicle &&
+      new LogChronicle({
+        tell: (node, kind, detail) => chronicle.note(node, kind, detail),
+        nameOf: (member) => this.#describe(member),
+        askerOf: (entry) => truth.askerOf(entry),
+      });
+  }
+
+  /** What `member`, running at `node`, is to call. A new one for every incarnation. */
+  observer(member: MemberId, node: NodeId): NodeObserver {
+    const invariants = this.#invariants;
+    const sites = this.#sites;
+    const truth = this.#truth;
+    const chronicle = this.#chronicle;
+    this.#nodes.set(member, node);
+    if ((this.#writing.get(member)?.length ?? 0) > 0) sites.reach("killed-before-sync");
+    this.#writing.set(member, []);
+    if (chronicle !== undefined) this.#durable.set(member, new Map());
+    const sent = this.#guarded((message: Message) => invariants.sent(message));
+    const applied = this.#compared((index, hash) => invariants.applied(member, index, hash));
+    const configured = this.#guarded((index: Index, configuration: Configuration) =>
+      invariants.configurationApplied(member, index, configuration),
+    );
+    const restored = this.#compared((index, hash) => invariants.restored(member, index, hash));
+    let core: RaftCore | undefined;
+    let installed: { readonly index: Index; readonly state: Hashed } | undefined;
+    const ready = this.#guarded((batch: Ready) => invariants.ready(member, batch));
+    return {
+      started: (begun) => {
+        const { state, ...start } = begun;
+        ({ core } = begun);
+        sites.started(member, node, begun);
+        chronicle?.recovered(node, begun);
+        this.#logs?.recovered(node, core, begun.storage);
+        this.#compared((_, stateHash) => invariants.started(member, { ...start, stateHash }))(
+          start.applied,
+          state,
+        );
+      },
+      ready: (batch) => {
+        // Only after a snapshot was restored does the core go by its members.
+        if (installed !== undefined && core !== undefined) {
+          const { configuration } = core;
+          chronicle?.installed(node, member, { ...installed, configuration }, (id) => this.#describe(id));
+          installed = undefined;
+        }
+        if (core !== undefined) this.#logs?.ready(node, core, batch);
+        chronicle?.readsAllowed(node, batch);
+        ready(batch);
+      },
+      written: (append, path, end) => {
+        this.#writing.get(member)?.push({ append, path, end });
+        const durable = this.#durable.get(member);
+        chronicle?.written(node, member, append, durable?.get(path) === end);
+      },
+      sent: (message) => {
+        sites.sent(node, message);
+        chronicle?.sent(node, message, (id) => this.#describe(id));
+        sent(message);
+      },
+      proposed: (command, data) => truth.proposed(command, data),
+      commandApplied: (entry, command, applied) => {
+        sites.commandApplied(command, applied);
+        truth.commandApplied(node, entry, command, applied);
+      },
+      applied: (entry, state) => {
+        truth.applied(node, entry, state.hash());
+        applied(entry.index, state);
+      },
+      restored: (index, state) => {
+        if (chronicle !== undefined) installed = { index, state };
+        restored(index, state);
+      },
+      configurationApplied: (index, configuration) => {
+        sites.configurationApplied(configuration);
+        configured(index, configuration);
+      },
+      readRequested: this.#guarded((context: number, again: boolean) =>
+        invariants.readRequested(member, context, again),
+      ),
+      acknowledged: this.#guarded((index: Index, term: Term) => invariants.acknowledged(member, index, term)),
+    };
+  }
+
+  /** Believes the disk, not the node, as to what is durable. */
+  watchDisk(disk: SimulatedDisk, member: () => MemberId): void {
+    const persisted = this.#guarded((append: Append) => this.#invariants.persisted(member(), append));
+    disk.onDurable((path, _from, to) => {
+      this.#durable.get(member())?.set(path, to);
+      const writing = this.#writing.get(member());
+      while (writing !== undefined && writing.length > 0) {
+        const first = writing[0] as Written;
+        if (first.path === path && first.end > to) return;
+        // A later file is synced only after the earlier ones were.
+        if (first.path !== path && !writing.some((written) => written.path === path && written.end <= to))
+          return;
+        writing.shift();
+        const node = this.#nodes.get(member()) ?? "";
+        this.#chronicle?.synced(node, first.append);
+        this.#logs?.synced(node, first.append.entries);
+        persisted(first.append);
+      }
+    });
+  }
+
+  /** The member and its disk are gone on purpose. */
+  wiped(member: MemberId): void {
+    this.#writing.delete(member);
+    this.#guarded(() => this.#invariants.wiped(member))();
+  }
+
+  /** When the first rule was seen to break; infinite while none has. */
+  get brokenAt(): Nanos {
+    return this.#violation?.time ?? Number.POSITIVE_INFINITY;
+  }
+
+  verdict(): Verdict {
+    const found = this.#violation;
+    if (found === undefined) {
+      return {
+        checker: "raft-invariants",
+        validity: this.#checks > 0 ? "valid" : "unknown",
+        reason:
+          this.#checks > 0 ? `${this.#checks} steps kept every invariant of raft` : "no step was observed",
+        checked: this.#checks,
+        anomalies: [],
+      };
+    }
+    const { violation, time } = found;
+    const told = violation.explanation.replace(/\bn(\d+)\b/g, (_, id: string) => this.#describe(Number(id)));
+    const parts =
+      this.#differing.length === 0 ? "" : `; the difference is in the ${this.#differing.join(" and ")}`;
+    const explanation = `${told}${parts}`;
+    return {
+      checker: "raft-invariants",
+      validity: "invalid",
+      reason: `${violation.invariant}: ${explanation}`,
+      checked: this.#checks,
+      anomalies: [
+        { name: violation.invariant, guarantee: `raft: ${violation.invariant}`, explanation, witness: [] },
+      ],
+      evidence: {
+        time,
+        node: this.#nodes.get(violation.member) ?? "",
+        term: violation.term,
+        index: violation.index,
+        ...violation.terms,
+      },
+    };
+  }
+
+  /** A node that was removed and added again has been several members. */
+  #describe(member: MemberId): string {
+    const node = this.#nodes.get(member);
+    if (node === undefined) return `member ${member}`;
+    const isOnly = [...this.#nodes.values()].filter((each) => each === node).length === 1;
+    return isOnly ? node : `${node} (member ${member})`;
+  }
+
+  /** A step that compares a state by its hash, and finds out where it differs. */
+  #compared(step: (index: Index, hash: number) => void): (index: Index, state: Hashed) => void {
+    const compare = this.#guarded(step);
+    return (index, state) => {
+      if (this.#violation !== undefined) return;
+      compare(index, state.hash());
+      const first = this.#digests[index % REMEMBERED];
+      if (first === undefined || first.index < index)
+        this.#digests[index % REMEMBERED] = { index, digests: state.digests() };
+      else if (first.index === index && this.#violation !== undefined) {
+        const digests = state.digests();
+        this.#differing = (Object.keys(PARTS) as (keyof StateDigests)[])
+          .filter((part) => digests[part] !== first.digests[part])
+          .map((part) =>
+            part === "users"
+              ? `${PARTS.users} (authentication is ${state.auth.enabled ? "on" : "off"} on that node now)`
+              : PARTS[part],
+          );
+      }
+    };
+  }
+
+  /** A step of the observer's, made once and taken many times, until the first violation. */
+  #guarded<Arguments extends readonly unknown[]>(
+    step: (...given: Arguments) => void,
+  ): (...given: Arguments) => void {
+    return (...given) => {
+      if (this.#violation !== undefined) return;
+      this.#checks++;
+      try {
+        step(...given);
+      } catch (error) {
+        if (!(error instanceof Violation)) throw error;
+        this.#violation = { violation: error, time: this.#now() };
+      }
+    };
+  }
+}
