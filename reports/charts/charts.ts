@@ -4,9 +4,9 @@
  * A spec never holds more than some thousand marks: what there is more of is aggregated or sampled before.
  */
 
+import type { FinishedRun } from "../../core/finished-run.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import type { FinishedRun } from "../../src/store/run-directory.ts";
 import type { Reign } from "../explain/leadership.ts";
 import type { Scene } from "../explain/scene.ts";
 import { shortened, visible } from "../html/html.ts";

@@ -2,9 +2,10 @@
  * Space-time diagrams (Lamport, 1978): nodes as lines, messages as arrows from where and when they were sent to where
  * and when they arrived, at the few moments of a run that matter.
  */
+
+import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { MessageRecord } from "../../core/result.ts";
-import type { FinishedRun } from "../../src/store/run-directory.ts";
 import { doubleReigns } from "../explain/leadership.ts";
 import type { Scene } from "../explain/scene.ts";
 import type { Story } from "../explain/story.ts";

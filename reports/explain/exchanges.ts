@@ -1,8 +1,9 @@
 /** What each operation sent to nodes and what it was answered, as the recorded messages show it. */
+
+import type { FinishedRun } from "../../core/finished-run.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Json, Nanos, Process } from "../../core/history/op.ts";
 import type { MessageRecord } from "../../core/result.ts";
-import type { FinishedRun } from "../../src/store/run-directory.ts";
 
 export class Exchanges {
   /** Those that are for an operation of the history, in the order in which they arrived or were lost. */

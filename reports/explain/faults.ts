@@ -1,6 +1,6 @@
+import type { FinishedRun } from "../../core/finished-run.ts";
 import { type FaultSpan, type Fields, fields, type Moat, moatOf } from "../../core/history/fault-spans.ts";
 import { IDLE, type Nanos, type NodeId } from "../../core/history/op.ts";
-import type { FinishedRun } from "../../src/store/run-directory.ts";
 import { at, capital, counted, listed } from "../html/format.ts";
 import { isRemoval, lostBy, strikesLater, tellReset, tellSpan } from "./fault-effects.ts";
 import { ENDS } from "./leadership.ts";

@@ -5,9 +5,9 @@
  * fault took it down, or (where messages were seen) the last message it sent as a leader of that term.
  */
 
+import type { FinishedRun } from "../../core/finished-run.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import type { FinishedRun } from "../../src/store/run-directory.ts";
 
 export interface Reign {
   readonly node: NodeId;

@@ -1,9 +1,9 @@
 /** What is known of a run and of the violation that is told: shared by all who tell a part of the story. */
 import type { Anomaly, Verdict } from "../../core/checker.ts";
+import type { FinishedRun } from "../../core/finished-run.ts";
 import { type FaultSpan, fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import type { FinishedRun } from "../../src/store/run-directory.ts";
 import type { LogEntry } from "../../systems/raftkv/explain/logs.ts";
 import type { Journeys, Place } from "../../systems/raftkv/explain/operation-traces.ts";
 import type { Breach } from "../../systems/raftkv/explain/violations.ts";

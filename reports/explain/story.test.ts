@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import type { Anomaly, Verdict } from "../../core/checker.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
+import type { FinishedRun } from "../../core/finished-run.ts";
 import { parseHistory } from "../../core/history/notation.ts";
 import { parsePlan } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
-import type { FinishedRun } from "../../src/store/run-directory.ts";
 import { real, story, told } from "../testdata/stories.ts";
 import { event as did } from "../testdata/trace.ts";
 import { type Story, strongest } from "./story.ts";

@@ -5,10 +5,10 @@
  * what a planted bug does is never looked up.
  */
 import { type Anomaly, precedence, type Verdict } from "../../core/checker.ts";
+import type { FinishedRun } from "../../core/finished-run.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import type { FinishedRun } from "../../src/store/run-directory.ts";
 import { tellCauses } from "../../systems/raftkv/explain/causes.ts";
 import { tellMixup } from "../../systems/raftkv/explain/clients.ts";
 import { crashVerdicts } from "../../systems/raftkv/explain/crashes.ts";

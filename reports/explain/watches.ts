@@ -7,10 +7,10 @@ import {
 } from "../../checkers/watch/signature.ts";
 import type { Anomaly } from "../../core/checker.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
+import type { FinishedRun } from "../../core/finished-run.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import type { FinishedRun } from "../../src/store/run-directory.ts";
 import { heardBy, isWatch, type WatchRecord } from "../certificate/revisions.ts";
 import { at, counted, listed, whose } from "../html/format.ts";
 import type { Deed } from "./scene.ts";

@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Browser, chromium, type Locator, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { FinishedRun } from "../../core/finished-run.ts";
 import { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
 import { type PlanInput, parsePlan } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
 import { run } from "../../core/runner/run.ts";
 import { assemble } from "../../src/registry.ts";
-import type { FinishedRun } from "../../src/store/run-directory.ts";
 import { renderReport } from "./run.ts";
 
 const CHROMIUM = "/usr/bin/chromium";

@@ -1,7 +1,8 @@
 /** What real members logged while a promise was broken, with what clients asked and heard in between. */
+
+import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import type { FinishedRun } from "../../src/store/run-directory.ts";
 import { at } from "../html/format.ts";
 import { type Html, html, shortened, shown } from "../html/html.ts";
 

@@ -1,12 +1,12 @@
 /** The report of a run: one HTML file that needs nothing else, neither a network nor the run it tells of. */
 import { Service } from "../../checkers/progress/service.ts";
 import type { Anomaly, Verdict } from "../../core/checker.ts";
+import type { FinishedRun } from "../../core/finished-run.ts";
 import { type FaultSpan, faultSpans, moatOf } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { FaultSummary, RunResult } from "../../core/result.ts";
-import type { FinishedRun } from "../../src/store/run-directory.ts";
 import { logTable } from "../../systems/raftkv/explain/log-table.ts";
 import { placeWords } from "../../systems/raftkv/explain/operation-traces.ts";
 import { certify } from "../certificate/certificate.ts";

@@ -2,7 +2,7 @@ import { faultSpans } from "../../core/history/fault-spans.ts";
 import { type PlanInput, parsePlan } from "../../core/plan.ts";
 import { assemble } from "../../src/registry.ts";
 import { run } from "../../core/runner/run.ts";
-import type { FinishedRun } from "../../src/store/run-directory.ts";
+import type { FinishedRun } from "../../core/finished-run.ts";
 import { membersOf, reigns } from "../explain/leadership.ts";
 import { type Story, tellStory } from "../explain/story.ts";
 

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
+import type { FinishedRun } from "../../core/finished-run.ts";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import { parseHistory } from "../../core/history/notation.ts";
 import { parsePlan } from "../../core/plan.ts";
-import type { FinishedRun } from "../../src/store/run-directory.ts";
 import { timelineModel } from "./browser/model.ts";
 import { timelineData } from "./data.ts";
 

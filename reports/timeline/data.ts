@@ -1,6 +1,7 @@
 /** What the timeline of a report draws, as compact as JSON allows: columns, indexes into name tables, microseconds. */
+
+import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Operation } from "../../core/history/history.ts";
-import type { FinishedRun } from "../../src/store/run-directory.ts";
 import { tellSpan } from "../explain/fault-effects.ts";
 import type { Scene } from "../explain/scene.ts";
 import type { Story } from "../explain/story.ts";

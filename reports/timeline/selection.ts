@@ -4,9 +4,10 @@
  * The run is cut into slices of equally many operations, and the slices nearest to the violation, to a fault that
  * began or ended, or to a change of phase are kept whole: what was concurrent is seen together.
  */
+
+import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import type { FinishedRun } from "../../src/store/run-directory.ts";
 import type { Scene } from "../explain/scene.ts";
 import type { Story } from "../explain/story.ts";
 

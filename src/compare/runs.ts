@@ -1,9 +1,9 @@
 /** Two runs: verdicts, anomalies, how clients fared, what was exercised, and what their plans set. */
 
+import type { FinishedRun } from "../../core/finished-run.ts";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import type { Json } from "../../core/history/op.ts";
 import { exercised } from "../../reports/pages/coverage.ts";
-import type { FinishedRun } from "../store/run-directory.ts";
 import { type Difference, namesIn, type Section, type Standing } from "./comparison.ts";
 import { compareLoad } from "./load.ts";
 

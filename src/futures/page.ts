@@ -1,11 +1,11 @@
 /** How likely a failure still was from each moment of its run on, as a page; and what happened where that changed. */
 
+import type { FinishedRun } from "../../core/finished-run.ts";
 import { NEMESIS } from "../../core/history/op.ts";
 import { type Chart, chartLook, drawn, type Spec } from "../../reports/charts/charts.ts";
 import { htmlDocument } from "../../reports/html/document.ts";
 import { Html, html, shown } from "../../reports/html/html.ts";
 import { styleSheet } from "../../reports/html/style.ts";
-import type { FinishedRun } from "../store/run-directory.ts";
 import { areApart, bounds, type Futures, type Moment, noReturn, rate, steepest } from "./futures.ts";
 
 /** Something that happened in a run. */

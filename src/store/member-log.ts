@@ -1,11 +1,7 @@
 /** What a member logged, whatever its program writes. */
-import { readLines } from "./history-file.ts";
 
-export interface LogLine {
-  /** When, by the member's own clock, in milliseconds since 1970. */
-  readonly wall: number;
-  readonly text: string;
-}
+import type { LogLine } from "../../core/finished-run.ts";
+import { readLines } from "./history-file.ts";
 
 /** A date and time, as most logs have it, or the milliseconds or seconds since 1970 of others. */
 const STAMP =

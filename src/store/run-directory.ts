@@ -25,14 +25,14 @@ import {
 } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import type { ClusterEvent } from "../../core/cluster.ts";
+import type { FinishedRun } from "../../core/finished-run.ts";
 import { journal } from "../../core/history/formats/format.ts";
 import { History } from "../../core/history/history.ts";
-import type { NodeId } from "../../core/history/op.ts";
 import { type Plan, parsePlan, UsageError } from "../../core/plan.ts";
 import { cameToItsEnd, type MessageRecord, type RunResult } from "../../core/result.ts";
 import { readHistory, readValues, type StoredHistory } from "./history-file.ts";
 import { Journal } from "./journal.ts";
-import { type LogLine, readMemberLog } from "./member-log.ts";
+import { readMemberLog } from "./member-log.ts";
 
 const FILES = {
   plan: "plan.json",
@@ -43,20 +43,6 @@ const FILES = {
   result: "result.json",
   report: "report.html",
 } as const;
-
-/** Everything a report needs to know about a run. */
-export interface FinishedRun {
-  readonly plan: Plan;
-  readonly history: History;
-  /** The journal ended in the middle of a line: the tester died. */
-  readonly torn: boolean;
-  readonly trace: readonly ClusterEvent[];
-  readonly messages: readonly MessageRecord[];
-  /** What members logged, oldest first; undefined where they were simulated. */
-  readonly logs?: readonly { readonly node: NodeId; readonly lines: Iterable<LogLine> }[];
-  /** Undefined if the tester died before the verdict. */
-  readonly result: RunResult | undefined;
-}
 
 export class RunDirectory {
   readonly path: string;

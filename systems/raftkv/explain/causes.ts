@@ -4,6 +4,7 @@
  */
 
 import type { Anomaly } from "../../../core/checker.ts";
+import type { FinishedRun } from "../../../core/finished-run.ts";
 import { type Fields, fields, strings } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
@@ -12,7 +13,6 @@ import { tellCut, tellSpan } from "../../../reports/explain/fault-effects.ts";
 import { SHORTLY } from "../../../reports/explain/faults.ts";
 import { type Deed, momentOf, type Told } from "../../../reports/explain/scene.ts";
 import { at, capital, counted, sentence, whose } from "../../../reports/html/format.ts";
-import type { FinishedRun } from "../../../src/store/run-directory.ts";
 import { tellUpheavals } from "./circumstances.ts";
 import { tellMixup } from "./clients.ts";
 import { tellDirtyReads, tellDrift, tellOrphans } from "./consequences.ts";

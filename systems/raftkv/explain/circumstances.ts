@@ -1,8 +1,9 @@
 /** What a node had gone through when it did wrong. To be told where no cause is known: it names none. */
+
+import type { FinishedRun } from "../../../core/finished-run.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import type { Deed } from "../../../reports/explain/scene.ts";
 import { at, listed } from "../../../reports/html/format.ts";
-import type { FinishedRun } from "../../../src/store/run-directory.ts";
 
 type Event = FinishedRun["trace"][number];
 

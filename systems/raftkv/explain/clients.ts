@@ -1,4 +1,6 @@
 /** How clients came to their answers, and nodes to theirs, as the recorded messages show it. */
+
+import type { FinishedRun } from "../../../core/finished-run.ts";
 import type { Fields } from "../../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
@@ -6,7 +8,6 @@ import type { MessageRecord } from "../../../core/result.ts";
 import { askedFor, type Exchanges } from "../../../reports/explain/exchanges.ts";
 import type { Reign } from "../../../reports/explain/leadership.ts";
 import { article, at, capital, lasting, listed, whose } from "../../../reports/html/format.ts";
-import type { FinishedRun } from "../../../src/store/run-directory.ts";
 import { isOfLog } from "./disks.ts";
 import type { Journeys } from "./operation-traces.ts";
 

@@ -1,7 +1,7 @@
 /** A node that crashed, told as a violation inside the cluster: no checker need have objected. */
 import type { Verdict } from "../../../core/checker.ts";
+import type { FinishedRun } from "../../../core/finished-run.ts";
 import { CRASH, type NodeEnd } from "../../../core/result.ts";
-import type { FinishedRun } from "../../../src/store/run-directory.ts";
 import { tellStored } from "./disks.ts";
 
 /** Of the first crash, with the node's term and its last entry as evidence, where known; none if no node crashed. */

@@ -1,10 +1,11 @@
 /** What had become durable on a node's disk and what had not, as the simulator saw it; of other runs nothing is known. */
+
+import type { FinishedRun } from "../../../core/finished-run.ts";
 import { strings } from "../../../core/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import { lostBy } from "../../../reports/explain/fault-effects.ts";
 import { ENDS } from "../../../reports/explain/leadership.ts";
 import { at } from "../../../reports/html/format.ts";
-import type { FinishedRun } from "../../../src/store/run-directory.ts";
 
 type Seen = Pick<FinishedRun, "trace">;
 

@@ -1,9 +1,10 @@
 /** In what the states of two members came to differ, and after what: the trace of a simulated run tells. */
+
+import type { FinishedRun } from "../../../core/finished-run.ts";
 import { fields, strings } from "../../../core/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import type { Deed } from "../../../reports/explain/scene.ts";
 import { article, listed } from "../../../reports/html/format.ts";
-import type { FinishedRun } from "../../../src/store/run-directory.ts";
 import { DELETING } from "./leases.ts";
 import { splits } from "./operation-traces.ts";
 

@@ -1,7 +1,8 @@
 /** Why a node had not carried out an entry yet that others had: no mistake by itself, but what lets one show. */
+
+import type { FinishedRun } from "../../../core/finished-run.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { at } from "../../../reports/html/format.ts";
-import type { FinishedRun } from "../../../src/store/run-directory.ts";
 import { copyOf } from "./disks.ts";
 import { logEntries, stepOf } from "./logs.ts";
 

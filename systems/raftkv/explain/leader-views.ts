@@ -1,4 +1,6 @@
 /** What the nodes believed: who took itself for the leader, and who for whose follower, when they answered. */
+
+import type { FinishedRun } from "../../../core/finished-run.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { SHORTLY } from "../../../reports/explain/faults.ts";
@@ -11,7 +13,6 @@ import {
 import type { Told } from "../../../reports/explain/scene.ts";
 import { heardAt } from "../../../reports/explain/watches.ts";
 import { at, capital, counted, lasting, listed, whose } from "../../../reports/html/format.ts";
-import type { FinishedRun } from "../../../src/store/run-directory.ts";
 import { mistakeOf } from "./clients.ts";
 import { LEASED, renewedBy } from "./leases.ts";
 import { doubt } from "./value-origin.ts";

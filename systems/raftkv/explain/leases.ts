@@ -1,4 +1,6 @@
 /** Who ended a lease, and how long it had lived since it was last renewed, as trace and history show it. */
+
+import type { FinishedRun } from "../../../core/finished-run.ts";
 import { fields } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
@@ -6,7 +8,6 @@ import { tellReset, tellSpan } from "../../../reports/explain/fault-effects.ts";
 import type { Reign } from "../../../reports/explain/leadership.ts";
 import type { Deed, Scene, Told } from "../../../reports/explain/scene.ts";
 import { at, lasting, listed } from "../../../reports/html/format.ts";
-import type { FinishedRun } from "../../../src/store/run-directory.ts";
 
 type Event = FinishedRun["trace"][number];
 type Run = Pick<FinishedRun, "history" | "messages" | "trace" | "plan">;

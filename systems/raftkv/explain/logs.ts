@@ -1,9 +1,10 @@
 /** The members' logs, entry by entry, as they had come to be by some moment. Only the simulator sees them. */
+
+import type { FinishedRun } from "../../../core/finished-run.ts";
 import { strings } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import { listed } from "../../../reports/html/format.ts";
-import type { FinishedRun } from "../../../src/store/run-directory.ts";
 
 type Event = FinishedRun["trace"][number];
 

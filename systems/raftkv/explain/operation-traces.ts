@@ -1,11 +1,12 @@
 /** What became of operations inside the cluster: which entries of the log they were, and who had come how far. */
+
+import type { FinishedRun } from "../../../core/finished-run.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { askedFor, Exchanges } from "../../../reports/explain/exchanges.ts";
 import type { Reign } from "../../../reports/explain/leadership.ts";
 import type { Deed, Scene } from "../../../reports/explain/scene.ts";
 import { article, at, capital, counted, listed, whose } from "../../../reports/html/format.ts";
-import type { FinishedRun } from "../../../src/store/run-directory.ts";
 
 type Event = FinishedRun["trace"][number];
 

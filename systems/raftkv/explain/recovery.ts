@@ -1,10 +1,11 @@
 /** Why a cluster that had been healed took no writes: who led meanwhile, and what was refused, as the trace shows it. */
+
+import type { FinishedRun } from "../../../core/finished-run.ts";
 import { fields, strings } from "../../../core/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import type { Reign } from "../../../reports/explain/leadership.ts";
 import type { Scene } from "../../../reports/explain/scene.ts";
 import { at, counted, listed } from "../../../reports/html/format.ts";
-import type { FinishedRun } from "../../../src/store/run-directory.ts";
 import { confirmations, memberName } from "./violations.ts";
 
 type Event = FinishedRun["trace"][number];

@@ -1,9 +1,10 @@
 /** What a reader has to know of a run to follow its story, and could not guess. */
+
+import type { FinishedRun } from "../../../core/finished-run.ts";
 import { faultSpans } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import { type Plan, parsePlan } from "../../../core/plan.ts";
 import { at, counted, listed } from "../../../reports/html/format.ts";
-import type { FinishedRun } from "../../../src/store/run-directory.ts";
 import type { LogEntry } from "./logs.ts";
 
 /** By workload and function, where the name does not say which requests it stands for. */

@@ -1,11 +1,11 @@
 /** Where a value came from that a register cannot have held. */
 import type { Anomaly } from "../../../core/checker.ts";
+import type { FinishedRun } from "../../../core/finished-run.ts";
 import { fields } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json, Nanos } from "../../../core/history/op.ts";
 import { askedFor } from "../../../reports/explain/exchanges.ts";
 import { at, whose } from "../../../reports/html/format.ts";
-import type { FinishedRun } from "../../../src/store/run-directory.ts";
 import type { Journeys } from "./operation-traces.ts";
 
 /** Undefined if several operations could have written it, since then it tells nothing. */

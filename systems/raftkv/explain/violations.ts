@@ -4,10 +4,11 @@
  * leader, and reads that a new leader lets be answered too early. The invariants of a simulated run end with the first
  * that breaks, and name it where it is noticed; the deed may be another.
  */
+
+import type { FinishedRun } from "../../../core/finished-run.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { doubleReigns, type Reign } from "../../../reports/explain/leadership.ts";
 import { at, lasting, listed } from "../../../reports/html/format.ts";
-import type { FinishedRun } from "../../../src/store/run-directory.ts";
 import { tellWhyUnaware } from "./lag.ts";
 
 type Event = FinishedRun["trace"][number];

@@ -1,8 +1,9 @@
 /** The moment at which a rule of raft was seen to break, and what is known to explain it. */
+
+import type { FinishedRun } from "../../../../core/finished-run.ts";
 import { fields } from "../../../../core/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../../../../core/history/op.ts";
 import type { Scene } from "../../../../reports/explain/scene.ts";
-import type { FinishedRun } from "../../../../src/store/run-directory.ts";
 import { entries, memberName } from "../violations.ts";
 
 export type Event = FinishedRun["trace"][number];
