@@ -14,6 +14,7 @@ import { SECOND } from "../../core/runtime/runtime.ts";
 import { resolvePlan } from "../../core/search/swarm.ts";
 import { simulatedPlace } from "../../systems/raftkv/simulated/place.ts";
 import { assemble } from "../registry.ts";
+import { otherBuildNote } from "../store/build.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { addPlanOptions, type PlanFlags, planInput } from "./plan-options.ts";
 import { tryPlan } from "./trial.ts";
@@ -23,6 +24,9 @@ Examples:
   npx faultline replay                                      the newest run once more
   npx faultline replay store/register/2026-01-31-1200-seed7 a certain one
   npx faultline replay --workload kv --nodes 3 --seed 7     the flags of a repeat line: run twice and compared`;
+
+const ONE_BUILD =
+  "A seed gives the same run only in the same build: install that one to repeat it, or use check and report, which need no replay.";
 
 export function replayCommand(): Command {
   const command = new Command("replay")
@@ -37,22 +41,22 @@ export function replayCommand(): Command {
       throw new UsageError(
         `--place ${input.place}: only simulated runs repeat byte for byte; on real machines no two runs are the same`,
       );
-    const { plan, difference, events, result } = await (Object.keys(input).length > 0
+    const stored = Object.keys(input).length > 0 ? undefined : RunDirectory.open(path ?? "store/latest");
+    const otherBuild = stored && otherBuildNote(stored.build());
+    const { plan, difference, events, result } = await (stored === undefined
       ? repeat(await remember(input))
-      : replayRun(RunDirectory.open(path ?? "store/latest")));
+      : replayRun(stored));
     if (difference !== undefined) {
-      stdout.write(`${pc.red(pc.bold("DIFFERENT"))}  ${difference}\n${await partingOfTwo(plan)}\n`);
+      const reason = otherBuild === undefined ? await partingOfTwo(plan) : `${otherBuild} ${ONE_BUILD}`;
+      stdout.write(`${pc.red(pc.bold("DIFFERENT"))}  ${difference}\n${reason}\n`);
       process.exitCode = 1;
       return;
     }
     const identical = `${pc.green(pc.bold("IDENTICAL"))}  event for event: ${events} events`;
-    if (result === undefined) {
-      stdout.write(`${identical}, as far as the stored run went\n`);
-      process.exitCode = exitCode({ validity: "unknown", vacuous: false });
-      return;
-    }
-    stdout.write(`${identical}, trace ${result.traceHash}\n${result.validity}: ${result.summary}\n`);
-    process.exitCode = exitCode(result);
+    if (result === undefined) stdout.write(`${identical}, as far as the stored run went\n`);
+    else stdout.write(`${identical}, trace ${result.traceHash}\n${result.validity}: ${result.summary}\n`);
+    if (otherBuild !== undefined) stdout.write(`${otherBuild}\n`);
+    process.exitCode = exitCode(result ?? { validity: "unknown", vacuous: false });
   });
 }
 
@@ -116,7 +120,7 @@ async function partingOfTwo(input: PlanInput): Promise<string> {
   };
   const divergence = await findDivergence(again, again);
   if (divergence === undefined)
-    return "Two runs of this build are equal: the stored one came from another build, or was changed since.";
+    return "Two runs of this build are equal: the stored one was changed since, or the code of the system under test was.";
   const before = divergence.before.map(({ time, lane, kind }) => `\n  ${time} ns  ${lane}  ${kind}`);
   return `Two runs of this build differ: ${divergence.description}. Just before, in both:${before.join("")}`;
 }

@@ -2,6 +2,7 @@
  * A run on disk: one directory per run, `STORE/WORKLOAD/TIME-SEED/`, and `STORE/latest` pointing at the newest.
  *
  *   plan.json      the plan: alone enough to repeat a simulated run
+ *   build.json     the build of Faultline that made it
  *   history.jsonl  the journal, written while the run goes on
  *   trace.jsonl    what nodes told of their inside: elections, commits, snapshots, fault spans
  *   messages.jsonl messages between hosts, where the place can see them
@@ -28,14 +29,16 @@ import type { ClusterEvent } from "../../core/cluster.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { journal } from "../../core/history/formats/format.ts";
 import { History } from "../../core/history/history.ts";
-import { type Plan, parsePlan, UsageError } from "../../core/plan.ts";
+import { type Plan, parse, parsePlan, UsageError } from "../../core/plan.ts";
 import { cameToItsEnd, type MessageRecord, type RunResult } from "../../core/result.ts";
+import { Build, thisBuild } from "./build.ts";
 import { readHistory, readValues, type StoredHistory } from "./history-file.ts";
 import { Journal } from "./journal.ts";
 import { readMemberLog } from "./member-log.ts";
 
 const FILES = {
   plan: "plan.json",
+  build: "build.json",
   history: "history.jsonl",
   trace: "trace.jsonl",
   messages: "messages.jsonl",
@@ -81,6 +84,7 @@ export class RunDirectory {
       }
       const run = new RunDirectory(path);
       writeFileSync(run.file("plan"), `${JSON.stringify(plan, null, 2)}\n`, { flag: "wx" });
+      writeFileSync(run.file("build"), `${JSON.stringify(thisBuild(), null, 2)}\n`);
       run.#pointLatest(store);
       return run;
     }
@@ -137,6 +141,12 @@ export class RunDirectory {
 
   plan(): Plan {
     return parsePlan(readJson(this.file("plan")), this.file("plan"));
+  }
+
+  /** Undefined if the run records none. Throws UsageError. */
+  build(): Build | undefined {
+    const file = this.file("build");
+    return existsSync(file) ? parse(Build, readJson(file), file) : undefined;
   }
 
   /** What was recorded, without the rest of the run. Throws UsageError. */

@@ -1,0 +1,86 @@
+/** Programs written against release 0.1.0 keep working. Only the public entry points are used here. */
+import { readFileSync } from "node:fs";
+import fc from "fast-check";
+import * as faultline from "faultline";
+import * as checkers from "faultline/checkers";
+import * as arbitraries from "faultline/fast-check";
+import { describe, expect, it } from "vitest";
+import { judge, judgeHighWater } from "./testdata/0.1.0/programs/judge.ts";
+import { builtIn, input, isRefused, runAssembled, typedFields } from "./testdata/0.1.0/programs/plans.ts";
+import { bankHolds } from "./testdata/0.1.0/programs/property.ts";
+import { runTally } from "./testdata/0.1.0/programs/run-tally.ts";
+import "./testdata/0.1.0/programs/types-of-checkers.ts";
+import "./testdata/0.1.0/programs/types-of-faultline.ts";
+import { surface } from "./testing/surface.ts";
+
+const json = (path: string) => JSON.parse(readFileSync(new URL(path, import.meta.url), "utf8"));
+
+describe("exports", () => {
+  it.each([
+    ["faultline", faultline],
+    ["faultline/checkers", checkers],
+    ["faultline/fast-check", arbitraries],
+  ])("of %s are all there", (entry, exported) => {
+    const kinds = Object.fromEntries(Object.entries(exported).map(([name, value]) => [name, typeof value]));
+    expect(kinds).toMatchObject(surface.exports[entry]!);
+    expect(json("../../package.json").exports).toHaveProperty([entry.replace("faultline", ".")]);
+  });
+});
+
+describe("plans", () => {
+  it("keep their defaults", () => {
+    expect(faultline.parsePlan({})).toMatchObject(surface.defaults);
+  });
+
+  it("keep every field", () => {
+    const plan = json("testdata/0.1.0/every-field.json");
+    expect(faultline.parsePlan(plan)).toMatchObject(plan);
+  });
+
+  it("have typed fields, and name what is built in", () => {
+    const plan = faultline.parsePlan(input);
+    expect(typedFields(plan)).toEqual([50, "safe", 100, undefined, 1]);
+    expect(builtIn(plan)).toMatchObject([{ name: "simulated" }, { name: "set" }, ["kill"]]);
+  });
+
+  it("are refused with a UsageError", () => {
+    const wrong = [
+      { nodes: 0 },
+      { workload: "nothing" },
+      { raftkv: { tickMs: -1 } },
+      { raftkv: { tick: 1 } },
+    ];
+    expect([input, ...wrong].map(isRefused)).toEqual([false, true, true, true, true]);
+  });
+});
+
+describe("programs", () => {
+  it("assemble a test and run it into a sink", async () => {
+    const { result, recorded, events } = await runAssembled();
+    expect(result).toMatchObject({ validity: "valid", vacuous: false, faults: [{ fault: "kill" }] });
+    expect(recorded).toHaveLength(events);
+    expect(events).toBeGreaterThan(20);
+  });
+
+  it("run a workload, a checker and a fault of their own", async () => {
+    const { result } = await runTally({ nodes: 3, duration: 5, rate: 10, faultInterval: 1 });
+    expect(result).toMatchObject({ validity: "valid", faults: [{ fault: "suspend" }] });
+    expect(result.verdicts).toContainEqual(expect.objectContaining({ checker: "tally", validity: "valid" }));
+  });
+
+  it("check histories against their own models and known ones", () => {
+    const history = (f: string, seen: number) => `
+      {:process 0 :type :invoke :f :${f} :value 2} {:process 0 :type :ok :f :${f} :value 2}
+      {:process 0 :type :invoke :f :read :value nil} {:process 0 :type :ok :f :read :value ${seen}}`;
+    expect([2, 1].map((seen) => judgeHighWater(history("raise", seen)).validity)).toEqual([
+      "valid",
+      "invalid",
+    ]);
+    expect([2, 1].map((seen) => judge(history("write", seen))?.validity)).toEqual(["valid", "invalid"]);
+  });
+
+  it("draw plans with fast-check", async () => {
+    const { failed, numRuns } = await fc.check(bankHolds({ nodes: 3, duration: 2 }), { seed: 1, numRuns: 2 });
+    expect({ failed, numRuns }).toEqual({ failed: false, numRuns: 2 });
+  });
+});

@@ -1,0 +1,29 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { hashOfCode, otherBuildNote, thisBuild } from "./build.ts";
+
+function hashOf(files: Record<string, string>) {
+  const root = mkdtempSync(join(tmpdir(), "faultline-build-"));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  for (const folder of ["core", "checkers", "nemesis", "workloads", "cluster", "systems"])
+    mkdirSync(join(root, folder));
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    writeFileSync(join(root, path), text);
+  }
+  return hashOfCode(root, ".js");
+}
+
+it("hashes the code that decides runs, and nothing else", () => {
+  const code = { "core/runner/run.js": "a" };
+  expect(hashOf({ ...code, "reports/page.js": "b", "core/testing/bed.js": "c" })).toBe(hashOf(code));
+  expect(hashOf({ "core/runner/run.js": "b" })).not.toBe(hashOf(code));
+});
+
+it("tells another build from this one", () => {
+  expect(otherBuildNote({ ...thisBuild() })).toBeUndefined();
+  expect(otherBuildNote({ ...thisBuild(), hash: "abc" })).toMatch(/another build, \S+ \(abc\)/);
+  expect(otherBuildNote(undefined)).toContain("another build");
+});

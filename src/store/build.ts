@@ -1,0 +1,47 @@
+/** Which build of Faultline this is. A seed gives the same run only in the same build. */
+import { createHash } from "node:crypto";
+import { readdirSync, readFileSync } from "node:fs";
+import { extname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { z } from "zod";
+import { version } from "../../core/version.ts";
+
+export const Build = z.object({
+  version: z.string().regex(/^[\w.+-]+$/),
+  /** Of the code that decides runs. */
+  hash: z.string().regex(/^[0-9a-f]+$/),
+});
+export type Build = z.infer<typeof Build>;
+
+/** A change to reports or to the command line changes no run. */
+const DECISIVE = ["core", "checkers", "nemesis", "workloads", "cluster", "systems"];
+const NOT_SHIPPED = /\.(d|test|system)\.ts$|\b(testing|testdata)[\\/]/;
+
+let current: Build | undefined;
+
+export function thisBuild(): Build {
+  current ??= {
+    version,
+    hash: hashOfCode(fileURLToPath(new URL("../..", import.meta.url)), extname(import.meta.url)),
+  };
+  return current;
+}
+
+/** Of the files with that extension in the tree at `root`; where the tree lies does not matter. */
+export function hashOfCode(root: string, extension: string): string {
+  const hash = createHash("sha256");
+  for (const folder of DECISIVE)
+    for (const path of readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).sort())
+      if (path.endsWith(extension) && !NOT_SHIPPED.test(path))
+        hash.update(readFileSync(join(root, folder, path)));
+  return hash.digest("hex").slice(0, 12);
+}
+
+/** A sentence if `build` is not this one. Runs of 0.1.0 may record none. */
+export function otherBuildNote(build: Build | undefined): string | undefined {
+  const now = thisBuild();
+  if (build?.version === now.version && build.hash === now.hash) return undefined;
+  const named = (each: Build): string => `${each.version} (${each.hash})`;
+  const then = build === undefined ? "which did not record itself" : named(build);
+  return `The stored run was made by another build, ${then}; this is ${named(now)}.`;
+}
