@@ -146,7 +146,9 @@ describe("what a run left", () => {
     expect(response.headers.get("content-type")).toBe("application/zip");
     const files = unzipSync(new Uint8Array(await response.arrayBuffer()));
     expect(Object.keys(files).sort()).toEqual(
-      ["history.jsonl", "members/n1.log", "plan.json", "result.json"].map((file) => `${name}/${file}`),
+      ["build.json", "history.jsonl", "members/n1.log", "plan.json", "result.json"].map(
+        (file) => `${name}/${file}`,
+      ),
     );
     expect(Buffer.from(files[`${name}/plan.json`] as Uint8Array)).toEqual(
       readFileSync(join(path, "plan.json")),
