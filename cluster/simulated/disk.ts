@@ -195,6 +195,11 @@ export class SimulatedDisk {
     if (done !== undefined) this.#completeOn(inode, this.#cacheTime(), actor, done, error);
   }
 
+  overwrite(inode: Inode, position: number, bytes: Uint8Array): void {
+    if (this.#faults.fails()) inode.unreported = "EIO";
+    else inode.overwrite(position, bytes);
+  }
+
   truncate(inode: Inode, size: number, actor: Actor, done: Done | undefined): void {
     const error = this.#faults.fails() ? "EIO" : undefined;
     if (error === undefined) inode.truncate(size);
@@ -431,6 +436,10 @@ class OpenFile implements DiskFile {
 
   append(bytes: Uint8Array, done?: Done): void {
     if (this.#usable()) this.#disk.append(this.#inode, bytes, this.#actor, done);
+  }
+
+  overwrite(position: number, bytes: Uint8Array): void {
+    if (this.#usable()) this.#disk.overwrite(this.#inode, position, bytes);
   }
 
   truncate(size: number, done?: Done): void {

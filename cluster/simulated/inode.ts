@@ -1,7 +1,7 @@
 /**
  * The contents of one file twice: as the page cache shows them, and as they are on the platter.
  *
- * Files only grow and shrink at the end, so the two differ from one offset on; appending, syncing and losing the
+ * Files mostly change at the end, so the two differ from one offset on; appending, syncing and losing the
  * power cost what was written since, not what the file holds.
  */
 import type { Nanos } from "../../core/history/op.ts";
@@ -15,7 +15,7 @@ const SECTOR = 512;
 export interface PendingSync {
   readonly from: number;
   readonly to: number;
-  /** Set if the file was truncated into the range meanwhile. */
+  /** Set if the file was changed within the range meanwhile. */
   copy: Uint8Array | undefined;
 }
 
@@ -63,16 +63,29 @@ export class Inode {
     this.#size = end;
   }
 
+  /** Everything from `position` on is dirty afterwards. */
+  overwrite(position: number, bytes: Uint8Array): void {
+    if (position + bytes.length > this.#size)
+      throw new RangeError(`${this.path} has only ${this.#size} bytes`);
+    this.#changeFrom(position);
+    this.#cache.set(bytes, position);
+  }
+
   /** Cuts the file to `size` bytes; grows it with zeros if it is shorter. */
   truncate(size: number): void {
     if (size >= this.#size) {
       this.append(new Uint8Array(size - this.#size));
       return;
     }
-    for (const sync of this.#pending)
-      if (sync.to > size && sync.copy === undefined) sync.copy = this.#cache.slice(sync.from, sync.to);
+    this.#changeFrom(size);
     this.#size = size;
-    if (size < this.#dirtyFrom) this.#dirtyFrom = size;
+  }
+
+  /** Syncs on their way keep the bytes that they were asked for. */
+  #changeFrom(position: number): void {
+    for (const sync of this.#pending)
+      if (sync.to > position && sync.copy === undefined) sync.copy = this.#cache.slice(sync.from, sync.to);
+    if (position < this.#dirtyFrom) this.#dirtyFrom = position;
   }
 
   beginSync(): PendingSync {
@@ -99,8 +112,9 @@ export class Inode {
     this.#dirtyFrom = this.#size;
   }
 
-  /** What was on its way is as dirty as before. */
+  /** The writer is gone: what was on its way is as dirty as before, and its failed writes are nobody else's. */
   abandonSyncs(): void {
+    this.unreported = undefined;
     this.#dirtyFrom = this.#volatileFrom();
     this.#pending = [];
   }

@@ -127,8 +127,13 @@ export interface DiskFile {
   readonly size: number;
   /** Appends into the page cache. `bytes` must not change afterwards. Without `done`, the next sync tells of an error. */
   append(bytes: Uint8Array, done?: Done): void;
+  /** Writes over bytes that the file has already, in the page cache. The next sync tells of an error. */
+  overwrite(position: number, bytes: Uint8Array): void;
   truncate(size: number, done?: Done): void;
-  /** Makes everything appended and truncated before it durable. After an error the contents are undefined. */
+  /**
+   * Makes everything written and truncated before it durable. After an error, what it was to write may stay readable,
+   * even for the next process, and yet never become durable unless it is written again.
+   */
   sync(done: Done): void;
   close(): void;
 }

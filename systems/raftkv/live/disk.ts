@@ -274,6 +274,12 @@ class LiveFile implements DiskFile {
     } else this.#add({ kind: "write", bytes, position, done });
   }
 
+  overwrite(position: number, bytes: Uint8Array): void {
+    if (!this.#usable()) return;
+    this.writeHeld();
+    this.#add({ kind: "write", bytes, position, done: undefined });
+  }
+
   truncate(size: number, done?: Done): void {
     if (!this.#usable()) return;
     this.writeHeld();

@@ -321,6 +321,7 @@ export class Node {
         segments: [],
         length: 0,
         tornBytes: 0,
+        unproven: new Uint8Array(0),
         overwritten: 0,
       };
       return { contents, snapshot: undefined, entries: [], hard, unsaved: false };

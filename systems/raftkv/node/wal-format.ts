@@ -207,6 +207,8 @@ export interface SegmentContents {
   readonly records: readonly WalRecord[];
   /** Length of the sound frames. */
   readonly length: number;
+  /** So many bytes were durable when one of these was written. The rest may be in the page cache only. */
+  readonly proven: number;
   /** sound: nothing follows. torn: what follows was never synced. damaged: it was, or may have been. */
   readonly end: "sound" | "torn" | "damaged";
 }
@@ -215,6 +217,7 @@ export interface SegmentContents {
 export function readSegment(bytes: Uint8Array, trusting: boolean): SegmentContents {
   const records: WalRecord[] = [];
   let at = 0;
+  let proven = 0;
   while (at < bytes.length) {
     const end = trusting ? trustedEnd(bytes, at) : soundEnd(bytes, at);
     if (end === undefined) break;
@@ -224,11 +227,12 @@ export function readSegment(bytes: Uint8Array, trusting: boolean): SegmentConten
       if (trusting) break;
       throw error;
     }
+    proven = Math.max(proven, Math.min(at, getU32(bytes, at + 12)));
     at = end;
   }
-  if (at === bytes.length) return { records, length: at, end: "sound" };
+  if (at === bytes.length) return { records, length: at, proven, end: "sound" };
   const torn = trusting || (looksTorn(bytes, at) && !provenDurable(bytes, at));
-  return { records, length: at, end: torn ? "torn" : "damaged" };
+  return { records, length: at, proven, end: torn ? "torn" : "damaged" };
 }
 
 function headerFits(bytes: Uint8Array, at: number): boolean {

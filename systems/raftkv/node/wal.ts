@@ -43,6 +43,8 @@ export interface WalContents {
   /** Sound bytes of the last segment; the rest is a torn tail. */
   readonly length: number;
   readonly tornBytes: number;
+  /** The end of the sound bytes, of which no later frame says that it was synced. */
+  readonly unproven: Uint8Array;
   /** Entries that were written and then replaced by those of another leader. */
   readonly overwritten: number;
 }
@@ -53,6 +55,7 @@ export function* replayWal(disk: Disk, identity: Identity, bug: string): Generat
   const replay = new Replay(bug === "wal-keeps-suffix");
   let length = 0;
   let tornBytes = 0;
+  let unproven: Uint8Array = new Uint8Array(0);
   for (const [position, segment] of segments.entries()) {
     const previous = segments[position - 1];
     if (previous !== undefined && segment.sequence !== previous.sequence + 1)
@@ -67,10 +70,12 @@ export function* replayWal(disk: Disk, identity: Identity, bug: string): Generat
     for (const record of contents.records) replay.add(record, segment.path);
     length = contents.length;
     tornBytes = bytes.length - contents.length;
+    // A copy, or the whole segment would stay in memory.
+    if (last) unproven = new Uint8Array(bytes.subarray(contents.proven, length));
     yield;
   }
   const { incarnation, hard, entries, markers, overwritten } = replay;
-  return { incarnation, hard, entries, markers, segments, length, tornBytes, overwritten };
+  return { incarnation, hard, entries, markers, segments, length, tornBytes, unproven, overwritten };
 }
 
 function listSegments(disk: Disk): Segment[] {
@@ -240,7 +245,10 @@ export class Wal {
     const file = this.#open(last.path);
     if (file === undefined) return;
     this.#file = file;
-    const { overwritten } = contents;
+    const { overwritten, unproven } = contents;
+    // After a failed fsync Linux keeps the pages, marks them clean, and lets the next fsync succeed without them
+    // (Rebello et al., USENIX ATC 2020). In place, for these bytes may just as well be durable and acknowledged.
+    if (unproven.length > 0) file.overwrite(contents.length - unproven.length, unproven);
     if (overwritten > 0) this.#options.trace("wal-overwritten", { entries: overwritten });
     const begin = () => this.#write(this.#header(last.sequence), () => this.#syncNames(ready));
     if (contents.tornBytes === 0 || this.#options.bug === "torn-tail-kept") begin();
