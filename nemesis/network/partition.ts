@@ -2,7 +2,7 @@
  * Partitions: who cannot hear whom. A grudge is a list of directed pairs whose messages vanish.
  * Shapes after Jepsen's nemesis namespace and Alquraan et al., OSDI 2018 (complete, partial and simplex partitions).
  */
-import type { Cluster, Links } from "../../core/cluster.ts";
+import type { Cluster, Lag, Links, Logs } from "../../core/cluster.ts";
 import type { Fault, FaultOptions } from "../../core/fault.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import { UsageError } from "../../core/plan.ts";
@@ -162,6 +162,22 @@ async function cut(cluster: Cluster<unknown>, shape: string, pairs: Grudge): Pro
 
 /** How often a lag is looked at. As long as it grows in between, the wait goes on. */
 const LOOK = 2 * SECOND;
+/** How often at most: the nemesis does nothing else meanwhile, and some systems write by themselves for ever. */
+const MOST_LOOKS = 150;
+
+/** Waits until the leader has dropped what `node` lacks, or until that is not to be expected. */
+async function outrunning(logs: Logs, node: NodeId, runtime: Runtime): Promise<Lag | null> {
+  // Without a leader, nobody runs ahead.
+  const look = () => logs.lag(node).catch(() => null);
+  let lag = await look();
+  for (let looks = 0, before = -1; looks < MOST_LOOKS; looks++) {
+    if (lag === null || lag.dropped > 0 || lag.entries <= before) break;
+    before = lag.entries;
+    await new Promise<void>((resolve) => runtime.timer(LOOK, resolve));
+    lag = await look();
+  }
+  return lag;
+}
 
 /** Its end is not drawn, but comes when the moment is there that others have to hope for. */
 export const outrun: Fault = spanFault({
@@ -181,13 +197,9 @@ export const outrun: Fault = spanFault({
     return {
       evidence,
       async heal() {
-        let lag = await logs.lag(victim);
-        for (let before = -1; lag.dropped === 0 && lag.entries > before; lag = await logs.lag(victim)) {
-          before = lag.entries;
-          await new Promise<void>((resolve) => runtime.timer(LOOK, resolve));
-        }
+        const lag = await outrunning(logs, victim, runtime);
         const healed = await heal();
-        return { evidence: { ...healed.evidence, lag }, bites: lag.dropped > 0 ? 1 : 0 };
+        return { evidence: { ...healed.evidence, lag }, bites: lag !== null && lag.dropped > 0 ? 1 : 0 };
       },
     };
   },

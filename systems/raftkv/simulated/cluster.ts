@@ -330,9 +330,11 @@ export class SimulatedCluster implements Cluster<KvApi> {
   #lag(node: NodeId): Lag {
     const [leader] = this.#leaders();
     const [theirs, own] = [leader?.node?.log, this.#machine(node).node?.log];
-    if (theirs === undefined || own === undefined) throw new Error(`nobody leads, or ${node} is down`);
+    if (leader?.node === undefined || theirs === undefined || own === undefined)
+      throw new Error(`nobody leads, or ${node} is down`);
     return {
-      entries: Math.max(0, theirs.lastIndex - own.lastIndex),
+      // A leader without a quorum appends for ever, and never drops anything.
+      entries: Math.max(0, leader.node.applied - own.lastIndex),
       dropped: Math.max(0, theirs.firstIndex - 1 - own.lastIndex),
     };
   }
