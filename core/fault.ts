@@ -27,6 +27,8 @@ export interface FaultOptions {
   readonly interval: Nanos;
   /** Mean time that such a fault stays in force, less than `interval`. */
   readonly span: Nanos;
+  /** When the load begins and ends, in the time of the history. The fault has to start in between. */
+  readonly load?: { readonly from: Nanos; readonly until: Nanos };
   /** This fault's own stream: what it draws does not depend on what else happens in the run. */
   readonly random: Random;
   /** Restricts the victims: "one", "minority", "majority", "leaders", "all", … ; undefined draws. */
@@ -40,6 +42,8 @@ export interface Fault {
   readonly needs: readonly Ability[];
   /** It cannot bite in a smaller cluster. */
   readonly leastNodes: number;
+  /** It destroys data that a disk had reported as durable, so a correct system may lose acknowledged writes. */
+  readonly destructive?: boolean;
   /** CSS colour of its spans. */
   readonly colour: string;
   /** Starts and heals, for as long as it is asked. */

@@ -1,7 +1,7 @@
 /** What a run came to. Holds nothing that differs between two runs of one plan in the simulator. */
 import type { Validity, Verdict } from "./checker.ts";
 import type { Json, Nanos, Process } from "./history/op.ts";
-import type { Plan } from "./plan.ts";
+import type { Plan, PlanInput } from "./plan.ts";
 
 /** What one fault did in a run. `bites` counts its visible effects; 0 means it was injected in vain. */
 export interface FaultSummary {
@@ -11,6 +11,8 @@ export interface FaultSummary {
   /** Without those that waited for a moment that never came. */
   readonly starts: number;
   readonly bites: number;
+  /** How many waited so; missing if none did. */
+  readonly idle?: number;
 }
 
 /** A node that ended by itself: an exception in its code, or an exit it chose. */
@@ -43,7 +45,7 @@ export interface MessageRecord {
 
 export interface RunResult {
   readonly validity: Validity;
-  /** A fault that was asked for left no evidence of having bitten: the run proves less than it claims. */
+  /** A fault that was asked for never started, or never took effect: the run proves less than it claims. */
   readonly vacuous: boolean;
   /** The verdict in one sentence. */
   readonly summary: string;
@@ -101,17 +103,21 @@ export function exitCode(result: Pick<RunResult, "validity" | "vacuous">): 0 | 1
   return result.validity === "unknown" || result.vacuous ? 2 : 0;
 }
 
-/** The faults that left no evidence in any run that started them; all that were drawn if none was ever started. */
+/**
+ * The faults that make several runs of one plan vacuous: those that the plan names and that took effect in no run.
+ * One that a swarm drew by itself, or that a script leaves out, was not asked for: it counts only if it was started,
+ * or if no fault at all was.
+ */
 export function toothlessFaults(
   results: readonly { readonly faults: readonly Pick<FaultSummary, "fault" | "starts" | "bites">[] }[],
+  { faults: named, swarm, script }: Pick<PlanInput, "faults" | "swarm" | "script"> = { swarm: true },
 ): readonly string[] {
-  const bites = new Map<string, number>();
-  const drawn = new Set<string>();
-  for (const { faults } of results)
-    for (const { fault, starts, bites: count } of faults) {
-      drawn.add(fault);
-      if (starts > 0) bites.set(fault, (bites.get(fault) ?? 0) + count);
-    }
-  if (bites.size === 0) return [...drawn];
-  return [...bites].filter(([, count]) => count === 0).map(([fault]) => fault);
+  const all = results.flatMap(({ faults }) => faults);
+  const started = all.filter(({ starts }) => starts > 0);
+  const counted = started.length === 0 || (swarm !== true && script === undefined) ? all : started;
+  const asked = script === undefined && results.length > 0 ? (named ?? []) : [];
+  const effective = new Set(all.filter(({ bites }) => bites > 0).map(({ fault }) => fault));
+  return [...new Set([...asked, ...counted.map(({ fault }) => fault)])].filter(
+    (name) => !effective.has(name),
+  );
 }

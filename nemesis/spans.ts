@@ -1,13 +1,13 @@
 /**
  * Most faults are spans: something breaks, stays broken for a while, and is healed. A span fault says only what it
- * draws and how it breaks and heals; schedule, bookkeeping, evidence and the guaranteed heal are here.
+ * draws and how it breaks and heals; bookkeeping, evidence and the guaranteed heal are here.
  */
 import type { Ability, Cluster } from "../core/cluster.ts";
-import type { Fault, FaultOptions, Injector, Moment } from "../core/fault.ts";
-import type { Context, OpGenerator, Step } from "../core/generator/generator.ts";
-import { type Call, type Json, type Nanos, NEMESIS } from "../core/history/op.ts";
+import type { Fault, Injector, Moment } from "../core/fault.ts";
+import type { Json, Nanos } from "../core/history/op.ts";
 import type { Random } from "../core/runtime/random.ts";
-import { MILLISECOND, type Runtime, SECOND } from "../core/runtime/runtime.ts";
+import { type Runtime, SECOND } from "../core/runtime/runtime.ts";
+import { type Spans, spanSchedule } from "./span-schedule.ts";
 
 /** Damage in force. */
 export interface Damage {
@@ -27,17 +27,14 @@ export interface Healed {
 /** How long a start waits for its moment. */
 const PATIENCE: Nanos = 60 * SECOND;
 
-export interface SpanFault {
-  readonly name: string;
+export interface SpanFault extends Spans {
   readonly summary: string;
   readonly needs: readonly Ability[];
   readonly colour: string;
   /** It cannot bite with fewer members; 1 unless said otherwise. */
   readonly leastNodes?: number;
-  /** Mean length of its spans relative to what the options say; 1 unless said otherwise. */
-  readonly stretch?: number;
-  /** What to do, in terms that do not depend on the run: "isolate a leader". */
-  draw(random: Random, options: FaultOptions): { readonly [field: string]: Json };
+  /** See `Fault`. */
+  readonly destructive?: boolean;
   /** Breaks it. Rejects if it cannot be done now; that is an `info` of the nemesis, not an error of the run. */
   begin(
     cluster: Cluster<unknown>,
@@ -54,70 +51,10 @@ export function spanFault(spec: SpanFault): Fault {
     needs: spec.needs,
     colour: spec.colour,
     leastNodes: spec.leastNodes ?? 1,
-    schedule: (options) => new SpanSchedule(spec, options, 0, 0),
+    destructive: spec.destructive ?? false,
+    schedule: (options) => spanSchedule(spec, options),
     open: (cluster, runtime) => new SpanInjector(spec, cluster, runtime),
   };
-}
-
-/** Gap, start, span, heal, gap, … Round k draws from the fault's own stream k, whatever else happens. */
-class SpanSchedule implements OpGenerator {
-  readonly #spec: SpanFault;
-  readonly #options: FaultOptions;
-  readonly #round: number;
-  /** When to act, and what to do: drawn once, for `next` may be asked at any time. */
-  readonly due: Nanos;
-  readonly #call: Call;
-
-  /** Begins round `round` with the gap that follows `since`. */
-  constructor(
-    spec: SpanFault,
-    options: FaultOptions,
-    round: number,
-    since: Nanos,
-    heal?: { readonly at: Nanos },
-  ) {
-    this.#spec = spec;
-    this.#options = options;
-    this.#round = round;
-    if (heal !== undefined) {
-      this.due = heal.at;
-      this.#call = { f: `heal-${spec.name}`, value: null };
-    } else {
-      const random = options.random.fork(round);
-      const gap = MILLISECOND + random.fork("gap").exponential(Math.max(0, options.interval - this.#length));
-      this.due = Math.round(since + gap);
-      this.#call = { f: `start-${spec.name}`, value: { ...spec.draw(random.fork("draw"), options), round } };
-    }
-  }
-
-  /** Mean length of a span. */
-  get #length(): Nanos {
-    return this.#options.span * (this.#spec.stretch ?? 1);
-  }
-
-  next(context: Context): Step {
-    if (context.time < this.due) return { kind: "wait", until: this.due, rest: this };
-    // The nemesis has the lowest thread number, hence comes first when it is free.
-    if (context.free[0] !== NEMESIS) return { kind: "wait", rest: this };
-    return {
-      kind: "op",
-      at: context.time,
-      thread: NEMESIS,
-      call: this.#call,
-      rest: this.#after(context.time),
-    };
-  }
-
-  #after(now: Nanos): SpanSchedule {
-    if (this.#call.value === null) return new SpanSchedule(this.#spec, this.#options, this.#round + 1, now);
-    const random = this.#options.random.fork(this.#round).fork("length");
-    const healAt = Math.round(now + MILLISECOND + random.exponential(this.#length));
-    return new SpanSchedule(this.#spec, this.#options, this.#round, now, { at: healAt });
-  }
-
-  update(): OpGenerator {
-    return this;
-  }
 }
 
 class SpanInjector implements Injector {

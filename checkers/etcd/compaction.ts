@@ -1,5 +1,10 @@
 /** What compactions took, and what was refused because of them, or because it had not come yet. */
 
+import {
+  type FaultCompaction,
+  faultCompactions,
+  mayHaveReached,
+} from "../../core/history/fault-compactions.ts";
 import type { Findings } from "../findings.ts";
 import { told } from "./mismatch.ts";
 import { eventsOf } from "./order.ts";
@@ -15,8 +20,7 @@ type Compaction = Asking & { readonly f: "compact" };
 
 export function judgeCompaction({ history, replies, asking }: Timeline, findings: Findings): void {
   const compactions = asking.filter((record) => record.f === "compact");
-  // Faults compact too, at revisions that the history does not tell.
-  const unseen = history.nemesis.some(({ f }) => f.includes("compact"));
+  const byFaults = faultCompactions(history);
   const done = new Highest(
     compactions
       .filter(({ type }) => type === "ok")
@@ -29,8 +33,8 @@ export function judgeCompaction({ history, replies, asking }: Timeline, findings
     else if (record.type === "fail" && record.error.includes(FUTURE)) {
       known ??= new Highest(replies);
       judgeFuture(record, revision, known, findings);
-    } else if (record.type === "fail" && record.error.includes(COMPACTED) && !unseen)
-      judgeRefusal(record, revision, compactions, findings);
+    } else if (record.type === "fail" && record.error.includes(COMPACTED))
+      judgeRefusal(record, revision, compactions, byFaults, findings);
   }
 }
 
@@ -67,13 +71,14 @@ function judgeRefusal(
   record: Asking,
   revision: number,
   compactions: readonly Compaction[],
+  byFaults: readonly FaultCompaction[],
   findings: Findings,
 ): void {
   const least = record.f === "compact" ? revision : revision + 1;
   const explained = compactions.some(
     ({ type, input, invokeIndex }) => type !== "fail" && input >= least && invokeIndex < record.completeIndex,
   );
-  if (explained) return;
+  if (explained || mayHaveReached(byFaults, least, record.completeIndex)) return;
   findings.add(
     "false compaction",
     GUARANTEE,

@@ -8,6 +8,11 @@
  * for the log and for what is wrong.
  */
 import type { Anomaly, Checker } from "../../core/checker.ts";
+import {
+  type FaultCompaction,
+  faultCompactions,
+  mayHaveReached,
+} from "../../core/history/fault-compactions.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { Delays } from "../delays.ts";
@@ -87,25 +92,26 @@ type Compaction = OperationOf<WatchSignature, "compact">;
 /** What is known of compactions: which may have happened by when. */
 class Compactions {
   readonly #requested: readonly Compaction[];
-  /** Faults compact too, at revisions the history does not tell. */
-  readonly #byFaults: boolean;
+  readonly #byFaults: readonly FaultCompaction[];
 
   constructor(history: History<WatchSignature>) {
     this.#requested = history.byFunction("compact").filter(({ type }) => type !== "fail");
-    this.#byFaults = history.nemesis.some((event) => event.f.includes("compact"));
+    this.#byFaults = faultCompactions(history);
   }
 
   /** Whether the state before `revision` may have been gone before the event `index`. */
   mayHideStateBefore(revision: number, index: number): boolean {
     return (
-      this.#byFaults || this.#requested.some((c) => c.input.revision >= revision && c.invokeIndex < index)
+      mayHaveReached(this.#byFaults, revision, index) ||
+      this.#requested.some((c) => c.input.revision >= revision && c.invokeIndex < index)
     );
   }
 
   /** Whether the store may have been compacted at `revision` before the event `index`. */
   mayBeAt(revision: number, index: number): boolean {
     return (
-      this.#byFaults || this.#requested.some((c) => c.input.revision === revision && c.invokeIndex < index)
+      mayHaveReached(this.#byFaults, revision, index) ||
+      this.#requested.some((c) => c.input.revision === revision && c.invokeIndex < index)
     );
   }
 

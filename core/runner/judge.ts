@@ -4,26 +4,52 @@ import { precedence, type Validity, type Verdict } from "../checker.ts";
 import { worst } from "../compose.ts";
 import type { FaultSummary, NodeEnd, RunResult } from "../result.ts";
 
+/** A `scripted` run says itself which of its faults are started. */
 export function judge(
   verdicts: readonly Verdict[],
   faults: readonly FaultSummary[],
   nodeEnds: readonly NodeEnd[],
+  scripted = false,
 ): Pick<RunResult, "validity" | "vacuous" | "summary"> {
   const crashed = nodeEnds.filter((end) => end.kind === "crash");
   const validity = crashed.length > 0 ? "invalid" : worst(verdicts.map((verdict) => verdict.validity));
-  const vain = faults.filter((fault) => fault.starts > 0 && fault.bites === 0).map((fault) => fault.fault);
   const started = faults.filter((fault) => fault.starts > 0);
-  const vacuous = vain.length > 0 || (faults.length > 0 && started.length === 0);
-  return { validity, vacuous, summary: summarise(validity, verdicts, crashed, vain, faults, started.length) };
+  const missing = shortfalls(scripted && started.length > 0 ? started : faults, scripted);
+  return {
+    validity,
+    vacuous: missing.length > 0,
+    summary: summarise(validity, verdicts, crashed, faults, missing),
+  };
+}
+
+/** What was asked for and not injected, each with its remedy. */
+function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly string[] {
+  const vain = asked.filter(({ bites }) => bites === 0);
+  const unstarted = vain.filter(({ starts }) => starts === 0);
+  const say = (faults: readonly FaultSummary[], what: string): string[] =>
+    faults.length === 0 ? [] : [`${faults.map(({ fault }) => fault).join(", ")} ${what}`];
+  return [
+    ...say(
+      unstarted.filter(({ idle }) => idle === undefined),
+      `never started (${scripted ? "the script does not say so" : "raise --duration, or name fewer faults"})`,
+    ),
+    ...say(
+      unstarted.filter(({ idle }) => idle !== undefined),
+      "waited for an event that never came (add a fault or choose a workload that causes it, or raise --duration)",
+    ),
+    ...say(
+      vain.filter(({ starts }) => starts > 0),
+      `never took effect${scripted ? "" : " (raise --duration, or lower --fault-interval)"}`,
+    ),
+  ];
 }
 
 function summarise(
   validity: Validity,
   verdicts: readonly Verdict[],
   crashed: readonly NodeEnd[],
-  vain: readonly string[],
   faults: readonly FaultSummary[],
-  started: number,
+  missing: readonly string[],
 ): string {
   const checked = verdicts.map((verdict) => verdict.checker).join(", ");
   if (crashed[0] !== undefined) return `Node ${crashed[0].node} crashed: ${crashed[0].reason}`;
@@ -43,10 +69,7 @@ function summarise(
       ? "Nothing was checked."
       : open.map((verdict) => `${verdict.checker}: ${verdict.reason}`).join("; ");
   }
-  if (vain.length > 0)
-    return `Every promise held (${checked}), but these faults never bit: ${vain.join(", ")}.`;
-  if (faults.length > 0 && started === 0)
-    return `Every promise held (${checked}), but no fault was injected in time.`;
+  if (missing.length > 0) return `Every promise held (${checked}), but ${missing.join("; ")}.`;
   const injected = faults.reduce((sum, fault) => sum + fault.starts, 0);
   return injected === 0
     ? `Every promise held (${checked}); no fault was asked for.`

@@ -15,6 +15,7 @@ import type { OpGenerator } from "../generator/generator.ts";
 import { script } from "../generator/script.ts";
 import { clients, nemesis } from "../generator/threads.ts";
 import { stagger, timeLimit } from "../generator/timing.ts";
+import { announcingCompaction } from "../history/fault-compactions.ts";
 import { History } from "../history/history.ts";
 import {
   type Call,
@@ -93,7 +94,7 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
     if (stuck !== undefined) verdicts.push(cutShort(stuck, events.length));
     const faults = recorded.faults();
     const result: RunResult = {
-      ...judge(verdicts, faults, observed.nodeEnds),
+      ...judge(verdicts, faults, observed.nodeEnds, plan.script !== undefined),
       verdicts,
       faults,
       nodeEnds: observed.nodeEnds,
@@ -163,7 +164,8 @@ class Recording<Api> {
         return { client: workload.open(stage.cluster.api(node, process), process, stage.runtime), node };
       },
       nemesis: (call) => this.#perform(call),
-      record: (event) => {
+      record: (happened) => {
+        const event = announced(happened, test.faults);
         record(event);
         if (early === undefined || this.#condemned) return;
         events.push(event);
@@ -191,18 +193,21 @@ class Recording<Api> {
     const load: OpGenerator[] = [
       clients(plan.rate > 0 ? stagger(SECOND / plan.rate, workload.generator) : workload.generator),
     ];
+    const duration = Math.round(plan.duration * SECOND);
+    const from = this.#driver.now();
     const schedules = faults.map((fault) => {
       return fault.schedule({
         nodes: cluster.nodes,
         // Each class strikes so rarely that all together strike as often as the plan says.
         interval: Math.round(plan.faultInterval * faults.length * SECOND),
         span: Math.round((plan.faultInterval / 2) * SECOND),
+        load: { from, until: from + duration },
         random: this.#stage.runtime.random.fork(fault.name),
         ...(plan.target === undefined ? {} : { target: plan.target }),
       });
     });
     if (schedules.length > 0) load.push(nemesis(any(...schedules)));
-    await this.#driver.phase(timeLimit(Math.round(plan.duration * SECOND), any(...load)));
+    await this.#driver.phase(timeLimit(duration, any(...load)));
     // The verdict is known: nothing is gained by healing a system that has failed.
     if (!this.#condemned) await this.#conclude();
     this.#enter("end");
@@ -246,8 +251,9 @@ class Recording<Api> {
   faults(): FaultSummary[] {
     return this.#test.faults.map(({ name, colour }) => {
       const injector = this.#injectors.get(name) as Injector;
-      const starts = (this.#starts.get(name) as number) - injector.idle();
-      return { fault: name, colour, starts, bites: injector.bites() };
+      const idle = injector.idle();
+      const starts = (this.#starts.get(name) as number) - idle;
+      return { fault: name, colour, starts, bites: injector.bites(), ...(idle > 0 && { idle }) };
     });
   }
 
@@ -273,7 +279,7 @@ class Recording<Api> {
     if (call.f === IDLE) return null;
     if (call.f === "heal-core") return this.#healCore();
     if (call.f === "heal-all") return this.#healAll();
-    const name = call.f.slice(call.f.indexOf("-") + 1);
+    const name = faultOf(call.f);
     const injector = this.#injectors.get(name);
     if (injector === undefined) throw new Error(`no fault answers to ${call.f}`);
     if (call.f.startsWith("start-")) this.#starts.set(name, (this.#starts.get(name) ?? 0) + 1);
@@ -334,6 +340,18 @@ class Recording<Api> {
       }, reject);
     });
   }
+}
+
+/** Functions of the nemesis are VERB-FAULT. */
+function faultOf(f: string): string {
+  return f.slice(f.indexOf("-") + 1);
+}
+
+/** The event as the history has it: a fault that is able to compact says so before it acts. */
+function announced(event: Op, faults: readonly Fault[]): Op {
+  if (event.process !== NEMESIS || event.type !== "invoke" || event.f.startsWith("heal-")) return event;
+  const compacts = faults.some(({ name, needs }) => name === faultOf(event.f) && needs.includes("admin"));
+  return compacts ? { ...event, value: announcingCompaction(event.value) } : event;
 }
 
 function scripted(calls: readonly ScriptedCall[]): OpGenerator {

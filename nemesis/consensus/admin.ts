@@ -1,6 +1,7 @@
 /** What operators do: compact, defragment, snapshot, restore. Harmless by promise, and where bugs live. */
 import type { Ability, Cluster, Snapshots } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
+import { type Fields, fields } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { spanFault } from "../spans.ts";
@@ -11,6 +12,7 @@ function adminFault(
   needs: Ability,
   colour: string,
   act: (cluster: Cluster<unknown>, random: Random) => Promise<Json> | undefined,
+  report: (effect: Json) => Fields = () => ({}),
 ): Fault {
   return spanFault({
     name,
@@ -22,9 +24,15 @@ function adminFault(
     async begin(cluster, _value, random) {
       const effect = await act(cluster, random);
       if (effect === undefined) throw new Error(`this place cannot ${name}`);
-      return { evidence: { effect }, heal: async () => ({ evidence: {}, bites: 1 }) };
+      return { evidence: { effect, ...report(effect) }, heal: async () => ({ evidence: {}, bites: 1 }) };
     },
   });
+}
+
+/** What checkers read of a compaction, from what `Admin.compact` returned. */
+export function compactionEvidence(effect: Json): Fields {
+  const { revision } = fields(effect);
+  return typeof revision === "number" ? { compactedTo: revision } : {};
 }
 
 export const adminFaults: readonly Fault[] = [
@@ -34,6 +42,7 @@ export const adminFaults: readonly Fault[] = [
     "admin",
     "#7f8c8d",
     ({ can }, random) => can.admin?.compact(random.pick([0, 0, 1, 10])),
+    compactionEvidence,
   ),
   adminFault(
     "defragment",

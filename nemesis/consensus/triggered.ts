@@ -53,10 +53,7 @@ const freeze: Blow = async (cluster, node, hold, _random, runtime) => {
   return 1;
 };
 
-/**
- * Drops the history that a watch has yet to catch up with. A cluster without a leader refuses: that is no bite. Only
- * for faults with "compact" in their names, by which checkers know of compactions that no client has asked for.
- */
+/** Drops the history that a watch has yet to catch up with. A cluster without a leader refuses: that is no bite. */
 const compact: Blow = async ({ can }) =>
   (await can.admin?.compact(0).then(
     () => 1,

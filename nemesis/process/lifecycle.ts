@@ -3,6 +3,7 @@ import type { Cluster, Processes } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import { MILLISECOND, type Runtime } from "../../core/runtime/runtime.ts";
+import { compactionEvidence } from "../consensus/admin.ts";
 import { type Damage, goOn, spanFault } from "../spans.ts";
 import { drawTarget, resolveTarget, type Target } from "../targets.ts";
 
@@ -80,7 +81,7 @@ export const compactKill: Fault = spanFault({
       (ability, node) => ability.kill(node),
       (ability, node) => ability.start(node),
     );
-    return { evidence: { compaction, ...evidence }, heal };
+    return { evidence: { compaction, ...compactionEvidence(compaction), ...evidence }, heal };
   },
 });
 

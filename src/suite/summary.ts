@@ -118,7 +118,7 @@ export function suiteExitCode({ state }: Pick<SuiteSummary, "state">): 0 | 1 | 2
 
 function summaryOf(cell: Cell, trials: readonly Trial[]): CellSummary {
   const count = (status: Trial["status"]) => trials.filter((trial) => trial.status === status).length;
-  const toothless = toothlessFaults(trials);
+  const toothless = toothlessFaults(trials, cell.plan);
   const numbers = {
     valid: count("valid"),
     invalid: count("invalid"),

@@ -1,0 +1,100 @@
+/**
+ * When a span fault starts and heals: gap, start, span, heal, gap, … Round k draws from the fault's own stream k,
+ * whatever else happens.
+ *
+ * Gaps are exponential, so one may outlast the load. Until the fault has taken effect once, such a gap is wrapped
+ * around into the time that is left: a fault that was asked for is injected.
+ */
+import type { FaultOptions } from "../core/fault.ts";
+import type { Context, OpGenerator, Step } from "../core/generator/generator.ts";
+import { fields } from "../core/history/fault-spans.ts";
+import { type Call, type Json, type Nanos, NEMESIS, type Op } from "../core/history/op.ts";
+import type { Random } from "../core/runtime/random.ts";
+import { MILLISECOND } from "../core/runtime/runtime.ts";
+
+export interface Spans {
+  readonly name: string;
+  /** Mean length of its spans relative to what the options say; 1 unless said otherwise. */
+  readonly stretch?: number;
+  /** What to do, in terms that do not depend on the run: "isolate a leader". */
+  draw(random: Random, options: FaultOptions): { readonly [field: string]: Json };
+}
+
+export function spanSchedule(spans: Spans, options: FaultOptions): OpGenerator {
+  const first = new SpanSchedule(spans, options, startOf(spans, options, 0, 0), false);
+  return first.withinLoad(options.load?.from ?? 0);
+}
+
+/** What to do next, and when: drawn once, for `next` may be asked at any time. */
+interface Turn {
+  readonly round: number;
+  readonly due: Nanos;
+  readonly call: Call;
+}
+
+function meanLength({ stretch = 1 }: Spans, { span }: FaultOptions): Nanos {
+  return span * stretch;
+}
+
+function startOf(spans: Spans, options: FaultOptions, round: number, since: Nanos): Turn {
+  const random = options.random.fork(round);
+  const gap = random.fork("gap").exponential(Math.max(0, options.interval - meanLength(spans, options)));
+  const value = { ...spans.draw(random.fork("draw"), options), round };
+  return { round, due: Math.round(since + (MILLISECOND + gap)), call: { f: `start-${spans.name}`, value } };
+}
+
+function healOf(spans: Spans, options: FaultOptions, round: number, since: Nanos): Turn {
+  const length = options.random.fork(round).fork("length").exponential(meanLength(spans, options));
+  const due = Math.round(since + MILLISECOND + length);
+  return { round, due, call: { f: `heal-${spans.name}`, value: null } };
+}
+
+class SpanSchedule implements OpGenerator {
+  readonly #spans: Spans;
+  readonly #options: FaultOptions;
+  readonly #turn: Turn;
+  readonly #tookEffect: boolean;
+  readonly due: Nanos;
+
+  constructor(spans: Spans, options: FaultOptions, turn: Turn, tookEffect: boolean) {
+    this.#spans = spans;
+    this.#options = options;
+    this.#turn = turn;
+    this.#tookEffect = tookEffect;
+    this.due = turn.due;
+  }
+
+  next({ time, free }: Context): Step {
+    if (time < this.due) return { kind: "wait", until: this.due, rest: this };
+    // The nemesis has the lowest thread number, hence comes first when it is free.
+    if (free[0] !== NEMESIS) return { kind: "wait", rest: this };
+    const { round, call } = this.#turn;
+    const after =
+      call.value === null
+        ? startOf(this.#spans, this.#options, round + 1, time)
+        : healOf(this.#spans, this.#options, round, time);
+    return { kind: "op", at: time, thread: NEMESIS, call, rest: this.#with(after) };
+  }
+
+  update({ time }: Context, { process, type, f, value }: Op): OpGenerator {
+    if (process !== NEMESIS || type === "invoke" || this.#tookEffect) return this;
+    const { bites = 0, nodes } = fields(value);
+    if (f === `heal-${this.#spans.name}` && type === "ok")
+      return bites === 0 ? this.withinLoad(time) : this.#with(this.#turn, true);
+    const missed = type !== "ok" || (Array.isArray(nodes) && nodes.length === 0);
+    return f === `start-${this.#spans.name}` && missed ? this.withinLoad(time) : this;
+  }
+
+  /** The same, but due early enough for clients to feel the fault, if that is still possible at `now`. */
+  withinLoad(now: Nanos): SpanSchedule {
+    const { load, span } = this.#options;
+    if (load === undefined) return this;
+    const latest = Math.round(load.until - Math.min(span, (load.until - load.from) / 4));
+    if (this.due <= latest || now >= latest) return this;
+    return this.#with({ ...this.#turn, due: now + ((this.due - latest) % (latest - now)) });
+  }
+
+  #with(turn: Turn, tookEffect = this.#tookEffect): SpanSchedule {
+    return new SpanSchedule(this.#spans, this.#options, turn, tookEffect);
+  }
+}
