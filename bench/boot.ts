@@ -3,8 +3,9 @@
  *
  *   npm run bench:boot [-- place [boots]]
  */
-import { parsePlan } from "../core/plan.ts";
+
 import { lookUp, places } from "../src/registry.ts";
+import { parsePlan } from "../systems/plan.ts";
 
 const SIZES = [3, 5];
 

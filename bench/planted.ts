@@ -4,9 +4,10 @@
  *   npm run bench:planted [-- bug...]
  */
 
-import { type PlanInput, parsePlan } from "../core/plan.ts";
+import type { PlanInput } from "../core/plan.ts";
 import { run } from "../core/runner/run.ts";
 import { assemble, lookUp } from "../src/registry.ts";
+import { parsePlan } from "../systems/plan.ts";
 import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
 
 const LIMIT_MS = 300_000;

@@ -14,11 +14,11 @@ import { RealRuntime } from "../cluster/real/runtime.ts";
 import { repeat } from "../core/generator/combinators.ts";
 import type { Json, Op } from "../core/history/op.ts";
 import type { Place, Stage } from "../core/place.ts";
-import { parsePlan } from "../core/plan.ts";
 import { run } from "../core/runner/run.ts";
 import { SECOND } from "../core/runtime/runtime.ts";
 import { untyped, type Workload } from "../core/workload.ts";
 import { Journal } from "../src/store/journal.ts";
+import { parsePlan } from "../systems/plan.ts";
 import { ok } from "../workloads/outcome.ts";
 
 const seconds = Number(process.argv[2] ?? 5);

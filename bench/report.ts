@@ -16,8 +16,8 @@ import { chromium } from "playwright-core";
 import { asCalled, linearizable } from "../checkers/linearizable/checker.ts";
 import { register } from "../checkers/models/register.ts";
 import { Budget } from "../core/checker.ts";
-import { parsePlan } from "../core/plan.ts";
 import { renderReport } from "../reports/pages/run.ts";
+import { parsePlan } from "../systems/plan.ts";
 import { closedLoop } from "./closed-loop.ts";
 
 const OPENINGS = 5;

@@ -12,12 +12,13 @@
  *   npm run bench:search [-- starts [bug...]]
  */
 
-import { type Plan, parsePlan } from "../core/plan.ts";
+import type { Plan } from "../core/plan.ts";
 import { type Run, run } from "../core/runner/run.ts";
 import { cellsOf, Guidance } from "../core/search/guidance.ts";
 import { resolvePlan, survivable } from "../core/search/swarm.ts";
 import { median } from "../core/statistics.ts";
 import { assemble, lookUp } from "../src/registry.ts";
+import { parsePlan } from "../systems/plan.ts";
 import { type PlantedBug, plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
 
 /** Simulated events after which a start is given up: about four CPU-seconds, but the same on every machine. */

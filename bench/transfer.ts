@@ -9,13 +9,14 @@
 import { cpuUsage } from "node:process";
 import { script } from "../core/generator/script.ts";
 import { NEMESIS } from "../core/history/op.ts";
-import { type Plan, type PlanInput, parsePlan } from "../core/plan.ts";
+import type { Plan, PlanInput } from "../core/plan.ts";
 import { type Run, run } from "../core/runner/run.ts";
 import { SECOND } from "../core/runtime/runtime.ts";
 import { shows } from "../core/shrink/failure.ts";
 import { shrink } from "../core/shrink/shrink.ts";
 import { assemble, lookUp } from "../src/registry.ts";
 import { hunt } from "../src/zoo/hunt.ts";
+import { parsePlan } from "../systems/plan.ts";
 import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
 
 /** CPU-seconds for finding a failure, and for shrinking it. */

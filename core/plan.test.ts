@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { parsePlan, suggestion, UsageError } from "./plan.ts";
+import { parsePlan } from "../systems/plan.ts";
+import { suggestion, UsageError } from "./plan.ts";
 
 describe("a plan", () => {
   it("is complete without a word", () => {

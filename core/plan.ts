@@ -13,29 +13,6 @@ export class UsageError extends Error {
 const probability = z.number().min(0).max(1);
 const json: z.ZodType<Json> = z.json() as z.ZodType<Json>;
 
-/** Settings of the built-in key-value store; the defaults are etcd's where etcd has them. */
-export const RaftKvOptions = z.strictObject({
-  tickMs: z.number().int().min(1).max(10_000).default(100),
-  electionTicks: z.number().int().min(2).max(1_000).default(10),
-  heartbeatTicks: z.number().int().min(1).max(100).default(1),
-  preVote: z.boolean().default(true),
-  checkQuorum: z.boolean().default(true),
-  readMode: z.enum(["safe", "lease"]).default("safe"),
-  snapshotEvery: z.number().int().min(5).default(1_000),
-  snapshotChunkBytes: z.number().int().min(64).default(524_288),
-  catchUpEntries: z.number().int().min(0).default(200),
-  maxEntriesPerMessage: z.number().int().min(1).default(64),
-  maxInflightMessages: z.number().int().min(1).default(64),
-  segmentBytes: z.number().int().min(512).default(1_048_576),
-  requestTimeoutMs: z.number().int().min(10).default(5_000),
-  peerTransport: z.enum(["stream", "datagram"]).default("stream"),
-  watchMaxEvents: z.number().int().min(1).default(1_000),
-  watchBuffer: z.number().int().min(1).default(64),
-  leaseCheckpoints: z.boolean().default(true),
-  leaseCheckpointMs: z.number().int().min(100).default(300_000),
-});
-export type RaftKvOptions = z.infer<typeof RaftKvOptions>;
-
 export const NetworkOptions = z.strictObject({
   /** Mean one-way latency between two nodes. */
   latencyMs: z.number().min(0).max(10_000).default(1),
@@ -54,22 +31,6 @@ export const ProcessorOptions = z.strictObject({
   /** What a request of a client takes; others wait meanwhile. */
   requestMs: z.number().min(0).max(10_000).default(0),
 });
-
-/** How etcd is run, where it is the system under test; the defaults are its own. */
-export const EtcdOptions = z.strictObject({
-  /** The program: a path, or a name to look for on the PATH. */
-  binary: z.string().default("etcd"),
-  /** In containers, an image to run instead, which has `etcd` on its path. */
-  image: z.string().min(1).optional(),
-  heartbeatMs: z.number().int().min(1).max(10_000).default(100),
-  electionMs: z.number().int().min(5).max(50_000).default(1_000),
-  snapshotCount: z.number().int().min(1).default(100_000),
-  compactionBatchLimit: z.number().int().min(1).default(1_000),
-  watchProgressMs: z.number().int().min(1).default(600_000),
-  /** Further flags, each word one item. */
-  flags: z.array(z.string()).default([]),
-});
-export type EtcdOptions = z.infer<typeof EtcdOptions>;
 
 /** How containers are made, where members are containers. */
 export const DockerOptions = z.strictObject({
@@ -112,9 +73,10 @@ export const ScriptedCall = z.strictObject({
 });
 export type ScriptedCall = z.infer<typeof ScriptedCall>;
 
-export const Plan = z.strictObject({
+/** What every plan has. The options of its system stand beside these fields, under the name of that system. */
+export const PlanFields = z.strictObject({
   version: z.literal(1).default(1),
-  system: z.string().default("raftkv"),
+  system: z.string(),
   place: z.string().default("simulated"),
   workload: z.string().default("register"),
   workloadOptions: z.record(z.string(), json).default({}),
@@ -151,22 +113,22 @@ export const Plan = z.strictObject({
   script: z.array(ScriptedCall).optional(),
   retry: RetryOptions.prefault({}),
   availability: AvailabilityOptions.prefault({}),
-  raftkv: RaftKvOptions.prefault({}),
-  etcd: EtcdOptions.prefault({}),
   docker: DockerOptions.prefault({}),
   network: NetworkOptions.prefault({}),
   disk: DiskOptions.prefault({}),
   processor: ProcessorOptions.prefault({}),
 });
-export type Plan = z.infer<typeof Plan>;
-export type PlanInput = z.input<typeof Plan>;
 
-/** Throws UsageError naming every wrong field and what would be right. */
-export function parsePlan(value: unknown, source = "plan"): Plan {
-  return parse(Plan, value, source);
-}
+/** The options of the built-in systems, which every plan has: each of them declares its own here. */
+export interface BuiltinOptions extends Record<never, never> {}
+export type Plan = z.infer<typeof PlanFields> & BuiltinOptions;
+export type PlanInput = Omit<z.input<typeof PlanFields>, "system"> & { system?: string | undefined } & {
+  [System in keyof BuiltinOptions]?:
+    | { [Name in keyof BuiltinOptions[System]]?: BuiltinOptions[System][Name] | undefined }
+    | undefined;
+};
 
-/** `plan` with another value at a path such as raftkv.preVote. */
+/** `plan` with another value at a path such as network.latencyMs. */
 export function withSetting(
   plan: { readonly [setting: string]: unknown },
   path: string,

@@ -42,6 +42,13 @@ export interface WorkloadFactory<Api> extends ShrinkHints {
   readonly name: string;
   /** One sentence for `faultline list workloads`. */
   readonly summary: string;
+  /**
+   * Which of a system's `clients` it asks for: "register", "set", …; "etcd" if left out. Several workloads may share a
+   * name: a system gets the first whose client it has.
+   */
+  readonly client?: string;
+  /** An operation that leaves no trace: the readiness probe of a system that has none of its own. */
+  probe?(api: Api): Promise<unknown>;
   create(options: WorkloadOptions): Workload<Signature, Api>;
 }
 

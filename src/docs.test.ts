@@ -12,13 +12,14 @@ import { models } from "../checkers/transactions/models.ts";
 import { Budget } from "../core/checker.ts";
 import { History } from "../core/history/history.ts";
 import type { Op } from "../core/history/op.ts";
-import { Plan, type PlanInput, parsePlan, withSetting } from "../core/plan.ts";
+import { type PlanInput, withSetting } from "../core/plan.ts";
 import { run } from "../core/runner/run.ts";
 import { survivable } from "../core/search/swarm.ts";
 import { runTally } from "../examples/run-tally.ts";
 import { faults } from "../nemesis/index.ts";
 import { targets } from "../nemesis/targets.ts";
 import { meaning, promise } from "../reports/explain/glossary.ts";
+import { Plan, parsePlan } from "../systems/plan.ts";
 import { equivalentMutants, plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
 import { ruleOf } from "../systems/raftkv/explain/raft-rules.ts";
 import { settings } from "../systems/raftkv/server/settings.ts";
@@ -107,7 +108,7 @@ describe.each(pages)("%s", (page) => {
   it("names only files that exist", () => {
     const missing = [
       ...text.matchAll(
-        /`((?:src|workloads|nemesis|checkers|cluster|reports|bench|docs|examples)\/[\w./-]*)`/g,
+        /`((?:src|systems|core|workloads|nemesis|checkers|cluster|reports|bench|docs|examples)\/[\w./-]*)`/g,
       ),
     ]
       .map(([, path]) => path as string)
@@ -264,7 +265,10 @@ describe("docs/workloads.md", () => {
     expect(told?.result.traceHash).toBe(plain?.result.traceHash);
     expect(told?.history.events).toEqual(plain?.history.events);
 
-    const source = read(`workloads/${name}.ts`);
+    const files = ["etcd", "generic", "transactions", "coordination"].map(
+      (at) => `workloads/${at}/${name}.ts`,
+    );
+    const source = read(files.find((file) => existsSync(join(root, file))) as string);
     const start = source.indexOf("strictObject({");
     const schema = source.slice(
       start,

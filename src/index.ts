@@ -43,7 +43,7 @@ export {
   timeLimit,
 } from "../core/generator/timing.ts";
 export type { Observed, Place, Stage } from "../core/place.ts";
-export { type Plan, type PlanInput, parsePlan, UsageError } from "../core/plan.ts";
+export { type Plan, type PlanInput, UsageError } from "../core/plan.ts";
 export type { RunResult } from "../core/result.ts";
 export { type Run, run, type Sink, type Test } from "../core/runner/run.ts";
 export { type Random, seededRandom } from "../core/runtime/random.ts";
@@ -64,6 +64,7 @@ export {
 export { faults } from "../nemesis/index.ts";
 export { spanFault } from "../nemesis/spans.ts";
 export { drawTarget, resolveTarget, targets } from "../nemesis/targets.ts";
+export { parsePlan } from "../systems/plan.ts";
 export { simulated } from "../systems/raftkv/simulated/place.ts";
 export type { KvApi } from "../workloads/etcd/api.ts";
 export { workloads } from "../workloads/index.ts";

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { type PlanInput, parsePlan, UsageError } from "../core/plan.ts";
+import { type PlanInput, UsageError } from "../core/plan.ts";
 import { faults } from "../nemesis/index.ts";
+import { parsePlan } from "../systems/plan.ts";
 import { assemble, faultsFor } from "./registry.ts";
 
 describe("a plan that cannot be run", () => {

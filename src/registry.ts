@@ -9,14 +9,7 @@ import type { Ability } from "../core/cluster.ts";
 import type { Fault } from "../core/fault.ts";
 import { IDLE, type Json, type NodeId, type Signature } from "../core/history/op.ts";
 import type { Place } from "../core/place.ts";
-import {
-  datagramFaults,
-  type Plan,
-  parsePlan,
-  type ScriptedCall,
-  suggestion,
-  UsageError,
-} from "../core/plan.ts";
+import { datagramFaults, type Plan, type ScriptedCall, suggestion, UsageError } from "../core/plan.ts";
 import type { Test } from "../core/runner/run.ts";
 import { seededRandom } from "../core/runtime/random.ts";
 import { SECOND } from "../core/runtime/runtime.ts";
@@ -26,6 +19,7 @@ import { parseGrudge, partitionShapes } from "../nemesis/network/partition.ts";
 import { targets } from "../nemesis/targets.ts";
 import { retrying } from "../systems/etcd/retrying.ts";
 import { systems } from "../systems/index.ts";
+import { parsePlan } from "../systems/plan.ts";
 import { mutants } from "../systems/raftkv/bugs/catalogue.ts";
 import { events, sites } from "../systems/raftkv/coverage-points.ts";
 import { simulated } from "../systems/raftkv/simulated/place.ts";

@@ -1,10 +1,10 @@
 /** Jepsen's catalogue of data types and weak consistency: clean builds pass, lost answers or not; planted bugs do not. */
 import { describe, expect, it } from "vitest";
 import { Budget } from "../core/checker.ts";
-import { parsePlan } from "../core/plan.ts";
 import { run } from "../core/runner/run.ts";
 import { seededRandom } from "../core/runtime/random.ts";
 import { assemble } from "../src/registry.ts";
+import { parsePlan } from "../systems/plan.ts";
 import { Store } from "../systems/raftkv/kv/store.ts";
 import type { KvRequest, KvResponse } from "./etcd/api.ts";
 import { workloads } from "./index.ts";

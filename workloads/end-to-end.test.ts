@@ -1,10 +1,10 @@
 /** Workloads on a small simulated cluster without faults: clean builds pass, planted bugs do not, seeds repeat. */
 import { describe, expect, it } from "vitest";
 import { Budget } from "../core/checker.ts";
-import { parsePlan } from "../core/plan.ts";
 import { run } from "../core/runner/run.ts";
 import { seededRandom } from "../core/runtime/random.ts";
 import { assemble } from "../src/registry.ts";
+import { parsePlan } from "../systems/plan.ts";
 import { Store } from "../systems/raftkv/kv/store.ts";
 import type { KvResponse } from "./etcd/api.ts";
 import { set } from "./generic/set.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import type { Disks, LinkHandle } from "../../core/cluster.ts";
-import { parsePlan } from "../../core/plan.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
 import { RealCluster } from "./cluster.ts";
 import type { Machines, Member } from "./machines.ts";

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import type { DiskFault, Disks, Power, Processes } from "../../core/cluster.ts";
-import { parsePlan } from "../../core/plan.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { systems } from "../../systems/index.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import type { KvRequest } from "../../workloads/etcd/api.ts";
 import { processPlace } from "../processes/place.ts";
 

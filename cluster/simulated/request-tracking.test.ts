@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { parsePlan } from "../../core/plan.ts";
 import { type Connection, type Network, SECOND } from "../../core/runtime/runtime.ts";
 import { World } from "../../core/runtime/world.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import {
   type ClientMessage,
   clientProtocol,

@@ -2,10 +2,11 @@
 import { describe, expect, it } from "vitest";
 import { setChecker } from "../../checkers/collections/set.ts";
 import { assemble } from "../../src/registry.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { workloads } from "../../workloads/index.ts";
 import type { Checker } from "../checker.ts";
 import { parseHistory } from "../history/notation.ts";
-import { type PlanInput, parsePlan } from "../plan.ts";
+import type { PlanInput } from "../plan.ts";
 import { EarlyJudge } from "./early-judge.ts";
 import { type Run, run } from "./run.ts";
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { assemble } from "../../src/registry.ts";
-import { parsePlan } from "../plan.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { run } from "./run.ts";
 
 it("a workload's setup is tried again when a slow cluster cuts it off", async () => {

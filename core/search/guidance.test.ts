@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { assemble } from "../../src/registry.ts";
-import { type Plan, parsePlan } from "../plan.ts";
+import { parsePlan } from "../../systems/plan.ts";
+import type { Plan } from "../plan.ts";
 import { run } from "../runner/run.ts";
 import { cellsOf, Guidance } from "./guidance.ts";
 

@@ -3,7 +3,9 @@
  * features out of a run reaches states that a run with everything on never sees; small knobs (one entry per message,
  * a snapshot every twenty entries) make rare interleavings common.
  */
-import { datagramFaults, type Plan, type PlanInput, parsePlan, UsageError } from "../plan.ts";
+
+import { parsePlan } from "../../systems/plan.ts";
+import { datagramFaults, type Plan, type PlanInput, UsageError } from "../plan.ts";
 import { type Random, seededRandom } from "../runtime/random.ts";
 
 /** What a cluster must survive, as drawn from when a plan names no faults. */

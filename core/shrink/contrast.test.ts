@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { assemble, workloadOf } from "../../src/registry.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import type { Json } from "../history/op.ts";
-import { type Plan, type PlanInput, parsePlan } from "../plan.ts";
+import type { Plan, PlanInput } from "../plan.ts";
 import { run } from "../runner/run.ts";
 import { contrasts } from "./contrast.ts";
 

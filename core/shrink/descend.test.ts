@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { type Plan, RaftKvOptions } from "../plan.ts";
+import { RaftKvOptions } from "../../systems/raftkv/options.ts";
+import type { Plan } from "../plan.ts";
 import { resolvePlan } from "../search/swarm.ts";
 import { descend } from "./descend.ts";
 

@@ -3,7 +3,10 @@
  * of one run does not get far: without one fault the next election ends differently, and everything after it. In a
  * simpler configuration a search finds runs that are small to begin with.
  */
-import { type Plan, parsePlan, RaftKvOptions } from "../plan.ts";
+
+import { parsePlan } from "../../systems/plan.ts";
+import { RaftKvOptions } from "../../systems/raftkv/options.ts";
+import type { Plan } from "../plan.ts";
 
 /** Runs a plan; true if it fails in the way wanted. False also if it cannot be run at all. */
 export type Fails = (plan: Plan) => Promise<boolean>;

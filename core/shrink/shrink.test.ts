@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { assemble, workloadOf } from "../../src/registry.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { workloads } from "../../workloads/index.ts";
 import { History } from "../history/history.ts";
 import type { Call } from "../history/op.ts";
-import { type Plan, type PlanInput, parsePlan, UsageError } from "../plan.ts";
+import { type Plan, type PlanInput, UsageError } from "../plan.ts";
 import { type Run, run } from "../runner/run.ts";
 import { seededRandom } from "../runtime/random.ts";
 import { SECOND } from "../runtime/runtime.ts";

@@ -3,10 +3,12 @@
  * calls, from which everything goes that can go (ddmin), and at last to plainer values and rounder times. Every step is
  * a run that was seen to fail with one of the signatures that the first run had.
  */
+
+import { parsePlan } from "../../systems/plan.ts";
 import type { Moment } from "../fault.ts";
 import { fields } from "../history/fault-spans.ts";
 import { IDLE, type Nanos } from "../history/op.ts";
-import { type Plan, parsePlan, type ScriptedCall, UsageError } from "../plan.ts";
+import { type Plan, type ScriptedCall, UsageError } from "../plan.ts";
 import type { Run } from "../runner/run.ts";
 import { seededRandom } from "../runtime/random.ts";
 import { MILLISECOND, SECOND } from "../runtime/runtime.ts";

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { assemble, workloadOf } from "../../src/registry.ts";
-import { type Plan, parsePlan } from "../plan.ts";
+import { parsePlan } from "../../systems/plan.ts";
+import type { Plan } from "../plan.ts";
 import { run } from "../runner/run.ts";
 import { seededRandom } from "../runtime/random.ts";
 import { type Failure, failureOf, shows } from "./failure.ts";

@@ -1,5 +1,7 @@
 /** A script with one thing plainer: what shrinking tries last, and what tells which details a failure depends on. */
-import { type Plan, parsePlan } from "../plan.ts";
+
+import { parsePlan } from "../../systems/plan.ts";
+import type { Plan } from "../plan.ts";
 import type { ShrinkHints } from "../workload.ts";
 
 export interface Variation {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import { parseHistory } from "../../core/history/notation.ts";
-import { parsePlan } from "../../core/plan.ts";
 import type { MessageRecord, RunResult } from "../../core/result.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { event } from "../testdata/trace.ts";
 import { reigns } from "./leadership.ts";
 import { tellStory } from "./story.ts";

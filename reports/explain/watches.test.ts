@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { parseHistory } from "../../core/history/notation.ts";
-import { parsePlan } from "../../core/plan.ts";
 import type { MessageRecord } from "../../core/result.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { heardAt, snapshotBefore, tellCatchUp, watchWords } from "./watches.ts";
 
 const response = { revision: 4, events: [], fragment: false, compactRevision: 0 };

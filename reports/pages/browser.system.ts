@@ -8,10 +8,11 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
-import { type PlanInput, parsePlan } from "../../core/plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
 import { run } from "../../core/runner/run.ts";
 import { assemble } from "../../src/registry.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { renderReport } from "./run.ts";
 
 const CHROMIUM = "/usr/bin/chromium";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { parseHistory } from "../../core/history/notation.ts";
-import { parsePlan } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { real } from "../testdata/stories.ts";
 import { renderReport } from "./run.ts";
 

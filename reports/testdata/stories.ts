@@ -1,5 +1,6 @@
 import { faultSpans } from "../../core/history/fault-spans.ts";
-import { type PlanInput, parsePlan } from "../../core/plan.ts";
+import { type PlanInput } from "../../core/plan.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { assemble } from "../../src/registry.ts";
 import { run } from "../../core/runner/run.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import { parseHistory } from "../../core/history/notation.ts";
-import { parsePlan } from "../../core/plan.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { timelineModel } from "./browser/model.ts";
 import { timelineData } from "./data.ts";
 

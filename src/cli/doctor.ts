@@ -9,8 +9,9 @@ import { lacksCommands, serverBundle } from "../../cluster/installation.ts";
 import { lacksNamespaces } from "../../cluster/processes/namespaces.ts";
 import { lacksClocks } from "../../cluster/real/clocks.ts";
 import { lacksDetour } from "../../cluster/real/packet-tunnel.ts";
-import { parsePlan, UsageError } from "../../core/plan.ts";
-import { versionOf } from "../../systems/etcd/system.ts";
+import { UsageError } from "../../core/plan.ts";
+import { versionOf } from "../../systems/etcd/real.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { faultsFor, places } from "../registry.ts";
 
 /** What is there of something, or why it is not and what would help. */

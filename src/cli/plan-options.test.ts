@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { Plan, type PlanInput, parsePlan } from "../../core/plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
+import { Plan, parsePlan } from "../../systems/plan.ts";
 import { planFlags, planInput } from "./plan-options.ts";
 
 /** A value for every group of settings that a plan has. */

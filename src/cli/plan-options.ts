@@ -3,7 +3,8 @@ import { readFileSync } from "node:fs";
 import { type Command, Option } from "commander";
 import { parse as parseYaml } from "yaml";
 import type { Json } from "../../core/history/op.ts";
-import { Plan, type PlanInput, parsePlan, UsageError, withSetting } from "../../core/plan.ts";
+import { type PlanInput, UsageError, withSetting } from "../../core/plan.ts";
+import { Plan, parsePlan } from "../../systems/plan.ts";
 
 export interface PlanFlags {
   readonly config?: string;

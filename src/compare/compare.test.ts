@@ -1,7 +1,8 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import type { FinishedRun } from "../../core/finished-run.ts";
-import { type PlanInput, parsePlan } from "../../core/plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import { run } from "../../core/runner/run.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { assemble } from "../registry.ts";
 import type { CellSummary, SuiteFinding, SuiteSummary } from "../suite/summary.ts";
 import type { Trial } from "../suite/trial.ts";

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { History } from "../../core/history/history.ts";
 import { NEMESIS } from "../../core/history/op.ts";
-import { parsePlan } from "../../core/plan.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import type { Futures, Moment } from "./futures.ts";
 import { happened, renderFutures, tellRise } from "./page.ts";
 

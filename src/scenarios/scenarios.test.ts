@@ -1,9 +1,9 @@
 /** Every scenario of the library, in both forms: the broken one fails as its story says, the right one does not. */
 import { describe, expect, it } from "vitest";
-import { Plan, parsePlan } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
 import { run } from "../../core/runner/run.ts";
 import type { Failure } from "../../core/shrink/failure.ts";
+import { Plan, parsePlan } from "../../systems/plan.ts";
 import { assemble } from "../registry.ts";
 import { scenarios } from "./index.ts";
 import { departure, FORMS, planOf, type Scenario } from "./scenario.ts";

@@ -15,7 +15,7 @@ import { setImmediate } from "node:timers/promises";
 import { unzipSync } from "fflate";
 import type { Hono } from "hono";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { parsePlan } from "../../core/plan.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { serveApp } from "./app.ts";
 import { Replays } from "./replays.ts";

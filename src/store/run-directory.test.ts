@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { journal } from "../../core/history/formats/format.ts";
 import type { Op } from "../../core/history/op.ts";
-import { parsePlan, UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/plan.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { readHistory } from "./history-file.ts";
 import { RunDirectory } from "./run-directory.ts";
 

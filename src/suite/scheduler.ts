@@ -2,7 +2,9 @@
  * Runs the trials of a suite: seed by seed over all cells, so that a budget that ends early has seen something of
  * each. Real clusters run one at a time, on a core that simulated trials leave to them: most of their time is waiting.
  */
-import { Plan, type PlanInput } from "../../core/plan.ts";
+
+import type { PlanInput } from "../../core/plan.ts";
+import { Plan } from "../../systems/plan.ts";
 import type { Cell } from "./suite.ts";
 import { type Attempt, type Kept, signatureOf, type Trial } from "./trial.ts";
 

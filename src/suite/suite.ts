@@ -3,7 +3,8 @@
  * is run with several seeds.
  */
 import { z } from "zod";
-import { combinations, type PlanInput, parse, parsePlan, UsageError, withSetting } from "../../core/plan.ts";
+import { combinations, type PlanInput, parse, UsageError, withSetting } from "../../core/plan.ts";
+import { parsePlan } from "../../systems/plan.ts";
 
 const name = z.string().regex(/^[A-Za-z0-9][\w.-]*$/, "is no name; use letters, digits, dots and dashes");
 const settings = z.record(z.string(), z.json());

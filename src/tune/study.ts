@@ -1,14 +1,7 @@
 /** A study: which settings to hold against each other, in which networks, and what is wanted of them. */
 import { z } from "zod";
-import {
-  combinations,
-  type PlanInput,
-  parse,
-  parsePlan,
-  suggestion,
-  UsageError,
-  withSetting,
-} from "../../core/plan.ts";
+import { combinations, type PlanInput, parse, suggestion, UsageError, withSetting } from "../../core/plan.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { metrics } from "./metrics.ts";
 
 /** A network to try settings in: what it adds to a plan. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { type Plan, parsePlan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { type Hunt, hunt, type Sighting } from "./hunt.ts";
 import { control, row, score } from "./matrix.ts";
 

@@ -1,78 +1,13 @@
-/** The store of this repository, each member a process of `faultline kv start` from this same installation. */
+/** The Raft key-value store of this repository, as any system is described. */
+import { defineSystem } from "../define.ts";
+import { connect } from "../etcd/members.ts";
+import { mutants } from "./bugs/catalogue.ts";
+import { RaftKvOptions } from "./options.ts";
 
-import { program, serverBundle } from "../../cluster/installation.ts";
-import type { System } from "../../cluster/real/system.ts";
-import { UsageError } from "../../core/plan.ts";
-import { MILLISECOND } from "../../core/runtime/runtime.ts";
-import type { KvApi } from "../../workloads/etcd/api.ts";
-import { clientUrl, connect, EtcdControl, founderFlags, memberFlags, PORTS } from "../etcd/members.ts";
-import { plantedBugs } from "./bugs/catalogue.ts";
-import { EXPERIMENT, type Experiment } from "./server/experiment.ts";
-
-/** `faultline kv` alone, which starts in half the time. */
-const SERVER = "src/cli/kv-main";
-/** Where an image has the same in one file. */
-const PACKED = "/opt/faultline/faultline-kv.mjs";
-/** Levels of pino: what comes after "error". */
-const FATAL = 60;
-/** How Node ends a process whose code has thrown. */
-const UNCAUGHT = /^(?:Uncaught )?\w*(?:Error|Exception)\b.*:|^#\s*Fatal error|^FATAL ERROR|the harness broke/;
-
-export const raftkv: System<KvApi> = {
+export const raftkv = defineSystem({
   name: "raftkv",
   summary: "the Raft key-value store of this repository, with etcd's semantics",
-  can: ["admin", "backups", "logs", "members"],
-  syncsNames: true,
-  ports: PORTS,
-  check({ raftkv, bug }) {
-    if (raftkv.peerTransport === "datagram")
-      throw new UsageError(
-        "raftkv.peerTransport: real members speak by streams; datagrams are simulated only",
-      );
-    if (plantedBugs.some(({ name, area }) => name === bug && area === "client"))
-      throw new UsageError(
-        `bug ${bug} is planted in the simulator's client; other bugs are found on real members`,
-      );
-  },
-  electionTimeout: ({ raftkv: { tickMs, electionTicks } }) => 2 * tickMs * electionTicks * MILLISECOND,
-  program: () => [process.execPath, program(SERVER)],
-  packed: () => ({ command: ["node", PACKED], files: { [PACKED]: serverBundle() } }),
-  invocation(member, { raftkv, bug }) {
-    const { peerTransport: _, ...settings } = raftkv;
-    const experiment: Experiment = { bug, raftkv: settings };
-    return {
-      words: ["start", ...memberFlags(member)],
-      environment: { [EXPERIMENT]: JSON.stringify(experiment) },
-    };
-  },
-  api: connect,
-  control: (address, timeout) => new EtcdControl(address, timeout),
-  keptEntries: ({ raftkv: { snapshotEvery, catchUpEntries } }) => snapshotEvery + catchUpEntries,
-  backups() {
-    const snapshot = [process.execPath, program(SERVER), "snapshot"];
-    return {
-      save: (address, file) => [...snapshot, "save", file, "--endpoint", clientUrl(address)],
-      restore: (member, file) => [...snapshot, "restore", file, ...founderFlags(member)],
-    };
-  },
-  finding(line) {
-    const entry = parsed(line);
-    if (entry === undefined) return UNCAUGHT.test(line) ? line : undefined;
-    return entry.level === FATAL ? `${entry.msg}: ${entry.reason}` : undefined;
-  },
-  // A new member asks the others who it is, and not for ever. To be told that it is nobody is another matter.
-  abandoned: (line) => /cannot join the cluster: \S+: /.test(line),
-};
-
-/** An entry of the log; undefined if the line is none. */
-function parsed(
-  line: string,
-): { readonly level: unknown; readonly msg: string; readonly reason: string } | undefined {
-  if (!line.startsWith("{")) return undefined;
-  try {
-    const { level, msg, reason } = JSON.parse(line) as { readonly [field: string]: unknown };
-    return { level, msg: String(msg), reason: String(reason ?? "") };
-  } catch {
-    return undefined;
-  }
-}
+  options: RaftKvOptions,
+  bugs: mutants.map(({ name, mutation }) => ({ name, summary: mutation })),
+  clients: { etcd: ({ address, timeout }) => connect(address, timeout) },
+});

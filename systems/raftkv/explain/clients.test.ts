@@ -2,10 +2,10 @@ import { describe, expect, it } from "vitest";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
 import type { Json } from "../../../core/history/op.ts";
-import { parsePlan } from "../../../core/plan.ts";
 import type { MessageRecord } from "../../../core/result.ts";
 import { Exchanges } from "../../../reports/explain/exchanges.ts";
 import { event } from "../../../reports/testdata/trace.ts";
+import { parsePlan } from "../../plan.ts";
 import { type Mistake, mayBeOld, mistakeOf, tellAssurance, tellMixup, tellPages } from "./clients.ts";
 import { Journeys } from "./operation-traces.ts";
 

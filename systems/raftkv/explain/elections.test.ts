@@ -4,9 +4,9 @@ import { Budget } from "../../../core/checker.ts";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
 import type { Json } from "../../../core/history/op.ts";
-import { parsePlan } from "../../../core/plan.ts";
 import type { RunResult } from "../../../core/result.ts";
 import { type Story, tellStory } from "../../../reports/explain/story.ts";
+import { parsePlan } from "../../plan.ts";
 
 /** Process 0 leads in term 5, process 1 waits with the key of term 6, and process 2 is shown that one as the leader. */
 const text = `

@@ -3,9 +3,9 @@ import type { ClusterEvent } from "../../../core/cluster.ts";
 import { faultSpans } from "../../../core/history/fault-spans.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
 import type { Json } from "../../../core/history/op.ts";
-import { parsePlan } from "../../../core/plan.ts";
 import type { MessageRecord } from "../../../core/result.ts";
 import { Beliefs, reigns } from "../../../reports/explain/leadership.ts";
+import { parsePlan } from "../../plan.ts";
 import { renewedBy, tellExpiry, tellLeftKey } from "./leases.ts";
 
 const carriedOut = (

@@ -3,12 +3,12 @@ import type { ClusterEvent } from "../../../core/cluster.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
 import type { Json } from "../../../core/history/op.ts";
-import { parsePlan } from "../../../core/plan.ts";
 import type { MessageRecord } from "../../../core/result.ts";
 import { Exchanges } from "../../../reports/explain/exchanges.ts";
 import type { Reign } from "../../../reports/explain/leadership.ts";
 import type { Deed } from "../../../reports/explain/scene.ts";
 import { event } from "../../../reports/testdata/trace.ts";
+import { parsePlan } from "../../plan.ts";
 import {
   Journeys,
   placeInLog,

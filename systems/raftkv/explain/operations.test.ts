@@ -2,12 +2,13 @@ import { describe, expect, it } from "vitest";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
 import type { Json } from "../../../core/history/op.ts";
-import { type PlanInput, parsePlan } from "../../../core/plan.ts";
+import type { PlanInput } from "../../../core/plan.ts";
 import type { MessageRecord, RunResult } from "../../../core/result.ts";
 import { Exchanges } from "../../../reports/explain/exchanges.ts";
 import { Beliefs } from "../../../reports/explain/leadership.ts";
 import type { Deed, Told } from "../../../reports/explain/scene.ts";
 import { event } from "../../../reports/testdata/trace.ts";
+import { parsePlan } from "../../plan.ts";
 import { Journeys, placeInLog } from "./operation-traces.ts";
 import { goneAfterRestart, tellKnown, tellOperations, tellPassedOn, tellShown } from "./operations.ts";
 

@@ -3,9 +3,9 @@ import { authorizationChecker, type RightsSignature } from "../../../checkers/et
 import { Budget } from "../../../core/checker.ts";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
-import { parsePlan } from "../../../core/plan.ts";
 import type { MessageRecord, RunResult } from "../../../core/result.ts";
 import { tellStory } from "../../../reports/explain/story.ts";
+import { parsePlan } from "../../plan.ts";
 
 /** What the administrator, process 0, does at n1 in the seconds 1, 2 and so on; each becomes an entry: 1, 2 and so on. */
 const changes = ["setup", 'enrol {"user":"u"}', 'grant {"user":"u","from":0,"to":1,"access":"readwrite"}'];

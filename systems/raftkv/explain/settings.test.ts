@@ -1,8 +1,9 @@
 import { expect, it } from "vitest";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
-import { type Plan, parsePlan } from "../../../core/plan.ts";
+import type { Plan } from "../../../core/plan.ts";
 import { event } from "../../../reports/testdata/trace.ts";
+import { parsePlan } from "../../plan.ts";
 import type { LogEntry } from "./logs.ts";
 import { tellSetting } from "./settings.ts";
 

@@ -3,8 +3,9 @@
 import type { FinishedRun } from "../../../core/finished-run.ts";
 import { faultSpans } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
-import { type Plan, parsePlan } from "../../../core/plan.ts";
+import type { Plan } from "../../../core/plan.ts";
 import { at, counted, listed } from "../../../reports/html/format.ts";
+import { parsePlan } from "../../plan.ts";
 import type { LogEntry } from "./logs.ts";
 
 /** By workload and function, where the name does not say which requests it stands for. */

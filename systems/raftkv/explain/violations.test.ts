@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import type { ClusterEvent } from "../../../core/cluster.ts";
-import { parsePlan } from "../../../core/plan.ts";
 import type { MessageRecord } from "../../../core/result.ts";
 import { run } from "../../../core/runner/run.ts";
 import { reigns } from "../../../reports/explain/leadership.ts";
 import { event as did, event } from "../../../reports/testdata/trace.ts";
 import { assemble } from "../../../src/registry.ts";
+import { parsePlan } from "../../plan.ts";
 import { breaches, isOfTerm } from "./violations.ts";
 
 /** "4 n2 vote-granted 3 to=1": at 4 s n2 voted for member 1 in term 3. */

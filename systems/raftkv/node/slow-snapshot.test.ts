@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { parsePlan } from "../../../core/plan.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
+import { parsePlan } from "../../plan.ts";
 import { simulated } from "../simulated/place.ts";
 
 it.each([1, 2, 3])(

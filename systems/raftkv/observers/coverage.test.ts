@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Cluster } from "../../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
-import { parsePlan } from "../../../core/plan.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
+import { parsePlan } from "../../plan.ts";
 import { events, sites } from "../coverage-points.ts";
 import { simulated } from "../simulated/place.ts";
 

@@ -3,9 +3,10 @@
  * has no flag for. Given in the environment, so that no help text offers it.
  */
 import { z } from "zod";
-import { parse, RaftKvOptions, UsageError } from "../../../core/plan.ts";
+import { parse, UsageError } from "../../../core/plan.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { mutants } from "../bugs/catalogue.ts";
+import { RaftKvOptions } from "../options.ts";
 import type { Configuration } from "./configuration.ts";
 
 /** The variable's name; its value is JSON. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Abilities, Cluster } from "../../../core/cluster.ts";
-import { parsePlan } from "../../../core/plan.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import type { KvApi } from "../../../workloads/etcd/api.ts";
+import { parsePlan } from "../../plan.ts";
 import { simulated } from "./place.ts";
 
 const SEEDS = [1, 2, 3, 4, 5, 6];

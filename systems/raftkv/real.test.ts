@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { raftkv } from "./system.ts";
+import { raftkv } from "./real.ts";
 
 it.each([
   ["cannot join the cluster: http://10.0.0.2:2380: no answer", true],

@@ -1,0 +1,16 @@
+/** A backend: a way to run systems. With a system and one of its clients, it gives the place of a run. */
+import type { Place } from "./place.ts";
+import type { ClientContext, SystemBase } from "./system.ts";
+
+export interface Backend<System extends SystemBase = SystemBase> {
+  /** What `--place` says. */
+  readonly name: string;
+  /** One sentence for `faultline list places`. */
+  readonly summary: string;
+  /** The same plan gives the same run, in virtual time: it can be replayed and shrunk. */
+  readonly deterministic: boolean;
+  /** Whether the system says how its nodes run here. */
+  runs(system: System): boolean;
+  /** `connect` makes what `Cluster.api` gives. */
+  place<Api>(system: System, connect: (context: ClientContext) => Api): Place<Api>;
+}

@@ -1,0 +1,70 @@
+/**
+ * A system under test, as far as every backend needs it. How its nodes run, and how its failures are explained, is
+ * declared by the part that uses it; `systems/define.ts` puts all parts together.
+ */
+import { z } from "zod";
+import type { Nanos, NodeId, Process } from "./history/op.ts";
+import { type Plan, PlanFields, type PlanInput, parse } from "./plan.ts";
+import type { Network, Runtime } from "./runtime/runtime.ts";
+
+/** What a client needs to reach exactly one node. */
+export interface ClientContext<Options = unknown> {
+  readonly node: NodeId;
+  readonly nodes: readonly NodeId[];
+  /** The host to connect to: an IP address, or in the simulator the node's name. */
+  readonly address: string;
+  /** The same for any node, for clients that follow a redirect. */
+  addressOf(node: NodeId): string;
+  /** How long a request may take. */
+  readonly timeout: Nanos;
+  readonly timeoutMs: number;
+  readonly options: Options;
+  readonly plan: Plan;
+  /** The process of the history that the client is for; undefined for probes and setup. */
+  readonly process: Process | undefined;
+  readonly runtime: Runtime;
+  /** The simulator's network; undefined on real backends. */
+  readonly network: Network | undefined;
+}
+
+/** A planted bug, which `--bug` switches on: `plan.bug` is then its name. */
+export interface Bug {
+  readonly name: string;
+  readonly summary: string;
+}
+
+export interface SystemBase<Options = unknown> {
+  /** Also the plan's field for its options: `--set NAME.option=value`. */
+  readonly name: string;
+  /** One sentence for `faultline list systems`. */
+  readonly summary?: string;
+  /** A `z.object` whose fields all have defaults, or are optional. */
+  readonly options?: z.ZodType<Options>;
+  /** What a plan has unless it says otherwise: workload, faults, nodes, duration, … */
+  readonly defaults?: PlanInput;
+  readonly bugs?: readonly Bug[];
+  /** Throws UsageError if the plan asks for what the system cannot do, on any backend. */
+  check?(plan: Plan, options: Options): void;
+  /** Resolves if the node serves clients, else rejects. By default, a read through the workload's client. */
+  ready?(context: ClientContext<Options>): Promise<unknown>;
+  /** Runs once, against the first node, when all nodes are ready: a schema, say. Tried again if it rejects. */
+  setup?(context: ClientContext<Options>): Promise<unknown>;
+  /** Whether the node believes that it leads, or in which term. Left out by a system without a leader. */
+  leads?(context: ClientContext<Options>): Promise<boolean | number | undefined>;
+}
+
+/** The options of `system` in a plan, with their defaults. Throws UsageError. */
+export function optionsOf<Options>(system: SystemBase<Options>, plan: PlanInput): Options {
+  const { name, options = z.strictObject({}) } = system;
+  const given = (plan as { readonly [field: string]: unknown })[name] ?? {};
+  // A misspelt option must not pass for its default.
+  const strict =
+    options instanceof z.ZodObject && options.def.catchall === undefined ? options.strict() : options;
+  return parse(z.object({ [name]: strict }), { [name]: given }, "plan")[name] as Options;
+}
+
+/** An input that was checked before, with every default filled in. Throws UsageError. */
+export function completePlan(input: PlanInput, system: SystemBase): Plan {
+  const fields = parse(PlanFields.loose(), { ...input, system: system.name }, "plan");
+  return { ...fields, [system.name]: optionsOf(system, input) } as unknown as Plan;
+}

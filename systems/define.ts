@@ -1,0 +1,18 @@
+/** The seam between Faultline and what it tests: one value, of which each part of the framework reads its own fields. */
+import type { ContainerSystem } from "../cluster/docker/definition.ts";
+import type { SimulatedSystem } from "../cluster/simulated/definition.ts";
+import type { Clients } from "../workloads/clients.ts";
+
+export interface SystemDefinition<Options = unknown>
+  extends SimulatedSystem<Options>,
+    ContainerSystem<Options> {
+  /** What workloads speak to it with. Each client gets the system the workloads that ask for it. */
+  readonly clients: Clients<Options>;
+}
+
+/** Describes a system under test. The type of its `options` reaches every function of it. */
+export function defineSystem<Options = Record<never, never>>(
+  system: SystemDefinition<Options>,
+): SystemDefinition<Options> {
+  return system;
+}

@@ -1,0 +1,24 @@
+/** Plans as users write them: the common fields, the options of the built-in systems, and those of the system named. */
+import { z } from "zod";
+import { PlanFields, type Plan as PlanValue, parse } from "../core/plan.ts";
+import { EtcdOptions } from "./etcd/options.ts";
+import { RaftKvOptions } from "./raftkv/options.ts";
+
+export const Plan = PlanFields.extend({
+  system: z.string().default("raftkv"),
+  raftkv: RaftKvOptions.prefault({}),
+  etcd: EtcdOptions.prefault({}),
+});
+export type Plan = PlanValue;
+
+const anyOptions = z.record(z.string(), z.json()).optional();
+
+/**
+ * Throws UsageError naming every wrong field and what would be right. The options of a user's system are taken as they
+ * are, so that a stored plan opens without that system's code; they are checked when the plan is run.
+ */
+export function parsePlan(value: unknown, source = "plan"): Plan {
+  const { system } = Object(value) as { readonly system?: unknown };
+  if (typeof system !== "string" || system in Plan.shape) return parse(Plan, value, source);
+  return parse(Plan.extend({ [system]: anyOptions }), value, source) as unknown as Plan;
+}
