@@ -2,11 +2,13 @@
  * How a command line of ours begins and ends. Exit codes: 0 valid, 1 invalid, 2 unknown or vacuous, 254 a mistake in
  * how it was called, 255 the harness itself broke.
  */
+
 import { stderr, stdout } from "node:process";
 import { inspect } from "node:util";
 import { type Command, CommanderError } from "commander";
 import pc from "picocolors";
 import { UsageError } from "../../core/plan.ts";
+import { printable } from "./terminal.ts";
 
 const USAGE = 254;
 const BROKEN = 255;
@@ -51,7 +53,7 @@ async function exitCode(root: Command): Promise<number> {
       return error.exitCode === 0 ? 0 : USAGE;
     }
     if (error instanceof UsageError) {
-      stderr.write(`${pc.red("faultline:")} ${error.message}\n`);
+      stderr.write(`${pc.red("faultline:")} ${error.message.split("\n").map(printable).join("\n")}\n`);
       return USAGE;
     }
     return broken(error);

@@ -1,6 +1,8 @@
 /** Failing seeds by what failed: a thousand seeds that trip over one bug are one finding. */
+
 import type { Failure } from "../../core/shrink/failure.ts";
 import type { SeedResult } from "./sweep-worker.ts";
+import { printable } from "./terminal.ts";
 
 export interface Finding {
   readonly failure: Failure;
@@ -27,5 +29,5 @@ export function findings(results: readonly Pick<SeedResult, "seed" | "failure">[
 /** A line. */
 export function tellFinding({ failure: { checker, anomaly }, seeds }: Finding): string {
   const count = seeds.length === 1 ? "seed" : `${seeds.length} seeds, first`;
-  return `  ${checker}: ${anomaly}  (${count} ${seeds[0]})\n`;
+  return `  ${checker}: ${printable(anomaly)}  (${count} ${seeds[0]})\n`;
 }

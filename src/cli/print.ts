@@ -1,9 +1,11 @@
 /** What a run came to, on a terminal. */
+
 import { stdout } from "node:process";
 import pc from "picocolors";
 import type { Verdict } from "../../core/checker.ts";
 import { counted } from "../../reports/html/format.ts";
 import type { Executed } from "./execute.ts";
+import { printable } from "./terminal.ts";
 
 const colours = { valid: pc.green, invalid: pc.red, unknown: pc.yellow } as const;
 /** Anomalies shown per checker; the report has all. */
@@ -15,9 +17,9 @@ export function printResult({ plan, result, directory, repeat }: Executed): void
   const vacuous = result.vacuous && result.validity === "valid";
   const colour = vacuous ? pc.yellow : colours[result.validity];
   const label = vacuous ? "valid, but vacuous" : result.validity;
-  stdout.write(`${colour(pc.bold(label.toUpperCase()))}  ${result.summary}\n`);
+  stdout.write(`${colour(pc.bold(label.toUpperCase()))}  ${printable(result.summary)}\n`);
   for (const { checker, validity, reason } of result.verdicts) {
-    stdout.write(`  ${colours[validity](validity.padEnd(8))} ${checker}: ${reason}\n`);
+    stdout.write(`  ${colours[validity](validity.padEnd(8))} ${checker}: ${printable(reason)}\n`);
   }
   const faults = result.faults
     .filter((fault) => fault.starts > 0)
@@ -37,11 +39,13 @@ export function printResult({ plan, result, directory, repeat }: Executed): void
 /** Verdicts with their first anomalies. */
 export function printVerdicts(verdicts: readonly Verdict[]): void {
   for (const { checker, validity, reason, anomalies } of verdicts) {
-    stdout.write(`${colours[validity](pc.bold(validity.toUpperCase().padEnd(8)))} ${checker}: ${reason}\n`);
+    stdout.write(
+      `${colours[validity](pc.bold(validity.toUpperCase().padEnd(8)))} ${checker}: ${printable(reason)}\n`,
+    );
     for (const { name, explanation, witness } of anomalies.slice(0, SHOWN)) {
       const more = witness.length > EVENTS ? `, … and ${witness.length - EVENTS} more` : "";
       const events = witness.slice(0, EVENTS).join(", ");
-      stdout.write(`  ${pc.bold(name)}: ${explanation}\n    events ${events}${more}\n`);
+      stdout.write(`  ${pc.bold(printable(name))}: ${printable(explanation)}\n    events ${events}${more}\n`);
     }
     if (anomalies.length > SHOWN) stdout.write(`  … and ${anomalies.length - SHOWN} more\n`);
   }

@@ -2,6 +2,7 @@
  * `faultline replay`: runs a simulated run again and compares it byte for byte with the stored one, or, given the
  * flags of a run, runs it twice.
  */
+
 import { readFileSync } from "node:fs";
 import { stdout } from "node:process";
 import { Command } from "commander";
@@ -17,6 +18,7 @@ import { assemble } from "../registry.ts";
 import { otherBuildNote } from "../store/build.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { addPlanOptions, type PlanFlags, planInput } from "./plan-options.ts";
+import { printable } from "./terminal.ts";
 import { tryPlan } from "./trial.ts";
 
 const EXAMPLES = `
@@ -48,13 +50,16 @@ export function replayCommand(): Command {
       : replayRun(stored));
     if (difference !== undefined) {
       const reason = otherBuild === undefined ? await partingOfTwo(plan) : `${otherBuild} ${ONE_BUILD}`;
-      stdout.write(`${pc.red(pc.bold("DIFFERENT"))}  ${difference}\n${reason}\n`);
+      stdout.write(`${pc.red(pc.bold("DIFFERENT"))}  ${printable(difference)}\n${reason}\n`);
       process.exitCode = 1;
       return;
     }
     const identical = `${pc.green(pc.bold("IDENTICAL"))}  event for event: ${events} events`;
     if (result === undefined) stdout.write(`${identical}, as far as the stored run went\n`);
-    else stdout.write(`${identical}, trace ${result.traceHash}\n${result.validity}: ${result.summary}\n`);
+    else
+      stdout.write(
+        `${identical}, trace ${result.traceHash}\n${result.validity}: ${printable(result.summary)}\n`,
+      );
     if (otherBuild !== undefined) stdout.write(`${otherBuild}\n`);
     process.exitCode = exitCode(result ?? { validity: "unknown", vacuous: false });
   });

@@ -1,4 +1,5 @@
 /** `faultline repro NAME`: a bug that people come to reproduce, failing in its broken form and gone in its right one. */
+
 import { stdout } from "node:process";
 import { Argument, Command, Option } from "commander";
 import pc from "picocolors";
@@ -10,6 +11,7 @@ import { type Executed, execute } from "./execute.ts";
 import { printItems } from "./list.ts";
 import { natural, storeOption } from "./plan-options.ts";
 import { requireRunnable } from "./sweep.ts";
+import { printable } from "./terminal.ts";
 
 interface ReproFlags {
   readonly only?: FormName;
@@ -82,11 +84,12 @@ function tell(scenario: Scenario, shown: readonly Shown[]): void {
   for (const { form, result } of shown) {
     const label = colours[result.validity](pc.bold(result.validity.toUpperCase().padEnd(7)));
     const failure = form === "broken" ? shownBy(scenario, result) : undefined;
-    const found = failure === undefined ? result.summary : `${failure.checker}: ${failure.anomaly}`;
+    const found =
+      failure === undefined ? printable(result.summary) : `${failure.checker}: ${failure.anomaly}`;
     stdout.write(`${form.padEnd(6)}  ${scenario[form].way.padEnd(width)}  ${label}  ${found}\n`);
     const verdict = result.verdicts.find(({ checker }) => checker === failure?.checker);
     const anomaly = verdict?.anomalies.find(({ name }) => name === failure?.anomaly);
-    if (anomaly !== undefined) seen.push(anomaly.explanation);
+    if (anomaly !== undefined) seen.push(printable(anomaly.explanation));
   }
   if (seen[0] !== undefined) stdout.write(`\n${pc.bold("What was seen.")} ${seen[0]}\n`);
   stdout.write(`\n${pc.bold("How it shows.")} ${scenario.symptom}\n`);

@@ -1,4 +1,5 @@
 /** `faultline shrink`: a failing simulated run, made as small as it gets and still failing in the same way. */
+
 import { cpuUsage, stdout } from "node:process";
 import { Command, Option } from "commander";
 import pc from "picocolors";
@@ -14,6 +15,7 @@ import { RunDirectory } from "../store/run-directory.ts";
 import { type Executed, execute } from "./execute.ts";
 import { number, storeOption } from "./plan-options.ts";
 import { Status } from "./status.ts";
+import { printable } from "./terminal.ts";
 
 const EXAMPLES = `
 Examples:
@@ -72,7 +74,7 @@ async function shrinkAndKeep(plan: Plan, flags: ShrinkFlags): Promise<Executed> 
   if (!shows(executed.result, shrunk.failure)) throw new Error("the shrunk run did not fail again");
   const { checker, anomaly } = shrunk.failure;
   stdout.write(
-    `${pc.bold("Shrunk")} to ${extent(small)} in ${shrunk.runs} runs, ${cpuSeconds.toFixed(1)} CPU-seconds, and still: ${pc.red(`${anomaly} (${checker})`)}\n  ${executed.result.summary}\n`,
+    `${pc.bold("Shrunk")} to ${extent(small)} in ${shrunk.runs} runs, ${cpuSeconds.toFixed(1)} CPU-seconds, and still: ${pc.red(`${anomaly} (${checker})`)}\n  ${printable(executed.result.summary)}\n`,
   );
   const calls = small.script ?? [];
   for (const { at, thread, f, key, value } of calls.slice(0, SHOWN)) {

@@ -1,4 +1,5 @@
 /** `faultline suite`: a matrix of plans and seeds within a time budget, night after night. */
+
 import { appendFileSync, existsSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { env, stdout } from "node:process";
@@ -22,6 +23,7 @@ import { natural, readSettings, seconds, storeOption } from "./plan-options.ts";
 import { Status } from "./status.ts";
 import { attemptOf } from "./suite-worker.ts";
 import { jobsOf, requireRunnable } from "./sweep.ts";
+import { printable } from "./terminal.ts";
 
 interface SuiteFlags {
   readonly budget?: string;
@@ -162,12 +164,12 @@ function tell(summary: SuiteSummary, page: string, resume: string): void {
   for (const finding of findings) {
     const label = finding.known ? pc.yellow("known  ") : pc.red("invalid");
     stdout.write(
-      `  ${label} ${pc.bold(finding.signature)}: ${counted(finding.trials, "trial")}, ${sinceWords(finding)}, ${evidence(finding)}\n`,
+      `  ${label} ${pc.bold(printable(finding.signature))}: ${counted(finding.trials, "trial")}, ${sinceWords(finding)}, ${evidence(finding)}\n`,
     );
     if (finding.example.repeat !== undefined) stdout.write(`          repeat: ${finding.example.repeat}\n`);
   }
   for (const { cell, seed, summary: reason } of broken)
-    stdout.write(`  ${pc.red("broken ")} ${cell}, seed ${seed}: ${reason}\n`);
+    stdout.write(`  ${pc.red("broken ")} ${cell}, seed ${seed}: ${printable(reason)}\n`);
   for (const { id, state: cellState, toothless, impossible } of cells) {
     if (cellState === "vacuous") stdout.write(`  vacuous ${id}: ${toothless.join(", ")} never bit\n`);
     if (cellState === "unknown") stdout.write(`  unknown ${id}\n`);
