@@ -1,7 +1,126 @@
 /** What a system says to run on real machines, as processes or in containers. */
-import type { SystemBase } from "../../core/system.ts";
+import type { Json, NodeId } from "../../core/history/op.ts";
+import type { Plan } from "../../core/plan.ts";
+import type { ClientContext, SystemBase } from "../../core/system.ts";
 
 export interface RealSystem<Options = unknown> extends SystemBase<Options> {
-  /** Ports that a node listens on. */
+  /** What one node runs. Called for every start, and before the run to check it: it must have no side effects. */
+  program?(node: NodeContext<Options>): Program;
+  /** TCP ports that a node listens on. A node is up when the first accepts connections. */
   readonly ports?: readonly number[];
+  readonly logs?: LogPatterns;
+  /** Each operation enables the faults that need it. */
+  readonly admin?: AdminOperations<Options>;
+  /** How long nodes may take to notice a dead leader, in milliseconds; 2,000 by default. Timeouts of recovery grow with it. */
+  failoverMs?(options: Options, plan: Plan): number;
+  /**
+   * It syncs directories, as POSIX requires: under disk faults a file name may be lost until its directory is synced.
+   * Other systems get what ext4 and XFS do, where any fsync makes all names durable.
+   */
+  readonly syncsDirectories?: boolean;
+}
+
+/** A program and its arguments. No shell reads it. */
+export type Command = readonly (string | number)[];
+
+/** Plain data. Commands run in the node's directory, and what they print goes to the node's log. */
+export interface Program {
+  /** The node's process, which stays in the foreground. */
+  readonly command?: Command;
+  /** Several processes. They are killed and paused together, and if one ends, the node does. */
+  readonly commands?: readonly Command[];
+  /** Run in order before the first start: `initdb`, say. If they are interrupted, the directory is made anew. */
+  readonly init?: readonly Command[];
+  /** Written once, before `init`, by their paths in the node's directory. */
+  readonly files?: { readonly [path: string]: string };
+  /** Run once when the cluster is up, each until it succeeds: they form the cluster, or create a schema. */
+  readonly setup?: readonly Command[];
+  /** Exits with 0 if the node serves. The system's `ready` has to succeed as well. */
+  readonly ready?: Command;
+  readonly env?: { readonly [name: string]: string | number };
+  /** Whom the commands run as if the tester is root: a name, or `uid[:gid]`. The node's directory belongs to this user. */
+  readonly user?: string;
+  /** What asks the node to shut down; SIGTERM by default. */
+  readonly stopSignal?: NodeJS.Signals;
+  /** False if the program makes its directory itself. It then runs in the tester's, and has no `files` or `init`. */
+  readonly createDirectory?: boolean;
+}
+
+/** A node of the cluster, and where it is. */
+export interface Peer {
+  readonly name: NodeId;
+  /** An IP address of the node's own: it may listen on any port of it. */
+  readonly address: string;
+}
+
+export interface NumberedPeer extends Peer {
+  /** 1 for n1. */
+  readonly id: number;
+}
+
+export interface NodeContext<Options = unknown> extends NumberedPeer {
+  /** The address to bind. It differs from `address` only where a proxy stands before the node, in runs without root. */
+  readonly listen: string;
+  /** Where the node keeps its data: an absolute path. */
+  readonly directory: string;
+  /** All nodes of the cluster, this one included. */
+  readonly nodes: readonly [NumberedPeer, ...NumberedPeer[]];
+  /** False if it joins a running cluster, after a membership change. */
+  readonly founding: boolean;
+  readonly backend: "processes" | "docker";
+  readonly options: Options;
+  readonly plan: Plan;
+}
+
+/** A function may return the text to report in place of the line. */
+export type LogPattern = RegExp | ((line: string) => string | boolean | undefined);
+
+export interface LogPatterns {
+  /** A line that makes the run invalid: a panic, a failed assertion. */
+  readonly fatal?: LogPattern;
+  /** A node that logs such a line and ends has not crashed: it gave up, as it may under faults. */
+  readonly expectedExit?: LogPattern;
+}
+
+/** Each is sent to the node of its context, and rejects if it is refused or not answered in time. */
+export interface AdminOperations<Options = unknown> {
+  /** Compacts the store's history at its head minus `keep` revisions. */
+  compact?(context: ClientContext<Options>, keep: number): Promise<Json>;
+  defragment?(context: ClientContext<Options>): Promise<Json>;
+  /** Indexes of the node's replicated log. */
+  progress?(context: ClientContext<Options>): Promise<Progress>;
+  /** Entries that a leader keeps at most; a node that lacks more needs a snapshot. Needs `progress`. */
+  keptEntries?(options: Options, plan: Plan): number;
+  readonly members?: MembershipOperations<Options>;
+  /** Needs `progress` and `members`. */
+  readonly backup?: BackupCommands<Options>;
+}
+
+export interface Progress {
+  readonly committed: number;
+  readonly applied: number;
+}
+
+export interface ListedMember {
+  readonly id: string;
+  readonly address: string;
+  readonly learner: boolean;
+}
+
+export interface MembershipOperations<Options = unknown> {
+  list(context: ClientContext<Options>): Promise<readonly ListedMember[]>;
+  /** Gives the new member's id. The node is started afterwards, with an empty directory. */
+  add(context: ClientContext<Options>, address: string, learner: boolean): Promise<string>;
+  promote(context: ClientContext<Options>, id: string): Promise<unknown>;
+  remove(context: ClientContext<Options>, id: string): Promise<unknown>;
+  /** Sent to the leader. */
+  transferLeader(context: ClientContext<Options>, id: string): Promise<unknown>;
+}
+
+/** Commands of the tester's machine. */
+export interface BackupCommands<Options = unknown> {
+  /** Fetches the state of one node into a file. */
+  save(context: ClientContext<Options>, file: string): Command;
+  /** Makes the node's directory, which does not exist yet, for a new cluster that begins with that state. */
+  restore(node: NodeContext<Options>, file: string): Command;
 }

@@ -2,13 +2,27 @@
 import type { LinkHandle, Links } from "../../core/cluster.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
-import type { MemberSpec } from "./system.ts";
+import type { Peer } from "./definition.ts";
+
+/** A member as it is to be started. */
+export interface MemberSpec extends Peer {
+  /** The address to listen at, if it is not the one that it is known by: something stands in between. */
+  readonly listen?: string;
+  /** Where it keeps its data: its own, and missing before its first start. */
+  readonly directory: string;
+  /** The members of the cluster, itself included. */
+  readonly cluster: readonly Peer[];
+  /** It founds the cluster together with the others; otherwise they have agreed to take it in. */
+  readonly founding: boolean;
+}
 
 export interface Machines {
   /** IP address of a member; the ports on it are the member's own. */
   address(node: NodeId): string;
   /** The same for the tester, if it has to take another way than the other members. */
   reach?(node: NodeId): string;
+  /** The address that it has to bind, if a proxy has its own. */
+  listen?(node: NodeId): string;
   /** Where a member keeps its data, as it sees it itself. */
   directory(node: NodeId): string;
   member(node: NodeId, options: MemberOptions): Member;
@@ -55,8 +69,15 @@ export interface Member {
   readonly state: "running" | "paused" | "dead";
   /** Of its process on this machine; undefined while there is none. */
   readonly pid: number | undefined;
-  /** Does nothing to a live one. */
+  /** All its processes on this machine at this moment; without it, `pid` stands for them. */
+  pids?(): readonly number[];
+  /**
+   * Does nothing to a live one. Unless the node's directory is there and complete, it is made first, with the `files`
+   * and `init` of its `launchOf`. If that fails, or one of its processes ends, `ended` is called.
+   */
   start(spec: MemberSpec): Promise<Json>;
+  /** Runs a command inside the running node, as its user. Rejects with its output unless it exits with 0 in time. */
+  exec?(command: readonly string[], timeoutMs: number): Promise<void>;
   /** Ends it at once. Resolves when it is gone. */
   kill(): Promise<Json>;
   /** Asks it to end, and kills it if it does not. */

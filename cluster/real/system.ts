@@ -4,25 +4,10 @@
  */
 import type { Json, Nanos } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
+import type { MemberSpec } from "./machines.ts";
 
-/** Who takes part in a cluster, and where. */
-export interface Peer {
-  readonly name: string;
-  /** An IP address of the member's own: it may listen on any port of it. */
-  readonly address: string;
-}
-
-/** A member as it is to be started. */
-export interface MemberSpec extends Peer {
-  /** The address to listen at, if it is not the one that it is known by: something stands in between. */
-  readonly listen?: string;
-  /** Where it keeps its data: its own, and missing before its first start. */
-  readonly directory: string;
-  /** The members of the cluster, itself included. */
-  readonly cluster: readonly Peer[];
-  /** It founds the cluster together with the others; otherwise they have agreed to take it in. */
-  readonly founding: boolean;
-}
+export type { Peer } from "./definition.ts";
+export type { MemberSpec };
 
 /** The program of a member in a container. */
 export interface Packed {
