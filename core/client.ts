@@ -22,3 +22,17 @@ export interface Client<S extends Signature> {
   readonly invoke: Handlers<S>;
   close(): void;
 }
+
+/**
+ * Thrown by a client that knows that its operation did not and will not take effect: the outcome is `fail`. After any
+ * other error the outcome of a write is unknown.
+ */
+export class DefiniteError extends Error {
+  override readonly name = "DefiniteError";
+  readonly definite = true;
+}
+
+/** Goes by a field and not by the class, of which a project may have loaded a second copy. */
+export function isDefinite(error: unknown): boolean {
+  return error instanceof Error && "definite" in error && error.definite === true;
+}

@@ -7,7 +7,7 @@ import { assemble } from "../src/registry.ts";
 import { parsePlan } from "../systems/plan.ts";
 import { Store } from "../systems/raftkv/kv/store.ts";
 import type { KvResponse } from "./etcd/api.ts";
-import { set } from "./generic/set.ts";
+import { set } from "./etcd/set.ts";
 import { workloads } from "./index.ts";
 import { playOnSingleCopy } from "./testing/single-copy.ts";
 

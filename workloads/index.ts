@@ -12,22 +12,25 @@ import { lease } from "./etcd/lease.ts";
 import { longFork } from "./etcd/long-fork.ts";
 import { mirror } from "./etcd/mirror.ts";
 import { monotonic } from "./etcd/monotonic.ts";
+import { registerWorkload } from "./etcd/register.ts";
 import { registry } from "./etcd/registry.ts";
 import { replica } from "./etcd/replica.ts";
 import { rights } from "./etcd/rights.ts";
 import { sequential } from "./etcd/sequential.ts";
+import { set } from "./etcd/set.ts";
 import { snapshot } from "./etcd/snapshot.ts";
 import { watch } from "./etcd/watch.ts";
 import { counter } from "./generic/counter.ts";
 import { none } from "./generic/none.ts";
 import { queue } from "./generic/queue.ts";
-import { registerWorkload } from "./generic/register.ts";
-import { set } from "./generic/set.ts";
+import { genericRegister } from "./generic/register.ts";
+import { genericSet } from "./generic/set.ts";
 import { uniqueIds } from "./generic/unique-ids.ts";
 import { append } from "./transactions/append.ts";
 import { bank } from "./transactions/bank.ts";
 import { wr } from "./transactions/wr.ts";
 
+/** Those that ask for etcd's API. */
 export const workloads: readonly WorkloadFactory<KvApi>[] = [
   registerWorkload,
   kvWorkload,
@@ -55,3 +58,6 @@ export const workloads: readonly WorkloadFactory<KvApi>[] = [
   causal,
   none,
 ];
+
+/** Those that ask for one of the small clients of `clients.ts`. */
+export const genericWorkloads: readonly WorkloadFactory<unknown>[] = [genericRegister, genericSet];

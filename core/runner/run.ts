@@ -29,7 +29,7 @@ import {
   type Signature,
 } from "../history/op.ts";
 import type { Place, Stage } from "../place.ts";
-import type { Plan, ScriptedCall } from "../plan.ts";
+import { type Plan, type ScriptedCall, UsageError } from "../plan.ts";
 import { cameToItsEnd, type FaultSummary, type RunResult } from "../result.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import type { Workload } from "../workload.ts";
@@ -220,7 +220,7 @@ class Recording<Api> {
       try {
         return await setup();
       } catch (error) {
-        if (attempt === SETUPS) throw error;
+        if (attempt === SETUPS || error instanceof UsageError) throw error;
         await new Promise<void>((resolve) => this.#stage.runtime.timer(SECOND, resolve));
       }
     }

@@ -3,8 +3,8 @@ import { Budget } from "../../core/checker.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import type { WorkloadOptions } from "../../core/workload.ts";
 import { Store } from "../../systems/raftkv/kv/store.ts";
-import type { KvResponse } from "../etcd/api.ts";
 import { playOnSingleCopy, type SingleCopyOptions } from "../testing/single-copy.ts";
+import type { KvResponse } from "./api.ts";
 import { registerWorkload } from "./register.ts";
 
 function options(given: WorkloadOptions["options"] = {}): WorkloadOptions {

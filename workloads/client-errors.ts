@@ -1,0 +1,93 @@
+/**
+ * Tells a client's own defects from failures of the system. A defect is recorded under the name of its error class,
+ * by which the `stats` checker keeps the run from being valid.
+ */
+import { isDefinite } from "../core/client.ts";
+
+const DEFECTS = /^(Type|Range|Reference|Syntax|Assertion)Error$/;
+const LONGEST_VALUE = 120;
+
+/** `fetch` reports network failures as a TypeError with a cause. */
+export function isDefect(error: unknown): boolean {
+  return error instanceof Error && DEFECTS.test(error.name) && error.cause === undefined;
+}
+
+/** The same of an error as the history has it. */
+export function namesDefect(error: string): boolean {
+  return DEFECTS.test(error.split(":", 1)[0] as string);
+}
+
+/** Without a stack, which would differ between machines. */
+export function describeFailure(error: unknown): string {
+  if (!(error instanceof Error)) return typeof error === "string" ? error : show(error);
+  if (isDefect(error)) return `${error.name}: ${error.message}`;
+  const inner = error instanceof AggregateError ? error.errors[0] : error.cause;
+  const cause = inner instanceof Error && !error.message.includes(inner.message) ? inner.message : "";
+  const plain = ["Error", "UsageError"].includes(error.name) || isDefinite(error) || DEFECTS.test(error.name);
+  return [plain ? "" : error.name, error.message, cause].filter((part) => part !== "").join(": ") || "error";
+}
+
+/** A type that a method must return, in words and as a test. */
+export interface Expected<T> {
+  readonly description: string;
+  matches(value: unknown): value is T;
+}
+
+export function isInteger(value: unknown): value is number {
+  return Number.isSafeInteger(value);
+}
+
+export const integer: Expected<number> = { description: "an integer", matches: isInteger };
+
+export const integerOrNull: Expected<number | null> = {
+  description: "an integer, or null if there is none",
+  matches: (value) => value === null || isInteger(value),
+};
+
+export const boolean: Expected<boolean> = {
+  description: "true or false",
+  matches: (value) => typeof value === "boolean",
+};
+
+/** `value` if it is what `method` must return. Throws a TypeError that says what is wrong. */
+export function returned<T>(method: string, value: unknown, expected: Expected<T>): T {
+  if (expected.matches(value)) return value;
+  throw wrongResult(method, show(value), expected.description);
+}
+
+/** A copy, since the client may go on changing its own. */
+export function returnedIntegers(method: string, value: unknown): number[] {
+  const expected = "an array of integers";
+  if (!Array.isArray(value)) throw wrongResult(method, show(value), expected);
+  const wrong = value.findIndex((element) => !isInteger(element));
+  if (wrong >= 0) throw wrongResult(method, `an array with ${show(value[wrong])}`, expected);
+  return [...value];
+}
+
+export function wrongResult(method: string, found: string, expected: string): TypeError {
+  return new TypeError(`${method} returned ${found}, but must return ${expected}`);
+}
+
+/** Any value, so that its type shows. */
+export function show(value: unknown): string {
+  if (typeof value === "string") return `the string ${shortened(JSON.stringify(value))}`;
+  if (typeof value === "bigint") return `the bigint ${value}n`;
+  if (typeof value !== "object" || value === null) return shortened(String(value));
+  const type = Object.getPrototypeOf(value)?.constructor?.name ?? "Object";
+  if (type !== "Object" && type !== "Array") return `an instance of ${type}`;
+  try {
+    return shortened(JSON.stringify(value, (_, part) => (isJsonLeaf(part) ? part : `<${show(part)}>`)));
+  } catch {
+    return "an object that refers to itself";
+  }
+}
+
+function isJsonLeaf(part: unknown): boolean {
+  return (
+    typeof part === "object" || typeof part === "string" || typeof part === "boolean" || Number.isFinite(part)
+  );
+}
+
+function shortened(text: string): string {
+  return text.length > LONGEST_VALUE ? `${text.slice(0, LONGEST_VALUE)}…` : text;
+}

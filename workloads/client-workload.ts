@@ -1,0 +1,58 @@
+/** A workload over a small client, written once, whether the client is a system's own or an adapter. */
+import type { Checker } from "../core/checker.ts";
+import type { Handlers } from "../core/client.ts";
+import type { OpGenerator } from "../core/generator/generator.ts";
+import type { Process, Signature } from "../core/history/op.ts";
+import type { Runtime } from "../core/runtime/runtime.ts";
+import { untyped, type Workload } from "../core/workload.ts";
+import { namesDefect } from "./client-errors.ts";
+import type { Connection, SystemConnection } from "./connection.ts";
+
+export interface ClientWorkload<S extends Signature, Client> {
+  readonly name: string;
+  readonly generator: OpGenerator<S>;
+  readonly final?: OpGenerator<S>;
+  readonly checkers: readonly Checker<S>[];
+  handlers(connection: Connection<Client>, process: Process, runtime: Runtime): Handlers<S>;
+  /** With a system's client, before the first operation: calls its `setup`, and sees which optional methods it has. */
+  setup(client: Client): unknown;
+}
+
+/** The workload for a system that gives the client. */
+export function overClient<S extends Signature, Client>(
+  workload: ClientWorkload<S, Client>,
+): Workload<Signature, SystemConnection<Client>> {
+  const { name, generator, final, checkers } = workload;
+  return untyped<S, SystemConnection<Client>>({
+    name,
+    generator,
+    ...(final !== undefined && { final: untilDefect(final) }),
+    checkers,
+    setup: (connection) => connection.setUp(workload.setup),
+    open: (connection, process, runtime) => ({
+      invoke: workload.handlers(connection, process, runtime),
+      close: () => connection.close(),
+    }),
+  });
+}
+
+/** Final operations that went on failing by a defect of the client would count against the system's liveness. */
+function untilDefect<S extends Signature>(generator: OpGenerator<S>): OpGenerator<S> {
+  const done: OpGenerator<S> = { next: () => ({ kind: "done" }), update: () => done };
+  return {
+    next(context) {
+      const step = generator.next(context);
+      return step.kind === "done" ? step : { ...step, rest: untilDefect(step.rest) };
+    },
+    update: (context, event) =>
+      "error" in event && namesDefect(event.error ?? "")
+        ? done
+        : untilDefect(generator.update(context, event)),
+  };
+}
+
+/** For a method whose result means nothing. */
+export async function completed(result: unknown): Promise<null> {
+  await result;
+  return null;
+}

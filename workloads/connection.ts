@@ -1,0 +1,162 @@
+/** Between a workload and a system's client: opens it, bounds its calls, and turns results and errors into outcomes. */
+import { isDefinite } from "../core/client.ts";
+import type { Json, Nanos, Outcome } from "../core/history/op.ts";
+import { UsageError } from "../core/plan.ts";
+import { MILLISECOND, SECOND } from "../core/runtime/runtime.ts";
+import type { ClientContext } from "../core/system.ts";
+import { describeFailure, isDefect } from "./client-errors.ts";
+
+export type Request<Client, Out> = (client: Client) => Out | PromiseLike<Out>;
+
+/** One client at a time, for one node. Every request is sent at most once. */
+export interface Connection<Client> {
+  /** A request that changes nothing: any error is `fail`. */
+  read<Out extends Json>(request: Request<Client, Out>): Promise<Outcome<Out>>;
+  /** A request that may change something: an error is `info` unless it is definite. */
+  write<Out extends Json>(request: Request<Client, Out>): Promise<Outcome<Out>>;
+  close(): void;
+}
+
+/** What a workload gets of a system's client. */
+export interface SystemConnection<Client> extends Connection<Client> {
+  /** The workload's setup, after which the connection is closed. Rejects; with UsageError if the client is faulty. */
+  setUp(request: Request<Client, unknown>): Promise<void>;
+  /** Resolves if the node serves a read, after which the connection is closed. */
+  probe(request: Request<Client, unknown>): Promise<void>;
+}
+
+/** What the connections of one run share. */
+export interface ClientSource {
+  readonly kind: string;
+  readonly methods: readonly string[];
+  factory(context: ClientContext): unknown;
+  /** The workload's setup has run. */
+  setUp: boolean;
+}
+
+type Methods = { readonly [name: string]: unknown };
+
+/** The pause before a client is opened again doubles with each failure, so that a node that is down is not flooded. */
+const FIRST_PAUSE: Nanos = 25 * MILLISECOND;
+const LONGEST_PAUSE: Nanos = SECOND;
+
+export function connection<Client>(source: ClientSource, context: ClientContext): SystemConnection<Client> {
+  return new Reconnecting(source, context);
+}
+
+/** The error of a call, and whether the request had been handed to the client by then. */
+type Attempt<Out> = { readonly value: Out } | { readonly error: unknown; readonly sent: boolean };
+
+class Reconnecting<Client> implements SystemConnection<Client> {
+  readonly #source: ClientSource;
+  readonly #context: ClientContext;
+  #client: Client | undefined;
+  /** Counts how often a client was given up: one that opens too late is closed unused. */
+  #generation = 0;
+  #pause: Nanos = 0;
+
+  constructor(source: ClientSource, context: ClientContext) {
+    this.#source = source;
+    this.#context = context;
+  }
+
+  read<Out extends Json>(request: Request<Client, Out>): Promise<Outcome<Out>> {
+    return this.#outcome(request, false);
+  }
+
+  write<Out extends Json>(request: Request<Client, Out>): Promise<Outcome<Out>> {
+    return this.#outcome(request, true);
+  }
+
+  async setUp(request: Request<Client, unknown>): Promise<void> {
+    const attempt = await this.#attempt(request);
+    this.close();
+    if ("value" in attempt) {
+      this.#source.setUp = true;
+      return;
+    }
+    const message = `the ${this.#source.kind} client could not be set up: ${describeFailure(attempt.error)}`;
+    const hopeless = isDefect(attempt.error) || attempt.error instanceof UsageError;
+    throw hopeless ? new UsageError(message) : new Error(message);
+  }
+
+  async probe(request: Request<Client, unknown>): Promise<void> {
+    // What a read needs may not exist before the client's setup has run.
+    const mayRead = (client: Client): boolean =>
+      this.#source.setUp || (client as Methods).setup === undefined;
+    const attempt = await this.#attempt((client) => (mayRead(client) ? request(client) : undefined));
+    this.close();
+    // A defect of the client is not the node's. Setup or the first operation reports it.
+    if ("error" in attempt && !isDefect(attempt.error)) throw attempt.error;
+  }
+
+  close(): void {
+    this.#generation++;
+    if (this.#client !== undefined) dispose(this.#client);
+    this.#client = undefined;
+  }
+
+  async #outcome<Out extends Json>(request: Request<Client, Out>, writes: boolean): Promise<Outcome<Out>> {
+    const attempt = await this.#attempt(request);
+    if ("value" in attempt) {
+      this.#pause = 0;
+      return { type: "ok", value: attempt.value };
+    }
+    const error = describeFailure(attempt.error);
+    const mayHaveWritten = writes && attempt.sent;
+    // A refused write, such as a conflict, is an answer: the client still works.
+    if (mayHaveWritten && isDefinite(attempt.error)) return { type: "fail", error };
+    this.close();
+    this.#pause = Math.min(Math.max(2 * this.#pause, FIRST_PAUSE), LONGEST_PAUSE, this.#context.timeout / 2);
+    return { type: mayHaveWritten ? "info" : "fail", error };
+  }
+
+  #attempt<Out>(request: Request<Client, Out>): Promise<Attempt<Out>> {
+    const { runtime, timeout } = this.#context;
+    return new Promise((resolve) => {
+      let sent = false;
+      const timer = runtime.timer(timeout, () => {
+        this.close();
+        resolve({ error: new Error(sent ? "timed out" : "timed out while connecting"), sent });
+      });
+      const send = async (): Promise<Out> => {
+        const client = this.#client ?? (await this.#open());
+        sent = true;
+        return request(client);
+      };
+      const settle = (attempt: Attempt<Out>): void => {
+        timer.cancel();
+        resolve(attempt);
+      };
+      send().then(
+        (value) => settle({ value }),
+        (error: unknown) => settle({ error, sent }),
+      );
+    });
+  }
+
+  async #open(): Promise<Client> {
+    const generation = this.#generation;
+    const { kind, methods, factory } = this.#source;
+    if (this.#pause > 0)
+      await new Promise<void>((resolve) => this.#context.runtime.timer(Math.round(this.#pause), resolve));
+    if (generation !== this.#generation) throw new Error("closed while connecting");
+    const client = await factory(this.#context);
+    const missing = methods.filter((name) => typeof (Object(client) as Methods)[name] !== "function");
+    if (missing.length === 0 && generation === this.#generation) {
+      this.#client = client as Client;
+      return this.#client;
+    }
+    dispose(client);
+    if (missing.length === 0) throw new Error("closed while connecting");
+    throw new TypeError(
+      `it has no method ${missing.join(", ")}; clients.${kind} must return an object with ${methods.join(", ")}`,
+    );
+  }
+}
+
+/** Whatever goes wrong in closing says nothing about an operation. */
+function dispose(client: unknown): void {
+  const close = async (): Promise<unknown> => (Object(client) as { close?(): unknown }).close?.();
+  close().catch(() => {});
+}

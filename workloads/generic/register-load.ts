@@ -1,0 +1,112 @@
+/**
+ * What clients do to registers. Every value is written at most once in a run, so a read tells which operation it has
+ * seen. A key is replaced by a fresh one after a number of operations: short histories per key are cheap to check.
+ */
+import { z } from "zod";
+import { concat, concurrencyLimit } from "../../core/generator/combinators.ts";
+import type { OpGenerator } from "../../core/generator/generator.ts";
+import type { Call, Json } from "../../core/history/op.ts";
+import { UsageError } from "../../core/plan.ts";
+import type { Random } from "../../core/runtime/random.ts";
+import { deferred } from "../deferred.ts";
+import { finalRead } from "../final-reads.ts";
+import { stateful } from "../stateful.ts";
+
+/** What the results are is up to the workload. */
+type RegisterCalls = {
+  read: { in: null; out: Json };
+  write: { in: number; out: Json };
+  cas: { in: readonly [number | null, number]; out: Json };
+};
+
+export const weight = z.number().int().min(0).max(1000);
+
+export const registerOptions = {
+  /** Registers in use at a time. */
+  keys: z.number().int().min(1).max(1000).default(3),
+  /** Operations on one register before it is replaced. */
+  opsPerKey: z.number().int().min(1).max(1_000_000).default(200),
+  /** Shares of the functions. */
+  read: weight.default(4),
+  write: weight.default(2),
+  cas: weight.default(3),
+};
+
+type LoadOptions = { readonly [K in keyof typeof registerOptions]: number } & { readonly staleRead?: number };
+
+/** Throws UsageError if none of the functions has a share. */
+export function requireWeight(options: LoadOptions, ...functions: readonly (keyof LoadOptions)[]): void {
+  if (functions.every((name) => options[name] === 0))
+    throw new UsageError(`workload register: wrong options: ${functions.join(", ")}: all weights are 0`);
+}
+
+/** What the load remembers. */
+interface Memory {
+  /** By slot: the register now in it, and how many operations it has had. */
+  readonly slots: readonly Slot[];
+  /** The next value to write. */
+  readonly value: number;
+  /** By register: the value last read. */
+  readonly latest: ReadonlyMap<string, number>;
+}
+type Slot = { readonly register: number; readonly operations: number };
+
+/** Random functions on random registers, a cas starting from the value last read there. */
+export function registerLoad<S extends RegisterCalls>(
+  options: LoadOptions,
+  valueIn: (result: S["read"]["out"]) => Json,
+): OpGenerator<S> {
+  const { keys, opsPerKey } = options;
+  const slots = Array.from({ length: keys }, (_, register) => ({ register, operations: 0 }));
+  return stateful<S, Memory>(
+    { slots, value: 1, latest: new Map() },
+    {
+      draw(memory, _, random) {
+        const chosen = random.below(keys);
+        let slot = memory.slots[chosen] as Slot;
+        // Registers are numbered so that slot i holds i, i + keys, i + 2 keys, …
+        if (slot.operations === opsPerKey) slot = { register: slot.register + keys, operations: 0 };
+        const call = drawCall(options, memory, `r${slot.register}`, random);
+        const slots = memory.slots.slice();
+        slots[chosen] = { register: slot.register, operations: slot.operations + 1 };
+        const writes = call.f === "write" || call.f === "cas";
+        return {
+          call: call as Call<S>,
+          memory: { ...memory, slots, value: memory.value + (writes ? 1 : 0) },
+        };
+      },
+      learn(memory, event) {
+        if (event.type !== "ok" || event.f !== "read" || event.key === undefined) return memory;
+        const value = valueIn(event.value as S["read"]["out"]);
+        if (typeof value !== "number" || memory.latest.get(event.key) === value) return memory;
+        const latest = new Map(memory.latest).set(event.key, value);
+        // Of registers long given up nothing need be known.
+        for (const key of latest.keys()) {
+          if (latest.size <= 2 * keys) break;
+          latest.delete(key);
+        }
+        return { ...memory, latest };
+      },
+    },
+  );
+}
+
+function drawCall(options: LoadOptions, memory: Memory, key: string, random: Random): Call {
+  const { read, write, cas, staleRead = 0 } = options;
+  let left = random.below(read + write + cas + staleRead) - read;
+  if (left < 0) return { f: "read", value: null, key };
+  left -= write;
+  if (left < 0) return { f: "write", value: memory.value, key };
+  left -= cas;
+  if (left < 0) return { f: "cas", value: [memory.latest.get(key) ?? null, memory.value], key };
+  return { f: "stale-read", value: null, key };
+}
+
+/**
+ * A read of every register that was ever used, one after the other. `used` is filled by the clients during the load,
+ * and constant by the time this generator is asked.
+ */
+export function readsOfAll<S extends RegisterCalls>(used: ReadonlySet<string>): OpGenerator<S> {
+  const lastRead = (key: string): OpGenerator<S> => finalRead<S>({ f: "read", key, value: null } as Call<S>);
+  return deferred(() => concurrencyLimit(1, concat(...[...used].map(lastRead))));
+}
