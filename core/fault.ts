@@ -44,6 +44,8 @@ export interface Fault {
   readonly leastNodes: number;
   /** It destroys data that a disk had reported as durable, so a correct system may lose acknowledged writes. */
   readonly destructive?: boolean;
+  /** If it waits for an event that a healthy cluster does not have: a fault that causes it. */
+  readonly provokedBy?: string | undefined;
   /** CSS colour of its spans. */
   readonly colour: string;
   /** Starts and heals, for as long as it is asked. */

@@ -5,19 +5,29 @@ const struck = (fault: string, starts: number, bites: number) => ({
   faults: [{ fault, colour: "#000", starts, bites }],
 });
 
-describe("faults without teeth", () => {
-  it("are those that bit in no run", () => {
-    expect(toothlessFaults([struck("kill", 2, 0), struck("kill", 1, 1), struck("pause", 3, 0)])).toEqual([
-      "pause",
+describe("faults that make several runs vacuous", () => {
+  const onlyPause = [struck("kill", 0, 0), struck("pause", 1, 1)];
+
+  it("are those that took effect in no run", () => {
+    const runs = [struck("kill", 2, 0), struck("kill", 1, 1), struck("pause", 3, 0)];
+    expect(toothlessFaults(runs, { swarm: true })).toEqual(["pause"]);
+  });
+
+  it("include those that were asked for and never started, or never drawn", () => {
+    expect(toothlessFaults(onlyPause, {})).toEqual(["kill"]);
+    expect(toothlessFaults(onlyPause, { swarm: true, faults: ["kill", "pause", "clock"] })).toEqual([
+      "kill",
+      "clock",
     ]);
   });
 
-  it("are none of those that were never started, while others were", () => {
-    expect(toothlessFaults([struck("kill", 0, 0), struck("pause", 1, 1)])).toEqual([]);
+  it("do not include those that a swarm drew by itself, or a script left out, and that never started", () => {
+    expect(toothlessFaults(onlyPause, { swarm: true })).toEqual([]);
+    expect(toothlessFaults(onlyPause, { faults: ["kill", "pause"], script: [] })).toEqual([]);
   });
 
   it("are all if none was ever started", () => {
-    expect(toothlessFaults([struck("kill", 0, 0)])).toEqual(["kill"]);
-    expect(toothlessFaults([{ faults: [] }])).toEqual([]);
+    expect(toothlessFaults([struck("kill", 0, 0)], { swarm: true })).toEqual(["kill"]);
+    expect(toothlessFaults([{ faults: [] }], {})).toEqual([]);
   });
 });

@@ -110,7 +110,7 @@ export function exitCode(result: Pick<RunResult, "validity" | "vacuous">): 0 | 1
  */
 export function toothlessFaults(
   results: readonly { readonly faults: readonly Pick<FaultSummary, "fault" | "starts" | "bites">[] }[],
-  { faults: named, swarm, script }: Pick<PlanInput, "faults" | "swarm" | "script"> = { swarm: true },
+  { faults: named, swarm, script }: Pick<PlanInput, "faults" | "swarm" | "script">,
 ): readonly string[] {
   const all = results.flatMap(({ faults }) => faults);
   const started = all.filter(({ starts }) => starts > 0);

@@ -27,14 +27,12 @@ export interface Healed {
 /** How long a start waits for its moment. */
 const PATIENCE: Nanos = 60 * SECOND;
 
-export interface SpanFault extends Spans {
+export interface SpanFault extends Spans, Pick<Fault, "destructive" | "provokedBy"> {
   readonly summary: string;
   readonly needs: readonly Ability[];
   readonly colour: string;
   /** It cannot bite with fewer members; 1 unless said otherwise. */
   readonly leastNodes?: number;
-  /** See `Fault`. */
-  readonly destructive?: boolean;
   /** Breaks it. Rejects if it cannot be done now; that is an `info` of the nemesis, not an error of the run. */
   begin(
     cluster: Cluster<unknown>,
@@ -52,6 +50,7 @@ export function spanFault(spec: SpanFault): Fault {
     colour: spec.colour,
     leastNodes: spec.leastNodes ?? 1,
     destructive: spec.destructive ?? false,
+    provokedBy: spec.provokedBy,
     schedule: (options) => spanSchedule(spec, options),
     open: (cluster, runtime) => new SpanInjector(spec, cluster, runtime),
   };

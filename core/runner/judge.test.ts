@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { Anomaly, Verdict } from "../checker.ts";
 import { judge } from "./judge.ts";
 
@@ -26,4 +26,26 @@ it("tells what clients saw before what broke inside, and that before what took t
   expect(summary(slow)).toContain("no recovery");
   expect(summary(slow, inside)).toContain("log-matching");
   expect(summary(slow, inside, broken("stale read", "linearizability", 5))).toContain("stale read");
+});
+
+describe("a valid run", () => {
+  const valid: Verdict = { checker: "custom", validity: "valid", reason: "", checked: 1, anomalies: [] };
+  const kill = { fault: "kill", colour: "", starts: 1, bites: 1 };
+  const unstarted = { fault: "pause", colour: "", starts: 0, bites: 0 };
+
+  it.each([
+    [unstarted, "pause never started (raise --duration"],
+    [{ ...unstarted, idle: 2 }, "pause waited for an event that never came (add a fault"],
+    [{ ...unstarted, starts: 2 }, "pause never took effect (raise --duration"],
+  ])("is vacuous if one of its faults is missing, and says what helps: %j", (fault, said) => {
+    expect(judge([valid], [kill, fault], [])).toMatchObject({
+      vacuous: true,
+      summary: expect.stringContaining(said),
+    });
+  });
+
+  it("of a script need not start all faults, but one", () => {
+    expect(judge([valid], [kill, unstarted], [], true).vacuous).toBe(false);
+    expect(judge([valid], [unstarted], [], true).vacuous).toBe(true);
+  });
 });

@@ -79,6 +79,7 @@ interface Trigger {
   readonly leastNodes: number;
   /** Kinds of protocol events to strike at. */
   readonly on: readonly string[];
+  readonly provokedBy?: string;
   readonly blows: readonly Blow[];
   /** What they take; the usual unless said otherwise. */
   readonly needs?: readonly Ability[];
@@ -96,6 +97,7 @@ function triggered(trigger: Trigger): Fault {
     needs: ["events", ...(trigger.needs ?? USUAL)],
     colour: trigger.colour,
     leastNodes: trigger.leastNodes,
+    provokedBy: trigger.provokedBy,
     stretch: 1.5,
     draw: (random) => ({
       chance: random.pick(trigger.chances),
@@ -140,6 +142,7 @@ export const triggeredFaults: readonly Fault[] = [
     colour: "#922b21",
     leastNodes: 3,
     on: ["become-leader"],
+    provokedBy: "transfer",
     blows: [isolate, isolate, mute, crash],
     chances: [0.3, 0.7, 1],
     holdMs: [100, 4_000],
@@ -151,6 +154,7 @@ export const triggeredFaults: readonly Fault[] = [
     colour: "#7b241c",
     leastNodes: 3,
     on: ["first-commit-of-term"],
+    provokedBy: "transfer",
     blows: [isolate, crash, freeze],
     chances: [0.3, 0.7],
     holdMs: [100, 4_000],
@@ -162,6 +166,7 @@ export const triggeredFaults: readonly Fault[] = [
     colour: "#af601a",
     leastNodes: 2,
     on: ["vote-granted", "become-candidate"],
+    provokedBy: "transfer",
     blows: [crash],
     chances: [0.1, 0.5, 1],
     holdMs: [1, 30],
@@ -173,6 +178,7 @@ export const triggeredFaults: readonly Fault[] = [
     colour: "#a04000",
     leastNodes: 3,
     on: ["log-truncated"],
+    provokedBy: "depose",
     blows: [crash],
     chances: [0.5, 1],
     holdMs: [1, 200],
@@ -184,6 +190,7 @@ export const triggeredFaults: readonly Fault[] = [
     colour: "#1f618d",
     leastNodes: 2,
     on: ["snapshot-begun", "snapshot-sent", "snapshot-saved", "snapshot-restored"],
+    provokedBy: "snapshot",
     blows: [crash, freeze, isolate],
     chances: [0.1, 0.5],
     holdMs: [1, 2_000],
@@ -206,6 +213,7 @@ export const triggeredFaults: readonly Fault[] = [
     colour: "#0e6655",
     leastNodes: 3,
     on: ["config-applied"],
+    provokedBy: "membership",
     blows: [crash, freeze, isolate],
     chances: [0.2, 0.6],
     holdMs: [1, 3_000],

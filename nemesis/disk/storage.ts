@@ -27,6 +27,7 @@ function diskFault(
     name,
     summary,
     needs: blackout ? ["disks", "processes", "power"] : ["disks", "processes"],
+    destructive: blackout,
     colour,
     draw: (random, options) => ({ ...draw(random), target: drawTarget(random, options, usual) }),
     async begin(cluster, value, random) {
@@ -113,12 +114,14 @@ function rot(
   colour: string,
   draw: (random: Random) => Drawn,
   fault: (value: Drawn) => DiskFault,
+  destructive = false,
 ): Fault {
   return spanFault({
     name,
     summary,
     needs: ["disks", "processes", "members"],
     leastNodes: 3,
+    destructive,
     colour,
     stretch: 0.3,
     draw: (random, options) => ({ ...draw(random), target: drawTarget(random, options, ["one", "leaders"]) }),
@@ -184,5 +187,6 @@ export const rotFaults: readonly Fault[] = [
     "#22223b",
     (random) => ({ bytes: random.pick([1, 100, 10_000]) }),
     (value) => ({ kind: "truncate", file: "wal", bytes: Number(value.bytes) }),
+    true,
   ),
 ];

@@ -9,6 +9,7 @@ import type { Validity } from "../../core/checker.ts";
 import { type Plan, type PlanInput, UsageError } from "../../core/plan.ts";
 import { exitCode, toothlessFaults } from "../../core/result.ts";
 import { Guidance } from "../../core/search/guidance.ts";
+import { type PairRun, pairCoverage } from "../../core/search/pairs.ts";
 import { resolvePlan } from "../../core/search/swarm.ts";
 import { counted } from "../../reports/html/format.ts";
 import { parsePlan } from "../../systems/plan.ts";
@@ -23,10 +24,12 @@ import { addPlanOptions, natural, type PlanFlags, planInput, storeOption } from 
 import { printResult } from "./print.ts";
 import { type ShrinkFlags, shrinkFailure, shrinkOption } from "./shrink.ts";
 import { Status } from "./status.ts";
+import { planPairs, RUNS_PER_PAIR, tellPairs } from "./sweep-pairs.ts";
 import type { Attempt, SeedResult, SweepTask } from "./sweep-worker.ts";
 
 interface SweepFlags extends PlanFlags, ShrinkFlags {
-  readonly seeds: string;
+  readonly seeds?: string;
+  readonly pairs?: boolean;
   readonly first: string;
   readonly jobs?: string;
   readonly guided?: boolean;
@@ -42,6 +45,8 @@ interface Range {
   readonly stopsAt: readonly Validity[];
   /** Vary plans that came to rare states. What a seed does then depends on those before it. */
   readonly guided?: boolean;
+  /** These runs, `count` of them, instead of the seeds of one plan. */
+  readonly pairs?: readonly PairRun[];
 }
 
 /** What a seed came to, and what was run with it. */
@@ -49,6 +54,7 @@ type Tried = SeedResult & { readonly input: PlanInput };
 
 type Concluding = ShrinkFlags & Pick<SweepFlags, "requireSites">;
 
+const SEEDS = 200;
 /** Seeds per task: enough to hide the cost of handing it over, few enough to stop soon. */
 const CHUNK = 4;
 const MOST_JOBS = 256;
@@ -81,7 +87,9 @@ export async function sweep(
     while (next < range.first + range.count && !stopped) {
       const inputs: PlanInput[] = [];
       for (; inputs.length < CHUNK && next < range.first + range.count; next++)
-        inputs.push(guidance?.next(next) ?? { ...input, seed: next });
+        inputs.push(
+          range.pairs?.[next - range.first]?.input ?? guidance?.next(next) ?? { ...input, seed: next },
+        );
       const task: SweepTask = { inputs, stopsAt: range.stopsAt, cells: guidance !== undefined };
       const done: readonly Attempt[] = await pool.run(task);
       done.forEach(({ result, cells }, i) => {
@@ -108,16 +116,21 @@ Without --no-swarm each seed draws its own sizes, knobs and faults; what flags s
 Examples:
   npx faultline sweep                                   200 seeds of the register workload
   npx faultline sweep -w watch --seeds 5000 --first 200 seeds 200 to 5199 of another
+  npx faultline sweep --pairs                           every pair of faults that a correct system survives
   npx faultline sweep --bug quorum-half                 how many seeds until a planted bug is found?`;
 
 export function sweepCommand(): Command {
   const command = new Command("sweep").description("run many seeds on all cores; stop at the first failure");
   return addPlanOptions(command)
     .option("--no-swarm", "run the plan as it is; only the seed varies")
-    .option("--seeds <count>", "how many seeds", "200")
+    .option(
+      "--seeds <count>",
+      `how many seeds; ${SEEDS} unless given, or with --pairs ${RUNS_PER_PAIR} for each pair`,
+    )
     .option("--first <seed>", "the first seed", "0")
     .option("--jobs <count>", "worker threads; one per core unless given")
     .option("--guided", "vary plans that came to rare states")
+    .option("--pairs", "a few short runs for every pair of faults, over several workloads")
     .option("--keep-going", "run all seeds, whatever fails")
     .option("--require-sites", "demand that every site was reached by some seed (see: list sites)")
     .addOption(shrinkOption())
@@ -128,18 +141,27 @@ export function sweepCommand(): Command {
         throw new UsageError("--seed: a sweep chooses its seeds; use --first and --seeds");
       if (flags.guided && flags.swarm === false)
         throw new UsageError("--guided varies what a swarm draws: leave --no-swarm out");
+      if (flags.guided && flags.pairs)
+        throw new UsageError("--guided draws its own faults: leave --pairs out");
       const input: PlanInput = { ...planInput(flags), swarm: flags.swarm !== false };
       RunDirectory.requireWritable(flags.store);
       requireRunnable(input);
       const range: Range = {
         first: natural("--first", flags.first, 0),
-        count: natural("--seeds", flags.seeds, 1),
+        count: natural("--seeds", flags.seeds ?? String(flags.pairs ? RUNS_PER_PAIR : SEEDS), 1),
         jobs: jobsOf(flags),
         stopsAt: flags.keepGoing === true ? [] : ["invalid", "unknown"],
         guided: flags.guided === true,
       };
-      await sweepAndConclude(input, range, flags);
+      await sweepAndConclude(input, flags.pairs ? overPairs(input, range) : range, flags);
     });
+}
+
+/** A short run with dense faults may leave too little to check: the other runs of its pair are still worth making. */
+function overPairs(input: PlanInput, range: Range): Range {
+  const pairs = planPairs(input, range, requireRunnable);
+  const stopsAt = range.stopsAt.filter((validity) => validity !== "unknown");
+  return { ...range, pairs, count: pairs.length, stopsAt };
 }
 
 /** Threads or processes to work on. Throws UsageError. */
@@ -169,7 +191,7 @@ export async function sweepAndConclude(input: PlanInput, range: Range, flags: Co
   }).finally(() => clearInterval(showing));
   deaf();
   status.clear();
-  await conclude(input, results, cpuSeconds, flags);
+  await conclude(input, { results, cpuSeconds }, flags, range.pairs);
 }
 
 /** Throws UsageError if what is set can be no run at all, whichever part of it a seed draws. */
@@ -191,9 +213,9 @@ function progressLine(done: readonly SeedResult[], count: number, elapsed: numbe
 
 async function conclude(
   input: PlanInput,
-  results: readonly Tried[],
-  cpuSeconds: number,
+  { results, cpuSeconds }: Sweep,
   flags: Concluding,
+  pairs: readonly PairRun[] | undefined,
 ): Promise<void> {
   const virtual = Math.round(results.reduce((sum, result) => sum + result.counts.virtualSeconds, 0));
   const operations = results.reduce((sum, result) => sum + result.counts.operations, 0);
@@ -201,14 +223,19 @@ async function conclude(
   const invalid = count((result) => result.validity === "invalid");
   const unknown = count((result) => result.validity === "unknown");
   const vacuous = count((result) => result.validity === "valid" && result.vacuous);
-  const toothless = toothlessFaults(results);
+  // The faults of a pair are asked for, not drawn.
+  const toothless = toothlessFaults(results, pairs === undefined ? input : {});
   const workload = parsePlan({ ...input, swarm: false }).workload;
   const unreached = unreachedSites(workload, results);
   stdout.write(
     `${counted(results.length, "seed")}: ${results.length - invalid - unknown} valid, ${invalid} invalid, ${unknown} unknown\n` +
       `${counted(operations, "operation")} in ${virtual} virtual seconds, ${cpuSeconds.toFixed(1)} CPU-seconds\n`,
   );
-  if (vacuous > 0) stdout.write(`${vacuous} runs in which a fault never bit\n`);
+  if (vacuous > 0) stdout.write(`${counted(vacuous, "run")} in which a fault never took effect\n`);
+  const leftOut = toothlessFaults(results, {}).filter((fault) => !toothless.includes(fault));
+  if (leftOut.length > 0) stdout.write(`drawn, but never injected: ${leftOut.join(", ")}\n`);
+  const coverage = pairs && pairCoverage(pairs, results);
+  if (coverage !== undefined) stdout.write(tellPairs(coverage));
   const reachable = sitesOf(workload).length;
   stdout.write(`${reachable - unreached.length} of ${reachable} sites reached`);
   stdout.write(unreached.length > 0 ? `; never: ${unreached.map((site) => site.name).join(", ")}\n` : "\n");
@@ -219,13 +246,19 @@ async function conclude(
     );
   const worst =
     results.find((result) => result.validity === "invalid") ??
-    results.find((result) => result.validity === "unknown");
+    results.find(({ validity, seed }) => validity === "unknown" && coverage?.excused.has(seed) !== true);
   if (worst === undefined) {
     const missed = flags.requireSites === true && unreached.length > 0;
     process.exitCode = toothless.length > 0 || missed ? 2 : 0;
-    if (toothless.length > 0) stdout.write(`vacuous: ${toothless.join(", ")} never bit in any run\n`);
+    if (toothless.length > 0)
+      stdout.write(
+        `vacuous: ${toothless.join(", ")} never took effect in any run; raise --seeds or --duration\n`,
+      );
     else if (missed) stdout.write("unknown: not every site was reached\n");
-    else stdout.write(`${pc.green(pc.bold("VALID"))}  every promise held in every run\n`);
+    else
+      stdout.write(
+        `${pc.green(pc.bold("VALID"))}  every promise held in every run${unknown > 0 ? " that could be checked" : ""}\n`,
+      );
     return;
   }
   stdout.write(`\nseed ${worst.seed}, found by ${worst.found.join(", ") || "no checker"}:\n`);

@@ -1,0 +1,89 @@
+/**
+ * Every pair of faults, a few short runs each. A swarm draws a handful of faults from a short list, so most pairs never
+ * meet in it; and where two faults overlap, both the system's recovery and the nemesis's heals are least tested.
+ */
+import type { Fault } from "../fault.ts";
+import type { PlanInput } from "../plan.ts";
+import type { RunResult } from "../result.ts";
+
+export type Pair = readonly [string, string];
+
+export interface PairRun {
+  /** The same object in all runs of the pair. */
+  readonly pair: Pair;
+  readonly input: PlanInput;
+}
+
+export interface PairOptions {
+  readonly faults: readonly Pick<Fault, "name" | "provokedBy">[];
+  /** The runs of a pair take them in turn. */
+  readonly workloads: readonly string[];
+  readonly runsPerPair: number;
+  readonly firstSeed: number;
+  /** The faults that a run of this input would have: a swarm draws only some of those it is given. */
+  drawn(input: PlanInput): readonly string[];
+}
+
+/** Short and dense, so that two faults overlap; the plan's own settings come first. */
+const BRIEF = { duration: 12, faultInterval: 2, rate: 20 } as const;
+/** If none of so many seeds draws all faults of a run, one of them does not apply to its workload. */
+const MOST_SEEDS = 100;
+
+/** Round by round, so that a sweep that is interrupted has seen every pair. No two runs have the same seed. */
+export function pairRuns(base: PlanInput, options: PairOptions): readonly PairRun[] {
+  const { faults, workloads, runsPerPair } = options;
+  const pairs = faults.flatMap((a, i) =>
+    faults.slice(i + 1).map((b) => {
+      const pair: Pair = [a.name, b.name];
+      return {
+        pair,
+        names: [...new Set([...pair, ...[a, b].flatMap(({ provokedBy }) => provokedBy ?? [])])],
+      };
+    }),
+  );
+  let seed = options.firstSeed;
+  const inputFor = (names: string[], turn: number): PlanInput => {
+    for (let tries = 0; ; tries++) {
+      const passed = Math.floor(tries / MOST_SEEDS);
+      const workload = workloads[(turn + passed) % workloads.length] as string;
+      const input = { ...BRIEF, ...base, workload, faults: names, seed: seed++ };
+      if (passed === workloads.length || options.drawn(input).length === names.length) return input;
+    }
+  };
+  return Array.from({ length: runsPerPair }, (_, round) =>
+    pairs.map(({ pair, names }, i) => ({ pair, input: inputFor(names, round + i) })),
+  ).flat();
+}
+
+export interface PairCoverage {
+  readonly pairs: number;
+  /** Those without a valid run. */
+  readonly unknown: readonly Pair[];
+  /** Those with valid runs, but none in which both faults took effect. */
+  readonly apart: readonly Pair[];
+  /** Seeds whose pair has a valid run: if one of them is unknown, nothing is left untested by that. */
+  readonly excused: ReadonlySet<number>;
+}
+
+/** What the `results` of some or all of the `runs` have shown of their pairs. */
+export function pairCoverage(
+  runs: readonly PairRun[],
+  results: readonly (Pick<RunResult, "validity" | "faults"> & { readonly seed: number })[],
+): PairCoverage {
+  const pairOf = new Map(runs.map(({ pair, input }) => [input.seed, pair]));
+  const [tried, valid, together] = [new Set<Pair>(), new Set<Pair>(), new Set<Pair>()];
+  for (const { seed, validity, faults } of results) {
+    const pair = pairOf.get(seed) as Pair;
+    tried.add(pair);
+    if (validity !== "valid") continue;
+    valid.add(pair);
+    if (pair.every((name) => faults.some(({ fault, bites }) => fault === name && bites > 0)))
+      together.add(pair);
+  }
+  return {
+    pairs: tried.size,
+    unknown: [...tried].filter((pair) => !valid.has(pair)),
+    apart: [...valid].filter((pair) => !together.has(pair)),
+    excused: new Set(results.map(({ seed }) => seed).filter((seed) => valid.has(pairOf.get(seed) as Pair))),
+  };
+}
