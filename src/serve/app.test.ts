@@ -242,6 +242,31 @@ describe("hostile runs", () => {
     expect(files.filter((file) => /link|members/.test(file))).toEqual([]);
   });
 
+  it.each(["history.jsonl", "trace.jsonl", "members", "members/n1.log"])(
+    "with a link for %s are neither replayed nor compared",
+    async (file) => {
+      const [sound, linked] = [stored(1, valid), stored(2, valid)];
+      mkdirSync(join(linked.path, "members"));
+      rmSync(join(linked.path, file), { recursive: true, force: true });
+      symlinkSync(join(folder, "secret"), join(linked.path, file));
+      const post = async (path: string, other: string) => {
+        const body = new URLSearchParams({ other: other.split("/")[3] as string });
+        return (await ask(path, { method: "POST", headers: { origin: "http://localhost" }, body })).status;
+      };
+      expect(await post(`${sound.page}compare`, sound.page)).toBe(200);
+      expect(await post(`${sound.page}compare`, linked.page)).toBe(403);
+      expect(await post(`${linked.page}compare`, sound.page)).toBe(403);
+      expect(await post(`${linked.page}replay`, sound.page)).toBe(403);
+      expect(replays.of(linked.path)).toEqual([]);
+    },
+  );
+
+  it("have no suites behind a link", async () => {
+    mkdirSync(join(folder, "outside/private/2030-01-31-020000"), { recursive: true });
+    symlinkSync(join(folder, "outside"), join(store, "suites"));
+    expect(await textOf("/suites/")).not.toContain("private");
+  });
+
   it("with a link for a plan are none", async () => {
     const { path, page } = stored(1, valid);
     rmSync(join(path, "plan.json"));
@@ -271,6 +296,9 @@ describe("requests", () => {
       {},
       { origin: "http://evil.example" },
       { origin: "null" },
+      { origin: "http://localhost:8081", "sec-fetch-site": "same-site" },
+      { origin: "http://evil.example", "content-type": "application/json" },
+      { "content-type": "application/octet-stream" },
       { "sec-fetch-site": "cross-site" },
     ])
       expect((await post(headers as Record<string, string>)).status).toBe(403);

@@ -8,11 +8,10 @@ import { hostname } from "node:os";
 import { join, resolve } from "node:path";
 import { Readable } from "node:stream";
 import { type Context, Hono } from "hono";
-import { csrf } from "hono/csrf";
 import { ZipFile } from "yazl";
 import { lasting } from "../../reports/html/format.ts";
 import { html } from "../../reports/html/html.ts";
-import { filesOf, readPart, type StoredFile, streamOf } from "../store/run-files.ts";
+import { filesOf, irregularFile, readPart, type StoredFile, streamOf } from "../store/run-files.ts";
 import { type ListedRun, RunList } from "../store/run-list.ts";
 import { nightsOf, suitesOf } from "../store/suite-directory.ts";
 import { suiteBody } from "../suite/page.ts";
@@ -62,7 +61,10 @@ export function serveApp({ store, names, replays, choices, repeat, compare }: Se
     c.header("Cache-Control", "no-cache");
     return next();
   });
-  app.use(csrf());
+  app.use(async (c, next) => {
+    if (c.req.method === "GET" || c.req.method === "HEAD" || isFromOurPage(c)) return next();
+    return c.text("Only this server's own pages may start or stop anything.\n", 403);
+  });
 
   app.get("/style.css", (c) => c.body(style, 200, { "Content-Type": "text/css; charset=utf-8" }));
   app.get("/keys.js", (c) => c.body(keys, 200, { "Content-Type": "text/javascript; charset=utf-8" }));
@@ -131,7 +133,10 @@ export function serveApp({ store, names, replays, choices, repeat, compare }: Se
   app.post("/runs/:workload/:name/replay", (c) => {
     const run = runs.find(c.req.param("workload"), c.req.param("name"));
     if (run?.place !== "simulated") return missing(c, "simulated run");
-    const id = replays.start(resolve(store, run.workload, run.name));
+    const directory = resolve(store, run.workload, run.name);
+    const link = irregularFile(directory);
+    if (link !== undefined) return notFollowed(c, link);
+    const id = replays.start(directory);
     if (id !== undefined) return c.redirect(`/replays/${id}`, 303);
     const body = notice("Other replays are under way", "Wait until one of them is over, and try again.");
     return c.html(page({ title: "Busy", body }), 503);
@@ -142,10 +147,10 @@ export function serveApp({ store, names, replays, choices, repeat, compare }: Se
     const { other } = await c.req.parseBody();
     const before = run && runs.find(run.workload, String(other));
     if (run === undefined || before === undefined) return missing(c, "run");
-    const text = await compare(
-      resolve(store, before.workload, before.name),
-      resolve(store, run.workload, run.name),
-    );
+    const [a, b] = [resolve(store, before.workload, before.name), resolve(store, run.workload, run.name)];
+    const link = irregularFile(a) ?? irregularFile(b);
+    if (link !== undefined) return notFollowed(c, link);
+    const text = await compare(a, b);
     c.header("Content-Security-Policy", REPORT_POLICY);
     return c.html(text);
   });
@@ -247,6 +252,20 @@ function isOurs(host: string | undefined, names: readonly string[]): boolean {
   return (
     isIP(name) !== 0 || [...names, "localhost", hostname()].some((known) => known.toLowerCase() === name)
   );
+}
+
+/** Whatever its content type. Behind a proxy the origin differs from ours, but the browser knows that it is the same. */
+function isFromOurPage({ req }: Context): boolean {
+  return req.header("sec-fetch-site") === "same-origin" || req.header("origin") === new URL(req.url).origin;
+}
+
+/** Replays and comparisons are made by commands that would follow a link. */
+function notFollowed(c: Context, file: string): Response | Promise<Response> {
+  const body = notice(
+    `${file} is not a regular file`,
+    "Links are not followed: put the file itself into the run.",
+  );
+  return c.html(page({ title: "Refused", body }), 403);
 }
 
 function missing(c: Context, what: string): Response | Promise<Response> {

@@ -11,6 +11,9 @@ import {
   openSync,
   readdirSync,
   readSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
 } from "node:fs";
 import { lstat } from "node:fs/promises";
 import { join, sep } from "node:path";
@@ -80,4 +83,30 @@ function openRegular(file: string): number | undefined {
   if (fstatSync(descriptor).isFile()) return descriptor;
   closeSync(descriptor);
   return undefined;
+}
+
+/**
+ * The first link, pipe or device among the files that commands read of a run: those in its directory, and the logs of
+ * its nodes. Undefined if there is none.
+ */
+export function irregularFile(directory: string): string | undefined {
+  const irregular = (folder: string): string[] =>
+    readdirSync(join(directory, folder), { withFileTypes: true })
+      .filter((entry) => !entry.isFile() && !entry.isDirectory())
+      .map(({ name }) => join(folder, name));
+  return irregular(".")[0] ?? foldersIn(directory).flatMap(irregular)[0];
+}
+
+/** Written aside and renamed: the file is whole, or as it was. */
+export function writeWhole(path: string, text: string): void {
+  const aside = `${path}.part`;
+  try {
+    rmSync(aside, { force: true });
+    writeFileSync(aside, text);
+    renameSync(aside, path);
+  } catch (error) {
+    rmSync(aside, { force: true });
+    // A write that fails does not name its file.
+    throw Object.assign(error as Error, { path });
+  }
 }
