@@ -11,8 +11,8 @@ import { compareRuns } from "../compare/runs.ts";
 import { compareSuites, type FinishedSuite } from "../compare/suites.ts";
 import { compareTunings, parseTuning } from "../compare/tunings.ts";
 import { RunDirectory } from "../store/run-directory.ts";
+import { readJson } from "../store/stored-json.ts";
 import { SuiteDirectory } from "../store/suite-directory.ts";
-import { readSettings } from "./plan-options.ts";
 
 const EXAMPLES = `
 Examples:
@@ -73,7 +73,7 @@ function suiteOf(path: string): FinishedSuite {
 }
 
 function tuningOf(path: string) {
-  return parseTuning(readSettings(path, "expected what npx faultline tune --json wrote"), path);
+  return parseTuning(readJson(path), `${path}: expected what npx faultline tune --json wrote`);
 }
 
 function write(flag: string, path: string, text: string): void {

@@ -8,10 +8,14 @@ import { inspect } from "node:util";
 import { type Command, CommanderError } from "commander";
 import pc from "picocolors";
 import { UsageError } from "../../core/plan.ts";
+import { fileProblem } from "./file-errors.ts";
+import { heedRepeats } from "./repeated-flags.ts";
 import { printable } from "./terminal.ts";
 
 const USAGE = 254;
 const BROKEN = 255;
+/** Characters kept at either end of a message that quotes a huge value. */
+const KEPT = 3_000;
 
 /** Commander's complaint and its suggestion in one line, with the command that tells more. */
 function oneLine(help: string): (text: string, write: (text: string) => void) => void {
@@ -27,6 +31,7 @@ function oneLine(help: string): (text: string, write: (text: string) => void) =>
 /** Has a command, and all below it, complain in one line; `path` is how it is called. */
 function prepare(command: Command, path: string): void {
   command.exitOverride().configureOutput({ outputError: oneLine(`${path} --help`) });
+  heedRepeats(command);
   for (const child of command.commands) prepare(child, `${path} ${child.name()}`);
 }
 
@@ -35,8 +40,9 @@ export async function runProgram(root: Command): Promise<void> {
   prepare(root, root.name());
   // A reader that has seen enough (`| head`) is no failure of ours: the work goes on, and its exit code holds.
   stdout.on("error", ignoreClosedPipe);
-  stderr.on("error", ignoreClosedPipe);
-  process.on("uncaughtException", (error) => process.exit(broken(error)));
+  // There is nowhere left to say so.
+  stderr.on("error", () => {});
+  process.on("uncaughtException", (error) => process.exit(failed(error)));
   process.on("exit", (code) => {
     if (code === STUCK) process.exitCode = broken("everything waits for something that never comes");
   });
@@ -52,12 +58,16 @@ async function exitCode(root: Command): Promise<number> {
       // Help and version are errors to commander, and what was asked for to the user.
       return error.exitCode === 0 ? 0 : USAGE;
     }
-    if (error instanceof UsageError) {
-      stderr.write(`${pc.red("faultline:")} ${error.message.split("\n").map(printable).join("\n")}\n`);
-      return USAGE;
-    }
-    return broken(error);
+    return failed(error);
   }
+}
+
+function failed(error: unknown): number {
+  const message = error instanceof UsageError ? error.message : fileProblem(error);
+  if (message === undefined) return broken(error);
+  const short = message.length > 2 * KEPT ? `${message.slice(0, KEPT)} … ${message.slice(-KEPT)}` : message;
+  stderr.write(`${pc.red("faultline:")} ${short.split("\n").map(printable).join("\n")}\n`);
+  return USAGE;
 }
 
 function broken(error: unknown): number {

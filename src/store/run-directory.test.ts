@@ -40,8 +40,28 @@ describe("a run directory", () => {
     const run = RunDirectory.create(store, parsePlan({}), noon);
     run.openJournal().close();
     expect(() => run.read()).toThrow(/holds no operations/);
-    writeFileSync(run.file("result"), "{}");
+    const lists = { verdicts: [], faults: [], nodeEnds: [] };
+    const result = {
+      validity: "invalid",
+      summary: "",
+      ...lists,
+      reached: {},
+      counts: { operations: 0 },
+      phases: {},
+    };
+    writeFileSync(run.file("result"), JSON.stringify(result));
     expect(run.read().history.events).toEqual([]);
+  });
+
+  it.each([
+    ["result", "null", /result\.json: is damaged/],
+    ["result", '{ "validity": "val', /result\.json: is not JSON/],
+    ["plan", `{ "workloadOptions": { "a": ${"[".repeat(9_000)}${"]".repeat(9_000)} } }`, /nested too deeply/],
+  ] as const)("says in a line what is wrong with its %s, case %#", (file, text, message) => {
+    const run = RunDirectory.create(store, parsePlan({}), noon);
+    run.openJournal().append(invoke);
+    writeFileSync(run.file(file), text);
+    expect(() => run.read()).toThrow(message);
   });
 
   it("never takes another run's place, and moves `latest`", () => {

@@ -17,7 +17,6 @@ import {
   existsSync,
   mkdirSync,
   readdirSync,
-  readFileSync,
   renameSync,
   rmSync,
   statSync,
@@ -32,10 +31,14 @@ import { History } from "../../core/history/history.ts";
 import { type Plan, parse, UsageError } from "../../core/plan.ts";
 import { cameToItsEnd, type MessageRecord, type RunResult } from "../../core/result.ts";
 import { parsePlan } from "../../systems/plan.ts";
+import { requireBounded } from "../settings/limits.ts";
 import { Build, thisBuild } from "./build.ts";
 import { readHistory, readValues, type StoredHistory } from "./history-file.ts";
 import { Journal } from "./journal.ts";
 import { readMemberLog } from "./member-log.ts";
+import { writeWhole } from "./run-files.ts";
+import { readText } from "./settings-file.ts";
+import { readJson, readResult } from "./stored-json.ts";
 
 const FILES = {
   plan: "plan.json",
@@ -84,8 +87,8 @@ export class RunDirectory {
         throw unwritable(path, error);
       }
       const run = new RunDirectory(path);
-      writeFileSync(run.file("plan"), `${JSON.stringify(plan, null, 2)}\n`, { flag: "wx" });
-      writeFileSync(run.file("build"), `${JSON.stringify(thisBuild(), null, 2)}\n`);
+      writeWhole(run.file("plan"), `${JSON.stringify(plan, null, 2)}\n`);
+      writeWhole(run.file("build"), `${JSON.stringify(thisBuild(), null, 2)}\n`);
       run.#pointLatest(store);
       return run;
     }
@@ -129,19 +132,19 @@ export class RunDirectory {
     if (messages.length > 0) writeLines(this.file("messages"), messages);
   }
 
-  /** Written aside and renamed: a result is whole or missing. */
   writeResult(result: RunResult): void {
-    const aside = `${this.file("result")}.part`;
-    writeFileSync(aside, `${JSON.stringify(result, null, 2)}\n`);
-    renameSync(aside, this.file("result"));
+    writeWhole(this.file("result"), `${JSON.stringify(result, null, 2)}\n`);
   }
 
   writeReport(html: string): void {
-    writeFileSync(this.file("report"), html);
+    writeWhole(this.file("report"), html);
   }
 
   plan(): Plan {
-    return parsePlan(readJson(this.file("plan")), this.file("plan"));
+    const file = this.file("plan");
+    const plan = readJson(file, readText);
+    requireBounded(plan, file);
+    return parsePlan(plan, file);
   }
 
   /** Undefined if the run records none. Throws UsageError. */
@@ -154,7 +157,7 @@ export class RunDirectory {
   readJournal(): StoredHistory {
     // A shrunk run may need no operation at all to fail; one that died before its first is no history.
     const finished = existsSync(this.file("result"));
-    if (finished && statSync(this.file("history")).size === 0)
+    if (finished && statSync(this.file("history"), { throwIfNoEntry: false })?.size === 0)
       return { history: new History([]), format: journal, torn: false };
     return readHistory(this.file("history"), journal);
   }
@@ -164,7 +167,7 @@ export class RunDirectory {
     const optional = <T>(name: "trace" | "messages"): readonly T[] =>
       existsSync(this.file(name)) ? (readValues(this.file(name)) as readonly T[]) : [];
     const plan = this.plan();
-    const result = existsSync(this.file("result")) ? (readJson(this.file("result")) as RunResult) : undefined;
+    const result = existsSync(this.file("result")) ? readResult(this.file("result")) : undefined;
     return {
       plan,
       history: cameToItsEnd(plan, result?.phases ?? {}) ? history : history.unfinished(),
@@ -189,7 +192,7 @@ export class RunDirectory {
 }
 
 /** Part by part, as `recursive` never returns where a file system refuses without a reason, such as /proc. */
-function makeDirectory(path: string): void {
+export function makeDirectory(path: string): void {
   if (existsSync(path) && statSync(path).isDirectory()) return;
   if (dirname(path) !== path) makeDirectory(dirname(path));
   try {
@@ -214,13 +217,5 @@ function writeLines(path: string, values: readonly unknown[]): void {
   for (let i = 0; i < values.length; i += BATCH) {
     const lines = values.slice(i, i + BATCH).map((value) => `${JSON.stringify(value)}\n`);
     appendFileSync(path, lines.join(""));
-  }
-}
-
-function readJson(path: string): unknown {
-  try {
-    return JSON.parse(readFileSync(path, "utf8"));
-  } catch (error) {
-    throw new UsageError(`${path}: ${error instanceof Error ? error.message : String(error)}`);
   }
 }

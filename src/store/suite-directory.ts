@@ -8,18 +8,23 @@
  *   junit.xml      for build servers
  *   summary.md     for the page of a job
  */
-import { appendFileSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, readFileSync, truncateSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { UsageError } from "../../core/plan.ts";
+import { z } from "zod";
+import { parse, UsageError } from "../../core/plan.ts";
+import { requireBounded } from "../settings/limits.ts";
 import { parseSuite, type Suite } from "../suite/suite.ts";
 import type { SuiteSummary } from "../suite/summary.ts";
-import type { Trial } from "../suite/trial.ts";
-import { RunDirectory } from "./run-directory.ts";
-import { foldersIn, readPart } from "./run-files.ts";
+import { latest, type Trial } from "../suite/trial.ts";
+import { makeDirectory, RunDirectory } from "./run-directory.ts";
+import { foldersIn, readPart, writeWhole } from "./run-files.ts";
+import { readText } from "./settings-file.ts";
+import { parseSummary, parseTrial, readJson } from "./stored-json.ts";
 
 const SUITE = "suite.json";
 const TRIALS = "trials.jsonl";
 const SUMMARY = "summary.json";
+const Begun = z.object({ started: z.string(), suite: z.unknown() });
 /** What is written when a suite ends. */
 export type Output = "index.html" | "junit.xml" | "summary.md";
 
@@ -28,6 +33,7 @@ export class SuiteDirectory {
   /** ISO 8601. */
   readonly started: string;
   readonly suite: Suite;
+  #endsWhole = false;
 
   private constructor(path: string, started: string, suite: Suite) {
     this.path = path;
@@ -41,11 +47,11 @@ export class SuiteDirectory {
     const started = now.toISOString();
     const stamp = started.replaceAll(":", "").replace("T", "-").slice(0, 17);
     const parent = join(store, "suites", suite.name);
-    mkdirSync(parent, { recursive: true });
+    makeDirectory(parent);
     let path = join(parent, stamp);
     for (let attempt = 1; existsSync(path); attempt++) path = join(parent, `${stamp}-${attempt}`);
     mkdirSync(path);
-    writeFileSync(join(path, SUITE), `${JSON.stringify({ started, suite }, null, 2)}\n`);
+    writeWhole(join(path, SUITE), `${JSON.stringify({ started, suite }, null, 2)}\n`);
     return new SuiteDirectory(path, started, suite);
   }
 
@@ -60,36 +66,31 @@ export class SuiteDirectory {
       throw new UsageError(
         `${path}: no suite; expected a directory such as store/suites/nightly/2030-01-31-0200`,
       );
-    const { started, suite } = JSON.parse(readFileSync(file, "utf8")) as {
-      readonly started: string;
-      readonly suite: unknown;
-    };
+    const { started, suite } = parse(Begun, readJson(file, readText), file);
+    requireBounded(suite, file);
     return new SuiteDirectory(path, started, parseSuite(suite, file));
   }
 
   /** Trials that are over. A line that was cut short by a crash is left out, and its trial is due again. */
   trials(): readonly Trial[] {
     const file = join(this.path, TRIALS);
-    if (!existsSync(file)) return [];
-    const text = readFileSync(file, "utf8");
-    const whole = text.slice(0, text.lastIndexOf("\n") + 1);
-    // What follows must begin a line of its own.
-    if (whole.length < text.length) writeFileSync(file, whole);
-    return whole
-      .split("\n")
-      .filter((line) => line !== "")
-      .map((line) => JSON.parse(line) as Trial);
+    const lines = wholeLines(file).toString("utf8").split("\n");
+    return latest(
+      lines.flatMap((line, i) => (line.trim() === "" ? [] : parseTrial(line, `${file}:${i + 1}`))),
+    );
   }
 
   append(trial: Trial): void {
-    appendFileSync(join(this.path, TRIALS), `${JSON.stringify(trial)}\n`);
+    const file = join(this.path, TRIALS);
+    if (!this.#endsWhole && existsSync(file)) truncateSync(file, wholeLines(file).length);
+    // A write that fails may leave a part of its line.
+    this.#endsWhole = false;
+    appendFileSync(file, `${JSON.stringify(trial)}\n`);
+    this.#endsWhole = true;
   }
 
-  /** Written aside and renamed: it is whole or missing. */
   writeSummary(summary: SuiteSummary): void {
-    const aside = join(this.path, `${SUMMARY}.part`);
-    writeFileSync(aside, `${JSON.stringify(summary, null, 2)}\n`);
-    renameSync(aside, join(this.path, SUMMARY));
+    writeWhole(join(this.path, SUMMARY), `${JSON.stringify(summary, null, 2)}\n`);
   }
 
   /** Undefined if the suite is not over. */
@@ -99,7 +100,7 @@ export class SuiteDirectory {
 
   write(output: Output, text: string): string {
     const file = join(this.path, output);
-    writeFileSync(file, text);
+    writeWhole(file, text);
     return file;
   }
 
@@ -122,7 +123,7 @@ export interface Night {
 
 /** Names of the suites that were run in `store`. */
 export function suitesOf(store: string): readonly string[] {
-  return foldersIn(join(store, "suites")).toSorted();
+  return foldersIn(store).includes("suites") ? foldersIn(join(store, "suites")).toSorted() : [];
 }
 
 /** The nights of a suite, newest first, at most so many. */
@@ -137,5 +138,15 @@ function nightsIn(folder: string, most = Number.POSITIVE_INFINITY): readonly Nig
 
 function summaryIn(path: string): SuiteSummary | undefined {
   const text = readPart(join(path, SUMMARY), 0, Number.POSITIVE_INFINITY)?.toString("utf8");
-  return text === undefined ? undefined : (JSON.parse(text) as SuiteSummary);
+  try {
+    return text === undefined ? undefined : parseSummary(text, SUMMARY);
+  } catch {
+    // As good as missing: --resume writes it anew from the trials, and no later night fails for it.
+    return undefined;
+  }
+}
+
+function wholeLines(file: string): Buffer {
+  const bytes = existsSync(file) ? readFileSync(file) : Buffer.alloc(0);
+  return bytes.subarray(0, bytes.lastIndexOf("\n") + 1);
 }

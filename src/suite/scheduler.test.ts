@@ -8,18 +8,19 @@ const cell = (id: string, seeds: number, plan: PlanInput = {}): Cell => ({
   id,
   matrix: "m",
   plan: { ...plan, workload: id },
-  seeds: Array.from({ length: seeds }, (_, seed) => seed),
+  seeds: { first: 0, length: seeds },
   reruns: 2,
   known: [],
 });
 
+const found = (anomaly: string) => ({ checker: "linearizable", anomaly, summary: anomaly });
 const attempt = (validity: Attempt["validity"], anomaly = "stale read", traceHash = "1"): Attempt => ({
   validity,
   summary: validity,
   counts: { operations: 10, events: 100, virtualSeconds: 5 },
   faults: [{ fault: "kill", colour: "#000000", starts: 1, bites: 2 }],
   traceHash,
-  failure: validity === "invalid" ? { checker: "linearizable", anomaly } : undefined,
+  failures: validity === "invalid" ? anomaly.split(" + ").map(found) : [],
   figures: { latency: 2 },
 });
 
@@ -113,7 +114,7 @@ describe("the trials of a suite", () => {
 describe("a failing trial", () => {
   it("of the simulator is run again and kept, once for each kind of failure in a cell", async () => {
     const bench = new Bench();
-    bench.outcome = ({ seed }) => attempt("invalid", seed === 2 ? "lost update" : "stale read");
+    bench.outcome = ({ seed }) => attempt("invalid", seed === 2 ? "stale read + lost update" : "stale read");
     await conduct([cell("a", 4)], [], bench, all);
     expect(bench.performed).toEqual(["a 0", "a 2"]);
     expect(bench.trials.map(({ run, failed }) => [run, failed])).toEqual([
@@ -143,6 +144,16 @@ describe("a failing trial", () => {
     ]);
   });
 
+  it("on a real cluster has what its reruns found, too", async () => {
+    const bench = new Bench();
+    bench.outcome = (_, performed) => attempt("invalid", performed === 2 ? "lost update" : "stale read");
+    await conduct([cell("a", 1, { place: "processes" })], [], bench, all);
+    expect(bench.trials[0]?.failures).toEqual([
+      found("stale read"),
+      { ...found("lost update"), run: "store/a 0" },
+    ]);
+  });
+
   it("in which the harness broke is kept apart, and ends nothing", async () => {
     const bench = new Bench();
     bench.outcome = ({ seed }) => {
@@ -154,5 +165,8 @@ describe("a failing trial", () => {
       { status: "broken", summary: "seed 0: out of files" },
       { status: "valid", faults: [{ fault: "kill", starts: 1, bites: 2 }] },
     ]);
+    const resumed = new Bench();
+    await conduct([cell("a", 2)], bench.trials, resumed, all);
+    expect(resumed.trials).toMatchObject([{ seed: 0, status: "valid" }]);
   });
 });

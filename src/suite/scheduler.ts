@@ -6,7 +6,7 @@
 import type { PlanInput } from "../../core/plan.ts";
 import { Plan } from "../../systems/plan.ts";
 import type { Cell } from "./suite.ts";
-import { type Attempt, type Kept, signatureOf, type Trial } from "./trial.ts";
+import { type Attempt, distinct, failuresIn, type Kept, signatureOf, type Trial } from "./trial.ts";
 
 export interface Hands {
   /** Runs a simulated plan and keeps nothing. Rejects if the harness broke. */
@@ -28,29 +28,31 @@ export interface ConductOptions {
 interface Due {
   readonly cell: Cell;
   readonly seed: number;
+  /** Its position among the trials of all cells. */
+  readonly turn: number;
 }
 
-/** Runs what `done` does not hold yet. Never rejects for what a trial does. */
+/** Runs what `done` does not hold yet, or holds as broken. Never rejects for what a trial does. */
 export async function conduct(
   cells: readonly Cell[],
   done: readonly Trial[],
   hands: Hands,
   { jobs, budget }: ConductOptions,
 ): Promise<void> {
-  const over = new Set(done.map(({ cell, seed }) => `${cell} ${seed}`));
-  const runner = new TrialRunner(done, hands);
-  const rounds = Math.max(...cells.map(({ seeds }) => seeds.length));
-  const due: Due[] = [];
-  for (let round = 0; round < rounds; round++)
-    for (const cell of cells) {
-      const seed = cell.seeds[round];
-      if (seed === undefined || cell.impossible !== undefined || over.has(`${cell.id} ${seed}`)) continue;
-      due.push({ cell, seed });
-    }
+  const judged = done.filter(({ status }) => status !== "broken");
+  const over = new Set(judged.map(({ cell, seed }) => `${cell} ${seed}`));
+  const runner = new TrialRunner(judged, hands);
+  const queues = [true, false].map((simulated) => {
+    const rest = dueIn(cells, (cell) => isSimulated(cell) === simulated, over);
+    return { simulated, rest, head: rest.next().value };
+  });
   let real = false;
   const take = (): Due | undefined => {
-    const next = due.findIndex(({ cell }) => !real || isSimulated(cell));
-    return next < 0 ? undefined : due.splice(next, 1)[0];
+    const turn = ({ head }: { readonly head: Due | undefined }): number => head?.turn ?? Number.MAX_VALUE;
+    const [queue] = queues.filter(({ simulated }) => simulated || !real).sort((a, b) => turn(a) - turn(b));
+    const due = queue?.head;
+    if (queue !== undefined) queue.head = queue.rest.next().value;
+    return due;
   };
   const lane = async (): Promise<void> => {
     while (hands.elapsed() < budget) {
@@ -67,6 +69,22 @@ export async function conduct(
   await Promise.all(Array.from({ length: jobs }, lane));
 }
 
+/** One at a time: a suite with a budget may plan far more trials than fit into memory. */
+function* dueIn(
+  cells: readonly Cell[],
+  isWanted: (cell: Cell) => boolean,
+  over: ReadonlySet<string>,
+): Generator<Due, undefined> {
+  let left = [...cells.entries()].filter(([, cell]) => cell.impossible === undefined && isWanted(cell));
+  for (let round = 0; left.length > 0; round++) {
+    for (const [position, cell] of left) {
+      const seed = cell.seeds.first + round;
+      if (!over.has(`${cell.id} ${seed}`)) yield { cell, seed, turn: round * cells.length + position };
+    }
+    left = left.filter(([, { seeds }]) => seeds.length > round + 1);
+  }
+}
+
 export function isSimulated({ plan }: Cell): boolean {
   return (plan.place ?? Plan.shape.place.parse(undefined)) === "simulated";
 }
@@ -79,8 +97,8 @@ class TrialRunner {
 
   constructor(done: readonly Trial[], hands: Hands) {
     this.#hands = hands;
-    for (const { cell, failure, run } of done)
-      if (failure !== undefined && run !== undefined) this.#kept.add(`${cell} ${signatureOf(failure)}`);
+    for (const trial of done.filter(({ run }) => run !== undefined))
+      for (const failure of failuresIn(trial)) this.#kept.add(`${trial.cell} ${signatureOf(failure)}`);
   }
 
   /** A failure of a kind that is new to the cell is run once more, and kept: it must be the same to the event. */
@@ -103,9 +121,14 @@ class TrialRunner {
       const attempt = await this.#perform(plan);
       if (attempt.validity !== "invalid") return { attempt, kept: attempt };
       let times = 1;
-      for (let rerun = 0; rerun < cell.reruns; rerun++)
-        if ((await this.#perform(plan)).validity === "invalid") times++;
-      return { attempt, kept: attempt, failed: { times, of: 1 + cell.reruns } };
+      const failures = [...attempt.failures];
+      for (let rerun = 0; rerun < cell.reruns; rerun++) {
+        const again = await this.#perform(plan);
+        if (again.validity === "invalid") times++;
+        failures.push(...again.failures.map((failure) => ({ ...failure, run: again.run })));
+      }
+      const all = { ...attempt, failures: distinct(failures) };
+      return { attempt: all, kept: attempt, failed: { times, of: 1 + cell.reruns } };
     });
   }
 
@@ -116,11 +139,11 @@ class TrialRunner {
     return performed;
   }
 
-  #isNew(cell: Cell, { failure, validity }: Attempt): boolean {
-    const what = `${cell.id} ${failure === undefined ? validity : signatureOf(failure)}`;
-    if (this.#kept.has(what)) return false;
-    this.#kept.add(what);
-    return true;
+  #isNew(cell: Cell, { failures, validity }: Attempt): boolean {
+    const before = this.#kept.size;
+    for (const kind of failures.length === 0 ? [validity] : failures.map(signatureOf))
+      this.#kept.add(`${cell.id} ${kind}`);
+    return this.#kept.size > before;
   }
 
   async #guard(
@@ -131,12 +154,13 @@ class TrialRunner {
     const where = { cell: cell.id, seed };
     try {
       const { attempt, kept, failed } = await run();
-      const { validity, summary, failure, counts, faults, figures } = attempt;
+      const { validity, summary, failures, counts, faults, figures } = attempt;
+      const [first] = failures;
       this.#hands.record({
         ...where,
         status: validity,
         summary,
-        ...(failure && { failure }),
+        ...(first && { failure: { checker: first.checker, anomaly: first.anomaly }, failures }),
         operations: counts.operations,
         seconds: counts.virtualSeconds,
         faults: faults.map(({ fault, starts, bites }) => ({ fault, starts, bites })),

@@ -3,6 +3,7 @@ import { type PlanInput, UsageError } from "../../core/plan.ts";
 import { builtinSuites } from "./builtin.ts";
 import { cellsOf, parseSuite, type SuiteInput } from "./suite.ts";
 
+const hundred = [...Array(100).keys()];
 const anything = (): void => {};
 const cells = (input: SuiteInput, require: (plan: PlanInput) => void = anything) =>
   cellsOf(parseSuite(input, "test"), require);
@@ -37,9 +38,24 @@ describe("a suite", () => {
         faults: ["kill", "pause"],
         raftkv: { preVote: false, checkQuorum: false },
       },
-      seeds: [7, 8],
+      seeds: { first: 7, length: 2 },
     });
     expect(found[4]?.plan).toEqual({ duration: 10, nodes: 3, raftkv: { preVote: false } });
+  });
+
+  it("takes what flags take, in every layer", () => {
+    const found = cells({
+      name: "s",
+      base: { duration: "1m30s", concurrency: "2n", "network.latencyMs": 5, "fault-interval": "3s" },
+      matrices: [
+        { name: "m", vary: { faults: ["none", "kill,pause"], nodes: [3, 3], "network.latencyMs": [7] } },
+      ],
+    });
+    const shared = { duration: 90, concurrency: 6, nodes: 3, network: { latencyMs: 7 }, faultInterval: 3 };
+    expect(found.map(({ plan }) => plan)).toEqual([
+      { ...shared, faults: [] },
+      { ...shared, faults: ["kill", "pause"] },
+    ]);
   });
 
   it("refuses what cannot be run here, or leaves it out and says why", () => {
@@ -55,6 +71,20 @@ describe("a suite", () => {
   });
 
   it.each<[string, unknown, RegExp]>([
+    [
+      "too many cells",
+      { name: "s", matrices: [{ name: "m", vary: { rate: hundred, seed: hundred, budget: hundred } }] },
+      /^f: has 1000000 cells, and the limit is 10000/,
+    ],
+    [
+      "cells that are too large together",
+      {
+        name: "s",
+        base: { target: "x".repeat(2_000) },
+        matrices: [{ name: "m", vary: { a: hundred, b: hundred } }],
+      },
+      /^f: the plans of its 10000 cells are larger than 16 MiB/,
+    ],
     ["no matrices", { name: "s", matrices: [] }, /^f: matrices: /],
     [
       "a name that is a path",

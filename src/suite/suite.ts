@@ -3,8 +3,10 @@
  * is run with several seeds.
  */
 import { z } from "zod";
-import { combinations, type PlanInput, parse, UsageError, withSetting } from "../../core/plan.ts";
+import { combinations, type PlanInput, parse, UsageError } from "../../core/plan.ts";
 import { parsePlan } from "../../systems/plan.ts";
+import { requireFewCells } from "../settings/limits.ts";
+import { planOf } from "../settings/spellings.ts";
 
 const name = z.string().regex(/^[A-Za-z0-9][\w.-]*$/, "is no name; use letters, digits, dots and dashes");
 const settings = z.record(z.string(), z.json());
@@ -41,7 +43,8 @@ export interface Cell {
   readonly id: string;
   readonly matrix: string;
   readonly plan: PlanInput;
-  readonly seeds: readonly number[];
+  /** A range, which may be a million long. */
+  readonly seeds: { readonly first: number; readonly length: number };
   readonly reruns: number;
   readonly known: readonly string[];
   /** Why this machine cannot run it, if so. */
@@ -51,6 +54,10 @@ export interface Cell {
 /** Throws UsageError that begins with `source`. */
 export function parseSuite(value: unknown, source: string): Suite {
   const suite = parse(Suite, value, source);
+  requireFewCells(
+    suite.matrices.map(({ base, vary }) => ({ shared: [suite.base, base], vary })),
+    source,
+  );
   const names = suite.matrices.map((matrix) => matrix.name);
   const twice = names.find((each, index) => names.indexOf(each) !== index);
   if (twice !== undefined) throw new UsageError(`${source}: two matrices are called ${twice}`);
@@ -63,23 +70,30 @@ export function parseSuite(value: unknown, source: string): Suite {
  */
 export function cellsOf(suite: Suite, require: (plan: PlanInput) => void): readonly Cell[] {
   return suite.matrices.flatMap((matrix) =>
-    combinations(matrix.vary).map(({ name: special, settings: chosen }): Cell => {
+    combinations(eachOnce(matrix.vary)).map(({ name: special, settings: chosen }): Cell => {
       const id = special === "" ? matrix.name : `${matrix.name}: ${special}`;
-      let plan: Record<string, unknown> = { ...suite.base, ...matrix.base };
-      for (const [path, value] of Object.entries(chosen)) plan = withSetting(plan, path, value);
-      if ("seed" in plan)
-        throw new UsageError(`${suite.name}, ${id}: seed: a suite sets it; use "first" and "seeds"`);
-      parsePlan(plan, `${suite.name}, ${id}`);
-      const seeds = Array.from({ length: matrix.seeds }, (_, index) => matrix.first + index);
+      const source = `${suite.name}, ${id}`;
+      const plan = planOf([suite.base, matrix.base, chosen], source);
+      if ("seed" in plan) throw new UsageError(`${source}: seed: a suite sets it; use "first" and "seeds"`);
+      parsePlan(plan, source);
+      const seeds = { first: matrix.first, length: matrix.seeds };
       const cell = { id, matrix: matrix.name, plan, seeds, reruns: matrix.reruns, known: matrix.known };
       try {
         require(plan);
       } catch (error) {
         if (!(error instanceof UsageError)) throw error;
-        if (matrix.required) throw new UsageError(`${suite.name}, ${id}: ${error.message}`);
+        if (matrix.required) throw new UsageError(`${source}: ${error.message}`);
         return { ...cell, impossible: error.message };
       }
       return cell;
     }),
   );
+}
+
+/** A value that is listed twice would make two cells of one name, whose trials could not be told apart. */
+function eachOnce(vary: Matrix["vary"]): Matrix["vary"] {
+  const once = <T>(values: readonly T[]): T[] => [
+    ...new Map(values.map((value) => [JSON.stringify(value), value])).values(),
+  ];
+  return Object.fromEntries(Object.entries(vary).map(([path, values]) => [path, once(values)]));
 }

@@ -9,7 +9,7 @@ const cell = (id: string, more: Partial<Cell> = {}): Cell => ({
   id,
   matrix: "m",
   plan: {},
-  seeds: [0, 1],
+  seeds: { first: 0, length: 2 },
   reruns: 0,
   known: [],
   ...more,
@@ -82,6 +82,26 @@ describe("the state of a cell", () => {
 });
 
 describe("a finding", () => {
+  it("is made of every anomaly of a trial, so that a known one hides no other", () => {
+    const failures = [
+      { ...stale.failure, summary: "old value" },
+      { checker: "set", anomaly: "lost element", summary: "7 is gone" },
+    ];
+    const trials = [trial("a", 0, { ...stale, failures })];
+    const found = sum([cell("a", { known: [STALE] })], trials);
+    expect(suiteExitCode(found)).toBe(1);
+    expect(found.findings).toMatchObject([
+      { signature: "set: lost element", summary: "7 is gone", known: false },
+      { signature: STALE, summary: "old value", known: true },
+    ]);
+    expect(suiteExitCode(sum([cell("a", { known: [STALE, "set: lost element"] })], trials))).toBe(0);
+  });
+
+  it("that is known hides no fault without effect", () => {
+    const trials = [trial("a", 0, { ...stale, faults: [struck("kill", 0)] })];
+    expect(states(sum([cell("a", { known: [STALE] })], trials))).toEqual(["vacuous"]);
+  });
+
   it("is all trials of one signature, told by one that was kept", () => {
     const kept = { run: "store/b", repeat: "again", failed: { times: 2, of: 2 } };
     const found = sum([cell("a"), cell("b")], [trial("a", 0, stale), trial("b", 1, { ...stale, ...kept })]);
@@ -111,6 +131,10 @@ describe("a finding", () => {
     const before = [sum([cell("a")], [trial("a", 0, stale)])];
     expect(sum([cell("a")], [trial("a", 0), trial("a", 1)], before, 2).gone).toEqual([STALE]);
     expect(sum([cell("a")], [trial("a", 0)], before, 2).gone).toEqual([]);
+    const broken = [trial("a", 0, { status: "broken" }), trial("a", 1)];
+    expect(sum([cell("a")], broken, before, 2).gone).toEqual([]);
+    const resumed = sum([cell("a")], [...broken, trial("a", 0)], before, 2);
+    expect(resumed).toMatchObject({ gone: [STALE], state: "valid", done: 2, broken: [] });
     expect(sum([cell("a")], [trial("a", 0), trial("a", 1, stale)], before, 2).gone).toEqual([]);
   });
 });

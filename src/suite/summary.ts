@@ -1,7 +1,7 @@
 /** What a suite came to: cell by cell, and finding by finding, beside what it came to before. */
 import { toothlessFaults } from "../../core/result.ts";
 import type { Cell, Suite } from "./suite.ts";
-import { signatureOf, type Trial } from "./trial.ts";
+import { failuresIn, latest, signatureOf, type Trial } from "./trial.ts";
 
 /** broken: the harness failed. vacuous: a fault that was asked for never bit. The worst of a cell's trials counts. */
 export type CellState =
@@ -31,7 +31,7 @@ export interface CellSummary {
   readonly impossible?: string;
 }
 
-/** All failing trials that share a signature. */
+/** All trials that showed one kind of anomaly. */
 export interface SuiteFinding {
   readonly signature: string;
   readonly summary: string;
@@ -64,20 +64,20 @@ export interface SuiteSummary {
   readonly broken: readonly Pick<Trial, "cell" | "seed" | "summary">[];
 }
 
-/** `earlier`: summaries of the same suite, newest first. */
+/** `recorded`: trials in the order in which they ended. `earlier`: summaries of the same suite, newest first. */
 export function summarize(
   suite: Suite,
   cells: readonly Cell[],
-  trials: readonly Trial[],
+  recorded: readonly Trial[],
   started: string,
   earlier: readonly SuiteSummary[],
 ): SuiteSummary {
+  const trials = latest(recorded);
   const byCell = grouped(trials, ({ cell }) => cell);
   const summaries = cells.map((cell) => summaryOf(cell, byCell.get(cell.id) ?? []));
   const findings = findingsOf(cells, trials, started, earlier);
   const seen = new Set(findings.map(({ signature }) => signature));
-  const isComplete = (id: string) =>
-    cells.some((cell) => cell.id === id && cell.seeds.length === byCell.get(id)?.length);
+  const complete = new Set(summaries.filter(isWhole).map(({ id }) => id));
   return {
     name: suite.name,
     started,
@@ -91,7 +91,7 @@ export function summarize(
     cells: summaries,
     findings,
     gone: (earlier[0]?.findings ?? [])
-      .filter(({ signature, cells: where }) => !seen.has(signature) && where.every((id) => isComplete(id)))
+      .filter(({ signature, cells: where }) => !seen.has(signature) && where.every((id) => complete.has(id)))
       .map(({ signature }) => signature),
     broken: trials
       .filter(({ status }) => status === "broken")
@@ -125,15 +125,18 @@ function summaryOf(cell: Cell, trials: readonly Trial[]): CellSummary {
     unknown: count("unknown"),
     broken: count("broken"),
   };
-  const isKnown = ({ failure }: Trial) => failure !== undefined && cell.known.includes(signatureOf(failure));
+  const isKnown = (trial: Trial): boolean => {
+    const failures = failuresIn(trial);
+    return failures.length > 0 && failures.every((failure) => cell.known.includes(signatureOf(failure)));
+  };
   const state = (): CellState => {
     if (cell.impossible !== undefined) return "impossible";
     if (trials.length === 0) return "not run";
     if (numbers.broken > 0) return "broken";
     if (trials.some((trial) => trial.status === "invalid" && !isKnown(trial))) return "invalid";
     if (numbers.unknown > 0) return "unknown";
-    if (numbers.invalid > 0) return "known";
-    return toothless.length > 0 ? "vacuous" : "valid";
+    if (toothless.length > 0) return "vacuous";
+    return numbers.invalid > 0 ? "known" : "valid";
   };
   return {
     id: cell.id,
@@ -161,8 +164,11 @@ function findingsOf(
   started: string,
   earlier: readonly SuiteSummary[],
 ): readonly SuiteFinding[] {
-  const failing = trials.filter(({ failure, status }) => failure !== undefined && status === "invalid");
-  const bySignature = grouped(failing, ({ failure }) => signatureOf(failure as NonNullable<typeof failure>));
+  // A trial counts once for each kind of anomaly, with what it says of that one.
+  const failing = trials
+    .filter(({ status }) => status === "invalid")
+    .flatMap((trial) => failuresIn(trial).map((found) => ({ ...trial, ...found })));
+  const bySignature = grouped<(typeof failing)[number]>(failing, signatureOf);
   return [...bySignature]
     .map(([signature, all]): SuiteFinding => {
       const example = (all.find(({ run }) => run !== undefined) ?? all[0]) as Trial;
@@ -204,6 +210,7 @@ function streak(
   return seen;
 }
 
-function isWhole({ planned, valid, invalid, unknown, broken }: CellSummary): boolean {
-  return valid + invalid + unknown + broken === planned;
+/** A trial that the harness broke shows nothing to be gone. */
+function isWhole({ planned, valid, invalid, unknown }: CellSummary): boolean {
+  return valid + invalid + unknown === planned;
 }

@@ -1,12 +1,18 @@
 /** A trial: one cell of a suite with one seed, and what came of it. */
 import type { Validity } from "../../core/checker.ts";
 import type { FaultSummary, RunResult } from "../../core/result.ts";
-import type { Failure } from "../../core/shrink/failure.ts";
+import { anomaliesOf, type Failure, failuresOf } from "../../core/shrink/failure.ts";
+
+/** One kind of anomaly that a run showed. */
+export interface Found extends Failure {
+  readonly summary: string;
+  /** The rerun that showed it, if the trial's own run did not. */
+  readonly run?: string;
+}
 
 /** What one run came to. */
 export interface Attempt extends Pick<RunResult, "validity" | "summary" | "counts" | "faults" | "traceHash"> {
-  /** Its signature, if it is invalid for a reason that has one. */
-  readonly failure: Failure | undefined;
+  readonly failures: readonly Found[];
   /** What metrics of a tuning say of it, by name. */
   readonly figures: { readonly [metric: string]: number };
 }
@@ -25,7 +31,9 @@ export interface Trial {
   /** broken: the harness failed, and nothing is known of the system. */
   readonly status: Validity | "broken";
   readonly summary: string;
+  /** The first of `failures`, and all that release 0.1.0 kept. */
   readonly failure?: Failure;
+  readonly failures?: readonly Found[];
   readonly operations: number;
   /** Of the history: virtual, or of the wall clock. */
   readonly seconds: number;
@@ -44,4 +52,33 @@ export interface Trial {
 /** "checker: anomaly", as findings are told apart. */
 export function signatureOf({ checker, anomaly }: Failure): string {
   return `${checker}: ${anomaly}`;
+}
+
+/** Every kind of anomaly in a result, once each; first the one that its summary tells of. */
+export function foundIn(result: RunResult): readonly Found[] {
+  const named = distinct(failuresOf(result)).map((failure, i): Found => {
+    const example = anomaliesOf(result, failure.checker).find(({ name }) => name === failure.anomaly);
+    return { ...failure, summary: i === 0 ? result.summary : (example?.explanation ?? failure.anomaly) };
+  });
+  const unnamed = result.verdicts
+    .filter(({ validity, anomalies }) => validity === "invalid" && anomalies.length === 0)
+    .map(({ checker, reason }): Found => ({ checker, anomaly: "invalid", summary: reason }));
+  return [...named, ...unnamed];
+}
+
+export function failuresIn({ failure, failures, summary }: Trial): readonly Found[] {
+  return failures ?? (failure === undefined ? [] : [{ ...failure, summary }]);
+}
+
+/** The first of each signature. */
+export function distinct<F extends Failure>(failures: readonly F[]): readonly F[] {
+  const first = new Map<string, F>();
+  for (const failure of failures)
+    if (!first.has(signatureOf(failure))) first.set(signatureOf(failure), failure);
+  return [...first.values()];
+}
+
+/** Of a trial that was run again, only the last outcome. */
+export function latest(trials: readonly Trial[]): readonly Trial[] {
+  return [...new Map(trials.map((trial) => [`${trial.cell} ${trial.seed}`, trial])).values()];
 }

@@ -1,0 +1,24 @@
+/** Errors of the machine's files that a user can fix, and that need no stack trace. */
+
+const REASONS: { readonly [code: string]: string } = {
+  ENOSPC: "the disk is full; free some space, or write to another disk",
+  EDQUOT: "the disk quota is used up; free some space, or write to another disk",
+  EFBIG: "the file is larger than this disk or ulimit -f allows",
+  EROFS: "the file system is read-only; write to another one",
+  EACCES: "permission denied; choose another path, or change its permissions",
+  EISDIR: "is a directory; expected a file",
+  ENOTDIR: "a part of the path is a file; expected a directory",
+  ELOOP: "its links form a loop",
+  ENAMETOOLONG: "the name is too long",
+};
+
+/** One line if `error`, or what caused it, is such an error. */
+export function fileProblem(error: unknown): string | undefined {
+  if (!(error instanceof Error)) return undefined;
+  const { code = "", syscall, path } = error as NodeJS.ErrnoException;
+  // Errors of sockets and of simulated disks have these codes too.
+  const isOfFile = syscall !== undefined && (path !== undefined || /^(read|write|fsync|close)/.test(syscall));
+  if (isOfFile && Object.hasOwn(REASONS, code))
+    return `${path ?? `cannot ${syscall}`}: ${REASONS[code]} (${code})`;
+  return fileProblem(error.cause);
+}

@@ -1,0 +1,47 @@
+import { expect, it } from "vitest";
+import { planOf, seconds } from "./spellings.ts";
+
+it.each([
+  ["90", 90],
+  ["0.2m", 12],
+  ["300ms", 0.3],
+  ["1m30s", 90],
+  ["1h 30min", 5_400],
+  ["1.1h", 3_960],
+  ["2 s", 2],
+  ["1d", 86_400],
+])("%s is %d seconds", (text, expected) => {
+  expect(seconds("-d", text)).toBe(expected);
+});
+
+it.each(["", "soon", "1m30", "-2s", "1,5s", "2sx", "s"])("%j is no time", (text) => {
+  expect(() => seconds("-d", text)).toThrow(/^-d: .* is not a time/);
+});
+
+it.each<[object, object]>([
+  [{ faults: "none" }, { faults: [] }],
+  [{ faults: ["none"] }, { faults: [] }],
+  [{ faults: "kill, pause" }, { faults: ["kill", "pause"] }],
+  [{ faults: ["kill,pause", "clock"] }, { faults: ["kill", "pause", "clock"] }],
+  [{ concurrency: "2n" }, { concurrency: 10 }],
+  [
+    { concurrency: "2n", nodes: "3" },
+    { concurrency: 6, nodes: 3 },
+  ],
+  [
+    { "fail-fast": true, "retry.after": "250ms" },
+    { failFast: true, retry: { after: 0.25 } },
+  ],
+  [{ script: [{ at: "1m" }, { at: 2 }, null] }, { script: [{ at: 60 }, { at: 2 }, null] }],
+  [{ workloadOptions: { duration: "2s" } }, { workloadOptions: { duration: "2s" } }],
+])("reads %j", (given, plan) => {
+  expect(planOf([{ ...given }], "f")).toEqual(plan);
+});
+
+it.each<[object, RegExp]>([
+  [{ timeout: "soon" }, /^f: timeout: soon is not a time/],
+  [{ faults: "none,kill" }, /^f: faults: none,kill names faults and none/],
+  [{ ["a.".repeat(50_000)]: 1 }, /^f: is nested too deeply/],
+])("refuses what has no meaning, case %#", (given, message) => {
+  expect(() => planOf([{ ...given }], "f")).toThrow(message);
+});

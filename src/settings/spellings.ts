@@ -1,0 +1,122 @@
+/** How people write settings, in flags and files alike: `1m30s`, `none`, `kill,pause`, `2n`, `network.loss: 0.1`. */
+import { PlanFields, UsageError, withSetting } from "../../core/plan.ts";
+import { LIMITS, tooDeep } from "./limits.ts";
+
+export type Settings = { readonly [name: string]: unknown };
+
+const MILLISECONDS: Settings = {
+  ms: 1,
+  s: 1_000,
+  sec: 1_000,
+  m: 60_000,
+  min: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+};
+const NUMBER = /^-?\d+(\.\d+)?$/;
+const TIME_PART = /(\d+(?:\.\d+)?) ?(ms|min|sec|[smhd]) ?/gy;
+
+/** "90", "90s", "1.5m", "1m30s", "250ms" as seconds. Throws UsageError that begins with `name`. */
+export function seconds(name: string, text: string): number;
+export function seconds(name: string, text: string | undefined): number | undefined;
+export function seconds(name: string, text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  if (/^\d+(\.\d+)?$/.test(text)) return Number(text);
+  const parts = [...text.matchAll(TIME_PART)];
+  if (text === "" || parts.map(([part]) => part).join("") !== text)
+    throw new UsageError(`${name}: ${text} is not a time; write 250ms, 60s, 5m or 1h`);
+  const total = parts.reduce(
+    (sum, [, count, unit = ""]) => sum + Number(count) * Number(MILLISECONDS[unit]),
+    0,
+  );
+  // To the nanosecond, so that 1.1h is 3960 and not a hair more.
+  return Math.round(total * 1e6) / 1e9;
+}
+
+/** "10", or "2n" for two per node. Throws UsageError that begins with `name`. */
+export function threads(name: string, text: string, nodes: number): number {
+  const match = /^(\d+)(n?)$/.exec(text);
+  if (match === null)
+    throw new UsageError(`${name}: ${text} is not a count; write 10, or 2n for two per node`);
+  return Number(match[1]) * (match[2] === "n" ? nodes : 1);
+}
+
+/** "kill,pause" or "none" as a list. Throws UsageError that begins with `name`. */
+export function faultList(name: string, text: string): string[] {
+  if (text === "none" || text === "") return [];
+  const names = text.split(",").map((each) => each.trim());
+  if (names.includes(""))
+    throw new UsageError(`${name}: ${text} lacks a name; write kill,partition, or none`);
+  if (names.includes("none")) throw new UsageError(`${name}: ${text} names faults and none; leave one out`);
+  return names;
+}
+
+/** The plan that layers of settings describe, the last on top. Throws UsageError that begins with `source`. */
+export function planOf(layers: readonly Settings[], source: string): Record<string, unknown> {
+  return normalized(
+    layers.reduce((plan, layer) => withSettings(plan, layer, source), {}),
+    source,
+  );
+}
+
+const FLAG_NAMES: ReadonlyMap<string, string> = new Map([
+  ["fault-interval", "faultInterval"],
+  ["fail-fast", "failFast"],
+]);
+
+/** `plan` with `settings` on top, each named by its field, its path or its flag. Throws UsageError. */
+function withSettings(plan: Settings, settings: Settings, source: string): Record<string, unknown> {
+  const entries = Object.entries(settings).map(
+    ([path, value]) => [FLAG_NAMES.get(path) ?? path, value] as const,
+  );
+  const paths = entries.filter(([path]) => path.includes("."));
+  if (paths.length > LIMITS.paths)
+    throw new UsageError(
+      `${source}: names ${paths.length} settings by their path; the limit is ${LIMITS.paths}`,
+    );
+  let result = { ...plan, ...Object.fromEntries(entries.filter(([path]) => !path.includes("."))) };
+  for (const [path, value] of paths) {
+    if (path.split(".").length > LIMITS.depth) throw tooDeep(source);
+    result = withSetting(result, path, value);
+  }
+  return result;
+}
+
+const TIMES = [
+  "duration",
+  "faultInterval",
+  "timeout",
+  "retry.after",
+  "availability.outage",
+  "availability.recovery",
+  "future.at",
+];
+const NODES = PlanFields.shape.nodes.parse(undefined);
+const NUMBERS = ["nodes", "rate", "seed", "budget"];
+
+/**
+ * `plan` with the values that are spelled as in flags turned into those of its schema; what is no text is left to that.
+ * Throws UsageError that begins with `source`.
+ */
+function normalized(plan: Settings, source: string): Record<string, unknown> {
+  let result = { ...plan };
+  const read = (path: string, meaning: (name: string, text: string) => unknown): void => {
+    const value = path.split(".").reduce<unknown>((group, name) => Object(group)[name], result);
+    if (typeof value === "string")
+      result = withSetting(result, path, meaning(`${source}: ${path}`, value.trim()));
+  };
+  for (const path of TIMES) read(path, seconds);
+  for (const path of NUMBERS) read(path, (_, text) => (NUMBER.test(text) ? Number(text) : text));
+  read("concurrency", (name, text) =>
+    threads(name, text, typeof result.nodes === "number" ? result.nodes : NODES),
+  );
+  const { faults, script } = plan;
+  if (Array.isArray(faults) && faults.every((fault) => typeof fault === "string"))
+    result.faults = faults.join(",");
+  read("faults", faultList);
+  if (Array.isArray(script))
+    result.script = script.map((call, i) =>
+      typeof call?.at === "string" ? { ...call, at: seconds(`${source}: script.${i}.at`, call.at) } : call,
+    );
+  return result;
+}

@@ -1,0 +1,60 @@
+/** Settings as YAML or JSON, within the limits. */
+import { type Document, isScalar, LineCounter, parseDocument, visit } from "yaml";
+import { UsageError } from "../../core/plan.ts";
+import { LIMITS, mebibytes, requireBounded, tooDeep } from "./limits.ts";
+
+/**
+ * The value of `text`. Throws UsageError that begins with `source`; `unreadable` is what it says before the parser's
+ * own complaint.
+ */
+export function parseSettings(text: string, source: string, unreadable = "neither YAML nor JSON"): unknown {
+  let value: unknown;
+  try {
+    value = text.length > LIMITS.yamlBytes ? parseLong(text, source) : parseYaml(text);
+  } catch (error) {
+    if (error instanceof UsageError) throw error;
+    const [complaint = ""] = (error instanceof Error ? error.message : String(error)).split("\n");
+    if (complaint.includes("call stack")) throw tooDeep(source);
+    throw new UsageError(`${source}: ${unreadable}: ${complaint.replace(/:$/, "")}`);
+  }
+  requireBounded(value, source);
+  return value;
+}
+
+function parseLong(text: string, source: string): unknown {
+  if (/^\s*\{\s*"/.test(text)) return JSON.parse(text);
+  throw new UsageError(
+    `${source}: is too large; the limit is ${mebibytes(LIMITS.yamlBytes)} of YAML, or ${mebibytes(LIMITS.jsonBytes)} of JSON`,
+  );
+}
+
+function parseYaml(text: string): unknown {
+  const lineCounter = new LineCounter();
+  // The library's own search for repeated keys is quadratic, and so are its excerpts of a file that is full of errors.
+  const options = { merge: true, uniqueKeys: false, prettyErrors: false, logLevel: "error" } as const;
+  const document = parseDocument(text, { ...options, lineCounter });
+  const [error] = document.errors;
+  const { message, at } = error
+    ? { message: error.message, at: error.pos[0] }
+    : (repeatedKey(document) ?? {});
+  if (at === undefined) return document.toJS({ maxAliasCount: LIMITS.cells });
+  const { line, col } = lineCounter.linePos(at);
+  const said = error?.code === "MULTIPLE_DOCS" ? "a second document begins" : message;
+  throw new Error(`${said} at line ${line}, column ${col}`);
+}
+
+function repeatedKey(document: Document): { readonly message: string; readonly at: number } | undefined {
+  let found: ReturnType<typeof repeatedKey>;
+  visit(document, {
+    Map(_, { items }) {
+      const seen = new Set<unknown>();
+      for (const { key } of items) {
+        if (!isScalar(key)) continue;
+        if (seen.has(key.value))
+          found ??= { message: `${JSON.stringify(key.value)} is set again`, at: key.range?.[0] ?? 0 };
+        seen.add(key.value);
+      }
+    },
+  });
+  return found;
+}

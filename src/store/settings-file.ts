@@ -1,0 +1,46 @@
+/** Files of settings: plans, suites and studies. */
+import { closeSync, openSync, readSync } from "node:fs";
+import { UsageError } from "../../core/plan.ts";
+import { LIMITS, mebibytes } from "../settings/limits.ts";
+import { parseSettings } from "../settings/text.ts";
+
+/** The map in a YAML or JSON file. Throws UsageError; `expected` says what it should hold. */
+export function readSettings(path: string, expected: string): Record<string, unknown> {
+  const value = parseSettings(readText(path), path);
+  if (typeof value !== "object" || value === null || Array.isArray(value))
+    throw new UsageError(`${path}: ${expected}`);
+  return { ...value };
+}
+
+/** The text of a file or a pipe of bounded size. Throws UsageError. */
+export function readText(path: string): string {
+  let bytes: Buffer;
+  try {
+    bytes = readStart(path, LIMITS.jsonBytes + 1);
+  } catch (error) {
+    throw new UsageError(
+      `${path}: cannot be read: ${(error as NodeJS.ErrnoException).code ?? String(error)}`,
+    );
+  }
+  if (bytes.length > LIMITS.jsonBytes)
+    throw new UsageError(`${path}: is too large; the limit is ${mebibytes(LIMITS.jsonBytes)}`);
+  try {
+    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+  } catch {
+    throw new UsageError(`${path}: is not UTF-8; save it as that`);
+  }
+}
+
+/** A pipe does not say how long it is. */
+function readStart(path: string, most: number): Buffer {
+  const descriptor = openSync(path, "r");
+  try {
+    const bytes = Buffer.allocUnsafe(most);
+    let length = 0;
+    for (let count = 1; count > 0 && length < most; length += count)
+      count = readSync(descriptor, bytes, length, most - length, null);
+    return bytes.subarray(0, length);
+  } finally {
+    closeSync(descriptor);
+  }
+}

@@ -1,0 +1,100 @@
+/**
+ * JSON that Faultline wrote, read back. It may have been cut short or edited since, so its outline is checked: what
+ * readers take for granted. Fields that later releases add pass through.
+ */
+import { readFileSync } from "node:fs";
+import { z } from "zod";
+import { parse, UsageError } from "../../core/plan.ts";
+import type { RunResult } from "../../core/result.ts";
+import type { SuiteSummary } from "../suite/summary.ts";
+import type { Trial } from "../suite/trial.ts";
+
+const validity = z.enum(["valid", "invalid", "unknown"]);
+const text = z.string();
+const count = z.number();
+const list = <Shape extends z.ZodRawShape>(shape: Shape) => z.array(z.object(shape));
+const faults = list({ fault: text, starts: count, bites: count });
+const failure = { checker: text, anomaly: text };
+
+const ResultOutline = z.object({
+  validity,
+  summary: text,
+  verdicts: list({
+    checker: text,
+    validity,
+    reason: text,
+    anomalies: list({ name: text, explanation: text, witness: z.array(count) }),
+  }),
+  faults,
+  nodeEnds: list({ node: text, reason: text }),
+  reached: z.record(text, count),
+  counts: z.object({ operations: count }),
+  phases: z.record(text, count),
+});
+
+const TrialOutline = z.object({
+  cell: text,
+  seed: count,
+  status: z.enum([...validity.options, "broken"]),
+  summary: text,
+  failure: z.object(failure).optional(),
+  failures: list({ ...failure, summary: text }).optional(),
+  operations: count,
+  seconds: count,
+  faults,
+  run: text.optional(),
+  elapsed: count,
+});
+
+const SummaryOutline = z.object({
+  name: text,
+  started: text,
+  state: z.enum([...validity.options, "broken"]),
+  cells: list({ id: text, state: text, toothless: z.array(text) }),
+  findings: list({
+    signature: text,
+    since: text,
+    cells: z.array(text),
+    example: z.object({}),
+    failed: z.object({}),
+  }),
+  gone: z.array(text),
+  broken: list({}),
+});
+
+/** All of these throw UsageError. */
+export function readJson(path: string, read = (file: string): string => readFileSync(file, "utf8")): unknown {
+  try {
+    return parseJson(read(path), path);
+  } catch (error) {
+    if (error instanceof UsageError) throw error;
+    throw new UsageError(
+      `${path}: cannot be read: ${(error as NodeJS.ErrnoException).code ?? String(error)}`,
+    );
+  }
+}
+
+export function readResult(path: string): RunResult {
+  return outlined<RunResult>(ResultOutline, readJson(path), path);
+}
+
+export function parseTrial(line: string, source: string): Trial {
+  return outlined<Trial>(TrialOutline, parseJson(line, source), source);
+}
+
+export function parseSummary(json: string, source: string): SuiteSummary {
+  return outlined<SuiteSummary>(SummaryOutline, parseJson(json, source), source);
+}
+
+function parseJson(json: string, source: string): unknown {
+  try {
+    return JSON.parse(json);
+  } catch (error) {
+    throw new UsageError(`${source}: is not JSON: ${(error as Error).message.replace(/\s+/g, " ")}`);
+  }
+}
+
+function outlined<T>(outline: z.ZodType, value: unknown, source: string): T {
+  parse(outline, value, `${source}: is damaged`);
+  return value as T;
+}
