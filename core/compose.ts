@@ -1,9 +1,11 @@
 /** Several checkers as one: the worst verdict wins. */
 
-import { MalformedTransaction } from "../checkers/transactions/transaction.ts";
 import { Budget, type Checker, type Validity, type Verdict } from "./checker.ts";
 import type { History } from "./history/history.ts";
 import type { Json, Signature } from "./history/op.ts";
+
+/** Thrown by a checker for a history that it cannot read: the message is the reason of its `unknown`. */
+export class Uncheckable extends Error {}
 
 /** From harmless to grave. A proven violation outweighs everything that could not be checked. */
 const SEVERITY: readonly Validity[] = ["valid", "unknown", "invalid"];
@@ -61,7 +63,7 @@ function guarded<S extends Signature>(checker: Checker<S>, history: History<S>, 
     return {
       checker: checker.name,
       validity: "unknown",
-      reason: error instanceof MalformedTransaction ? error.message : `the checker failed: ${told(error)}`,
+      reason: error instanceof Uncheckable ? error.message : `the checker failed: ${told(error)}`,
       checked: 0,
       anomalies: [],
     };

@@ -2,6 +2,7 @@
  * Transactions as lists of micro-operations, in Elle's form (Kingsbury and Alvaro, "Elle: Inferring Isolation
  * Anomalies from Experimental Observations", VLDB 2020), with versions and ranges besides.
  */
+import { Uncheckable } from "../../core/compose.ts";
 import type { Json } from "../../core/history/op.ts";
 import type { Values } from "../../core/history/values.ts";
 
@@ -30,7 +31,7 @@ export type TransactionSignature = {
 };
 
 /** Thrown for a value that is no list of micro-operations. */
-export class MalformedTransaction extends Error {
+export class MalformedTransaction extends Uncheckable {
   override readonly name = "MalformedTransaction";
 }
 

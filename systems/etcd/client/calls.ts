@@ -7,7 +7,7 @@ import type {
   Bytes,
   Permission,
 } from "../../../workloads/etcd/request.ts";
-import { fromBytes, fromText, toBytes, toText } from "../../raftkv/api/convert.ts";
+import { fromBytes, fromText, toBytes, toText } from "../protocol/bytes.ts";
 import { ElectionService } from "../protocol/generated/election.ts";
 import { LockService } from "../protocol/generated/lock.ts";
 import {

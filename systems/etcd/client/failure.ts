@@ -2,8 +2,8 @@
 import { type ServiceError, status } from "@grpc/grpc-js";
 import { ApiError } from "../../../workloads/etcd/api.ts";
 import type { StatusCode } from "../../../workloads/etcd/request.ts";
-import { STATUS_NUMBERS } from "../../raftkv/api/rpc.ts";
 import { CONNECTION_LOST, CONNECTION_REFUSED, DEADLINE_EXCEEDED, isDefinite, NOT_SENT } from "../errors.ts";
+import { STATUS_NUMBERS } from "../protocol/status.ts";
 
 const CODES = new Map(Object.entries(STATUS_NUMBERS).map(([code, number]) => [number, code as StatusCode]));
 

@@ -2,7 +2,7 @@
 import type { ClientDuplexStream, ServiceError } from "@grpc/grpc-js";
 import type { Watch, WatchHandlers, WatchResponse } from "../../../workloads/etcd/api.ts";
 import type { WatchCreateRequest } from "../../../workloads/etcd/request.ts";
-import { fromBytes } from "../../raftkv/api/convert.ts";
+import { fromBytes } from "../protocol/bytes.ts";
 import type * as pb from "../protocol/generated/rpc.ts";
 import { toEvent, toHeader } from "./convert.ts";
 import { failureOf } from "./failure.ts";

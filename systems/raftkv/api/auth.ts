@@ -1,10 +1,11 @@
 /** etcd's Auth service. Passwords are hashed here, before they go through the log. */
 
 import type { AuthRequest, Permission } from "../../../workloads/etcd/request.ts";
+import { fromBytes, fromText, toBytes, toText } from "../../etcd/protocol/bytes.ts";
 import type { AuthService, ResponseHeader } from "../../etcd/protocol/generated/rpc.ts";
 import { ErrAuthFailed, ErrAuthNotEnabled, ErrAuthOldRevision, ErrPermissionNotGiven } from "../kv/errors.ts";
 import type { Authentication } from "./authentication.ts";
-import { fromBytes, fromHeader, fromText, toBytes, toText } from "./convert.ts";
+import { fromHeader } from "./convert.ts";
 import type { MemberClient } from "./member.ts";
 import { hashPassword, isPassword } from "./passwords.ts";
 import { type Call, type Handlers, RpcError } from "./rpc.ts";

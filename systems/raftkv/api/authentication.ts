@@ -8,8 +8,8 @@ import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject, ran
 import fs from "node:fs";
 import { errors, jwtVerify, SignJWT } from "jose";
 import type { Caller } from "../../../workloads/etcd/request.ts";
+import { fromText, toText } from "../../etcd/protocol/bytes.ts";
 import { ErrInvalidAuthToken } from "../kv/errors.ts";
-import { fromText, toText } from "./convert.ts";
 import type { LocalMember } from "./member.ts";
 import { type Call, RpcError } from "./rpc.ts";
 

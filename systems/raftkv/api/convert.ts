@@ -1,27 +1,11 @@
 /** Between etcd's messages and the store's: bytes are latin1 strings inside, 64-bit integers numbers or decimals. */
 
 import type * as kv from "../../../workloads/etcd/request.ts";
+import { fromBytes, toBytes } from "../../etcd/protocol/bytes.ts";
 import type { Event, KeyValue } from "../../etcd/protocol/generated/kv.ts";
 import type * as pb from "../../etcd/protocol/generated/rpc.ts";
 import { ErrInvalidSortOption, ErrKeyNotFound } from "../kv/errors.ts";
 import { RpcError } from "./rpc.ts";
-
-export function toBytes(buffer: Uint8Array): kv.Bytes {
-  return Buffer.from(buffer.buffer, buffer.byteOffset, buffer.byteLength).toString("latin1");
-}
-
-export function fromBytes(bytes: kv.Bytes): Buffer {
-  return Buffer.from(bytes, "latin1");
-}
-
-/** Names of users and roles are text in etcd's messages and bytes, those of UTF-8, in the store. */
-export function fromText(text: string): kv.Bytes {
-  return Buffer.from(text, "utf8").toString("latin1");
-}
-
-export function toText(bytes: kv.Bytes): string {
-  return Buffer.from(bytes, "latin1").toString("utf8");
-}
 
 export function fromHeader(header: kv.ResponseHeader): pb.ResponseHeader {
   return {

@@ -3,13 +3,14 @@
  * etcd, whatever goes wrong has the code "unknown".
  */
 import type { KeyValue, TxnRequest } from "../../../workloads/etcd/request.ts";
+import { fromBytes, toBytes } from "../../etcd/protocol/bytes.ts";
 import type {
   ElectionService,
   LeaderKey,
   LeaderRequest,
   LeaderResponse,
 } from "../../etcd/protocol/generated/election.ts";
-import { fromBytes, fromHeader, fromKeyValue, toBytes } from "./convert.ts";
+import { fromHeader, fromKeyValue } from "./convert.ts";
 import { leaseFor, withoutCode } from "./lock.ts";
 import type { MemberClient, MemberConnection } from "./member.ts";
 import { type Handlers, RpcError, type StreamCall } from "./rpc.ts";

@@ -13,13 +13,14 @@ import {
   toBinary,
   toJson,
 } from "@bufbuild/protobuf";
+import { STATUS_NUMBERS } from "../../etcd/protocol/status.ts";
 import { JsonSequence } from "./json-sequence.ts";
 import { API_VERSION } from "./maintenance.ts";
 import type { MemberClient } from "./member.ts";
 import type { EdgeMetrics } from "./metrics.ts";
 import { health, PROBES, probe } from "./probes.ts";
 import { ROUTES } from "./routes.ts";
-import { type Bound, type Call, type Method, RpcError, STATUS_NUMBERS, type StreamCall } from "./rpc.ts";
+import { type Bound, type Call, type Method, RpcError, type StreamCall } from "./rpc.ts";
 import { methodSchemas, schema } from "./schema.ts";
 
 export interface GatewayOptions {

@@ -1,8 +1,10 @@
 /** One call over gRPC: from the bytes of its requests to the status that it ends with. */
+
+import { STATUS_NUMBERS } from "../../etcd/protocol/status.ts";
 import { ACCEPTED_ENCODINGS, frameMessage, type MessageReader } from "./grpc-messages.ts";
 import { encodeFields, type Field } from "./http2/hpack.ts";
 import type { Stream } from "./http2/stream.ts";
-import { type Bound, type Call, RpcError, STATUS_NUMBERS, type StreamCall } from "./rpc.ts";
+import { type Bound, type Call, RpcError, type StreamCall } from "./rpc.ts";
 
 /** Whoever is at the other end of a connection. */
 export interface Client {

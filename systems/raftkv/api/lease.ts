@@ -1,7 +1,8 @@
 /** etcd's Lease service. */
 
+import { fromBytes } from "../../etcd/protocol/bytes.ts";
 import type { LeaseService } from "../../etcd/protocol/generated/rpc.ts";
-import { fromBytes, fromHeader } from "./convert.ts";
+import { fromHeader } from "./convert.ts";
 import type { MemberClient } from "./member.ts";
 import { type Handlers, RpcError } from "./rpc.ts";
 

@@ -1,7 +1,8 @@
 /** etcd's Lock service. As in etcd, whatever goes wrong has the code "unknown". */
 
+import { fromBytes, toBytes } from "../../etcd/protocol/bytes.ts";
 import type { LockService } from "../../etcd/protocol/generated/lock.ts";
-import { fromBytes, fromHeader, toBytes } from "./convert.ts";
+import { fromHeader } from "./convert.ts";
 import type { MemberClient } from "./member.ts";
 import { type Call, type Handlers, RpcError } from "./rpc.ts";
 

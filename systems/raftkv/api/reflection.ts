@@ -6,7 +6,8 @@ import {
   type ServerReflectionResponse,
   ServerReflectionService,
 } from "../../etcd/protocol/generated/reflection.ts";
-import { type Bound, bind, STATUS_NUMBERS } from "./rpc.ts";
+import { STATUS_NUMBERS } from "../../etcd/protocol/status.ts";
+import { type Bound, bind } from "./rpc.ts";
 import { schema } from "./schema.ts";
 
 type Answer = NonNullable<ServerReflectionResponse["messageResponse"]>;

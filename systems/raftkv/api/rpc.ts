@@ -4,24 +4,6 @@
  */
 import type { StatusCode, StatusError } from "../../../workloads/etcd/request.ts";
 
-/** gRPC's numbers. */
-export const STATUS_NUMBERS: { readonly [code in StatusCode]: number } = {
-  CANCELLED: 1,
-  UNKNOWN: 2,
-  INVALID_ARGUMENT: 3,
-  DEADLINE_EXCEEDED: 4,
-  NOT_FOUND: 5,
-  PERMISSION_DENIED: 7,
-  RESOURCE_EXHAUSTED: 8,
-  FAILED_PRECONDITION: 9,
-  OUT_OF_RANGE: 11,
-  UNIMPLEMENTED: 12,
-  INTERNAL: 13,
-  UNAVAILABLE: 14,
-  DATA_LOSS: 15,
-  UNAUTHENTICATED: 16,
-};
-
 /** As Go's gRPC library writes codes: "InvalidArgument". */
 export function goCode(code: string): string {
   if (code === "OK") return code;

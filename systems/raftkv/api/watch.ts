@@ -1,9 +1,10 @@
 /** etcd's Watch service: any number of watches on one stream, numbered by the client or by the stream. */
 import type { WatchResponse } from "../../../workloads/etcd/api.ts";
 import type { WatchCreateRequest, WatchEvent } from "../../../workloads/etcd/request.ts";
+import { toBytes } from "../../etcd/protocol/bytes.ts";
 import type * as pb from "../../etcd/protocol/generated/rpc.ts";
 import { FROM_KEY } from "../kv/interval.ts";
-import { fromHeader, toBytes } from "./convert.ts";
+import { fromHeader } from "./convert.ts";
 import type { MemberClient, MemberConnection } from "./member.ts";
 import { goCode, type Handlers, RpcError, type StreamCall } from "./rpc.ts";
 import { sharedEvent, sharedHeader } from "./watch-events.ts";
