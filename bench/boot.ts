@@ -4,7 +4,8 @@
  *   npm run bench:boot [-- place [boots]]
  */
 
-import { lookUp, places } from "../src/registry.ts";
+import { places } from "../src/places.ts";
+import { lookUp } from "../src/registry.ts";
 import { parsePlan } from "../systems/plan.ts";
 
 const SIZES = [3, 5];

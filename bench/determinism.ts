@@ -14,7 +14,7 @@ import { parseArgs } from "node:util";
 import type { PlanInput } from "../core/plan.ts";
 import { run } from "../core/runner/run.ts";
 import { resolvePlan } from "../core/search/swarm.ts";
-import { assemble } from "../src/registry.ts";
+import { assemble } from "../src/run/assemble.ts";
 import { workloads } from "../workloads/index.ts";
 
 const HEAPS = [256, 2_048];

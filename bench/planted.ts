@@ -6,7 +6,8 @@
 
 import type { PlanInput } from "../core/plan.ts";
 import { run } from "../core/runner/run.ts";
-import { assemble, lookUp } from "../src/registry.ts";
+import { lookUp } from "../src/registry.ts";
+import { assemble } from "../src/run/assemble.ts";
 import { parsePlan } from "../systems/plan.ts";
 import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
 

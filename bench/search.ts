@@ -17,7 +17,8 @@ import { type Run, run } from "../core/runner/run.ts";
 import { cellsOf, Guidance } from "../core/search/guidance.ts";
 import { resolvePlan, survivable } from "../core/search/swarm.ts";
 import { median } from "../core/statistics.ts";
-import { assemble, lookUp } from "../src/registry.ts";
+import { lookUp } from "../src/registry.ts";
+import { assemble } from "../src/run/assemble.ts";
 import { parsePlan } from "../systems/plan.ts";
 import { type PlantedBug, plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
 

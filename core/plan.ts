@@ -79,6 +79,8 @@ export const PlanFields = z.strictObject({
   system: z.string(),
   place: z.string().default("simulated"),
   workload: z.string().default("register"),
+  /** Which of the system's clients the workload uses; the first that fits if left out. */
+  client: z.string().optional(),
   workloadOptions: z.record(z.string(), json).default({}),
   faults: z.array(z.string()).default(["partition", "kill", "pause", "clock"]),
   /** Mean seconds between the starts of two faults. */

@@ -47,7 +47,7 @@ export interface WorkloadFactory<Api> extends ShrinkHints {
    * name: a system gets the first whose client it has.
    */
   readonly client?: string;
-  /** An operation that leaves no trace: the readiness probe of a system that has none of its own. */
+  /** An operation that leaves no trace: the readiness probe of a system that has none of its own. It closes `api`. */
   probe?(api: Api): Promise<unknown>;
   create(options: WorkloadOptions): Workload<Signature, Api>;
 }

@@ -4,7 +4,7 @@ import type { Plan, PlanInput } from "../core/plan.ts";
 import type { RunResult } from "../core/result.ts";
 import { run } from "../core/runner/run.ts";
 import { resolvePlan, survivable } from "../core/search/swarm.ts";
-import { assemble } from "../src/registry.ts";
+import { assemble } from "../src/run/assemble.ts";
 import { faults } from "./index.ts";
 
 /** What makes a fault possible to see where the default plan would hide it. */

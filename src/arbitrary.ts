@@ -3,7 +3,7 @@ import { Arbitrary, integer, type Random, type Stream, stream, Value } from "fas
 import { type Plan, type PlanInput, UsageError } from "../core/plan.ts";
 import { resolvePlan } from "../core/search/swarm.ts";
 import { type Move, shortenings, simplifications } from "../core/shrink/descend.ts";
-import { assemble } from "./registry.ts";
+import { assemble } from "./run/assemble.ts";
 
 /** Seeds tried for each simplification: without one fault, the next election ends differently. */
 const SEEDS = 15;

@@ -24,8 +24,10 @@ import { equivalentMutants, plantedBugs } from "../systems/raftkv/bugs/catalogue
 import { ruleOf } from "../systems/raftkv/explain/raft-rules.ts";
 import { settings } from "../systems/raftkv/server/settings.ts";
 import { workloads } from "../workloads/index.ts";
-import { planFlags } from "./cli/plan-options.ts";
-import { assemble, listCheckers, lookUp } from "./registry.ts";
+import { listCheckers } from "./catalogue.ts";
+import { lookUp } from "./registry.ts";
+import { assemble } from "./run/assemble.ts";
+import { planFlags } from "./run/repeat-line.ts";
 import { scenarios } from "./scenarios/index.ts";
 import type { FormName } from "./scenarios/scenario.ts";
 import { cellsOf, Matrix, parseSuite, Suite } from "./suite/suite.ts";

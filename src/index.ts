@@ -1,5 +1,6 @@
 /** The public API: what is needed to test a system of one's own, and to run plans from code. */
 
+export { z } from "zod";
 export * from "../checkers/index.ts";
 export { dockerPlace } from "../cluster/docker/place.ts";
 export { processPlace } from "../cluster/processes/place.ts";
@@ -45,10 +46,11 @@ export {
 export type { Observed, Place, Stage } from "../core/place.ts";
 export { type Plan, type PlanInput, UsageError } from "../core/plan.ts";
 export type { RunResult } from "../core/result.ts";
-export { type Run, run, type Sink, type Test } from "../core/runner/run.ts";
+export type { Run, Sink, Test } from "../core/runner/run.ts";
 export { type Random, seededRandom } from "../core/runtime/random.ts";
 export { MILLISECOND, type Runtime, SECOND } from "../core/runtime/runtime.ts";
 export { resolvePlan } from "../core/search/swarm.ts";
+export type { Bug, ClientContext } from "../core/system.ts";
 export { version } from "../core/version.ts";
 export {
   type Experiment,
@@ -64,6 +66,7 @@ export {
 export { faults } from "../nemesis/index.ts";
 export { spanFault } from "../nemesis/spans.ts";
 export { drawTarget, resolveTarget, targets } from "../nemesis/targets.ts";
+export { defineSystem, type SystemDefinition } from "../systems/define.ts";
 export { parsePlan } from "../systems/plan.ts";
 export { simulated } from "../systems/raftkv/simulated/place.ts";
 export type { KvApi } from "../workloads/etcd/api.ts";
@@ -71,4 +74,17 @@ export { workloads } from "../workloads/index.ts";
 export { parseOptions } from "../workloads/options.ts";
 export { attemptRead, attemptWrite, ok } from "../workloads/outcome.ts";
 export { stateful } from "../workloads/stateful.ts";
-export { assemble, nodeNames, places } from "./registry.ts";
+export { places } from "./places.ts";
+export { type Config, defineConfig } from "./project/config.ts";
+export type { ProjectChecker } from "./registry.ts";
+export { assemble } from "./run/assemble.ts";
+export { run } from "./run/guarded-run.ts";
+export { nodeNames } from "./run/guards.ts";
+export {
+  type AssertOptions,
+  assertValid,
+  type PlanRequest,
+  type RunOptions,
+  runPlan,
+} from "./run/run-plan.ts";
+export type { StoredRun } from "./run/stored-run.ts";

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it, vi } from "vitest";
 import { type PlanInput, UsageError } from "../core/plan.ts";
 import { faults } from "../nemesis/index.ts";
 import { parsePlan } from "../systems/plan.ts";
-import { assemble, faultsFor } from "./registry.ts";
+import { assemble, faultsFor } from "./run/assemble.ts";
 
 describe("a plan that cannot be run", () => {
   it.each<[PlanInput, RegExp]>([

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { Budget } from "../core/checker.ts";
 import { run } from "../core/runner/run.ts";
 import { seededRandom } from "../core/runtime/random.ts";
-import { assemble } from "../src/registry.ts";
+import { assemble } from "../src/run/assemble.ts";
 import { parsePlan } from "../systems/plan.ts";
 import { Store } from "../systems/raftkv/kv/store.ts";
 import type { KvRequest, KvResponse } from "./etcd/api.ts";

@@ -1,7 +1,7 @@
 /** Workloads of coordination on a small simulated cluster: clean builds pass, planted bugs do not, seeds repeat. */
 import { describe, expect, it } from "vitest";
 import { run } from "../core/runner/run.ts";
-import { assemble } from "../src/registry.ts";
+import { assemble } from "../src/run/assemble.ts";
 import { parsePlan } from "../systems/plan.ts";
 
 type Options = { readonly [name: string]: number | boolean | string };

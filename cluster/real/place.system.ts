@@ -9,7 +9,7 @@ import type { Place, Stage } from "../../core/place.ts";
 import { type PlanInput, UsageError } from "../../core/plan.ts";
 import { run } from "../../core/runner/run.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
-import { assemble } from "../../src/registry.ts";
+import { assemble } from "../../src/run/assemble.ts";
 import { systems } from "../../systems/index.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { inspect } from "../../systems/raftkv/server/inspect.ts";

@@ -1,7 +1,7 @@
 /** Runs that end soon after a promise is broken. */
 import { describe, expect, it } from "vitest";
 import { setChecker } from "../../checkers/collections/set.ts";
-import { assemble } from "../../src/registry.ts";
+import { assemble } from "../../src/run/assemble.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { workloads } from "../../workloads/index.ts";
 import type { Checker } from "../checker.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { assemble } from "../../src/registry.ts";
+import { assemble } from "../../src/run/assemble.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { run } from "./run.ts";
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { assemble, workloadOf } from "../../src/registry.ts";
+import { workloadOf } from "../../src/registry.ts";
+import { assemble } from "../../src/run/assemble.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import type { Json } from "../history/op.ts";
 import type { Plan, PlanInput } from "../plan.ts";

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { assemble, workloadOf } from "../../src/registry.ts";
+import { workloadOf } from "../../src/registry.ts";
+import { assemble } from "../../src/run/assemble.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { workloads } from "../../workloads/index.ts";
 import { History } from "../history/history.ts";

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { assemble, workloadOf } from "../../src/registry.ts";
+import { workloadOf } from "../../src/registry.ts";
+import { assemble } from "../../src/run/assemble.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import type { Plan } from "../plan.ts";
 import { run } from "../runner/run.ts";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { parseHistory } from "../../core/history/notation.ts";
 import { run } from "../../core/runner/run.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
-import { assemble } from "../../src/registry.ts";
+import { assemble } from "../../src/run/assemble.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { type Certificate, certify } from "./certificate.ts";
 import { contradictory, type Step } from "./verifier.ts";

@@ -11,7 +11,7 @@ import type { Op } from "../../core/history/op.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
 import { run } from "../../core/runner/run.ts";
-import { assemble } from "../../src/registry.ts";
+import { assemble } from "../../src/run/assemble.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { renderReport } from "./run.ts";
 

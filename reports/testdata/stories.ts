@@ -1,7 +1,7 @@
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import { type PlanInput } from "../../core/plan.ts";
 import { parsePlan } from "../../systems/plan.ts";
-import { assemble } from "../../src/registry.ts";
+import { assemble } from "../../src/run/assemble.ts";
 import { run } from "../../core/runner/run.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { membersOf, reigns } from "../explain/leadership.ts";

@@ -1,8 +1,11 @@
 /** Where the checkers of a history come from, as plain data: a thread makes them anew, as they cannot be sent. */
+
 import { type Conventions, specifications } from "../../checkers/catalogue/catalogue.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Plan } from "../../core/plan.ts";
-import { assemble, lookUp } from "../registry.ts";
+import { lookUp } from "../registry.ts";
+import { checkersOfPlan } from "../run/assemble.ts";
+import { project } from "./project.ts";
 
 export type CheckerSource =
   | { readonly plan: Plan }
@@ -10,6 +13,6 @@ export type CheckerSource =
 
 /** Those of the plan's workload, or that of the model. */
 export function checkersOf(source: CheckerSource): readonly Checker[] {
-  if ("plan" in source) return assemble(source.plan).workload.checkers;
+  if ("plan" in source) return checkersOfPlan(source.plan, project()).workload;
   return [lookUp("model", source.model, specifications).checker(source.conventions)];
 }

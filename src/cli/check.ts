@@ -1,4 +1,5 @@
 /** `faultline check FILE`: judges a history again: a run of ours, or what was recorded by anybody. */
+
 import { stdout } from "node:process";
 import { Command } from "commander";
 import { type Specification, specifications } from "../../checkers/catalogue/catalogue.ts";
@@ -11,14 +12,15 @@ import type { Json } from "../../core/history/op.ts";
 import { UsageError } from "../../core/plan.ts";
 import { exitCode, type RunResult } from "../../core/result.ts";
 import { parsePlan } from "../../systems/plan.ts";
-import { workloads } from "../../workloads/index.ts";
-import { assemble, lookUp } from "../registry.ts";
+import { clientOf, lookUp } from "../registry.ts";
+import { checkersOfPlan } from "../run/assemble.ts";
 import { historyFile, readHistory } from "../store/history-file.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { withHelp } from "./check-jobs.ts";
 import type { CheckerSource } from "./check-source.ts";
 import { number } from "./plan-options.ts";
 import { printVerdicts } from "./print.ts";
+import { project } from "./project.ts";
 import { jobsOf } from "./sweep.ts";
 
 const EXAMPLES = `
@@ -84,7 +86,7 @@ function prepare(path: string, flags: Flags): Case {
   const { workload, model } = flags;
   if (workload !== undefined && model !== undefined)
     throw new UsageError("--model: the workload's checkers judge already; leave one of the two out");
-  if (workload !== undefined) lookUp("workload", workload, workloads);
+  const factory = workload === undefined ? undefined : lookUp("workload", workload, project().workloads);
   if (model !== undefined) lookUp("model", model, specifications);
   const init = initial(flags);
   const promised = modelNamed(flags.consistency)?.name ?? flags.consistency;
@@ -95,12 +97,12 @@ function prepare(path: string, flags: Flags): Case {
   const { history, format, torn } = run?.readJournal() ?? readHistory(file);
   const about = `${file}: ${format.name}, ${history.columns.length} operations`;
   const notes = torn ? [TORN] : [];
-  if (workload !== undefined) {
-    const plan = parsePlan({ workload, faults: [] });
+  if (factory !== undefined) {
+    const plan = parsePlan({ workload, client: run?.plan().client ?? clientOf(factory), faults: [] });
     return {
       history,
       source: { plan },
-      checkers: assemble(plan).workload.checkers,
+      checkers: checkersOfPlan(plan, project()).workload,
       budget: plan.budget,
       about: [`${about}; workload ${workload}`, ...notes],
     };
@@ -133,12 +135,12 @@ function judge({ history, checkers, result }: Case, budget: Budget): readonly Ve
 
 function ownRun(run: RunDirectory): Case {
   const { plan, history, torn, result } = run.read();
-  const { workload, checkers } = assemble(plan);
+  const { workload, others: checkers } = checkersOfPlan(plan, project());
   const own = plan.faults.length > 0 || result !== undefined ? checkers : [];
   return {
     history,
     source: { plan },
-    checkers: [...workload.checkers, ...own],
+    checkers: [...workload, ...own],
     budget: plan.budget,
     about: torn ? [TORN] : [],
     ...(result === undefined ? {} : { result }),

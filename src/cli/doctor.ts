@@ -1,4 +1,5 @@
 /** `faultline doctor`: what this machine can do, which faults follow, and what would add the rest. */
+
 import { arch, platform, release, userInfo } from "node:os";
 import { version as node, stdout } from "node:process";
 import { Command } from "commander";
@@ -11,8 +12,9 @@ import { lacksClocks } from "../../cluster/real/clocks.ts";
 import { lacksDetour } from "../../cluster/real/packet-tunnel.ts";
 import { UsageError } from "../../core/plan.ts";
 import { versionOf } from "../../systems/etcd/real.ts";
-import { parsePlan } from "../../systems/plan.ts";
-import { faultsFor, places } from "../registry.ts";
+import { faultsFor } from "../run/assemble.ts";
+import { resolve } from "../run/resolve.ts";
+import { project, systemOption } from "./project.ts";
 
 /** What is there of something, or why it is not and what would help. */
 type Finding = { readonly has: string } | { readonly lacks: string };
@@ -20,13 +22,15 @@ type Finding = { readonly has: string } | { readonly lacks: string };
 export function doctorCommand(): Command {
   return new Command("doctor")
     .description("say what can be run on this machine, and what would add the rest")
+    .addOption(systemOption())
     .action(async () => {
       stdout.write(`${pc.bold("machine")}  ${platform()} ${release()} on ${arch()}, `);
       stdout.write(`Node ${node.slice(1)}, as ${userName()}\n`);
       for (const [name, finding] of Object.entries(await examine())) print(name, finding);
-      for (const { name, systems } of places) {
-        stdout.write(`${pc.bold(`place ${name}`)}\n`);
-        for (const system of systems) printSystem(name, system);
+      for (const backend of project().backends) {
+        stdout.write(`${pc.bold(`place ${backend.name}`)}\n`);
+        for (const system of project().systems)
+          if (backend.runs(system)) printSystem(backend.name, system.name);
       }
     });
 }
@@ -75,7 +79,7 @@ function print(name: string, finding: Finding): void {
 
 function printSystem(place: string, system: string): void {
   try {
-    const { can, cannot } = faultsFor(parsePlan({ place, system, faults: [] }));
+    const { can, cannot } = faultsFor(resolve({ place, system, faults: [] }, project()), project());
     stdout.write(`  ${pc.green("yes")}  ${system} with ${can.length} faults: ${can.join(", ")}\n`);
     for (const [reason, names] of cannot)
       stdout.write(`       ${reason === "" ? "never here" : pc.red(reason)}: ${names.join(", ")}\n`);

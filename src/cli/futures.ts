@@ -1,4 +1,5 @@
 /** `faultline futures`: from when on a failing simulated run could not be saved any more. */
+
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { cpuUsage, stdout } from "node:process";
@@ -8,10 +9,12 @@ import { UsageError } from "../../core/plan.ts";
 import { run } from "../../core/runner/run.ts";
 import { bounds, explore, type Futures, rate } from "../futures/futures.ts";
 import { happened, renderFutures, rise, tellRise } from "../futures/page.ts";
-import { assemble } from "../registry.ts";
+import { isDeterministic } from "../registry.ts";
+import { assemble } from "../run/assemble.ts";
+import { repeatLine } from "../run/repeat-line.ts";
 import { RunDirectory } from "../store/run-directory.ts";
-import { repeatLine } from "./execute.ts";
 import { number } from "./plan-options.ts";
+import { project, systemOption } from "./project.ts";
 import { Status } from "./status.ts";
 
 const EXAMPLES = `
@@ -29,11 +32,12 @@ export function futuresCommand(): Command {
     .description("find out from when on a failing simulated run could not be saved any more")
     .argument("[run]", "run directory", "store/latest")
     .option("--cpu-budget <seconds>", "CPU-seconds it may take", "60")
+    .addOption(systemOption())
     .addHelpText("after", EXAMPLES)
     .action(async (path: string, { cpuBudget }: { readonly cpuBudget: string }) => {
       const directory = RunDirectory.open(path);
       const plan = directory.plan();
-      if (plan.place !== "simulated")
+      if (!isDeterministic(plan))
         throw new UsageError(
           `${path}: only simulated runs have futures to draw; this one ran on ${plan.place}`,
         );
@@ -42,7 +46,7 @@ export function futuresCommand(): Command {
       const futures = await explored(directory, budget);
       const finished = directory.read();
       const page = join(directory.path, "futures.html");
-      writeFileSync(page, await renderFutures(futures, finished, repeatLine(plan, directory)));
+      writeFileSync(page, await renderFutures(futures, finished, repeatLine(plan, directory, project())));
       print(futures);
       const { from, to } = rise(futures.moments);
       const happenings = happened(finished, from.at, to.at);
@@ -63,7 +67,7 @@ async function explored(directory: RunDirectory, budget: number): Promise<Future
   };
   try {
     return await explore(directory.plan(), {
-      run: (plan) => run(assemble(plan), { record: () => {}, messages: false }),
+      run: (plan) => run(assemble(plan, project()), { record: () => {}, messages: false }),
       spent: () => spent() / budget,
       progress: (moments) => {
         const drawn = moments.reduce((sum, { futures }) => sum + futures, 0);

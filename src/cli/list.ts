@@ -1,28 +1,32 @@
 /** `faultline list KIND`: what can be named in a plan, one a line, name first. */
+
 import { stdout } from "node:process";
 import { Argument, Command } from "commander";
 import { specifications } from "../../checkers/catalogue/catalogue.ts";
-import { faults } from "../../nemesis/index.ts";
-import { systems } from "../../systems/index.ts";
+import type { SystemDefinition } from "../../systems/define.ts";
 import { plantedBugs } from "../../systems/raftkv/bugs/catalogue.ts";
 import { sites } from "../../systems/raftkv/coverage-points.ts";
-import { workloads } from "../../workloads/index.ts";
-import { listCheckers, places } from "../registry.ts";
+import { listCheckers } from "../catalogue.ts";
+import { builtins, systemOf, workloadsFor } from "../registry.ts";
 import { scenarios } from "../scenarios/index.ts";
+import { project, systemOption } from "./project.ts";
 
 interface Item {
   readonly name: string;
   readonly summary: string;
 }
 
-const kinds: { readonly [kind: string]: () => readonly Item[] } = {
-  workloads: () => workloads,
-  faults: () => faults,
-  checkers: listCheckers,
+const kinds: { readonly [kind: string]: (system: SystemDefinition) => readonly Item[] } = {
+  workloads: (system) => workloadsFor(system, project()),
+  faults: () => project().faults,
+  checkers: () => listCheckers(project()),
   models: () => specifications,
-  systems: () => systems,
-  places: () => places,
-  bugs: () => plantedBugs.map(({ name, area, mutation }) => ({ name, summary: `${area}: ${mutation}` })),
+  systems: () => project().systems.map(({ name, summary = "" }) => ({ name, summary })),
+  places: () => project().backends,
+  bugs: (system) =>
+    builtins.systems.includes(system)
+      ? plantedBugs.map(({ name, area, mutation }) => ({ name, summary: `${area}: ${mutation}` }))
+      : (system.bugs ?? []),
   scenarios: () => scenarios,
   sites: () => sites.map(({ name, where, summary }) => ({ name, summary: `${where}: ${summary}` })),
 };
@@ -31,7 +35,10 @@ export function listCommand(): Command {
   return new Command("list")
     .description("list what a plan can name")
     .addArgument(new Argument("<kind>", "what to list").choices(Object.keys(kinds)))
-    .action((kind: string) => printItems(kinds[kind]?.() ?? []));
+    .addOption(systemOption())
+    .action((kind: string, flags: { readonly system?: string }) =>
+      printItems(kinds[kind]?.(systemOf(flags, project())) ?? []),
+    );
 }
 
 /** One a line, name first. */

@@ -1,5 +1,4 @@
 #!/usr/bin/env node
-/** The command line. */
 import { Command } from "commander";
 import { version } from "../../core/version.ts";
 import { checkCommand } from "./check.ts";
@@ -12,6 +11,8 @@ import { futuresCommand } from "./futures.ts";
 import { huntCommand } from "./hunt.ts";
 import { kvCommand } from "./kv.ts";
 import { listCommand } from "./list.ts";
+/** The command line. */
+import { ignoreProject, openProject } from "./project.ts";
 import { replayCommand } from "./replay.ts";
 import { reportCommand } from "./report.ts";
 import { reproCommand } from "./repro.ts";
@@ -58,5 +59,13 @@ for (const command of [
   kvCommand(),
 ])
   root.addCommand(command);
+
+/** Commands that never run a project's code, and those that are about the built-in store alone. */
+const WITHOUT_CODE = ["init", "compare", "export", "kv"];
+const BUILT_IN = ["demo", "repro", "hunt", "zoo"];
+root.hook("preSubcommand", (_, command) => {
+  if (BUILT_IN.includes(command.name())) ignoreProject();
+  else if (!WITHOUT_CODE.includes(command.name())) command.hook("preAction", () => openProject(command));
+});
 
 await runProgram(root);

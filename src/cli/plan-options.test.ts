@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
 import type { PlanInput } from "../../core/plan.ts";
 import { Plan, parsePlan } from "../../systems/plan.ts";
-import { planFlags, planInput } from "./plan-options.ts";
+import { planFlags } from "../run/repeat-line.ts";
+import { planInput } from "./plan-options.ts";
 
 /** A value for every group of settings that a plan has. */
 const groups: { readonly [group: string]: { readonly [setting: string]: unknown } } = {

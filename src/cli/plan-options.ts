@@ -2,9 +2,13 @@
 import { readFileSync } from "node:fs";
 import { type Command, Option } from "commander";
 import { parse as parseYaml } from "yaml";
+import { z } from "zod";
 import type { Json } from "../../core/history/op.ts";
 import { type PlanInput, UsageError, withSetting } from "../../core/plan.ts";
+import type { SystemBase } from "../../core/system.ts";
 import { Plan, parsePlan } from "../../systems/plan.ts";
+import { systemOf } from "../registry.ts";
+import { project, systemOption } from "./project.ts";
 
 export interface PlanFlags {
   readonly config?: string;
@@ -37,7 +41,7 @@ export function addPlanOptions(command: Command): Command {
     .option("-f, --faults <names>", "faults, separated by commas, or none (faultline list faults)")
     .option("--fault-interval <time>", "mean time between the starts of two faults, such as 10s")
     .option("--target <name>", "whom faults hit: one, minority, majority, leaders, all, …")
-    .option("--system <name>", "system under test (faultline list systems)")
+    .addOption(systemOption())
     .option("--place <name>", "where it runs (faultline list places)")
     .option("-n, --nodes <count>", "members of the cluster, 1 to 9")
     .option("--concurrency <count>", "client threads, such as 10, or 2n for two per node")
@@ -78,66 +82,15 @@ export function planInput(flags: PlanFlags): PlanInput {
   put("budget", number("--budget", flags.budget));
   put("failFast", flags.failFast);
   put("swarm", flags.swarm);
-  for (const setting of flags.set ?? []) input = assigned(input, setting);
-  const nodes = typeof input.nodes === "number" ? input.nodes : Plan.parse({}).nodes;
-  put("concurrency", concurrency(flags.concurrency, nodes));
-  parsePlan(input, flags.config ?? "plan");
-  return input as PlanInput;
-}
-
-/** The flags that say the same as `input`: paste them behind `faultline run` to repeat it. */
-export function planFlags(given: PlanInput): string {
-  const words: string[] = [];
-  // What is set to its default says nothing, unless a swarm would draw it.
-  const input = given.swarm === true ? given : withoutDefaults(given);
-  const { workload, faults, faultInterval, duration, timeout, failFast, swarm, version: _, ...rest } = input;
-  if (workload !== undefined) words.push("--workload", quote(workload));
-  if (faults !== undefined) words.push("--faults", faults.length === 0 ? "none" : quote(faults.join(",")));
-  if (faultInterval !== undefined) words.push("--fault-interval", `${faultInterval}s`);
-  if (duration !== undefined) words.push("--duration", `${duration}s`);
-  if (timeout !== undefined) words.push("--timeout", `${timeout}s`);
-  for (const name of [
-    "system",
-    "place",
-    "target",
-    "nodes",
-    "concurrency",
-    "rate",
-    "bug",
-    "budget",
-    "seed",
-  ] as const) {
-    const value = rest[name];
-    if (value !== undefined && value !== "") words.push(`--${name}`, quote(String(value)));
-  }
-  if (failFast === true) words.push("--fail-fast");
-  if (swarm === true) words.push("--swarm");
-  for (const [group, settings] of Object.entries(rest)) {
-    if (typeof settings !== "object" || Array.isArray(settings)) continue;
-    for (const [name, value] of Object.entries(settings)) {
-      if (value !== undefined) words.push("--set", quote(`${group}.${name}=${JSON.stringify(value)}`));
-    }
-  }
-  return words.join(" ");
-}
-
-function withoutDefaults(input: PlanInput): PlanInput {
-  const defaults: Record<string, unknown> = Plan.parse({});
-  const kept = (value: unknown, standard: unknown): unknown => {
-    if (typeof value !== "object" || value === null || Array.isArray(value))
-      return JSON.stringify(value) === JSON.stringify(standard) ? undefined : value;
-    const fields = (standard ?? {}) as Record<string, unknown>;
-    return Object.fromEntries(
-      Object.entries(value).filter(([name, inner]) => kept(inner, fields[name]) !== undefined),
-    );
-  };
-  return Object.fromEntries(
-    Object.entries(input).flatMap(([name, value]) => {
-      // Names of what was run are worth their place.
-      const left = name === "workload" || name === "seed" ? value : kept(value, defaults[name]);
-      return left === undefined ? [] : [[name, left]];
-    }),
+  const system = project().systems.find(
+    ({ name }) => name === (input.system ?? systemOf({}, project()).name),
   );
+  for (const setting of flags.set ?? []) input = assigned(input, setting, system);
+  const nodes =
+    typeof input.nodes === "number" ? input.nodes : (system?.defaults?.nodes ?? Plan.parse({}).nodes);
+  put("concurrency", concurrency(flags.concurrency, nodes));
+  parsePlan({ system: system?.name, ...input }, flags.config ?? "plan");
+  return input as PlanInput;
 }
 
 /** "90", "90s", "1.5m", "2h", "250ms" as seconds. Throws UsageError. */
@@ -180,11 +133,20 @@ function faultList(text: string): string[] {
   return names;
 }
 
-function assigned(input: Record<string, unknown>, setting: string): Record<string, unknown> {
+/** An option of the system may be named without the system: `bug=true` for `kv.bug=true`. */
+function assigned(
+  input: Record<string, unknown>,
+  setting: string,
+  system: SystemBase | undefined,
+): Record<string, unknown> {
   const at = setting.indexOf("=");
   if (at <= 0)
     throw new UsageError(`--set: ${setting} has no value; write path=value, such as raftkv.preVote=false`);
-  const path = setting.slice(0, at);
+  const given = setting.slice(0, at);
+  const isOption =
+    system?.options instanceof z.ZodObject &&
+    Object.hasOwn(system.options.shape, given.split(".")[0] as string);
+  const path = isOption ? `${system.name}.${given}` : given;
   return withSetting(input, path, settingValue(path, setting.slice(at + 1)));
 }
 
@@ -227,8 +189,4 @@ export function readSettings(path: string, expected: string): Record<string, unk
 function firstLine(error: unknown): string {
   const line = (error instanceof Error ? error.message : String(error)).split("\n")[0] as string;
   return line.replace(/:$/, "");
-}
-
-function quote(word: string): string {
-  return /^[\w.,:=/@+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -4,7 +4,8 @@ import { stdout } from "node:process";
 import pc from "picocolors";
 import type { Verdict } from "../../core/checker.ts";
 import { counted } from "../../reports/html/format.ts";
-import type { Executed } from "./execute.ts";
+import { isDeterministic } from "../registry.ts";
+import type { StoredRun } from "../run/stored-run.ts";
 import { printable } from "./terminal.ts";
 
 const colours = { valid: pc.green, invalid: pc.red, unknown: pc.yellow } as const;
@@ -13,7 +14,10 @@ const SHOWN = 3;
 /** Of the events that contradict each other, so many are listed. */
 const EVENTS = 40;
 
-export function printResult({ plan, result, directory, repeat }: Executed): void {
+/** Plain data, so that a worker thread can send it. */
+export type RunSummary = Pick<StoredRun, "plan" | "result" | "report" | "repeat">;
+
+export function printResult({ plan, result, report, repeat }: RunSummary): void {
   const vacuous = result.vacuous && result.validity === "valid";
   const colour = vacuous ? pc.yellow : colours[result.validity];
   const label = vacuous ? "valid, but vacuous" : result.validity;
@@ -26,13 +30,13 @@ export function printResult({ plan, result, directory, repeat }: Executed): void
     .map(({ fault, starts }) => `${fault} x${starts}`);
   const { operations, virtualSeconds } = result.counts;
   stdout.write(`  faults: ${faults.join(", ") || "none"}\n`);
-  const unit = plan.place === "simulated" ? "virtual seconds" : "seconds";
+  const unit = isDeterministic(plan) ? "virtual seconds" : "seconds";
   const early = result.phases.recovery === undefined ? ", ended early" : "";
   stdout.write(
     `  seed ${plan.seed}: ${counted(operations, "operation")} in ${virtualSeconds} ${unit}${early}\n`,
   );
-  stdout.write(`  report: ${directory.path}/report.html\n`);
-  const again = plan.place === "simulated" ? "repeat" : "run again, though no two such runs are the same";
+  stdout.write(`  report: ${report}\n`);
+  const again = isDeterministic(plan) ? "repeat" : "run again, though no two such runs are the same";
   if (result.validity !== "valid" || result.vacuous) stdout.write(`  ${again}: ${pc.bold(repeat)}\n`);
 }
 

@@ -12,12 +12,14 @@ import { type PlanInput, UsageError } from "../../core/plan.ts";
 import { exitCode, type RunResult } from "../../core/result.ts";
 import { run } from "../../core/runner/run.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import { resolvePlan } from "../../core/search/swarm.ts";
 import { simulatedPlace } from "../../systems/raftkv/simulated/place.ts";
-import { assemble } from "../registry.ts";
+import { isDeterministic } from "../registry.ts";
+import { assemble } from "../run/assemble.ts";
+import { resolve, withDefaults } from "../run/resolve.ts";
 import { otherBuildNote } from "../store/build.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { addPlanOptions, type PlanFlags, planInput } from "./plan-options.ts";
+import { project } from "./project.ts";
 import { printable } from "./terminal.ts";
 import { tryPlan } from "./trial.ts";
 
@@ -37,13 +39,16 @@ export function replayCommand(): Command {
     .addHelpText("after", EXAMPLES);
   return addPlanOptions(command).action(async (path: string | undefined, flags: PlanFlags) => {
     const input = planInput(flags);
-    if (path !== undefined && Object.keys(input).length > 0)
+    // `--system` alone says where the code of a stored run is.
+    const described = Object.keys(input).some((field) => field !== "system");
+    if (path !== undefined && described)
       throw new UsageError(`${path}: a stored run has its own plan; leave the other flags out`);
-    if (input.place !== undefined && input.place !== "simulated")
+    const { place } = described ? withDefaults(input, project()) : input;
+    if (!isDeterministic({ place }))
       throw new UsageError(
-        `--place ${input.place}: only simulated runs repeat byte for byte; on real machines no two runs are the same`,
+        `--place ${place}: only simulated runs repeat byte for byte; on real machines no two runs are the same`,
       );
-    const stored = Object.keys(input).length > 0 ? undefined : RunDirectory.open(path ?? "store/latest");
+    const stored = described ? undefined : RunDirectory.open(path ?? "store/latest");
     const otherBuild = stored && otherBuildNote(stored.build());
     const { plan, difference, events, result } = await (stored === undefined
       ? repeat(await remember(input))
@@ -78,7 +83,7 @@ export interface Replay {
 /** Runs the plan of a stored run again. Throws UsageError if it was not simulated or holds nothing. */
 export function replayRun(directory: RunDirectory): Promise<Replay> {
   const plan = directory.plan();
-  if (plan.place !== "simulated")
+  if (!isDeterministic(plan))
     throw new UsageError(
       `${directory.path}: only simulated runs repeat byte for byte; this one ran on ${plan.place}`,
     );
@@ -119,7 +124,7 @@ async function repeat(was: Remembered): Promise<Replay> {
 
 /** Whether this build repeats the run at all: the first event in which two more runs of the plan differ, if any. */
 async function partingOfTwo(input: PlanInput): Promise<string> {
-  const test = assemble(resolvePlan(input));
+  const test = assemble(resolve(input, project()), project());
   const again: WatchedRun = async (watch) => {
     await run({ ...test, place: simulatedPlace(watch) }, { record: () => {}, messages: false });
   };

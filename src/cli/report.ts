@@ -1,12 +1,14 @@
 /** `faultline report RUN`: the report of a stored run, rendered anew. */
+
 import { writeFileSync } from "node:fs";
 import { stdout } from "node:process";
 import { Command } from "commander";
 import { UsageError } from "../../core/plan.ts";
 import { renderReport } from "../../reports/pages/run.ts";
+import { repeatLine } from "../run/repeat-line.ts";
 import { RunDirectory } from "../store/run-directory.ts";
-import { repeatLine } from "./execute.ts";
 import { seconds } from "./plan-options.ts";
+import { project } from "./project.ts";
 
 export function reportCommand(): Command {
   return new Command("report")
@@ -18,7 +20,7 @@ export function reportCommand(): Command {
       const around = seconds("--around", options.around);
       const directory = RunDirectory.open(path);
       const html = await renderReport(directory.read(), {
-        repeat: repeatLine(directory.plan(), directory),
+        repeat: repeatLine(directory.plan(), directory, project()),
         ...(around === undefined ? {} : { around: around * 1e9 }),
       });
       const output = options.output ?? directory.file("report");

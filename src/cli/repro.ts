@@ -5,9 +5,10 @@ import { Argument, Command, Option } from "commander";
 import pc from "picocolors";
 import type { PlanInput } from "../../core/plan.ts";
 import { lookUp } from "../registry.ts";
+import type { StoredRun } from "../run/stored-run.ts";
 import { scenarios } from "../scenarios/index.ts";
 import { departure, FORMS, type FormName, planOf, type Scenario, shownBy } from "../scenarios/scenario.ts";
-import { type Executed, execute } from "./execute.ts";
+import { execute } from "./execute.ts";
 import { printItems } from "./list.ts";
 import { natural, storeOption } from "./plan-options.ts";
 import { requireRunnable } from "./sweep.ts";
@@ -46,7 +47,7 @@ export function reproCommand(): Command {
     });
 }
 
-interface Shown extends Executed {
+interface Shown extends StoredRun {
   readonly form: FormName;
   readonly code: 0 | 1 | 2;
 }

@@ -1,4 +1,5 @@
 /** `faultline serve`: the runs and suites of a store in a browser. */
+
 import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
@@ -12,14 +13,13 @@ import { promisify } from "node:util";
 import { serve } from "@hono/node-server";
 import { Command } from "commander";
 import { UsageError } from "../../core/plan.ts";
-import { systems } from "../../systems/index.ts";
-import { places } from "../registry.ts";
+import { repeatLine } from "../run/repeat-line.ts";
 import { serveApp } from "../serve/app.ts";
 import { Replays } from "../serve/replays.ts";
 import { RunDirectory } from "../store/run-directory.ts";
-import { repeatLine } from "./execute.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { natural, storeOption } from "./plan-options.ts";
+import { project, systemOption } from "./project.ts";
 
 interface ServeFlags {
   readonly host: string;
@@ -35,17 +35,22 @@ export function serveCommand(): Command {
     .description("browse runs and suites, replay and compare them")
     .option("--host <name>", "address to listen on; others can reach any but the default", "127.0.0.1")
     .option("--port <number>", "port to listen on; 0 for any that is free", "8080")
+    .addOption(systemOption())
     .addOption(storeOption())
     .action(async ({ host, port, store }: ServeFlags) => {
-      const replays = new Replays([execPath, MAIN, "replay"]);
+      const files = Object.values(project().systemFiles ?? {});
+      const replays = new Replays([execPath, MAIN, "replay", ...files.flatMap((file) => ["--system", file])]);
       const app = serveApp({
         store,
         names: [host],
         replays,
-        choices: { systems: systems.map(({ name }) => name), places: places.map(({ name }) => name) },
+        choices: {
+          systems: project().systems.map(({ name }) => name),
+          places: project().backends.map(({ name }) => name),
+        },
         repeat: (path) => {
           const directory = RunDirectory.open(path);
-          return repeatLine(directory.plan(), directory);
+          return repeatLine(directory.plan(), directory, project());
         },
         compare,
       });

@@ -3,14 +3,14 @@
 import { appendFileSync, existsSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { env, stdout } from "node:process";
-import { fileURLToPath } from "node:url";
 import { Command } from "commander";
 import pc from "picocolors";
-import Tinypool from "tinypool";
 import { UsageError } from "../../core/plan.ts";
 import { counted } from "../../reports/html/format.ts";
+import { builtins, isDeterministic, systemOf, workloadsFor } from "../registry.ts";
+import { withDefaults } from "../run/resolve.ts";
 import { SuiteDirectory } from "../store/suite-directory.ts";
-import { builtinSuites } from "../suite/builtin.ts";
+import { builtinSuiteFor, builtinSuites } from "../suite/builtin.ts";
 import { renderJUnit, renderMarkdown } from "../suite/ci-output.ts";
 import { evidence, renderSuite, sinceWords, suiteSentence } from "../suite/page.ts";
 import { conduct, type Hands } from "../suite/scheduler.ts";
@@ -20,6 +20,8 @@ import type { Trial } from "../suite/trial.ts";
 import { execute } from "./execute.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { natural, readSettings, seconds, storeOption } from "./plan-options.ts";
+import { workerPool } from "./pool.ts";
+import { project, systemOption, withSystem } from "./project.ts";
 import { Status } from "./status.ts";
 import { attemptOf } from "./suite-worker.ts";
 import { jobsOf, requireRunnable } from "./sweep.ts";
@@ -30,6 +32,7 @@ interface SuiteFlags {
   readonly jobs?: string;
   readonly first?: string;
   readonly resume?: string;
+  readonly system?: string;
   readonly store: string;
 }
 
@@ -52,6 +55,7 @@ export function suiteCommand(): Command {
     .option("--jobs <count>", "worker threads; one per core unless given")
     .option("--first <seed>", "begin with other seeds: this many further on in every matrix")
     .option("--resume <directory>", "go on with a suite that was interrupted")
+    .addOption(systemOption())
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
     .action(async (name: string | undefined, flags: SuiteFlags) => {
@@ -63,22 +67,35 @@ export function suiteCommand(): Command {
       const jobs = jobsOf(flags);
       const known = flags.resume === undefined ? undefined : SuiteDirectory.open(flags.resume);
       const suite =
-        known?.suite ?? further(suiteOf(name as string), natural("--first", flags.first ?? "0", 0));
-      const cells = cellsOf(suite, requireRunnable);
+        known?.suite ??
+        further(suiteOf(name as string, flags.system), natural("--first", flags.first ?? "0", 0));
+      const cells = cellsOf(suite, requireRunnable).map((cell) =>
+        cell.impossible === undefined ? { ...cell, plan: withDefaults(cell.plan, project()) } : cell,
+      );
       const directory = known ?? SuiteDirectory.create(flags.store, suite, new Date());
       const summary = await runSuite(directory, cells, { jobs, budget: budget * 1_000, store: flags.store });
       process.exitCode = suiteExitCode(summary);
     });
 }
 
-function suiteOf(name: string): Suite {
+function suiteOf(name: string, flag: string | undefined): Suite {
   const builtin = builtinSuites.find((suite) => suite.name === name);
-  if (builtin !== undefined) return parseSuite(builtin, name);
+  if (builtin !== undefined) {
+    const system = systemOf({ system: flag }, project());
+    if (system === systemOf({}, builtins))
+      return parseSuite({ ...builtin, base: withSystem(builtin.base ?? {}, flag) }, name);
+    const workloads = workloadsFor(system, project())
+      .map((each) => each.name)
+      .filter((each) => each !== "none");
+    const swarm = isDeterministic(withDefaults({ system: system.name, faults: [] }, project()));
+    return parseSuite(builtinSuiteFor(name, system.name, { workloads, swarm }), name);
+  }
   if (!existsSync(name) && !/[./]/.test(name))
     throw new UsageError(
       `${name}: no such suite; there are ${builtinSuites.map((suite) => suite.name).join(", ")}, or name a file`,
     );
-  return parseSuite(readSettings(name, "a suite is a map with a name and matrices"), name);
+  const suite = parseSuite(readSettings(name, "a suite is a map with a name and matrices"), name);
+  return { ...suite, base: withSystem(suite.base, flag) };
 }
 
 function further(suite: Suite, seeds: number): Suite {
@@ -108,12 +125,7 @@ async function runSuite(
     return `interrupted after ${trials.length} trials; go on with ${resume}`;
   });
   const showing = setInterval(() => status.update(() => progress(cells, trials, elapsed(), budget)), REFRESH);
-  const pool = new Tinypool({
-    filename: fileURLToPath(new URL("./suite-worker.js", import.meta.url)),
-    minThreads: jobs,
-    maxThreads: jobs,
-    resourceLimits: { maxYoungGenerationSizeMb: 64 },
-  });
+  const pool = workerPool("suite-worker", jobs);
   const hands: Hands = {
     simulate: (plan) => pool.run(plan),
     perform: async (plan) => {

@@ -1,9 +1,10 @@
 /** `faultline sweep --pairs`: which runs it makes, and what it says of them. */
+
 import { type PlanInput, UsageError } from "../../core/plan.ts";
 import { type Pair, type PairCoverage, type PairRun, pairRuns } from "../../core/search/pairs.ts";
-import { resolvePlan } from "../../core/search/swarm.ts";
-import { faults } from "../../nemesis/index.ts";
 import { counted } from "../../reports/html/format.ts";
+import { resolve } from "../run/resolve.ts";
+import { project } from "./project.ts";
 
 /** Between them they have single keys, transactions, watches, leases and locks. */
 const WORKLOADS = ["register", "watch", "lock", "append", "registry", "kv"] as const;
@@ -37,7 +38,7 @@ export function planPairs(
       throw error;
     }
   };
-  const possible = faults.filter(({ name }) => runnable({ faults: [name] }));
+  const possible = project().faults.filter(({ name }) => runnable({ faults: [name] }));
   const chosen = possible
     .filter(({ name, destructive }) => input.faults?.includes(name) ?? destructive !== true)
     .map((fault) => (possible.some(({ name }) => name === fault.provokedBy) ? fault : { name: fault.name }));
@@ -46,10 +47,10 @@ export function planPairs(
   const apt = input.workload === undefined ? WORKLOADS.filter((workload) => runnable({ workload })) : [];
   return pairRuns(input, {
     faults: chosen,
-    workloads: apt.length > 0 ? apt : [resolvePlan(input).workload],
+    workloads: apt.length > 0 ? apt : [resolve(input, project()).workload],
     runsPerPair: count,
     firstSeed: first,
-    drawn: (each) => resolvePlan(each).faults,
+    drawn: (each) => resolve(each, project()).faults,
   });
 }
 

@@ -6,6 +6,9 @@ import type { RunResult } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { cellsOf } from "../../core/search/guidance.ts";
 import { type Failure, failureOf } from "../../core/shrink/failure.ts";
+import { runAndStore, type StoredRun } from "../run/stored-run.ts";
+import type { RunSummary } from "./print.ts";
+import { project } from "./project.ts";
 import { tryPlan } from "./trial.ts";
 
 export interface SweepTask {
@@ -15,6 +18,8 @@ export interface SweepTask {
   readonly stopsAt: readonly Validity[];
   /** Whether to say what was reached. */
   readonly cells: boolean;
+  /** Where to keep every run; nowhere if undefined. */
+  readonly store: string | undefined;
 }
 
 export interface Attempt {
@@ -33,12 +38,14 @@ export interface SeedResult
   readonly found: readonly string[];
   /** Its signature, if it is invalid for a reason that has one. */
   readonly failure: Failure | undefined;
+  /** If the run was stored. */
+  readonly kept?: RunSummary;
 }
 
 /** One seed; says which it was if the harness breaks. */
-async function attempt(input: PlanInput): Promise<Run> {
+async function attempt(input: PlanInput, store: string | undefined): Promise<Run | StoredRun> {
   try {
-    return await tryPlan(input);
+    return await (store === undefined ? tryPlan(input) : runAndStore(input, project(), store));
   } catch (error) {
     throw new Error(`seed ${input.seed}`, { cause: error });
   }
@@ -47,7 +54,7 @@ async function attempt(input: PlanInput): Promise<Run> {
 export default async function sweepSeeds(task: SweepTask): Promise<readonly Attempt[]> {
   const attempts: Attempt[] = [];
   for (const input of task.inputs) {
-    const run = await attempt(input);
+    const run = await attempt(input, task.store);
     const { validity, vacuous, summary, counts, faults, reached, traceHash, verdicts } = run.result;
     const found = verdicts
       .filter((verdict) => verdict.validity === "invalid")
@@ -55,7 +62,10 @@ export default async function sweepSeeds(task: SweepTask): Promise<readonly Atte
     const failure = failureOf(run.result);
     const seed = input.seed as number;
     const result = { seed, validity, vacuous, summary, counts, faults, reached, traceHash, found, failure };
-    attempts.push({ result, cells: task.cells ? cellsOf(run) : [] });
+    const kept = "report" in run && {
+      kept: { plan: run.plan, result: run.result, report: run.report, repeat: run.repeat },
+    };
+    attempts.push({ result: { ...result, ...kept }, cells: task.cells ? cellsOf(run) : [] });
     if (task.stopsAt.includes(validity)) break;
   }
   return attempts;

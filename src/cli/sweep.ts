@@ -1,27 +1,28 @@
 /** `faultline sweep`: many seeds on all cores, until one fails or all have passed. */
+
 import { availableParallelism } from "node:os";
 import { cpuUsage, stdout } from "node:process";
-import { fileURLToPath } from "node:url";
 import { Command } from "commander";
 import pc from "picocolors";
-import Tinypool from "tinypool";
 import type { Validity } from "../../core/checker.ts";
 import { type Plan, type PlanInput, UsageError } from "../../core/plan.ts";
 import { exitCode, toothlessFaults } from "../../core/result.ts";
 import { Guidance } from "../../core/search/guidance.ts";
 import { type PairRun, pairCoverage } from "../../core/search/pairs.ts";
-import { resolvePlan } from "../../core/search/swarm.ts";
 import { counted } from "../../reports/html/format.ts";
-import { parsePlan } from "../../systems/plan.ts";
 import { sitesOf } from "../../systems/raftkv/coverage-points.ts";
-import { assemble } from "../registry.ts";
+import { builtins, isDeterministic, systemOf } from "../registry.ts";
+import { assemble } from "../run/assemble.ts";
+import { resolve, withDefaults } from "../run/resolve.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { unreachedSites } from "./coverage.ts";
 import { execute } from "./execute.ts";
 import { findings, tellFinding } from "./findings.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { addPlanOptions, natural, type PlanFlags, planInput, storeOption } from "./plan-options.ts";
+import { workerPool } from "./pool.ts";
 import { printResult } from "./print.ts";
+import { project } from "./project.ts";
 import { type ShrinkFlags, shrinkFailure, shrinkOption } from "./shrink.ts";
 import { Status } from "./status.ts";
 import { planPairs, RUNS_PER_PAIR, tellPairs } from "./sweep-pairs.ts";
@@ -43,6 +44,8 @@ interface Range {
   readonly jobs: number;
   /** After a result like one of these, no new seeds are begun. */
   readonly stopsAt: readonly Validity[];
+  /** Where every run is kept, if none can be had again. */
+  readonly store?: string;
   /** Vary plans that came to rare states. What a seed does then depends on those before it. */
   readonly guided?: boolean;
   /** These runs, `count` of them, instead of the seeds of one plan. */
@@ -72,12 +75,7 @@ export async function sweep(
   range: Range,
   progress: (done: readonly SeedResult[]) => void,
 ): Promise<Sweep> {
-  const pool = new Tinypool({
-    filename: fileURLToPath(new URL("./sweep-worker.js", import.meta.url)),
-    minThreads: range.jobs,
-    maxThreads: range.jobs,
-    resourceLimits: { maxYoungGenerationSizeMb: 64 },
-  });
+  const pool = workerPool("sweep-worker", range.jobs);
   const before = cpuUsage();
   const results: Tried[] = [];
   const guidance = range.guided ? new Guidance(input) : undefined;
@@ -86,11 +84,20 @@ export async function sweep(
   const lane = async (): Promise<void> => {
     while (next < range.first + range.count && !stopped) {
       const inputs: PlanInput[] = [];
-      for (; inputs.length < CHUNK && next < range.first + range.count; next++)
+      for (
+        ;
+        inputs.length < (range.store === undefined ? CHUNK : 1) && next < range.first + range.count;
+        next++
+      )
         inputs.push(
           range.pairs?.[next - range.first]?.input ?? guidance?.next(next) ?? { ...input, seed: next },
         );
-      const task: SweepTask = { inputs, stopsAt: range.stopsAt, cells: guidance !== undefined };
+      const task: SweepTask = {
+        inputs,
+        stopsAt: range.stopsAt,
+        cells: guidance !== undefined,
+        store: range.store,
+      };
       const done: readonly Attempt[] = await pool.run(task);
       done.forEach(({ result, cells }, i) => {
         const tried = inputs[i] as PlanInput;
@@ -143,7 +150,9 @@ export function sweepCommand(): Command {
         throw new UsageError("--guided varies what a swarm draws: leave --no-swarm out");
       if (flags.guided && flags.pairs)
         throw new UsageError("--guided draws its own faults: leave --pairs out");
-      const input: PlanInput = { ...planInput(flags), swarm: flags.swarm !== false };
+      const asked = planInput(flags);
+      const isSimulated = isDeterministic(withDefaults({ ...asked, faults: [] }, project()));
+      const input: PlanInput = { ...asked, swarm: flags.swarm ?? isSimulated };
       RunDirectory.requireWritable(flags.store);
       requireRunnable(input);
       const range: Range = {
@@ -152,6 +161,7 @@ export function sweepCommand(): Command {
         jobs: jobsOf(flags),
         stopsAt: flags.keepGoing === true ? [] : ["invalid", "unknown"],
         guided: flags.guided === true,
+        ...(isSimulated ? {} : { store: flags.store }),
       };
       await sweepAndConclude(input, flags.pairs ? overPairs(input, range) : range, flags);
     });
@@ -196,11 +206,14 @@ export async function sweepAndConclude(input: PlanInput, range: Range, flags: Co
 
 /** Throws UsageError if what is set can be no run at all, whichever part of it a seed draws. */
 export function requireRunnable(input: PlanInput): void {
-  if (input.swarm === true) resolvePlan({ ...input, seed: 0 });
+  if (input.swarm === true) resolve({ ...input, seed: 0 }, project());
   // A seed that draws a fault of datagrams also draws their transport.
   const raftkv =
     input.swarm === true ? { peerTransport: "datagram" as const, ...input.raftkv } : input.raftkv;
-  assemble(parsePlan({ ...input, swarm: false, faults: input.faults ?? [], ...(raftkv && { raftkv }) }));
+  assemble(
+    resolve({ ...input, swarm: false, faults: input.faults ?? [], ...(raftkv && { raftkv }) }, project()),
+    project(),
+  );
 }
 
 function progressLine(done: readonly SeedResult[], count: number, elapsed: number): string {
@@ -225,20 +238,24 @@ async function conclude(
   const vacuous = count((result) => result.validity === "valid" && result.vacuous);
   // The faults of a pair are asked for, not drawn.
   const toothless = toothlessFaults(results, pairs === undefined ? input : {});
-  const workload = parsePlan({ ...input, swarm: false }).workload;
-  const unreached = unreachedSites(workload, results);
+  const plan = resolve({ ...input, swarm: false, faults: [] }, project());
+  // Only the built-in store has a table of sites, and only the simulator sees them.
+  const hasSites = systemOf(plan, project()) === systemOf({}, builtins) && isDeterministic(plan);
+  const unreached = hasSites ? unreachedSites(plan.workload, results) : [];
   stdout.write(
     `${counted(results.length, "seed")}: ${results.length - invalid - unknown} valid, ${invalid} invalid, ${unknown} unknown\n` +
-      `${counted(operations, "operation")} in ${virtual} virtual seconds, ${cpuSeconds.toFixed(1)} CPU-seconds\n`,
+      `${counted(operations, "operation")} in ${virtual} ${isDeterministic(plan) ? "virtual " : ""}seconds, ${cpuSeconds.toFixed(1)} CPU-seconds\n`,
   );
   if (vacuous > 0) stdout.write(`${counted(vacuous, "run")} in which a fault never took effect\n`);
   const leftOut = toothlessFaults(results, {}).filter((fault) => !toothless.includes(fault));
   if (leftOut.length > 0) stdout.write(`drawn, but never injected: ${leftOut.join(", ")}\n`);
   const coverage = pairs && pairCoverage(pairs, results);
   if (coverage !== undefined) stdout.write(tellPairs(coverage));
-  const reachable = sitesOf(workload).length;
-  stdout.write(`${reachable - unreached.length} of ${reachable} sites reached`);
-  stdout.write(unreached.length > 0 ? `; never: ${unreached.map((site) => site.name).join(", ")}\n` : "\n");
+  if (hasSites) {
+    const reachable = sitesOf(plan.workload).length;
+    const never = unreached.length > 0 ? `; never: ${unreached.map((site) => site.name).join(", ")}` : "";
+    stdout.write(`${reachable - unreached.length} of ${reachable} sites reached${never}\n`);
+  }
   const bugs = findings(results);
   if (bugs.length > 0)
     stdout.write(
@@ -248,7 +265,7 @@ async function conclude(
     results.find((result) => result.validity === "invalid") ??
     results.find(({ validity, seed }) => validity === "unknown" && coverage?.excused.has(seed) !== true);
   if (worst === undefined) {
-    const missed = flags.requireSites === true && unreached.length > 0;
+    const missed = flags.requireSites === true && (unreached.length > 0 || !hasSites);
     process.exitCode = toothless.length > 0 || missed ? 2 : 0;
     if (toothless.length > 0)
       stdout.write(
@@ -262,8 +279,8 @@ async function conclude(
     return;
   }
   stdout.write(`\nseed ${worst.seed}, found by ${worst.found.join(", ") || "no checker"}:\n`);
-  const executed = await execute(worst.input, flags.store);
-  printResult(executed);
-  await shrinkFailure(executed, flags);
-  process.exitCode = exitCode(executed.result);
+  const kept = worst.kept ?? (await execute(worst.input, flags.store));
+  printResult(kept);
+  await shrinkFailure(kept, flags);
+  process.exitCode = exitCode(worst);
 }

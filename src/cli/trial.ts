@@ -1,11 +1,11 @@
-/** A simulated run that leaves nothing on disk. */
+/** A run of this command's project that leaves nothing on disk. */
 import type { Op } from "../../core/history/op.ts";
 import type { PlanInput } from "../../core/plan.ts";
-import { type Run, run } from "../../core/runner/run.ts";
-import { resolvePlan } from "../../core/search/swarm.ts";
-import { assemble } from "../registry.ts";
+import type { Run } from "../../core/runner/run.ts";
+import { runInMemory } from "../run/stored-run.ts";
+import { project } from "./project.ts";
 
-/** Runs `input`; each event goes to `record`, if given. Throws UsageError if the plan cannot be run. */
-export function tryPlan(input: PlanInput, record: (event: Op) => void = () => {}): Promise<Run> {
-  return run(assemble(resolvePlan(input)), { record, messages: false });
+/** Each event goes to `record`, if given. Throws UsageError if the plan cannot be run. */
+export function tryPlan(input: PlanInput, record?: (event: Op) => void): Promise<Run> {
+  return runInMemory(input, project(), record);
 }

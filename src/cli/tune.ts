@@ -1,12 +1,12 @@
 /** `faultline tune`: settings held against each other under the same seeds, and which to choose. */
+
 import { existsSync, writeFileSync } from "node:fs";
 import { stdout } from "node:process";
-import { fileURLToPath } from "node:url";
 import { Argument, Command, Option } from "commander";
 import pc from "picocolors";
-import Tinypool from "tinypool";
 import { type PlanInput, UsageError } from "../../core/plan.ts";
-import { places } from "../registry.ts";
+import { builtins, isDeterministic, systemOf } from "../registry.ts";
+import { withDefaults } from "../run/resolve.ts";
 import { builtinStudies } from "../tune/builtin.ts";
 import {
   type Conclusion,
@@ -21,6 +21,8 @@ import { type Candidate, candidatesOf, parseStudy, type Study } from "../tune/st
 import { onInterrupt } from "./interrupt.ts";
 import { printItems } from "./list.ts";
 import { natural, readSettings, seconds } from "./plan-options.ts";
+import { workerPool } from "./pool.ts";
+import { project, systemOption, withSystem } from "./project.ts";
 import { Status } from "./status.ts";
 import { jobsOf, requireRunnable } from "./sweep.ts";
 import measureRun, { type TuneTask } from "./tune-worker.ts";
@@ -34,6 +36,7 @@ interface TuneFlags {
   readonly json?: string;
   readonly page?: string;
   readonly confirm?: string;
+  readonly system?: string;
 }
 
 /** How the best are run in real time, and how often: long enough for a few faults. */
@@ -63,20 +66,23 @@ export function tuneCommand(): Command {
     .option("--page <file>", "write the answer there as a page with charts")
     .addOption(
       new Option("--confirm <place>", "run the best two again there, in real time").choices(
-        places.map(({ name }) => name).filter((name) => name !== "simulated"),
+        builtins.backends.filter(({ deterministic }) => !deterministic).map(({ name }) => name),
       ),
     )
+    .addOption(systemOption())
     .addHelpText("after", EXAMPLES)
     .action(async (name: string | undefined, flags: TuneFlags) => {
       if (name === undefined)
         return printItems(builtinStudies.map((study) => ({ name: study.name, summary: study.question })));
       for (const option of ["json", "page"] as const) requireWritable(option, flags[option]);
-      const study = withFlags(studyOf(name), flags);
+      const study = withFlags(studyOf(name, flags.system), flags);
       if (flags.confirm !== undefined && study.goal === undefined)
         throw new UsageError(`--confirm: ${study.name} asks for no best setting that could be tried again`);
-      const candidates = candidatesOf(study, requireRunnable);
+      const candidates = candidatesOf(study, requireRunnable, (plan) => withDefaults(plan, project()));
+      // Real clusters beside each other would measure each other.
+      const jobs = candidates.every(({ plan }) => isDeterministic(plan)) ? jobsOf(flags) : 1;
       const budget = 1_000 * (seconds("--budget", flags.budget) as number);
-      const conclusion = conclude(study, await run(study, candidates, { jobs: jobsOf(flags), budget }));
+      const conclusion = conclude(study, await run(study, candidates, { jobs, budget }));
       tell(conclusion);
       if (flags.json !== undefined) writeFileSync(flags.json, `${JSON.stringify(conclusion, null, 2)}\n`);
       if (flags.page !== undefined) writeFileSync(flags.page, await renderTuning(conclusion));
@@ -87,14 +93,23 @@ export function tuneCommand(): Command {
     });
 }
 
-function studyOf(name: string): Study {
+function studyOf(name: string, flag: string | undefined): Study {
   const builtin = builtinStudies.find((study) => study.name === name);
-  if (builtin !== undefined) return parseStudy(builtin, name);
+  if (builtin !== undefined) {
+    const store = systemOf({}, builtins).name;
+    if (flag !== undefined && flag !== store)
+      throw new UsageError(
+        `--system: study ${name} is about ${store}; write one for ${flag} (see docs/tuning.md)`,
+      );
+    const isImplied = systemOf({}, project()).name === store;
+    return parseStudy(isImplied ? builtin : { ...builtin, base: { ...builtin.base, system: store } }, name);
+  }
   if (!existsSync(name) && !/[./]/.test(name))
     throw new UsageError(
       `${name}: no such study; there are ${builtinStudies.map((study) => study.name).join(", ")}, or name a file`,
     );
-  return parseStudy(readSettings(name, "a study is a map with a name, a question and settings"), name);
+  const study = parseStudy(readSettings(name, "a study is a map with a name, a question and settings"), name);
+  return { ...study, base: withSystem(study.base, flag) };
 }
 
 function withFlags(study: Study, { seeds, first }: TuneFlags): Study {
@@ -124,12 +139,7 @@ async function run(study: Study, candidates: readonly Candidate[], { jobs, budge
     status.clear();
     return "interrupted; nothing was concluded";
   });
-  const pool = new Tinypool({
-    filename: fileURLToPath(new URL("./tune-worker.js", import.meta.url)),
-    minThreads: jobs,
-    maxThreads: jobs,
-    resourceLimits: { maxYoungGenerationSizeMb: 64 },
-  });
+  const pool = workerPool("tune-worker", jobs);
   let next = 0;
   let done = 0;
   const lane = async (): Promise<void> => {

@@ -3,7 +3,8 @@ import { cpuUsage } from "node:process";
 import type { Plan } from "../../core/plan.ts";
 import { type Run, run } from "../../core/runner/run.ts";
 import { shrink } from "../../core/shrink/shrink.ts";
-import { assemble, workloadOf } from "../registry.ts";
+import { workloadOf } from "../registry.ts";
+import { assemble } from "../run/assemble.ts";
 import { type Hunt, hunt, type Quarry } from "../zoo/hunt.ts";
 import type { Bones } from "../zoo/matrix.ts";
 

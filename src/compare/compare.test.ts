@@ -3,7 +3,7 @@ import type { FinishedRun } from "../../core/finished-run.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { run } from "../../core/runner/run.ts";
 import { parsePlan } from "../../systems/plan.ts";
-import { assemble } from "../registry.ts";
+import { assemble } from "../run/assemble.ts";
 import type { CellSummary, SuiteFinding, SuiteSummary } from "../suite/summary.ts";
 import type { Trial } from "../suite/trial.ts";
 import { type Comparison, comparison, type Difference } from "./comparison.ts";

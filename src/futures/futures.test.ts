@@ -3,7 +3,7 @@ import { type Plan, UsageError } from "../../core/plan.ts";
 import { type Run, run } from "../../core/runner/run.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { resolvePlan } from "../../core/search/swarm.ts";
-import { assemble } from "../registry.ts";
+import { assemble } from "../run/assemble.ts";
 import { areApart, explore, noReturn, steepest } from "./futures.ts";
 
 const play = async (plan: Plan): Promise<Run> => run(assemble(plan), { record: () => {}, messages: false });

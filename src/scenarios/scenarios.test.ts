@@ -4,7 +4,7 @@ import type { RunResult } from "../../core/result.ts";
 import { run } from "../../core/runner/run.ts";
 import type { Failure } from "../../core/shrink/failure.ts";
 import { Plan, parsePlan } from "../../systems/plan.ts";
-import { assemble } from "../registry.ts";
+import { assemble } from "../run/assemble.ts";
 import { scenarios } from "./index.ts";
 import { departure, FORMS, planOf, type Scenario } from "./scenario.ts";
 

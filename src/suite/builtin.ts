@@ -87,3 +87,17 @@ const nightly: SuiteInput = {
 };
 
 export const builtinSuites: readonly SuiteInput[] = [smoke, nightly];
+
+/** A built-in suite for another system than the one it was written for: the workloads that this one has. */
+export function builtinSuiteFor(
+  name: string,
+  system: string,
+  { workloads, swarm }: { readonly workloads: readonly string[]; readonly swarm: boolean },
+): SuiteInput {
+  const seeds = name === smoke.name ? 2 : 1_000;
+  return {
+    name,
+    base: { system, swarm },
+    matrices: [{ name: system, vary: { workload: [...workloads] }, seeds }],
+  };
+}

@@ -56,7 +56,7 @@ describe("a study", () => {
     [{ settings: { a: { "raftkv.preVot": true } } }, /s, a: raftkv: there is no "preVot"/],
     [{ settings: { a: { "raftkv.heartbeatTicks": 20 } } }, /s, a: raftkv\.heartbeatTicks: 20 must be less/],
     [{ base: { seed: 1 } }, /a study sets it/],
-    [{ base: { place: "docker" } }, /studies are simulated/],
+    [{ base: { place: "docker" }, networks: ["100ms"] }, /networks: 100ms is simulated/],
   ])("refuses %j", (wrong, message) => {
     const act = () => candidates({ ...study, ...wrong });
     expect(act).toThrow(UsageError);

@@ -1,7 +1,9 @@
 /** A study: which settings to hold against each other, in which networks, and what is wanted of them. */
+
 import { z } from "zod";
 import { combinations, type PlanInput, parse, suggestion, UsageError, withSetting } from "../../core/plan.ts";
 import { parsePlan } from "../../systems/plan.ts";
+import { isDeterministic } from "../registry.ts";
 import { metrics } from "./metrics.ts";
 
 /** A network to try settings in: what it adds to a plan. */
@@ -86,7 +88,11 @@ export function parseStudy(value: unknown, source: string): Study {
 }
 
 /** Network by network. Throws UsageError that names the setting if its plan is none, or `require` says so. */
-export function candidatesOf(study: Study, require: (plan: PlanInput) => void): readonly Candidate[] {
+export function candidatesOf(
+  study: Study,
+  require: (plan: PlanInput) => void,
+  complete = (plan: PlanInput): PlanInput => plan,
+): readonly Candidate[] {
   return study.networks.flatMap((name) => {
     const { network, weather } = networks.find((each) => each.name === name) as Network;
     return Object.entries(study.settings).map(([setting, paths]): Candidate => {
@@ -95,11 +101,16 @@ export function candidatesOf(study: Study, require: (plan: PlanInput) => void): 
       for (const [path, value] of [...Object.entries(study.base), ...Object.entries(paths)])
         plan = withSetting(plan, path, value);
       if ("seed" in plan) throw new UsageError(`${source}: seed: a study sets it; use "first" and "seeds"`);
-      const { faults, place } = parsePlan(plan, source);
-      if (place !== "simulated")
-        throw new UsageError(`${source}: place: studies are simulated; --confirm takes the best to others`);
-      plan = { ...plan, faults: [...new Set([...faults, ...weather])] };
+      parsePlan(plan, source);
       try {
+        const { network: _, ...real } = plan;
+        const isSimulated = isDeterministic(complete({ ...real, faults: [] }));
+        if (!isSimulated && name !== "lan")
+          throw new UsageError(
+            `networks: ${name} is simulated; a real cluster has the network of this machine, lan`,
+          );
+        const whole = complete(isSimulated ? plan : real);
+        plan = { ...whole, faults: [...new Set([...parsePlan(whole).faults, ...weather])] };
         require(plan);
       } catch (error) {
         throw error instanceof UsageError ? new UsageError(`${source}: ${error.message}`) : error;

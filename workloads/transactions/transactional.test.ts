@@ -7,7 +7,7 @@ import { run } from "../../core/runner/run.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { resolvePlan } from "../../core/search/swarm.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
-import { assemble } from "../../src/registry.ts";
+import { assemble } from "../../src/run/assemble.ts";
 import { Store } from "../../systems/raftkv/kv/store.ts";
 import type { KvRequest, KvResponse } from "../etcd/api.ts";
 import type { TxnResponse } from "../etcd/request.ts";

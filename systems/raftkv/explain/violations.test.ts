@@ -4,7 +4,7 @@ import type { MessageRecord } from "../../../core/result.ts";
 import { run } from "../../../core/runner/run.ts";
 import { reigns } from "../../../reports/explain/leadership.ts";
 import { event as did, event } from "../../../reports/testdata/trace.ts";
-import { assemble } from "../../../src/registry.ts";
+import { assemble } from "../../../src/run/assemble.ts";
 import { parsePlan } from "../../plan.ts";
 import { breaches, isOfTerm } from "./violations.ts";
 

@@ -1,0 +1,26 @@
+/** Where systems run. */
+import { dockerPlace } from "../cluster/docker/place.ts";
+import { processPlace } from "../cluster/processes/place.ts";
+import type { Backend } from "../core/backend.ts";
+import type { Place } from "../core/place.ts";
+import type { SystemDefinition } from "../systems/define.ts";
+import { systems } from "../systems/index.ts";
+import { simulated } from "../systems/raftkv/simulated/place.ts";
+
+function standIn(place: Place<unknown>): Backend<SystemDefinition> {
+  return {
+    name: place.name,
+    summary: place.summary,
+    deterministic: place.name === "simulated",
+    runs: ({ name }) => place.systems.includes(name),
+    place: <Api>() => place as Place<Api>,
+  };
+}
+
+export const backends: readonly Backend<SystemDefinition>[] = [
+  standIn(simulated),
+
+  standIn(processPlace(systems)),
+
+  standIn(dockerPlace(systems)),
+];

@@ -1,0 +1,44 @@
+/** The project of this command: loaded once before its action, and again by each worker thread that it starts. */
+
+import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
+import { type Command, Option } from "commander";
+import type { Project } from "../project/config.ts";
+import { findConfig, isFile, loadProject, type Sources } from "../project/load.ts";
+import { builtins, systemOf } from "../registry.ts";
+
+const INHERITED = "faultline: the project's files";
+let current: Project = await loadProject((getEnvironmentData(INHERITED) as Sources | undefined) ?? {});
+
+export function project(): Project {
+  return current;
+}
+
+export function systemOption(): Option {
+  return new Option(
+    "--system <name>",
+    "system under test: a name (faultline list systems), or its file, such as ./redis.ts",
+  );
+}
+
+/** The `base` of a suite or study, with the system that it is about: the flag's, its own, or the project's first. */
+export function withSystem<Base extends object>(base: Base, flag: string | undefined): Base {
+  const implied = systemOf({}, current);
+  if (flag !== undefined) return { ...base, system: flag };
+  return implied === systemOf({}, builtins) ? base : { system: implied.name, ...base };
+}
+
+/** Loads the config of the working directory, and the file that `--system` names: the flag is that system's name from then on. */
+export async function openProject(command: Command): Promise<void> {
+  const system = command.getOptionValue("system") as string | undefined;
+  const systemFile = system !== undefined && isFile(system) ? system : undefined;
+  const sources: Sources = { configFile: findConfig("."), systemFile };
+  current = await loadProject(sources);
+  setEnvironmentData(INHERITED, { ...sources });
+  if (systemFile !== undefined) command.setOptionValue("system", systemOf({}, current).name);
+}
+
+/** For commands about the built-in store alone: a project's systems stay out, but repeat lines must say so. */
+export function ignoreProject(): void {
+  const configFile = findConfig(".");
+  if (configFile !== undefined) current = { ...current, configFile };
+}

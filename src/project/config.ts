@@ -1,0 +1,124 @@
+/** What a project adds to Faultline, and the registry that follows. JavaScript has no compiler to check it, so this does. */
+import type { Fault } from "../../core/fault.ts";
+import { PlanFields, suggestion, UsageError } from "../../core/plan.ts";
+import { optionsOf } from "../../core/system.ts";
+import type { WorkloadFactory } from "../../core/workload.ts";
+import type { SystemDefinition } from "../../systems/define.ts";
+import { parsePlan } from "../../systems/plan.ts";
+import { builtins, clientOf, type ProjectChecker, type Registry, workloadsFor } from "../registry.ts";
+
+/** The default export of faultline.config.ts. */
+export interface Config {
+  /** The first is tested unless a plan names another. */
+  readonly systems?: readonly SystemDefinition[];
+  readonly workloads?: readonly WorkloadFactory<unknown>[];
+  readonly faults?: readonly Fault[];
+  readonly checkers?: readonly ProjectChecker[];
+}
+
+export function defineConfig(config: Config): Config {
+  return config;
+}
+
+/** A registry, and where it came from: a repeat line must lead to the same. */
+export interface Project extends Registry {
+  readonly configFile?: string;
+  /** By the name of a system, what `--system` said. */
+  readonly systemFiles?: { readonly [system: string]: string };
+}
+
+/** The function that tells each kind from anything else. */
+const KINDS = { systems: undefined, workloads: "create", faults: "open", checkers: "check" } as const;
+/** Names become directories, fields of plans and words of commands. */
+const NAME = /^[A-Za-z0-9][\w-]*$/;
+
+/** The built-ins and what `config` adds. Throws UsageError that begins with `source`. */
+export function projectOf(config: Config, source: string): Project {
+  try {
+    requireShape(config);
+    const { systems = [], workloads = [], faults = [], checkers = [] } = config;
+    const own = systems.filter((system) => !builtins.systems.includes(system));
+    const registry = {
+      ...builtins,
+      systems: [...new Set([...systems, ...builtins.systems])],
+      workloads: [...builtins.workloads, ...workloads],
+      faults: [...builtins.faults, ...faults],
+      checkers,
+    };
+    requireUnique(
+      "system",
+      registry.systems.map(({ name }) => name),
+    );
+    requireUnique(
+      "fault",
+      registry.faults.map(({ name }) => name),
+    );
+    requireUnique(
+      "checker",
+      checkers.map(({ name }) => name),
+    );
+    requireUnique(
+      "workload",
+      registry.workloads.map((each) => `${each.name} (client ${clientOf(each)})`),
+    );
+    for (const system of own) requireSystem(system, registry);
+    for (const checker of checkers) requireWorkloads(checker, registry);
+    return registry;
+  } catch (error) {
+    throw error instanceof UsageError ? new UsageError(`${source}: ${error.message}`) : error;
+  }
+}
+
+function requireShape(config: Config): void {
+  for (const [kind, items = []] of Object.entries(config)) {
+    if (!Object.hasOwn(KINDS, kind))
+      throw new UsageError(`there is no ${JSON.stringify(kind)}; ${suggestion(kind, Object.keys(KINDS))}`);
+    if (!Array.isArray(items)) throw new UsageError(`${kind} is not a list; write ${kind}: [...]`);
+    const method = KINDS[kind as keyof typeof KINDS];
+    for (const [i, item] of items.entries()) {
+      const fields = Object(item) as { readonly [field: string]: unknown };
+      if (typeof fields.name !== "string" || !NAME.test(fields.name))
+        throw new UsageError(`${kind}[${i}] needs a name of letters, digits and dashes`);
+      if (method !== undefined && typeof fields[method] !== "function")
+        throw new UsageError(
+          `${kind}[${i}], ${fields.name}, lacks the function ${method} (see docs/extending.md)`,
+        );
+    }
+  }
+}
+
+function requireUnique(kind: string, names: readonly string[]): void {
+  const twice = names.find((name, i) => names.indexOf(name) !== i);
+  if (twice !== undefined) throw new UsageError(`there is a ${kind} ${twice} already; choose another name`);
+}
+
+function requireSystem(system: SystemDefinition, registry: Registry): void {
+  const { name, clients, options, defaults } = system;
+  if (name in PlanFields.shape)
+    throw new UsageError(`system ${name}: plans have a field of that name; choose another`);
+  if (!registry.backends.some((backend) => backend.runs(system)))
+    throw new UsageError(`system ${name} does not say how a node runs (see docs/systems.md)`);
+  if (
+    typeof clients !== "object" ||
+    clients === null ||
+    workloadsFor(system, registry).every((each) => each.name === "none")
+  ) {
+    const kinds = new Set(registry.workloads.filter((each) => each.name !== "none").map(clientOf));
+    throw new UsageError(
+      `system ${name} has no client that a workload asks for; give its clients one of ${[...kinds].join(", ")}`,
+    );
+  }
+  if (options !== undefined && typeof options.safeParse !== "function")
+    throw new UsageError(
+      `system ${name}: options is no schema; write options: z.object({ size: z.number().default(1) })`,
+    );
+  optionsOf(system, parsePlan({ ...defaults, system: name }, `defaults of system ${name}`));
+}
+
+/** A checker for a misspelt workload would never run. */
+function requireWorkloads({ name, workloads = [] }: ProjectChecker, registry: Registry): void {
+  const names = [...new Set(registry.workloads.map((workload) => workload.name))];
+  const unknown = workloads.find((workload) => !names.includes(workload));
+  if (unknown !== undefined)
+    throw new UsageError(`checker ${name}: workload ${unknown} is unknown; ${suggestion(unknown, names)}`);
+}

@@ -1,0 +1,87 @@
+/** Imports a project's code: its config file, and a system that a flag names. Nothing else ever names code to import. */
+import { existsSync, statSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import { UsageError } from "../../core/plan.ts";
+import type { SystemDefinition } from "../../systems/define.ts";
+import { builtins } from "../registry.ts";
+import { type Config, type Project, projectOf } from "./config.ts";
+
+/** The files of a project, as plain data: every worker thread loads them for itself. */
+export interface Sources {
+  readonly configFile?: string | undefined;
+  readonly systemFile?: string | undefined;
+}
+
+const CONFIG_FILES = ["ts", "mts", "js", "mjs"].map((ending) => `faultline.config.${ending}`);
+const ENDINGS = ["", ".ts", ".mts", ".js", ".mjs", ".yaml", ".yml"];
+
+/** The config file of a directory, if it has one. Throws UsageError if it has several. */
+export function findConfig(directory: string): string | undefined {
+  // A stored run may have come from anybody.
+  if (["plan.json", "history.jsonl"].every((file) => existsSync(join(directory, file)))) return undefined;
+  const found = CONFIG_FILES.filter((file) => existsSync(join(directory, file)));
+  if (found.length > 1) throw new UsageError(`${found.join(" and ")} are both here; keep one of them`);
+  return found[0] === undefined ? undefined : join(directory, found[0]);
+}
+
+/** Whether `--system` names a file: the name of a system has neither dot nor slash. */
+export function isFile(system: string): boolean {
+  return /[./\\]/.test(system);
+}
+
+/** The system of `systemFile` comes first, in the place of one of its name. Throws UsageError. */
+export async function loadProject({ configFile, systemFile }: Sources): Promise<Project> {
+  if (configFile === undefined && systemFile === undefined) return builtins;
+  const config: Config =
+    configFile === undefined ? {} : await importDefault(configFile, "defineConfig({ systems: [...] })");
+  const configured = configFile === undefined ? builtins : { ...projectOf(config, configFile), configFile };
+  if (systemFile === undefined) return configured;
+  const system = await loadSystem(systemFile);
+  const systems = [system, ...(config.systems ?? []).filter(({ name }) => name !== system.name)];
+  return {
+    ...configured,
+    ...projectOf({ ...config, systems }, systemFile),
+    systemFiles: { [system.name]: systemFile },
+  };
+}
+
+async function loadSystem(given: string): Promise<SystemDefinition> {
+  const file = ENDINGS.map((ending) => given + ending).find((path) =>
+    statSync(path, { throwIfNoEntry: false })?.isFile(),
+  );
+  if (file === undefined) throw new UsageError(`--system ${given}: there is no such file`);
+  return importDefault(file, "defineSystem({ name, ... })");
+}
+
+async function importDefault<Value>(file: string, expected: string): Promise<Value> {
+  const [{ createJiti }, faultline, checkers] = await Promise.all([
+    import("jiti"),
+    import("../index.ts"),
+    import("../../checkers/index.ts"),
+  ]);
+  // The file gets this very installation, whether or not its folder has one.
+  const virtualModules = { faultline, "faultline/checkers": checkers };
+  const jiti = createJiti(import.meta.url, { fsCache: false, interopDefault: true, virtualModules });
+  let exported: unknown;
+  try {
+    exported = await jiti.import(resolve(file), { default: true });
+  } catch (error) {
+    throw new UsageError(`${file} cannot be loaded: ${reasonOf(error)}`);
+  }
+  const isNamespace =
+    Object.prototype.toString.call(exported) === "[object Module]" || Object(exported).__esModule === true;
+  if (typeof exported !== "object" || exported === null || Array.isArray(exported) || isNamespace)
+    throw new UsageError(`${file} has no fitting default export; write export default ${expected}`);
+  return exported as Value;
+}
+
+/** One line, with the place in the user's code or the command that helps. */
+function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const [, missing] = /Cannot find (?:module|package) '((?:@[\w.-]+\/)?\w[\w.-]*)/.exec(error.message) ?? [];
+  if (missing !== undefined) return `the package ${missing} is missing; run npm install ${missing}`;
+  const message = error.message.split("\nRequire stack")[0]?.replace(/\s+/g, " ").trim() ?? "";
+  const frames = [...(error.stack ?? "").matchAll(/^ +at .*?(?:file:\/\/)?(\/[^\s()]+):(\d+):\d+\)?$/gm)];
+  const [, path, line] = frames.find(([, path = ""]) => !/node_modules|\/dist\//.test(path)) ?? [];
+  return path === undefined ? message : `${message} (${relative(".", path)}:${line})`;
+}

@@ -1,0 +1,141 @@
+/** How a plan becomes a test: its names looked up, its system put on its backend. */
+import { availability } from "../../checkers/progress/availability.ts";
+import { liveness } from "../../checkers/progress/liveness.ts";
+import { stats } from "../../checkers/progress/stats.ts";
+import type { Checker } from "../../core/checker.ts";
+import type { Signature } from "../../core/history/op.ts";
+import type { Place } from "../../core/place.ts";
+import { type Plan, UsageError } from "../../core/plan.ts";
+import type { Test } from "../../core/runner/run.ts";
+import { seededRandom } from "../../core/runtime/random.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
+import { type ClientContext, optionsOf } from "../../core/system.ts";
+import type { Workload, WorkloadFactory } from "../../core/workload.ts";
+import type { SystemDefinition } from "../../systems/define.ts";
+import { retrying } from "../../systems/etcd/retrying.ts";
+import { connector } from "../../workloads/clients.ts";
+import type { KvApi } from "../../workloads/etcd/api.ts";
+import { builtins, clientOf, lookUp, type Registry, systemOf, workloadOf } from "../registry.ts";
+import { canInject, nodeNames, requireFaults } from "./guards.ts";
+
+/** What checks every run, whatever its workload. */
+export const everyRun: readonly Checker[] = [stats, liveness];
+
+/** Everything a run needs, checked before anything boots. Throws UsageError. */
+export function assemble(plan: Plan): Test<KvApi>;
+export function assemble(plan: Plan, registry: Registry): Test<unknown>;
+export function assemble(plan: Plan, registry = builtins): Test<unknown> {
+  const place = placeOf(plan, registry);
+  const system = systemOf(plan, registry);
+  const faults = plan.faults.map((name) => lookUp("fault", name, registry.faults));
+  requireFaults(faults, plan, place, registry.faults);
+  requireBug(plan, system);
+  system.check?.(plan, optionsOf(system, plan));
+  const workload = createWorkload(workloadOf(plan, registry), plan);
+  return { plan, place, workload, faults, checkers: checkersFor(plan, registry) };
+}
+
+/** The plan's system on its backend, with the client of its workload. Throws UsageError. */
+export function placeOf(plan: Plan, registry: Registry): Place<unknown> {
+  const backend = lookUp("place", plan.place, registry.backends);
+  const system = systemOf(plan, registry);
+  if (!backend.runs(system)) {
+    const able = registry.systems.filter((other) => backend.runs(other)).map(({ name }) => name);
+    const others = registry.backends.filter((other) => other.runs(system));
+    throw new UsageError(
+      `place ${backend.name} cannot run ${system.name}, but only ${able.join(", ")}; add ${others.map(({ name }) => `--place ${name}`).join(" or ")}`,
+    );
+  }
+  const factory = workloadOf(plan, registry);
+  const connect = connector(system.clients, clientOf(factory));
+  if (connect === undefined)
+    throw new UsageError(
+      `client: system ${system.name} has no client ${clientOf(factory)}; add it to its clients`,
+    );
+  return backend.place(withProbe(system, factory, connect), connect);
+}
+
+/** A system without a readiness probe is ready when the workload's client gets an answer. */
+function withProbe(
+  system: SystemDefinition,
+  { probe }: WorkloadFactory<unknown>,
+  connect: (context: ClientContext) => unknown,
+): SystemDefinition {
+  if (system.ready !== undefined || probe === undefined) return system;
+  return { ...system, ready: (context) => probe(connect(context)) };
+}
+
+function requireBug({ bug }: Plan, { name, bugs = [] }: SystemDefinition): void {
+  if (bug === "") return;
+  if (bugs.length === 0)
+    throw new UsageError(`bug ${bug}: system ${name} has no planted bugs; leave --bug out`);
+  lookUp("bug", bug, bugs);
+}
+
+/**
+ * Which faults can be injected into a cluster of this plan, and which cannot, by what the machine lacks for them: ""
+ * stands for what the place never has. Throws UsageError if the plan's system cannot be run at the place at all.
+ */
+export function faultsFor(
+  plan: Plan,
+  registry = builtins,
+): { readonly can: readonly string[]; readonly cannot: ReadonlyMap<string, readonly string[]> } {
+  const place = placeOf(plan, registry);
+  const able = place.abilities(plan);
+  const cannot = new Map<string, string[]>();
+  for (const fault of registry.faults.filter((each) => !canInject(each, able))) {
+    const missing = fault.needs.filter((ability) => !able.has(ability));
+    const reasons = missing.map((ability) => place.lacks?.(ability) ?? "");
+    // With one thing missing for good, no command helps.
+    const reason = reasons.includes("") ? "" : [...new Set(reasons)].join("; ");
+    cannot.set(reason, [...(cannot.get(reason) ?? []), fault.name]);
+  }
+  return { can: registry.faults.filter((each) => canInject(each, able)).map(({ name }) => name), cannot };
+}
+
+/** The checkers of a stored run: its workload's and the others. Needs neither its backend nor its system's code. Throws UsageError. */
+export function checkersOfPlan(
+  plan: Plan,
+  registry = builtins,
+): { readonly workload: readonly Checker[]; readonly others: readonly Checker[] } {
+  return {
+    workload: createWorkload(workloadOf(plan, registry), plan).checkers,
+    others: checkersFor(plan, registry),
+  };
+}
+
+/** The checkers beside the workload's. A script says itself what is worth doing, and need not heal what it breaks. */
+export function checkersFor(plan: Plan, registry: Registry): readonly Checker[] {
+  const {
+    script,
+    availability: { outage, recovery },
+  } = plan;
+  const added = registry.checkers.filter(({ workloads }) => workloads?.includes(plan.workload) ?? true);
+  const nanos = (bound: number | undefined) => (bound === undefined ? undefined : Math.round(bound * SECOND));
+  const bounded = outage !== undefined || recovery !== undefined;
+  const asked = bounded ? [availability({ outage: nanos(outage), recovery: nanos(recovery) })] : [];
+  if (script === undefined) return [...everyRun, ...asked, ...added];
+  const healed = script.some(({ thread, f }) => thread === undefined && f === "heal-all");
+  return [...(healed ? [liveness] : []), ...asked, ...added];
+}
+
+function createWorkload(factory: WorkloadFactory<unknown>, plan: Plan): Workload<Signature, unknown> {
+  const timeout = Math.round(plan.timeout * SECOND);
+  const workload = factory.create({
+    nodes: nodeNames(plan.nodes),
+    concurrency: plan.concurrency,
+    timeout,
+    random: seededRandom(plan.seed).fork("workload"),
+    options: plan.workloadOptions,
+  });
+  const { after, backoff } = plan.retry;
+  if (after === undefined) return workload;
+  if (clientOf(factory) !== "etcd")
+    throw new UsageError("retry.after: only clients of etcd's API can retry reads; leave it out");
+  const retries = { after: Math.round(after * SECOND), backoff, timeout };
+  return {
+    ...workload,
+    open: (api, process, runtime) =>
+      workload.open(retrying(api as KvApi, retries, runtime), process, runtime),
+  };
+}

@@ -1,0 +1,41 @@
+/** `run` of the public API: a test that was put together by hand gets the guards and checkers of the command line. */
+import { suggestion, UsageError } from "../../core/plan.ts";
+import { type Run, run as runAsGiven, type Sink, type Test } from "../../core/runner/run.ts";
+import { parsePlan } from "../../systems/plan.ts";
+import { builtins, lookUp } from "../registry.ts";
+import { checkersFor } from "./assemble.ts";
+import { requireFaults } from "./guards.ts";
+
+/**
+ * Runs a test. The checkers of every run are added, and so are built-in faults that the plan names and the test lacks.
+ * Rejects with UsageError if the plan asks for what the test cannot do.
+ */
+export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
+  const { plan, place } = test;
+  // A field at its default was most likely not set: the test's own parts count then.
+  const unset = parsePlan({});
+  if (plan.system !== unset.system && !place.systems.includes(plan.system))
+    throw new UsageError(
+      `place ${place.name} cannot run system ${plan.system}; ${suggestion(plan.system, place.systems)}`,
+    );
+  if (plan.place !== unset.place && plan.place !== place.name)
+    throw new UsageError(
+      `the plan says place ${plan.place}, but the test has place ${place.name}; make them agree`,
+    );
+  const planted = builtins.systems.find(
+    ({ name }) => name === plan.system && place.systems.includes(name),
+  )?.bugs;
+  if (plan.bug !== "" && planted !== undefined) lookUp("bug", plan.bug, planted);
+  const known = [...test.faults, ...builtins.faults];
+  const named = String(plan.faults) === String(unset.faults) ? [] : plan.faults;
+  const missing = named
+    .map((name) => lookUp("fault", name, known))
+    .filter((fault) => !test.faults.includes(fault));
+  const faults = [...test.faults, ...missing];
+  requireFaults(faults, plan, place, builtins.faults);
+  const given = [...test.workload.checkers, ...test.checkers];
+  const always = checkersFor(plan, builtins).filter(
+    ({ name }) => !given.some((checker) => checker.name === name),
+  );
+  return runAsGiven({ ...test, faults, checkers: [...test.checkers, ...always] }, sink);
+}

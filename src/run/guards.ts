@@ -1,0 +1,99 @@
+/** What a plan must keep to before anything boots, whether it came from the command line or from code. */
+import type { Ability } from "../../core/cluster.ts";
+import type { Fault } from "../../core/fault.ts";
+import { IDLE, type Json, type NodeId } from "../../core/history/op.ts";
+import type { Place } from "../../core/place.ts";
+import { datagramFaults, type Plan, type ScriptedCall, suggestion, UsageError } from "../../core/plan.ts";
+import { parseGrudge, partitionShapes } from "../../nemesis/network/partition.ts";
+import { targets } from "../../nemesis/targets.ts";
+import { events, sites } from "../../systems/raftkv/coverage-points.ts";
+import { lookUp } from "../registry.ts";
+
+/** Names the members of a cluster: n1, n2, … */
+export function nodeNames(count: number): NodeId[] {
+  return Array.from({ length: count }, (_, i) => `n${i + 1}`);
+}
+
+export function canInject({ needs }: Fault, able: ReadonlySet<Ability>): boolean {
+  return needs.every((ability) => able.has(ability));
+}
+
+/** Throws UsageError unless `chosen` can be injected at the place as the plan says. `known` are offered instead. */
+export function requireFaults(
+  chosen: readonly Fault[],
+  plan: Plan,
+  place: Place<unknown>,
+  known: readonly Fault[],
+): void {
+  const able = place.abilities(plan);
+  for (const [i, fault] of chosen.entries()) {
+    const { name, needs, leastNodes } = fault;
+    if (chosen.findIndex((other) => other.name === name) !== i)
+      throw new UsageError(`fault ${name} is named twice`);
+    if (!canInject(fault, able)) {
+      const missing = needs.filter((ability) => !able.has(ability));
+      const others = known.filter((other) => canInject(other, able)).map((other) => other.name);
+      const reasons = missing.flatMap((ability) => place.lacks?.(ability) ?? []);
+      const why = reasons.length > 0 ? ` (${reasons.join("; ")})` : "";
+      throw new UsageError(
+        `fault ${name} needs ${missing.join(" and ")}, which place ${place.name} does not have for ${plan.system}${why}; it has what these need: ${others.join(", ")}`,
+      );
+    }
+    if (plan.nodes < leastNodes)
+      throw new UsageError(`fault ${name} needs at least ${leastNodes} nodes, the plan has ${plan.nodes}`);
+    if (
+      plan.system === "raftkv" &&
+      plan.place === "simulated" &&
+      datagramFaults.includes(name) &&
+      plan.raftkv.peerTransport === "stream"
+    )
+      throw new UsageError(
+        `fault ${name} cannot bite: members speak by streams; add --set raftkv.peerTransport=datagram`,
+      );
+  }
+  if (plan.raftkv.heartbeatTicks >= plan.raftkv.electionTicks) {
+    throw new UsageError(
+      `raftkv.heartbeatTicks: ${plan.raftkv.heartbeatTicks} must be less than raftkv.electionTicks, ${plan.raftkv.electionTicks}, or followers never wait for a heartbeat`,
+    );
+  }
+  requireTarget(plan);
+  if (plan.script !== undefined)
+    requireScript(plan.script, { ...plan, faults: chosen.map(({ name }) => name) });
+}
+
+function requireTarget({ target, nodes }: Plan): void {
+  if (target === undefined) return;
+  const names = [...targets, ...partitionShapes, ...nodeNames(nodes)].map((name) => ({ name }));
+  if (target.includes("|")) parseGrudge(target, nodeNames(nodes));
+  else lookUp("target", target, names);
+}
+
+function requireScript(script: readonly ScriptedCall[], { concurrency, faults: names }: Plan): void {
+  const known = [
+    IDLE,
+    "heal-core",
+    "heal-all",
+    ...names.flatMap((name) => [`start-${name}`, `heal-${name}`]),
+  ];
+  script.forEach(({ thread, f, value }, i) => {
+    if (thread !== undefined && thread >= concurrency)
+      throw new UsageError(
+        `script.${i}: thread ${thread} does not exist; with a concurrency of ${concurrency} the last is ${concurrency - 1}`,
+      );
+    if (thread === undefined && !known.includes(f))
+      throw new UsageError(`script.${i}: the nemesis has no function ${f}; ${suggestion(f, known)}`);
+    if (thread === undefined && f.startsWith("start-")) requireMoment(value, `script.${i}.value.after`);
+  });
+}
+
+/** What the start of a fault waits for, if it does, must be something that members say. */
+function requireMoment(value: Json, where: string): void {
+  const { after } = Object(value) as { readonly after?: Json };
+  if (after === undefined) return;
+  const { event } = Object(after) as { readonly event?: Json };
+  if (typeof event !== "string")
+    throw new UsageError(`${where}: names no event; write { event: become-leader }`);
+  const known = [...sites, ...events].map(({ name }) => name);
+  if (!known.some((name) => name === event))
+    throw new UsageError(`${where}: there is no event ${event}; ${suggestion(event, known)}`);
+}

@@ -1,0 +1,80 @@
+/** The command line that repeats a run. */
+import type { PlanInput } from "../../core/plan.ts";
+import { parsePlan } from "../../systems/plan.ts";
+import type { Project } from "../project/config.ts";
+import { systemOf } from "../registry.ts";
+
+/** The one line that repeats the run in `directory`, which `input` describes. A script is too long for a line. */
+export function repeatLine(input: PlanInput, directory: { readonly path: string }, project: Project): string {
+  const name = input.system ?? systemOf(input, project).name;
+  const file = project.systemFiles?.[name];
+  if (input.script !== undefined)
+    return `npx faultline run -c ${quote(`${directory.path}/plan.json`)}${file === undefined ? "" : ` --system ${quote(file)}`}`;
+  const system = project.systems.find((each) => each.name === name);
+  const { system: _, ...rest } = input;
+  const flags = planFlags(rest, { ...system?.defaults, system: name });
+  const isImplied = name === parsePlan({}).system && project.configFile === undefined;
+  return ["npx faultline run", ...(isImplied ? [] : ["--system", quote(file ?? name)]), flags]
+    .join(" ")
+    .trimEnd();
+}
+
+/** The flags that say the same as `input`: paste them behind `faultline run` to repeat it. `defaults` are the system's. */
+export function planFlags(given: PlanInput, defaults: PlanInput = {}): string {
+  const words: string[] = [];
+  // What is set to its default says nothing, unless a swarm would draw it.
+  const input = given.swarm === true ? given : withoutDefaults(given, defaults);
+  const { workload, faults, faultInterval, duration, timeout, failFast, swarm, version: _, ...rest } = input;
+  if (workload !== undefined) words.push("--workload", quote(workload));
+  if (faults !== undefined) words.push("--faults", faults.length === 0 ? "none" : quote(faults.join(",")));
+  if (faultInterval !== undefined) words.push("--fault-interval", `${faultInterval}s`);
+  if (duration !== undefined) words.push("--duration", `${duration}s`);
+  if (timeout !== undefined) words.push("--timeout", `${timeout}s`);
+  for (const name of [
+    "system",
+    "place",
+    "target",
+    "nodes",
+    "concurrency",
+    "rate",
+    "bug",
+    "budget",
+    "seed",
+  ] as const) {
+    const value = rest[name];
+    if (value !== undefined && value !== "") words.push(`--${name}`, quote(String(value)));
+  }
+  if (rest.client !== undefined) words.push("--set", quote(`client=${rest.client}`));
+  if (failFast === true) words.push("--fail-fast");
+  if (swarm === true) words.push("--swarm");
+  for (const [group, settings] of Object.entries(rest)) {
+    if (typeof settings !== "object" || Array.isArray(settings)) continue;
+    for (const [name, value] of Object.entries(settings)) {
+      if (value !== undefined) words.push("--set", quote(`${group}.${name}=${JSON.stringify(value)}`));
+    }
+  }
+  return words.join(" ");
+}
+
+function withoutDefaults(input: PlanInput, changed: PlanInput): PlanInput {
+  const defaults: Record<string, unknown> = { ...parsePlan(changed), system: parsePlan({}).system };
+  const kept = (value: unknown, standard: unknown): unknown => {
+    if (typeof value !== "object" || value === null || Array.isArray(value))
+      return JSON.stringify(value) === JSON.stringify(standard) ? undefined : value;
+    const fields = (standard ?? {}) as Record<string, unknown>;
+    return Object.fromEntries(
+      Object.entries(value).filter(([name, inner]) => kept(inner, fields[name]) !== undefined),
+    );
+  };
+  return Object.fromEntries(
+    Object.entries(input).flatMap(([name, value]) => {
+      // Names of what was run are worth their place.
+      const left = name === "workload" || name === "seed" ? value : kept(value, defaults[name]);
+      return left === undefined ? [] : [[name, left]];
+    }),
+  );
+}
+
+function quote(word: string): string {
+  return /^[\w.,:=/@+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+}

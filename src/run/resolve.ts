@@ -1,0 +1,57 @@
+/** From what a user asks for to the whole plan of a run. */
+import type { Plan, PlanInput } from "../../core/plan.ts";
+import { resolvePlan } from "../../core/search/swarm.ts";
+import { optionsOf } from "../../core/system.ts";
+import { parsePlan } from "../../systems/plan.ts";
+import { builtins, clientOf, type Registry, systemOf, workloadOf, workloadsFor } from "../registry.ts";
+import { faultsFor } from "./assemble.ts";
+
+/**
+ * `input`, and for a user's system what it leaves open: the system's defaults, else the first backend that runs it, a
+ * workload that it has a client for, and those of the usual faults that can be injected there. Throws UsageError.
+ */
+export function withDefaults(input: PlanInput, registry: Registry): PlanInput {
+  const system = systemOf(input, registry);
+  if (builtins.systems.includes(system)) return input;
+  const asked: PlanInput = {
+    place: registry.backends.find((backend) => backend.runs(system))?.name,
+    workload: workloadsFor(system, registry).find(({ name }) => name !== "none")?.name,
+    ...merged(system.defaults ?? {}, input),
+    system: system.name,
+  };
+  if (asked.faults !== undefined || asked.swarm === true) return asked;
+  const plan = parsePlan({ ...asked, faults: [] });
+  const { can } = faultsFor(plan, registry);
+  const fitting = registry.faults.filter(
+    ({ name, leastNodes }) => can.includes(name) && leastNodes <= plan.nodes,
+  );
+  return {
+    ...asked,
+    faults: parsePlan({}).faults.filter((name) => fitting.some((fault) => fault.name === name)),
+  };
+}
+
+/** The plan that is run and stored: nothing is left to a default. Throws UsageError. */
+export function resolve(input: PlanInput, registry = builtins): Plan {
+  const system = systemOf(input, registry);
+  const plan = resolvePlan(withDefaults(input, registry));
+  if (builtins.systems.includes(system)) return plan;
+  // With the client's kind, the run can be checked where the system's code is missing.
+  return { ...plan, client: clientOf(workloadOf(plan, registry)), [system.name]: optionsOf(system, plan) };
+}
+
+/** Groups of settings are merged field by field; the workload's options go with the workload they were written for. */
+function merged(defaults: PlanInput, input: PlanInput): PlanInput {
+  const all: Record<string, unknown> = { ...defaults };
+  if (input.workload !== undefined && input.workload !== (defaults.workload ?? input.workload))
+    delete all.workloadOptions;
+  for (const [field, value] of Object.entries(input)) {
+    const before = all[field];
+    if (value !== undefined) all[field] = isGroup(before) && isGroup(value) ? { ...before, ...value } : value;
+  }
+  return all;
+}
+
+function isGroup(value: unknown): value is object {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}

@@ -1,0 +1,91 @@
+/** Runs from code: one call for a plan, and an assertion for test runners. */
+import { AssertionError } from "node:assert";
+import { resolve as absolute } from "node:path";
+import { type PlanInput, UsageError } from "../../core/plan.ts";
+import { exitCode } from "../../core/result.ts";
+import type { SystemDefinition } from "../../systems/define.ts";
+import { parsePlan } from "../../systems/plan.ts";
+import { type Config, type Project, projectOf } from "../project/config.ts";
+import { isDeterministic, systemOf } from "../registry.ts";
+import { withDefaults } from "./resolve.ts";
+import { extent, isShrinkable, scriptLines, shrinkAndStore } from "./shrunk-run.ts";
+import { runAndStore, runInMemory, type StoredRun } from "./stored-run.ts";
+
+/** A plan whose system may be the definition itself. */
+export type PlanRequest<Options = unknown> = Omit<PlanInput, "system"> & {
+  readonly system?: string | SystemDefinition<Options>;
+  /** Those of the system. */
+  readonly options?: Partial<NoInfer<Options>>;
+};
+
+export interface RunOptions {
+  /** Where the run is kept; "store" by default. */
+  readonly store?: string;
+  /** Systems, workloads, faults and checkers beside the built-in ones: what faultline.config.ts exports. */
+  readonly config?: Config;
+}
+
+export interface AssertOptions extends RunOptions {
+  /** How many seeds are run, from the plan's on; 1 by default. */
+  readonly seeds?: number;
+  /** CPU-seconds for shrinking a simulated failure; 3 by default, 0 for none. */
+  readonly shrinkBudget?: number;
+}
+
+/** Runs a plan, stores it and renders its report, as `faultline run` does. Rejects with UsageError if it cannot be run. */
+export async function runPlan<Options>(
+  request: PlanRequest<Options>,
+  options: RunOptions = {},
+): Promise<StoredRun> {
+  const { input, project } = prepare(request, options);
+  return runAndStore(input, project, options.store ?? "store");
+}
+
+/** Rejects unless every seed is valid and none is vacuous: with the failure, shrunk if it was simulated, and its report. */
+export async function assertValid<Options>(
+  request: PlanRequest<Options>,
+  options: AssertOptions = {},
+): Promise<void> {
+  const { store = "store", seeds = 1, shrinkBudget = 3 } = options;
+  if (!Number.isInteger(seeds) || seeds < 1)
+    throw new UsageError(`seeds: ${seeds} is not a whole number of at least 1`);
+  const { input: first, project } = prepare(request, options);
+  const repeats = isDeterministic(withDefaults(first, project));
+  for (let i = 0; i < seeds; i++) {
+    const input = { ...first, seed: (first.seed ?? 0) + i };
+    // Only what fails is stored, where it can be had again.
+    if (repeats && exitCode((await runInMemory(input, project)).result) === 0) continue;
+    const found = await runAndStore(input, project, store);
+    if (!repeats && exitCode(found.result) === 0) continue;
+    const shrunk =
+      shrinkBudget > 0 && isShrinkable(found)
+        ? await shrinkAndStore(found.plan, project, { store, budget: shrinkBudget })
+        : undefined;
+    throw new AssertionError({ message: describe(found, shrunk), stackStartFn: assertValid });
+  }
+}
+
+function prepare<Options>(
+  { system, options, ...plan }: PlanRequest<Options>,
+  { config = {} }: RunOptions,
+): { readonly input: PlanInput; readonly project: Project } {
+  const given = typeof system === "object" ? [system as SystemDefinition] : [];
+  const others = (config.systems ?? []).filter(({ name }) => name !== given[0]?.name);
+  const project = projectOf({ ...config, systems: [...given, ...others] }, "config");
+  const { name } = systemOf(typeof system === "string" ? { system } : {}, project);
+  const input = { ...plan, system: name, ...(options === undefined ? {} : { [name]: options }) };
+  parsePlan(input);
+  return { input, project };
+}
+
+function describe(found: StoredRun, shrunk: StoredRun | undefined): string {
+  const { result, report, repeat, plan } = shrunk ?? found;
+  const verdict = result.validity === "valid" ? "vacuous" : result.validity;
+  const steps = shrunk === undefined ? [] : [`shrunk to ${extent(plan)}:`, ...scriptLines(plan)];
+  return [
+    `seed ${found.plan.seed} is ${verdict}: ${result.summary}`,
+    ...steps,
+    `report: ${absolute(report)}`,
+    `repeat: ${repeat}`,
+  ].join("\n");
+}

@@ -1,0 +1,79 @@
+/** A failing simulated run, made small, stored with its report, and put into words. */
+import { cpuUsage } from "node:process";
+import type { Plan } from "../../core/plan.ts";
+import { run } from "../../core/runner/run.ts";
+import { type Failure, shows } from "../../core/shrink/failure.ts";
+import { sizeOf } from "../../core/shrink/script.ts";
+import { shrink } from "../../core/shrink/shrink.ts";
+import { counted } from "../../reports/html/format.ts";
+import type { Project } from "../project/config.ts";
+import { isDeterministic, workloadOf } from "../registry.ts";
+import { assemble } from "./assemble.ts";
+import { runAndStore, type StoredRun } from "./stored-run.ts";
+
+export interface ShrunkRun extends StoredRun {
+  /** What it has in common with the run it came from. */
+  readonly failure: Failure;
+  readonly runs: number;
+  readonly cpuSeconds: number;
+}
+
+/** Calls listed of a shrunk run; the plan has all. */
+const SHOWN = 20;
+
+/** A script is as small as its author wanted it. */
+export function isShrinkable({ plan, result }: Pick<StoredRun, "plan" | "result">): boolean {
+  return result.validity === "invalid" && isDeterministic(plan) && plan.script === undefined;
+}
+
+/** Shrinks for at most `budget` CPU-seconds. Throws UsageError if the plan does not fail. */
+export async function shrinkAndStore(
+  plan: Plan,
+  project: Project,
+  { store, budget }: { readonly store: string; readonly budget: number },
+  progress?: (best: Plan, cpuSeconds: number) => void,
+): Promise<ShrunkRun> {
+  const before = cpuUsage();
+  const spent = (): number => {
+    const { user, system } = cpuUsage(before);
+    return (user + system) / 1e6;
+  };
+  let best = plan;
+  const {
+    plan: small,
+    failure,
+    runs,
+  } = await shrink(plan, {
+    run: (candidate) => run(assemble(candidate, project), { record: () => {}, messages: false }),
+    workload: workloadOf(plan, project),
+    spent: () => {
+      progress?.(best, spent());
+      return spent() / budget;
+    },
+    progress: (smaller) => {
+      best = smaller;
+    },
+  });
+  const cpuSeconds = spent();
+  const stored = await runAndStore(small, project, store);
+  if (!shows(stored.result, failure)) throw new Error("the shrunk run did not fail again");
+  return { ...stored, failure, runs, cpuSeconds };
+}
+
+/** How large a plan is, in words. */
+export function extent({ nodes, faults, duration, rate, script }: Plan): string {
+  if (script === undefined)
+    return `${nodes} nodes, faults ${faults.join("+") || "none"}, ${duration} s at ${rate} operations a second`;
+  const size = sizeOf(script);
+  return `${counted(nodes, "node")}, ${counted(size.faults, "fault")}, ${counted(size.operations, "operation")}`;
+}
+
+/** The calls of a plan's script, a line each. */
+export function scriptLines({ script = [] }: Plan): string[] {
+  const lines = script.slice(0, SHOWN).map(({ at, thread, f, key, value }) => {
+    const who = thread === undefined ? "nemesis" : `client ${thread}`;
+    const what = [f, key ?? "", value === null ? "" : JSON.stringify(value)].join(" ");
+    return `${at.toFixed(3).padStart(8)} s  ${who.padEnd(9)}  ${what.replace(/ +/g, " ").trimEnd()}`;
+  });
+  return script.length > SHOWN ? [...lines, `… and ${script.length - SHOWN} more`] : lines;
+}

@@ -1,0 +1,79 @@
+/** Runs one plan with everything a person wants kept: journal, trace, result, report. */
+import type { Op } from "../../core/history/op.ts";
+import { type Plan, type PlanInput, UsageError } from "../../core/plan.ts";
+import { type Run, run } from "../../core/runner/run.ts";
+import { contrasts } from "../../core/shrink/contrast.ts";
+import { renderReport } from "../../reports/pages/run.ts";
+import type { Project } from "../project/config.ts";
+import { isDeterministic, type Registry, workloadOf } from "../registry.ts";
+import { RunDirectory } from "../store/run-directory.ts";
+import { assemble } from "./assemble.ts";
+import { repeatLine } from "./repeat-line.ts";
+import { resolve } from "./resolve.ts";
+
+export interface StoredRun extends Run {
+  readonly plan: Plan;
+  readonly directory: RunDirectory;
+  /** The path of its report. */
+  readonly report: string;
+  /** The line that repeats it. */
+  readonly repeat: string;
+}
+
+/** Follows a run, to show how far it is. */
+export interface Progress {
+  record(event: Op): void;
+  /** The checkers begin. */
+  judging(): void;
+}
+
+/** Runs `input` and leaves nothing on disk; each event goes to `record`. Throws UsageError if it cannot be run. */
+export function runInMemory(
+  input: PlanInput,
+  registry: Registry,
+  record: (event: Op) => void = () => {},
+): Promise<Run> {
+  return run(assemble(resolve(input, registry), registry), { record, messages: false });
+}
+
+/** Runs `input` into a new directory under `store`. A plan that cannot be run is refused before anything is written. */
+export async function runAndStore(
+  input: PlanInput,
+  project: Project,
+  store: string,
+  follow?: (plan: Plan, directory: RunDirectory) => Progress,
+): Promise<StoredRun> {
+  const plan = resolve(input, project);
+  const test = assemble(plan, project);
+  const directory = RunDirectory.create(store, plan, new Date());
+  const repeat = repeatLine(input, directory, project);
+  const journal = directory.openJournal();
+  const progress = follow?.(plan, directory);
+  try {
+    const finished = await run(test, {
+      record(event) {
+        journal.append(event);
+        progress?.record(event);
+      },
+      judging: () => progress?.judging(),
+      messages: true,
+      remains: directory.file("members"),
+    });
+    directory.writeTrace(finished.trace, finished.messages);
+    // The verdict is safe before more runs are made, which may be interrupted.
+    directory.writeResult(finished.result);
+    const experiments = {
+      run: (other: PlanInput) => runInMemory(other, project),
+      workload: workloadOf(plan, project),
+    };
+    const found = isDeterministic(plan) && (await contrasts(plan, finished, experiments));
+    if (found) directory.writeResult({ ...finished.result, contrasts: found });
+    directory.writeReport(await renderReport(directory.read(), { repeat }));
+    return { ...finished, plan, directory, report: directory.file("report"), repeat };
+  } catch (error) {
+    if (error instanceof UsageError) throw error;
+    throw new Error(`in the run of ${directory.path}; repeat: ${repeat}`, { cause: error });
+  } finally {
+    journal.close();
+  }
+}
