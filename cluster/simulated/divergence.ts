@@ -3,10 +3,22 @@
  * it event by event. Each runs once, so that chance that is real cannot move the difference between two looks at it.
  */
 import type { Nanos } from "../../core/history/op.ts";
+import type { Place, Watching } from "../../core/place.ts";
 import type { World } from "../../core/runtime/world.ts";
 
 /** Makes a world, hands it to `watch` before anything happens in it, and runs it to its end. */
 export type WatchedRun = (watch: (world: World) => void) => void | Promise<void>;
+
+export interface WorldWatching extends Watching {
+  /** Is shown the world before anything happens in it. */
+  world?(world: World): void;
+}
+
+/** The same simulated place, which shows each of its worlds to `watch`. */
+export function watchedPlace<Api>(place: Place<Api>, watch: (world: World) => void): Place<Api> {
+  const watched = (watching: Watching): WorldWatching => ({ ...watching, world: watch });
+  return { ...place, boot: (plan, watching, needs) => place.boot(plan, watched(watching), needs) };
+}
 
 export interface RecordedEvent {
   /** Position among the events of the run: 0, 1, 2, … A trace has the position of the event that made it. */

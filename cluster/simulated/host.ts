@@ -86,6 +86,11 @@ export class Host {
     this.world.trace(this.name, "process-ended");
   }
 
+  /** Ends the process as an exception in its code would. */
+  crash(error: unknown): void {
+    this.#incarnation?.crash(error);
+  }
+
   /** Ends process and kernel. Returns what the disk lost; a host killed before can still lose its power. */
   powerOff(): DiskLoss {
     this.#incarnation?.end();
@@ -263,7 +268,7 @@ class Incarnation implements NodeRuntime, Actor {
     try {
       body();
     } catch (error) {
-      this.#crash(error);
+      this.crash(error);
     }
   }
 
@@ -277,7 +282,7 @@ class Incarnation implements NodeRuntime, Actor {
     try {
       receiver.message(message);
     } catch (error) {
-      this.#crash(error);
+      this.crash(error);
     }
   }
 
@@ -301,7 +306,7 @@ class Incarnation implements NodeRuntime, Actor {
     for (const timer of this.timers) timer.rearm();
   }
 
-  #crash(error: unknown): void {
+  crash(error: unknown): void {
     if (!this.alive) return;
     const world = this.host.world;
     const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);

@@ -7,10 +7,11 @@ import {
   clientProtocol,
   type ServerMessage,
 } from "../../systems/raftkv/node/protocol.ts";
+import { correlateMessage } from "../../systems/raftkv/observers/correlate.ts";
 import { simulated } from "../../systems/raftkv/simulated/place.ts";
 import { Host } from "./host.ts";
 import { SimulatedNetwork } from "./network.ts";
-import { Correspondence } from "./request-tracking.ts";
+import { RequestTracker } from "./request-tracking.ts";
 
 type Wire = ClientMessage | ServerMessage;
 const DEAF = { message() {}, closed() {} };
@@ -18,7 +19,7 @@ const DEAF = { message() {}, closed() {} };
 /** Clients, and a member that answers only when the test says so. */
 class Talk {
   readonly world = new World(1);
-  readonly correspondence = new Correspondence();
+  readonly tracker = new RequestTracker("clients", correlateMessage);
   readonly clients: Network;
   /** The member's ends of the connections, oldest first. */
   readonly accepted: Connection<Wire>[] = [];
@@ -35,7 +36,7 @@ class Talk {
       });
       own.bind("udp", clientProtocol, () => {});
     });
-    network.onMessage((passage) => this.said.push(this.correspondence.of(passage)));
+    network.onMessage((passage) => this.said.push(this.tracker.of(passage)));
   }
 
   dial(network: Pick<Network, "dial"> = this.clients): Connection<Wire> {
@@ -58,7 +59,7 @@ const response = (id: number) => ({ kind: "response", id, response: { kind: "sta
 
 it("gives both directions of a connection the process that it was dialled for, if there is one", () => {
   const talk = new Talk();
-  const ofSeven = talk.dial(talk.correspondence.dialledFor(7, talk.clients));
+  const ofSeven = talk.dial(talk.tracker.dialledFor(7, talk.clients));
   const ofNobody = talk.dial();
   const [first, second] = [talk.send(ofSeven, request(1)), talk.send(ofNobody, request(1))];
   for (const connection of talk.accepted) talk.send(connection, response(1));

@@ -1,11 +1,10 @@
 /**
- * Counts what a run reached: every kind of event that is traced, and the "sometimes" sites that only show from
- * outside, in the states of several members or in what was before.
+ * Counts the "sometimes" sites that only show from outside, in the states of several members or in what was before.
  */
+import type { Simulation } from "../../../cluster/simulated/definition.ts";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
-import type { World } from "../../../core/runtime/world.ts";
 import type { SiteName } from "../coverage-points.ts";
 import type { Applied, Command } from "../kv/command.ts";
 import type { NodeObserver } from "../node/observer.ts";
@@ -25,15 +24,11 @@ interface Incarnation extends Start {
   readonly node: NodeId;
 }
 
-interface Options {
-  readonly maxInflight: number;
-  /** Whether the link from one node to another is cut. */
-  readonly cut: (from: NodeId, to: NodeId) => boolean;
-}
+type Watched = Pick<Simulation, "onEvent" | "reach" | "isCut">;
 
 export class SiteWatch {
-  readonly #options: Options;
-  readonly #reached = new Map<string, number>();
+  readonly #simulation: Watched;
+  readonly #maxInflight: number;
   /** Every node that was ever started. */
   readonly #nodes: NodeId[] = [];
   readonly #running = new Map<NodeId, Incarnation | undefined>();
@@ -44,18 +39,14 @@ export class SiteWatch {
   #transfer: { readonly to: MemberId; readonly term: Term } | undefined;
   #heartbeats = 0;
 
-  constructor(world: World, options: Options) {
-    this.#options = options;
-    world.onTrace((event) => this.#traced(event));
-  }
-
-  /** How often each site and each kind of event was reached, by name. */
-  get reached(): { readonly [site: string]: number } {
-    return Object.fromEntries([...this.#reached].sort(([a], [b]) => (a < b ? -1 : 1)));
+  constructor(simulation: Watched, maxInflight: number) {
+    this.#simulation = simulation;
+    this.#maxInflight = maxInflight;
+    simulation.onEvent((event) => this.#traced(event));
   }
 
   reach(site: SiteName): void {
-    this.#count(site);
+    this.#simulation.reach(site);
   }
 
   started(member: MemberId, node: NodeId, start: Start): void {
@@ -106,7 +97,6 @@ export class SiteWatch {
   }
 
   #traced({ node, kind, detail, time }: ClusterEvent): void {
-    this.#count(kind);
     switch (kind) {
       case "become-leader":
         this.#elected(node, Number(field(detail, "term")));
@@ -155,10 +145,6 @@ export class SiteWatch {
     }
   }
 
-  #count(name: string): void {
-    this.#reached.set(name, (this.#reached.get(name) ?? 0) + 1);
-  }
-
   #elected(node: NodeId, term: Term): void {
     this.#led.set(node, term);
     for (const other of this.#running.values())
@@ -205,7 +191,7 @@ export class SiteWatch {
 
   /** Whether some link between nodes is cut; `oneWay`: and open in the other direction. */
   #anyCut(oneWay: boolean): boolean {
-    const { cut } = this.#options;
+    const cut = (from: NodeId, to: NodeId): boolean => this.#simulation.isCut(from, to);
     for (const from of this.#nodes)
       for (const to of this.#nodes)
         if (from !== to && cut(from, to) && !(oneWay && cut(to, from))) return true;
@@ -213,7 +199,7 @@ export class SiteWatch {
   }
 
   #lookAtWindows(leader: NodeId): void {
-    const { maxInflight } = this.#options;
+    const maxInflight = this.#maxInflight;
     const progress = this.#running.get(leader)?.core.status().progress ?? [];
     if (progress.some((follower) => follower.state === "replicate" && follower.inflight >= maxInflight))
       this.reach("window-full");

@@ -4,7 +4,7 @@ import { encodeProposal } from "../node/proposal.ts";
 import { describeEntry, describeMessage } from "./describe.ts";
 
 it("tells a read that any member may answer alone from one that is confirmed", () => {
-  const asked = (request: object): string => describeMessage("client", { kind: "request", id: 1, request });
+  const asked = (request: object): string => describeMessage({ kind: "request", id: 1, request }, "client");
   expect(asked({ kind: "range", key: "k" })).toBe("range");
   expect(asked({ kind: "range", key: "k", serializable: true })).toBe("serializable range");
 });
@@ -13,7 +13,7 @@ it("says what a watch is told: the revisions of events, or how far nothing is mi
   const told = (kind: string, ...revisions: readonly number[]): string => {
     const events = revisions.map((modRevision) => ({ type: "put", kv: { key: "k", modRevision } }));
     const response = { kind, events, header: { revision: 30 } };
-    return describeMessage("client", { kind: "watch-response", id: 1, response });
+    return describeMessage({ kind: "watch-response", id: 1, response }, "client");
   };
   expect(told("created")).toBe("watch: created");
   expect(told("events", 21, 21)).toBe("watch: events of revision 21");

@@ -9,7 +9,7 @@ import { proposerOf } from "../node/proposal.ts";
 import type { ClientMessage, PeerMessage, ServerMessage, SnapshotTransfer } from "../node/protocol.ts";
 import type { ConfigChange, Entry, MemberId } from "../raft/message.ts";
 
-export function describeMessage(protocol: string, message: unknown): string {
+export function describeMessage(message: unknown, protocol: string): string {
   if (protocol === "peer") return describePeer(message as PeerMessage);
   if (protocol === "client") return describeClient(message as ClientMessage | ServerMessage);
   const transfer = message as SnapshotTransfer;

@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { World } from "../../../core/runtime/world.ts";
 import { ApiError, type KvApi, type KvRequest } from "../../../workloads/etcd/api.ts";
 import type { Applied, Command } from "../kv/command.ts";
 import { ErrLeaseNotFound } from "../kv/errors.ts";
@@ -18,7 +17,11 @@ function entry(index: number, data: Uint8Array = new Uint8Array(0)): Entry {
 
 /** One client, and a member that proposes what it is sent. */
 class Scene {
-  readonly sites = new SiteWatch(new World(1), { maxInflight: 1, cut: () => false });
+  readonly reached: string[] = [];
+  readonly sites = new SiteWatch(
+    { onEvent() {}, reach: (site) => this.reached.push(site), isCut: () => false },
+    1,
+  );
   readonly truth = new GroundTruth(this.sites, () => this.#entries * 1e9);
   #proposals = 0;
   #entries = 0;
@@ -209,9 +212,9 @@ describe("ground truth", () => {
     const scene = new Scene();
     await scene.send("info");
     scene.truth.verdict();
-    expect(scene.sites.reached).toEqual({});
+    expect(scene.reached).toEqual([]);
     scene.apply(scene.propose(await scene.send("info")));
     scene.truth.verdict();
-    expect(scene.sites.reached).toEqual({ "timed-out-yet-applied": 1 });
+    expect(scene.reached).toEqual(["timed-out-yet-applied"]);
   });
 });

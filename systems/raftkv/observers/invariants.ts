@@ -153,7 +153,7 @@ export class InvariantWatch {
   }
 
   /** Believes the disk, not the node, as to what is durable. */
-  watchDisk(disk: SimulatedDisk, member: () => MemberId): void {
+  watchDisk(disk: Pick<SimulatedDisk, "onDurable">, member: () => MemberId): void {
     const persisted = this.#guarded((append: Append) => this.#invariants.persisted(member(), append));
     disk.onDurable((path, _from, to) => {
       this.#durable.get(member())?.set(path, to);

@@ -1,0 +1,209 @@
+/** What faults can do to simulated machines, and the recovery of a core that they must then leave alone. */
+import type { Abilities, ClusterEvent, LinkFault, LinkHandle, Recovery } from "../../core/cluster.ts";
+import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
+import type { Host } from "./host.ts";
+import { CLIENTS, type Machines } from "./machines.ts";
+import type { Spoil } from "./network.ts";
+
+/** What a fault is told that aimed at a node of the core. */
+const SPARED = "spared: it belongs to the core that has to recover";
+const RECOVERY_BOUND: Nanos = 60 * SECOND;
+
+/** A fault on one directed pair, so that a part of a larger fault can be healed. */
+interface PairSpoil {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly spoil: Spoil;
+}
+
+/** What the simulator can do to any system, and what this system adds. */
+export function abilitiesOf(machines: Machines): Abilities {
+  return new Injection(machines).abilities();
+}
+
+class Injection {
+  readonly #machines: Machines;
+  readonly #spoils = new Set<PairSpoil>();
+  /** Nodes that no fault may touch: those that have to recover. */
+  readonly #core = new Set<NodeId>();
+  /** Isolates the core from the others. */
+  #moat: Spoil | undefined;
+
+  constructor(machines: Machines) {
+    this.#machines = machines;
+  }
+
+  abilities(): Abilities {
+    const { hooks, system } = this.#machines;
+    const { members, admin, maintenance, snapshots, logs } = hooks;
+    const hasCore = hooks.startCore !== undefined || system.simulation?.quorum !== undefined;
+    return {
+      ...this.#hardware(this.#machines),
+      ...(members && { members }),
+      ...(admin && { admin }),
+      ...(maintenance && { maintenance }),
+      ...(snapshots && { snapshots }),
+      ...(logs && { logs }),
+      ...(system.simulation?.events && {
+        events: { subscribe: (kinds, listener) => this.#subscribe(kinds, listener) },
+      }),
+      ...(hasCore && { recovery: this.#recovery(this.#machines) }),
+    };
+  }
+
+  #hardware(machines: Machines): Abilities {
+    return {
+      processes: {
+        kill: async (node) => this.#strike(node, (host) => this.#kill(host)),
+        // The node has no goodbye of its own: its kernel closes its connections either way.
+        stop: async (node) => this.#strike(node, (host) => this.#kill(host)),
+        start: async (node) => {
+          machines.host(node).resume();
+          machines.start(node);
+          if (machines.hooks.isRemoved?.(node) === true) return "removed";
+          return { incarnation: machines.host(node).incarnations };
+        },
+        pause: async (node) =>
+          this.#strike(node, (host) => {
+            host.pause();
+            return null;
+          }),
+        resume: async (node) => {
+          machines.host(node).resume();
+          return null;
+        },
+        state: (node) => machines.host(node).state,
+      },
+      power: {
+        off: async (node) => this.#strike(node, (host) => this.#powerOff(host)),
+      },
+      packets: true,
+      links: {
+        spoil: async (pairs, fault) => this.#spoil(pairs, fault),
+        reset: async (a, b) => (this.#core.has(a) && this.#core.has(b) ? SPARED : machines.links.reset(a, b)),
+        resetClients: async (node) => this.#strike(node, () => machines.links.reset(node, CLIENTS)),
+      },
+      clients: {
+        stall: async (node) => this.#spoil([[node, CLIENTS]], { hold: true }),
+      },
+      clocks: {
+        jump: async (node, by) =>
+          this.#strike(node, (host) => {
+            host.jump(by);
+            return { offset: host.clock.offset };
+          }),
+        drift: async (node, rate) =>
+          this.#strike(node, (host) => {
+            host.drift(rate);
+            return { rate };
+          }),
+        reset: async (node) => {
+          machines.host(node).resetClock();
+          return null;
+        },
+        offset: async (node) => machines.host(node).clock.offset,
+      },
+      disks: {
+        spoil: async (node, fault) => this.#strike(node, (host) => host.disk.spoil(fault)),
+        heal: async (node) => machines.host(node).disk.heal(),
+      },
+    };
+  }
+
+  #subscribe(kinds: readonly string[], listener: (event: ClusterEvent) => void): () => void {
+    const wanted = new Set(kinds);
+    return this.#machines.world.onTrace((event) => {
+      if (!wanted.has(event.kind) || !this.#machines.nodes.includes(event.node)) return;
+      listener(event);
+      this.#machines.world.touch();
+    });
+  }
+
+  /** Damages a node, unless it belongs to a core that must be left in peace. */
+  #strike(node: NodeId, damage: (host: Host) => Json): Json {
+    return this.#core.has(node) ? SPARED : damage(this.#machines.host(node));
+  }
+
+  #kill(host: Host): Json {
+    host.kill();
+    return { incarnation: host.incarnations };
+  }
+
+  #powerOff(host: Host): Json {
+    const lost = host.powerOff();
+    return { incarnation: host.incarnations, lost };
+  }
+
+  #spoil(pairs: readonly (readonly [NodeId, NodeId])[], fault: LinkFault): LinkHandle {
+    const spared = (node: NodeId) => this.#core.has(node) || node === CLIENTS;
+    const hit = this.#core.size === 0 ? pairs : pairs.filter(([from, to]) => !(spared(from) && spared(to)));
+    const spoils = hit.map(([from, to]) => ({
+      from,
+      to,
+      spoil: this.#machines.links.spoil([[from, to]], fault),
+    }));
+    for (const spoil of spoils) this.#spoils.add(spoil);
+    return {
+      heal: async () => {
+        let effects: { readonly [effect: string]: number } = {};
+        for (const spoil of spoils) {
+          this.#spoils.delete(spoil);
+          effects = sum(effects, spoil.spoil.heal());
+        }
+        return effects;
+      },
+    };
+  }
+
+  #recovery(machines: Machines): Recovery {
+    return {
+      bound: machines.hooks.recoveryBound ?? RECOVERY_BOUND,
+      healCore: async () => {
+        const core = machines.hooks.startCore?.() ?? startQuorum(machines);
+        for (const node of core) {
+          const host = machines.host(node);
+          host.disk.endFaults();
+          host.resetClock();
+          host.resume();
+          this.#core.add(node);
+        }
+        const inside = new Set<string>([...core, CLIENTS]);
+        for (const spoil of this.#spoils)
+          if (inside.has(spoil.from) && inside.has(spoil.to)) spoil.spoil.heal();
+        const outside = machines.nodes.filter((node) => !inside.has(node));
+        const moat = core.flatMap((a) => outside.flatMap((b) => [[a, b] as const, [b, a] as const]));
+        this.#moat = machines.links.spoil(moat, { cut: true });
+        return { core };
+      },
+      releaseCore: async () => {
+        this.#moat?.heal();
+        this.#core.clear();
+      },
+    };
+  }
+}
+
+/** A random quorum. Nodes that ended themselves come last: starting them again may not help. */
+function startQuorum(machines: Machines): readonly NodeId[] {
+  const { nodes, system, options } = machines;
+  const size = system.simulation?.quorum?.(nodes.length, options) ?? nodes.length;
+  const shuffled = machines.runtime.random.fork("core").shuffle(nodes);
+  const exited = shuffled.filter((node) => machines.hasExited(node));
+  const chosen = [...shuffled.filter((node) => !exited.includes(node)), ...exited].slice(0, Math.ceil(size));
+  const core = nodes.filter((node) => chosen.includes(node));
+  for (const node of core) {
+    machines.disk(node).endFaults();
+    machines.start(node);
+  }
+  return core;
+}
+
+function sum(
+  a: { readonly [effect: string]: number },
+  b: { readonly [effect: string]: number },
+): { readonly [effect: string]: number } {
+  const total: { [effect: string]: number } = { ...a };
+  for (const [effect, count] of Object.entries(b)) total[effect] = (total[effect] ?? 0) + count;
+  return total;
+}

@@ -1,0 +1,60 @@
+/** The simulated backend: one process, virtual time, nothing to install. */
+import type { Backend } from "../../core/backend.ts";
+import type { Ability } from "../../core/cluster.ts";
+import type { Place } from "../../core/place.ts";
+import type { Plan } from "../../core/plan.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
+import { World } from "../../core/runtime/world.ts";
+import type { ClientContext } from "../../core/system.ts";
+import type { SimulatedSystem } from "./definition.ts";
+import type { WorldWatching } from "./divergence.ts";
+import { SimulatedStage } from "./stage.ts";
+
+const NAME = "simulated";
+const SUMMARY = "one process in virtual time, deterministic: the same plan gives the same bytes";
+
+/** What a system has to give for an ability that the simulator does not have by itself. */
+const SOURCES: { readonly [ability in Ability]?: string } = {
+  events: "declare simulation.events",
+  recovery: "give simulation.quorum",
+  members: "return members from simulation.attach",
+  admin: "return admin from simulation.attach",
+  maintenance: "return maintenance from simulation.attach",
+  snapshots: "return snapshots from simulation.attach",
+  logs: "return logs from simulation.attach",
+};
+
+export const simulatedBackend: Backend<SimulatedSystem> = {
+  name: NAME,
+  summary: SUMMARY,
+  deterministic: true,
+  runs: (system) => system.node !== undefined || system.simulation?.attach !== undefined,
+  place<Api>(system: SimulatedSystem, connect: (context: ClientContext) => Api): Place<Api> {
+    return {
+      name: NAME,
+      summary: SUMMARY,
+      systems: [system.name],
+      abilities(plan) {
+        const { can } = new SimulatedStage(worldOf(plan), system, connect, plan, false).cluster;
+        return new Set((Object.keys(can) as Ability[]).filter((ability) => can[ability] !== undefined));
+      },
+      lacks: (ability) => SOURCES[ability] && `the system has to ${SOURCES[ability]}`,
+      async boot(plan, watching: WorldWatching) {
+        const world = worldOf(plan);
+        watching.world?.(world);
+        if (plan.future !== undefined) world.reseedAt(Math.round(plan.future.at * SECOND), plan.future.seed);
+        const stage = new SimulatedStage(world, system, connect, plan, watching.messages);
+        stage.boot();
+        return stage;
+      },
+    };
+  },
+};
+
+/**
+ * What is no storm: an operation takes about 40 events and an idle cluster some hundreds per second; a node that
+ * catches up over half a millisecond of reordered datagrams takes 200,000 in one, but not for long.
+ */
+function worldOf({ seed, rate }: Plan): World {
+  return new World(seed, { eventsPerSecond: rate > 0 ? 20_000 + 100 * rate : 10_000_000, burst: 1_000_000 });
+}

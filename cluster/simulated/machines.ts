@@ -1,0 +1,186 @@
+/** The machines of one simulated cluster with its system on them, and what was seen there. */
+import type { Anomaly, Verdict } from "../../core/checker.ts";
+import type { ClusterEvent } from "../../core/cluster.ts";
+import type { Nanos, NodeId } from "../../core/history/op.ts";
+import { type Plan, UsageError } from "../../core/plan.ts";
+import type { MessageRecord } from "../../core/result.ts";
+import { MILLISECOND, type Network, type NodeRuntime, type Runtime } from "../../core/runtime/runtime.ts";
+import type { World } from "../../core/runtime/world.ts";
+import { optionsOf } from "../../core/system.ts";
+import { crash } from "./async-nodes.ts";
+import type { NodeContext, SimulatedSystem, Simulation, SimulationHooks } from "./definition.ts";
+import type { SimulatedDisk } from "./disk.ts";
+import { Host } from "./host.ts";
+import { MessageLog } from "./message-log.ts";
+import { SimulatedNetwork } from "./network.ts";
+
+/** The host that all clients live on. */
+export const CLIENTS = "clients";
+
+interface Machine {
+  readonly host: Host;
+  /** True time of the newest incarnation's start. */
+  startedAt: Nanos;
+  handle: unknown;
+}
+
+export class Machines implements Simulation {
+  readonly world: World;
+  readonly system: SimulatedSystem;
+  readonly plan: Plan;
+  readonly options: unknown;
+  readonly nodes: readonly NodeId[];
+  readonly runtime: Runtime;
+  readonly links: SimulatedNetwork;
+  /** Undefined unless messages are kept. */
+  readonly messages: MessageLog | undefined;
+  readonly trace: ClusterEvent[] = [];
+  readonly hooks: SimulationHooks;
+  readonly #machines = new Map<NodeId, Machine>();
+  readonly #reached = new Map<string, number>();
+  readonly #violations = new Map<string, Anomaly>();
+  readonly #node: (runtime: NodeRuntime, context: NodeContext) => unknown;
+
+  constructor(world: World, system: SimulatedSystem, plan: Plan, keepMessages: boolean) {
+    const settings = system.simulation ?? {};
+    this.world = world;
+    this.system = system;
+    this.plan = plan;
+    this.options = optionsOf(system, plan);
+    this.runtime = world.tester;
+    const mean = plan.network.latencyMs * MILLISECOND;
+    this.links = new SimulatedNetwork(world, {
+      latency: { mean, jitter: mean / 3, tailProbability: 0.001, tail: 20 * mean },
+      loss: plan.network.loss,
+      duplicate: plan.network.duplicate,
+      window: plan.network.window,
+      // A message that is shared and then changed would reach its receiver without the network.
+      codec: plan.network.codec || settings.immutableMessages !== true,
+      reached: (point) => this.reach(point),
+    });
+    this.nodes = Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`);
+    const syncLatency = Math.round(plan.disk.syncMs * MILLISECOND);
+    const work = Math.round(plan.processor.requestMs * MILLISECOND);
+    for (const name of this.nodes) {
+      const host = new Host(world, this.links, name, { syncLatency }, work);
+      this.#machines.set(name, { host, startedAt: 0, handle: undefined });
+    }
+    const frequent = new Set(settings.events?.filter((kind) => kind.frequent).map(({ name }) => name));
+    world.onTrace((event) => {
+      this.reach(event.kind);
+      if (!frequent.has(event.kind)) this.trace.push(event);
+    });
+    this.messages = keepMessages ? new MessageLog(this.links, CLIENTS, settings) : undefined;
+    this.hooks = settings.attach?.(this) ?? {};
+    const node = this.hooks.node?.bind(this.hooks) ?? system.node?.bind(system);
+    if (node === undefined)
+      throw new UsageError(`system ${system.name} cannot be simulated: give it node(runtime, context)`);
+    this.#node = node;
+  }
+
+  get network(): Network {
+    return this.links.clientEndpoint(CLIENTS);
+  }
+
+  get recording(): boolean {
+    return this.messages !== undefined;
+  }
+
+  get lastMessage(): MessageRecord | undefined {
+    return this.messages?.last;
+  }
+
+  /** How often each coverage point and each kind of event was reached, by name. */
+  get reached(): { readonly [point: string]: number } {
+    return Object.fromEntries([...this.#reached].sort(([a], [b]) => (a < b ? -1 : 1)));
+  }
+
+  host(node: NodeId): Host {
+    return this.#machine(node).host;
+  }
+
+  state(node: NodeId): Host["state"] {
+    return this.host(node).state;
+  }
+
+  handle(node: NodeId): unknown {
+    return this.#machine(node).handle;
+  }
+
+  disk(node: NodeId): SimulatedDisk {
+    return this.host(node).disk;
+  }
+
+  hasExited(node: NodeId): boolean {
+    const { host, startedAt } = this.#machine(node);
+    return (
+      host.state === "dead" && this.world.exits.some((exit) => exit.node === node && exit.time >= startedAt)
+    );
+  }
+
+  isCut(from: NodeId, to: NodeId): boolean {
+    const { links } = this;
+    return links.link(links.endpoint(from), links.endpoint(to)).cut;
+  }
+
+  start(node: NodeId): void {
+    const machine = this.#machine(node);
+    if (machine.host.state !== "dead" || this.hooks.isRemoved?.(node) === true) return;
+    machine.startedAt = this.world.now;
+    const { nodes, options, plan } = this;
+    const context = { nodes, peers: nodes.filter((other) => other !== node), options, plan };
+    machine.host.start((runtime) => {
+      machine.handle = this.#node(runtime, context);
+      if (!(machine.handle instanceof Promise)) return;
+      machine.handle.then(
+        (handle: unknown) => {
+          machine.handle = handle;
+        },
+        (error: unknown) => crash(runtime, error),
+      );
+    });
+  }
+
+  resume(node: NodeId): void {
+    this.host(node).resume();
+  }
+
+  kill(node: NodeId): void {
+    this.host(node).kill();
+  }
+
+  onEvent(listener: (event: ClusterEvent) => void): void {
+    this.world.onTrace(listener);
+  }
+
+  reach(point: string): void {
+    this.#reached.set(point, (this.#reached.get(point) ?? 0) + 1);
+  }
+
+  note(event: ClusterEvent): void {
+    this.trace.push(event);
+  }
+
+  violation(invariant: string, explanation: string): void {
+    if (this.#violations.has(invariant)) return;
+    const anomaly = { name: invariant, guarantee: invariant, explanation, witness: [], time: this.world.now };
+    this.#violations.set(invariant, anomaly);
+  }
+
+  verdicts(): readonly Verdict[] {
+    const own = this.hooks.verdicts?.() ?? [];
+    const anomalies = [...this.#violations.values()];
+    if (anomalies[0] === undefined) return own;
+    const reason = `${anomalies[0].name}: ${anomalies[0].explanation}`;
+    return [
+      ...own,
+      { checker: "invariants", validity: "invalid", reason, checked: anomalies.length, anomalies },
+    ];
+  }
+
+  #machine(node: NodeId): Machine {
+    const machine = this.#machines.get(node);
+    if (machine === undefined) throw new Error(`no node is called ${node}`);
+    return machine;
+  }
+}

@@ -1,0 +1,75 @@
+/** The messages of a run in a few words each, for the space-time diagram. */
+import type { MessageRecord } from "../../core/result.ts";
+import type { SimulationSettings } from "./definition.ts";
+import type { SimulatedNetwork } from "./network.ts";
+import { RequestTracker } from "./request-tracking.ts";
+import { correlateRpc, describeRpc } from "./rpc.ts";
+
+/** A longer run keeps its last ones. */
+const KEPT = 400_000;
+/** Characters of a default description. */
+const LENGTH = 60;
+/** Fields that usually say what a message is. */
+const TAGS: readonly string[] = ["type", "kind", "method", "op", "f"];
+
+export class MessageLog {
+  readonly requests: RequestTracker;
+  readonly #records: MessageRecord[] = [];
+
+  constructor(network: SimulatedNetwork, clients: string, settings: SimulationSettings) {
+    this.requests = new RequestTracker(
+      clients,
+      (message, protocol) => settings.correlate?.(message, protocol) ?? correlateRpc(message, protocol),
+    );
+    network.onMessage((passage) => {
+      const { from, to, protocol, message, sentAt, deliveredAt } = passage;
+      if (this.#records.length >= KEPT * 2) this.#records.splice(0, KEPT);
+      this.#records.push({
+        from,
+        to,
+        what: settings.describe?.(message, protocol) ?? describeMessage(message, protocol),
+        sent: sentAt,
+        arrived: deliveredAt ?? null,
+        ...this.requests.of(passage),
+      });
+    });
+  }
+
+  get last(): MessageRecord | undefined {
+    return this.#records.at(-1);
+  }
+
+  get records(): readonly MessageRecord[] {
+    return this.#records.slice(-KEPT);
+  }
+}
+
+/** Any message: "append term=3 entries=[1,2]". */
+export function describeMessage(message: unknown, protocol: string): string {
+  const text = describeRpc(message, protocol, brief) ?? fieldsOf(message);
+  return text.length > LENGTH ? `${text.slice(0, LENGTH - 1)}…` : text || protocol;
+}
+
+function fieldsOf(message: unknown): string {
+  if (typeof message === "string") return message;
+  if (typeof message !== "object" || message === null || Symbol.iterator in message) return brief(message);
+  const fields = Object.entries(message);
+  const tag = fields.find(([name, value]) => TAGS.includes(name) && typeof value === "string");
+  const rest = fields.filter((field) => field !== tag).map(([name, value]) => `${name}=${brief(value)}`);
+  return (tag === undefined ? rest : [tag[1], ...rest]).join(" ");
+}
+
+/** Looks only two levels deep and at a few items: a message may hold a whole state, or itself. */
+function brief(value: unknown, depth = 0): string {
+  if (typeof value === "string") return JSON.stringify(value.slice(0, LENGTH));
+  if (typeof value !== "object" || value === null) return String(value);
+  if (ArrayBuffer.isView(value)) return `${value.byteLength} bytes`;
+  if (value instanceof Map || value instanceof Set) return `[${value.size} items]`;
+  if (Array.isArray(value)) {
+    if (value.length > 4 || (depth > 1 && value.length > 0)) return `[${value.length} items]`;
+    return `[${value.map((item) => brief(item, depth + 1)).join(",")}]`;
+  }
+  const fields = Object.entries(value);
+  if (fields.length > 4 || depth > 1) return "{…}";
+  return `{${fields.map(([name, item]) => `${name}:${brief(item, depth + 1)}`).join(",")}}`;
+}

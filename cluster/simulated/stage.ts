@@ -1,0 +1,106 @@
+/** A simulated cluster for the runner: lets virtual time pass, and says what was seen inside. */
+import type { Nanos } from "../../core/history/op.ts";
+import type { Observed, Stage } from "../../core/place.ts";
+import type { Plan } from "../../core/plan.ts";
+import type { NodeEnd } from "../../core/result.ts";
+import type { Runtime } from "../../core/runtime/runtime.ts";
+import type { World } from "../../core/runtime/world.ts";
+import type { ClientContext } from "../../core/system.ts";
+import { awaitNodes } from "./async-nodes.ts";
+import { SimulatedCluster } from "./cluster.ts";
+import type { SimulatedSystem } from "./definition.ts";
+import { Machines } from "./machines.ts";
+
+export class SimulatedStage<Api> implements Stage<Api> {
+  readonly cluster: SimulatedCluster<Api>;
+  readonly runtime: Runtime;
+  readonly #world: World;
+  readonly #machines: Machines;
+  #isUp = false;
+  #stopAwaiting: (() => void) | undefined;
+
+  constructor(
+    world: World,
+    system: SimulatedSystem,
+    connect: (context: ClientContext) => Api,
+    plan: Plan,
+    keepMessages: boolean,
+  ) {
+    this.#world = world;
+    this.runtime = world.tester;
+    this.#machines = new Machines(world, system, plan, keepMessages);
+    this.cluster = new SimulatedCluster(this.#machines, connect);
+    world.onTrace(({ kind }) => {
+      this.#isUp ||= kind === "phase-load";
+    });
+  }
+
+  /** Starts every node. */
+  boot(): void {
+    const machines = this.#machines;
+    if (machines.system.simulation?.synchronous !== true)
+      this.#stopAwaiting = awaitNodes(this.#world, (node, error) => machines.host(node).crash(error));
+    for (const node of machines.nodes) machines.start(node);
+  }
+
+  async drive(work: Promise<void>, limit: Nanos): Promise<string | undefined> {
+    const world = this.#world;
+    let settled = false;
+    let failure: { readonly error: unknown } | undefined;
+    work.then(
+      () => {
+        settled = true;
+      },
+      (error: unknown) => {
+        settled = true;
+        failure = { error };
+      },
+    );
+    const hopeless = (): string | undefined => (this.#isUp ? undefined : this.cluster.abandonBoot());
+    const verdict = await world.run(() => settled || hopeless() !== undefined, world.now + limit);
+    if (failure !== undefined) throw failure.error;
+    const at = `after ${(world.now / 1e9).toFixed(1)} virtual seconds`;
+    switch (verdict) {
+      case "done":
+        return settled ? undefined : `${hopeless()} ${at}`;
+      case "storm":
+        return `the nodes kept each other busy without end (an event storm) ${at}`;
+      case "limit":
+        return `the run did not come to its end: no progress ${at}`;
+      case "idle":
+        return `nothing was left to happen ${at}, though operations were under way`;
+    }
+  }
+
+  observed(): Observed {
+    const world = this.#world;
+    const ends: NodeEnd[] = [
+      ...world.crashes.map(({ node, time, error }) => {
+        const reason = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+        return { node, time, kind: "crash", reason, functions: functionsOf(error) } as const;
+      }),
+      ...world.exits.map(({ node, time, reason }) => ({ node, time, kind: "exit", reason }) as const),
+    ];
+    const machines = this.#machines;
+    return {
+      verdicts: machines.verdicts(),
+      nodeEnds: ends.sort((a, b) => a.time - b.time),
+      trace: machines.trace,
+      messages: machines.messages?.records ?? [],
+      reached: machines.reached,
+      events: world.events,
+      traceHash: world.traceHash,
+    };
+  }
+
+  async close(): Promise<void> {
+    this.#stopAwaiting?.();
+    this.#world.stop();
+  }
+}
+
+/** Names only: paths and lines would make a result differ from one machine to the next. */
+function functionsOf(error: unknown): string[] {
+  const stack = (error instanceof Error && error.stack) || "";
+  return [...stack.matchAll(/^ +at (.+?) \(/gm)].slice(0, 3).map(([, name = ""]) => name);
+}

@@ -1,0 +1,74 @@
+/** The nodes that have to recover by themselves: a quorum by every configuration that may be in force. */
+import type { Simulation } from "../../../cluster/simulated/definition.ts";
+import type { NodeId } from "../../../core/history/op.ts";
+import type { Node } from "../node/node.ts";
+import type { Machine } from "./roster.ts";
+
+export class RecoveryCore {
+  readonly #simulation: Simulation;
+  readonly #machines: readonly Machine[];
+
+  constructor(simulation: Simulation, machines: readonly Machine[]) {
+    this.#simulation = simulation;
+    this.#machines = machines;
+  }
+
+  /**
+   * A random smallest majority of those who vote by the newest configuration that any node has applied. Last come
+   * members that may still be removed, as was asked for, and such that ended themselves, as when their disk is
+   * damaged: starting them again may not help. A member whose addition is under way may count as a voter at any moment,
+   * and not be there yet: the core is a majority with it, too.
+   */
+  #choose(): Machine[] {
+    let newest: Node | undefined;
+    for (const { node } of this.#machines) {
+      if (node !== undefined && node.applied >= (newest?.applied ?? -1)) newest = node;
+    }
+    const voters = new Set(newest?.raft.configuration.voters ?? []);
+    const voting = this.#machines.filter((machine) => voters.has(machine.member));
+    const candidates = voting.length > 0 ? voting : this.#machines;
+    const shuffled = this.#simulation.runtime.random.fork("core").shuffle(candidates);
+    const fit = shuffled.filter((machine) => this.#fit(machine));
+    const unfit = shuffled.filter((machine) => !this.#fit(machine));
+    const joining = this.#machines.filter((machine) => machine.joining && !voters.has(machine.member));
+    const majority = Math.floor((candidates.length + joining.length) / 2) + 1;
+    const chosen = new Set([...fit, ...unfit].slice(0, majority));
+    return candidates.filter((machine) => chosen.has(machine));
+  }
+
+  /** A core all of whose members are up: whoever refuses to start is not asked again. */
+  start(): NodeId[] {
+    for (let attempt = 1; ; attempt++) {
+      const core = new Set(this.#choose());
+      for (const machine of core) {
+        this.#simulation.start(machine.name);
+        // A member that has not applied the newest change yet may be the one that has to lead: let it be electable.
+        for (const other of this.#missing(machine, core)) core.add(other);
+      }
+      if (
+        attempt > this.#simulation.nodes.length ||
+        [...core].every((machine) => !this.#simulation.hasExited(machine.name))
+      )
+        return [...core].map((machine) => machine.name);
+    }
+  }
+
+  /** Who must be added to the core for it to be a quorum by the configuration that one of its members has applied. */
+  #missing({ node }: Machine, core: ReadonlySet<Machine>): Machine[] {
+    if (node === undefined) return [];
+    const added: Machine[] = [];
+    const { voters, votersOutgoing } = node.raft.configuration;
+    for (const half of [voters, votersOutgoing]) {
+      const voting = this.#machines.filter(({ member }) => half.includes(member));
+      const inside = voting.filter((machine) => core.has(machine) || added.includes(machine));
+      const outside = voting.filter((machine) => !inside.includes(machine) && this.#fit(machine));
+      const wanted = half.length === 0 ? 0 : Math.floor(half.length / 2) + 1 - inside.length;
+      added.push(...outside.slice(0, Math.max(0, wanted)));
+    }
+    return added;
+  }
+
+  #fit(machine: Machine): boolean {
+    return !machine.leaving && !this.#simulation.hasExited(machine.name);
+  }
+}

@@ -1,0 +1,89 @@
+/** The store in the simulator: its nodes, their observers, and its client. */
+import type {
+  Simulation,
+  SimulationHooks,
+  SimulationSettings,
+} from "../../../cluster/simulated/definition.ts";
+import type { ClusterEvent } from "../../../core/cluster.ts";
+import type { Nanos } from "../../../core/history/op.ts";
+import { MILLISECOND, type Runtime, SECOND } from "../../../core/runtime/runtime.ts";
+import type { ClientContext } from "../../../core/system.ts";
+import type { KvApi } from "../../../workloads/etcd/api.ts";
+import { events, sites } from "../coverage-points.ts";
+import { connect } from "../node/client.ts";
+import { correlateMessage } from "../observers/correlate.ts";
+import { SiteWatch } from "../observers/coverage.ts";
+import { describeMessage } from "../observers/describe.ts";
+import { GroundTruth } from "../observers/ground-truth.ts";
+import { InvariantWatch } from "../observers/invariants.ts";
+import { Chronicle } from "../observers/node-events.ts";
+import type { RaftKvOptions } from "../options.ts";
+import { Operator } from "./operator.ts";
+import { RecoveryCore } from "./recovery-core.ts";
+import { Roster } from "./roster.ts";
+
+/** How long a cluster is given to come up after it has broken a rule: the verdict stands, and waiting can be costly. */
+const HOPE: Nanos = 60 * SECOND;
+const FREQUENT: readonly string[] = ["commit-advanced", "read-confirmed"];
+
+/** The observer of each cluster's clients, by the runtime that these have. */
+const truths = new WeakMap<Runtime, GroundTruth>();
+
+export const simulation: SimulationSettings<RaftKvOptions> = {
+  events: [...sites, ...events].map(({ name, summary }) => ({
+    name,
+    summary,
+    frequent: FREQUENT.includes(name),
+  })),
+  describe: describeMessage,
+  correlate: correlateMessage,
+  synchronous: true,
+  immutableMessages: true,
+  attach,
+};
+
+function attach(cluster: Simulation<RaftKvOptions>): SimulationHooks {
+  const { maxInflightMessages, tickMs, electionTicks } = cluster.options;
+  const now = (): Nanos => cluster.runtime.clock.monotonic();
+  const note = (event: ClusterEvent): void => cluster.note(event);
+  const coverage = new SiteWatch(cluster, maxInflightMessages);
+  const truth = new GroundTruth(coverage, now);
+  truths.set(cluster.runtime, truth);
+  const chronicle = cluster.recording ? new Chronicle(now, note) : undefined;
+  if (chronicle !== undefined) {
+    truth.onCarriedOut(note);
+    cluster.onEvent(({ kind, node }) => {
+      if (kind === "become-leader") chronicle.elected(node, cluster.lastMessage);
+    });
+  }
+  const invariants = new InvariantWatch(maxInflightMessages, now, coverage, truth, chronicle);
+  const roster = new Roster(cluster, invariants);
+  const operator = new Operator(cluster, roster);
+  return {
+    ...operator.abilities(),
+    node: (runtime) => roster.start(runtime),
+    isRemoved: (node) => roster.machine(node).vacant,
+    ready: (node) => operator.probe(node),
+    abandonBoot: () =>
+      now() > invariants.brokenAt + HOPE
+        ? "the cluster had broken a rule of raft, and not all its nodes served"
+        : undefined,
+    startCore: () => new RecoveryCore(cluster, roster.machines).start(),
+    recoveryBound: 30 * tickMs * electionTicks * MILLISECOND + 20 * SECOND,
+    verdicts() {
+      const told = truth.verdict();
+      return told === undefined ? [invariants.verdict()] : [invariants.verdict(), told];
+    },
+  };
+}
+
+/** A client of one simulated node; undefined on a real backend. */
+export function simulatedClient(context: ClientContext): KvApi | undefined {
+  const { network, runtime, node, timeout, plan, process } = context;
+  if (network === undefined) return undefined;
+  const connected = connect(network, runtime, node, { timeout, bug: plan.bug });
+  // Where messages are copied, requests cannot be recognised.
+  return plan.network.codec
+    ? connected
+    : (truths.get(runtime)?.overhear(connected, node, process) ?? connected);
+}
