@@ -3,6 +3,15 @@ import { defineConfig } from "vitest/config";
 
 const file = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
+const ALL = "{src,systems,reports,cluster,workloads,nemesis,checkers,core}/**/*.test.ts";
+/** Tests with sockets, timers or child processes, which must end with their file. */
+const WITH_IO = [
+  "cluster/{docker,fuse,processes,real}",
+  "systems/!(raftkv)",
+  "systems/raftkv/{api,live,server}",
+  "src/{cli,serve}",
+].map((folders) => `${folders}/**/*.test.ts`);
+
 export default defineConfig({
   // The examples import the package as its users do.
   resolve: {
@@ -13,9 +22,18 @@ export default defineConfig({
     ],
   },
   test: {
-    include: ["{src,systems,reports,cluster,workloads,nemesis,checkers,core}/**/*.test.ts"],
     testTimeout: 60_000,
     // One more than the default on two cores, which keeps one for whoever waits.
     maxWorkers: "100%",
+    restoreMocks: true,
+    unstubEnvs: true,
+    projects: [
+      // These share their processes: importing everything anew for each file takes longer than most of them.
+      {
+        extends: true,
+        test: { name: "pure", include: [ALL], exclude: WITH_IO, isolate: false },
+      },
+      { extends: true, test: { name: "io", include: WITH_IO } },
+    ],
   },
 });

@@ -1,11 +1,48 @@
-/** Suites that run the built command line, long sweeps, and a browser: `npm run test:system`. */
+/**
+ * Tests of the built command line, real clusters and a browser: `npm run test:system`.
+ *
+ * They form two projects, which `.ci/run` runs side by side. Those of "real" mostly wait, depend on real time and look at
+ * what is left on the machine, so they run one at a time. Those of "simulated" only compute, and may be slowed down
+ * at will. No test may rebuild dist/, which the other project is running.
+ */
 import { defineConfig } from "vitest/config";
+
+/** No real cluster, server or browser, and no deadline in real time. A file that is not named here counts as real. */
+const SIMULATED = [
+  "checkers/library.system.ts",
+  "src/cli/{bad-input,check-jobs,commands,replay,suite}.system.ts",
+  "src/compatibility/{store,surface}.system.ts",
+  "src/determinism.system.ts",
+];
+/** Has examples of both kinds, and runs those of its project. */
+const DOCS = "src/docs.system.ts";
 
 export default defineConfig({
   test: {
-    include: ["{src,systems,reports,cluster,workloads,nemesis,checkers,core}/**/*.system.ts"],
     testTimeout: 600_000,
     hookTimeout: 120_000,
-    fileParallelism: false,
+    projects: [
+      {
+        extends: true,
+        test: {
+          name: "simulated",
+          include: [...SIMULATED, DOCS],
+          env: { SYSTEM_TESTS: "simulated" },
+          maxWorkers: "100%",
+          sequence: { groupOrder: 1 },
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: "real",
+          include: ["{src,systems,reports,cluster,workloads,nemesis,checkers,core}/**/*.system.ts"],
+          exclude: SIMULATED,
+          env: { SYSTEM_TESTS: "real" },
+          fileParallelism: false,
+          sequence: { groupOrder: 2 },
+        },
+      },
+    ],
   },
 });

@@ -61,7 +61,14 @@ function faultline(words: readonly string[], cwd: string) {
   return node([main, ...words], cwd);
 }
 
-describe.each(pages.filter((page) => examples(page).length > 0))("%s", (page) => {
+/** Whether an example may start real servers; where its line does not show that, it is taken to. */
+const isReal = ({ line }: Example): boolean =>
+  !/^np[mx] /.test(line) || /--(place|system|confirm)\b|\binit\b|\s-c |\.ya?ml\b/.test(line);
+/** This file is in both projects of vitest.system.config.ts, and each runs its own pages. */
+const real = process.env.SYSTEM_TESTS === "real";
+const ours = pages.filter((page) => examples(page).length > 0 && examples(page).some(isReal) === real);
+
+describe.each(ours)("%s", (page) => {
   let home: string;
   beforeAll(() => {
     home = mkdtempSync(join(tmpdir(), "faultline-docs-"));
@@ -97,7 +104,7 @@ describe.each(pages.filter((page) => examples(page).length > 0))("%s", (page) =>
   });
 });
 
-describe("the example of a system on real machines", () => {
+describe.each(real ? ["a system on real machines"] : [])("the example of %s", () => {
   const plan = { faults: ["kill"], faultInterval: 1, duration: 6, rate: 100, seed: 1 };
 
   it("keeps its promise if it writes before it answers", async () => {
@@ -112,8 +119,8 @@ describe("the example of a system on real machines", () => {
   });
 });
 
-describe("docs/cli.md", () => {
-  const text = read("docs/cli.md");
+describe.each(real ? [] : ["docs/cli.md"])("%s", (page) => {
+  const text = read(page);
   const help = (...words: string[]): string => faultline([...words, "--help"], root).stdout;
   /** The terms of a list in a help text. */
   const terms = (title: string, from: string): string[] => {

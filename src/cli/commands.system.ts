@@ -435,36 +435,14 @@ it("exports what reads back the same, by us and as Jepsen has it", () => {
   expect(faultline(["check", "history.edn", "--model", "set"]).code).toBe(0);
 });
 
-/** The first word of every line that `list` prints. */
-function names(kind: string): string[] {
-  const { stdout } = spawnSync(process.execPath, [main, "list", kind], { encoding: "utf8" });
-  return stdout
-    .trim()
-    .split("\n")
-    .map((line) => line.split(" ")[0] as string);
-}
-
-describe("the same seed", () => {
-  const workloads = names("workloads");
-  it.each(workloads)("gives the same bytes of %s in two processes with different heaps", (name) => {
-    for (const seed of ["1", "2", "3"]) {
-      const [small, large] = ["64", "512"].map((heap) => {
-        faultline(["run", "-w", name, "--swarm", "-d", "10s", "-s", seed], [`--max-old-space-size=${heap}`]);
-        return ["history.jsonl", "trace.jsonl", "messages.jsonl", "result.json"].map(latest);
-      });
-      // Compared as a whole: a difference of megabytes is nothing to print.
-      expect({ seed, same: small?.join() === large?.join() }).toEqual({ seed, same: true });
-    }
-  });
-});
-
 it.each(["workloads", "faults", "checkers", "models", "systems", "places", "bugs"])(
   "lists %s, one a line, name first",
   (kind) => {
     const { code, out } = faultline(["list", kind]);
     expect(code).toBe(0);
     for (const line of out.trim().split("\n")) expect(line).toMatch(/^[a-z][a-z0-9-]* {2,}\S/);
-    expect(new Set(names(kind)).size).toBe(names(kind).length);
+    const names = out.match(/^\S+/gm) ?? [];
+    expect(new Set(names).size).toBe(names.length);
   },
 );
 

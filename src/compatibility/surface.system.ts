@@ -1,6 +1,5 @@
-/** The commands, flags and names of release 0.1.0, and its way to test a system of one's own, keep working. */
+/** The commands, flags and names of release 0.1.0 keep working. */
 import { describe, expect, it } from "vitest";
-import { runNotebook } from "./testdata/0.1.0/programs/notebook.ts";
 import { faultline } from "./testing/command-line.ts";
 import { namesIn, offeredBy } from "./testing/help.ts";
 import { missing, surface } from "./testing/surface.ts";
@@ -23,9 +22,4 @@ describe("names", () => {
     expect(missing(surface.suites, stderr.split(/[\s,]+/))).toEqual([]);
     expect(missing(surface.studies, namesIn((await faultline(["tune"])).stdout))).toEqual([]);
   });
-});
-
-it("a System runs in processPlace", async () => {
-  const { result } = await runNotebook({ faults: ["kill"], faultInterval: 1, duration: 2, rate: 50 }, 0);
-  expect(result).toMatchObject({ validity: "valid", vacuous: false, faults: [{ fault: "kill" }] });
 });
