@@ -1,11 +1,11 @@
 /** Where systems run. */
 import { dockerPlace } from "../cluster/docker/place.ts";
 import { processPlace } from "../cluster/processes/place.ts";
+import { simulatedBackend } from "../cluster/simulated/backend.ts";
 import type { Backend } from "../core/backend.ts";
 import type { Place } from "../core/place.ts";
 import type { SystemDefinition } from "../systems/define.ts";
 import { systems } from "../systems/index.ts";
-import { simulated } from "../systems/raftkv/simulated/place.ts";
 
 function standIn(place: Place<unknown>): Backend<SystemDefinition> {
   return {
@@ -18,7 +18,7 @@ function standIn(place: Place<unknown>): Backend<SystemDefinition> {
 }
 
 export const backends: readonly Backend<SystemDefinition>[] = [
-  standIn(simulated),
+  simulatedBackend,
 
   standIn(processPlace(systems)),
 

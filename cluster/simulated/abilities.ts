@@ -3,8 +3,8 @@ import type { Abilities, ClusterEvent, LinkFault, LinkHandle, Recovery } from ".
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import type { Host } from "./host.ts";
-import { CLIENTS, type Machines } from "./machines.ts";
-import type { Spoil } from "./network.ts";
+import type { Machines } from "./machines.ts";
+import { CLIENTS, type Spoil } from "./network.ts";
 
 /** What a fault is told that aimed at a node of the core. */
 const SPARED = "spared: it belongs to the core that has to recover";

@@ -43,6 +43,8 @@ export interface SimulationSettings<Options = unknown> {
   describe?(message: unknown, protocol: string): string | undefined;
   /** Pairs requests with their responses in the diagram. */
   correlate?(message: unknown, protocol: string): Correlation | undefined;
+  /** Whether a client's message costs the time of `processor.requestMs`; all do by default. */
+  isRequest?(message: unknown): boolean;
   /** Nodes use callbacks only, never promises: the simulator need not wait for those after each event. */
   readonly synchronous?: boolean;
   /** No message is changed after it was sent: it is passed by reference, unless the plan sets `network.codec`. */

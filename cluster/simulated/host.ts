@@ -20,7 +20,7 @@ import { type Actor, WALL_EPOCH, type World } from "../../core/runtime/world.ts"
 import type { DiskLoss } from "../disk/tree.ts";
 import { type DiskOptions, SimulatedDisk } from "./disk.ts";
 import type { Endpoint, SimulatedNetwork } from "./network.ts";
-import { laborious } from "./processor.ts";
+import { laborious, type Work } from "./processor.ts";
 
 export class Host {
   readonly name: NodeId;
@@ -28,15 +28,15 @@ export class Host {
   readonly clock: HostClock;
   readonly disk: SimulatedDisk;
   readonly lane: Lane;
-  /** Time that each request of a client takes; 0 for none. */
-  readonly work: Nanos;
+  /** Undefined if requests take no time. */
+  readonly work: Work | undefined;
   readonly #network: SimulatedNetwork;
   readonly #endpoint: Endpoint;
   readonly #random: Random;
   #incarnation: Incarnation | undefined;
   #incarnations = 0;
 
-  constructor(world: World, network: SimulatedNetwork, name: NodeId, disk?: DiskOptions, work: Nanos = 0) {
+  constructor(world: World, network: SimulatedNetwork, name: NodeId, disk?: DiskOptions, work?: Work) {
     this.world = world;
     this.name = name;
     this.work = work;
@@ -232,7 +232,7 @@ class Incarnation implements NodeRuntime, Actor {
     this.clock = host.clock;
     this.random = random;
     const attached = network.attach(endpoint, this);
-    this.network = host.work === 0 ? attached : laborious(attached, this, host.work);
+    this.network = host.work === undefined ? attached : laborious(attached, this, host.work);
     this.disk = host.disk.mount(this);
   }
 

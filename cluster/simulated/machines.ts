@@ -12,10 +12,7 @@ import type { NodeContext, SimulatedSystem, Simulation, SimulationHooks } from "
 import type { SimulatedDisk } from "./disk.ts";
 import { Host } from "./host.ts";
 import { MessageLog } from "./message-log.ts";
-import { SimulatedNetwork } from "./network.ts";
-
-/** The host that all clients live on. */
-export const CLIENTS = "clients";
+import { CLIENTS, SimulatedNetwork } from "./network.ts";
 
 interface Machine {
   readonly host: Host;
@@ -60,9 +57,10 @@ export class Machines implements Simulation {
     });
     this.nodes = Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`);
     const syncLatency = Math.round(plan.disk.syncMs * MILLISECOND);
-    const work = Math.round(plan.processor.requestMs * MILLISECOND);
+    const cost = Math.round(plan.processor.requestMs * MILLISECOND);
+    const work = (message: unknown): Nanos => (settings.isRequest?.(message) === false ? 0 : cost);
     for (const name of this.nodes) {
-      const host = new Host(world, this.links, name, { syncLatency }, work);
+      const host = new Host(world, this.links, name, { syncLatency }, cost === 0 ? undefined : work);
       this.#machines.set(name, { host, startedAt: 0, handle: undefined });
     }
     const frequent = new Set(settings.events?.filter((kind) => kind.frequent).map(({ name }) => name));
@@ -70,7 +68,7 @@ export class Machines implements Simulation {
       this.reach(event.kind);
       if (!frequent.has(event.kind)) this.trace.push(event);
     });
-    this.messages = keepMessages ? new MessageLog(this.links, CLIENTS, settings) : undefined;
+    this.messages = keepMessages ? new MessageLog(this.links, settings) : undefined;
     this.hooks = settings.attach?.(this) ?? {};
     const node = this.hooks.node?.bind(this.hooks) ?? system.node?.bind(system);
     if (node === undefined)

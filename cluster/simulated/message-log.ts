@@ -16,9 +16,8 @@ export class MessageLog {
   readonly requests: RequestTracker;
   readonly #records: MessageRecord[] = [];
 
-  constructor(network: SimulatedNetwork, clients: string, settings: SimulationSettings) {
+  constructor(network: SimulatedNetwork, settings: SimulationSettings) {
     this.requests = new RequestTracker(
-      clients,
       (message, protocol) => settings.correlate?.(message, protocol) ?? correlateRpc(message, protocol),
     );
     network.onMessage((passage) => {

@@ -19,6 +19,9 @@ import type { Actor, World } from "../../core/runtime/world.ts";
 import { ActiveFault, type LatencyProfile, Link, type LinkSite, LOCAL_AREA } from "./link.ts";
 import { type End, openStream, type Pipe } from "./stream.ts";
 
+/** The host that all clients live on. */
+export const CLIENTS = "clients";
+
 export interface NetworkOptions {
   readonly latency: LatencyProfile;
   /** Probability that a datagram is lost, or a segment of a stream sent again. */

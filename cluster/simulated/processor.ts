@@ -6,10 +6,13 @@
  */
 import type { Nanos } from "../../core/history/op.ts";
 import type { Network, Runtime } from "../../core/runtime/runtime.ts";
-import { CLIENT_PORT, type ClientMessage } from "../../systems/raftkv/node/protocol.ts";
+import { CLIENTS } from "./network.ts";
 
-/** `network` for a node that is busy for `work` with each request of a client. Members speak to each other past the line. */
-export function laborious(network: Network, runtime: Runtime, work: Nanos): Network {
+/** How long a node is busy with a message of a client. */
+export type Work = (message: unknown) => Nanos;
+
+/** `network` for a node that has `work` with the messages of clients. Nodes speak to each other past the line. */
+export function laborious(network: Network, runtime: Runtime, work: Work): Network {
   const { clock } = runtime;
   /** When everything that has come is done. */
   let free: Nanos = clock.monotonic();
@@ -23,19 +26,13 @@ export function laborious(network: Network, runtime: Runtime, work: Nanos): Netw
     listen: (port, protocol, accept) =>
       network.listen(port, protocol, (connection) => {
         const handlers = accept(connection);
-        if (port !== CLIENT_PORT) return handlers;
+        if (connection.peer !== CLIENTS) return handlers;
         return {
-          message: (message) => inLine(isRequest(message) ? work : 0, () => handlers.message(message)),
+          message: (message) => inLine(work(message), () => handlers.message(message)),
           closed: (reason) => inLine(0, () => handlers.closed(reason)),
         };
       }),
     dial: (address, protocol, handlers) => network.dial(address, protocol, handlers),
     bind: (port, protocol, receive) => network.bind(port, protocol, receive),
   };
-}
-
-/** And not the wish to give one up, say. */
-function isRequest(message: unknown): boolean {
-  const { kind } = message as ClientMessage;
-  return kind === "request" || kind === "member";
 }

@@ -19,7 +19,7 @@ const DEAF = { message() {}, closed() {} };
 /** Clients, and a member that answers only when the test says so. */
 class Talk {
   readonly world = new World(1);
-  readonly tracker = new RequestTracker("clients", correlateMessage);
+  readonly tracker = new RequestTracker(correlateMessage);
   readonly clients: Network;
   /** The member's ends of the connections, oldest first. */
   readonly accepted: Connection<Wire>[] = [];

@@ -3,22 +3,19 @@ import type { Nanos, Process } from "../../core/history/op.ts";
 import type { MessageRecord } from "../../core/result.ts";
 import type { Connection, Network } from "../../core/runtime/runtime.ts";
 import type { Correlation } from "./definition.ts";
-import type { Passage } from "./network.ts";
+import { CLIENTS, type Passage } from "./network.ts";
 
 type Correlate = (message: unknown, protocol: string) => Correlation | undefined;
 /** When requests were sent, by their ids. */
 type Requests = Map<string | number, Nanos>;
 
 export class RequestTracker {
-  readonly #clients: string;
   readonly #correlate: Correlate;
   readonly #owners = new WeakMap<object, Process>();
   readonly #ofConnections = new WeakMap<object, Requests>();
   readonly #ofNodes = new Map<string, Requests>();
 
-  /** `clients` is the host of all clients. */
-  constructor(clients: string, correlate: Correlate) {
-    this.#clients = clients;
+  constructor(correlate: Correlate) {
     this.#correlate = correlate;
   }
 
@@ -48,8 +45,7 @@ export class RequestTracker {
   #asked({ from, to, protocol, connection, message, sentAt }: Passage): Nanos | undefined {
     const id = this.#correlate(message, protocol);
     if (id === undefined) return undefined;
-    const asker = (node: string): string =>
-      from === this.#clients || to === this.#clients ? this.#clients : node;
+    const asker = (node: string): string => (from === CLIENTS || to === CLIENTS ? CLIENTS : node);
     if ("response" in id) return this.#requests(asker(to), connection)?.get(id.response);
     this.#requests(asker(from), connection)?.set(id.request, sentAt);
     return undefined;
@@ -57,7 +53,7 @@ export class RequestTracker {
 
   /** Clients share a host, and only their connections tell them apart. */
   #requests(asker: string, connection: object | undefined): Requests | undefined {
-    if (asker !== this.#clients) {
+    if (asker !== CLIENTS) {
       if (!this.#ofNodes.has(asker)) this.#ofNodes.set(asker, new Map());
       return this.#ofNodes.get(asker);
     }

@@ -7,12 +7,11 @@ import { readFileSync } from "node:fs";
 import { stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
-import { findDivergence, type WatchedRun } from "../../cluster/simulated/divergence.ts";
+import { findDivergence, type WatchedRun, watchedPlace } from "../../cluster/simulated/divergence.ts";
 import { type PlanInput, UsageError } from "../../core/plan.ts";
 import { exitCode, type RunResult } from "../../core/result.ts";
 import { run } from "../../core/runner/run.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import { simulatedPlace } from "../../systems/raftkv/simulated/place.ts";
 import { isDeterministic } from "../registry.ts";
 import { assemble } from "../run/assemble.ts";
 import { resolve, withDefaults } from "../run/resolve.ts";
@@ -126,7 +125,7 @@ async function repeat(was: Remembered): Promise<Replay> {
 async function partingOfTwo(input: PlanInput): Promise<string> {
   const test = assemble(resolve(input, project()), project());
   const again: WatchedRun = async (watch) => {
-    await run({ ...test, place: simulatedPlace(watch) }, { record: () => {}, messages: false });
+    await run({ ...test, place: watchedPlace(test.place, watch) }, { record: () => {}, messages: false });
   };
   const divergence = await findDivergence(again, again);
   if (divergence === undefined)

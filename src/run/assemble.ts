@@ -16,7 +16,7 @@ import { retrying } from "../../systems/etcd/retrying.ts";
 import { connector } from "../../workloads/clients.ts";
 import type { KvApi } from "../../workloads/etcd/api.ts";
 import { builtins, clientOf, lookUp, type Registry, systemOf, workloadOf } from "../registry.ts";
-import { canInject, nodeNames, requireFaults } from "./guards.ts";
+import { canInject, nodeNames, requireEvents, requireFaults } from "./guards.ts";
 
 /** What checks every run, whatever its workload. */
 export const everyRun: readonly Checker[] = [stats, liveness];
@@ -29,6 +29,7 @@ export function assemble(plan: Plan, registry = builtins): Test<unknown> {
   const system = systemOf(plan, registry);
   const faults = plan.faults.map((name) => lookUp("fault", name, registry.faults));
   requireFaults(faults, plan, place, registry.faults);
+  requireEvents(plan, system);
   requireBug(plan, system);
   system.check?.(plan, optionsOf(system, plan));
   const workload = createWorkload(workloadOf(plan, registry), plan);

@@ -3,11 +3,11 @@ import type { Ability } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import { IDLE, type Json, type NodeId } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
-import { datagramFaults, type Plan, type ScriptedCall, suggestion, UsageError } from "../../core/plan.ts";
+import { type Plan, type ScriptedCall, suggestion, UsageError } from "../../core/plan.ts";
 import { parseGrudge, partitionShapes } from "../../nemesis/network/partition.ts";
 import { targets } from "../../nemesis/targets.ts";
-import { events, sites } from "../../systems/raftkv/coverage-points.ts";
-import { lookUp } from "../registry.ts";
+import type { SystemDefinition } from "../../systems/define.ts";
+import { isDeterministic, lookUp } from "../registry.ts";
 
 /** Names the members of a cluster: n1, n2, … */
 export function nodeNames(count: number): NodeId[] {
@@ -41,20 +41,6 @@ export function requireFaults(
     }
     if (plan.nodes < leastNodes)
       throw new UsageError(`fault ${name} needs at least ${leastNodes} nodes, the plan has ${plan.nodes}`);
-    if (
-      plan.system === "raftkv" &&
-      plan.place === "simulated" &&
-      datagramFaults.includes(name) &&
-      plan.raftkv.peerTransport === "stream"
-    )
-      throw new UsageError(
-        `fault ${name} cannot bite: members speak by streams; add --set raftkv.peerTransport=datagram`,
-      );
-  }
-  if (plan.raftkv.heartbeatTicks >= plan.raftkv.electionTicks) {
-    throw new UsageError(
-      `raftkv.heartbeatTicks: ${plan.raftkv.heartbeatTicks} must be less than raftkv.electionTicks, ${plan.raftkv.electionTicks}, or followers never wait for a heartbeat`,
-    );
   }
   requireTarget(plan);
   if (plan.script !== undefined)
@@ -75,25 +61,31 @@ function requireScript(script: readonly ScriptedCall[], { concurrency, faults: n
     "heal-all",
     ...names.flatMap((name) => [`start-${name}`, `heal-${name}`]),
   ];
-  script.forEach(({ thread, f, value }, i) => {
+  script.forEach(({ thread, f }, i) => {
     if (thread !== undefined && thread >= concurrency)
       throw new UsageError(
         `script.${i}: thread ${thread} does not exist; with a concurrency of ${concurrency} the last is ${concurrency - 1}`,
       );
     if (thread === undefined && !known.includes(f))
       throw new UsageError(`script.${i}: the nemesis has no function ${f}; ${suggestion(f, known)}`);
-    if (thread === undefined && f.startsWith("start-")) requireMoment(value, `script.${i}.value.after`);
   });
 }
 
-/** What the start of a fault waits for, if it does, must be something that members say. */
-function requireMoment(value: Json, where: string): void {
-  const { after } = Object(value) as { readonly after?: Json };
-  if (after === undefined) return;
-  const { event } = Object(after) as { readonly event?: Json };
-  if (typeof event !== "string")
-    throw new UsageError(`${where}: names no event; write { event: become-leader }`);
-  const known = [...sites, ...events].map(({ name }) => name);
-  if (!known.some((name) => name === event))
-    throw new UsageError(`${where}: there is no event ${event}; ${suggestion(event, known)}`);
+/** Throws UsageError if a fault of the script waits for an event that the system does not declare. */
+export function requireEvents(plan: Plan, { name, simulation }: SystemDefinition): void {
+  const known = simulation?.events?.map((event) => event.name);
+  for (const [i, { thread, f, value }] of (plan.script ?? []).entries()) {
+    const { after } = Object(value) as { readonly after?: Json };
+    if (thread !== undefined || !f.startsWith("start-") || after === undefined) continue;
+    const where = `script.${i}.value.after`;
+    const { event } = Object(after) as { readonly event?: Json };
+    if (typeof event !== "string")
+      throw new UsageError(`${where}: names no event; write { event: become-leader }`);
+    // The nodes of a real backend report events by their logs, and declare none.
+    if (simulation === undefined && !isDeterministic(plan)) continue;
+    if (known === undefined || known.length === 0)
+      throw new UsageError(`${where}: system ${name} declares no events; list ${event} in simulation.events`);
+    if (!known.includes(event))
+      throw new UsageError(`${where}: there is no event ${event}; ${suggestion(event, known)}`);
+  }
 }

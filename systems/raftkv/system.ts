@@ -2,6 +2,7 @@
 import { defineSystem } from "../define.ts";
 import { connect } from "../etcd/members.ts";
 import { mutants } from "./bugs/catalogue.ts";
+import { check } from "./check.ts";
 import { RaftKvOptions } from "./options.ts";
 import { simulatedClient, simulation } from "./simulated/simulation.ts";
 
@@ -10,6 +11,7 @@ export const raftkv = defineSystem({
   summary: "the Raft key-value store of this repository, with etcd's semantics",
   options: RaftKvOptions,
   bugs: mutants.map(({ name, mutation }) => ({ name, summary: mutation })),
+  check,
   simulation,
   clients: { etcd: (context) => simulatedClient(context) ?? connect(context.address, context.timeout) },
 });

@@ -1,7 +1,5 @@
 import { simulatedBackend } from "../../../cluster/simulated/backend.ts";
-import { watchedPlace } from "../../../cluster/simulated/divergence.ts";
 import type { Place } from "../../../core/place.ts";
-import type { World } from "../../../core/runtime/world.ts";
 import type { KvApi } from "../../../workloads/etcd/api.ts";
 import { RaftKvOptions } from "../options.ts";
 import { simulatedClient, simulation } from "./simulation.ts";
@@ -11,7 +9,3 @@ export const simulated: Place<KvApi> = simulatedBackend.place(
   { name: "raftkv", options: RaftKvOptions, simulation },
   (context) => simulatedClient(context) as KvApi,
 );
-
-export function simulatedPlace(watch: (world: World) => void): Place<KvApi> {
-  return watchedPlace(simulated, watch);
-}

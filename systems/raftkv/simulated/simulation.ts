@@ -11,6 +11,7 @@ import type { ClientContext } from "../../../core/system.ts";
 import type { KvApi } from "../../../workloads/etcd/api.ts";
 import { events, sites } from "../coverage-points.ts";
 import { connect } from "../node/client.ts";
+import type { ClientMessage } from "../node/protocol.ts";
 import { correlateMessage } from "../observers/correlate.ts";
 import { SiteWatch } from "../observers/coverage.ts";
 import { describeMessage } from "../observers/describe.ts";
@@ -37,6 +38,7 @@ export const simulation: SimulationSettings<RaftKvOptions> = {
   })),
   describe: describeMessage,
   correlate: correlateMessage,
+  isRequest: (message) => ["request", "member"].includes((message as ClientMessage).kind),
   synchronous: true,
   immutableMessages: true,
   attach,

@@ -1,0 +1,19 @@
+import { type Plan, UsageError } from "../../core/plan.ts";
+import type { RaftKvOptions } from "./options.ts";
+
+/** Faults that only members who speak by datagram can feel: a stream puts packets in order again. */
+export const datagramFaults: readonly string[] = ["duplicate", "reorder"];
+
+/** Throws UsageError if the settings of the store contradict each other, or keep a fault from taking effect. */
+export function check({ place, faults }: Plan, options: RaftKvOptions): void {
+  const { peerTransport, heartbeatTicks, electionTicks } = options;
+  const unfelt = faults.find((fault) => datagramFaults.includes(fault));
+  if (place === "simulated" && unfelt !== undefined && peerTransport === "stream")
+    throw new UsageError(
+      `fault ${unfelt} cannot bite: members speak by streams; add --set raftkv.peerTransport=datagram`,
+    );
+  if (heartbeatTicks >= electionTicks)
+    throw new UsageError(
+      `raftkv.heartbeatTicks: ${heartbeatTicks} must be less than raftkv.electionTicks, ${electionTicks}, or followers never wait for a heartbeat`,
+    );
+}
