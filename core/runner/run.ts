@@ -36,6 +36,7 @@ import type { Workload } from "../workload.ts";
 import { Driver } from "./driver.ts";
 import { EarlyJudge } from "./early-judge.ts";
 import { judge } from "./judge.ts";
+import { reviveOnce } from "./revival.ts";
 
 export interface Test<Api> {
   readonly plan: Plan;
@@ -307,9 +308,14 @@ class Recording<Api> {
     const from = runtime.clock.monotonic();
     const unserving = new Set(nodes);
     const ready = nodes.map((node) => cluster.ready([node]).then(() => unserving.delete(node)));
-    if (await this.#within(Promise.all(ready), bound))
-      return { bound, recovered: runtime.clock.monotonic() - from };
-    return { bound, recovered: null, unserving: [...unserving] };
+    const { processes } = cluster.can;
+    const faultyDisks = this.#test.faults.some(({ needs }) => needs.includes("disks"));
+    const stop = faultyDisks && processes !== undefined ? reviveOnce(processes, nodes, runtime) : undefined;
+    const outcome = (await this.#within(Promise.all(ready), bound))
+      ? { recovered: runtime.clock.monotonic() - from }
+      : { recovered: null, unserving: [...unserving] };
+    const restarted = stop?.() ?? [];
+    return { bound, ...outcome, ...(restarted.length > 0 && { restarted }) };
   }
 
   /** Heals every fault. One cure may have to wait for another: what fails is tried again after the rest. */
