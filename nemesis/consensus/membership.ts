@@ -4,6 +4,7 @@ import type { Fault } from "../../core/fault.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import { cutBetween, cutTowards, linksOf, written } from "../network/partition.ts";
 import { spanFault, total } from "../spans.ts";
+import { withAbsence } from "./absence.ts";
 
 function membersOf(cluster: Cluster<unknown>): Members {
   const members = cluster.can.members;
@@ -23,25 +24,26 @@ export const membership: Fault = spanFault({
   leastNodes: 3,
   colour: "#16a085",
   draw: (random) => ({ learner: random.chance(0.5), estranged: random.fork("estranged").chance(0.3) }),
-  async begin(cluster, value, random) {
-    const members = membersOf(cluster);
-    const { voters } = await members.list();
-    if (voters.length < 3) throw new Error(`only ${voters.length} voters are left: none can be spared`);
-    const victim = random.pick(voters);
-    const removed = await attempt(members.remove(victim));
-    return {
-      evidence: { victim, removed },
-      async heal() {
-        const cut = value.estranged === true ? await estrange(cluster, victim) : undefined;
-        try {
-          const added = await members.add(victim, value.learner === true);
-          return { evidence: { added }, bites: 1 };
-        } finally {
-          await cut?.heal();
-        }
-      },
-    };
-  },
+  begin: (cluster, value, random) =>
+    withAbsence(cluster, async () => {
+      const members = membersOf(cluster);
+      const { voters } = await members.list();
+      if (voters.length < 3) throw new Error(`only ${voters.length} voters are left: none can be spared`);
+      const victim = random.pick(voters);
+      const removed = await attempt(members.remove(victim));
+      return {
+        evidence: { victim, removed },
+        async heal() {
+          const cut = value.estranged === true ? await estrange(cluster, victim) : undefined;
+          try {
+            const added = await members.add(victim, value.learner === true);
+            return { evidence: { added }, bites: 1 };
+          } finally {
+            await cut?.heal();
+          }
+        },
+      };
+    }),
 });
 
 /** Cuts a node off from one that does not lead, if this place can cut links. */

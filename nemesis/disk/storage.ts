@@ -4,6 +4,7 @@ import type { Fault } from "../../core/fault.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../../core/runtime/runtime.ts";
+import { withAbsence } from "../consensus/absence.ts";
 import { powerOff, sleep } from "../process/lifecycle.ts";
 import { spanFault, total } from "../spans.ts";
 import { drawTarget, resolveTarget, type Target } from "../targets.ts";
@@ -125,31 +126,37 @@ function rot(
     colour,
     stretch: 0.3,
     draw: (random, options) => ({ ...draw(random), target: drawTarget(random, options, ["one", "leaders"]) }),
-    async begin(cluster, value, random, runtime) {
-      const { disks, processes } = abilities(cluster);
-      const { members } = cluster.can;
-      if (members === undefined) throw new Error("this place cannot replace a member");
-      const [node] = await resolveTarget(String(value.target), cluster, random);
-      if (node === undefined || processes.state(node) !== "running")
-        throw new Error("the victim is not running");
-      await processes.kill(node);
-      await disks.spoil(node, fault(value));
-      await processes.start(node);
-      let hit: { readonly [effect: string]: number } = {};
-      return {
-        evidence: { ...value, nodes: [node] },
-        async heal() {
-          hit = { ...hit, ...(await disks.heal(node)) };
-          await processes.start(node);
-          const refused = await refuses(cluster, node, runtime);
-          if (refused) {
-            await members.remove(node);
-            await members.add(node, false);
-          }
-          return { evidence: { hit, refused }, bites: total(hit) };
-        },
-      };
-    },
+    begin: (cluster, value, random, runtime) =>
+      withAbsence(cluster, async () => {
+        const { disks, processes } = abilities(cluster);
+        const { members } = cluster.can;
+        if (members === undefined) throw new Error("this place cannot replace a member");
+        const [node] = await resolveTarget(String(value.target), cluster, random);
+        if (node === undefined || processes.state(node) !== "running")
+          throw new Error("the victim is not running");
+        await processes.kill(node);
+        await disks.spoil(node, fault(value));
+        await processes.start(node);
+        let hit: { readonly [effect: string]: number } = {};
+        let refused = false;
+        let removed = false;
+        return {
+          evidence: { ...value, nodes: [node] },
+          async heal() {
+            if (!refused) {
+              hit = { ...hit, ...(await disks.heal(node)) };
+              await processes.start(node);
+              refused = await refuses(cluster, node, runtime);
+            }
+            // An earlier removal may have gone through without an answer.
+            if (refused && !removed && (await members.list()).voters.includes(node))
+              await members.remove(node);
+            removed = refused;
+            if (refused) await members.add(node, false);
+            return { evidence: { hit, refused }, bites: total(hit) };
+          },
+        };
+      }),
   });
 }
 
