@@ -1,11 +1,13 @@
 /** Every fault against a simulated cluster: it bites, it is healed, and what a cluster must survive it survives. */
 import { describe, expect, it } from "vitest";
+import type { Ability } from "../core/cluster.ts";
 import type { Plan, PlanInput } from "../core/plan.ts";
 import type { RunResult } from "../core/result.ts";
 import { run } from "../core/runner/run.ts";
 import { resolvePlan, survivable } from "../core/search/swarm.ts";
 import { assemble } from "../src/run/assemble.ts";
 import { faults } from "./index.ts";
+import { spanFault } from "./spans.ts";
 
 /** What makes a fault possible to see where the default plan would hide it. */
 const settings: { readonly [fault: string]: Partial<Plan["raftkv"]> & { readonly workload?: string } } = {
@@ -28,7 +30,9 @@ const companions: { readonly [fault: string]: readonly string[] } = {
 };
 
 /** Beyond what raft promises to survive: here a violation is a success of the checkers. */
-const beyond: ReadonlySet<string> = new Set(["lying-sync", "truncate"]);
+const beyond: ReadonlySet<string> = new Set(
+  faults.filter(({ destructive }) => destructive).map(({ name }) => name),
+);
 
 /** What no simulated member needs; `cluster/real/place.system.ts` has it strike real ones. */
 const elsewhere: ReadonlySet<string> = new Set(["defragment", "restore"]);
@@ -109,6 +113,7 @@ describe("a leader that is made deaf while it hands over", () => {
 it("a swarm draws only faults that exist, and none beyond what raft can survive", () => {
   const names = faults.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining([...survivable]));
+  expect([...beyond]).toEqual(["lying-sync", "truncate"]);
   expect(survivable.filter((name) => beyond.has(name))).toEqual([]);
 });
 
@@ -166,4 +171,28 @@ it("a hunt whose prey never shows up proves nothing, and is not blunt", async ()
   };
   expect(await hunted(["leader-hunt"])).toMatchObject({ vacuous: true, faults: [{ starts: 0, bites: 0 }] });
   expect(await hunted(["leader-hunt", "pause"])).toMatchObject({ vacuous: false });
+});
+
+it("checkers know that a fault compacts by what it does, not by its name", async () => {
+  const plan = {
+    workload: "watch",
+    workloadOptions: { compactions: 0 },
+    nodes: 3,
+    duration: 10,
+    faultInterval: 1,
+  };
+  const judged = async (name: string, needs: Ability[]) => {
+    const fault = spanFault({
+      ...{ name, needs, summary: "", colour: "", draw: () => ({}) },
+      async begin({ can }) {
+        await can.admin?.compact(0);
+        return { evidence: {}, heal: async () => ({ evidence: {}, bites: 1 }) };
+      },
+    });
+    const test = { ...assemble(resolvePlan({ ...plan, faults: [] })), faults: [fault] };
+    return (await run(test, { record: () => {}, messages: false })).result;
+  };
+  expect((await judged("janitor", ["admin"])).validity).toBe("valid");
+  // To a checker, a compaction that nobody announced is one that the store made up.
+  expect((await judged("compact-in-secret", [])).validity).toBe("invalid");
 });

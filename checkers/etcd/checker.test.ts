@@ -44,6 +44,17 @@ const limited = (asked: object, revision: number, count: number, ...entries: obj
   `0 invoke range ${JSON.stringify(asked)}\n0 ok range ${JSON.stringify({ revision, entries, count, more: true })}\n`;
 
 describe("etcd", () => {
+  it("takes a refusal as compacted for true only as far as the nemesis has compacted", () => {
+    const compacted = (to: number) =>
+      `nemesis invoke start-trim {"compacts":true}\nnemesis ok start-trim {"compactedTo":${to}}\n`;
+    const writes = put(0, "a", 1, 2) + put(0, "a", 2, 3);
+    const refusal =
+      '0 invoke range {"key":"a","revision":2}\n0 fail range {"key":"a","revision":2} ! mvcc: required revision has been compacted\n';
+    expect(check(writes + compacted(3) + refusal).validity).toBe("valid");
+    expect(check(writes + compacted(2) + refusal).validity).toBe("invalid");
+    expect(check(writes + refusal + compacted(3)).validity).toBe("invalid");
+  });
+
   it.each<[string, string]>([
     [
       "ranges of what was put, deleted and put again",

@@ -170,6 +170,15 @@ describe.each([
     expect([...order].sort()).toEqual(["append ok", "sync again ok", "sync ok", "truncate ok"]);
   });
 
+  it("overwrites in place, after what was appended before", async () => {
+    const file = place.disk.open("f");
+    file.append(bytes("abcd"));
+    file.overwrite(1, bytes("XY"));
+    file.append(bytes("e"));
+    expect(await place.finish((done) => file.sync(done))).toBe("ok");
+    expect(Buffer.from(place.disk.read("f")).toString()).toBe("aXYde");
+  });
+
   it("keeps the order of large and small changes", async () => {
     const file = place.disk.open("f");
     const large = (letter: string) => Buffer.alloc(700_000, letter);

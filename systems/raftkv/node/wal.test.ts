@@ -181,6 +181,36 @@ describe("replay", () => {
     );
   });
 
+  it("after a failed sync makes durable what it has read, and never risks what was durable before", () => {
+    for (let micros = 0; micros <= 3_000; micros += 100) {
+      const machine = new Machine(micros, 100_000);
+      const write = (index: number) => (wal: Wal) =>
+        machine.append(wal, { entries: [entry(index, 1, 2_000)] });
+      machine.boot(write(1));
+      machine.world.runFor(200 * MILLISECOND);
+      machine.host.disk.spoil({ kind: "sync-error" });
+      machine.host.kill();
+      // The first sync of each start is that of its header.
+      machine.boot(() => {});
+      machine.world.runFor(200 * MILLISECOND);
+      machine.boot((wal) => {
+        machine.host.disk.spoil({ kind: "sync-error" });
+        write(2)(wal);
+      });
+      machine.world.runFor(200 * MILLISECOND);
+      let opened = false;
+      machine.boot(() => {
+        opened = true;
+      });
+      expect(machine.contents?.entries).toHaveLength(2);
+      machine.world.runFor(micros * MICROSECOND);
+      machine.host.powerOff();
+      const promised = opened ? 2 : 1;
+      machine.boot(() => {});
+      expect(machine.contents?.entries.length).toBeGreaterThanOrEqual(promised);
+    }
+  });
+
   it("can write on after any loss of power, however often", () => {
     const machine = new Machine(5, 1000);
     let repairs = 0;
