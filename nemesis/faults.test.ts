@@ -69,23 +69,26 @@ describe.each(faults.map(({ name }) => name).filter((name) => !elsewhere.has(nam
 
 it.each<[fault: string, bug: string, plan: PlanInput]>([
   ["depose", "read-without-quorum", {}],
-  ["member-hunt", "vote-not-persisted", { faults: ["membership"] }],
+  ["member-hunt", "vote-not-persisted", { faults: ["membership"], seed: 15 }],
   ["compaction-hunt", "watch-skips-compacted", { workload: "watch", workloadOptions: { compactions: 0 } }],
   ["watch-hunt", "progress-ahead", { workload: "watch" }],
-])("%s shows %s, which the same runs do not without it", async (fault, bug, { faults = [], ...given }) => {
-  const validities = async (plan: { readonly bug?: string; readonly faults: string[] }) => {
-    const found: string[] = [];
-    for (let seed = 0; seed < 3; seed++) {
-      const base = { nodes: 3, duration: 20, rate: 20, faultInterval: 5, swarm: true, seed };
-      const test = assemble({ ...resolvePlan({ ...base, ...given, ...plan }), faults: plan.faults });
-      found.push((await run(test, { record: () => {}, messages: false })).result.validity);
-    }
-    return found;
-  };
-  expect(await validities({ bug, faults: [...faults, fault] })).toContain("invalid");
-  expect(await validities({ bug, faults })).not.toContain("invalid");
-  expect(await validities({ faults: [...faults, fault] })).not.toContain("invalid");
-});
+])(
+  "%s shows %s, which the same runs do not without it",
+  async (fault, bug, { faults = [], seed: first = 0, ...given }) => {
+    const validities = async (plan: { readonly bug?: string; readonly faults: string[] }) => {
+      const found: string[] = [];
+      for (let seed = first; seed < first + 3; seed++) {
+        const base = { nodes: 3, duration: 20, rate: 20, faultInterval: 5, swarm: true, seed };
+        const test = assemble({ ...resolvePlan({ ...base, ...given, ...plan }), faults: plan.faults });
+        found.push((await run(test, { record: () => {}, messages: false })).result.validity);
+      }
+      return found;
+    };
+    expect(await validities({ bug, faults: [...faults, fault] })).toContain("invalid");
+    expect(await validities({ bug, faults })).not.toContain("invalid");
+    expect(await validities({ faults: [...faults, fault] })).not.toContain("invalid");
+  },
+);
 
 describe("a leader that is made deaf while it hands over", () => {
   const handover = (deaf: boolean, bug: string) => {

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import type { PlanInput } from "../core/plan.ts";
 import { run } from "../core/runner/run.ts";
 import { resolvePlan } from "../core/search/swarm.ts";
-import { assemble } from "../src/registry.ts";
+import { assemble } from "../src/run/assemble.ts";
 
 type Step = readonly [at: number, f: string, value?: object];
 

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { PlanInput } from "../core/plan.ts";
 import { run } from "../core/runner/run.ts";
 import { resolvePlan } from "../core/search/swarm.ts";
-import { assemble } from "../src/registry.ts";
+import { assemble } from "../src/run/assemble.ts";
 import { spanFault } from "./spans.ts";
 
 const brief = (plan: PlanInput) => assemble(resolvePlan({ nodes: 3, rate: 5, duration: 10, ...plan }));

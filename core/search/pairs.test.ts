@@ -39,6 +39,7 @@ it("counts a pair only for a valid run in which both faults took effect", () => 
   const result = (seed: number, validity: "valid" | "unknown", ...bitten: string[]) => ({
     seed,
     validity,
+    undecided: validity === "valid" ? [] : ["stats"],
     faults: bitten.map((fault) => ({ fault, colour: "", starts: 1, bites: 1 })),
   });
   const results = [
@@ -52,4 +53,6 @@ it("counts a pair only for a valid run in which both faults took effect", () => 
     apart: [["a", "hunt"]],
     excused: new Set([10, 13, 11, 14]),
   });
+  const unhealed = results.map((each) => ({ ...each, undecided: each.seed === 10 ? ["liveness"] : [] }));
+  expect(pairCoverage(pairRuns({}, options), unhealed).excused).not.toContain(10);
 });

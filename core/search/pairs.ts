@@ -61,29 +61,42 @@ export interface PairCoverage {
   readonly unknown: readonly Pair[];
   /** Those with valid runs, but none in which both faults took effect. */
   readonly apart: readonly Pair[];
-  /** Seeds whose pair has a valid run: if one of them is unknown, nothing is left untested by that. */
+  /**
+   * Seeds that may be unknown, since a short run may have too few successes to check: the cluster was seen to recover,
+   * and both the pair and the workload have a valid run.
+   */
   readonly excused: ReadonlySet<number>;
 }
 
 /** What the `results` of some or all of the `runs` have shown of their pairs. */
 export function pairCoverage(
   runs: readonly PairRun[],
-  results: readonly (Pick<RunResult, "validity" | "faults"> & { readonly seed: number })[],
+  results: readonly (Pick<RunResult, "validity" | "faults"> & {
+    readonly seed: number;
+    readonly undecided: readonly string[];
+  })[],
 ): PairCoverage {
-  const pairOf = new Map(runs.map(({ pair, input }) => [input.seed, pair]));
+  const bySeed = new Map(runs.map((run) => [run.input.seed, run]));
+  const runOf = (seed: number) => bySeed.get(seed) as PairRun;
+  const checked = new Set<string | undefined>();
   const [tried, valid, together] = [new Set<Pair>(), new Set<Pair>(), new Set<Pair>()];
   for (const { seed, validity, faults } of results) {
-    const pair = pairOf.get(seed) as Pair;
+    const { pair, input } = runOf(seed);
     tried.add(pair);
     if (validity !== "valid") continue;
     valid.add(pair);
+    checked.add(input.workload);
     if (pair.every((name) => faults.some(({ fault, bites }) => fault === name && bites > 0)))
       together.add(pair);
   }
+  const excused = results.filter(({ seed, undecided }) => {
+    const { pair, input } = runOf(seed);
+    return valid.has(pair) && checked.has(input.workload) && !undecided.includes("liveness");
+  });
   return {
     pairs: tried.size,
     unknown: [...tried].filter((pair) => !valid.has(pair)),
     apart: [...valid].filter((pair) => !together.has(pair)),
-    excused: new Set(results.map(({ seed }) => seed).filter((seed) => valid.has(pairOf.get(seed) as Pair))),
+    excused: new Set(excused.map(({ seed }) => seed)),
   };
 }

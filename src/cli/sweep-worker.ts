@@ -36,6 +36,8 @@ export interface SeedResult
   readonly seed: number;
   /** Checkers that found something. */
   readonly found: readonly string[];
+  /** Checkers that could not decide. */
+  readonly undecided: readonly string[];
   /** Its signature, if it is invalid for a reason that has one. */
   readonly failure: Failure | undefined;
   /** If the run was stored. */
@@ -56,12 +58,23 @@ export default async function sweepSeeds(task: SweepTask): Promise<readonly Atte
   for (const input of task.inputs) {
     const run = await attempt(input, task.store);
     const { validity, vacuous, summary, counts, faults, reached, traceHash, verdicts } = run.result;
-    const found = verdicts
-      .filter((verdict) => verdict.validity === "invalid")
-      .map((verdict) => verdict.checker);
+    const saying = (what: Validity) =>
+      verdicts.filter((verdict) => verdict.validity === what).map((verdict) => verdict.checker);
+    const checkers = { found: saying("invalid"), undecided: saying("unknown") };
     const failure = failureOf(run.result);
     const seed = input.seed as number;
-    const result = { seed, validity, vacuous, summary, counts, faults, reached, traceHash, found, failure };
+    const result = {
+      seed,
+      validity,
+      vacuous,
+      summary,
+      counts,
+      faults,
+      reached,
+      traceHash,
+      ...checkers,
+      failure,
+    };
     const kept = "report" in run && {
       kept: { plan: run.plan, result: run.result, report: run.report, repeat: run.repeat },
     };
