@@ -7,6 +7,7 @@
  * Prints the CPU time of rendering, the size of the file, and how long the browser takes until every operation of the
  * timeline can be used, as the median of five.
  */
+
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -18,6 +19,7 @@ import { register } from "../checkers/models/register.ts";
 import { Budget } from "../core/checker.ts";
 import { renderReport } from "../reports/pages/run.ts";
 import { parsePlan } from "../systems/plan.ts";
+import { explainer } from "../systems/raftkv/explain/explainer.ts";
 import { closedLoop } from "./closed-loop.ts";
 
 const OPENINGS = 5;
@@ -51,7 +53,7 @@ const result = {
 const before = cpuUsage();
 const html = await renderReport(
   { plan: parsePlan({ concurrency: 100 }), history, torn: false, trace: [], messages: [], result },
-  { repeat: "npx faultline run" },
+  { explainer, repeat: "npx faultline run" },
 );
 const { user, system } = cpuUsage(before);
 stdout.write(`${operations} operations, ${verdict.validity}\n`);

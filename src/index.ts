@@ -66,6 +66,8 @@ export {
 export { faults } from "../nemesis/index.ts";
 export { spanFault } from "../nemesis/spans.ts";
 export { drawTarget, resolveTarget, targets } from "../nemesis/targets.ts";
+export type { Explainer, Explanation } from "../reports/explain/explainer.ts";
+export type { Violation } from "../reports/explain/violation.ts";
 export { defineSystem, type SystemDefinition } from "../systems/define.ts";
 export { parsePlan } from "../systems/plan.ts";
 export { simulated } from "../systems/raftkv/simulated/place.ts";

@@ -1,10 +1,12 @@
 /** Everything that a plan can name, as one value: what is built in, and what a project adds. */
+
 import type { Backend } from "../core/backend.ts";
 import type { Checker } from "../core/checker.ts";
 import type { Fault } from "../core/fault.ts";
 import { type Plan, suggestion, UsageError } from "../core/plan.ts";
 import type { WorkloadFactory } from "../core/workload.ts";
 import { faults } from "../nemesis/index.ts";
+import type { Explainer } from "../reports/explain/explainer.ts";
 import type { SystemDefinition } from "../systems/define.ts";
 import { etcd } from "../systems/etcd/system.ts";
 import { raftkv } from "../systems/raftkv/system.ts";
@@ -65,6 +67,11 @@ export function systemOf(
     ? ""
     : ". Register yours in faultline.config.ts, or name its file: --system ./FILE";
   throw new UsageError(`system ${system} is unknown; ${hint}${remedy}`);
+}
+
+/** Of the systems that are loaded: a stored run of any other gets the report that holds for every system. */
+export function explainerOf({ system }: Pick<Plan, "system">, registry = builtins): Explainer | undefined {
+  return registry.systems.find(({ name }) => name === system)?.explain;
 }
 
 /** The kind of client that a workload asks for. */

@@ -1,11 +1,14 @@
 /** The seam between Faultline and what it tests: one value, of which each part of the framework reads its own fields. */
+
 import type { ContainerSystem } from "../cluster/docker/definition.ts";
 import type { SimulatedSystem } from "../cluster/simulated/definition.ts";
+import type { ExplainedSystem } from "../reports/explain/explainer.ts";
 import type { Clients } from "../workloads/clients.ts";
 
 export interface SystemDefinition<Options = unknown>
   extends SimulatedSystem<Options>,
-    ContainerSystem<Options> {
+    ContainerSystem<Options>,
+    ExplainedSystem {
   /** What workloads speak to it with. Each client gets the system the workloads that ask for it. */
   readonly clients: Clients<Options>;
 }

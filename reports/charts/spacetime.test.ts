@@ -13,7 +13,7 @@ it("shows a second where little was said, heartbeats and all", () => {
   const messages = Array.from({ length: 300 }, (_, i) =>
     message(i % 2 === 0 ? "heartbeat, term 2" : "txn", i * 10),
   );
-  const frame = frameAround(messages, 1_500 * MS);
+  const frame = frameAround(messages, 1_500 * MS, /^heartbeat/);
   expect(frame.until - frame.from).toBe(1_000 * MS);
   expect(frame.left).toBe(0);
   expect(frame.messages.every(({ sent }) => sent >= frame.from - MS && sent <= frame.until)).toBe(true);
@@ -23,7 +23,7 @@ it("leaves heartbeats out before it shortens the window, first those that arrive
   const quiet = Array.from({ length: 2_000 }, (_, i) => message("heartbeat, term 2", i / 2));
   const lost = Array.from({ length: 50 }, (_, i) => message("heartbeat, term 2", i * 20, null));
   const telling = Array.from({ length: 100 }, (_, i) => message("append 1, term 2", i * 10));
-  const frame = frameAround([...quiet, ...lost, ...telling], 400 * MS);
+  const frame = frameAround([...quiet, ...lost, ...telling], 400 * MS, /^heartbeat/);
   expect(frame.until - frame.from).toBe(1_000 * MS);
   expect(frame.messages.filter(({ what }) => what.startsWith("append"))).toHaveLength(100);
   expect(frame.messages.filter(({ arrived }) => arrived === null)).toHaveLength(50);
@@ -39,7 +39,7 @@ it("holds the moment and never too much, and loses count of nothing", () => {
       fc.integer({ min: 0, max: 3_000 }),
       (drawn, at) => {
         const messages = drawn.map((one) => message(one.quiet ? "alive, term 2" : "txn", one.at));
-        const frame = frameAround(messages, at * MS);
+        const frame = frameAround(messages, at * MS, /^heartbeat/);
         expect(frame.from).toBeLessThanOrEqual(at * MS);
         expect(frame.until).toBeGreaterThan(at * MS);
         expect(frame.messages.length).toBeLessThanOrEqual(400);
@@ -60,5 +60,5 @@ it("shows a message that was held back for long at both of its ends, and nowhere
     [5_000, 0],
     [9_000, 1],
   ] as const)
-    expect(frameAround(held, at * MS).messages).toHaveLength(seen);
+    expect(frameAround(held, at * MS, /^heartbeat/).messages).toHaveLength(seen);
 });

@@ -6,17 +6,12 @@
 import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { MessageRecord } from "../../core/result.ts";
+import type { DiagramStyle, Moment } from "../explain/explainer.ts";
 import { doubleReigns } from "../explain/leadership.ts";
 import type { Scene } from "../explain/scene.ts";
 import type { Story } from "../explain/story.ts";
 import { at, counted, lasting } from "../html/format.ts";
 import { type Html, html, shortened, shown } from "../html/html.ts";
-
-/** A moment worth a picture. */
-export interface Moment {
-  readonly title: string;
-  readonly time: Nanos;
-}
 
 const MOST_MOMENTS = 4;
 const MOST_MESSAGES = 400;
@@ -24,7 +19,7 @@ const MOST_MESSAGES = 400;
 const LENGTHS: readonly Nanos[] = [1e9, 500e6, 250e6, 100e6, 50e6, 20e6, 10e6, 5e6, 2e6, 1e6];
 const CLIENTS = "clients";
 
-/** The moments of the violation, or the first change of leaders in a run without one; apart from each other. */
+/** The moments of the violation, or in a run without one the first change of leaders, or fault; apart from each other. */
 export function moments(run: FinishedRun, scene: Scene, story: Story | undefined): Moment[] {
   const wanted: Moment[] = [];
   if (story === undefined) {
@@ -32,6 +27,14 @@ export function moments(run: FinishedRun, scene: Scene, story: Story | undefined
     const change = scene.reigns.find((reign) => reign.from > load) ?? scene.reigns[0];
     if (change !== undefined)
       wanted.push({ title: `${change.node} becomes leader of term ${change.term}`, time: change.from });
+    else {
+      const fault = scene.spans.find(({ refused }) => refused === undefined);
+      wanted.push(
+        fault === undefined
+          ? { title: "The load begins", time: load }
+          : { title: `The first fault: ${fault.fault}`, time: fault.from },
+      );
+    }
   } else {
     const { anomaly, witness } = story;
     if (anomaly.time !== undefined) wanted.push({ title: "The violation", time: anomaly.time });
@@ -50,9 +53,7 @@ export function moments(run: FinishedRun, scene: Scene, story: Story | undefined
     );
     if (rival !== undefined)
       wanted.push({ title: `${rival.newer.node} leads too, in term ${rival.newer.term}`, time: rival.from });
-    const inside = run.result?.verdicts.find(({ checker }) => checker === "raft-invariants")?.evidence;
-    if (inside !== null && typeof inside === "object" && "time" in inside && typeof inside.time === "number")
-      wanted.push({ title: "The first rule of raft breaks", time: inside.time });
+    wanted.push(...(story.moments ?? []));
   }
   const apart: Moment[] = [];
   for (const moment of wanted) {
@@ -67,15 +68,13 @@ export interface Frame {
   readonly from: Nanos;
   readonly until: Nanos;
   readonly messages: readonly MessageRecord[];
-  /** Messages in the window that are not drawn: heartbeats and their answers. */
+  /** Messages in the window that are not drawn: the routine ones first. */
   readonly left: number;
 }
 
-/** Heartbeats, empty appends and plain acknowledgements: most of the traffic, and the least telling. */
-const QUIET = /^(?:heartbeat|alive|append nothing|has \d|refuses)/;
-
 /** As long a window around `time` as holds no more messages than a picture bears. */
-export function frameAround(messages: readonly MessageRecord[], time: Nanos): Frame {
+export function frameAround(messages: readonly MessageRecord[], time: Nanos, routine?: RegExp): Frame {
+  const isQuiet = (what: string): boolean => routine !== undefined && what.search(routine) >= 0;
   let frame: Frame | undefined;
   for (const length of LENGTHS) {
     const from = Math.max(0, time - Math.round(length * 0.4));
@@ -84,11 +83,11 @@ export function frameAround(messages: readonly MessageRecord[], time: Nanos): Fr
       ({ sent, arrived }) =>
         (sent >= from && sent <= until) || (arrived !== null && arrived >= from && arrived <= until),
     );
-    const telling = within.filter(({ what }) => !QUIET.test(what));
+    const telling = within.filter(({ what }) => !isQuiet(what));
     const chosen = [telling];
     let count = telling.length;
     for (const lost of [true, false]) {
-      const quiet = within.filter(({ what, arrived }) => QUIET.test(what) && (arrived === null) === lost);
+      const quiet = within.filter(({ what, arrived }) => isQuiet(what) && (arrived === null) === lost);
       if (count + quiet.length > MOST_MESSAGES) continue;
       chosen.push(quiet);
       count += quiet.length;
@@ -110,21 +109,23 @@ export function spacetimeSection(
   scene: Scene,
   story: Story | undefined,
   colourOf: (fault: string) => string,
+  style: DiagramStyle = {},
 ): Html | undefined {
   if (run.messages.length === 0) return undefined;
   const first = run.messages.reduce((time, { sent }) => Math.min(time, sent), Number.POSITIVE_INFINITY);
   const shownMoments = moments(run, scene, story).filter(({ time }) => time >= first);
   if (shownMoments.length === 0) return undefined;
-  const frames = shownMoments.map((moment) => frameAround(run.messages, moment.time));
+  const frames = shownMoments.map((moment) => frameAround(run.messages, moment.time, style.routine));
+  const kinds = (style.kinds ?? []).slice(0, KINDS.length);
   return html`<section id="messages"><h2>Messages</h2>
 <p class="muted">Time runs from left to right; each arrow is a message, from the node that sent it to the node that got it, and says what it is when pointed at. What never arrived ends in a cross.</p>
-<p class="legend"><span class="key vote">election</span><span class="key append">replication</span><span class="key client">clients</span><span class="key other">other</span><span class="key lost">lost</span><span>○ held back: its other end is outside this picture</span></p>
+<p class="legend">${kinds.map(({ name }, i) => html`<span class="key ${KINDS[i]}">${name}</span>`)}<span class="key client">clients</span><span class="key other">${kinds.length > 0 ? "other" : "between nodes"}</span><span class="key lost">lost</span><span>○ held back: its other end is outside this picture</span></p>
 <div class="tabs" role="tablist" aria-label="Moments">${shownMoments.map((moment, i) => html`<button type="button" role="tab" id="moment-tab${i}" aria-controls="moment${i}" aria-selected="${i === 0 ? "true" : "false"}" data-panel="moment${i}">${moment.title}</button>`)}</div>
 ${shownMoments.map((moment, i) => {
   const frame = frames[i] as Frame;
   return html`<div id="moment${i}" role="tabpanel" aria-labelledby="moment-tab${i}"${i === 0 ? undefined : html` hidden`}>
-<p class="muted">${lasting(frame.until - frame.from)} around ${at(moment.time)}: ${counted(frame.messages.length, "message")}${frame.left > 0 ? `; ${frame.left} heartbeats and acknowledgements are not drawn` : ""}.</p>
-<div class="diagram" tabindex="0" role="group" aria-label="Messages around ${at(moment.time)}">${diagram(run, scene, story, frame, moment, colourOf)}</div></div>`;
+<p class="muted">${lasting(frame.until - frame.from)} around ${at(moment.time)}: ${counted(frame.messages.length, "message")}${frame.left > 0 ? `; ${frame.left} ${style.routine === undefined ? "more" : "heartbeats and acknowledgements"} are not drawn` : ""}.</p>
+<div class="diagram" tabindex="0" role="group" aria-label="Messages around ${at(moment.time)}">${diagram(run, scene, story, frame, moment, colourOf, style)}</div></div>`;
 })}
 </section>`;
 }
@@ -136,6 +137,7 @@ function diagram(
   frame: Frame,
   moment: Moment,
   colourOf: (fault: string) => string,
+  style: DiagramStyle,
 ): Html {
   const lanes: readonly NodeId[] = [CLIENTS, ...scene.nodes];
   const height = TOP + LANE * lanes.length;
@@ -182,44 +184,38 @@ function diagram(
     );
   const arrows = frame.messages
     .filter(({ from, to }) => lanes.includes(from) && lanes.includes(to))
-    .map((message) => arrow(message, frame, x, y, run.plan.network.latencyMs * 1e6));
+    .map((message) => arrow(message, kindOf(message, style), frame, x, y, run.plan.network.latencyMs * 1e6));
+  const { marks } = style;
   const events = run.trace
     .filter(
       ({ time, node, kind }) =>
-        time >= frame.from && time <= frame.until && lanes.includes(node) && kind in EVENTS,
+        time >= frame.from &&
+        time <= frame.until &&
+        lanes.includes(node) &&
+        (marks === undefined || Object.hasOwn(marks, kind)),
     )
     .slice(0, 200)
     .map(
       ({ time, node, kind, detail }) =>
-        html`<g class="event"><title>${at(time)} ${node}: ${detail.pre === true ? "pre-" : ""}${kind}${detail.term === undefined ? "" : `, term ${String(detail.term)}`}</title><text x="${x(time)}" y="${y(node) + 5}">${EVENTS[kind]}</text></g>`,
+        html`<g class="event"><title>${at(time)} ${node}: ${kind}${Object.keys(detail).length === 0 ? "" : ` ${shown(detail, 160)}`}</title><text x="${x(time)}" y="${y(node) + 5}">${marks?.[kind] ?? "•"}</text></g>`,
     );
   return html`<svg viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}" role="img" aria-label="Messages between nodes around ${at(moment.time)}">
 ${ticks(frame, x, height)}${bands}${lines}${down}${led}${arrows}${proofs}${events}
 <path class="moment" d="M${x(moment.time)} ${TOP - 12}V${height}"/></svg>`;
 }
 
-/** Marks on the lines, by kind of event. */
-const EVENTS: { readonly [kind: string]: string } = {
-  "become-leader": "★",
-  "become-candidate": "◆",
-  "become-pre-candidate": "◇",
-  "vote-granted": "✓",
-  "quorum-lost": "▽",
-  "log-truncated": "✂",
-  "snapshot-restored": "▣",
-  crash: "✖",
-  exit: "✖",
-};
+/** The classes of the kinds that a system names. */
+const KINDS = ["first", "second"];
 
-function kindOf({ from, to, what }: MessageRecord): string {
+function kindOf({ from, to, what }: MessageRecord, { kinds = [] }: DiagramStyle): string {
   if (from === CLIENTS || to === CLIENTS) return "client";
-  if (/^(?:vote|would|I would|yes|no|timeout-now|transfer)\b/.test(what)) return "vote";
-  return /^(?:append|has|refuses|snapshot|propose)\b/.test(what) ? "append" : "other";
+  return KINDS[kinds.findIndex(({ pattern }) => what.search(pattern) >= 0)] ?? "other";
 }
 
 /** A message arrives, is lost on the way, or was held back for so long that only one end of it is in the picture. */
 function arrow(
   message: MessageRecord,
+  kind: string,
   frame: Frame,
   x: (time: Nanos) => number,
   y: (node: NodeId) => number,
@@ -246,8 +242,8 @@ function arrow(
   const line = `M${x1} ${y1}L${x2} ${y2}`;
   const fate = lost ? "never arrived" : `arrived ${lasting(arrived - sent)} later`;
   const told = `${from} to ${to}: ${shortened(what, 160)}; sent ${at(sent)}, ${fate}`;
-  const kind = `message ${kindOf(message)}${lost ? " lost" : late || early ? " held" : ""}`;
-  return html`<g class="${kind}"><title>${told}</title><path d="${line}${end}"/><path class="reach" d="${line}"/></g>`;
+  const classes = `message ${kind}${lost ? " lost" : late || early ? " held" : ""}`;
+  return html`<g class="${classes}"><title>${told}</title><path d="${line}${end}"/><path class="reach" d="${line}"/></g>`;
 }
 
 function circle(x: number, y: number): string {

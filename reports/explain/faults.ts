@@ -3,8 +3,9 @@ import { type FaultSpan, type Fields, fields, type Moat, moatOf } from "../../co
 import { IDLE, type Nanos, type NodeId } from "../../core/history/op.ts";
 import { at, capital, counted, listed } from "../html/format.ts";
 import { isRemoval, lostBy, strikesLater, tellReset, tellSpan } from "./fault-effects.ts";
-import { ENDS } from "./leadership.ts";
-import type { Deed, Told } from "./scene.ts";
+import type { Deed } from "./scene.ts";
+import { ENDS } from "./scene.ts";
+import type { Violation } from "./violation.ts";
 
 /** How long before the witness a fault may have ended and still count as "shortly before". */
 export const SHORTLY: Nanos = 5e9;
@@ -16,7 +17,7 @@ const MENDED: ReadonlySet<string> = new Set(["kill", "stop", "power", "pause"]);
 /** What is done once, and has nothing to heal. */
 const INSTANT: ReadonlySet<string> = new Set(["compact", "snapshot", "defragment", "transfer"]);
 
-export function tellFaults(found: Told): string[] {
+export function tellFaults(found: Violation): string[] {
   const { scene, from, until, run } = found;
   if (run.history.nemesis.every(({ f }) => f === IDLE))
     return [`No fault was injected in this run${weather(found)}.`];
@@ -128,7 +129,7 @@ function withVictims({ trace }: FinishedRun, span: FaultSpan): FaultSpan {
  * do not say when they struck, and what that cost. The node that broke a rule is always among them.
  */
 function outages(
-  { run, verdict, witness, from, until }: Told,
+  { run, verdict, witness, from, until }: Violation,
   near: readonly FaultSpan[],
 ): (Deed & { readonly node: NodeId })[] {
   const { node: broken } = fields(verdict.evidence ?? null);
@@ -166,7 +167,7 @@ function isByItself({ result }: FinishedRun, node: NodeId, time: Nanos): boolean
 }
 
 /** Who was kept away from a quorum that was healed first. */
-function besieged({ run, scene, from, until }: Told): string[] {
+function besieged({ run, scene, from, until }: Violation): string[] {
   const moat = moatOf(run.history);
   if (moat === undefined || moat.from > until || moat.until < from - SHORTLY) return [];
   const outside = scene.nodes.filter((node) => !moat.core.includes(node));
@@ -178,7 +179,7 @@ function besieged({ run, scene, from, until }: Told): string[] {
 }
 
 /** Who was frozen shortly before or meanwhile, if a fault is told that does not say whom it froze, and when. */
-function freezes({ run, from, until }: Told, near: readonly FaultSpan[]): string[] {
+function freezes({ run, from, until }: Violation, near: readonly FaultSpan[]): string[] {
   if (!near.some(({ fault }) => strikesLater(fault) || fault === "depose")) return [];
   const steps = run.trace.filter(
     ({ kind, time }) => /^process-(paused|resumed)$/.test(kind) && time <= until,
@@ -194,7 +195,7 @@ function freezes({ run, from, until }: Told, near: readonly FaultSpan[]): string
 }
 
 /** Whom hunts had cut off, from the others or from its clients, shortly before or meanwhile. */
-function isolations({ run, from, until }: Told): string[] {
+function isolations({ run, from, until }: Violation): string[] {
   return run.trace
     .filter(
       ({ kind, time, detail }) =>
@@ -209,7 +210,7 @@ function isolations({ run, from, until }: Told): string[] {
 }
 
 /** What a simulated network did to datagrams by itself, if no fault can have done it. */
-function weather({ run: { result, plan } }: Told): string {
+function weather({ run: { result, plan } }: Violation): string {
   const {
     "datagram-duplicated": duplicated = 0,
     "datagram-lost": lost = 0,

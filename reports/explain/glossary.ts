@@ -310,7 +310,7 @@ const anomalies: readonly (readonly [name: string, entry: Entry])[] = [
   ["gone late", { what: "a lease or its keys were still there long after its time was over" }],
   [
     "no recovery",
-    { what: "nodes took no writes again after the cluster had been healed", known: "loss of liveness" },
+    { what: "nodes served no clients again after the cluster had been healed", known: "loss of liveness" },
   ],
   [
     "no progress",
@@ -473,5 +473,8 @@ const guarantees: readonly (readonly [prefix: string, promise: string])[] = [
 ];
 
 export function promise(guarantee: string): string | undefined {
-  return transactionPromise(guarantee) ?? guarantees.find(([prefix]) => guarantee.startsWith(prefix))?.[1];
+  // One word is a whole name, or a family before a colon: "logins are unique" is not about a log.
+  const isOf = (prefix: string): boolean =>
+    prefix.includes(" ") ? guarantee.startsWith(prefix) : guarantee.split(":")[0] === prefix;
+  return transactionPromise(guarantee) ?? guarantees.find(([prefix]) => isOf(prefix))?.[1];
 }

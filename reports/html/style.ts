@@ -86,8 +86,8 @@ th,td{text-align:left;vertical-align:top;padding:.35rem .6rem .35rem 0;border-bo
 th{font-weight:600;color:var(--muted);font-size:.82rem}
 td.num,th.num{text-align:right;white-space:nowrap;font-variant-numeric:tabular-nums}
 td.value{overflow-wrap:anywhere;min-width:10rem;max-width:24rem}
-#logs{font-size:.82rem;font-variant-numeric:tabular-nums}
-#logs div{padding-left:1em;text-indent:-1em}
+.explained{font-size:.82rem;font-variant-numeric:tabular-nums}
+.explained div{padding-left:1em;text-indent:-1em}
 .swatch{display:inline-block;width:.8em;height:.8em;border-radius:2px;margin-right:.35em;vertical-align:-.05em}
 .legend{display:flex;flex-wrap:wrap;gap:.2rem 1rem;font-size:.85rem;color:var(--muted);margin:.3rem 0}
 figure{margin:1.1rem 0 0}
@@ -112,13 +112,13 @@ figure>svg{max-width:100%}
 .cycle circle{fill:var(--panel);stroke:var(--ink);stroke-width:1.5}.cycle text{fill:var(--ink);text-anchor:middle}.cycle .transaction{font-weight:700}
 .cycle .before{fill:none;stroke:var(--invalid);stroke-width:1.6}.cycle marker path{fill:var(--invalid)}.cycle .why{fill:var(--muted)}
 .message path{fill:none;stroke:var(--muted);stroke-width:1.1;opacity:.75}
-.message.append path{stroke:var(--ok)}.message.vote path{stroke:var(--info);stroke-width:1.8;opacity:1}.message.client path{stroke:var(--node2)}
+.message.second path{stroke:var(--ok)}.message.first path{stroke:var(--info);stroke-width:1.8;opacity:1}.message.client path{stroke:var(--node2)}
 .message.lost path{stroke:var(--invalid);stroke-dasharray:4 2}
 .message.held path{opacity:.6}
 .message path.reach{stroke:transparent;stroke-width:8;opacity:1}
 .message:hover path:not(.reach){stroke-width:3;opacity:1}
 .key::before{content:"";display:inline-block;width:1.4em;border-top:3px solid var(--muted);margin-right:.4em;vertical-align:.25em}
-.key.vote::before{border-color:var(--info)}.key.append::before{border-color:var(--ok)}.key.client::before{border-color:var(--node2)}.key.lost::before{border-top:3px dashed var(--invalid)}
+.key.first::before{border-color:var(--info)}.key.second::before{border-color:var(--ok)}.key.client::before{border-color:var(--node2)}.key.lost::before{border-top:3px dashed var(--invalid)}
 .tabs{display:flex;flex-wrap:wrap;gap:.4rem;margin:.5rem 0}
 .tabs button[aria-selected=true]{border-color:var(--focus);box-shadow:inset 0 -2px var(--focus)}
 button.strong{border-color:var(--invalid);color:var(--invalid);font-weight:600}

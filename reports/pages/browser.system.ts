@@ -1,4 +1,5 @@
 /** The report in a real browser: `npx vitest run --config vitest.system.config.ts reports`. */
+
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -13,6 +14,7 @@ import type { RunResult } from "../../core/result.ts";
 import { run } from "../../core/runner/run.ts";
 import { assemble } from "../../src/run/assemble.ts";
 import { parsePlan } from "../../systems/plan.ts";
+import { explainer } from "../../systems/raftkv/explain/explainer.ts";
 import { renderReport } from "./run.ts";
 
 const CHROMIUM = "/usr/bin/chromium";
@@ -67,7 +69,10 @@ async function open(
   viewport = { width: 1200, height: 900 },
 ): Promise<Opened> {
   const file = join(folder, `${name}.html`);
-  writeFileSync(file, await renderReport(run, { repeat: `npx faultline run --seed ${run.plan.seed}` }));
+  writeFileSync(
+    file,
+    await renderReport(run, { repeat: `npx faultline run --seed ${run.plan.seed}`, explainer }),
+  );
   const page = await browser.newPage({ viewport });
   const trouble: string[] = [];
   const address = pathToFileURL(file).href;

@@ -2,7 +2,8 @@ import { expect, it } from "vitest";
 import { parseHistory } from "../../core/history/notation.ts";
 import type { RunResult } from "../../core/result.ts";
 import { parsePlan } from "../../systems/plan.ts";
-import { real } from "../testdata/stories.ts";
+import { explainer } from "../../systems/raftkv/explain/explainer.ts";
+import { real } from "../../systems/raftkv/explain/testdata/stories.ts";
 import { renderReport } from "./run.ts";
 
 it.each([
@@ -39,7 +40,7 @@ it.each([
         notes: [],
       } as unknown as RunResult,
     },
-    { repeat: "" },
+    { repeat: "", explainer },
   );
   expect(report).toContain(`It was seen at 4.000 s on n2, ${where}`);
 });

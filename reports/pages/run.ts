@@ -1,25 +1,23 @@
 /** The report of a run: one HTML file that needs nothing else, neither a network nor the run it tells of. */
+
 import { Service } from "../../checkers/progress/service.ts";
 import type { Anomaly, Verdict } from "../../core/checker.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
-import { type FaultSpan, faultSpans, moatOf } from "../../core/history/fault-spans.ts";
-import type { Operation } from "../../core/history/history.ts";
+import { type FaultSpan, moatOf } from "../../core/history/fault-spans.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import type { Plan } from "../../core/plan.ts";
 import type { FaultSummary, RunResult } from "../../core/result.ts";
-import { logTable } from "../../systems/raftkv/explain/log-table.ts";
-import { placeWords } from "../../systems/raftkv/explain/operation-traces.ts";
 import { certify } from "../certificate/certificate.ts";
 import { counterexample } from "../certificate/counterexample.ts";
 import { type Chart, charts, drawn } from "../charts/charts.ts";
 import { cycleFigure } from "../charts/cycle.ts";
 import { spacetimeSection } from "../charts/spacetime.ts";
+import type { Explainer } from "../explain/explainer.ts";
 import { tellSpan } from "../explain/fault-effects.ts";
 import { outsideOf } from "../explain/faults.ts";
-import { membersOf, reigns } from "../explain/leadership.ts";
 import type { Scene } from "../explain/scene.ts";
-import { type Story, tellStory, witnessOf } from "../explain/story.ts";
-import { watchWords } from "../explain/watches.ts";
+import { sceneOf } from "../explain/scene.ts";
+import { tellStory } from "../explain/story.ts";
+import { witnessOf } from "../explain/violation.ts";
 import { htmlDocument } from "../html/document.ts";
 import { at, counted, dated, lasting } from "../html/format.ts";
 import { type Content, Html, html, shortened, shown } from "../html/html.ts";
@@ -28,14 +26,18 @@ import { timelineData } from "../timeline/data.ts";
 import { select } from "../timeline/selection.ts";
 import { script, timelineSection } from "../timeline/timeline.ts";
 import { exercised, type Outcomes } from "./coverage.ts";
-import { memberLogs } from "./node-logs.ts";
-import { watchTable } from "./watch-table.ts";
+import { type Source, verdictHeader } from "./header.ts";
+import { jump, storySection } from "./story.ts";
 
 export interface ReportOptions {
   /** The one line that repeats the run. */
   readonly repeat: string;
   /** The moment whose operations are wanted, if the run has more than the timeline holds. */
   readonly around?: Nanos;
+  /** The `explain` of the run's system. Without it, the report says what holds for any system. */
+  readonly explainer?: Explainer | undefined;
+  /** Of a history that others recorded: what is shown in place of the run's plan, of which nothing is then said. */
+  readonly source?: Source;
 }
 
 /** Operations in the timeline: some twenty bytes of the file each. */
@@ -45,17 +47,30 @@ const MOST_ANOMALIES = 20;
 const MOST_SPANS = 200;
 
 export async function renderReport(run: FinishedRun, options: ReportOptions): Promise<string> {
-  const scene = sceneOf(run);
-  const story = tellStory(run, scene);
-  const colours = coloursOf(run, scene);
+  if (options.explainer === undefined) return render(run, options);
+  try {
+    return await render(run, options);
+  } catch (error) {
+    // A mistake in a system's explainer must not cost the report of what the run found.
+    const warning = `The explainer of ${run.plan.system} failed, so this report is without it: ${String(error)}`;
+    return render(run, { ...options, explainer: undefined }, warning);
+  }
+}
+
+async function render(run: FinishedRun, options: ReportOptions, warning?: string): Promise<string> {
+  const { explainer, source } = options;
+  const scene = sceneOf(run, explainer?.leaders);
+  const story = tellStory(run, scene, explainer, { areFaultsKnown: source === undefined });
+  const colours = coloursOf(run, scene, source === undefined ? run.plan.faults : []);
   const colourOf = (fault: string): string =>
     `var(--fault${colours.findIndex((colour) => colour.fault === fault)})`;
   const until = run.history.end;
   const figures = charts({ run, scene, colourOf, until });
   const svgs = run.history.client.length === 0 ? [] : await drawn(figures);
-  const messages = spacetimeSection(run, scene, story, colourOf);
+  const messages = spacetimeSection(run, scene, story, colourOf, explainer?.diagram);
   const body = html`
-${verdictHeader(run, story, options.repeat)}
+${verdictHeader(run, story, options.repeat, source)}
+${warning === undefined ? undefined : html`<p role="alert">${shortened(warning, 600)}</p>`}
 ${story === undefined ? undefined : storySection(run, story)}
 ${checkersSection(run)}
 ${timelineSection(
@@ -65,174 +80,49 @@ ${timelineSection(
     scene,
     colours.map(({ fault }) => fault),
     story,
+    source !== undefined,
   ),
 )}
 ${messages}
 ${chartsSection(figures, svgs, colours, colourOf)}
-${faultsSection(run, scene, colourOf)}
-${exerciseSection(run, scene)}
-${planSection(run)}`;
+${source === undefined ? faultsSection(run, scene, colourOf) : undefined}
+${source === undefined ? [exerciseSection(run, scene), planSection(run)] : undefined}`;
   return htmlDocument({
-    title: title(run),
+    title: `${run.result?.validity ?? "unfinished"}: ${source?.name ?? `${run.plan.workload}, seed ${run.plan.seed}`}`,
     style: styleSheet(colours),
-    navigation: navigation(story !== undefined, messages !== undefined, run.history.client.length > 0),
+    navigation: navigation(
+      story !== undefined,
+      messages !== undefined,
+      run.history.client.length > 0,
+      source === undefined,
+    ),
     body,
     script: script(),
   });
 }
 
-function sceneOf(run: FinishedRun): Scene {
-  const spans = faultSpans(run.history);
-  // Without a single operation the history is over before it began, but not the run.
-  const end = Math.max(run.history.end, run.trace.at(-1)?.time ?? 0);
-  return { spans, nodes: membersOf(run, spans), reigns: reigns(run, spans, end) };
-}
-
 /** The faults of the plan, then others that the history names. */
-function coloursOf(run: FinishedRun, scene: Scene): FaultColour[] {
+function coloursOf(run: FinishedRun, scene: Scene, planned: readonly string[]): FaultColour[] {
   const summaries = run.result?.faults ?? [];
-  const names = new Set([...run.plan.faults, ...scene.spans.map(({ fault }) => fault)]);
+  const names = new Set([...planned, ...scene.spans.map(({ fault }) => fault)]);
   return [...names].map((fault) => ({
     fault,
     colour: safeColour(summaries.find((summary) => summary.fault === fault)?.colour),
   }));
 }
 
-function title({ plan, result }: FinishedRun): string {
-  return `${result?.validity ?? "unfinished"}: ${plan.workload}, seed ${plan.seed}`;
-}
-
-function navigation(story: boolean, messages: boolean, operations: boolean): Html {
+function navigation(story: boolean, messages: boolean, operations: boolean, plan: boolean): Html {
   const links = [
     ...(story ? [["story", "What happened"]] : []),
     ["checkers", "Checkers"],
     ["timeline", "Timeline"],
     ...(messages ? [["messages", "Messages"]] : []),
     ["charts", "Charts"],
-    ["faults", "Faults"],
-    ...(operations ? [["exercise", "Exercise"]] : []),
-    ["plan", "Plan"],
+    ...(plan
+      ? [["faults", "Faults"], ...(operations ? [["exercise", "Exercise"]] : []), ["plan", "Plan"]]
+      : []),
   ] as const;
   return html`<nav aria-label="Sections"><div><b>Faultline</b>${links.map(([id, text]) => html`<a href="#${id as string}">${text}</a>`)}</div></nav>`;
-}
-
-function verdictHeader(run: FinishedRun, story: Story | undefined, repeat: string): Html {
-  const { plan, result } = run;
-  const kind =
-    result === undefined || (result.validity === "valid" && result.vacuous) ? "unknown" : result.validity;
-  const word =
-    result === undefined
-      ? "unfinished"
-      : result.vacuous && result.validity === "valid"
-        ? "vacuous"
-        : result.validity;
-  const injected = result?.faults.reduce((sum, { starts }) => sum + starts, 0);
-  const cut = (moatOf(run.history)?.core.length ?? plan.nodes) < plan.nodes ? "a cut to test recovery" : "";
-  const facts: (readonly [string, Content])[] = [
-    ["Operations", run.history.client.length],
-    [
-      plan.place === "simulated" ? "Virtual time" : "Time",
-      lasting((result?.counts.virtualSeconds ?? run.history.end / 1e9) * 1e9),
-    ],
-    ["Faults injected", `${injected ?? "unknown"}${cut && `, and ${cut}`}`],
-    ["Nodes", plan.nodes],
-    ["Clients", plan.concurrency],
-    ["Seed", plan.seed],
-  ];
-  return html`<header class="${kind}" id="verdict">
-<span class="badge">${word.toUpperCase()}</span>
-<h1>${verdictSentence(run, story)}</h1>
-<p>${planInALine(plan, cut)}</p>
-<div class="repeat"><code id="repeat">${repeat}</code><button type="button" data-copy="repeat">Copy</button></div>
-<dl class="facts">${facts.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
-</header>`;
-}
-
-/** What a newcomer should take away. */
-export function verdictSentence(run: FinishedRun, story: Story | undefined): string {
-  const { result } = run;
-  if (result === undefined)
-    return run.torn
-      ? "The tester died in the middle of this run: there is a history, but no verdict."
-      : "This run has no verdict: it did not finish, or nobody judged it.";
-  if (result.validity === "invalid") return story?.headline ?? result.summary;
-  if (result.validity === "unknown")
-    return `It is not known whether every promise was kept. ${result.summary}`;
-  const operations = counted(run.history.client.length, "operation");
-  if (result.vacuous)
-    return `No broken promise was found, but the run proves less than it should. ${result.summary}`;
-  const struck = result.faults.filter(({ bites }) => bites > 0);
-  const faults = struck.reduce((sum, { starts }) => sum + starts, 0);
-  return faults === 0
-    ? `Every promise was kept in ${operations}; nothing was broken on purpose.`
-    : `Every promise was kept in ${operations}, although ${counted(faults, "fault")} struck (${struck.map(({ fault }) => fault).join(", ")}).`;
-}
-
-/** `besides` is what the tester broke that the plan does not name, if anything. */
-function planInALine(plan: Plan, besides: string): string {
-  const rate = plan.rate > 0 ? `at ${plan.rate} operations per second` : "as fast as answers come";
-  const load =
-    plan.script === undefined
-      ? `${counted(plan.concurrency, "client")} ${rate} for ${plan.duration} s`
-      : `a script of ${counted(plan.script.length, "call")}${plan.script.some(({ thread }) => thread === undefined) ? ", those of the nemesis included" : ""}`;
-  const all = besides === "" ? plan.faults : [...plan.faults, besides];
-  const faults = all.length === 0 ? "no faults" : `faults: ${all.join(", ")}`;
-  const bug = plan.bug === "" ? "" : `; planted bug: ${plan.bug}`;
-  return `${plan.workload} on ${counted(plan.nodes, "node")} of ${plan.system} (${plan.place}), ${load}; ${faults}; seed ${plan.seed}${bug}.`;
-}
-
-function storySection(run: FinishedRun, story: Story): Html {
-  const { anomaly, verdict, chapters, witness, rest, certificate } = story;
-  const { history } = run;
-  const beside = watchTable(history, verdict, anomaly);
-  const logged = memberLogs(run, witness);
-  return html`<section id="story"><h2>What happened</h2>
-${chapters.map(({ title: name, sentences }) => html`<h3>${name}</h3>${sentences.map((sentence) => html`<p>${shortened(sentence, 2_000)}</p>`)}`)}
-${witness.length === 0 ? undefined : html`<h3>The operations that prove it</h3>${operationTable(run, story, witness)}`}
-${rest.length === 0 ? undefined : html`<h3>The ${witness.length === 0 ? "" : "other "}operations of the run</h3>${operationTable(run, story, rest)}`}
-${logTable(story.logs)}
-${cycleFigure(history, verdict, anomaly)}
-${beside === undefined ? undefined : html`<h3>The watch beside the log</h3>${beside}`}
-${certificate === undefined ? undefined : html`<h3>Why no order explains them</h3>${counterexample(certificate, "story")}`}
-${logged === undefined ? undefined : html`<h3>What members logged</h3>${logged}`}
-</section>`;
-}
-
-const MOST_WITNESSES = 40;
-
-function operationTable(
-  { history }: FinishedRun,
-  { anomaly, verdict: { checker }, placeOf }: Story,
-  operations: readonly Operation[],
-): Html {
-  const left = operations.length - MOST_WITNESSES;
-  const places = operations.slice(0, MOST_WITNESSES).map((op) => {
-    // A watch is answered again and again.
-    const place = op.f === "watch" ? undefined : placeOf(op);
-    return place && placeWords(place);
-  });
-  const isPlaced = places.some((place) => place !== undefined);
-  return html`<div class="scroll"><table><thead><tr><th>Asked</th><th>Answered</th><th>Process</th><th>Node</th><th>Operation</th><th>Answer</th>${isPlaced ? html`<th>In the log</th>` : undefined}<th></th></tr></thead><tbody>
-${operations.slice(0, MOST_WITNESSES).map((op, i) => {
-  const watch = checker === "watch" ? watchWords(history, anomaly, op) : undefined;
-  const asked =
-    watch === undefined
-      ? `${op.key === undefined ? "" : ` ${shortened(op.key, 80)}`}${op.input === null ? "" : ` ${shown(op.input, 300)}`}`
-      : ` ${shortened(watch.asked.join("; "), 400)}`;
-  const answer =
-    watch === undefined
-      ? op.type === "ok"
-        ? shown(op.output, 300, anomaly.explanation)
-        : `${op.type}: ${shortened(op.error, 160)}`
-      : watch.told.map((line) => html`<div>${shortened(line, 200)}</div>`);
-  return html`<tr><td class="num">${at(op.invokeTime)}</td><td class="num">${Number.isFinite(op.completeTime) ? at(op.completeTime) : "never"}</td><td>${op.process}</td><td>${op.node ?? ""}</td>
-<td class="value mono">${op.f}${asked}</td><td class="value mono">${answer}</td>${isPlaced ? html`<td>${places[i] ?? ""}</td>` : undefined}<td>${jump(op.invokeIndex, "show")}</td></tr>`;
-})}</tbody></table></div>${left > 0 ? html`<p class="muted">and ${left} more.</p>` : undefined}`;
-}
-
-/** A button that shows an event of the history in the timeline. */
-function jump(index: number, text: string): Html {
-  return html`<button type="button" class="plain" data-jump="${index}">${text}</button>`;
 }
 
 function checkersSection(run: FinishedRun): Html {
@@ -336,7 +226,7 @@ function exerciseSection(run: FinishedRun, scene: Scene): Html | undefined {
 <div class="scroll"><table><thead><tr><th>Function</th>${faults.map((fault) => html`<th class="num">${fault === "" ? "nothing" : fault}</th>`)}</tr></thead><tbody>
 ${rows.map(({ f, cells }) => html`<tr><td>${f}</td>${cells.map((cell) => html`<td class="num">${outcomes(cell)}</td>`)}</tr>`)}</tbody></table></div>
 ${missing.length === 0 ? undefined : html`<p>Not shown by this run: ${missing.map(({ f, fault, tried }, i) => html`${i > 0 ? ", " : ""}${f} under ${fault} (${tried ? "never succeeded" : "never tried"})`)}.</p>`}
-${reached(run.result)}
+${reached(run.result, scene)}
 </section>`;
 }
 
@@ -370,10 +260,10 @@ function nodeEnds(result: RunResult | undefined): Html | undefined {
 ${result.nodeEnds.slice(0, MOST_SPANS).map(({ time, node, kind, reason }) => html`<tr><td class="num">${at(time)}</td><td>${node}</td><td>${kind}</td><td class="value">${shortened(reason, 600)}</td></tr>`)}</tbody></table></div>`;
 }
 
-function reached(result: RunResult | undefined): Html | undefined {
+function reached(result: RunResult | undefined, { reigns }: Scene): Html | undefined {
   const sites = Object.entries(result?.reached ?? {});
   if (sites.length === 0) return undefined;
-  return html`<details><summary>What was reached (${sites.length} places)</summary><p class="muted">Events inside the cluster, with how often they happened: a run that never elected a second leader has not tested elections.</p>
+  return html`<details><summary>What was reached (${sites.length} places)</summary><p class="muted">Events inside the cluster, with how often they happened${reigns.length > 0 ? ": a run that never elected a second leader has not tested elections" : ""}.</p>
 <div class="scroll"><table><thead><tr><th>Event</th><th class="num">Times</th></tr></thead><tbody>${sites.map(([site, count]) => html`<tr><td>${site}</td><td class="num">${count}</td></tr>`)}</tbody></table></div></details>`;
 }
 

@@ -71,6 +71,8 @@ export function timelineData(
   scene: Scene,
   faults: readonly string[],
   story: Story | undefined,
+  /** Of a history that others recorded, a fault's name does not say what it did. */
+  isForeign = false,
 ): TimelineData {
   const nodes = new Names();
   for (const node of scene.nodes) nodes.indexOf(node);
@@ -126,7 +128,7 @@ export function timelineData(
         fault: faults.indexOf(span.fault),
         from: micros(span.from),
         until: micros(span.until),
-        text: text(tellSpan(span, scene.nodes)),
+        text: text(isForeign ? span.fault : tellSpan(span, scene.nodes)),
         down: DOWN.has(span.fault) ? span.nodes.map((node) => nodes.indexOf(node)) : [],
       })),
     reigns: scene.reigns.map((reign) => ({

@@ -5,6 +5,7 @@ import { stdout } from "node:process";
 import { Command } from "commander";
 import { UsageError } from "../../core/plan.ts";
 import { renderReport } from "../../reports/pages/run.ts";
+import { explainerOf } from "../registry.ts";
 import { repeatLine } from "../run/repeat-line.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { seconds } from "./plan-options.ts";
@@ -21,6 +22,7 @@ export function reportCommand(): Command {
       const directory = RunDirectory.open(path);
       const html = await renderReport(directory.read(), {
         repeat: repeatLine(directory.plan(), directory, project()),
+        explainer: explainerOf(directory.plan(), project()),
         ...(around === undefined ? {} : { around: around * 1e9 }),
       });
       const output = options.output ?? directory.file("report");

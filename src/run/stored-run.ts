@@ -5,7 +5,7 @@ import { type Run, run } from "../../core/runner/run.ts";
 import { contrasts } from "../../core/shrink/contrast.ts";
 import { renderReport } from "../../reports/pages/run.ts";
 import type { Project } from "../project/config.ts";
-import { isDeterministic, type Registry, workloadOf } from "../registry.ts";
+import { explainerOf, isDeterministic, type Registry, workloadOf } from "../registry.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { assemble } from "./assemble.ts";
 import { repeatLine } from "./repeat-line.ts";
@@ -68,7 +68,9 @@ export async function runAndStore(
     };
     const found = isDeterministic(plan) && (await contrasts(plan, finished, experiments));
     if (found) directory.writeResult({ ...finished.result, contrasts: found });
-    directory.writeReport(await renderReport(directory.read(), { repeat }));
+    directory.writeReport(
+      await renderReport(directory.read(), { repeat, explainer: explainerOf(plan, project) }),
+    );
     return { ...finished, plan, directory, report: directory.file("report"), repeat };
   } catch (error) {
     if (error instanceof UsageError) throw error;

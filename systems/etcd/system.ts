@@ -1,5 +1,7 @@
 /** etcd itself, as any system is described. */
+
 import { defineSystem } from "../define.ts";
+import { explainer } from "./explain/explainer.ts";
 import { connect } from "./members.ts";
 import { EtcdOptions } from "./options.ts";
 
@@ -8,4 +10,5 @@ export const etcd = defineSystem({
   summary: "etcd 3.4 to 3.6, as installed or named by etcd.binary",
   options: EtcdOptions,
   clients: { etcd: ({ address, timeout }) => connect(address, timeout) },
+  explain: explainer,
 });

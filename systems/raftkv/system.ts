@@ -1,8 +1,10 @@
 /** The Raft key-value store of this repository, as any system is described. */
+
 import { defineSystem } from "../define.ts";
 import { connect } from "../etcd/members.ts";
 import { mutants } from "./bugs/catalogue.ts";
 import { check } from "./check.ts";
+import { explainer } from "./explain/explainer.ts";
 import { RaftKvOptions } from "./options.ts";
 import { simulatedClient, simulation } from "./simulated/simulation.ts";
 
@@ -14,4 +16,5 @@ export const raftkv = defineSystem({
   check,
   simulation,
   clients: { etcd: (context) => simulatedClient(context) ?? connect(context.address, context.timeout) },
+  explain: explainer,
 });

@@ -11,12 +11,13 @@ import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import { CRASH } from "../../../core/result.ts";
 import { tellCut, tellSpan } from "../../../reports/explain/fault-effects.ts";
 import { SHORTLY } from "../../../reports/explain/faults.ts";
-import { type Deed, momentOf, type Told } from "../../../reports/explain/scene.ts";
+import { type Deed, inOrder, momentOf } from "../../../reports/explain/scene.ts";
+import { thrownIn } from "../../../reports/explain/violation.ts";
 import { at, capital, counted, sentence, whose } from "../../../reports/html/format.ts";
 import { tellUpheavals } from "./circumstances.ts";
 import { tellMixup } from "./clients.ts";
 import { tellDirtyReads, tellDrift, tellOrphans } from "./consequences.ts";
-import { tellUnread, thrownIn } from "./crashes.ts";
+import { tellUnread } from "./crashes.ts";
 import { tellLeftTail } from "./disks.ts";
 import { tellLoaded } from "./divergence.ts";
 import type { Rivals } from "./leader-views.ts";
@@ -28,6 +29,7 @@ import { tellKnown, tellOperations, tellPassedOn, tellStaleRead } from "./operat
 import { tellReasons } from "./raft-causes.ts";
 import { ruleOf } from "./raft-rules.ts";
 import { tellDoubleCount, tellStall } from "./replication.ts";
+import type { Told } from "./told.ts";
 import { entries, memberName } from "./violations.ts";
 
 const BREACHES_TOLD = 5;
@@ -87,10 +89,6 @@ function upheavals({ run, witness, placeOf, from, until }: Told): Deed[] {
   const last = witness.at(-1);
   const node = last && (placeOf(last)?.node ?? last.node);
   return node === undefined ? [] : tellUpheavals(run, node, from, until);
-}
-
-function inOrder(deeds: Deed[]): string[] {
-  return [...new Set(deeds.sort((a, b) => a.time - b.time).map(({ sentence: said }) => said))];
 }
 
 /** Who was cut off from whom, who led on either side, who was answered. */

@@ -3,10 +3,10 @@ import type { ClusterEvent } from "../../../core/cluster.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
 import type { Json } from "../../../core/history/op.ts";
 import type { MessageRecord } from "../../../core/result.ts";
-import { Exchanges } from "../../../reports/explain/exchanges.ts";
 import { event } from "../../../reports/testdata/trace.ts";
 import { parsePlan } from "../../plan.ts";
 import { type Mistake, mayBeOld, mistakeOf, tellAssurance, tellMixup, tellPages } from "./clients.ts";
+import { Exchanges } from "./exchanges.ts";
 import { Journeys } from "./operation-traces.ts";
 
 /** Arrives a tenth of a second later. */

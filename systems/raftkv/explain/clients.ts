@@ -5,10 +5,11 @@ import type { Fields } from "../../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import type { MessageRecord } from "../../../core/result.ts";
-import { askedFor, type Exchanges } from "../../../reports/explain/exchanges.ts";
 import type { Reign } from "../../../reports/explain/leadership.ts";
+import { askedFor } from "../../../reports/explain/violation.ts";
 import { article, at, capital, lasting, listed, whose } from "../../../reports/html/format.ts";
 import { isOfLog } from "./disks.ts";
+import type { Exchanges } from "./exchanges.ts";
 import type { Journeys } from "./operation-traces.ts";
 
 /** No request is under way for so long without being held up. */

@@ -1,10 +1,11 @@
 /** How what had gone wrong in the logs reached clients: the links from a broken rule to the answers that prove it. */
 import type { Operation } from "../../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
-import type { Deed, Told } from "../../../reports/explain/scene.ts";
+import type { Deed } from "../../../reports/explain/scene.ts";
 import { at, capital, listed, whose } from "../../../reports/html/format.ts";
 import { isFor, type LogEntry, type Step, stepOf } from "./logs.ts";
 import { tellMiscount } from "./replication.ts";
+import type { Told } from "./told.ts";
 import { confirmations, answered as whoAnswered } from "./violations.ts";
 
 type Known = Pick<Told, "log" | "witness" | "answeredAt" | "placeOf">;

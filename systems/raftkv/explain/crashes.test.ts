@@ -1,8 +1,8 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { real, story, told } from "../../../reports/testdata/stories.ts";
 import { event } from "../../../reports/testdata/trace.ts";
 import { Store } from "../kv/store.ts";
 import { tellUnread } from "./crashes.ts";
+import { real, story, told } from "./testdata/stories.ts";
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -21,7 +21,7 @@ it("tells of a crash to which no checker objects: where, upon what, and at which
     /^n\d crashed: TypeError: no such thing \(in \S*faulty, called by/,
   );
   expect(told(found, "How it came to that")).toMatch(/^The last that had reached n\d: /);
-  expect(found?.logs.rows.at(-1)?.operation?.f).toBe("write");
+  expect(found?.tables?.[0]?.rows.at(-1)?.[2]).toMatch(/^process 0's write/);
 });
 
 it("tells what a node should have found on its disk, if it crashed before it had read that", () => {

@@ -4,7 +4,7 @@ import type { FinishedRun } from "../../../core/finished-run.ts";
 import { strings } from "../../../core/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import { lostBy } from "../../../reports/explain/fault-effects.ts";
-import { ENDS } from "../../../reports/explain/leadership.ts";
+import { ENDS } from "../../../reports/explain/scene.ts";
 import { at } from "../../../reports/html/format.ts";
 
 type Seen = Pick<FinishedRun, "trace">;

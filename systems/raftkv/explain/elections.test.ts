@@ -7,6 +7,7 @@ import type { Json } from "../../../core/history/op.ts";
 import type { RunResult } from "../../../core/result.ts";
 import { type Story, tellStory } from "../../../reports/explain/story.ts";
 import { parsePlan } from "../../plan.ts";
+import { explainer } from "./explainer.ts";
 
 /** Process 0 leads in term 5, process 1 waits with the key of term 6, and process 2 is shown that one as the leader. */
 const text = `
@@ -48,7 +49,7 @@ function told(isThere: boolean): Story | undefined {
     messages: [],
     result: { validity: "invalid", verdicts: [verdict], nodeEnds: [] } as unknown as RunResult,
   };
-  return tellStory(run, { nodes: ["n1", "n2", "n3"], spans: [], reigns: [] });
+  return tellStory(run, { nodes: ["n1", "n2", "n3"], spans: [], reigns: [] }, explainer);
 }
 
 it("the log tells who had to lead: whose key was there when it proclaimed something", () => {

@@ -1,8 +1,9 @@
 /** Who of two candidates had to lead an election, where clients were answered as if both did. */
 import { fields } from "../../../core/history/fault-spans.ts";
-import { askedFor } from "../../../reports/explain/exchanges.ts";
-import type { Deed, Told } from "../../../reports/explain/scene.ts";
+import type { Deed } from "../../../reports/explain/scene.ts";
+import { askedFor } from "../../../reports/explain/violation.ts";
 import { at, whose } from "../../../reports/html/format.ts";
+import type { Told } from "./told.ts";
 
 /** The log tells whether the key of a term was there when its holder proclaimed something. */
 export function tellSeniority({ run, journeys, witness, answeredAt, placeOf }: Told): Deed[] {

@@ -4,18 +4,14 @@ import type { FinishedRun } from "../../../core/finished-run.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { SHORTLY } from "../../../reports/explain/faults.ts";
-import {
-  type Belief,
-  type DoubleReign,
-  doubleReigns,
-  type Reign,
-} from "../../../reports/explain/leadership.ts";
-import type { Told } from "../../../reports/explain/scene.ts";
+import { type DoubleReign, doubleReigns, type Reign } from "../../../reports/explain/leadership.ts";
 import { heardAt } from "../../../reports/explain/watches.ts";
 import { at, capital, counted, lasting, listed, whose } from "../../../reports/html/format.ts";
+import { doubt } from "../../etcd/explain/value-origin.ts";
 import { mistakeOf } from "./clients.ts";
+import type { Belief } from "./leadership.ts";
 import { LEASED, renewedBy } from "./leases.ts";
-import { doubt } from "./value-origin.ts";
+import type { Told } from "./told.ts";
 
 /** Two leaders at once, and what their clients got meanwhile. */
 export interface Rivals extends DoubleReign {

@@ -4,8 +4,8 @@ import { faultSpans } from "../../../core/history/fault-spans.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
 import type { Json } from "../../../core/history/op.ts";
 import type { MessageRecord } from "../../../core/result.ts";
-import { Beliefs, reigns } from "../../../reports/explain/leadership.ts";
 import { parsePlan } from "../../plan.ts";
+import { Beliefs, reigns } from "./leadership.ts";
 import { renewedBy, tellExpiry, tellLeftKey } from "./leases.ts";
 
 const carriedOut = (

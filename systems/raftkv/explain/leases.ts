@@ -6,8 +6,9 @@ import type { Operation } from "../../../core/history/history.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import { tellReset, tellSpan } from "../../../reports/explain/fault-effects.ts";
 import type { Reign } from "../../../reports/explain/leadership.ts";
-import type { Deed, Scene, Told } from "../../../reports/explain/scene.ts";
+import type { Deed, Scene } from "../../../reports/explain/scene.ts";
 import { at, lasting, listed } from "../../../reports/html/format.ts";
+import type { Told } from "./told.ts";
 
 type Event = FinishedRun["trace"][number];
 type Run = Pick<FinishedRun, "history" | "messages" | "trace" | "plan">;

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
 import type { MessageRecord } from "../../../core/result.ts";
-import { Exchanges } from "../../../reports/explain/exchanges.ts";
+import { Exchanges } from "./exchanges.ts";
 import { tellQueue } from "./locks.ts";
 
 describe("the queue of a lock", () => {

@@ -4,9 +4,10 @@ import type { FinishedRun } from "../../../core/finished-run.ts";
 import { fields } from "../../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../../core/history/history.ts";
 import type { Nanos } from "../../../core/history/op.ts";
-import { askedFor, type Exchanges } from "../../../reports/explain/exchanges.ts";
 import type { Deed } from "../../../reports/explain/scene.ts";
+import { askedFor } from "../../../reports/explain/violation.ts";
 import { at } from "../../../reports/html/format.ts";
+import type { Exchanges } from "./exchanges.ts";
 
 /** Whoever waited for a lock got it when somebody had left the queue: that need not have been its holder. */
 export function tellQueue(

@@ -1,31 +1,33 @@
 import { expect, it } from "vitest";
 import { fields } from "../../../core/history/fault-spans.ts";
-import { real, story } from "../../../reports/testdata/stories.ts";
-import { logExcerpt, logTable } from "./log-table.ts";
+import { whose } from "../../../reports/html/format.ts";
+import { logExcerpt } from "./log-table.ts";
 import { logEntries } from "./logs.ts";
+import { real, story } from "./testdata/stories.ts";
 
 const storyOf = async (bug: string) =>
   story(await real({ nodes: 3, seed: 1, duration: 5, rate: 200, faults: [], disk: { syncMs: 20 }, bug }))!;
 
 it("shows the entry at which a rule broke, and whom its leader had counted", async () => {
-  const { logs, verdict } = await storyOf("optimistic-match");
-  const rows = logs.rows.filter(({ entry }) => entry.index === fields(verdict.evidence!).index);
+  const { tables, verdict } = await storyOf("optimistic-match");
+  const rows = tables![0]!.rows.filter(([index]) => index === fields(verdict.evidence!).index);
   expect(rows).toHaveLength(1);
-  const table = logTable({ ...logs, rows })!.text;
-  expect(table).toMatch(/taking n.* and n\d to have it/);
-  expect([...table.matchAll(/ s durable/g)].length).toBeLessThan(2);
+  const row = rows.flat(2).join(" ");
+  expect(row).toMatch(/taking n.* and n\d to have it/);
+  expect([...row.matchAll(/ s durable/g)].length).toBeLessThan(2);
 });
 
 it("shows of a long log ten entries at most, and among them the writes of the proof", async () => {
-  const { logs, witness } = await storyOf("follower-reads-locally");
-  expect(logs.rows.length).toBeLessThanOrEqual(10);
+  const { tables, witness } = await storyOf("follower-reads-locally");
+  const { rows } = tables![0]!;
+  expect(rows.length).toBeLessThanOrEqual(10);
   const writes = witness.filter(({ f }) => f === "write" || f === "cas");
   expect(writes).not.toEqual([]);
-  expect(logs.rows.map(({ operation }) => operation)).toEqual(expect.arrayContaining(writes));
+  expect(rows.map((row) => String(row[2]).split(":")[0])).toEqual(expect.arrayContaining(writes.map(whose)));
 });
 
 it("shows nothing of a rule about votes", async () => {
-  expect(logTable((await storyOf("vote-forgotten")).logs)).toBeUndefined();
+  expect((await storyOf("vote-forgotten")).tables![0]!.rows).toEqual([]);
 });
 
 it("shows the entries that a story names, but not where a log begins", async () => {

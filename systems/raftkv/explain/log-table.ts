@@ -1,12 +1,15 @@
 /** The logs of all nodes side by side, where a story is about them: as in figure 7 of the raft paper, and with times. */
+
 import { fields } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
-import { momentOf, type Scene, type Told } from "../../../reports/explain/scene.ts";
+import type { Table } from "../../../reports/explain/explainer.ts";
+import { momentOf, type Scene } from "../../../reports/explain/scene.ts";
 import { at, whose } from "../../../reports/html/format.ts";
-import { type Html, html, shortened } from "../../../reports/html/html.ts";
+import { shortened } from "../../../reports/html/html.ts";
 import { crashVerdicts } from "./crashes.ts";
 import { counting, isFor, type LogEntry, type Step } from "./logs.ts";
+import type { Told } from "./told.ts";
 
 const MOST_ENTRIES = 10;
 /** Entries on either side of one at which a rule broke. */
@@ -86,15 +89,19 @@ export function logExcerpt(
   return { until, nodes: scene.nodes, rows };
 }
 
-/** Undefined if there is no entry to show. */
-export function logTable({ until, nodes, rows }: LogExcerpt): Html | undefined {
-  if (rows.length === 0) return undefined;
-  const body = rows.map(
-    ({ entry, operation }) =>
-      html`<tr><td class="num">${entry.index}</td><td class="num">${entry.term}</td><td class="value">${operation && `${whose(operation)}: `}${shortened(entry.what, 200)}</td><td>${commitWords(entry)}</td>${nodes.map((node) => html`<td>${copyCell(entry.copies.get(node))}</td>`)}</tr>`,
-  );
-  return html`<h3>The logs, until ${at(until)}</h3><p class="muted">A part of them, up to and with that very instant; times are rounded. An entry is appended in memory first, and durable when its fsync has ended. After a restart a node carries out again what came after its snapshot, once it knows that to be committed. Two rows with one index are different entries.</p>
-<div class="scroll"><table id="logs"><thead><tr><th class="num">Index</th><th class="num">Term</th><th>Entry</th><th>Committed</th>${nodes.map((node) => html`<th>On ${node}</th>`)}</tr></thead><tbody>${body}</tbody></table></div>`;
+export function logTable({ until, nodes, rows }: LogExcerpt): Table {
+  return {
+    title: `The logs, until ${at(until)}`,
+    note: "A part of them, up to and with that very instant; times are rounded. An entry is appended in memory first, and durable when its fsync has ended. After a restart a node carries out again what came after its snapshot, once it knows that to be committed. Two rows with one index are different entries.",
+    columns: ["Index", "Term", "Entry", "Committed", ...nodes.map((node) => `On ${node}`)],
+    rows: rows.map(({ entry, operation }) => [
+      entry.index,
+      entry.term,
+      `${operation === undefined ? "" : `${whose(operation)}: `}${shortened(entry.what, 200)}`,
+      commitWords(entry),
+      ...nodes.map((node) => copyCell(entry.copies.get(node))),
+    ]),
+  };
 }
 
 function commitWords({ index, commit }: LogEntry): string {
@@ -103,12 +110,12 @@ function commitWords({ index, commit }: LogEntry): string {
   return `${at(time)} by ${leader} in term ${term}, ${commit.index > index ? `along with entry ${commit.index}, ` : ""}${counting(commit)}`;
 }
 
-function copyCell(steps: readonly Step[] | undefined): Html {
-  if (steps === undefined) return html`–`;
+function copyCell(steps: readonly Step[] | undefined): string[] {
+  if (steps === undefined) return ["–"];
   const lines = steps.map(
     ({ time, did, revision, error }) =>
       `${at(time)} ${did}${revision === undefined ? "" : `, revision ${revision}`}${error === undefined ? "" : ` (${error})`}`,
   );
   if (lines.length > MOST_STEPS) lines.splice(MOST_STEPS / 2, lines.length - MOST_STEPS, "…");
-  return html`${lines.map((line) => html`<div>${line}</div>`)}`;
+  return lines;
 }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { ClusterEvent } from "../../../core/cluster.ts";
-import { real } from "../../../reports/testdata/stories.ts";
 import { event } from "../../../reports/testdata/trace.ts";
 import { isFor, type LogEntry, logEntries } from "./logs.ts";
+import { real } from "./testdata/stories.ts";
 
 const EARLIER = "fsync of the copy from before the cut";
 

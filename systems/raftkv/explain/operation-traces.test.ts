@@ -4,11 +4,11 @@ import type { Operation } from "../../../core/history/history.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
 import type { Json } from "../../../core/history/op.ts";
 import type { MessageRecord } from "../../../core/result.ts";
-import { Exchanges } from "../../../reports/explain/exchanges.ts";
 import type { Reign } from "../../../reports/explain/leadership.ts";
 import type { Deed } from "../../../reports/explain/scene.ts";
 import { event } from "../../../reports/testdata/trace.ts";
 import { parsePlan } from "../../plan.ts";
+import { Exchanges } from "./exchanges.ts";
 import {
   Journeys,
   placeInLog,

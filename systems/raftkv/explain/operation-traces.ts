@@ -3,10 +3,11 @@
 import type { FinishedRun } from "../../../core/finished-run.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
-import { askedFor, Exchanges } from "../../../reports/explain/exchanges.ts";
 import type { Reign } from "../../../reports/explain/leadership.ts";
 import type { Deed, Scene } from "../../../reports/explain/scene.ts";
+import { askedFor } from "../../../reports/explain/violation.ts";
 import { article, at, capital, counted, listed, whose } from "../../../reports/html/format.ts";
+import { Exchanges } from "./exchanges.ts";
 
 type Event = FinishedRun["trace"][number];
 

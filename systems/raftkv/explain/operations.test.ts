@@ -4,13 +4,15 @@ import { parseHistory } from "../../../core/history/notation.ts";
 import type { Json } from "../../../core/history/op.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import type { MessageRecord, RunResult } from "../../../core/result.ts";
-import { Exchanges } from "../../../reports/explain/exchanges.ts";
-import { Beliefs } from "../../../reports/explain/leadership.ts";
-import type { Deed, Told } from "../../../reports/explain/scene.ts";
+import type { Deed } from "../../../reports/explain/scene.ts";
 import { event } from "../../../reports/testdata/trace.ts";
+import { tellShown } from "../../etcd/explain/revisions.ts";
 import { parsePlan } from "../../plan.ts";
+import { Exchanges } from "./exchanges.ts";
+import { Beliefs } from "./leadership.ts";
 import { Journeys, placeInLog } from "./operation-traces.ts";
-import { goneAfterRestart, tellKnown, tellOperations, tellPassedOn, tellShown } from "./operations.ts";
+import { goneAfterRestart, tellKnown, tellOperations, tellPassedOn } from "./operations.ts";
+import type { Told } from "./told.ts";
 
 interface Inside {
   readonly trace?: readonly ClusterEvent[];

@@ -6,6 +6,7 @@ import { parseHistory } from "../../../core/history/notation.ts";
 import type { MessageRecord, RunResult } from "../../../core/result.ts";
 import { tellStory } from "../../../reports/explain/story.ts";
 import { parsePlan } from "../../plan.ts";
+import { explainer } from "./explainer.ts";
 
 /** What the administrator, process 0, does at n1 in the seconds 1, 2 and so on; each becomes an entry: 1, 2 and so on. */
 const changes = ["setup", 'enrol {"user":"u"}', 'grant {"user":"u","from":0,"to":1,"access":"readwrite"}'];
@@ -56,7 +57,7 @@ function told(
     messages,
     result: { validity: "invalid", verdicts: [verdict], nodeEnds: [] } as unknown as RunResult,
   };
-  const story = tellStory(run, { nodes: ["n1", "n2", "n3"], spans: [], reigns: [] });
+  const story = tellStory(run, { nodes: ["n1", "n2", "n3"], spans: [], reigns: [] }, explainer);
   return story?.chapters.find(({ title }) => title === "How it came to that")?.sentences.join(" ") ?? "";
 }
 

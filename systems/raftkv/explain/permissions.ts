@@ -1,9 +1,10 @@
 /** Why a node took the rights of a user for others than they were. */
 import { fields } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
-import type { Deed, Told } from "../../../reports/explain/scene.ts";
+import type { Deed } from "../../../reports/explain/scene.ts";
 import { at, listed, whose } from "../../../reports/html/format.ts";
 import { tellHaste } from "./operation-traces.ts";
+import type { Told } from "./told.ts";
 
 export function tellRights(told: Told): Deed[] {
   const { run, witness, anomaly, answeredAt, exchanges, journeys, placeOf } = told;

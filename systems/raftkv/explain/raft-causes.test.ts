@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import { History } from "../../../core/history/history.ts";
 import type { MessageRecord } from "../../../core/result.ts";
-import { reigns } from "../../../reports/explain/leadership.ts";
 import { event } from "../../../reports/testdata/trace.ts";
 import { parsePlan } from "../../plan.ts";
+import { reigns } from "./leadership.ts";
 import { tellMoment, tellReasons } from "./raft-causes.ts";
 
 function message(from: string, to: string, what: string, sent: number, arrived?: number): MessageRecord {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import type { MessageRecord } from "../../../core/result.ts";
-import { reigns } from "../../../reports/explain/leadership.ts";
 import { event } from "../../../reports/testdata/trace.ts";
 import { parsePlan } from "../../plan.ts";
+import { reigns } from "./leadership.ts";
 import { tellRecovery } from "./recovery.ts";
 
 function message(from: string, to: string, what: string, sent: number, isLost = false): MessageRecord {

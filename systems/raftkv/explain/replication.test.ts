@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
-import { reigns } from "../../../reports/explain/leadership.ts";
 import { event } from "../../../reports/testdata/trace.ts";
+import { reigns } from "./leadership.ts";
 import { logEntries } from "./logs.ts";
 import { tellDoubleCount, tellReplication, tellStall, tellTwins, tellUsurper } from "./replication.ts";
 

@@ -1,10 +1,11 @@
 /** How a write came to be committed where that is not a matter of course, and what two logs held where they differ. */
 import type { Operation } from "../../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
-import { ENDS } from "../../../reports/explain/leadership.ts";
-import type { Deed, Told } from "../../../reports/explain/scene.ts";
+import type { Deed } from "../../../reports/explain/scene.ts";
+import { ENDS } from "../../../reports/explain/scene.ts";
 import { at, capital, listed, whose } from "../../../reports/html/format.ts";
 import { counting, isFor, type LogEntry, stepOf } from "./logs.ts";
+import type { Told } from "./told.ts";
 import type { Confirmation } from "./violations.ts";
 
 type Traced = Pick<Told["run"], "trace">;

@@ -1,7 +1,7 @@
 /** Runs whose stories once had a false sentence or lacked a link. Each plan is as `faultline hunt` had shrunk it. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { real, story } from "../../../reports/testdata/stories.ts";
+import { real, story } from "./testdata/stories.ts";
 
 it.each([
   ["two-snapshots-under-way", /received at 2\.495 s, which brought it to revision 2/],

@@ -2,10 +2,10 @@ import { describe, expect, it } from "vitest";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import type { MessageRecord } from "../../../core/result.ts";
 import { run } from "../../../core/runner/run.ts";
-import { reigns } from "../../../reports/explain/leadership.ts";
 import { event as did, event } from "../../../reports/testdata/trace.ts";
 import { assemble } from "../../../src/run/assemble.ts";
 import { parsePlan } from "../../plan.ts";
+import { reigns } from "./leadership.ts";
 import { breaches, isOfTerm } from "./violations.ts";
 
 /** "4 n2 vote-granted 3 to=1": at 4 s n2 voted for member 1 in term 3. */

@@ -3,7 +3,8 @@
 import type { Fields } from "../../../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../../../core/history/op.ts";
 import { lostBy } from "../../../../reports/explain/fault-effects.ts";
-import { ENDS, type Reign } from "../../../../reports/explain/leadership.ts";
+import type { Reign } from "../../../../reports/explain/leadership.ts";
+import { ENDS } from "../../../../reports/explain/scene.ts";
 import { at, listed } from "../../../../reports/html/format.ts";
 import { copyOf } from "../disks.ts";
 import { confirmations, entries, isOfTerm } from "../violations.ts";

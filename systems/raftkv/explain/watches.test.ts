@@ -1,10 +1,11 @@
 import { describe, expect, it } from "vitest";
-import type { ClusterEvent } from "../../core/cluster.ts";
-import type { Operation } from "../../core/history/history.ts";
-import { parseHistory } from "../../core/history/notation.ts";
-import type { MessageRecord } from "../../core/result.ts";
-import { parsePlan } from "../../systems/plan.ts";
-import { heardAt, snapshotBefore, tellCatchUp, watchWords } from "./watches.ts";
+import type { ClusterEvent } from "../../../core/cluster.ts";
+import type { Operation } from "../../../core/history/history.ts";
+import { parseHistory } from "../../../core/history/notation.ts";
+import type { MessageRecord } from "../../../core/result.ts";
+import { heardAt, watchWords } from "../../../reports/explain/watches.ts";
+import { parsePlan } from "../../plan.ts";
+import { snapshotBefore, tellCatchUp } from "./watches.ts";
 
 const response = { revision: 4, events: [], fragment: false, compactRevision: 0 };
 const event = { type: "put", key: "b", value: "v", revision: 4 };

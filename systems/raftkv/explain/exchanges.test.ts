@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { parseHistory } from "../../core/history/notation.ts";
-import type { MessageRecord } from "../../core/result.ts";
+import { parseHistory } from "../../../core/history/notation.ts";
+import type { MessageRecord } from "../../../core/result.ts";
 import { Exchanges } from "./exchanges.ts";
 
 /** Process 0 gives up its first read at 3 s, and begins the second in that moment. */

@@ -1,9 +1,9 @@
 /** What each operation sent to nodes and what it was answered, as the recorded messages show it. */
 
-import type { FinishedRun } from "../../core/finished-run.ts";
-import type { History, Operation } from "../../core/history/history.ts";
-import type { Json, Nanos, Process } from "../../core/history/op.ts";
-import type { MessageRecord } from "../../core/result.ts";
+import type { FinishedRun } from "../../../core/finished-run.ts";
+import type { Operation } from "../../../core/history/history.ts";
+import type { Nanos, Process } from "../../../core/history/op.ts";
+import type { MessageRecord } from "../../../core/result.ts";
 
 export class Exchanges {
   /** Those that are for an operation of the history, in the order in which they arrived or were lost. */
@@ -64,14 +64,3 @@ export class Exchanges {
 
 const CLIENTS = "clients";
 const GIVE_UP = "give-up";
-
-/** For which operation a process had asked for something at that time. */
-export function askedFor(
-  { client }: Pick<History, "client">,
-  process: Json | undefined,
-  asked: Json | undefined,
-): Operation | undefined {
-  return client.findLast(
-    (operation) => operation.process === process && operation.invokeTime <= Number(asked),
-  );
-}

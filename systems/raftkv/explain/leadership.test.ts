@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
-import type { ClusterEvent } from "../../core/cluster.ts";
-import { faultSpans } from "../../core/history/fault-spans.ts";
-import { parseHistory } from "../../core/history/notation.ts";
-import type { MessageRecord } from "../../core/result.ts";
-import { Beliefs, doubleReigns, reigns } from "./leadership.ts";
+import type { ClusterEvent } from "../../../core/cluster.ts";
+import { faultSpans } from "../../../core/history/fault-spans.ts";
+import { parseHistory } from "../../../core/history/notation.ts";
+import type { MessageRecord } from "../../../core/result.ts";
+import { doubleReigns } from "../../../reports/explain/leadership.ts";
+import { Beliefs, reigns } from "./leadership.ts";
 
 const SECOND = 1e9;
 

@@ -1,13 +1,14 @@
 import { describe, expect, it } from "vitest";
-import type { Anomaly, Verdict } from "../../core/checker.ts";
-import type { ClusterEvent } from "../../core/cluster.ts";
-import type { FinishedRun } from "../../core/finished-run.ts";
-import { parseHistory } from "../../core/history/notation.ts";
-import type { RunResult } from "../../core/result.ts";
-import { parsePlan } from "../../systems/plan.ts";
-import { real, story, told } from "../testdata/stories.ts";
-import { event as did } from "../testdata/trace.ts";
-import { type Story, strongest } from "./story.ts";
+import type { Anomaly, Verdict } from "../../../core/checker.ts";
+import type { ClusterEvent } from "../../../core/cluster.ts";
+import type { FinishedRun } from "../../../core/finished-run.ts";
+import { parseHistory } from "../../../core/history/notation.ts";
+import type { RunResult } from "../../../core/result.ts";
+import type { Story } from "../../../reports/explain/story.ts";
+import { strongest } from "../../../reports/explain/violation.ts";
+import { event as did } from "../../../reports/testdata/trace.ts";
+import { parsePlan } from "../../plan.ts";
+import { real, story, told } from "./testdata/stories.ts";
 
 function anomaly(name: string, witness: readonly number[], guarantee = "linearizability"): Anomaly {
   return { name, guarantee, explanation: `${name} it is`, witness };

@@ -1,11 +1,12 @@
 import { describe, expect, it } from "vitest";
-import type { ClusterEvent } from "../../core/cluster.ts";
-import { parseHistory } from "../../core/history/notation.ts";
-import type { MessageRecord, RunResult } from "../../core/result.ts";
-import { parsePlan } from "../../systems/plan.ts";
-import { event } from "../testdata/trace.ts";
+import type { ClusterEvent } from "../../../core/cluster.ts";
+import { parseHistory } from "../../../core/history/notation.ts";
+import type { MessageRecord, RunResult } from "../../../core/result.ts";
+import { tellStory } from "../../../reports/explain/story.ts";
+import { event } from "../../../reports/testdata/trace.ts";
+import { parsePlan } from "../../plan.ts";
+import { explainer } from "./explainer.ts";
 import { reigns } from "./leadership.ts";
-import { tellStory } from "./story.ts";
 
 interface Seen {
   readonly history?: string;
@@ -54,7 +55,8 @@ function headline({
     notes: [],
   };
   const run = { plan: parsePlan({}), history, torn: false, trace, messages, result };
-  return tellStory(run, { nodes: ["n1", "n2", "n3"], spans: [], reigns: reigns(run, [], 9e9) })?.headline;
+  return tellStory(run, { nodes: ["n1", "n2", "n3"], spans: [], reigns: reigns(run, [], 9e9) }, explainer)
+    ?.headline;
 }
 
 /** What process 0 asked for at 1 s, carried out as an entry. */

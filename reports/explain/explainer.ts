@@ -1,0 +1,78 @@
+/**
+ * What a system adds to its reports. Without it a report has what holds for any system: the anomaly, its witness, the
+ * faults, the timeline, charts, logs and messages. All of it is plain data or text; the page is made from that.
+ */
+import type { FinishedRun } from "../../core/finished-run.ts";
+import type { Operation } from "../../core/history/history.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import type { Entry } from "./glossary.ts";
+import type { Leaders } from "./scene.ts";
+import type { Violation } from "./violation.ts";
+
+export interface ExplainedSystem {
+  /** Adds to reports what only the system knows. It reads finished runs, and no verdict depends on it. */
+  readonly explain?: Explainer;
+}
+
+export interface Explainer {
+  /** What the system knows of the violation that a report is about. */
+  violation?(violation: Violation): Explanation | undefined;
+  /** What anomalies mean, by name: those of the system's own checkers, or in place of the general wording. */
+  readonly anomalies?: { readonly [name: string]: Entry };
+  /** Who led when: for the timeline, the charts and the diagram of messages. */
+  readonly leaders?: Leaders;
+  /** When the cluster last got on: the time of a violation that has no witness and no time of its own. */
+  lastProgress?(run: FinishedRun): Nanos | undefined;
+  readonly diagram?: DiagramStyle;
+}
+
+/** Lists of strings are paragraphs. What is left out stays as in any report. */
+export interface Explanation {
+  /** The violation in one sentence. */
+  readonly headline?: string | undefined;
+  /** What was seen, in place of the checker's explanation. */
+  readonly observed?: readonly string[] | undefined;
+  /** Operations beside the witness that belong to the proof. */
+  readonly related?: readonly Operation[] | undefined;
+  /** What led to it, in order of time. */
+  readonly causes?: readonly string[] | undefined;
+  /** What followed from it. */
+  readonly effects?: readonly string[] | undefined;
+  /** The state of the nodes that were asked. */
+  readonly beliefs?: readonly string[] | undefined;
+  /** What should have held. */
+  readonly guarantee?: readonly string[] | undefined;
+  /** What a reader has to know of the system and its settings. */
+  readonly setting?: readonly string[] | undefined;
+  /** Checkers whose findings the above includes, so that they are not listed again. */
+  readonly covers?: readonly string[] | undefined;
+  /** One more column in the tables of operations. */
+  readonly column?: { readonly title: string; of(operation: Operation): string | undefined } | undefined;
+  readonly tables?: readonly Table[] | undefined;
+  /** More moments around which messages are drawn. */
+  readonly moments?: readonly Moment[] | undefined;
+}
+
+export interface Table {
+  readonly title: string;
+  /** How to read it. */
+  readonly note?: string;
+  readonly columns: readonly string[];
+  /** A list in a cell is one line for each item. */
+  readonly rows: readonly (readonly (number | string | readonly string[])[])[];
+}
+
+export interface Moment {
+  readonly title: string;
+  readonly time: Nanos;
+}
+
+/** How the messages of a simulated run are drawn. Patterns are matched against what a message says. */
+export interface DiagramStyle {
+  /** Up to two kinds of messages between nodes get a colour of their own; the first stands out. */
+  readonly kinds?: readonly { readonly name: string; readonly pattern: RegExp }[];
+  /** Heartbeats and acknowledgements: they are left out first where a picture would be too full. */
+  readonly routine?: RegExp;
+  /** The events of the trace to mark on a node's line, by kind, each with its symbol. By default all, with a dot. */
+  readonly marks?: { readonly [kind: string]: string };
+}
