@@ -25,8 +25,13 @@ export interface FaultSpan {
   readonly refused: string | undefined;
 }
 
-/** What operators do is done when it is answered: nothing stays broken until it is healed. */
-const DEEDS: ReadonlySet<string> = new Set(["compact", "defragment", "restore", "snapshot", "transfer"]);
+/** Faults that are instant without saying so, in runs stored by a8c6e02. */
+const INSTANT: ReadonlySet<string> = new Set(["compact", "defragment", "restore", "snapshot", "transfer"]);
+
+/** What operators do is done when it is answered (`instant: true`): nothing stays broken until it is healed. */
+function isInstant(fault: string, did: Json): boolean {
+  return fields(did).instant === true || INSTANT.has(fault);
+}
 
 export type Fields = { readonly [field: string]: Json };
 
@@ -46,7 +51,7 @@ export function faultSpans(history: History): FaultSpan[] {
     spans[position] = {
       ...span,
       // Links are whole as soon as they are healed; a node that was down is back when its start is answered.
-      until: DEEDS.has(fault) ? span.until : span.cut.length > 0 ? begunAt : until,
+      until: isInstant(fault, span.did) ? span.until : span.cut.length > 0 ? begunAt : until,
       healed,
       bites: typeof bites === "number" ? bites : undefined,
     };
@@ -136,7 +141,7 @@ function complete(spans: FaultSpan[], open: Map<string, number>, fault: string, 
   // One that had to wait for its moment broke nothing before.
   const from = fields(span.did).after === undefined ? span.from : event.time;
   const did = fields(event.value);
-  const until = DEEDS.has(fault) ? event.time : span.until;
+  const until = isInstant(fault, did) ? event.time : span.until;
   spans[position] = {
     ...span,
     from,

@@ -24,7 +24,10 @@ function adminFault(
     async begin(cluster, _value, random) {
       const effect = await act(cluster, random);
       if (effect === undefined) throw new Error(`this place cannot ${name}`);
-      return { evidence: { effect, ...report(effect) }, heal: async () => ({ evidence: {}, bites: 1 }) };
+      return {
+        evidence: { effect, instant: true, ...report(effect) },
+        heal: async () => ({ evidence: {}, bites: 1 }),
+      };
     },
   });
 }

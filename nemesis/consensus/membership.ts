@@ -75,7 +75,7 @@ export const transfer: Fault = spanFault({
   async begin(cluster, _value, random) {
     const to = random.pick(cluster.nodes);
     const effect = await membersOf(cluster).transferLeader(to);
-    return { evidence: { to, effect }, heal: async () => ({ evidence: {}, bites: 1 }) };
+    return { evidence: { to, effect, instant: true }, heal: async () => ({ evidence: {}, bites: 1 }) };
   },
 });
 
