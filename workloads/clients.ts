@@ -81,6 +81,8 @@ export interface RwRegisterClient extends BaseClient {
 
 /** One lock. */
 export interface LockClient extends BaseClient {
+  /** If the lock can expire, as with a lease or a session: the least time for which it is held once it was asked for. */
+  readonly leaseMs?: number;
   /** False if the lock is taken; else true, or the fencing token. */
   acquire(): Result<boolean | number>;
   release(): unknown;

@@ -6,9 +6,11 @@ import { sleep } from "../core/generator/timing.ts";
 import type { Call, Signature } from "../core/history/op.ts";
 import { MILLISECOND } from "../core/runtime/runtime.ts";
 
+export const FINAL_ATTEMPTS = 10;
+
 /** Until it succeeds: the first requests after a loss of power are lost, as their connections are half-open. */
 export function finalRead<S extends Signature>(read: Call<S>): OpGenerator<S> {
-  return untilOk(limit(10, repeat(read)));
+  return untilOk(limit(FINAL_ATTEMPTS, repeat(read)));
 }
 
 /** One by every thread. */

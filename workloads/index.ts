@@ -1,17 +1,22 @@
 /** The workloads by name. */
 
 import type { WorkloadFactory } from "../core/workload.ts";
-import { lock } from "./coordination/lock.ts";
+import { genericLock } from "./coordination/lock.ts";
 import type { KvApi } from "./etcd/api.ts";
+import { append } from "./etcd/append.ts";
+import { bank } from "./etcd/bank.ts";
 import { causal } from "./etcd/causal.ts";
 import { config } from "./etcd/config.ts";
+import { counter } from "./etcd/counter.ts";
 import { election } from "./etcd/election.ts";
 import { g2 } from "./etcd/g2.ts";
 import { kvWorkload } from "./etcd/kv.ts";
 import { lease } from "./etcd/lease.ts";
+import { lock } from "./etcd/lock.ts";
 import { longFork } from "./etcd/long-fork.ts";
 import { mirror } from "./etcd/mirror.ts";
 import { monotonic } from "./etcd/monotonic.ts";
+import { queue } from "./etcd/queue.ts";
 import { registerWorkload } from "./etcd/register.ts";
 import { registry } from "./etcd/registry.ts";
 import { replica } from "./etcd/replica.ts";
@@ -19,16 +24,17 @@ import { rights } from "./etcd/rights.ts";
 import { sequential } from "./etcd/sequential.ts";
 import { set } from "./etcd/set.ts";
 import { snapshot } from "./etcd/snapshot.ts";
+import { uniqueIds } from "./etcd/unique-ids.ts";
 import { watch } from "./etcd/watch.ts";
-import { counter } from "./generic/counter.ts";
+import { wr } from "./etcd/wr.ts";
+import { genericCounter } from "./generic/counter.ts";
 import { none } from "./generic/none.ts";
-import { queue } from "./generic/queue.ts";
+import { genericQueue } from "./generic/queue.ts";
 import { genericRegister } from "./generic/register.ts";
 import { genericSet } from "./generic/set.ts";
-import { uniqueIds } from "./generic/unique-ids.ts";
-import { append } from "./transactions/append.ts";
-import { bank } from "./transactions/bank.ts";
-import { wr } from "./transactions/wr.ts";
+import { genericUniqueIds } from "./generic/unique-ids.ts";
+import { genericBank } from "./transactions/bank.ts";
+import { genericAppend, genericWr } from "./transactions/txn.ts";
 
 /** Those that ask for etcd's API. */
 export const workloads: readonly WorkloadFactory<KvApi>[] = [
@@ -60,4 +66,21 @@ export const workloads: readonly WorkloadFactory<KvApi>[] = [
 ];
 
 /** Those that ask for one of the small clients of `clients.ts`. */
-export const genericWorkloads: readonly WorkloadFactory<unknown>[] = [genericRegister, genericSet];
+export const genericWorkloads: readonly WorkloadFactory<unknown>[] = [
+  genericRegister,
+  genericSet,
+  genericCounter,
+  genericUniqueIds,
+  genericQueue,
+  genericBank,
+  genericAppend,
+  genericWr,
+  genericLock,
+  { ...none, client: "none" },
+];
+
+/** Other names of workloads: Elle's. */
+export const workloadAliases: ReadonlyMap<string, string> = new Map([
+  ["list-append", "append"],
+  ["rw-register", "wr"],
+]);

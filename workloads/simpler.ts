@@ -1,85 +1,5 @@
-/** What operations become when one thing less is asked of them: see `ShrinkHints.simpler` and `standIns`. */
-import type { EtcdOperation, EtcdRange, EtcdSignature, EtcdTxn } from "../checkers/etcd/signature.ts";
-import type { TransactionSignature } from "../checkers/transactions/transaction.ts";
-import type { WatchRequest, WatchSignature } from "../checkers/watch/signature.ts";
-import type { Call } from "../core/history/op.ts";
-import { type Simpler, simplifier } from "../core/workload.ts";
-
-export const simplerWatches = simplifier<WatchSignature>({
-  txn: (txn) => within(txn, "changes", fewer(txn.changes)),
-  delete: (keys) => replaced(keys, { end: "" }),
-  watch: simplerWatching,
-});
-
-export const simplerKv = simplifier<EtcdSignature>({
-  range: simplerRange,
-  put: (put) => omitted(put, "previous", "lease"),
-  delete: (keys) => omitted(keys, "previous", "end"),
-  txn: simplerTxn,
-  watch: simplerWatching,
-});
-
-export const simplerTransactions = simplifier<TransactionSignature>({ txn: fewer });
-
-/** A cas is a read and a write in one, and a write may be there only for the revision that it is answered. */
-export function registerStandIns({ f, value }: Call): Call[] {
-  const read = { f: "read", value: null };
-  if (f === "cas" && Array.isArray(value)) return [read, { f: "write", value: value[1] }];
-  return f === "read" ? [] : [read];
-}
-
-/** A txn of one step and no condition is that step. */
-export function kvStandIns({ f, value }: Call): Call[] {
-  if (f !== "txn" || value === null) return [];
-  const { compare = [], success: [step, another] = [] } = value as EtcdTxn;
-  if (compare.length > 0 || step === undefined || another !== undefined) return [];
-  const { kind, ...request } = step;
-  return [{ f: kind, value: request }];
-}
-
-function simplerWatching(watching: WatchSignature["watch"]["in"]): Simpler<typeof watching>[] {
-  const { watches } = watching;
-  return [
-    ...replaced(watching, { continues: false }),
-    ...within(watching, "watches", [...fewer(watches), ...each(watches, simplerWatch)]),
-    ...replaced(watching, { ask: [] }),
-  ];
-}
-
-function simplerWatch(request: WatchRequest): Simpler<WatchRequest>[] {
-  return [
-    ...replaced(request, { start: 0 }),
-    ...replaced(request, { filters: [] }, "without a filter"),
-    ...replaced(request, { previous: false }),
-    ...replaced(request, { progress: false }),
-    ...replaced(request, { fragment: false }, "without fragments"),
-  ];
-}
-
-function simplerRange<Range extends EtcdRange>(range: Range): Simpler<Range>[] {
-  const order = range.sortTarget === undefined ? "sortOrder" : "sortTarget";
-  return omitted(range, "limit", "revision", "serializable", "keysOnly", "countOnly", order, "end");
-}
-
-function simplerTxn<Txn extends EtcdTxn>(txn: Txn): Simpler<Txn>[] {
-  const branch = (operations: readonly EtcdOperation[] = []) => [
-    ...fewer(operations),
-    ...each(operations, simplerOperation),
-  ];
-  const { compare = [], success, failure } = txn;
-  return [
-    ...omitted(txn, "failure", "compare"),
-    ...within(txn, "compare", fewer(compare)),
-    ...within(txn, "success", branch(success)),
-    ...within(txn, "failure", branch(failure)),
-  ];
-}
-
-function simplerOperation(operation: EtcdOperation): Simpler<EtcdOperation>[] {
-  if (operation.kind === "txn") return simplerTxn(operation);
-  if (operation.kind === "put") return omitted(operation, "previous", "lease");
-  return operation.kind === "range" ? simplerRange(operation) : omitted(operation, "previous");
-}
+/** Steps by which a value gets simpler, for `ShrinkHints.simpler`. */
+import type { Simpler } from "../core/workload.ts";
 
 /** With other fields, unless it has these already. */
 export function replaced<T extends object>(whole: T, fields: Partial<T>, change?: string): Simpler<T>[] {
@@ -87,33 +7,24 @@ export function replaced<T extends object>(whole: T, fields: Partial<T>, change?
   return JSON.stringify(value) === JSON.stringify(whole) ? [] : [{ change, value }];
 }
 
-/** Fields without which a request still does and shows all that it did. */
-const MANNERS: ReadonlySet<string> = new Set(["limit", "serializable", "keysOnly", "countOnly"]);
-
-/** Without one of the optional fields that it has. */
-function omitted<T extends object>(whole: T, ...fields: readonly (keyof T & string)[]): Simpler<T>[] {
-  return fields.flatMap((field) => {
-    const { [field]: left, ...value } = whole;
-    return left === undefined
-      ? []
-      : { change: MANNERS.has(field) ? `without "${field}"` : undefined, value: value as T };
-  });
-}
-
 /** Without one item, unless that is the last. */
-function fewer<T>(items: readonly T[]): Simpler<readonly T[]>[] {
+export function fewer<T>(items: readonly T[]): Simpler<readonly T[]>[] {
   if (items.length < 2) return [];
   return items.map((_, i) => ({ value: items.toSpliced(i, 1) }));
 }
 
 /** With one item simpler. */
-function each<T>(items: readonly T[], simpler: (item: T) => Simpler<T>[]): Simpler<readonly T[]>[] {
+export function each<T>(items: readonly T[], simpler: (item: T) => Simpler<T>[]): Simpler<readonly T[]>[] {
   return items.flatMap((item, i) =>
     simpler(item).map(({ change, value }) => ({ change, value: items.with(i, value) })),
   );
 }
 
 /** With one field simpler. */
-function within<T, Field extends keyof T>(whole: T, field: Field, parts: Simpler<T[Field]>[]): Simpler<T>[] {
+export function within<T, Field extends keyof T>(
+  whole: T,
+  field: Field,
+  parts: Simpler<T[Field]>[],
+): Simpler<T>[] {
   return parts.map(({ change, value }) => ({ change, value: { ...whole, [field]: value } }));
 }

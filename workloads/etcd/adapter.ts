@@ -6,7 +6,7 @@ import { untyped, type Workload } from "../../core/workload.ts";
 import type { ClientWorkload } from "../client-workload.ts";
 import type { Connection, Request } from "../connection.ts";
 import { attemptRead, attemptWrite, ok } from "../outcome.ts";
-import type { KvApi } from "./api.ts";
+import { ApiError, type KvApi } from "./api.ts";
 
 export function overKv<S extends Signature, Client>(
   workload: ClientWorkload<S, Client>,
@@ -40,4 +40,11 @@ async function outcomeOf<Client, Out extends Json>(
     if (error instanceof DefiniteError) return { type: "fail", error: error.message };
     throw error;
   }
+}
+
+/** The read that a write begins with: if it fails, nothing was written. */
+export function beforeWriting<T>(read: Promise<T>): Promise<T> {
+  return read.catch((error: unknown) => {
+    throw error instanceof ApiError ? new ApiError(error.code, error.message, true) : error;
+  });
 }

@@ -11,11 +11,11 @@ import { eachThread } from "../../core/generator/threads.ts";
 import type { Call, Nanos } from "../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { untyped, type WorkloadFactory } from "../../core/workload.ts";
-import { patience } from "../coordination/wait-limit.ts";
 import { parseOptions } from "../options.ts";
 import { type Behaviour, stateful } from "../stateful.ts";
 import type { KvApi } from "./api.ts";
 import { ElectionClient } from "./election-client.ts";
+import { patience } from "./wait-limit.ts";
 
 const Options = z.strictObject({
   /** Seconds a lease lives without renewal. */

@@ -22,15 +22,15 @@ import type { OpGenerator } from "../../core/generator/generator.ts";
 import { UsageError } from "../../core/plan.ts";
 import type { Runtime } from "../../core/runtime/runtime.ts";
 import { untyped, type Workload, type WorkloadFactory, type WorkloadOptions } from "../../core/workload.ts";
-import { patience } from "../coordination/wait-limit.ts";
 import { parseOptions } from "../options.ts";
 import { attemptRead, attemptWrite, ok } from "../outcome.ts";
-import { kvStandIns, simplerKv } from "../simpler.ts";
 import type { KvApi } from "./api.ts";
 import { kvExperiments } from "./experiments.ts";
 import { follow, followAll } from "./following.ts";
 import { ALL_KEYS, kvLoad, PREFIX } from "./kv-load.ts";
 import { requestOf, resultOf } from "./kv-requests.ts";
+import { kvStandIns, simplerKv } from "./simpler.ts";
+import { patience } from "./wait-limit.ts";
 import { WatchClient } from "./watch-client.ts";
 
 const weight = z.number().int().min(0).max(1000);

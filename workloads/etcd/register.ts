@@ -12,12 +12,12 @@ import {
   readsOfAll,
   registerLoad,
   registerOptions,
+  registerStandIns,
   requireWeight,
   weight,
 } from "../generic/register-load.ts";
 import { parseOptions } from "../options.ts";
 import { attemptRead, attemptWrite, ok } from "../outcome.ts";
-import { registerStandIns } from "../simpler.ts";
 import type { KvApi } from "./api.ts";
 import type { Compare, KeyValue, Revision } from "./request.ts";
 

@@ -14,10 +14,10 @@ import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { untyped, type WorkloadFactory } from "../../core/workload.ts";
 import { parseOptions } from "../options.ts";
-import { simplerWatches } from "../simpler.ts";
 import { stateful } from "../stateful.ts";
 import type { KvApi } from "./api.ts";
 import { followAll, resumption } from "./following.ts";
+import { simplerWatches } from "./simpler.ts";
 import { WatchClient } from "./watch-client.ts";
 
 const Options = z

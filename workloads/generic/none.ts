@@ -3,13 +3,13 @@ import { z } from "zod";
 import { sleep } from "../../core/generator/timing.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
-import type { KvApi } from "../etcd/api.ts";
 import { parseOptions } from "../options.ts";
 
 /** Longer than any plan. */
 const FOR_EVER = 1_000_001 * SECOND;
 
-export const none: WorkloadFactory<KvApi> = {
+/** It needs no client, and closes one if it is given one. */
+export const none: WorkloadFactory<{ close(): void } | undefined> = {
   name: "none",
   summary: "asks nothing: the cluster alone with its faults",
   create({ options }) {
@@ -18,7 +18,7 @@ export const none: WorkloadFactory<KvApi> = {
       name: "none",
       generator: sleep(FOR_EVER),
       checkers: [],
-      open: (api) => ({ invoke: {}, close: () => api.close() }),
+      open: (api) => ({ invoke: {}, close: () => api?.close() }),
     };
   },
 };

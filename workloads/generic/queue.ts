@@ -1,97 +1,109 @@
-/**
- * A queue made of transactions, as in etcd's recipes (client/v3/experimental/recipes/queue.go): an element is a key,
- * the oldest is the one created at the smallest revision, and who deletes it has dequeued it.
- */
+/** Enqueues unique elements and dequeues them; at the end, what is left is read or taken out. */
 import { z } from "zod";
-import { queue as queueChecker } from "../../checkers/collections/queue.ts";
+import { queue as fifoChecker } from "../../checkers/collections/queue.ts";
 import { type QueueSignature, totalQueue } from "../../checkers/collections/total-queue.ts";
-import type { Checker } from "../../core/checker.ts";
-import { concurrencyLimit, limit, repeat, untilOk } from "../../core/generator/combinators.ts";
-import type { Outcome } from "../../core/history/op.ts";
-import { untyped, type WorkloadFactory } from "../../core/workload.ts";
-import type { KvApi } from "../etcd/api.ts";
-import type { KeyValue } from "../etcd/request.ts";
+import { isDefinite } from "../../core/client.ts";
+import { concurrencyLimit, phases } from "../../core/generator/combinators.ts";
+import type { OpGenerator } from "../../core/generator/generator.ts";
+import type { WorkloadFactory } from "../../core/workload.ts";
+import { describeFailure, integerOrNull, returned, returnedIntegers } from "../client-errors.ts";
+import { type ClientWorkload, completed, overClient } from "../client-workload.ts";
+import type { QueueClient } from "../clients.ts";
+import type { SystemConnection } from "../connection.ts";
+import { deferred } from "../deferred.ts";
+import { FINAL_ATTEMPTS, finalRead } from "../final-reads.ts";
 import { parseOptions } from "../options.ts";
-import { attemptRead, attemptWrite, ok } from "../outcome.ts";
 import { stateful } from "../stateful.ts";
 
-const Options = z.strictObject({
+export const queueOptions = {
   /** Share of the operations that enqueue. */
   enqueues: z.number().min(0).max(1).default(0.5),
+};
+const Options = z.strictObject({
+  ...queueOptions,
+  /** Whether the order is checked. */
+  fifo: z.boolean().default(true),
 });
 
-const PREFIX = "queue/";
-/** The first key after all that start with the prefix. */
-const PREFIX_END = "queue0";
-
-/** Nobody drains it. */
-type Browsed = Omit<QueueSignature, "drain">;
-
-export const queue: WorkloadFactory<KvApi> = {
+export const genericQueue: WorkloadFactory<SystemConnection<QueueClient>> = {
   name: "queue",
   summary: "enqueues and dequeues unique elements: what goes in comes out once, oldest first",
-  create({ options }) {
-    const { enqueues } = parseOptions("queue", Options, options);
-    return untyped<Browsed, KvApi>({
-      name: "queue",
-      generator: stateful<Browsed, number>(0, {
-        draw: (next, _thread, random) =>
-          random.chance(enqueues)
-            ? { call: { f: "enqueue", value: next }, memory: next + 1 }
-            : { call: { f: "dequeue", value: null }, memory: next },
-      }),
-      final: concurrencyLimit(1, untilOk(limit(10, repeat({ f: "browse", value: null })))),
-      // A queue that nobody drains is still a queue.
-      checkers: [totalQueue, queueChecker] as unknown as readonly Checker<Browsed>[],
-      open: (api) => ({
-        invoke: {
-          enqueue: (element) =>
-            attemptWrite(async () => {
-              await api.request({ kind: "put", key: PREFIX + element, value: "" });
-              return ok(null);
-            }),
-          dequeue: () => dequeue(api),
-          // It takes nothing, so that nothing is lost with its answer: it can be asked again.
-          browse: () =>
-            attemptRead(async () => {
-              const { kvs } = await api.request({ kind: "range", key: PREFIX, rangeEnd: PREFIX_END });
-              const oldestFirst = [...kvs].sort((a, b) => a.createRevision - b.createRevision);
-              return ok(oldestFirst.map(elementOf));
-            }),
-        },
-        close: () => api.close(),
-      }),
-    });
-  },
+  client: "queue",
+  probe: (connection) => connection.probe((client) => client.browse?.()),
+  create: ({ options }) => overClient(queueWorkload(parseOptions("queue", Options, options))),
 };
 
-function elementOf(kv: KeyValue): number {
-  return Number(kv.key.slice(PREFIX.length));
+export function queueWorkload({
+  enqueues,
+  fifo,
+}: z.infer<typeof Options>): ClientWorkload<QueueSignature, QueueClient> {
+  let browses = true;
+  let enqueued = 0;
+  return {
+    name: "queue",
+    generator: stateful<QueueSignature, number>(0, {
+      draw: (next, _thread, random) =>
+        random.chance(enqueues)
+          ? { call: { f: "enqueue", value: next }, memory: next + 1 }
+          : { call: { f: "dequeue", value: null }, memory: next },
+    }),
+    // Browsing takes nothing, so that nothing is lost with its response.
+    final: deferred(() =>
+      concurrencyLimit(
+        1,
+        browses ? finalRead<QueueSignature>({ f: "browse", value: null }) : draining(enqueued),
+      ),
+    ),
+    checkers: fifo ? [totalQueue, fifoChecker] : [totalQueue],
+    setup(client) {
+      browses = client.browse !== undefined;
+      return client.setup?.();
+    },
+    handlers: (connection) => ({
+      enqueue(element) {
+        enqueued++;
+        return connection.write((client) => completed(client.enqueue(Number(element))));
+      },
+      dequeue: () => connection.write(dequeue),
+      drain: () => connection.write((client) => drain(client, enqueued)),
+      browse: () => connection.read(async (client) => returnedIntegers("browse", await client.browse?.())),
+    }),
+  };
 }
 
-/** A definite failure if the queue is empty, or another took the oldest element first. */
-async function dequeue(api: KvApi): Promise<Outcome<number>> {
-  const oldest = await attemptRead(async () => {
-    const { kvs } = await api.request({
-      kind: "range",
-      key: PREFIX,
-      rangeEnd: PREFIX_END,
-      limit: 1,
-      sortTarget: "create",
-      sortOrder: "ascend",
-    });
-    return ok([...kvs]);
-  });
-  if (oldest.type !== "ok") return oldest;
-  const [kv] = oldest.value;
-  if (kv === undefined) return { type: "fail", error: "the queue is empty" };
-  return attemptWrite(async () => {
-    const { succeeded } = await api.request({
-      kind: "txn",
-      compare: [{ key: kv.key, target: "mod", result: "equal", operand: kv.modRevision }],
-      success: [{ kind: "delete-range", key: kv.key }],
-      failure: [],
-    });
-    return succeeded ? ok(elementOf(kv)) : { type: "fail", error: "another took the element first" };
-  });
+async function dequeue(client: QueueClient): Promise<number | null> {
+  return returned("dequeue", await client.dequeue(), integerOrNull);
+}
+
+/** Single dequeues first: a drain has one timeout for all elements, and one of unknown outcome excuses any loss. */
+function draining(enqueued: number): OpGenerator<QueueSignature> {
+  const dequeues = stateful<QueueSignature, { readonly left: number; readonly failures: number }>(
+    { left: enqueued, failures: 0 },
+    {
+      draw: (memory) =>
+        memory.left > 0 && memory.failures < FINAL_ATTEMPTS
+          ? { call: { f: "dequeue", value: null }, memory }
+          : undefined,
+      learn({ left, failures }, event) {
+        if (event.type === "ok") return { left: event.value === null ? 0 : left - 1, failures: 0 };
+        return { left, failures: event.type === "invoke" ? failures : failures + 1 };
+      },
+    },
+  );
+  return phases(dequeues, finalRead<QueueSignature>({ f: "drain", value: null }));
+}
+
+/** Stops at more elements than were enqueued, which is an anomaly already. */
+async function drain(client: QueueClient, enqueued: number): Promise<number[]> {
+  const taken: number[] = [];
+  try {
+    while (taken.length <= enqueued) {
+      const element = await dequeue(client);
+      if (element === null) break;
+      taken.push(element);
+    }
+    return taken;
+  } catch (error) {
+    throw taken.length > 0 && isDefinite(error) ? new Error(describeFailure(error)) : error;
+  }
 }

@@ -110,3 +110,10 @@ export function readsOfAll<S extends RegisterCalls>(used: ReadonlySet<string>): 
   const lastRead = (key: string): OpGenerator<S> => finalRead<S>({ f: "read", key, value: null } as Call<S>);
   return deferred(() => concurrencyLimit(1, concat(...[...used].map(lastRead))));
 }
+
+/** A cas is a read and a write in one, and a write may be there only for what it returns. */
+export function registerStandIns({ f, value }: Call): Call[] {
+  const read = { f: "read", value: null };
+  if (f === "cas" && Array.isArray(value)) return [read, { f: "write", value: value[1] }];
+  return f === "read" ? [] : [read];
+}

@@ -12,8 +12,13 @@ import type { RegisterClient } from "../clients.ts";
 import type { SystemConnection } from "../connection.ts";
 import { deferred } from "../deferred.ts";
 import { parseOptions } from "../options.ts";
-import { registerStandIns } from "../simpler.ts";
-import { readsOfAll, registerLoad, registerOptions, requireWeight } from "./register-load.ts";
+import {
+  readsOfAll,
+  registerLoad,
+  registerOptions,
+  registerStandIns,
+  requireWeight,
+} from "./register-load.ts";
 
 type RegisterSignature = {
   read: { in: null; out: number | null };

@@ -1,34 +1,41 @@
-/** Draws identifiers from the store's revisions: every put has one of its own. */
+/** Generates identifiers, no two of which may be equal. */
 import { z } from "zod";
-import {
-  type UniqueIdsSignature,
-  uniqueIds as uniqueIdsChecker,
-} from "../../checkers/collections/unique-ids.ts";
+import { type UniqueIdsSignature, uniqueIds } from "../../checkers/collections/unique-ids.ts";
 import { lift } from "../../core/generator/combinators.ts";
-import { untyped, type WorkloadFactory } from "../../core/workload.ts";
-import type { KvApi } from "../etcd/api.ts";
+import type { WorkloadFactory, WorkloadOptions } from "../../core/workload.ts";
+import { type Expected, isInteger, returned } from "../client-errors.ts";
+import { type ClientWorkload, overClient } from "../client-workload.ts";
+import type { UniqueIdsClient } from "../clients.ts";
+import type { SystemConnection } from "../connection.ts";
 import { parseOptions } from "../options.ts";
-import { attemptWrite, ok } from "../outcome.ts";
 
-export const uniqueIds: WorkloadFactory<KvApi> = {
-  name: "unique-ids",
-  summary: "draws identifiers from the revisions of puts: no two are equal",
-  create({ options }) {
-    parseOptions("unique-ids", z.strictObject({}), options);
-    return untyped<UniqueIdsSignature, KvApi>({
-      name: "unique-ids",
-      generator: lift(() => ({ f: "generate", value: null })),
-      checkers: [uniqueIdsChecker],
-      open: (api) => ({
-        invoke: {
-          generate: () =>
-            attemptWrite(async () => {
-              const { header } = await api.request({ kind: "put", key: "unique-ids", value: "" });
-              return ok(header.revision);
-            }),
-        },
-        close: () => api.close(),
-      }),
-    });
-  },
+/** Larger numbers are rounded, so that different identifiers would look equal. */
+const identifier: Expected<number | string> = {
+  description: "a string, or an integer of at most 53 bits",
+  matches: (value) => typeof value === "string" || isInteger(value),
 };
+
+export const genericUniqueIds: WorkloadFactory<SystemConnection<UniqueIdsClient>> = {
+  name: "unique-ids",
+  summary: "generates identifiers: no two are equal",
+  client: "unique-ids",
+  // An identifier that the history lacks is like one whose response was lost.
+  probe: (connection) => connection.probe((client) => client.generate()),
+  create: ({ options }) => overClient(uniqueIdsWorkload(options)),
+};
+
+export function uniqueIdsWorkload(
+  options: WorkloadOptions["options"],
+): ClientWorkload<UniqueIdsSignature, UniqueIdsClient> {
+  parseOptions("unique-ids", z.strictObject({}), options);
+  return {
+    name: "unique-ids",
+    generator: lift(() => ({ f: "generate", value: null })),
+    checkers: [uniqueIds],
+    setup: (client) => client.setup?.(),
+    handlers: (connection) => ({
+      generate: () =>
+        connection.write(async (client) => returned("generate", await client.generate(), identifier)),
+    }),
+  };
+}

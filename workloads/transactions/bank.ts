@@ -1,14 +1,16 @@
-/** Moves money between accounts in transactions guarded by modification revisions; the total must not change. */
+/** Moves money between accounts in transactions; the total must not change. */
 import { z } from "zod";
-import { type Account, type BankSignature, bankChecker } from "../../checkers/transactions/bank.ts";
-import { lift, limit, repeat, untilOk } from "../../core/generator/combinators.ts";
-import { eachThread } from "../../core/generator/threads.ts";
-import type { Call, Outcome } from "../../core/history/op.ts";
-import { untyped, type WorkloadFactory } from "../../core/workload.ts";
-import type { KvApi } from "../etcd/api.ts";
-import type { KeyValue, RequestOp } from "../etcd/request.ts";
+import { type BankSignature, bankChecker } from "../../checkers/transactions/bank.ts";
+import { DefiniteError } from "../../core/client.ts";
+import { lift } from "../../core/generator/combinators.ts";
+import type { Call } from "../../core/history/op.ts";
+import type { Workload, WorkloadFactory, WorkloadOptions } from "../../core/workload.ts";
+import { integerOrNull, show, wrongResult } from "../client-errors.ts";
+import { overClient } from "../client-workload.ts";
+import type { BankClient } from "../clients.ts";
+import type { SystemConnection } from "../connection.ts";
+import { finalReads } from "../final-reads.ts";
 import { parseOptions } from "../options.ts";
-import { attemptRead, attemptWrite, ok } from "../outcome.ts";
 
 const Options = z.strictObject({
   accounts: z.number().int().min(2).max(1_000).default(8),
@@ -20,111 +22,76 @@ const Options = z.strictObject({
   reads: z.number().min(0).max(1).default(0.4),
 });
 
-const PREFIX = "bank/";
 const READ: Call<BankSignature> = { f: "read", value: null };
 
-export const bank: WorkloadFactory<KvApi> = {
+export const genericBank: WorkloadFactory<SystemConnection<BankClient>> = {
   name: "bank",
   summary: "moves money between accounts in transactions: the total stays, no balance goes negative",
+  client: "bank",
+  probe: (connection) => connection.probe((client) => client.read([accountName(0)])),
   create({ options }) {
-    const { accounts: count, balance, maxTransfer, reads } = parseOptions("bank", Options, options);
-    const accounts = Array.from({ length: count }, (_, i) => `a${i}`);
-    return untyped<BankSignature, KvApi>({
-      name: "bank",
-      generator: lift(({ random }) => {
-        const draw = random.fork("bank");
-        if (draw.chance(reads)) return READ;
-        const from = draw.below(count);
-        const to = (from + draw.between(1, count - 1)) % count;
-        const amount = draw.between(1, maxTransfer);
-        return {
-          f: "transfer",
-          value: { from: accounts[from] as string, to: accounts[to] as string, amount },
-        };
-      }),
-      final: eachThread(untilOk(limit(10, repeat(READ)))),
-      checkers: [bankChecker({ accounts, total: count * balance })],
-      async setup(api) {
-        await api.request({
-          kind: "txn",
-          compare: accounts.map((name) => ({
-            key: PREFIX + name,
-            target: "version",
-            result: "equal",
-            operand: 0,
-          })),
-          success: accounts.map((name) => put(name, balance)),
-          failure: [],
-        });
-      },
-      open: (api) => ({
-        invoke: {
-          transfer: ({ from, to, amount }) => attemptWrite(() => transfer(api, from, to, amount)),
-          read: () =>
-            attemptRead(async () => {
-              const { revision, found } = await readAccounts(api, accounts);
-              const read: { [name: string]: Account } = {};
-              for (const [name, kv] of found)
-                read[name] = { balance: Number(kv.value), revision: kv.modRevision, version: kv.version };
-              return ok({ revision, accounts: read });
-            }),
-        },
-        close: () => api.close(),
+    const { accounts, balance, ...load } = bankLoad(options);
+    return overClient<BankSignature, BankClient>({
+      ...load,
+      setup: (client) => client.setup([...accounts], balance),
+      handlers: (connection) => ({
+        transfer: ({ from, to, amount }) =>
+          connection.write(async (client) => {
+            if ((await client.transfer(from, to, amount)) === false)
+              throw new DefiniteError("not enough money");
+            return null;
+          }),
+        read: () => connection.read(async (client) => balancesIn(await client.read([...accounts]), accounts)),
       }),
     });
   },
 };
 
-function put(name: string, balance: number): RequestOp {
-  return { kind: "put", key: PREFIX + name, value: String(balance) };
+interface BankLoad
+  extends Pick<Workload<BankSignature, unknown>, "name" | "generator" | "final" | "checkers"> {
+  readonly accounts: readonly string[];
+  /** Of each account at the start. */
+  readonly balance: number;
 }
 
-/** The accounts that exist, as of one revision. */
-async function readAccounts(
-  api: KvApi,
-  names: readonly string[],
-): Promise<{ readonly revision: number; readonly found: ReadonlyMap<string, KeyValue> }> {
-  const { responses, header } = await api.request({
-    kind: "txn",
-    compare: [],
-    success: names.map((name) => ({ kind: "range", key: PREFIX + name })),
-    failure: [],
-  });
-  const found = new Map<string, KeyValue>();
-  for (const response of responses)
-    if (response.kind === "range") for (const kv of response.kvs) found.set(kv.key.slice(PREFIX.length), kv);
-  return { revision: header.revision, found };
+/** All of the workload but its client. Throws UsageError. */
+export function bankLoad(options: WorkloadOptions["options"]): BankLoad {
+  const { accounts: count, balance, maxTransfer, reads } = parseOptions("bank", Options, options);
+  const accounts = Array.from({ length: count }, (_, i) => accountName(i));
+  return {
+    accounts,
+    balance,
+    name: "bank",
+    generator: lift<BankSignature>(({ random }) => {
+      const draw = random.fork("bank");
+      if (draw.chance(reads)) return READ;
+      const from = draw.below(count);
+      const to = (from + draw.between(1, count - 1)) % count;
+      const amount = draw.between(1, maxTransfer);
+      return { f: "transfer", value: { from: accountName(from), to: accountName(to), amount } };
+    }),
+    final: finalReads(READ),
+    checkers: [bankChecker({ accounts, total: count * balance })],
+  };
 }
 
-/** A definite failure if the money is not there or an account changed meanwhile. */
-async function transfer(
-  api: KvApi,
-  from: string,
-  to: string,
-  amount: number,
-): Promise<Outcome<BankSignature["transfer"]["out"]>> {
-  const before = await attemptRead(async () => {
-    const { found } = await readAccounts(api, [from, to]);
-    return ok([...found.values()]);
-  });
-  if (before.type !== "ok") return before;
-  const [source, target] = before.value;
-  if (source === undefined || target === undefined) return { type: "fail", error: "an account is missing" };
-  const balances = { [from]: Number(source.value) - amount, [to]: Number(target.value) + amount };
-  if ((balances[from] as number) < 0) return { type: "fail", error: "not enough money" };
-  return attemptWrite(async () => {
-    const { succeeded, header } = await api.request({
-      kind: "txn",
-      compare: [source, target].map((kv) => ({
-        key: kv.key,
-        target: "mod",
-        result: "equal",
-        operand: kv.modRevision,
-      })),
-      success: [put(from, balances[from] as number), put(to, balances[to] as number)],
-      failure: [],
-    });
-    if (!succeeded) return { type: "fail", error: "an account changed meanwhile" };
-    return ok({ revision: header.revision, balances });
-  });
+function accountName(index: number): string {
+  return `a${index}`;
+}
+
+/** An account that is missing or null is the system's doing, and left to the checker. */
+function balancesIn(
+  result: unknown,
+  accounts: readonly string[],
+): { readonly [account: string]: number | null } {
+  const expected = `an object of integers by account, such as { "${accountName(0)}": 100 }`;
+  if (typeof result !== "object" || result === null || Array.isArray(result))
+    throw wrongResult("read", show(result), expected);
+  const balances: { [account: string]: number | null } = {};
+  for (const [name, balance] of result instanceof Map ? result : Object.entries(result)) {
+    if (!accounts.includes(name)) throw wrongResult("read", `${show(name)} as an account`, expected);
+    if (!integerOrNull.matches(balance)) throw wrongResult("read", `${show(balance)} for ${name}`, expected);
+    balances[name] = balance;
+  }
+  return balances;
 }

@@ -9,10 +9,10 @@ import { resolvePlan } from "../../core/search/swarm.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { assemble } from "../../src/run/assemble.ts";
 import { Store } from "../../systems/raftkv/kv/store.ts";
-import type { KvRequest, KvResponse } from "../etcd/api.ts";
-import type { TxnResponse } from "../etcd/request.ts";
 import { playOnSingleCopy, type SingleCopyOptions } from "../testing/single-copy.ts";
+import type { KvRequest, KvResponse } from "./api.ts";
 import { append } from "./append.ts";
+import type { TxnResponse } from "./request.ts";
 import { wr } from "./wr.ts";
 
 const cases = [

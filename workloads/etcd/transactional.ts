@@ -1,72 +1,17 @@
-/** What the workloads of transactions have in common: which they draw, and how they read before they write. */
+/** How the workloads of transactions read before they write. */
 import { z } from "zod";
-import type { Entry, MicroOp, TransactionSignature } from "../../checkers/transactions/transaction.ts";
-import type { OpGenerator } from "../../core/generator/generator.ts";
-import type { KvApi } from "../etcd/api.ts";
-import type {
-  Compare,
-  KeyValue,
-  RangeRequest,
-  RangeResponse,
-  ResponseOp,
-  Revision,
-} from "../etcd/request.ts";
-import { stateful } from "../stateful.ts";
+import type { Entry, MicroOp } from "../../checkers/transactions/transaction.ts";
+import { transactionOptions } from "../transactions/load.ts";
+import type { KvApi } from "./api.ts";
+import type { Compare, KeyValue, RangeRequest, RangeResponse, ResponseOp, Revision } from "./request.ts";
 
 export const shapeOptions = {
-  /** Groups of keys in use at a time. */
-  keys: z.number().int().min(1).max(1000).default(3),
+  ...transactionOptions,
   /** Keys of a group: those that a range reads together. */
   group: z.number().int().min(1).max(100).default(3),
-  /** A group is replaced by a fresh one after so many writes. */
-  writesPerKey: z.number().int().min(1).max(10_000).default(32),
-  /** Most micro-operations of one transaction. */
-  maxOps: z.number().int().min(1).max(100).default(4),
-  /** Share of the micro-operations that read. */
-  reads: z.number().min(0).max(1).default(0.5),
   /** Share of the reads that read a whole group. */
   ranges: z.number().min(0).max(1).default(0.2),
 };
-
-export type Shape = { readonly [K in keyof typeof shapeOptions]: number };
-
-interface Pool {
-  /** The groups in use, and the last value given out for each. */
-  readonly keys: readonly number[];
-  readonly values: readonly number[];
-  readonly next: number;
-}
-
-/** Transactions of 1 to `maxOps` micro-operations on keys of a pool; each value of a key is written once. */
-export function transactions(write: "append" | "w", shape: Shape): OpGenerator<TransactionSignature> {
-  const keys = Array.from({ length: shape.keys }, (_, i) => i);
-  const start: Pool = { keys, values: keys.map(() => 0), next: shape.keys };
-  return stateful<TransactionSignature, Pool>(start, {
-    draw(memory, _thread, random) {
-      const pool = { keys: [...memory.keys], values: [...memory.values], next: memory.next };
-      const ops: MicroOp[] = [];
-      for (let i = random.between(1, shape.maxOps); i > 0; i--) {
-        const slot = random.below(pool.keys.length);
-        const name = `k${pool.keys[slot]}`;
-        const key = `${name}/${random.below(shape.group)}`;
-        if (random.chance(shape.reads)) {
-          // What follows the slash is before the character after it.
-          ops.push(
-            random.chance(shape.ranges) ? ["range", [`${name}/`, `${name}0`], null] : ["r", key, null],
-          );
-          continue;
-        }
-        const value = (pool.values[slot] as number) + 1;
-        ops.push([write, key, value]);
-        pool.values[slot] = value;
-        if (value < shape.writesPerKey) continue;
-        pool.keys[slot] = pool.next++;
-        pool.values[slot] = 0;
-      }
-      return { call: { f: "txn", value: ops }, memory: pool };
-    },
-  });
-}
 
 /** Keys of micro-operations on one key, once each, in order. */
 export function keysOf(ops: readonly MicroOp[]): string[] {

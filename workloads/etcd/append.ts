@@ -7,12 +7,12 @@ import { listAppendChecker } from "../../checkers/transactions/checker.ts";
 import type { Entry, MicroOp, TransactionSignature } from "../../checkers/transactions/transaction.ts";
 import type { Outcome } from "../../core/history/op.ts";
 import { untyped, type WorkloadFactory } from "../../core/workload.ts";
-import type { KvApi } from "../etcd/api.ts";
-import { appendExperiments } from "../etcd/experiments.ts";
-import type { KeyValue, Revision } from "../etcd/request.ts";
 import { parseOptions } from "../options.ts";
 import { attemptRead, attemptWrite, ok } from "../outcome.ts";
-import { simplerTransactions } from "../simpler.ts";
+import { simplerTransactions, transactions } from "../transactions/load.ts";
+import type { KvApi } from "./api.ts";
+import { appendExperiments } from "./experiments.ts";
+import type { KeyValue, Revision } from "./request.ts";
 import {
   entriesOf,
   type Found,
@@ -21,7 +21,6 @@ import {
   rangesOf,
   readAll,
   shapeOptions,
-  transactions,
   unchanged,
 } from "./transactional.ts";
 

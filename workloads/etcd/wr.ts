@@ -7,11 +7,11 @@ import { rwRegisterChecker } from "../../checkers/transactions/checker.ts";
 import type { Entry, MicroOp, TransactionSignature } from "../../checkers/transactions/transaction.ts";
 import type { Json, Outcome } from "../../core/history/op.ts";
 import { untyped, type WorkloadFactory } from "../../core/workload.ts";
-import type { KvApi } from "../etcd/api.ts";
-import type { Revision } from "../etcd/request.ts";
 import { parseOptions } from "../options.ts";
 import { attemptRead, attemptWrite, ok } from "../outcome.ts";
-import { simplerTransactions } from "../simpler.ts";
+import { simplerTransactions, transactions } from "../transactions/load.ts";
+import type { KvApi } from "./api.ts";
+import type { Revision } from "./request.ts";
 import {
   boundsOf,
   entriesOf,
@@ -21,7 +21,6 @@ import {
   rangesOf,
   readAll,
   shapeOptions,
-  transactions,
   unchanged,
   unchangedRange,
 } from "./transactional.ts";

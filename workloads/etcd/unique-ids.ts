@@ -1,0 +1,17 @@
+/** Draws identifiers from the store's revisions: every put has one of its own. */
+import type { WorkloadFactory } from "../../core/workload.ts";
+import { uniqueIdsWorkload } from "../generic/unique-ids.ts";
+import { overKv } from "./adapter.ts";
+import type { KvApi } from "./api.ts";
+
+export const uniqueIds: WorkloadFactory<KvApi> = {
+  name: "unique-ids",
+  summary: "draws identifiers from the revisions of puts: no two are equal",
+  create: ({ options }) =>
+    overKv(uniqueIdsWorkload(options), (api) => ({
+      async generate() {
+        const { header } = await api.request({ kind: "put", key: "unique-ids", value: "" });
+        return header.revision;
+      },
+    })),
+};

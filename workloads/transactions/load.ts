@@ -1,0 +1,64 @@
+/** The transactions that clients draw, and how they get simpler. */
+import { z } from "zod";
+import type { MicroOp, TransactionSignature } from "../../checkers/transactions/transaction.ts";
+import type { OpGenerator } from "../../core/generator/generator.ts";
+import { simplifier } from "../../core/workload.ts";
+import { fewer } from "../simpler.ts";
+import { stateful } from "../stateful.ts";
+
+export const transactionOptions = {
+  /** Keys in use at a time. */
+  keys: z.number().int().min(1).max(1000).default(3),
+  /** A key is replaced by a fresh one after so many writes. */
+  writesPerKey: z.number().int().min(1).max(10_000).default(32),
+  /** Most micro-operations of one transaction. */
+  maxOps: z.number().int().min(1).max(100).default(4),
+  /** Share of the micro-operations that read. */
+  reads: z.number().min(0).max(1).default(0.5),
+};
+
+type Shape = { readonly [K in keyof typeof transactionOptions]: number } & {
+  /** For stores that read ranges: each key stands for a group of so many, which a share of the reads takes whole. */
+  readonly group?: number;
+  readonly ranges?: number;
+};
+
+export const simplerTransactions = simplifier<TransactionSignature>({ txn: fewer });
+
+interface Pool {
+  /** The keys in use, and the last value given out for each. */
+  readonly keys: readonly number[];
+  readonly values: readonly number[];
+  readonly next: number;
+}
+
+/** Transactions of 1 to `maxOps` micro-operations on keys of a pool; each value of a key is written once. */
+export function transactions(write: "append" | "w", shape: Shape): OpGenerator<TransactionSignature> {
+  const keys = Array.from({ length: shape.keys }, (_, i) => i);
+  const start: Pool = { keys, values: keys.map(() => 0), next: shape.keys };
+  return stateful<TransactionSignature, Pool>(start, {
+    draw(memory, _thread, random) {
+      const pool = { keys: [...memory.keys], values: [...memory.values], next: memory.next };
+      const ops: MicroOp[] = [];
+      for (let i = random.between(1, shape.maxOps); i > 0; i--) {
+        const slot = random.below(pool.keys.length);
+        const name = `k${pool.keys[slot]}`;
+        const key = shape.group === undefined ? name : `${name}/${random.below(shape.group)}`;
+        if (random.chance(shape.reads)) {
+          // What follows the slash is before the character after it.
+          ops.push(
+            random.chance(shape.ranges ?? 0) ? ["range", [`${name}/`, `${name}0`], null] : ["r", key, null],
+          );
+          continue;
+        }
+        const value = (pool.values[slot] as number) + 1;
+        ops.push([write, key, value]);
+        pool.values[slot] = value;
+        if (value < shape.writesPerKey) continue;
+        pool.keys[slot] = pool.next++;
+        pool.values[slot] = 0;
+      }
+      return { call: { f: "txn", value: ops }, memory: pool };
+    },
+  });
+}

@@ -1,0 +1,97 @@
+/** Transactions over lists (`append`) and over registers (`wr`), checked by their dependencies as Elle does. */
+import { z } from "zod";
+import { listAppendChecker, rwRegisterChecker } from "../../checkers/transactions/checker.ts";
+import { models } from "../../checkers/transactions/models.ts";
+import type { MicroOp, TransactionSignature } from "../../checkers/transactions/transaction.ts";
+import type { Json } from "../../core/history/op.ts";
+import type { WorkloadFactory } from "../../core/workload.ts";
+import { integerOrNull, returned, returnedIntegers, show, wrongResult } from "../client-errors.ts";
+import { overClient } from "../client-workload.ts";
+import type { BaseClient } from "../clients.ts";
+import type { SystemConnection } from "../connection.ts";
+import { parseOptions } from "../options.ts";
+import { simplerTransactions, transactionOptions, transactions } from "./load.ts";
+
+const Options = z.strictObject({
+  ...transactionOptions,
+  /** The consistency model that the system guarantees. */
+  consistency: z.enum(models.map(({ name }) => name)).default("strict-serializable"),
+});
+
+/** Either kind of client, whose results are not trusted. */
+interface TxnClient extends BaseClient {
+  txn(ops: Json[][]): unknown;
+}
+
+interface Kind {
+  readonly name: string;
+  readonly summary: string;
+  readonly client: string;
+  readonly write: "append" | "w";
+  readonly checker: typeof listAppendChecker;
+  /** What a read gave. Throws TypeError. */
+  read(what: string, value: unknown): Json;
+}
+
+export const genericAppend = txnWorkload({
+  name: "append",
+  summary: "transactions that append to lists and read them keep a consistency model",
+  client: "list-append",
+  write: "append",
+  checker: listAppendChecker,
+  read: (what, value) => (value === null ? [] : returnedIntegers(what, value)),
+});
+
+export const genericWr = txnWorkload({
+  name: "wr",
+  summary: "transactions that read and write registers keep a consistency model",
+  client: "rw-register",
+  write: "w",
+  checker: rwRegisterChecker,
+  read: (what, value) => returned(what, value, integerOrNull),
+});
+
+function txnWorkload(kind: Kind): WorkloadFactory<SystemConnection<TxnClient>> {
+  const { name, summary, client, write, checker } = kind;
+  return {
+    name,
+    summary,
+    client,
+    simpler: simplerTransactions,
+    probe: (connection) => connection.probe((one) => one.txn([["r", "k0", null]])),
+    create({ options }) {
+      const { consistency, ...shape } = parseOptions(name, Options, options);
+      return overClient<TransactionSignature, TxnClient>({
+        name,
+        generator: transactions(write, shape),
+        checkers: [checker({ model: consistency })],
+        setup: (one) => one.setup?.(),
+        handlers: (connection) => ({
+          txn(ops) {
+            // A copy, which the client may fill in.
+            const request = async (one: TxnClient): Promise<MicroOp[]> =>
+              completedOps(ops, await one.txn(ops.map((op) => [...op])), kind);
+            return ops.every(([f]) => f === "r") ? connection.read(request) : connection.write(request);
+          },
+        }),
+      });
+    },
+  };
+}
+
+/** The result must be the request with its reads filled in. Throws TypeError. */
+function completedOps(ops: readonly MicroOp[], result: unknown, kind: Kind): MicroOp[] {
+  if (!Array.isArray(result) || result.length !== ops.length)
+    throw wrongResult("txn", show(result), `all operations of ${show(ops)}, with the reads filled in`);
+  return ops.map((op, i) => {
+    const [f, key, value] = op;
+    const done: unknown = result[i];
+    if (!Array.isArray(done) || done[0] !== f || done[1] !== key || (f !== "r" && done[2] !== value))
+      throw wrongResult(
+        "txn",
+        `${show(done)} for ${show(op)}`,
+        "the same operation, filled in if it is a read",
+      );
+    return f === "r" ? [f, key, kind.read("a read in txn", done[2])] : op;
+  });
+}
