@@ -1,0 +1,326 @@
+/** The workloads over small clients, on a simulated system whose state is on n1. */
+import { describe, expect, it } from "vitest";
+import { simulatedBackend } from "../cluster/simulated/backend.ts";
+import { request, type Service, serve } from "../cluster/simulated/rpc.ts";
+import { DefiniteError } from "../core/client.ts";
+import type { NodeRuntime } from "../core/runtime/runtime.ts";
+import type { Run } from "../core/runner/run.ts";
+import type { PlanInput } from "../core/plan.ts";
+import type { ClientContext } from "../core/system.ts";
+import { projectOf } from "../src/project/config.ts";
+import { runInMemory } from "../src/run/stored-run.ts";
+import { requiredMethods } from "./clients.ts";
+
+type Method = (...args: unknown[]) => Promise<unknown>;
+type Client = Record<"read" | "write" | "cas" | "add" | "enqueue" | "browse" | "acquire" | "txn" | "missing", Method>;
+/** Makes the client that the workload gets from one that works. */
+type Change = (client: Client, context: ClientContext) => unknown;
+type Op = [f: string, key: string, value: unknown];
+
+/** Each gives the methods of a server; with `bug`, every tenth chance to go wrong is taken. */
+const servers: Record<string, (wrong: () => boolean) => Service> = {
+  register(wrong) {
+    const values = new Map();
+    return {
+      read: (key) => values.get(key) ?? null,
+      write: (key, value) => void (wrong() || values.set(key, value)),
+      cas: (key, from, to) => (values.get(key) ?? null) === from && Boolean(values.set(key, to)),
+    };
+  },
+  set(wrong) {
+    const elements: number[] = [];
+    return { add: (element) => void (wrong() || elements.push(element)), read: () => elements };
+  },
+  counter(wrong) {
+    const amounts: number[] = [];
+    return { add: (amount) => amounts.push(wrong() ? 2 * amount : amount), read: () => amounts.reduce((a, b) => a + b, 0) };
+  },
+  "unique-ids"(wrong) {
+    let last = 0;
+    return { generate: () => `id-${wrong() ? last : ++last}` };
+  },
+  queue(wrong) {
+    const elements: number[] = [];
+    return {
+      enqueue: (element) => void (wrong() || elements.push(element)),
+      dequeue: () => elements.shift() ?? null,
+      browse: () => elements,
+    };
+  },
+  bank(wrong) {
+    const balances: Record<string, number> = {};
+    const of = (name: string) => balances[name] ?? 0;
+    return {
+      setup(accounts: string[], balance: number) {
+        for (const name of accounts) balances[name] ??= balance;
+      },
+      transfer(from: string, to: string, amount: number) {
+        if (of(from) < amount) return false;
+        balances[from] = of(from) - amount;
+        if (!wrong()) balances[to] = of(to) + amount;
+        return true;
+      },
+      read: () => balances,
+    };
+  },
+  "list-append": (wrong) => transactions(wrong, (list, element) => [list ?? [], element].flat()),
+  "rw-register": (wrong) => transactions(wrong, (_, value) => value),
+  lock(wrong) {
+    let held = false;
+    let token = 0;
+    return {
+      acquire() {
+        if (held && !wrong()) return false;
+        held = true;
+        return ++token;
+      },
+      release() {
+ held = false;
+},
+    };
+  },
+};
+
+/** The mistake: a transaction works on the state before the previous one. */
+function transactions(wrong: () => boolean, written: (before: unknown, value: unknown) => unknown) {
+  let current: Record<string, unknown> = {};
+ let previous = current;
+  return {
+    txn(ops: Op[]) {
+      const state = { ...(wrong() ? previous : current) };
+      [previous, current] = [current, state];
+      return ops.map(([f, key, value]) => {
+        if (f === "r") return [f, key, state[key] ?? null];
+        state[key] = written(state[key], value);
+        return [f, key, value];
+      });
+    },
+  };
+}
+
+const workloadOf: Record<string, string> = { "list-append": "append", "rw-register": "wr" };
+
+type Setting = Omit<PlanInput, "bug"> & { bug?: boolean; change?: Change };
+
+function play(kind: string, { bug = false, change = (client) => client, ...plan }: Setting = {}) {
+  const server = servers[kind] as (typeof servers)[string];
+  const system = {
+    name: "small",
+    node(runtime: NodeRuntime) {
+      let chances = 0;
+      serve(runtime, server(() => bug && ++chances % 10 === 0));
+    },
+    clients: {
+      [kind](context: ClientContext) {
+        const call = (method: string): Method => (...args) => request({ ...context, address: "n1" }, method, ...args);
+        const client = Object.fromEntries(Object.keys(server(() => false)).map((name) => [name, call(name)]));
+        return change(Object.assign(client as Client, { singleKey: false }), context);
+      },
+    },
+  };
+  const project = { ...projectOf({}, "test"), systems: [system], backends: [simulatedBackend] };
+  const input = { system: "small", workload: workloadOf[kind] ?? kind, faults: [], nodes: 1, seed: 1 };
+  return runInMemory({ ...input, concurrency: 4, duration: 3, rate: 50, ...plan }, project);
+}
+
+const anomalies = ({ result }: Run) => result.verdicts.flatMap((verdict) => verdict.anomalies.map(({ name }) => name));
+const functions = ({ history }: Run) => [...new Set(history.client.map(({ f }) => f))].sort();
+const keys = ({ history }: Run) => [...new Set(history.client.map(({ key }) => key))];
+
+describe("every workload", () => {
+  it.each(Object.keys(requiredMethods))("%s passes a correct system, also when requests time out", async (kind) => {
+    const { result, history } = await play(kind, { faults: ["pause"], faultInterval: 1, timeout: 0.1 });
+    expect(result.verdicts.filter(({ validity }) => validity !== "valid")).toEqual([]);
+    expect(history.client.some(({ type }) => type === "info")).toBe(true);
+  });
+
+  it.each([
+    ["register", /stale read|cas that should have failed/],
+    ["set", "lost element"],
+    ["counter", "value above the bounds"],
+    ["unique-ids", "duplicated id"],
+    ["queue", "lost element"],
+    ["bank", "wrong total"],
+    ["list-append", "incompatible-order"],
+    ["rw-register", /^G-single-item/],
+    ["lock", "two holders at once"],
+  ])("%s finds the planted bug: %s", async (kind, anomaly) => {
+    expect(anomalies(await play(kind, { bug: true }))).toContainEqual(expect.stringMatching(anomaly));
+  });
+});
+
+describe("optional parts of clients", () => {
+  it("leaves out cas where there is none, unless it is asked for", async () => {
+    const change: Change = ({ cas, ...client }) => client;
+    const run = await play("register", { change });
+    expect([run.result.validity, functions(run)]).toEqual(["valid", ["read", "write"]]);
+    await expect(play("register", { change, workloadOptions: { cas: 1 } })).rejects.toThrow(/a method cas/);
+  });
+
+  it("uses one key where the store has one register", async () => {
+    const change: Change = (client) => ({ read: () => client.read("x"), write: (_: string, value: number) => client.write("x", value) });
+    const run = await play("register", { change, workloadOptions: { opsPerKey: 5 } });
+    expect([run.result.validity, keys(run)]).toEqual(["valid", ["r0"]]);
+    expect(keys(await play("register"))).toHaveLength(3);
+  });
+
+  it("drains a queue that cannot be browsed", async () => {
+    const options: Setting = { change: ({ browse, ...client }) => client, workloadOptions: { enqueues: 0.7 } };
+    const run = await play("queue", options);
+    expect([run.result.validity, functions(run)]).toEqual(["valid", ["dequeue", "drain", "enqueue"]]);
+    expect(anomalies(await play("queue", { ...options, bug: true }))).toContain("lost element");
+  });
+
+  it("ends the drain of a queue that never gets empty", async () => {
+    const run = await play("queue", { change: ({ enqueue }) => ({ enqueue, dequeue: () => 0 }) });
+    expect(anomalies(run)).toContain("duplicated element");
+  });
+
+  it("accepts a second holder of a lock only once the lease of the first may have expired", async () => {
+    const greedy = (leaseMs: number) => ({ change: () => ({ leaseMs, acquire: () => true, release() {} }) });
+    expect((await play("lock", greedy(1000))).result.validity).toBe("invalid");
+    expect((await play("lock", greedy(0.000_01))).result.validity).toBe("valid");
+  });
+
+  it("finds fencing tokens that do not grow", async () => {
+    const change: Change = (client) => ({ ...client, acquire: async () => (await client.acquire()) && 7 });
+    expect(new Set(anomalies(await play("lock", { change })))).toEqual(new Set(["fencing token went back"]));
+  });
+});
+
+describe("the guarantee that is checked", () => {
+  /** A read is cached for a second. */
+  const lagging: Change = (client, { runtime }) => {
+    let cached: unknown;
+    return {
+      ...client,
+      read() {
+        if (cached === undefined) runtime.timer(1e9, () => {
+cached = undefined;
+});
+        cached ??= client.read();
+        return cached;
+      },
+    };
+  };
+
+  it.each(["set", "counter"])("%s allows stale reads, and no loss, of an eventual system", async (kind) => {
+    const eventual = { change: lagging, workloadOptions: { consistency: "eventual" } };
+    expect((await play(kind, { change: lagging })).result.validity).toBe("invalid");
+    expect((await play(kind, eventual)).result.validity).toBe("valid");
+    expect((await play(kind, { ...eventual, bug: true })).result.validity).toBe("invalid");
+  });
+
+  it("is the consistency model that the plan names", async () => {
+    const change: Change = (client) => ({
+      async txn(ops: Op[]) {
+        if (ops.some(([f]) => f !== "r")) return client.txn(ops);
+        return ops;
+      },
+    });
+    const validity = async (consistency: string) =>
+      (await play("list-append", { change, workloadOptions: { consistency } })).result.validity;
+    expect([await validity("strict-serializable"), await validity("serializable")]).toEqual(["invalid", "valid"]);
+  });
+
+  it("leaves the order of a queue alone if it is not FIFO", async () => {
+    const change: Change = (client) => ({ ...client, browse: async () => [await client.browse()].flat().reverse() });
+    const validity = async (fifo: boolean) =>
+      (await play("queue", { change, workloadOptions: { fifo, enqueues: 0.8 } })).result.validity;
+    expect([await validity(true), await validity(false)]).toEqual(["invalid", "valid"]);
+  });
+});
+
+describe("a faulty client", () => {
+  it.each([
+    ["register", { read: (_key: string) => "3" }, 'read returned the string "3", but must return an integer, or null'],
+    ["register", { read: (_key: string) => undefined }, "read returned undefined"],
+    ["register", { cas: () => 1 }, "cas returned 1, but must return true or false"],
+    ["set", { read: () => [1, 2n] }, "read returned an array with the bigint 2n"],
+    ["set", { read: () => JSON.parse("{") }, "SyntaxError"],
+    ["counter", { read: () => Number.NaN }, "read returned NaN"],
+    ["unique-ids", { generate: () => 2 ** 60 }, "at most 53 bits"],
+    ["queue", { dequeue: () => undefined }, "dequeue returned undefined"],
+    ["bank", { read: () => ({ a0: "100" }) }, 'read returned the string "100" for a0'],
+    ["bank", { read: () => ({ 0: 100 }) }, 'read returned the string "0" as an account'],
+    ["list-append", { txn: () => [] }, "txn returned [], but must return all operations"],
+    ["rw-register", { txn: (ops: Op[]) => ops.map(([f, key]) => [f, key, "1"]) }, '"1"'],
+    ["lock", { acquire: () => "OK" }, 'acquire returned the string "OK"'],
+  ])("of %s gives no verdict, and says why (%#)", async (kind, methods, message) => {
+    const { result } = await play(kind, { change: (client) => ({ ...client, ...methods }) });
+    expect(result.validity).toBe("unknown");
+    expect(result.summary).toContain(message);
+  });
+
+  it("is not held against liveness by slow final reads", async () => {
+    const slow: Change = (client, { runtime }) => ({
+      ...client,
+      read: (_key: string) => new Promise((resolve) => runtime.timer(4e9, () => resolve("3"))),
+    });
+    expect((await play("register", { change: slow })).result.validity).toBe("unknown");
+  });
+
+  it.each<[Change, string]>([
+    [({ add }) => ({ add }), "it has no method read; clients.set must return an object with add, read"],
+    [() => undefined, "it has no method add, read"],
+    [(client) => client.missing(), "client.missing is not a function"],
+  ])("is refused before the load (%#)", async (change, message) => {
+    const run = play("set", { change });
+    await expect(run).rejects.toThrow(message);
+    await expect(run).rejects.toHaveProperty("name", "UsageError");
+  });
+});
+
+describe("outcomes", () => {
+  type Open = (client: Client, counts: { opened: number }) => unknown;
+  const never = () => new Promise(() => {});
+  const throwing = (error: unknown) => () => Promise.reject(error);
+  const refused = Object.assign(new TypeError("fetch failed"), { cause: new Error("connect ECONNREFUSED") });
+
+  /** What the first client makes of one operation, if `method` stands in for the real one, and how often it opens. */
+  async function outcome(f: string, method: () => unknown, open: Open = (client) => client) {
+    const counts = { opened: 0, closed: 0, called: 0 };
+    const change: Change = (client, { process }) => {
+      if (process === undefined) return client;
+      counts.opened++;
+      const counted = () => ++counts.called && method();
+      return open({ ...client, [f]: counted, close: () => counts.closed++ }, counts);
+    };
+    const script = [0, 6].map((at) => ({ at, thread: 0, f, value: f === "add" ? at : null }));
+    const { history } = await play("set", { change, script });
+    return { outcomes: history.client.map(({ type, error }) => (error ? `${type}: ${error}` : type)), ...counts };
+  }
+
+  it.each([
+    ["add", throwing(new Error("reset")), "info: reset", 2],
+    ["add", throwing(refused), "info: fetch failed: connect ECONNREFUSED", 2],
+    ["add", throwing(new DefiniteError("read-only")), "fail: read-only", 1],
+    ["add", never, "info: timed out", 2],
+    ["read", throwing("reset"), "fail: reset", 2],
+    ["read", never, "fail: timed out", 2],
+  ])("of %s (%#): each is invoked once, and every client closed", async (f, method, expected, opened) => {
+    expect(await outcome(f, method)).toEqual({ outcomes: [expected, expected], opened, closed: opened, called: 2 });
+  });
+
+  it("is a definite failure if the client does not open, which the next operation tries again", async () => {
+    const flaky: Open = async (client, { opened }) => (opened === 1 ? Promise.reject(new Error("refused")) : client);
+    expect(await outcome("add", () => {}, flaky)).toMatchObject({ outcomes: ["fail: refused", "ok"], called: 1 });
+  });
+
+  it("sends nothing through a client that opens too late", async () => {
+    let late = () => {};
+    const slow: Open = (client, { opened }) => {
+      if (opened === 1) return new Promise((resolve) => {
+late = () => resolve(client);
+});
+      late();
+      return client;
+    };
+    expect(await outcome("add", () => {}, slow)).toEqual({
+      outcomes: ["fail: timed out while connecting", "ok"],
+      opened: 2,
+      closed: 2,
+      called: 1,
+    });
+  });
+});
