@@ -11,7 +11,7 @@ import type { SystemDefinition } from "../systems/define.ts";
 import { etcd } from "../systems/etcd/system.ts";
 import { raftkv } from "../systems/raftkv/system.ts";
 import { connector } from "../workloads/clients.ts";
-import { genericWorkloads, workloads } from "../workloads/index.ts";
+import { genericWorkloads, workloadAliases, workloads } from "../workloads/index.ts";
 import { backends } from "./backends.ts";
 
 export interface Registry {
@@ -85,12 +85,18 @@ export function workloadsFor(system: SystemDefinition, registry = builtins): Wor
   return able.filter((workload) => able.find(({ name }) => name === workload.name) === workload);
 }
 
+/** The name that an alias stands for, unless a project has a workload of that name. */
+export function workloadName(name: string, registry = builtins): string {
+  const taken = registry.workloads.some((workload) => workload.name === name);
+  return taken ? name : (workloadAliases.get(name) ?? name);
+}
+
 /** Needs no code of the system if the plan names its client, as every stored one of a user's system does. Throws UsageError. */
 export function workloadOf(
   plan: Pick<Plan, "system" | "workload" | "client">,
   registry = builtins,
 ): WorkloadFactory<unknown> {
-  const { name } = lookUp("workload", plan.workload, registry.workloads);
+  const { name } = lookUp("workload", workloadName(plan.workload, registry), registry.workloads);
   const variants = registry.workloads.filter((workload) => workload.name === name);
   const wanted = [...new Set(variants.map(clientOf))].join(" or ");
   if (plan.client !== undefined) {

@@ -2,19 +2,21 @@
  * Tells a client's own defects from failures of the system. A defect is recorded under the name of its error class,
  * by which the `stats` checker keeps the run from being valid.
  */
+import { namesDefect } from "../checkers/progress/stats.ts";
 import { isDefinite } from "../core/client.ts";
 
-const DEFECTS = /^(Type|Range|Reference|Syntax|Assertion)Error$/;
 const LONGEST_VALUE = 120;
+
+/** A client broke its contract: it lacks a method, or returned what it must not. */
+export class ClientError extends Error {
+  override readonly name = "ClientError";
+}
 
 /** `fetch` reports network failures as a TypeError with a cause. */
 export function isDefect(error: unknown): boolean {
-  return error instanceof Error && DEFECTS.test(error.name) && error.cause === undefined;
-}
-
-/** The same of an error as the history has it. */
-export function namesDefect(error: string): boolean {
-  return DEFECTS.test(error.split(":", 1)[0] as string);
+  return (
+    error instanceof Error && namesDefect(error.name) && !(error instanceof TypeError && "cause" in error)
+  );
 }
 
 /** Without a stack, which would differ between machines. */
@@ -23,7 +25,7 @@ export function describeFailure(error: unknown): string {
   if (isDefect(error)) return `${error.name}: ${error.message}`;
   const inner = error instanceof AggregateError ? error.errors[0] : error.cause;
   const cause = inner instanceof Error && !error.message.includes(inner.message) ? inner.message : "";
-  const plain = ["Error", "UsageError"].includes(error.name) || isDefinite(error) || DEFECTS.test(error.name);
+  const plain = ["Error", "UsageError"].includes(error.name) || isDefinite(error) || namesDefect(error.name);
   return [plain ? "" : error.name, error.message, cause].filter((part) => part !== "").join(": ") || "error";
 }
 
@@ -49,7 +51,7 @@ export const boolean: Expected<boolean> = {
   matches: (value) => typeof value === "boolean",
 };
 
-/** `value` if it is what `method` must return. Throws a TypeError that says what is wrong. */
+/** `value` if it is what `method` must return. Throws a ClientError that says what is wrong. */
 export function returned<T>(method: string, value: unknown, expected: Expected<T>): T {
   if (expected.matches(value)) return value;
   throw wrongResult(method, show(value), expected.description);
@@ -64,8 +66,8 @@ export function returnedIntegers(method: string, value: unknown): number[] {
   return [...value];
 }
 
-export function wrongResult(method: string, found: string, expected: string): TypeError {
-  return new TypeError(`${method} returned ${found}, but must return ${expected}`);
+export function wrongResult(method: string, found: string, expected: string): ClientError {
+  return new ClientError(`${method} returned ${found}, but must return ${expected}`);
 }
 
 /** Any value, so that its type shows. */
@@ -88,6 +90,6 @@ function isJsonLeaf(part: unknown): boolean {
   );
 }
 
-function shortened(text: string): string {
+export function shortened(text: string): string {
   return text.length > LONGEST_VALUE ? `${text.slice(0, LONGEST_VALUE)}…` : text;
 }

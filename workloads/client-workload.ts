@@ -1,11 +1,12 @@
 /** A workload over a small client, written once, whether the client is a system's own or an adapter. */
+
+import { namesDefect } from "../checkers/progress/stats.ts";
 import type { Checker } from "../core/checker.ts";
 import type { Handlers } from "../core/client.ts";
 import type { OpGenerator } from "../core/generator/generator.ts";
 import type { Process, Signature } from "../core/history/op.ts";
 import type { Runtime } from "../core/runtime/runtime.ts";
 import { untyped, type Workload } from "../core/workload.ts";
-import { namesDefect } from "./client-errors.ts";
 import type { Connection, SystemConnection } from "./connection.ts";
 
 export interface ClientWorkload<S extends Signature, Client> {

@@ -4,7 +4,7 @@ import type { Json, Nanos, Outcome } from "../core/history/op.ts";
 import { UsageError } from "../core/plan.ts";
 import { MILLISECOND, SECOND } from "../core/runtime/runtime.ts";
 import type { ClientContext } from "../core/system.ts";
-import { describeFailure, isDefect } from "./client-errors.ts";
+import { ClientError, describeFailure, isDefect } from "./client-errors.ts";
 
 export type Request<Client, Out> = (client: Client) => Out | PromiseLike<Out>;
 
@@ -149,7 +149,7 @@ class Reconnecting<Client> implements SystemConnection<Client> {
     }
     dispose(client);
     if (missing.length === 0) throw new Error("closed while connecting");
-    throw new TypeError(
+    throw new ClientError(
       `it has no method ${missing.join(", ")}; clients.${kind} must return an object with ${methods.join(", ")}`,
     );
   }

@@ -3,16 +3,19 @@ import { describe, expect, it } from "vitest";
 import { simulatedBackend } from "../cluster/simulated/backend.ts";
 import { request, type Service, serve } from "../cluster/simulated/rpc.ts";
 import { DefiniteError } from "../core/client.ts";
-import type { NodeRuntime } from "../core/runtime/runtime.ts";
-import type { Run } from "../core/runner/run.ts";
 import type { PlanInput } from "../core/plan.ts";
+import type { Run } from "../core/runner/run.ts";
+import type { NodeRuntime } from "../core/runtime/runtime.ts";
 import type { ClientContext } from "../core/system.ts";
 import { projectOf } from "../src/project/config.ts";
 import { runInMemory } from "../src/run/stored-run.ts";
 import { requiredMethods } from "./clients.ts";
 
 type Method = (...args: unknown[]) => Promise<unknown>;
-type Client = Record<"read" | "write" | "cas" | "add" | "enqueue" | "browse" | "acquire" | "txn" | "missing", Method>;
+type Client = Record<
+  "read" | "write" | "cas" | "add" | "enqueue" | "browse" | "acquire" | "txn" | "missing",
+  Method
+>;
 /** Makes the client that the workload gets from one that works. */
 type Change = (client: Client, context: ClientContext) => unknown;
 type Op = [f: string, key: string, value: unknown];
@@ -33,7 +36,10 @@ const servers: Record<string, (wrong: () => boolean) => Service> = {
   },
   counter(wrong) {
     const amounts: number[] = [];
-    return { add: (amount) => amounts.push(wrong() ? 2 * amount : amount), read: () => amounts.reduce((a, b) => a + b, 0) };
+    return {
+      add: (amount) => amounts.push(wrong() ? 2 * amount : amount),
+      read: () => amounts.reduce((a, b) => a + b, 0),
+    };
   },
   "unique-ids"(wrong) {
     let last = 0;
@@ -75,8 +81,8 @@ const servers: Record<string, (wrong: () => boolean) => Service> = {
         return ++token;
       },
       release() {
- held = false;
-},
+        held = false;
+      },
     };
   },
 };
@@ -84,7 +90,7 @@ const servers: Record<string, (wrong: () => boolean) => Service> = {
 /** The mistake: a transaction works on the state before the previous one. */
 function transactions(wrong: () => boolean, written: (before: unknown, value: unknown) => unknown) {
   let current: Record<string, unknown> = {};
- let previous = current;
+  let previous = current;
   return {
     txn(ops: Op[]) {
       const state = { ...(wrong() ? previous : current) };
@@ -108,11 +114,17 @@ function play(kind: string, { bug = false, change = (client) => client, ...plan 
     name: "small",
     node(runtime: NodeRuntime) {
       let chances = 0;
-      serve(runtime, server(() => bug && ++chances % 10 === 0));
+      serve(
+        runtime,
+        server(() => bug && ++chances % 10 === 0),
+      );
     },
     clients: {
       [kind](context: ClientContext) {
-        const call = (method: string): Method => (...args) => request({ ...context, address: "n1" }, method, ...args);
+        const call =
+          (method: string): Method =>
+          (...args) =>
+            request({ ...context, address: "n1" }, method, ...args);
         const client = Object.fromEntries(Object.keys(server(() => false)).map((name) => [name, call(name)]));
         return change(Object.assign(client as Client, { singleKey: false }), context);
       },
@@ -123,16 +135,20 @@ function play(kind: string, { bug = false, change = (client) => client, ...plan 
   return runInMemory({ ...input, concurrency: 4, duration: 3, rate: 50, ...plan }, project);
 }
 
-const anomalies = ({ result }: Run) => result.verdicts.flatMap((verdict) => verdict.anomalies.map(({ name }) => name));
+const anomalies = ({ result }: Run) =>
+  result.verdicts.flatMap((verdict) => verdict.anomalies.map(({ name }) => name));
 const functions = ({ history }: Run) => [...new Set(history.client.map(({ f }) => f))].sort();
 const keys = ({ history }: Run) => [...new Set(history.client.map(({ key }) => key))];
 
 describe("every workload", () => {
-  it.each(Object.keys(requiredMethods))("%s passes a correct system, also when requests time out", async (kind) => {
-    const { result, history } = await play(kind, { faults: ["pause"], faultInterval: 1, timeout: 0.1 });
-    expect(result.verdicts.filter(({ validity }) => validity !== "valid")).toEqual([]);
-    expect(history.client.some(({ type }) => type === "info")).toBe(true);
-  });
+  it.each(Object.keys(requiredMethods))(
+    "%s passes a correct system, also when requests time out",
+    async (kind) => {
+      const { result, history } = await play(kind, { faults: ["pause"], faultInterval: 1, timeout: 0.1 });
+      expect(result.verdicts.filter(({ validity }) => validity !== "valid")).toEqual([]);
+      expect(history.client.some(({ type }) => type === "info")).toBe(true);
+    },
+  );
 
   it.each([
     ["register", /stale read|cas that should have failed/],
@@ -158,14 +174,20 @@ describe("optional parts of clients", () => {
   });
 
   it("uses one key where the store has one register", async () => {
-    const change: Change = (client) => ({ read: () => client.read("x"), write: (_: string, value: number) => client.write("x", value) });
+    const change: Change = (client) => ({
+      read: () => client.read("x"),
+      write: (_: string, value: number) => client.write("x", value),
+    });
     const run = await play("register", { change, workloadOptions: { opsPerKey: 5 } });
     expect([run.result.validity, keys(run)]).toEqual(["valid", ["r0"]]);
     expect(keys(await play("register"))).toHaveLength(3);
   });
 
   it("drains a queue that cannot be browsed", async () => {
-    const options: Setting = { change: ({ browse, ...client }) => client, workloadOptions: { enqueues: 0.7 } };
+    const options: Setting = {
+      change: ({ browse, ...client }) => client,
+      workloadOptions: { enqueues: 0.7 },
+    };
     const run = await play("queue", options);
     expect([run.result.validity, functions(run)]).toEqual(["valid", ["dequeue", "drain", "enqueue"]]);
     expect(anomalies(await play("queue", { ...options, bug: true }))).toContain("lost element");
@@ -195,9 +217,10 @@ describe("the guarantee that is checked", () => {
     return {
       ...client,
       read() {
-        if (cached === undefined) runtime.timer(1e9, () => {
-cached = undefined;
-});
+        if (cached === undefined)
+          runtime.timer(1e9, () => {
+            cached = undefined;
+          });
         cached ??= client.read();
         return cached;
       },
@@ -220,11 +243,17 @@ cached = undefined;
     });
     const validity = async (consistency: string) =>
       (await play("list-append", { change, workloadOptions: { consistency } })).result.validity;
-    expect([await validity("strict-serializable"), await validity("serializable")]).toEqual(["invalid", "valid"]);
+    expect([await validity("strict-serializable"), await validity("serializable")]).toEqual([
+      "invalid",
+      "valid",
+    ]);
   });
 
   it("leaves the order of a queue alone if it is not FIFO", async () => {
-    const change: Change = (client) => ({ ...client, browse: async () => [await client.browse()].flat().reverse() });
+    const change: Change = (client) => ({
+      ...client,
+      browse: async () => [await client.browse()].flat().reverse(),
+    });
     const validity = async (fifo: boolean) =>
       (await play("queue", { change, workloadOptions: { fifo, enqueues: 0.8 } })).result.validity;
     expect([await validity(true), await validity(false)]).toEqual(["invalid", "valid"]);
@@ -233,7 +262,11 @@ cached = undefined;
 
 describe("a faulty client", () => {
   it.each([
-    ["register", { read: (_key: string) => "3" }, 'read returned the string "3", but must return an integer, or null'],
+    [
+      "register",
+      { read: (_key: string) => "3" },
+      'read returned the string "3", but must return an integer, or null',
+    ],
     ["register", { read: (_key: string) => undefined }, "read returned undefined"],
     ["register", { cas: () => 1 }, "cas returned 1, but must return true or false"],
     ["set", { read: () => [1, 2n] }, "read returned an array with the bigint 2n"],
@@ -272,7 +305,7 @@ describe("a faulty client", () => {
 });
 
 describe("outcomes", () => {
-  type Open = (client: Client, counts: { opened: number }) => unknown;
+  type Open = (client: object, counts: { opened: number }) => unknown;
   const never = () => new Promise(() => {});
   const throwing = (error: unknown) => () => Promise.reject(error);
   const refused = Object.assign(new TypeError("fetch failed"), { cause: new Error("connect ECONNREFUSED") });
@@ -288,7 +321,10 @@ describe("outcomes", () => {
     };
     const script = [0, 6].map((at) => ({ at, thread: 0, f, value: f === "add" ? at : null }));
     const { history } = await play("set", { change, script });
-    return { outcomes: history.client.map(({ type, error }) => (error ? `${type}: ${error}` : type)), ...counts };
+    return {
+      outcomes: history.client.map(({ type, error }) => (error ? `${type}: ${error}` : type)),
+      ...counts,
+    };
   }
 
   it.each([
@@ -299,20 +335,30 @@ describe("outcomes", () => {
     ["read", throwing("reset"), "fail: reset", 2],
     ["read", never, "fail: timed out", 2],
   ])("of %s (%#): each is invoked once, and every client closed", async (f, method, expected, opened) => {
-    expect(await outcome(f, method)).toEqual({ outcomes: [expected, expected], opened, closed: opened, called: 2 });
+    expect(await outcome(f, method)).toEqual({
+      outcomes: [expected, expected],
+      opened,
+      closed: opened,
+      called: 2,
+    });
   });
 
   it("is a definite failure if the client does not open, which the next operation tries again", async () => {
-    const flaky: Open = async (client, { opened }) => (opened === 1 ? Promise.reject(new Error("refused")) : client);
-    expect(await outcome("add", () => {}, flaky)).toMatchObject({ outcomes: ["fail: refused", "ok"], called: 1 });
+    const flaky: Open = async (client, { opened }) =>
+      opened === 1 ? Promise.reject(new Error("refused")) : client;
+    expect(await outcome("add", () => {}, flaky)).toMatchObject({
+      outcomes: ["fail: refused", "ok"],
+      called: 1,
+    });
   });
 
   it("sends nothing through a client that opens too late", async () => {
     let late = () => {};
     const slow: Open = (client, { opened }) => {
-      if (opened === 1) return new Promise((resolve) => {
-late = () => resolve(client);
-});
+      if (opened === 1)
+        return new Promise((resolve) => {
+          late = () => resolve(client);
+        });
       late();
       return client;
     };

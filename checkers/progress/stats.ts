@@ -5,8 +5,10 @@ import type { Json } from "../../core/history/op.ts";
 /** A function tried at least this often without a single success makes the verdict `unknown`. */
 const OFTEN = 10;
 
-/** Errors of the language itself: the client stumbled over its own code. */
-const DEFECT = /^(Type|Range|Reference|Syntax|Assertion)Error\b/;
+/** Whether an error is one of the language itself, or says that a client broke its contract. */
+export function namesDefect(error: string): boolean {
+  return /^(Type|Range|Reference|Syntax|Assertion|Client)Error\b/.test(error);
+}
 
 type Counts = { ok: number; fail: number; info: number };
 
@@ -32,7 +34,7 @@ export const stats: Checker = {
       if (error === undefined) continue;
       const line = error.split("\n", 1)[0] as string;
       errors.set(line, (errors.get(line) ?? 0) + 1);
-      if (DEFECT.test(error) && !unhandled.has(line)) unhandled.set(line, completeIndex);
+      if (namesDefect(error) && !unhandled.has(line)) unhandled.set(line, completeIndex);
     }
     const evidence: Json = {
       functions: Object.fromEntries([...byFunction].map(([f, counts]) => [f, { ...counts }])),

@@ -6,7 +6,7 @@ import { eachThread } from "../../core/generator/threads.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
-import { type Expected, isInteger, returned, show } from "../client-errors.ts";
+import { ClientError, type Expected, isInteger, returned, show } from "../client-errors.ts";
 import { completed, overClient } from "../client-workload.ts";
 import type { LockClient } from "../clients.ts";
 import type { Connection, SystemConnection } from "../connection.ts";
@@ -45,7 +45,7 @@ export const genericLock: WorkloadFactory<SystemConnection<LockClient>> = {
       setup(client) {
         const { leaseMs } = client;
         if (leaseMs !== undefined && !(Number.isFinite(leaseMs) && leaseMs > 0))
-          throw new TypeError(`leaseMs is ${show(leaseMs)}, but must be a positive number`);
+          throw new ClientError(`leaseMs is ${show(leaseMs)}, but must be a positive number`);
         return client.setup?.();
       },
       handlers,

@@ -29,7 +29,7 @@ interface Kind {
   readonly client: string;
   readonly write: "append" | "w";
   readonly checker: typeof listAppendChecker;
-  /** What a read gave. Throws TypeError. */
+  /** What a read gave. Throws ClientError. */
   read(what: string, value: unknown): Json;
 }
 
@@ -79,7 +79,7 @@ function txnWorkload(kind: Kind): WorkloadFactory<SystemConnection<TxnClient>> {
   };
 }
 
-/** The result must be the request with its reads filled in. Throws TypeError. */
+/** The result must be the request with its reads filled in. Throws ClientError. */
 function completedOps(ops: readonly MicroOp[], result: unknown, kind: Kind): MicroOp[] {
   if (!Array.isArray(result) || result.length !== ops.length)
     throw wrongResult("txn", show(result), `all operations of ${show(ops)}, with the reads filled in`);
