@@ -13,8 +13,8 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import type { PlanInput } from "../core/plan.ts";
 import { run } from "../core/runner/run.ts";
-import { resolvePlan } from "../core/search/swarm.ts";
 import { assemble } from "../src/run/assemble.ts";
+import { resolvePlan } from "../systems/plan.ts";
 import { workloads } from "../workloads/index.ts";
 
 const HEAPS = [256, 2_048];

@@ -15,12 +15,12 @@
 import type { Plan } from "../core/plan.ts";
 import { type Run, run } from "../core/runner/run.ts";
 import { cellsOf, Guidance } from "../core/search/guidance.ts";
-import { resolvePlan, survivable } from "../core/search/swarm.ts";
 import { median } from "../core/statistics.ts";
 import { lookUp } from "../src/registry.ts";
 import { assemble } from "../src/run/assemble.ts";
-import { parsePlan } from "../systems/plan.ts";
+import { parsePlan, resolvePlan } from "../systems/plan.ts";
 import { type PlantedBug, plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
+import { survivable } from "../systems/raftkv/search.ts";
 
 /** Simulated events after which a start is given up: about four CPU-seconds, but the same on every machine. */
 const LIMIT = 2_000_000;
@@ -48,7 +48,7 @@ const searches: { readonly [name: string]: (workload: string, bug: string) => Se
     ...forgetful,
   }),
   guided(workload, bug) {
-    const guidance = new Guidance({ workload, bug });
+    const guidance = new Guidance({ workload, bug }, resolvePlan);
     return {
       next: (seed) => guidance.next(seed),
       learn: (plan, run) => guidance.learn(plan, cellsOf(run)),

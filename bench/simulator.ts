@@ -13,8 +13,8 @@
 import { argv, cpuUsage, resourceUsage, stdout } from "node:process";
 import type { PlanInput } from "../core/plan.ts";
 import { run } from "../core/runner/run.ts";
-import { resolvePlan } from "../core/search/swarm.ts";
 import { assemble } from "../src/run/assemble.ts";
+import { resolvePlan } from "../systems/plan.ts";
 import { profile } from "./profile.ts";
 
 interface Load {

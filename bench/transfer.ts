@@ -19,6 +19,7 @@ import { assemble } from "../src/run/assemble.ts";
 import { hunt } from "../src/zoo/hunt.ts";
 import { parsePlan } from "../systems/plan.ts";
 import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
+import { raftkv as system } from "../systems/raftkv/system.ts";
 
 /** CPU-seconds for finding a failure, and for shrinking it. */
 const HUNT = 30;
@@ -71,7 +72,11 @@ for (const name of named.length > 0 ? named : Object.keys(USUAL)) {
     continue;
   }
   const start = cpu();
-  const small = await shrink(seen.plan, { run: play, spent: () => (cpu() - start) / SHRINKING });
+  const small = await shrink(seen.plan, {
+    run: play,
+    system,
+    spent: () => (cpu() - start) / SHRINKING,
+  });
   const { script: calls = [] } = small.plan;
   const schedule = calls.filter(({ thread, f }) => thread === undefined && f.startsWith("start-"));
   let same = 0;

@@ -58,9 +58,6 @@ export const AvailabilityOptions = z.strictObject({
   recovery: z.number().min(0).max(1_000_000).optional(),
 });
 
-/** Faults that only members who speak by datagram can feel: a stream puts packets in order again. */
-export const datagramFaults: readonly string[] = ["duplicate", "reorder"];
-
 /** One invocation of a scripted run. */
 export const ScriptedCall = z.strictObject({
   /** Seconds since the start, to the nanosecond. It waits for its thread if that is busy. */

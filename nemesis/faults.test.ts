@@ -4,8 +4,9 @@ import type { Ability } from "../core/cluster.ts";
 import type { Plan, PlanInput } from "../core/plan.ts";
 import type { RunResult } from "../core/result.ts";
 import { run } from "../core/runner/run.ts";
-import { resolvePlan, survivable } from "../core/search/swarm.ts";
 import { assemble } from "../src/run/assemble.ts";
+import { resolvePlan } from "../systems/plan.ts";
+import { survivable } from "../systems/raftkv/search.ts";
 import { faults } from "./index.ts";
 import { spanFault } from "./spans.ts";
 

@@ -2,8 +2,8 @@
 import { expect, it } from "vitest";
 import type { PlanInput } from "../core/plan.ts";
 import { run } from "../core/runner/run.ts";
-import { resolvePlan } from "../core/search/swarm.ts";
 import { assemble } from "../src/run/assemble.ts";
+import { resolvePlan } from "../systems/plan.ts";
 
 type Step = readonly [at: number, f: string, value?: object];
 

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import type { PlanInput } from "../core/plan.ts";
 import { run } from "../core/runner/run.ts";
-import { resolvePlan } from "../core/search/swarm.ts";
 import { assemble } from "../src/run/assemble.ts";
+import { resolvePlan } from "../systems/plan.ts";
 import { spanFault } from "./spans.ts";
 
 const brief = (plan: PlanInput) => assemble(resolvePlan({ nodes: 3, rate: 5, duration: 10, ...plan }));

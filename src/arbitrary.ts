@@ -1,30 +1,38 @@
 /** Plans for properties of fast-check. They shrink as by `faultline shrink`, one thing less at a time. */
 import { Arbitrary, integer, type Random, type Stream, stream, Value } from "fast-check";
 import { type Plan, type PlanInput, UsageError } from "../core/plan.ts";
-import { resolvePlan } from "../core/search/swarm.ts";
 import { type Move, shortenings, simplifications } from "../core/shrink/descend.ts";
+import { PlanSpace } from "../core/shrink/plan-space.ts";
+import type { SystemDefinition } from "../systems/define.ts";
+import { builtins, type Registry, systemOf } from "./registry.ts";
 import { assemble } from "./run/assemble.ts";
+import { resolve } from "./run/resolve.ts";
 
 /** Seeds tried for each simplification: without one fault, the next election ends differently. */
 const SEEDS = 15;
 const seeds = integer({ min: 0 });
 
-/** Draws plans as a sweep does: what `frame` sets stays, the rest comes from a seed. They shrink below the frame. */
-export function arbitraryPlan(frame: PlanInput = {}): Arbitrary<Plan> {
-  return new PlanArbitrary(frame);
+/**
+ * Draws plans as a sweep does: what `frame` sets stays, the rest comes from a seed. They shrink below the frame. They
+ * are for the built-in store, unless a `system` is given.
+ */
+export function arbitraryPlan(frame: PlanInput = {}, system?: SystemDefinition): Arbitrary<Plan> {
+  return new PlanArbitrary(frame, system === undefined ? builtins : { ...builtins, systems: [system] });
 }
 
 class PlanArbitrary extends Arbitrary<Plan> {
   readonly #frame: PlanInput;
+  readonly #registry: Registry;
 
-  constructor(frame: PlanInput) {
+  constructor(frame: PlanInput, registry: Registry) {
     super();
+    this.#registry = registry;
     this.#frame = frame;
   }
 
   generate(random: Random): Value<Plan> {
     const seed = seeds.generate(random, undefined).value;
-    return new Value(resolvePlan({ swarm: true, ...this.#frame, seed }), undefined);
+    return new Value(resolve({ swarm: true, ...this.#frame, seed }, this.#registry), undefined);
   }
 
   canShrinkWithoutContext(_: unknown): _ is Plan {
@@ -35,24 +43,24 @@ class PlanArbitrary extends Arbitrary<Plan> {
   shrink(plan: Plan, moves: unknown): Stream<Value<Plan>> {
     const untried = (moves as readonly Move[] | undefined) ?? [
       ...shortenings,
-      ...simplifications(plan, true),
+      ...simplifications(plan, true, new PlanSpace(plan, systemOf(plan, this.#registry))),
     ];
-    return stream(simpler(plan, untried));
+    return stream(simpler(plan, untried, this.#registry));
   }
 }
 
-function* simpler(plan: Plan, moves: readonly Move[]): Generator<Value<Plan>> {
+function* simpler(plan: Plan, moves: readonly Move[], registry: Registry): Generator<Value<Plan>> {
   for (const [i, move] of moves.entries()) {
     const candidate = move(plan);
-    if (candidate === undefined || !canRun(candidate)) continue;
+    if (candidate === undefined || !canRun(candidate, registry)) continue;
     for (let seed = plan.seed; seed < plan.seed + SEEDS; seed++)
       yield new Value({ ...candidate, seed }, moves.slice(i + 1));
   }
 }
 
-function canRun(plan: Plan): boolean {
+function canRun(plan: Plan, registry: Registry): boolean {
   try {
-    assemble(plan);
+    assemble(plan, registry);
     return true;
   } catch (error) {
     if (error instanceof UsageError) return false;

@@ -5,6 +5,17 @@ export * from "../checkers/index.ts";
 export { dockerPlace } from "../cluster/docker/place.ts";
 export { processPlace } from "../cluster/processes/place.ts";
 export type { Control, Invocation, MemberSpec, Membership, Peer, System } from "../cluster/real/system.ts";
+export { simulatedBackend } from "../cluster/simulated/backend.ts";
+export type {
+  Correlation,
+  EventKind,
+  NodeContext as SimulatedNodeContext,
+  NodeHandle,
+  Simulation,
+  SimulationHooks,
+  SimulationSettings,
+} from "../cluster/simulated/definition.ts";
+export { type RequestTarget, request, type Service, serve } from "../cluster/simulated/rpc.ts";
 export type { Client, Handlers, InvokeContext } from "../core/client.ts";
 export type * from "../core/cluster.ts";
 export type { Fault, FaultOptions, Injector } from "../core/fault.ts";
@@ -47,9 +58,29 @@ export type { Observed, Place, Stage } from "../core/place.ts";
 export { type Plan, type PlanInput, UsageError } from "../core/plan.ts";
 export type { RunResult } from "../core/result.ts";
 export type { Run, Sink, Test } from "../core/runner/run.ts";
+export { jsonProtocol } from "../core/runtime/json-protocol.ts";
 export { type Random, seededRandom } from "../core/runtime/random.ts";
-export { MILLISECOND, type Runtime, SECOND } from "../core/runtime/runtime.ts";
-export { resolvePlan } from "../core/search/swarm.ts";
+export {
+  type Clock,
+  type Connection,
+  type ConnectionHandlers,
+  type DatagramPort,
+  type Disk,
+  DiskError,
+  type DiskFile,
+  MICROSECOND,
+  MILLISECOND,
+  type Network,
+  type NodeRuntime,
+  type Protocol,
+  type Runtime,
+  SECOND,
+  type Timer,
+} from "../core/runtime/runtime.ts";
+export { wait } from "../core/runtime/wait.ts";
+export type { ShrinkingHints, SwarmDraw, SwarmHints } from "../core/search/hints.ts";
+export type { Failure } from "../core/shrink/failure.ts";
+export { type ShrinkOptions, type Shrunk, shrink } from "../core/shrink/shrink.ts";
 export type { Bug, ClientContext } from "../core/system.ts";
 export { version } from "../core/version.ts";
 export {
@@ -69,7 +100,7 @@ export { drawTarget, resolveTarget, targets } from "../nemesis/targets.ts";
 export type { Explainer, Explanation } from "../reports/explain/explainer.ts";
 export type { Violation } from "../reports/explain/violation.ts";
 export { defineSystem, type SystemDefinition } from "../systems/define.ts";
-export { parsePlan } from "../systems/plan.ts";
+export { parsePlan, resolvePlan } from "../systems/plan.ts";
 export { simulated } from "../systems/raftkv/simulated/place.ts";
 export type { KvApi } from "../workloads/etcd/api.ts";
 export { workloads } from "../workloads/index.ts";

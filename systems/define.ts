@@ -2,11 +2,13 @@
 
 import type { ContainerSystem } from "../cluster/docker/definition.ts";
 import type { SimulatedSystem } from "../cluster/simulated/definition.ts";
+import type { SearchableSystem } from "../core/search/hints.ts";
 import type { ExplainedSystem } from "../reports/explain/explainer.ts";
 import type { Clients } from "../workloads/clients.ts";
 
 export interface SystemDefinition<Options = unknown>
   extends SimulatedSystem<Options>,
+    SearchableSystem<Options>,
     ContainerSystem<Options>,
     ExplainedSystem {
   /** What workloads speak to it with. Each client gets the system the workloads that ask for it. */

@@ -1,8 +1,10 @@
 /** Plans as users write them: the common fields, the options of the built-in systems, and those of the system named. */
 import { z } from "zod";
-import { PlanFields, type Plan as PlanValue, parse } from "../core/plan.ts";
+import { PlanFields, type PlanInput, type Plan as PlanValue, parse } from "../core/plan.ts";
+import { drawSwarm } from "../core/search/swarm.ts";
 import { EtcdOptions } from "./etcd/options.ts";
 import { RaftKvOptions } from "./raftkv/options.ts";
+import { swarm } from "./raftkv/search.ts";
 
 export const Plan = PlanFields.extend({
   system: z.string().default("raftkv"),
@@ -21,4 +23,10 @@ export function parsePlan(value: unknown, source = "plan"): Plan {
   const { system } = Object(value) as { readonly system?: unknown };
   if (typeof system !== "string" || system in Plan.shape) return parse(Plan, value, source);
   return parse(Plan.extend({ [system]: anyOptions }), value, source) as unknown as Plan;
+}
+
+/** The whole plan of an input for the built-in store: what is set stays, the rest is drawn from the seed if `swarm` is on. */
+export function resolvePlan(input: PlanInput): Plan {
+  const framed = parsePlan(input);
+  return framed.swarm ? parsePlan(drawSwarm(input, { name: "raftkv", swarm })) : framed;
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { assemble } from "../../src/run/assemble.ts";
-import { parsePlan } from "../../systems/plan.ts";
+import { parsePlan, resolvePlan } from "../../systems/plan.ts";
 import type { Plan } from "../plan.ts";
 import { run } from "../runner/run.ts";
 import { cellsOf, Guidance } from "./guidance.ts";
@@ -9,7 +9,7 @@ const input = { workload: "register", duration: 5 };
 
 /** What is run with seeds from `first` on by somebody who has learnt that `rare` alone came to something. */
 function taught(rare: Plan, first: number): readonly Plan[] {
-  const guidance = new Guidance(input);
+  const guidance = new Guidance(input, resolvePlan);
   for (let seed = 0; seed < 20; seed++) guidance.learn(guidance.next(seed), ["elections"]);
   guidance.learn(rare, ["elections", "split vote"]);
   return Array.from({ length: 40 }, (_, i) => guidance.next(first + i));

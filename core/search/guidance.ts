@@ -7,7 +7,7 @@
 import type { Plan, PlanInput } from "../plan.ts";
 import type { Run } from "../runner/run.ts";
 import { type Random, seededRandom } from "../runtime/random.ts";
-import { resolvePlan } from "./swarm.ts";
+import { settingsOf } from "./hints.ts";
 
 /** Part of the plans that owe nothing to others. */
 const FRESH = 0.3;
@@ -23,16 +23,19 @@ interface Cell {
 
 export class Guidance {
   readonly #input: PlanInput;
+  readonly #resolve: (input: PlanInput) => Plan;
   readonly #cells = new Map<string, Cell>();
   readonly #names: string[] = [];
 
-  constructor(input: PlanInput) {
+  /** `resolve` gives the whole plan of an input, with what a swarm draws for it. */
+  constructor(input: PlanInput, resolve: (input: PlanInput) => Plan) {
+    this.#resolve = resolve;
     this.#input = input;
   }
 
   /** What to run with this seed, which depends on all that was learnt so far. */
   next(seed: number): Plan {
-    const fresh = resolvePlan({ ...this.#input, seed, swarm: true });
+    const fresh = this.#resolve({ ...this.#input, seed, swarm: true });
     const random = seededRandom(seed).fork("guidance");
     return this.#names.length === 0 || random.chance(FRESH) ? fresh : vary(this.#rare(random), fresh, random);
   }
@@ -59,15 +62,16 @@ export class Guidance {
 /** Most of `plan`, with other chances, and some of what `fresh` has drawn. */
 function vary(plan: Plan, fresh: Plan, random: Random): Plan {
   const kept = plan.faults.filter(() => random.chance(0.9));
-  const added = random.chance(0.5) ? [random.pick(fresh.faults)] : [];
+  const added = random.chance(0.5) && fresh.faults.length > 0 ? [random.pick(fresh.faults)] : [];
   const faults = [...new Set([...kept, ...added])];
   const cluster = random.chance(0.2) ? fresh : plan;
   const load = random.chance(0.2) ? fresh : plan;
-  const { nodes, raftkv, network, disk } = cluster;
+  const { nodes, network, disk } = cluster;
   const { concurrency, rate, timeout, faultInterval } = load;
   return {
     ...fresh,
-    ...{ nodes, raftkv, network, disk, concurrency, rate, timeout, faultInterval },
+    ...{ nodes, network, disk, concurrency, rate, timeout, faultInterval },
+    [fresh.system]: settingsOf(cluster, fresh.system),
     faults: faults.length > 0 ? faults : fresh.faults,
   };
 }

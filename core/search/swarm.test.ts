@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { resolvePlan } from "./swarm.ts";
+import { resolvePlan } from "../../systems/plan.ts";
 
 describe("a swarm", () => {
   it("draws the same plan from the same seed, and others from others", () => {

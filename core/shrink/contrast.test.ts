@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { workloadOf } from "../../src/registry.ts";
 import { assemble } from "../../src/run/assemble.ts";
 import { parsePlan } from "../../systems/plan.ts";
+import { raftkv } from "../../systems/raftkv/system.ts";
 import type { Json } from "../history/op.ts";
 import type { Plan, PlanInput } from "../plan.ts";
 import { run } from "../runner/run.ts";
@@ -16,7 +17,7 @@ const script = [
 
 async function contrasted(input: PlanInput, played = play) {
   const plan = parsePlan({ workload: "rights", nodes: 3, faults: [], script, seed: 1, ...input });
-  return contrasts(plan, await played(plan), { run: played, workload: workloadOf(plan) });
+  return contrasts(plan, await played(plan), { run: played, system: raftkv, workload: workloadOf(plan) });
 }
 
 it("finds the detail that a failure depends on, and not a setting that is merely unusual", async () => {

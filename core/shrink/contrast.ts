@@ -9,8 +9,10 @@ import { type Plan, type ScriptedCall, UsageError } from "../plan.ts";
 import { type Contrast, type Contrasts, CRASH } from "../result.ts";
 import type { Run } from "../runner/run.ts";
 import { SECOND } from "../runtime/runtime.ts";
+import type { SearchableSystem } from "../search/hints.ts";
 import type { Experiment, ShrinkHints } from "../workload.ts";
 import { anomaliesOf, type Failure, failureOf, LIVENESS, shows } from "./failure.ts";
+import { PlanSpace } from "./plan-space.ts";
 import { operationsOf, scripted } from "./script.ts";
 import { variations } from "./variations.ts";
 
@@ -31,7 +33,11 @@ type Play = (plan: Plan) => Promise<Run>;
 export async function contrasts(
   plan: Plan,
   failed: Run,
-  { run, workload }: { readonly run: Play; readonly workload: ShrinkHints },
+  {
+    run,
+    workload,
+    system,
+  }: { readonly run: Play; readonly workload: ShrinkHints; readonly system: SearchableSystem },
 ): Promise<Contrasts | undefined> {
   const { script } = plan;
   const failure = failureOf(failed.result);
@@ -44,7 +50,9 @@ export async function contrasts(
   for await (const { result } of courses.of(plan)) if (shows(result, failure)) failing++;
   if (failing < OFTEN) return undefined;
   const cures: Contrast[] = [];
-  for (const { plan: varied, change, call = -1 } of variations(plan, workload)) {
+  const space = new PlanSpace(plan, system);
+  const options = Object.keys(space.options(plan));
+  for (const { plan: varied, change, call = -1 } of variations(plan, workload, space, options)) {
     if (change === undefined) continue;
     const passed = await courses.passing(varied, failure);
     if (passed === undefined) continue;

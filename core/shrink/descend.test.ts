@@ -1,8 +1,10 @@
 import { expect, it } from "vitest";
+import { resolvePlan } from "../../systems/plan.ts";
 import { RaftKvOptions } from "../../systems/raftkv/options.ts";
+import { raftkv as system } from "../../systems/raftkv/system.ts";
 import type { Plan } from "../plan.ts";
-import { resolvePlan } from "../search/swarm.ts";
 import { descend } from "./descend.ts";
+import { PlanSpace } from "./plan-space.ts";
 
 const start = resolvePlan({
   nodes: 5,
@@ -10,11 +12,12 @@ const start = resolvePlan({
   raftkv: { watchMaxEvents: 8, snapshotEvery: 20, preVote: false },
   network: { latencyMs: 5 },
 });
+const space = new PlanSpace(start, system);
 
 it("keeps of a plan what the failure needs, and needs fewest operations", async () => {
   const fails = async ({ faults, raftkv, seed }: Plan) =>
     faults.some((fault) => fault !== "kill") && raftkv.watchMaxEvents < 10 && seed % 3 === 0;
-  expect(await descend(start, false, fails)).toMatchObject({
+  expect(await descend(start, false, space, fails)).toMatchObject({
     nodes: 3,
     concurrency: 2,
     duration: 2,
@@ -26,6 +29,6 @@ it("keeps of a plan what the failure needs, and needs fewest operations", async 
 
 it("leaves snapshots and logs at their length on a network that must be bad, if nothing goes on there", async () => {
   const fails = async ({ network, raftkv }: Plan) => network.latencyMs > 1 && raftkv.snapshotEvery < 100;
-  expect((await descend(start, true, fails)).raftkv.snapshotEvery).toBe(20);
-  expect((await descend(start, false, fails)).raftkv.snapshotEvery).toBe(5);
+  expect((await descend(start, true, space, fails)).raftkv.snapshotEvery).toBe(20);
+  expect((await descend(start, false, space, fails)).raftkv.snapshotEvery).toBe(5);
 });

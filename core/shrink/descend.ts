@@ -4,9 +4,8 @@
  * simpler configuration a search finds runs that are small to begin with.
  */
 
-import { parsePlan } from "../../systems/plan.ts";
-import { RaftKvOptions } from "../../systems/raftkv/options.ts";
 import type { Plan } from "../plan.ts";
+import type { PlanSpace } from "./plan-space.ts";
 
 /** Runs a plan; true if it fails in the way wanted. False also if it cannot be run at all. */
 export type Fails = (plan: Plan) => Promise<boolean>;
@@ -23,9 +22,6 @@ const RATES = [5, 20] as const;
  * the shorter the runs become.
  */
 const SEEDS = { least: 15, most: 200, patience: 4 };
-
-const defaults = RaftKvOptions.parse({});
-const DEFAULT_SYNC = parsePlan({}).disk.syncMs;
 
 /** What needs no explanation, the simplest first. */
 const FAMILIAR: readonly string[][] = [[], ["kill"], ["partition"]];
@@ -54,8 +50,6 @@ export const calmNetwork: Move = (plan) => {
 /** Where messages pass as they are, it is known which entry of the log a request became. */
 const plainMessages: Move = (plan) =>
   plan.network.codec ? { ...plan, network: { ...plan.network, codec: false } } : undefined;
-const quickDisk: Move = (plan) =>
-  plan.disk.syncMs === DEFAULT_SYNC ? undefined : { ...plan, disk: { ...plan.disk, syncMs: DEFAULT_SYNC } };
 const oneKey: Move = (plan) =>
   plan.workloadOptions.keys === 1
     ? undefined
@@ -77,36 +71,20 @@ function shorter(duration: number): Move {
       : undefined;
 }
 
-const allKnobs: Move = (plan) =>
-  (Object.keys(defaults) as (keyof RaftKvOptions)[]).some((name) => plan.raftkv[name] !== defaults[name])
-    ? { ...plan, raftkv: defaults }
-    : undefined;
-
-function knob(name: keyof RaftKvOptions): Move {
+function reset(space: PlanSpace, names: readonly string[], group?: string): Move {
   return (plan) =>
-    plan.raftkv[name] === defaults[name]
-      ? undefined
-      : { ...plan, raftkv: { ...plan.raftkv, [name]: defaults[name] } };
+    space.changed(plan, names, group).length > 0 ? space.reset(plan, names, group) : undefined;
 }
 
-/** Settings that decide how many operations it takes until something happens, at their least. */
-export const LEAST: Partial<RaftKvOptions> = {
-  snapshotEvery: 5,
-  catchUpEntries: 0,
-  segmentBytes: 512,
-  watchMaxEvents: 1,
-  watchBuffer: 1,
-};
-
-/** A setting that matters, or it would have its default by now, at the value that needs fewest operations. */
-function least(name: keyof typeof LEAST): Move {
+/** An option that matters, or it would have its default by now, at the value that needs fewest operations. */
+function least(space: PlanSpace, name: string, value: unknown): Move {
   return (plan) =>
-    plan.raftkv[name] === defaults[name] || plan.raftkv[name] === LEAST[name]
+    space.changed(plan, [name]).length === 0 || space.options(plan)[name] === value
       ? undefined
-      : { ...plan, raftkv: { ...plan.raftkv, [name]: LEAST[name] } };
+      : space.withOptions(plan, { [name]: value });
 }
 
-/** With so short a log, members might never catch up on a bad network, and for no other reason. */
+/** With such low limits, nodes might never catch up on a bad network, and for no other reason. */
 function onCalmNetwork(move: Move): Move {
   return (plan) => (calmNetwork(plan) === undefined ? move(plan) : undefined);
 }
@@ -115,20 +93,22 @@ function onCalmNetwork(move: Move): Move {
 export const shortenings: readonly Move[] = SECONDS.map(shorter);
 
 /** What can be made simpler of a plan, from the large to the small; `stuck` if what fails is that nothing goes on. */
-export function simplifications(plan: Plan, stuck: boolean): readonly Move[] {
-  const shortLogs = Object.keys(LEAST).map((name) => least(name as keyof RaftKvOptions));
+export function simplifications(plan: Plan, stuck: boolean, space: PlanSpace): readonly Move[] {
+  const shortLogs = Object.entries(space.hints.least ?? {}).map(([name, value]) => least(space, name, value));
   return [
     nodes,
     // A bad network can do the work of faults, but unlike them it cannot be taken out bit by bit.
     calmNetwork,
-    ...FAMILIAR.map((_, rank) => familiar(rank)),
+    ...FAMILIAR.flatMap((faults, rank) =>
+      faults.every((fault) => space.allows(fault)) ? familiar(rank) : [],
+    ),
     ...plan.faults.map(withoutFault),
     ...shortenings,
-    allKnobs,
-    ...Object.keys(defaults).map((name) => knob(name as keyof RaftKvOptions)),
+    reset(space, space.tunables),
+    ...space.tunables.map((name) => reset(space, [name])),
     calmNetwork,
     plainMessages,
-    quickDisk,
+    reset(space, ["syncMs"], "disk"),
     ...(stuck ? shortLogs.map(onCalmNetwork) : shortLogs),
     oneKey,
     quickClients,
@@ -144,10 +124,10 @@ export function simplifications(plan: Plan, stuck: boolean): readonly Move[] {
  * The plan that is left when each simplification was tried with many seeds, and those that still failed were kept;
  * `plan` itself if none did. `plan` must fail; `stuck` says that it does so by not making progress.
  */
-export async function descend(plan: Plan, stuck: boolean, fails: Fails): Promise<Plan> {
+export async function descend(plan: Plan, stuck: boolean, space: PlanSpace, fails: Fails): Promise<Plan> {
   let current = plan;
   let took = 1;
-  for (const move of simplifications(plan, stuck)) {
+  for (const move of simplifications(plan, stuck, space)) {
     const simpler = move(current);
     if (simpler === undefined) continue;
     const likely = SEEDS.patience * took * (current.duration / simpler.duration);

@@ -11,18 +11,20 @@ export interface Failure {
   readonly anomaly: string;
 }
 
-/** The checker of what raft itself promises. */
-const RAFT = "raft-invariants";
+/** What only those see who look inside the cluster, besides invariants. */
+const INSIDE: ReadonlySet<string> = new Set(["ground-truth", "progress", CRASH]);
 
-/** What only those see who look inside the cluster. */
-const INSIDE: ReadonlySet<string> = new Set([RAFT, "ground-truth", "progress", CRASH]);
+/** Observers of a system's own rules are called "invariants", or end so. */
+function isInvariants(checker: string): boolean {
+  return checker.endsWith("invariants");
+}
 
 /** Checkers of what a cluster may fail in for too many reasons to stand for what else broke. */
 export const LIVENESS: ReadonlySet<string> = new Set(["liveness", "progress"]);
 
 /** Whether clients could tell. */
 export function isSeen(checker: string): boolean {
-  return !INSIDE.has(checker);
+  return !INSIDE.has(checker) && !isInvariants(checker);
 }
 
 /** Whether a client was answered wrongly. */
@@ -56,7 +58,7 @@ export function shows(result: RunResult, { checker, anomaly }: Failure): boolean
 }
 
 /**
- * What of `failures` a result holds, the first of them. The observer of raft ends with the first rule that it sees broken,
+ * What of `failures` a result holds, the first of them. An observer may end with the first rule that it sees broken,
  * and which that is differs from run to run: one stands for all. A cluster that does not go on may fail in several ways,
  * too, and a broken rule is reason enough for it.
  */
@@ -64,9 +66,9 @@ export function sameFailure(failures: readonly Failure[], result: RunResult): Fa
   const same = failures.find((failure) => shows(result, failure));
   if (same !== undefined) return same;
   const hasStopped = failures.some(({ checker }) => LIVENESS.has(checker));
-  const isBroken = hasStopped || failures.some(({ checker }) => checker === RAFT);
+  const isBroken = hasStopped || failures.some(({ checker }) => isInvariants(checker));
   return failuresOf(result).find(
-    ({ checker }) => (hasStopped && LIVENESS.has(checker)) || (isBroken && checker === RAFT),
+    ({ checker }) => (hasStopped && LIVENESS.has(checker)) || (isBroken && isInvariants(checker)),
   );
 }
 

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { workloadOf } from "../../src/registry.ts";
 import { assemble } from "../../src/run/assemble.ts";
-import { parsePlan } from "../../systems/plan.ts";
+import { parsePlan, resolvePlan } from "../../systems/plan.ts";
+import { raftkv } from "../../systems/raftkv/system.ts";
 import { workloads } from "../../workloads/index.ts";
 import { History } from "../history/history.ts";
 import type { Call } from "../history/op.ts";
@@ -9,11 +10,13 @@ import { type Plan, type PlanInput, UsageError } from "../plan.ts";
 import { type Run, run } from "../runner/run.ts";
 import { seededRandom } from "../runtime/random.ts";
 import { SECOND } from "../runtime/runtime.ts";
-import { resolvePlan } from "../search/swarm.ts";
 import { failureOf, isUnasked, shows } from "./failure.ts";
+import { PlanSpace } from "./plan-space.ts";
 import { portable, scripted, scriptOf, sizeOf } from "./script.ts";
-import { shrink } from "./shrink.ts";
+import { shrink as shrinkAny } from "./shrink.ts";
 import { variations } from "./variations.ts";
+
+const shrink: typeof shrinkAny = (plan, options) => shrinkAny(plan, { system: raftkv, ...options });
 
 const play = async (plan: Plan): Promise<Run> => run(assemble(plan), { record: () => {}, messages: false });
 /** So many runs: a budget that is the same on every machine. */
@@ -73,7 +76,7 @@ describe("a script", () => {
       const random = seededRandom(1);
       let plan = portable(whole, history, workload);
       for (let step = 0; ; step++) {
-        const simpler = variations(plan, workload);
+        const simpler = variations(plan, workload, new PlanSpace(plan, raftkv), Object.keys(plan.raftkv));
         if (step % 10 === 0) {
           const { result } = await play({ ...plan, seed: step });
           expect(result.validity, result.summary).not.toBe("invalid");

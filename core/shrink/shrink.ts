@@ -4,7 +4,6 @@
  * a run that was seen to fail with one of the signatures that the first run had.
  */
 
-import { parsePlan } from "../../systems/plan.ts";
 import type { Moment } from "../fault.ts";
 import { fields } from "../history/fault-spans.ts";
 import { IDLE, type Nanos } from "../history/op.ts";
@@ -12,9 +11,10 @@ import { type Plan, type ScriptedCall, UsageError } from "../plan.ts";
 import type { Run } from "../runner/run.ts";
 import { seededRandom } from "../runtime/random.ts";
 import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
+import type { SearchableSystem } from "../search/hints.ts";
 import type { ShrinkHints } from "../workload.ts";
 import { ddmin } from "./ddmin.ts";
-import { calmNetwork, descend, LEAST, shortenings } from "./descend.ts";
+import { descend, shortenings } from "./descend.ts";
 import {
   type Failure,
   failuresOf,
@@ -26,6 +26,7 @@ import {
   sameFailure,
   shows,
 } from "./failure.ts";
+import { PlanSpace } from "./plan-space.ts";
 import {
   joined,
   operationsOf,
@@ -37,6 +38,7 @@ import {
   type Unit,
   unitsOf,
 } from "./script.ts";
+import { calm, unfavourable } from "./short-plans.ts";
 import { Slices } from "./slice.ts";
 import { variations } from "./variations.ts";
 
@@ -50,6 +52,8 @@ export interface ShrinkOptions {
   readonly spent: () => number;
   /** The plan's workload; without it, the values of calls stay as they are. */
   readonly workload?: ShrinkHints;
+  /** The plan's system; without it, its options stay as they are, and no fault is tried that the plan does not name. */
+  readonly system?: SearchableSystem;
   /** Told of every plan that it goes on from. */
   readonly progress?: (plan: Plan) => void;
 }
@@ -88,23 +92,6 @@ const SLICES = 3_000;
 const SEARCHED = 400;
 /** How often all lengths are tried while nothing fails: a long run that stays as it is can hardly be shrunk at all. */
 const PASSES = 8;
-/**
- * What takes long runs elsewhere may show in short ones here: with few operations, logs differ for longer; with slow
- * disks, more is lost or late.
- */
-const SLOW = { nodes: 3, rate: 20, syncMs: 50 };
-/** In a short run, few of many clients get to a second operation, and so to use what their first has left: a login, say. */
-const FEW_CLIENTS = 3;
-/** How soon a member takes a snapshot, stops to tell a slow client, and records how long leases have left. */
-const NARROW = { ...LEAST, leaseCheckpointMs: 1_000 };
-const NARROW_NETWORK = parsePlan({ network: { window: 1 } }).network;
-/**
- * Single faults that show most, in a cluster where nothing else happens, with the seconds from one to the next: what leaders
- * forget shows when they change, what disks do when the power goes, and how members catch up after a partition.
- */
-const TELLING = { transfer: 3, power: 1, partition: 2 };
-/** What a handover shows only when a message happens to be late at one certain moment, a cut at that moment always does. */
-const TELLING_OF_HANDOVERS = { ...TELLING, "transfer-cut": 1 };
 /** Runs of the simplest configuration among which the smallest is chosen, and the part of the budget for that. */
 const CHOICE = 40;
 const CHOOSING = 0.1;
@@ -118,15 +105,7 @@ const COARSE = 1 / 8;
 /** Seeds tried where another course of events may do with less: to take out all there is, and to round times. */
 const WORTH = 40;
 const SEEDS = 4;
-/** What the start of a fault may wait for. */
-const MOMENTS: ReadonlySet<string> = new Set([
-  "become-leader",
-  "first-commit-of-term",
-  "vote-granted",
-  "snapshot-sent",
-  "snapshot-restored",
-]);
-/** It begins to wait that long before, at most. */
+/** A fault that waits for an event begins to wait that long before, at most. */
 const WAIT: Nanos = 200 * MILLISECOND;
 /** Seconds after the end of a run at which a call is added. */
 const LINGER = 0.1;
@@ -158,6 +137,7 @@ interface Found {
 class Shrinking {
   readonly #options: ShrinkOptions;
   readonly #hints: ShrinkHints;
+  readonly #space: PlanSpace;
   /** What a run may fail with, as the first one did. */
   #failures: readonly Failure[];
   readonly #all: readonly Failure[];
@@ -178,6 +158,7 @@ class Shrinking {
   constructor(options: ShrinkOptions, failures: readonly Failure[], first: Found) {
     this.#options = options;
     this.#hints = options.workload ?? {};
+    this.#space = new PlanSpace(first.plan, options.system);
     const kept = failures.filter((failure) => failure === first.failure || !LIVENESS.has(failure.checker));
     this.#failures = [
       ...kept.filter(({ checker }) => isSeen(checker)),
@@ -251,6 +232,18 @@ class Shrinking {
     await this.#settle();
     await this.#reduce(SETTLED);
     await this.#untangle();
+    await this.#resetOptions();
+  }
+
+  /**
+   * Comes last, and keeps script and seed: a default may be weaker than what was tested, and with it the search would
+   * find failures that the tested system does not have.
+   */
+  async #resetOptions(): Promise<void> {
+    this.#allowed = 1;
+    const space = this.#space;
+    const others = Object.keys(space.options(this.#plan)).filter((name) => !space.tunables.includes(name));
+    for (const name of space.changed(this.#plan, others)) await this.#accept(space.reset(this.#plan, [name]));
   }
 
   /**
@@ -268,8 +261,8 @@ class Shrinking {
     };
     let short: Found | undefined;
     for (const [plans, allowed] of [
-      [round % 4 === 0 ? unfavourable(narrow) : [], SEARCHED_SLOW],
-      [calm(narrow), SEARCHED_CALM],
+      [round % 4 === 0 ? unfavourable(narrow, this.#space) : [], SEARCHED_SLOW],
+      [calm(narrow, this.#space), SEARCHED_CALM],
       [[plan], SHORTENED],
     ] as const) {
       const found = await this.#searchShort(plans, allowed);
@@ -327,7 +320,7 @@ class Shrinking {
   async #descend(): Promise<void> {
     this.#allowed = DESCENDED;
     const stuck = this.#failures.some(({ checker }) => LIVENESS.has(checker));
-    await descend(this.#plan, stuck, (plan) => this.#accept(plan));
+    await descend(this.#plan, stuck, this.#space, (plan) => this.#accept(plan));
   }
 
   /**
@@ -415,7 +408,7 @@ class Shrinking {
   async #simplify(): Promise<boolean> {
     const before = this.best;
     for (let i = 0; this.#plan.script !== undefined && !this.#isOver; ) {
-      const variation = variations(this.#plan, this.#hints)[i];
+      const variation = variations(this.#plan, this.#hints, this.#space, this.#space.tunables)[i];
       if (variation === undefined) break;
       if (!(await this.#acceptAny(variation.plan, SEEDS))) i++;
     }
@@ -500,7 +493,7 @@ class Shrinking {
       const call = script[i] as ScriptedCall;
       const given = fields(call.value);
       if (!call.f.startsWith("start-") || given.after !== undefined) continue;
-      const moment = momentBefore(this.best.run, call.at);
+      const moment = momentBefore(this.best.run, call.at, this.#space.hints.moments ?? []);
       if (moment === undefined) continue;
       const { at, ...after } = moment;
       const value = { ...given, after };
@@ -597,67 +590,22 @@ class Shrinking {
   }
 }
 
-/**
- * With the faults of the plan, with partitions besides, and with partitions alone; and once more with such limits that what
- * takes many operations elsewhere takes few; and with few clients.
- */
-function unfavourable(plan: Plan): readonly Plan[] {
-  const slow = slowed(plan);
-  // With so short a log, members might never catch up on a bad network, and for no other reason.
-  const narrow = { ...slow, network: NARROW_NETWORK, raftkv: { ...plan.raftkv, ...NARROW } };
-  if (plan.faults.length === 0) return [slow, narrow, withFewClients(plan)];
-  const others = plan.faults.filter((fault) => fault !== "partition");
-  const partitioned = [[...others, "partition"], ["partition"]].map((faults) => ({ ...slow, faults }));
-  return [slow, ...partitioned, narrow, withFewClients(plan)];
-}
-
-/** Settings as they are by default make for quick runs: there are many to search. */
-function calm(plan: Plan): readonly Plan[] {
-  if (plan.faults.length === 0) return [withFewClients(plan)];
-  const { raftkv: usual } = parsePlan({});
-  // These choose another protocol, and cost nothing.
-  const { preVote, checkQuorum, readMode, peerTransport } = plan.raftkv;
-  const raftkv = { ...usual, preVote, checkQuorum, readMode, peerTransport };
-  const telling = plan.faults.includes("transfer") ? TELLING_OF_HANDOVERS : TELLING;
-  const struck = Object.entries(telling).map(([fault, interval]) => ({
-    ...slowed(plan),
-    network: NARROW_NETWORK,
-    raftkv: { ...raftkv, ...NARROW },
-    faults: [fault],
-    faultInterval: Math.min(plan.faultInterval, interval),
-    rate: SLOW.rate / 2,
-  }));
-  return [...struck, withFewClients(plan)];
-}
-
-/** Few clients, and nothing wrong but slow disks. */
-function withFewClients(plan: Plan): Plan {
-  const concurrency = Math.min(plan.concurrency, FEW_CLIENTS);
-  return { ...slowed(calmNetwork(plan) ?? plan), concurrency, faults: [] };
-}
-
-function slowed(plan: Plan): Plan {
-  const { nodes, rate, syncMs } = SLOW;
-  return {
-    ...plan,
-    nodes: Math.min(plan.nodes, nodes),
-    rate: plan.rate === 0 ? rate : Math.min(plan.rate, rate),
-    disk: { ...plan.disk, syncMs },
-  };
-}
-
 /** The length of a plan's script. */
 function callsOf({ script }: Plan): number {
   return script?.length ?? Infinity;
 }
 
 /** What a member did last before second `at` of the history, and a time at which to begin to wait for it. */
-function momentBefore({ trace, result }: Run, at: number): ({ readonly at: number } & Moment) | undefined {
+function momentBefore(
+  { trace, result }: Run,
+  at: number,
+  kinds: readonly string[],
+): ({ readonly at: number } & Moment) | undefined {
   const begun = trace.findIndex(({ kind }) => kind === "phase-load");
   const origin = (trace[begun]?.time ?? 0) - (result.phases.load ?? 0);
   const heard = trace
     .slice(begun + 1)
-    .filter(({ kind, time }) => MOMENTS.has(kind) && time < origin + at * SECOND);
+    .filter(({ kind, time }) => kinds.includes(kind) && time < origin + at * SECOND);
   const last = heard.pop();
   if (last === undefined) return undefined;
   const { kind: event, node } = last;

@@ -8,6 +8,7 @@ import type { Validity } from "../../core/checker.ts";
 import { type Plan, type PlanInput, UsageError } from "../../core/plan.ts";
 import { exitCode, toothlessFaults } from "../../core/result.ts";
 import { Guidance } from "../../core/search/guidance.ts";
+import { settingsOf } from "../../core/search/hints.ts";
 import { type PairRun, pairCoverage } from "../../core/search/pairs.ts";
 import { counted } from "../../reports/html/format.ts";
 import { sitesOf } from "../../systems/raftkv/coverage-points.ts";
@@ -78,7 +79,7 @@ export async function sweep(
   const pool = workerPool("sweep-worker", range.jobs);
   const before = cpuUsage();
   const results: Tried[] = [];
-  const guidance = range.guided ? new Guidance(input) : undefined;
+  const guidance = range.guided ? new Guidance(input, (each) => resolve(each, project())) : undefined;
   let next = range.first;
   let stopped = false;
   const lane = async (): Promise<void> => {
@@ -206,14 +207,11 @@ export async function sweepAndConclude(input: PlanInput, range: Range, flags: Co
 
 /** Throws UsageError if what is set can be no run at all, whichever part of it a seed draws. */
 export function requireRunnable(input: PlanInput): void {
-  if (input.swarm === true) resolve({ ...input, seed: 0 }, project());
-  // A seed that draws a fault of datagrams also draws their transport.
-  const raftkv =
-    input.swarm === true ? { peerTransport: "datagram" as const, ...input.raftkv } : input.raftkv;
-  assemble(
-    resolve({ ...input, swarm: false, faults: input.faults ?? [], ...(raftkv && { raftkv }) }, project()),
-    project(),
-  );
+  const frame = { ...input, faults: input.faults ?? [] };
+  // A seed that draws a fault also draws the options that it needs.
+  const drawn = resolve({ ...frame, seed: 0 }, project(), { allFaults: true });
+  const options = { [drawn.system]: settingsOf(drawn, drawn.system) };
+  assemble(resolve({ ...frame, ...options, swarm: false }, project()), project());
 }
 
 function progressLine(done: readonly SeedResult[], count: number, elapsed: number): string {

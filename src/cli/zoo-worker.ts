@@ -3,7 +3,7 @@ import { cpuUsage } from "node:process";
 import type { Plan } from "../../core/plan.ts";
 import { type Run, run } from "../../core/runner/run.ts";
 import { shrink } from "../../core/shrink/shrink.ts";
-import { workloadOf } from "../registry.ts";
+import { systemOf, workloadOf } from "../registry.ts";
 import { assemble } from "../run/assemble.ts";
 import { type Hunt, hunt, type Quarry } from "../zoo/hunt.ts";
 import type { Bones } from "../zoo/matrix.ts";
@@ -45,6 +45,7 @@ export default async function huntBug({
   const start = cpu();
   const { plan, size } = await shrink(sighting.plan, {
     run: play,
+    system: systemOf(sighting.plan),
     workload: workloadOf(sighting.plan),
     spent: () => (cpu() - start) / shrinkBudget,
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { type Plan, UsageError } from "../../core/plan.ts";
 import { type Run, run } from "../../core/runner/run.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
-import { resolvePlan } from "../../core/search/swarm.ts";
+import { resolvePlan } from "../../systems/plan.ts";
 import { assemble } from "../run/assemble.ts";
 import { areApart, explore, noReturn, steepest } from "./futures.ts";
 

@@ -1,6 +1,6 @@
 /** From what a user asks for to the whole plan of a run. */
 import type { Plan, PlanInput } from "../../core/plan.ts";
-import { resolvePlan } from "../../core/search/swarm.ts";
+import { drawSwarm, type SwarmOptions } from "../../core/search/swarm.ts";
 import { optionsOf } from "../../core/system.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { builtins, clientOf, type Registry, systemOf, workloadOf, workloadsFor } from "../registry.ts";
@@ -19,6 +19,8 @@ export function withDefaults(input: PlanInput, registry: Registry): PlanInput {
     ...merged(system.defaults ?? {}, input),
     system: system.name,
   };
+  // What a system says a swarm draws from counts for more than the faults of its usual run.
+  if (asked.swarm === true && system.swarm?.faults !== undefined) return { ...asked, faults: input.faults };
   if (asked.faults !== undefined || asked.swarm === true) return asked;
   const plan = parsePlan({ ...asked, faults: [] });
   const { can } = faultsFor(plan, registry);
@@ -32,9 +34,11 @@ export function withDefaults(input: PlanInput, registry: Registry): PlanInput {
 }
 
 /** The plan that is run and stored: nothing is left to a default. Throws UsageError. */
-export function resolve(input: PlanInput, registry = builtins): Plan {
+export function resolve(input: PlanInput, registry = builtins, drawing: SwarmOptions = {}): Plan {
   const system = systemOf(input, registry);
-  const plan = resolvePlan(withDefaults(input, registry));
+  const asked = withDefaults(input, registry);
+  const framed = parsePlan(asked);
+  const plan = framed.swarm ? parsePlan(drawSwarm(asked, system, drawing)) : framed;
   if (builtins.systems.includes(system)) return plan;
   // With the client's kind, the run can be checked where the system's code is missing.
   return { ...plan, client: clientOf(workloadOf(plan, registry)), [system.name]: optionsOf(system, plan) };

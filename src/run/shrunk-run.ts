@@ -7,7 +7,7 @@ import { sizeOf } from "../../core/shrink/script.ts";
 import { shrink } from "../../core/shrink/shrink.ts";
 import { counted } from "../../reports/html/format.ts";
 import type { Project } from "../project/config.ts";
-import { isDeterministic, workloadOf } from "../registry.ts";
+import { isDeterministic, systemOf, workloadOf } from "../registry.ts";
 import { assemble } from "./assemble.ts";
 import { runAndStore, type StoredRun } from "./stored-run.ts";
 
@@ -45,6 +45,7 @@ export async function shrinkAndStore(
     runs,
   } = await shrink(plan, {
     run: (candidate) => run(assemble(candidate, project), { record: () => {}, messages: false }),
+    system: systemOf(plan, project),
     workload: workloadOf(plan, project),
     spent: () => {
       progress?.(best, spent());

@@ -5,7 +5,7 @@ import { type Run, run } from "../../core/runner/run.ts";
 import { contrasts } from "../../core/shrink/contrast.ts";
 import { renderReport } from "../../reports/pages/run.ts";
 import type { Project } from "../project/config.ts";
-import { explainerOf, isDeterministic, type Registry, workloadOf } from "../registry.ts";
+import { explainerOf, isDeterministic, type Registry, systemOf, workloadOf } from "../registry.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { assemble } from "./assemble.ts";
 import { repeatLine } from "./repeat-line.ts";
@@ -64,6 +64,7 @@ export async function runAndStore(
     directory.writeResult(finished.result);
     const experiments = {
       run: (other: PlanInput) => runInMemory(other, project),
+      system: systemOf(plan, project),
       workload: workloadOf(plan, project),
     };
     const found = isDeterministic(plan) && (await contrasts(plan, finished, experiments));

@@ -2,8 +2,8 @@
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import { CRASH, type RunResult } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
-import { resolvePlan } from "../../core/search/swarm.ts";
 import { isSeen } from "../../core/shrink/failure.ts";
+import { resolvePlan } from "../../systems/plan.ts";
 
 /** What a hunt looks for, and where. */
 export interface Quarry {

@@ -6,6 +6,7 @@ import { mutants } from "./bugs/catalogue.ts";
 import { check } from "./check.ts";
 import { explainer } from "./explain/explainer.ts";
 import { RaftKvOptions } from "./options.ts";
+import { shrinking, swarm } from "./search.ts";
 import { simulatedClient, simulation } from "./simulated/simulation.ts";
 
 export const raftkv = defineSystem({
@@ -15,6 +16,8 @@ export const raftkv = defineSystem({
   bugs: mutants.map(({ name, mutation }) => ({ name, summary: mutation })),
   check,
   simulation,
+  swarm,
+  shrinking,
   clients: { etcd: (context) => simulatedClient(context) ?? connect(context.address, context.timeout) },
   explain: explainer,
 });

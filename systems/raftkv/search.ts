@@ -1,0 +1,95 @@
+/** What a swarm draws for the store, and how its failing runs are made small. */
+import type { ShrinkingHints, SwarmDraw, SwarmHints } from "../../core/search/hints.ts";
+import { datagramFaults } from "./check.ts";
+import { RaftKvOptions } from "./options.ts";
+
+/** What a cluster must survive, as drawn from when a plan names no faults. */
+export const survivable: readonly string[] = [
+  "partition",
+  "flapping",
+  "kill",
+  "pause",
+  "power",
+  "restart",
+  "clock",
+  "delay",
+  "loss",
+  "hold",
+  "reset",
+  "disk-slow",
+  "transfer",
+  "transfer-cut",
+  "membership",
+  "compact",
+  "snapshot",
+  "leader-hunt",
+  "commit-hunt",
+  "voter-restart",
+  "snapshot-hunt",
+  "lease-hunt",
+];
+
+export const swarm: SwarmHints<RaftKvOptions> = {
+  faults: survivable,
+  // Where nothing has a lease, none ever expires.
+  onlyFor: { "lease-hunt": ["lease", "lock", "election", "registry"] },
+  draw,
+};
+
+function draw({ pick, given, faults, network }: SwarmDraw<RaftKvOptions>): Partial<RaftKvOptions> {
+  const { latencyMs, loss } = network;
+  const transport = pick("transport", ["stream", "stream", "datagram"] as const);
+  // An election has to outlast several round trips, and the time after which a lost segment is sent again (some
+  // hundred milliseconds), or no leader ever stays.
+  const tickMs = Math.max(pick("tick", [20, 50, 100]), Math.ceil(latencyMs * 2), loss > 0 ? 100 : 0);
+  const checkQuorum = given.checkQuorum ?? pick("check-quorum", [true, true, false]);
+  // A leader's lease holds as long as clocks are true and nobody votes who still hears of that leader.
+  const leases = checkQuorum && !faults.includes("clock");
+  const maxEntriesPerMessage = pick("entries", [1, 3, 64]);
+  const snapshotEvery = pick("snapshot", [20, 100, 1_000]);
+  const catchUpEntries = pick("catch-up", [0, 10, 200]);
+  const pieces = pick("snapshot-chunk", [64, 4_096, 524_288]);
+  // A snapshot in small pieces takes seconds on such a link. Whether every member then recovers within the bound,
+  // with so short a log, is not known: runs must not fail for their settings alone.
+  const hasty = snapshotEvery === 20 && catchUpEntries < 200 && (loss > 0 || latencyMs > 1);
+  return {
+    tickMs,
+    electionTicks: pick("election", [8, 10, 20]),
+    preVote: pick("pre-vote", [true, true, false]),
+    checkQuorum,
+    readMode: leases ? pick("read-mode", ["safe", "safe", "lease"]) : "safe",
+    snapshotEvery,
+    snapshotChunkBytes: hasty ? Math.max(4_096, pieces) : pieces,
+    catchUpEntries,
+    maxEntriesPerMessage,
+    // A window has to carry a thousand entries per second, or the load piles up behind it for ever.
+    maxInflightMessages: Math.max(
+      pick("inflight", [1, 4, 64]),
+      Math.ceil((2 * latencyMs) / maxEntriesPerMessage),
+    ),
+    // Whose patience ends first, the member's or the client's?
+    requestTimeoutMs: pick("request-timeout", [5_000, 5_000, 1_000]),
+    segmentBytes: pick("segment", [4_096, 65_536, 1_048_576]),
+    peerTransport: faults.some((fault) => datagramFaults.includes(fault)) ? "datagram" : transport,
+    watchMaxEvents: pick("watch-events", [1, 8, 1_000]),
+    watchBuffer: pick("watch-buffer", [1, 64]),
+    leaseCheckpointMs: pick("lease-checkpoint", [1_000, 300_000]),
+  };
+}
+
+/**
+ * What leaders forget shows when they change, what disks do when the power goes, and how members catch up after a
+ * partition.
+ */
+const TELLING = { transfer: 3, power: 1, partition: 2 };
+
+export const shrinking: ShrinkingHints<RaftKvOptions> = {
+  tunables: Object.keys(RaftKvOptions.shape),
+  variants: ["preVote", "checkQuorum", "readMode", "peerTransport"],
+  timing: ["tickMs", "electionTicks", "heartbeatTicks"],
+  least: { snapshotEvery: 5, catchUpEntries: 0, segmentBytes: 512, watchMaxEvents: 1, watchBuffer: 1 },
+  eager: { leaseCheckpointMs: 1_000 },
+  // What a handover shows only when a message happens to be late at one certain moment, a cut at that moment always does.
+  faults: ({ faults }) => (faults.includes("transfer") ? { ...TELLING, "transfer-cut": 1 } : TELLING),
+  moments: ["become-leader", "first-commit-of-term", "vote-granted", "snapshot-sent", "snapshot-restored"],
+};
