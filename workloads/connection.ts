@@ -76,8 +76,7 @@ class Reconnecting<Client> implements SystemConnection<Client> {
       return;
     }
     const message = `the ${this.#source.kind} client could not be set up: ${describeFailure(attempt.error)}`;
-    const hopeless = isDefect(attempt.error) || attempt.error instanceof UsageError;
-    throw hopeless ? new UsageError(message) : new Error(message);
+    throw isHopeless(attempt.error) ? new UsageError(message) : new Error(message);
   }
 
   async probe(request: Request<Client, unknown>): Promise<void> {
@@ -87,7 +86,7 @@ class Reconnecting<Client> implements SystemConnection<Client> {
     const attempt = await this.#attempt((client) => (mayRead(client) ? request(client) : undefined));
     this.close();
     // A defect of the client is not the node's. Setup or the first operation reports it.
-    if ("error" in attempt && !isDefect(attempt.error)) throw attempt.error;
+    if ("error" in attempt && !isHopeless(attempt.error)) throw attempt.error;
   }
 
   close(): void {
@@ -153,6 +152,11 @@ class Reconnecting<Client> implements SystemConnection<Client> {
       `it has no method ${missing.join(", ")}; clients.${kind} must return an object with ${methods.join(", ")}`,
     );
   }
+}
+
+/** Trying again would not help. */
+function isHopeless(error: unknown): boolean {
+  return isDefect(error) || error instanceof UsageError;
 }
 
 /** Whatever goes wrong in closing says nothing about an operation. */

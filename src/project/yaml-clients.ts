@@ -1,0 +1,67 @@
+/** The `clients` of a YAML system: programs that run on the tester, in the folder of the file. */
+import { z } from "zod";
+import { type Plan, parse, suggestion, UsageError } from "../../core/plan.ts";
+import type { ClientContext } from "../../core/system.ts";
+import type { SystemDefinition } from "../../systems/define.ts";
+import { ClientError, show } from "../../workloads/client-errors.ts";
+import { requiredMethods } from "../../workloads/clients.ts";
+import { type ClientProgram, openProgram } from "../../workloads/program-client/client.ts";
+import { nodeNames } from "../run/guards.ts";
+import { compile, nodeVariables } from "./yaml-templates.ts";
+
+const Word = z.union([z.string(), z.number(), z.boolean()], "expected a string or a number").transform(String);
+const ClientFields = z.strictObject({
+  command: z.array(Word).min(1),
+  env: z.record(z.string(), Word).optional(),
+  methods: z.array(z.enum(["setup", "cas", "browse", "leads"])).default([]),
+  singleKey: z.boolean().optional(),
+  leaseMs: z.union([z.number(), z.string()]).transform(Number).pipe(z.number().positive()).optional(),
+});
+
+/** What templates need to know of a client's context. */
+type Target = Pick<ClientContext, "node" | "nodes" | "addressOf" | "options" | "plan">;
+
+export function yamlClients(
+  clients: { readonly [kind: string]: unknown },
+  file: string,
+  here: string,
+): Pick<SystemDefinition, "clients" | "check" | "leads"> {
+  const programs = Object.entries(clients).map(([kind, fields]) => {
+    const where = `${file}: clients.${kind}`;
+    if (!Object.hasOwn(requiredMethods, kind))
+      throw new UsageError(`${where}: there is no such client; ${suggestion(kind, Object.keys(requiredMethods))}`);
+    const template = compile(Array.isArray(fields) ? { command: fields } : fields, where);
+    const programFor = ({ node, nodes, addressOf, options, plan }: Target): ClientProgram => {
+      const all = nodes.map((name) => ({ name, id: Number(name.slice(1)), address: addressOf(name) }));
+      const variables = nodeVariables({ name: node, nodes: all, options, plan }, here);
+      return { ...parse(ClientFields, template(variables), where), cwd: here };
+    };
+    return {
+      kind,
+      programFor,
+      open: (context: ClientContext) => openProgram(kind, programFor(context), context),
+      leads: [Object(fields).methods].flat().includes("leads"),
+    };
+  });
+  const leading = programs.find(({ leads }) => leads);
+  return {
+    clients: Object.fromEntries(programs.map(({ kind, open }) => [kind, open])),
+    // A mistake in a template shows before anything boots.
+    check(plan: Plan, options: unknown): void {
+      const nodes = nodeNames(plan.nodes);
+      for (const { programFor } of programs)
+        for (const node of nodes) programFor({ node, nodes, addressOf: (name) => name, options, plan });
+    },
+    ...(leading !== undefined && { leads: async (context) => askWhoLeads(await leading.open(context)) }),
+  };
+}
+
+async function askWhoLeads(client: Awaited<ReturnType<typeof openProgram>>): Promise<boolean | number> {
+  try {
+    const leads = await (client.leads as () => Promise<unknown>)();
+    if (typeof leads === "boolean" || typeof leads === "number") return leads;
+    throw new ClientError(`leads returned ${show(leads)}, but must return true, false or a term`);
+  } finally {
+    client.close();
+  }
+}

@@ -1,0 +1,63 @@
+/** A client that is a program in any language: each method is a request on its standard input. */
+import { UsageError } from "../../core/plan.ts";
+import type { ClientContext } from "../../core/system.ts";
+import { type Clients, requiredMethods } from "../clients.ts";
+import { Session } from "./session.ts";
+
+export interface ClientProgram {
+  /** The program and its arguments. No shell reads it. */
+  readonly command: readonly (string | number)[];
+  /** Where it runs; the tester's directory by default. */
+  readonly cwd?: string | undefined;
+  readonly env?: { readonly [name: string]: string | number } | undefined;
+  /** The optional methods that it answers: `cas`, `browse`, `setup`. */
+  readonly methods?: readonly string[] | undefined;
+  /** As in `RegisterClient`. */
+  readonly singleKey?: boolean | undefined;
+  /** As in `LockClient`. */
+  readonly leaseMs?: number | undefined;
+}
+
+/** The program's own deadline comes before the operation's, since its error can quote the program's stderr. */
+const OWN_SHARE = 0.95;
+
+/** The entry of a system's `clients` for `kind`. Each client is a process of its own. */
+export function programClient<Kind extends string, Options>(
+  kind: Kind,
+  program: ClientProgram | ((context: ClientContext<Options>) => ClientProgram),
+): NonNullable<Clients<Options>[Kind]> {
+  const factory = (context: ClientContext<Options>): Promise<unknown> =>
+    openProgram(kind, typeof program === "function" ? program(context) : program, context);
+  // What the methods return is checked when they do.
+  return factory as NonNullable<Clients<Options>[Kind]>;
+}
+
+/** Methods by name. */
+export async function openProgram(
+  kind: string,
+  { command, cwd, env = {}, methods = [], singleKey = false, leaseMs }: ClientProgram,
+  context: ClientContext,
+): Promise<{ readonly [method: string]: unknown; close(): void }> {
+  if (context.network !== undefined)
+    throw new UsageError("a program cannot reach simulated nodes; add --place processes");
+  const variables = Object.fromEntries(Object.entries(env).map(([name, value]) => [name, String(value)]));
+  const session = new Session({ command: command.map(String), cwd, env: variables }, context.runtime);
+  const timeout = Math.round(OWN_SHARE * context.timeout);
+  try {
+    await session.call("open", [target(kind, context)], timeout);
+  } catch (error) {
+    session.close();
+    throw error;
+  }
+  const calls = [...(requiredMethods[kind] ?? []), ...methods].map((method) => [
+    method,
+    (...args: unknown[]) => session.call(method, args, timeout),
+  ]);
+  return { ...Object.fromEntries(calls), singleKey, leaseMs, close: () => session.close() };
+}
+
+function target(client: string, context: ClientContext): unknown {
+  const { node, address, nodes, timeoutMs, options, plan } = context;
+  const addresses = Object.fromEntries(nodes.map((name) => [name, context.addressOf(name)]));
+  return { client, node, address, addresses, process: context.process ?? null, timeoutMs, options, bug: plan.bug };
+}
