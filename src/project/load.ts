@@ -50,6 +50,7 @@ async function loadSystem(given: string): Promise<SystemDefinition> {
     statSync(path, { throwIfNoEntry: false })?.isFile(),
   );
   if (file === undefined) throw new UsageError(`--system ${given}: there is no such file`);
+  if (/\.ya?ml$/.test(file)) return (await import("./yaml-system.ts")).readSystemFile(file);
   return importDefault(file, "defineSystem({ name, ... })");
 }
 

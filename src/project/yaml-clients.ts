@@ -9,7 +9,9 @@ import { type ClientProgram, openProgram } from "../../workloads/program-client/
 import { nodeNames } from "../run/guards.ts";
 import { compile, nodeVariables } from "./yaml-templates.ts";
 
-const Word = z.union([z.string(), z.number(), z.boolean()], "expected a string or a number").transform(String);
+const Word = z
+  .union([z.string(), z.number(), z.boolean()], "expected a string or a number")
+  .transform(String);
 const ClientFields = z.strictObject({
   command: z.array(Word).min(1),
   env: z.record(z.string(), Word).optional(),
@@ -29,7 +31,9 @@ export function yamlClients(
   const programs = Object.entries(clients).map(([kind, fields]) => {
     const where = `${file}: clients.${kind}`;
     if (!Object.hasOwn(requiredMethods, kind))
-      throw new UsageError(`${where}: there is no such client; ${suggestion(kind, Object.keys(requiredMethods))}`);
+      throw new UsageError(
+        `${where}: there is no such client; ${suggestion(kind, Object.keys(requiredMethods))}`,
+      );
     const template = compile(Array.isArray(fields) ? { command: fields } : fields, where);
     const programFor = ({ node, nodes, addressOf, options, plan }: Target): ClientProgram => {
       const all = nodes.map((name) => ({ name, id: Number(name.slice(1)), address: addressOf(name) }));

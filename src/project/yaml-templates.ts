@@ -37,7 +37,8 @@ export function compile(value: unknown, where: string): Template {
   const fields = Object.entries(value).map(
     ([name, field]) => [compileText(name, where), compile(field, `${where}.${name}`)] as const,
   );
-  return (variables) => Object.fromEntries(fields.map(([name, field]) => [name(variables), field(variables)]));
+  return (variables) =>
+    Object.fromEntries(fields.map(([name, field]) => [name(variables), field(variables)]));
 }
 
 function compileText(text: string, where: string): Template<string> {
@@ -86,7 +87,12 @@ function explained<T>(where: string, variables: Variables, body: () => T): T {
 
 /** What the templates of both nodes and clients can name. `here` is the folder of the YAML file. */
 export function nodeVariables(
-  { name, nodes, options, plan }: Pick<NodeContext, "name" | "options" | "plan"> & { readonly nodes: readonly NumberedPeer[] },
+  {
+    name,
+    nodes,
+    options,
+    plan,
+  }: Pick<NodeContext, "name" | "options" | "plan"> & { readonly nodes: readonly NumberedPeer[] },
   here: string,
 ): Variables {
   const node = nodes.find((one) => one.name === name);

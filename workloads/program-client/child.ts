@@ -38,7 +38,12 @@ export function startChild({ command, cwd, env }: ChildSettings, handlers: Child
     detached: true,
     stdio: ["pipe", "pipe", "pipe", "pipe"],
   });
-  const [input, output, errors, lifeline] = child.stdio as unknown as [Writable, Readable, Readable, Readable];
+  const [input, output, errors, lifeline] = child.stdio as unknown as [
+    Writable,
+    Readable,
+    Readable,
+    Readable,
+  ];
   let stderr = "";
   let partial = "";
   let over = false;

@@ -59,5 +59,14 @@ export async function openProgram(
 function target(client: string, context: ClientContext): unknown {
   const { node, address, nodes, timeoutMs, options, plan } = context;
   const addresses = Object.fromEntries(nodes.map((name) => [name, context.addressOf(name)]));
-  return { client, node, address, addresses, process: context.process ?? null, timeoutMs, options, bug: plan.bug };
+  return {
+    client,
+    node,
+    address,
+    addresses,
+    process: context.process ?? null,
+    timeoutMs,
+    options,
+    bug: plan.bug,
+  };
 }

@@ -57,7 +57,9 @@ export class Session {
     const timer = this.#runtime.timer(timeout, () => {
       const hint = this.#lastId === 1 ? " (it must end each response with a newline, and flush)" : "";
       const waited = `${Number((timeout / SECOND).toPrecision(2))} s`;
-      this.#break(new Error(`${this.#name} did not answer ${method} within ${waited}${hint}${this.#stderr()}`));
+      this.#break(
+        new Error(`${this.#name} did not answer ${method} within ${waited}${hint}${this.#stderr()}`),
+      );
     });
     return new Promise((resolve, reject) => {
       const id = ++this.#lastId;
@@ -89,12 +91,17 @@ export class Session {
         pending === undefined
           ? "when no request was open"
           : `in response to ${pending.method}, instead of {"id":${pending.id},"result":…} or {"id":${pending.id},"error":"…"}`;
-      this.#break(new ClientError(`${this.#name} printed \`${shortened(line)}\` ${expected}; logs go to stderr`));
+      this.#break(
+        new ClientError(`${this.#name} printed \`${shortened(line)}\` ${expected}; logs go to stderr`),
+      );
       return;
     }
     this.#pending = undefined;
     if (typeof response.error !== "string") pending.resolve(response.result);
-    else pending.reject(response.definite === true ? new DefiniteError(response.error) : new Error(response.error));
+    else
+      pending.reject(
+        response.definite === true ? new DefiniteError(response.error) : new Error(response.error),
+      );
   }
 
   #break(error: Error): void {

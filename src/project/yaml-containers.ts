@@ -1,0 +1,38 @@
+/** The `image` and `compose` of a YAML system, with their paths made absolute. */
+import { resolve } from "node:path";
+import { z } from "zod";
+import { type Plan, parse } from "../../core/plan.ts";
+import type { SystemDefinition } from "../../systems/define.ts";
+import { compile } from "./yaml-templates.ts";
+
+export function yamlContainers(
+  { image, compose }: { readonly image: unknown; readonly compose: unknown },
+  file: string,
+  here: string,
+): Partial<SystemDefinition> {
+  const Path = z.string().transform((path) => resolve(here, path));
+  const Image = z.strictObject({
+    name: z.string().optional(),
+    build: Path.optional(),
+    copy: z.record(z.string(), Path).optional(),
+    entrypoint: z.array(z.string()).optional(),
+    dataDirectory: z.string().optional(),
+    workdir: z.string().optional(),
+  });
+  const Compose = z.strictObject({
+    file: Path,
+    nodes: z.array(z.string()).optional(),
+    env: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).optional(),
+  });
+  /** A string stands for the field `short`. */
+  const configured = (name: string, value: unknown, short: string, schema: z.ZodType): object => {
+    if (value === undefined) return {};
+    const where = `${file}: ${name}`;
+    const template = compile(typeof value === "string" ? { [short]: value } : value, where);
+    return {
+      [name]: (options: unknown, plan: Plan) =>
+        parse(schema, template({ options, bug: plan.bug, plan, here }), where),
+    };
+  };
+  return { ...configured("image", image, "name", Image), ...configured("compose", compose, "file", Compose) };
+}
