@@ -1,0 +1,21 @@
+/** The example that is written in YAML and Python, on real processes. */
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { expect, it, onTestFinished } from "vitest";
+import { faultline } from "../compatibility/testing/command-line.ts";
+
+it.each([
+  ["--faults kill --duration 3s --fault-interval 1s", 0, /VALID/],
+  ["--set kv.cache=true --faults none --duration 2s", 1, /INVALID/],
+])("examples/python-client with %s", async (flags, status, verdict) => {
+  const home = mkdtempSync(join(tmpdir(), "faultline-python-"));
+  onTestFinished(() => rmSync(home, { recursive: true, force: true }));
+  cpSync(fileURLToPath(new URL("../../examples/python-client", import.meta.url)), home, { recursive: true });
+  const ended = await faultline(
+    ["run", "--system", "./system.yaml", "--seed", "1", ...flags.split(" ")],
+    home,
+  );
+  expect(ended).toMatchObject({ status, stdout: expect.stringMatching(verdict) });
+});
