@@ -29,6 +29,7 @@ const SOURCES = {
   mount: "mount",
   nft: "nftables",
   nsenter: "util-linux",
+  setpriv: "util-linux",
   ss: "iproute2",
   unshare: "util-linux",
 };
@@ -46,6 +47,7 @@ const ADMINISTRATION = (1n << 12n) | (1n << 21n);
 
 /** Why root may not make networks and mounts here, as in an ordinary container; undefined if it may. */
 export function lacksCapabilities(): string | undefined {
+  if (!existsSync("/proc/self/status")) return "this machine has no /proc";
   const [, held = "0"] = /^CapEff:\s*(\w+)$/m.exec(readFileSync("/proc/self/status", "utf8")) ?? [];
   return (BigInt(`0x${held}`) & ADMINISTRATION) === ADMINISTRATION
     ? undefined

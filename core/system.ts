@@ -47,7 +47,7 @@ export interface SystemBase<Options = unknown> {
   check?(plan: Plan, options: Options): void;
   /** Resolves if the node serves clients, else rejects. By default, a read through the workload's client. */
   ready?(context: ClientContext<Options>): Promise<unknown>;
-  /** Runs once, against the first node, when all nodes are ready: a schema, say. Tried again if it rejects. */
+  /** Runs once, against the first node, when all nodes are up: a schema, say. Tried again if it rejects. */
   setup?(context: ClientContext<Options>): Promise<unknown>;
   /** Whether the node believes that it leads, or in which term. Left out by a system without a leader. */
   leads?(context: ClientContext<Options>): Promise<boolean | number | undefined>;

@@ -93,7 +93,12 @@ export class DockerMachines implements Machines, Switch {
       const docker = await connect();
       await removeAbandoned(docker);
       const machines = new DockerMachines(docker, plan, system, custody);
-      machines.#disks = await disksFor(plan, system, needs, custody);
+      machines.#disks = await disksFor(
+        plan,
+        { syncsDirectories: system.syncsNames === true },
+        needs,
+        custody,
+      );
       await machines.#build();
       return machines;
     } catch (error) {

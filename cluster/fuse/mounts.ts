@@ -4,6 +4,8 @@ import { once } from "node:events";
 import fs from "node:fs";
 import { lacksCapabilities, lacksCommands } from "../installation.ts";
 
+const MOUNTS = "/proc/self/mountinfo";
+
 /** Why this machine lets no program serve a disk, and what would help; undefined if it does. */
 export function lacksFuse(): string | undefined {
   if (process.platform !== "linux") return "disks that are served by a program are a feature of Linux";
@@ -23,8 +25,9 @@ export function lacksFuse(): string | undefined {
 
 /** Mount points in a directory, the innermost first. */
 export function mountsIn(directory: string): string[] {
+  if (!fs.existsSync(MOUNTS)) return [];
   return fs
-    .readFileSync("/proc/self/mountinfo", "utf8")
+    .readFileSync(MOUNTS, "utf8")
     .split("\n")
     .map((line) =>
       (line.split(" ")[4] ?? "").replace(/\\(\d{3})/g, (_, octal) =>

@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vites
 import type { Links } from "../../core/cluster.ts";
 import { program } from "../installation.ts";
 import { isKept, MARK } from "../real/mark.ts";
+import { ProcessSet } from "../real/process-set.ts";
 import { Custody } from "../real/resources.ts";
 import { tracesOf } from "../real/testdata/traces.ts";
 import type { Fabric } from "./fabric.ts";
@@ -61,7 +62,10 @@ for (const { name, missing: lacking, create } of fabrics)
     });
 
     function start(node: string, code: string): ChildProcess {
-      const [command, ...words] = fabric.inside(node, [process.execPath, "-e", code]);
+      const [command, ...words] = [
+        ...new ProcessSet(custody.mark, NODES.indexOf(node), []).prefix,
+        ...fabric.inside(node, [process.execPath, "-e", code]),
+      ];
       const env = { ...process.env, [MARK]: custody.mark };
       return spawn(command as string, words, { stdio: ["ignore", "pipe", "inherit"], env });
     }

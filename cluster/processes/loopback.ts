@@ -17,8 +17,6 @@ const PROBED = [2379, 2380];
 const FIRST = 1;
 const BEHIND = 101;
 
-/** The variable that says which member a process is. */
-export const MEMBER = "FAULTLINE_MEMBER";
 /** Whoever is no member. */
 export const TESTER = "tester";
 
@@ -45,26 +43,28 @@ export type Order =
   | { readonly kind: "reset"; readonly between: readonly [NodeId, NodeId] };
 
 /**
- * `ports` are those that members listen at; without them, links are left alone. Ends members of runs whose reaper is
- * gone as well.
+ * `ports` are those that members listen at; unless they are `proxied`, links are left alone. Ends members of runs whose
+ * reaper is gone as well.
  */
 export async function loopback(
   nodes: readonly NodeId[],
   mark: string,
   ports: readonly number[] | undefined,
+  proxied: boolean = ports !== undefined,
 ): Promise<Fabric> {
   await reapAbandoned([], async () => {});
   const hosts = [FIRST, BEHIND].flatMap((first) => nodes.map((_, i) => first + i));
   const network = await freeNetwork(hosts, ports ?? PROBED);
   const at = (first: number) => (node: NodeId) => `${network}.${first + nodes.indexOf(node)}`;
   const [address, listen] = [at(FIRST), at(BEHIND)];
-  if (ports === undefined) return { address, inside: (_, command) => command, close: async () => {} };
+  if (ports === undefined || !proxied)
+    return { address, inside: (_, command) => command, close: async () => {} };
   const members = nodes.map((node) => ({ node, address: address(node), listen: listen(node) }));
   const links = await ProxiedLinks.open({ mark, ports, members });
   return {
     address,
     listen,
-    inside: (node, command) => ["env", `${MEMBER}=${node}`, ...command],
+    inside: (_, command) => command,
     links,
     close: () => links.close(),
   };

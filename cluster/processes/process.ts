@@ -1,136 +1,196 @@
-/** A member that is a process of this machine. */
-import { type ChildProcess, spawn } from "node:child_process";
+/** A node that is one or more processes of this machine. */
 import fs from "node:fs";
 import type { Json } from "../../core/history/op.ts";
-import type { Member, MemberOptions } from "../real/machines.ts";
-import { environmentOf } from "../real/mark.ts";
-import type { MemberSpec } from "../real/system.ts";
+import type { Launch } from "../real/launch.ts";
+import type { Member, MemberOptions, MemberSpec } from "../real/machines.ts";
+import { directoryOf } from "../real/mark.ts";
+import { signal, statusOf } from "../real/proc.ts";
+import { until } from "../real/process-set.ts";
+import { noteSharedMemory } from "../real/shared-memory.ts";
+import { createDirectory, handOver, syncDirectory } from "./directory.ts";
+import { type Host, runCommand, type Session, type Started, startCommand } from "./host.ts";
+import { type User, userOf } from "./user.ts";
 
-/** How long a member may take to end when it is asked to. */
-const FAREWELL_MS = 10_000;
-/** How long the kernel may take to stop a process. */
-const FREEZE_MS = 5_000;
+/** How long a node may take to end when it is asked to. */
+const SHUTDOWN_MS = 10_000;
 
-/** What is started. */
-export interface Launch {
-  readonly command: readonly string[];
-  readonly environment: { readonly [name: string]: string };
+export interface ProcessOptions extends MemberOptions {
+  readonly host: Host;
+  launch(spec: MemberSpec): Launch;
+  /** Its disk can lose what was not synced. */
+  readonly volatile: boolean;
+}
+
+/** From a start until the last process is gone. */
+interface Life {
+  readonly session: Session;
+  /** The commands that run: one of the init, or the node's own. */
+  commands: readonly Started[];
+  /** Resolves when they have been started, or never will be. */
+  booted: Promise<void>;
+  /** It was told to end. */
+  expected: boolean;
+  paused: boolean;
+  /** Once it is ending: resolves to the number of processes that were killed. */
+  ending: Promise<number> | undefined;
 }
 
 export class ProcessMember implements Member {
-  readonly #mark: string;
-  readonly #launch: (spec: MemberSpec) => Launch;
-  readonly #options: MemberOptions;
-  #process: ChildProcess | undefined;
-  #exit: Promise<void> = Promise.resolve();
-  #expected = false;
-  #paused = false;
+  readonly #options: ProcessOptions;
+  #life: Life | undefined;
   #incarnations = 0;
+  /** Its directory is there, but not complete. */
+  #unfinished = false;
+  #user: User | undefined;
 
-  constructor(mark: string, launch: (spec: MemberSpec) => Launch, options: MemberOptions) {
-    this.#mark = mark;
-    this.#launch = launch;
+  constructor(options: ProcessOptions) {
     this.#options = options;
   }
 
-  get state(): "running" | "paused" | "dead" {
-    if (this.#process === undefined) return "dead";
-    return this.#paused ? "paused" : "running";
+  get state(): Member["state"] {
+    if (this.#life === undefined) return "dead";
+    return this.#life.paused ? "paused" : "running";
   }
 
   get pid(): number | undefined {
-    return this.#process?.pid;
+    return this.#life?.commands[0]?.child.pid;
+  }
+
+  pids(): readonly number[] {
+    return this.#life === undefined ? [] : this.#options.host.processes.pids();
   }
 
   async start(spec: MemberSpec): Promise<Json> {
-    if (this.#process === undefined) this.#spawn(this.#launch(spec));
-    return { pid: this.#process?.pid ?? null, incarnation: this.#incarnations };
+    if (this.#life?.ending !== undefined) await this.#life.ending;
+    this.#life ??= this.#begin(spec);
+    await this.#life.booted;
+    return { pid: this.pid ?? null, incarnation: this.#incarnations };
   }
 
-  #spawn({ command: [file, ...words], environment }: Launch): void {
-    const log = fs.openSync(this.#options.log, "a");
-    // A group of its own: the terminal's Ctrl-C is for the tester.
-    const child = spawn(file as string, words, {
-      detached: true,
-      stdio: ["ignore", log, log],
-      env: { ...environmentOf(this.#mark), ...environment },
-    });
-    fs.closeSync(log);
-    this.#process = child;
-    this.#expected = false;
-    this.#paused = false;
-    this.#incarnations++;
-    this.#exit = new Promise((resolve) => {
-      const over = (how: number | string): void => {
-        if (this.#process !== child) return;
-        this.#process = undefined;
-        if (!this.#expected) this.#options.ended(how);
-        resolve();
-      };
-      child.once("error", (error) => over(error.message));
-      child.once("exit", (code, signal) => over(signal ?? code ?? 0));
-    });
+  async exec(command: readonly string[], timeoutMs: number): Promise<void> {
+    if (this.#life === undefined || this.#life.paused) throw new Error(`it is ${this.state}`);
+    await runCommand(this.#options.host, this.#life.session, command, timeoutMs);
   }
 
   async kill(): Promise<Json> {
-    const pid = this.#process?.pid;
-    if (pid === undefined) return "was not running";
-    this.#expected = true;
-    this.#signal(pid, "SIGKILL");
-    await this.#exit;
-    return { pid, signal: "SIGKILL" };
+    const { pid = null } = this;
+    const life = this.#life;
+    if (life === undefined) return "was not running";
+    life.expected = true;
+    return { pid, signal: "SIGKILL", processes: await this.#end(life) };
   }
 
   async stop(): Promise<Json> {
-    const pid = this.#process?.pid;
-    if (pid === undefined) return "was not running";
-    this.#expected = true;
-    this.#signal(pid, "SIGTERM");
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<boolean>((resolve) => {
-      timer = setTimeout(() => resolve(true), FAREWELL_MS);
-    });
-    const deaf = await Promise.race([this.#exit.then(() => false), late]);
-    clearTimeout(timer);
-    return deaf ? this.kill() : { pid, signal: "SIGTERM" };
+    const { pid = null } = this;
+    const life = this.#life;
+    if (life === undefined) return "was not running";
+    life.expected = true;
+    const { stopSignal } = life.session.launch;
+    const groups = life.commands.flatMap(({ child }) => child.pid ?? []);
+    for (const group of groups) signal(-group, stopSignal);
+    // Those of other groups are left to their parents, as long as these live.
+    const asked = new Set<number>();
+    const ended = await until(() => {
+      if (life.ending !== undefined) return true;
+      if (life.commands.some(({ child }) => child.exitCode === null && child.signalCode === null))
+        return false;
+      const left = this.pids();
+      for (const other of left.filter((each) => !asked.has(each))) {
+        if (!groups.includes(statusOf(other)?.group ?? 0)) signal(other, stopSignal);
+        asked.add(other);
+      }
+      return left.length === 0;
+    }, SHUTDOWN_MS);
+    await this.#end(life);
+    return { pid, signal: ended ? stopSignal : "SIGKILL" };
   }
 
   async pause(): Promise<Json> {
-    const pid = this.#process?.pid;
-    if (pid === undefined) return "was not running";
-    this.#signal(pid, "SIGSTOP");
-    this.#paused = true;
-    const deadline = Date.now() + FREEZE_MS;
-    while (stateOf(pid) !== "T" && Date.now() < deadline)
-      await new Promise((resolve) => setTimeout(resolve, 1));
-    return { pid, stopped: stateOf(pid) === "T" };
+    const life = this.#life;
+    await life?.booted;
+    if (life === undefined || life.ending !== undefined) return "was not running";
+    life.paused = true;
+    const stopped = await this.#options.host.processes.freeze();
+    return { pid: this.pid ?? null, stopped, processes: this.pids().length };
   }
 
   async resume(): Promise<Json> {
-    const pid = this.#process?.pid;
-    if (pid === undefined || !this.#paused) return "was not paused";
-    this.#paused = false;
-    this.#signal(pid, "SIGCONT");
-    return { pid };
+    if (this.#life?.paused !== true) return "was not paused";
+    this.#life.paused = false;
+    this.#options.host.processes.thaw();
+    return { pid: this.pid ?? null };
   }
 
-  /** To the whole group: the member may have been wrapped into another command. */
-  #signal(pid: number, signal: NodeJS.Signals): void {
+  #begin(spec: MemberSpec): Life {
+    const launch = this.#options.launch(spec);
+    this.#user ??= userOf(launch.user);
+    const cwd = launch.createDirectory ? spec.directory : process.cwd();
+    const life: Life = {
+      session: { launch, user: this.#user, cwd },
+      commands: [],
+      booted: Promise.resolve(),
+      expected: false,
+      paused: false,
+      ending: undefined,
+    };
+    this.#incarnations++;
+    life.booted = this.#boot(life).catch((error: Error) => this.#failed(life, error.message));
+    return life;
+  }
+
+  async #boot(life: Life): Promise<void> {
+    if (life.session.launch.createDirectory) await this.#prepare(life);
+    for (const { exit } of this.#run(life, life.session.launch.commands))
+      void exit.then((how) => this.#failed(life, how));
+    await Promise.all(life.commands.map(({ running }) => running));
+  }
+
+  async #prepare(life: Life): Promise<void> {
+    const { launch, user, cwd: directory } = life.session;
+    this.#unfinished ||= !fs.existsSync(directory);
+    if (this.#unfinished) await createDirectory(directory, launch.files);
+    if (user !== undefined) await handOver(directory, user);
+    if (!this.#unfinished) return;
+    for (const command of launch.init) {
+      const how = await this.#run(life, [command])[0]?.exit;
+      if (how !== 0)
+        throw new Error(`init ${command[0]}: ${typeof how === "number" ? `exit code ${how}` : how}`);
+    }
+    if (this.#options.volatile) await syncDirectory(directory);
+    // Syncs mean nothing on a disk that has lost its power.
+    this.#unfinished = life.expected;
+  }
+
+  #run(life: Life, commands: readonly (readonly string[])[]): readonly Started[] {
+    if (life.expected) throw new Error("it was told to end");
+    const log = fs.openSync(this.#options.log, "a");
     try {
-      process.kill(-pid, signal);
-    } catch (error) {
-      // It has ended by itself, of which its exit will tell.
-      if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
+      life.commands = commands.map((command) => startCommand(this.#options.host, life.session, command, log));
+      return life.commands;
+    } finally {
+      fs.closeSync(log);
     }
   }
-}
 
-/** As the kernel abbreviates it: R, S, T, …; "" if there is no such process. */
-function stateOf(pid: number): string {
-  try {
-    const stat = fs.readFileSync(`/proc/${pid}/stat`, "latin1");
-    return stat.slice(stat.lastIndexOf(")") + 2, stat.lastIndexOf(")") + 3);
-  } catch {
-    return "";
+  /** One of its commands has ended, or could not be started. */
+  #failed(life: Life, how: number | string): void {
+    if (!life.expected) void this.#end(life, how);
+  }
+
+  /** Kills what is left. `how` is given if nobody asked for that. */
+  #end(life: Life, how?: number | string): Promise<number> {
+    const { mark, processes } = this.#options.host;
+    life.ending ??= (async () => {
+      noteSharedMemory(directoryOf(mark), () => processes.pids());
+      // One that is only being started may not have joined the others yet.
+      await Promise.all(life.commands.map(({ running }) => running));
+      const killed = await processes.kill();
+      for (const { child } of life.commands) child.kill("SIGKILL");
+      await Promise.all([life.booted, ...life.commands.map(({ exit }) => exit)]);
+      this.#life = undefined;
+      if (how !== undefined) this.#options.ended(how);
+      return killed;
+    })();
+    return life.ending;
   }
 }

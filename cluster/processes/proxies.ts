@@ -12,8 +12,9 @@ import type { LinkFault } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
-import { marked, variableOf } from "../real/mark.ts";
-import { type Fronts, MEMBER, type Order, TESTER } from "./loopback.ts";
+import { readProc } from "../real/proc.ts";
+import { tagged } from "../real/process-set.ts";
+import { type Fronts, type Order, TESTER } from "./loopback.ts";
 
 /** How long TCP waits at least until it sends again what was lost. */
 const RETRANSMISSION_MS = 200;
@@ -123,9 +124,9 @@ function dialerOf({ remotePort = 0, localPort = 0 }: net.Socket): NodeId {
   const hex = (port: number): string => port.toString(16).toUpperCase().padStart(4, "0");
   const ends = new RegExp(`^ *\\d+: \\w+:${hex(remotePort)} \\w+:${hex(localPort)} (?:\\S+ +){6}(\\d+)`, "m");
   for (const table of ["tcp", "tcp6"]) {
-    const inode = ends.exec(fs.readFileSync(`/proc/net/${table}`, "latin1"))?.[1];
-    const owner = inode === undefined ? undefined : marked(mark).find((pid) => hasOpen(pid, inode));
-    if (owner !== undefined) return variableOf(owner, MEMBER) ?? TESTER;
+    const inode = ends.exec(readProc(process.pid, `net/${table}`))?.[1];
+    if (inode === undefined) continue;
+    for (const [pid, index] of tagged(mark)) if (hasOpen(pid, inode)) return members[index]?.node ?? TESTER;
   }
   return TESTER;
 }
@@ -133,12 +134,19 @@ function dialerOf({ remotePort = 0, localPort = 0 }: net.Socket): NodeId {
 function hasOpen(pid: number, inode: string): boolean {
   try {
     const directory = `/proc/${pid}/fd`;
-    return fs
-      .readdirSync(directory)
-      .some((fd) => fs.readlinkSync(`${directory}/${fd}`) === `socket:[${inode}]`);
+    return fs.readdirSync(directory).some((fd) => targetOf(`${directory}/${fd}`) === `socket:[${inode}]`);
   } catch {
-    // It has ended, or closed one of them meanwhile.
+    // It has ended meanwhile.
     return false;
+  }
+}
+
+/** Undefined if it was closed meanwhile. */
+function targetOf(descriptor: string): string | undefined {
+  try {
+    return fs.readlinkSync(descriptor);
+  } catch {
+    return undefined;
   }
 }
 

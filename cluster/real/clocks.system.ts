@@ -3,9 +3,10 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { lacksClocks, ProcessClocks } from "./clocks.ts";
+import { withDescendants } from "./proc.ts";
 
 const missing = lacksClocks();
 if (missing !== undefined) console.warn(`SKIPPED: clocks of processes, because ${missing}`);
@@ -58,7 +59,7 @@ const runtime = {
 describe.skipIf(missing !== undefined)("the wall clock of a process", () => {
   it("jumps forth and back, and its monotonic clock does not", async () => {
     const one = await teller();
-    const clocks = new ProcessClocks(runtime, () => one.process.pid);
+    const clocks = new ProcessClocks(runtime, () => [one.process.pid as number]);
     for (const [by, sum] of [
       [3_600, 3_600],
       [-7_200.25, -3_600.25],
@@ -77,7 +78,7 @@ describe.skipIf(missing !== undefined)("the wall clock of a process", () => {
 
   it("is its own: another process goes on telling the true time", async () => {
     const [one, two] = [await teller(), await teller()];
-    const clocks = new ProcessClocks(runtime, () => one.process.pid);
+    const clocks = new ProcessClocks(runtime, () => [one.process.pid as number]);
     await clocks.jump("n1", 86_400 * SECOND);
     const { ahead, width } = await two.tell();
     expect(ahead).toBeGreaterThanOrEqual(-1);
@@ -87,7 +88,7 @@ describe.skipIf(missing !== undefined)("the wall clock of a process", () => {
 
   it("drifts until it is reset", async () => {
     const one = await teller();
-    const clocks = new ProcessClocks(runtime, () => one.process.pid);
+    const clocks = new ProcessClocks(runtime, () => [one.process.pid as number]);
     await clocks.drift("n1", 11);
     while ((await clocks.offset("n1")) < 5 * SECOND) await new Promise((resolve) => setTimeout(resolve, 20));
     expect((await one.tell()).ahead).toBeGreaterThanOrEqual(5_000);
@@ -99,7 +100,7 @@ describe.skipIf(missing !== undefined)("the wall clock of a process", () => {
 
   it("goes on as it did when the member is another process", async () => {
     let current = await teller();
-    const clocks = new ProcessClocks(runtime, () => current.process.pid);
+    const clocks = new ProcessClocks(runtime, () => [current.process.pid as number]);
     await clocks.jump("n1", 600 * SECOND);
     current.process.kill("SIGKILL");
     await once(current.process, "close");
@@ -109,34 +110,39 @@ describe.skipIf(missing !== undefined)("the wall clock of a process", () => {
     clocks.close();
   });
 
-  it.each([
-    ["nsenter", "--"],
-    ["env", "OWN=1"],
-  ])("is taken hold of while another program becomes the member: %s", async (program, word) => {
-    let current: ChildProcess | undefined;
-    const clocks = new ProcessClocks(runtime, () => current?.pid);
+  it("is that of the children that it has and forks, until it is reset", async () => {
+    const script = 'exec 3<&0; while read _ <&3; do (sleep 0.3; printf "%(%s)T\\n" -1); done & wait';
+    const shell = spawn("bash", ["-c", script]);
+    onTestFinished(() => void shell.stdin.end());
+    const ahead = async () => {
+      shell.stdin.write("\n");
+      return Number(await once(shell.stdout, "data")) - Date.now() / 1_000;
+    };
+    expect(await ahead()).toBeLessThan(60);
+    const clocks = new ProcessClocks(runtime, () => withDescendants([shell.pid as number]));
     await clocks.jump("n1", 600 * SECOND);
-    for (let life = 0; life < 20; life++) {
-      const child = spawn(program, [word, "sleep", "60"], { stdio: "ignore" });
-      current = child;
-      child.once("exit", () => {
-        current = undefined;
-      });
-      await clocks.started("n1");
-      expect(readFileSync(`/proc/${child.pid}/cmdline`, "latin1")).toBe("sleep\0" + "60\0");
-      child.kill("SIGKILL");
-      await once(child, "exit");
-    }
+    expect(await ahead()).toBeGreaterThan(540);
+    const asked = ahead();
+    await clocks.reset("n1");
+    expect(await asked).toBeLessThan(60);
+    clocks.close();
+  });
+
+  it("is that of a program that it becomes", async () => {
+    const loop = "setInterval(() => Date.now() > process.argv[1] && process.exit(0), 10)";
+    const words = [process.execPath, "-e", loop, String(Date.now() + 3_000_000)];
+    const shell = spawn("sh", ["-c", 'read _; exec "$@"', "sh", ...words]);
+    onTestFinished(() => void shell.kill("SIGKILL"));
+    const clocks = new ProcessClocks(runtime, () => [shell.pid as number]);
+    await clocks.jump("n1", 3_600 * SECOND);
+    shell.stdin.write("\n");
+    expect(await once(shell, "exit")).toEqual([0, null]);
     clocks.close();
   });
 
   it("is given up when the process ends meanwhile", async () => {
     const one = await teller();
-    let pid = one.process.pid;
-    const clocks = new ProcessClocks(runtime, () => pid);
-    one.process.once("exit", () => {
-      pid = undefined;
-    });
+    const clocks = new ProcessClocks(runtime, () => [one.process.pid as number]);
     one.process.kill("SIGKILL");
     expect(await clocks.jump("n1", SECOND)).toEqual({ offset: SECOND });
     clocks.close();
@@ -147,7 +153,7 @@ describe.skipIf(missing !== undefined)("the wall clock of a process", () => {
     one.process.kill("SIGSTOP");
     while (!/\) T /.test(readFileSync(`/proc/${one.process.pid}/stat`, "latin1")))
       await new Promise((resolve) => setTimeout(resolve, 5));
-    const clocks = new ProcessClocks(runtime, () => one.process.pid);
+    const clocks = new ProcessClocks(runtime, () => [one.process.pid as number]);
     await clocks.jump("n1", 60 * SECOND);
     const answer = one.tell();
     const first = await Promise.race([answer, new Promise((resolve) => setTimeout(resolve, 300, "silent"))]);

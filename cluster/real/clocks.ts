@@ -1,4 +1,7 @@
-/** Wall clocks of members that are processes: jumps and drift, which outlive the process that they were done to. */
+/**
+ * Wall clocks of nodes: jumps and drift, which reach all processes of a node and outlive them. A fork inherits a moved
+ * clock, and a new program loses it, so a node whose clock is wrong is searched for new processes all the while.
+ */
 import fs from "node:fs";
 import { basename } from "node:path";
 import type { Clocks } from "../../core/cluster.ts";
@@ -8,124 +11,135 @@ import { ProcessClock, vdsoOf } from "./vdso.ts";
 
 /** A drift is many small jumps. */
 const STEP: Nanos = 20 * MILLISECOND;
+const SEARCH_EVERY: Nanos = 100 * MILLISECOND;
 
 interface Skew {
   /** Ahead of true time at `since`, by the tester's clock, and how much more with each nanosecond after it. */
   offset: Nanos;
   since: Nanos;
   growth: number;
-  /** Of the process that runs now, if any does. */
-  clock: ProcessClock | undefined;
-  /** The last attempt to take hold of one. */
-  attached: Promise<void>;
+  /** By process. */
+  readonly clocks: Map<number, ProcessClock>;
+  /** When the next search is due; never while one is under way. */
+  search: Nanos;
 }
 
 /** Why clocks of processes cannot be moved on this machine; undefined if they can. */
 export function lacksClocks(): string | undefined {
   if (process.platform !== "linux" || process.arch !== "x64")
     return "the clock of a process can be moved on Linux with x86-64 only";
+  if (!fs.existsSync("/proc/self")) return "this machine has no /proc";
   return vdsoOf(process.pid) === undefined ? "this kernel gives processes no vDSO (vdso=0)" : undefined;
 }
 
 /** The monotonic clocks stay true, whatever is asked for: what cannot be done to a process is not pretended. */
 export class ProcessClocks implements Clocks {
   readonly #runtime: Runtime;
-  readonly #pid: (node: NodeId) => number | undefined;
+  readonly #pids: (node: NodeId) => readonly number[];
   readonly #skews = new Map<NodeId, Skew>();
+  readonly #turns = new Map<NodeId, Promise<unknown>>();
   #timer: Timer | undefined;
+  #closed = false;
 
-  /** `pid` gives the process of a member, undefined while there is none. */
-  constructor(runtime: Runtime, pid: (node: NodeId) => number | undefined) {
+  constructor(runtime: Runtime, pids: (node: NodeId) => readonly number[]) {
     this.#runtime = runtime;
-    this.#pid = pid;
+    this.#pids = pids;
   }
 
   async jump(node: NodeId, by: Nanos): Promise<Json> {
-    const skew = await this.#skewOf(node);
-    this.#settle(skew);
+    const skew = this.#skewOf(node);
     skew.offset += by;
-    skew.clock?.set(skew.offset);
-    return { offset: skew.clock?.offset() ?? skew.offset };
+    await this.#apply(node, skew);
+    return { offset: await this.offset(node) };
   }
 
   async drift(node: NodeId, rate: number): Promise<Json> {
-    const skew = await this.#skewOf(node);
-    this.#settle(skew);
+    const skew = this.#skewOf(node);
     skew.growth = rate - 1;
-    this.#timer ??= this.#runtime.timer(STEP, () => this.#step());
+    await this.#apply(node, skew);
     return { rate, clocks: "wall" };
   }
 
   async reset(node: NodeId): Promise<Json> {
-    const skew = this.#skews.get(node);
-    if (skew === undefined) return { offset: 0 };
-    this.#settle(skew);
+    if (!this.#skews.has(node)) return { offset: 0 };
+    const skew = this.#skewOf(node);
     const was = skew.offset;
+    const wrong = isWrong(skew);
     skew.offset = 0;
     skew.growth = 0;
-    skew.clock?.set(0);
+    if (wrong) await this.#apply(node, skew);
     return { was };
   }
 
+  /** As one of the node's processes has it, if any runs. */
   async offset(node: NodeId): Promise<Nanos> {
     const skew = this.#skews.get(node);
-    return skew?.clock?.offset() ?? skew?.offset ?? 0;
+    const read = [...(skew?.clocks.values() ?? [])].flatMap((clock) => clock.offset() ?? []);
+    return read[0] ?? skew?.offset ?? 0;
   }
 
-  /** A member runs as a new process. Resolves when its clock goes as that of the one before it did. */
+  /** A node runs as new processes. Resolves when their clocks go as those of the ones before did. */
   async started(node: NodeId): Promise<void> {
     const skew = this.#skews.get(node);
-    if (skew === undefined) return;
-    release(skew);
-    if (skew.offset !== 0 || skew.growth !== 0) await this.#attach(node, skew);
+    if (skew !== undefined && isWrong(skew)) await this.#apply(node, skew);
+  }
+
+  /** Taking hold of a clock stops a process and lets it go, which must not mix with whoever else does so. */
+  exclusively<T>(node: NodeId, work: () => Promise<T>): Promise<T> {
+    const done = (this.#turns.get(node) ?? Promise.resolve()).then(work);
+    this.#turns.set(
+      node,
+      done.catch(() => undefined),
+    );
+    return done;
   }
 
   close(): void {
+    this.#closed = true;
     this.#timer?.cancel();
-    for (const skew of this.#skews.values()) release(skew);
+    for (const { clocks } of this.#skews.values()) {
+      for (const clock of clocks.values()) clock.close();
+      clocks.clear();
+    }
   }
 
-  async #skewOf(node: NodeId): Promise<Skew> {
-    let skew = this.#skews.get(node);
-    if (skew === undefined) {
-      skew = {
-        offset: 0,
-        since: this.#runtime.clock.monotonic(),
-        growth: 0,
-        clock: undefined,
-        attached: Promise.resolve(),
-      };
-      this.#skews.set(node, skew);
-    }
-    await this.#attach(node, skew);
+  #skewOf(node: NodeId): Skew {
+    const skew = this.#skews.get(node) ?? { offset: 0, since: 0, growth: 0, clocks: new Map(), search: 0 };
+    this.#skews.set(node, skew);
+    this.#settle(skew);
     return skew;
   }
 
-  /**
-   * Takes hold of the clock of the process that runs now, unless it ends meanwhile. One attempt after the other: each
-   * stops the process and lets it go, and has to know whether it was stopped before.
-   */
-  #attach(node: NodeId, skew: Skew): Promise<void> {
-    const attached = skew.attached.then(() => this.#take(node, skew));
-    skew.attached = attached.catch(() => undefined);
-    return attached;
+  /** Known processes first: what they fork from then on is right, and what they forked before is found. */
+  async #apply(node: NodeId, skew: Skew): Promise<void> {
+    this.#set(skew);
+    skew.search = Number.POSITIVE_INFINITY;
+    this.#timer ??= this.#runtime.timer(STEP, () => this.#step());
+    try {
+      await this.exclusively(node, async () => {
+        // One may fork while another is being stopped.
+        for (let round = 0; round < 3 && (await this.#attachNew(node, skew)); round++);
+      });
+    } finally {
+      skew.search = this.#runtime.clock.monotonic() + SEARCH_EVERY;
+    }
   }
 
-  async #take(node: NodeId, skew: Skew): Promise<void> {
-    const pid = this.#pid(node);
-    while (pid !== undefined && skew.clock === undefined && this.#pid(node) === pid) {
-      if (isMember(pid))
-        try {
-          const clock = await ProcessClock.attach(pid);
-          if (this.#pid(node) !== pid) return clock.close();
-          skew.clock = clock;
-          this.#settle(skew);
-          return clock.set(skew.offset);
-        } catch (error) {
-          if (isMember(pid)) throw error;
-        }
-      await new Promise<void>((resolve) => this.#runtime.timer(MILLISECOND, resolve));
+  /** Returns whether there were any. */
+  async #attachNew(node: NodeId, skew: Skew): Promise<boolean> {
+    for (const [pid, clock] of skew.clocks)
+      if (clock.offset() === undefined) {
+        clock.close();
+        skew.clocks.delete(pid);
+      }
+    const unknown = this.#pids(node).filter((pid) => !skew.clocks.has(pid) && hasClock(pid));
+    for (const pid of unknown) {
+      const clock = await attach(pid, skew.offset);
+      if (this.#closed) clock?.close();
+      else if (clock !== undefined) skew.clocks.set(pid, clock);
+      this.#set(skew);
     }
+    return unknown.length > 0;
   }
 
   /** Brings the offset to the present. */
@@ -135,31 +149,42 @@ export class ProcessClocks implements Clocks {
     skew.since = now;
   }
 
+  #set(skew: Skew): void {
+    this.#settle(skew);
+    for (const clock of skew.clocks.values()) clock.set(skew.offset);
+  }
+
   #step(): void {
-    let drifting = false;
-    for (const skew of this.#skews.values()) {
-      if (skew.growth === 0) continue;
-      drifting = true;
-      this.#settle(skew);
-      skew.clock?.set(skew.offset);
+    const wrong = [...this.#skews].filter(([, skew]) => isWrong(skew));
+    for (const [node, skew] of wrong) {
+      // What a search misses, the next one finds.
+      if (this.#runtime.clock.monotonic() >= skew.search) this.#apply(node, skew).catch(() => undefined);
+      else if (skew.growth !== 0) this.#set(skew);
     }
-    this.#timer = drifting ? this.#runtime.timer(STEP, () => this.#step()) : undefined;
+    this.#timer = wrong.length > 0 ? this.#runtime.timer(STEP, () => this.#step()) : undefined;
   }
 }
 
-function release(skew: Skew): void {
-  skew.clock?.close();
-  skew.clock = undefined;
+function isWrong({ offset, growth }: Skew): boolean {
+  return offset !== 0 || growth !== 0;
 }
 
-/** Programs that become the member, whose page of code is another. */
-const FORERUNNERS = /^(?:(?:env|nsenter)$|runc)/;
+/** Undefined if the process ends meanwhile. It may also lose a thread or become another program, once or twice. */
+async function attach(pid: number, offset: Nanos): Promise<ProcessClock | undefined> {
+  for (let attempt = 1; hasClock(pid); attempt++) {
+    try {
+      return await ProcessClock.attach(pid, offset);
+    } catch (error) {
+      if (attempt === 3 && hasClock(pid)) throw error;
+    }
+  }
+  return undefined;
+}
 
-/** Whether a process runs its own program: not yet while another becomes it, and not any more when it has ended. */
-function isMember(pid: number): boolean {
+/** Not while a container's runtime is about to become the program, and not when the process has ended. */
+function hasClock(pid: number): boolean {
   try {
-    const program = basename(fs.readlinkSync(`/proc/${pid}/exe`));
-    return !FORERUNNERS.test(program) && vdsoOf(pid) !== undefined;
+    return !basename(fs.readlinkSync(`/proc/${pid}/exe`)).startsWith("runc") && vdsoOf(pid) !== undefined;
   } catch (error) {
     if (["ENOENT", "ESRCH"].includes((error as NodeJS.ErrnoException).code ?? "")) return false;
     throw error;

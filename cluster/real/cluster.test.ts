@@ -4,12 +4,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import type { Disks, LinkHandle } from "../../core/cluster.ts";
-import { parsePlan } from "../../systems/plan.ts";
+import { completePlan } from "../../core/system.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
 import { RealCluster } from "./cluster.ts";
+import type { MembershipOperations, RealSystem } from "./definition.ts";
 import type { Machines, Member } from "./machines.ts";
+import { Nodes } from "./nodes.ts";
 import { RealRuntime } from "./runtime.ts";
-import type { Control, Membership, System } from "./system.ts";
+import { verdictsOf } from "./verdicts.ts";
 
 /** Counts its lives, and does nothing else. */
 class IdleMember implements Member {
@@ -33,9 +35,10 @@ class IdleMember implements Member {
 
 async function clusterOn(
   parts: Partial<Machines>,
-  members?: Membership,
+  members?: MembershipOperations,
   nodes: readonly string[] = ["n1"],
   logs: string = tmpdir(),
+  more: Partial<RealSystem> = {},
 ) {
   const member = new IdleMember();
   const machines: Partial<Machines> = {
@@ -44,31 +47,31 @@ async function clusterOn(
     member: () => member,
     ...parts,
   };
-  const control: Control = {
-    probe: async () => {},
-    leads: async () => 1,
-    close: () => {},
-    ...(members && { members }),
-  };
-  const system: Partial<System<null>> = {
-    can: members === undefined ? [] : ["members"],
-    control: () => control,
-    electionTimeout: () => 1,
-    finding: (line) => (line.startsWith("fatal") ? line : undefined),
-    abandoned: (line) => line.includes("nobody answers"),
+  const system: RealSystem = {
+    name: "idle",
+    quorum: "majority",
+    failoverMs: () => 1,
+    logs: { fatal: /^fatal/g, expectedExit: /nobody answers/ },
+    ...(members && { admin: { members } }),
+    ...more,
   };
   const runtime = new RealRuntime(1);
-  const cluster = new RealCluster({
-    plan: parsePlan({ nodes: nodes.length }),
-    nodes,
-    system: system as System<null>,
+  const plan = completePlan({ nodes: nodes.length }, system);
+  const real = new Nodes({
+    plan,
+    system,
+    backend: "processes",
     machines: machines as Machines,
     runtime,
-    lacks: () => "not needed",
     logs,
   });
+  const cluster = new RealCluster(
+    real,
+    () => null,
+    () => "not needed",
+  );
   await cluster.boot();
-  return { cluster, member, runtime };
+  return { cluster, member, runtime, real };
 }
 
 it("starts nobody after its end, and wakes nobody who sleeps", async () => {
@@ -125,18 +128,18 @@ it.each([true, false])(
   async (told) => {
     const nodes = ["n1", "n2", "n3"];
     let listed = nodes.map((name) => ({ id: name, address: name, learner: false }));
-    const members: Partial<Membership> = {
+    const members: Partial<MembershipOperations> = {
       list: async () => {
         if (listed.length < nodes.length && !told) throw new Error("no quorum");
         return listed;
       },
-      remove: async (id) => {
+      remove: async (_, id) => {
         listed = listed.filter((member) => member.id !== id);
       },
     };
     for (const victim of nodes) {
       listed = nodes.map((name) => ({ id: name, address: name, learner: false }));
-      const { cluster } = await clusterOn({}, members as Membership, nodes);
+      const { cluster } = await clusterOn({}, members as MembershipOperations, nodes);
       await cluster.can.members?.remove(victim);
       const { core } = (await cluster.can.recovery?.healCore()) ?? {};
       expect(core).toEqual(nodes.filter((node) => node !== victim));
@@ -146,7 +149,7 @@ it.each([true, false])(
 
 it.each([
   ["fatal: nobody answers", "exit", []],
-  ["fatal: index out of range", "crash", [{ node: "n1", line: "fatal: index out of range" }]],
+  ["fatal: index out of range", "crash", ["n1 logged: fatal: index out of range"]],
 ])("a member whose last words are %j has made an %s", async (line, kind, findings) => {
   const logs = mkdtempSync(join(tmpdir(), "faultline-cluster-"));
   try {
@@ -155,12 +158,54 @@ it.each([
       end = ended;
       return new IdleMember();
     };
-    const { cluster } = await clusterOn({ member }, undefined, ["n1"], logs);
+    const { real } = await clusterOn({ member }, undefined, ["n1"], logs);
     writeFileSync(join(logs, "n1.log"), `${line}\n`);
     end(1);
-    expect(cluster.nodeEnds).toMatchObject([{ node: "n1", kind }]);
-    expect([...cluster.logged()]).toEqual(findings);
+    expect(real.ends).toMatchObject([{ node: "n1", kind }]);
+    expect(verdictsOf(real)[0]?.anomalies.map(({ explanation }) => explanation)).toEqual(findings);
   } finally {
     rmSync(logs, { recursive: true });
   }
+});
+
+it("a system that logs nothing is valid, and one without patterns has no verdict on its logs", async () => {
+  expect(verdictsOf((await clusterOn({})).real)).toMatchObject([{ checker: "logs", validity: "valid" }]);
+  expect(verdictsOf((await clusterOn({}, undefined, ["n1"], tmpdir(), { logs: {} })).real)).toEqual([]);
+});
+
+it.each([
+  ["majority", 2],
+  ["all", 3],
+] as const)("a system whose quorum is %s has to recover with %d of 3 nodes", async (quorum, size) => {
+  const { cluster } = await clusterOn({}, undefined, ["n1", "n2", "n3"], tmpdir(), { quorum });
+  expect((await cluster.can.recovery?.healCore())?.core).toHaveLength(size);
+});
+
+it("runs the setup until it succeeds, and before a probe that needs it", async () => {
+  const calls: string[] = [];
+  await clusterOn({}, undefined, ["n1", "n2"], tmpdir(), {
+    async setup({ node }) {
+      if (calls.push(`setup ${node}`) === 1) throw new Error("not yet");
+    },
+    ready: async ({ node }) => calls.push(`ready ${node}`),
+  });
+  expect(calls).toEqual(["setup n1", "setup n1", "ready n1", "ready n2"]);
+});
+
+it("says why a node is not ready in time", async () => {
+  const ready = () => Promise.reject(new Error("wrong password"));
+  await expect(clusterOn({}, undefined, ["n1"], tmpdir(), { ready, bootTimeoutMs: 20 })).rejects.toThrow(
+    /^node n1 of system idle is not ready: wrong password/,
+  );
+});
+
+it("knows no leader of a system without one, and else the newest first", async () => {
+  const nodes = ["n1", "n2", "n3"];
+  const { cluster } = await clusterOn({}, undefined, nodes, tmpdir(), { failoverMs: () => 1e6 });
+  expect(await cluster.leaders()).toEqual([]);
+  const terms = { n1: true, n2: false, n3: 2 };
+  const led = await clusterOn({}, undefined, nodes, tmpdir(), {
+    leads: async ({ node }) => terms[node as "n1"],
+  });
+  expect(await led.cluster.leaders()).toEqual(["n3", "n1"]);
 });

@@ -13,6 +13,10 @@ export interface RealSystem<Options = unknown> extends SystemBase<Options> {
   readonly admin?: AdminOperations<Options>;
   /** How long nodes may take to notice a dead leader, in milliseconds; 2,000 by default. Timeouts of recovery grow with it. */
   failoverMs?(options: Options, plan: Plan): number;
+  /** How long the cluster may take until it is ready for the first time, in milliseconds; 120,000 by default. */
+  readonly bootTimeoutMs?: number;
+  /** The nodes that must be up and connected for the system to serve; "all" by default. Recovery is checked with these. */
+  readonly quorum?: "all" | "majority";
   /**
    * It syncs directories, as POSIX requires: under disk faults a file name may be lost until its directory is synced.
    * Other systems get what ext4 and XFS do, where any fsync makes all names durable.

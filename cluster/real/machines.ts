@@ -3,6 +3,7 @@ import type { LinkHandle, Links } from "../../core/cluster.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
 import type { Peer } from "./definition.ts";
+import type { Launch } from "./launch.ts";
 
 /** A member as it is to be started. */
 export interface MemberSpec extends Peer {
@@ -21,6 +22,8 @@ export interface Machines {
   address(node: NodeId): string;
   /** The same for the tester, if it has to take another way than the other members. */
   reach?(node: NodeId): string;
+  /** A command of the tester's machine that names a member's address and port, as it has to be to reach the member. */
+  reachFrom?(command: readonly string[]): Promise<readonly string[]>;
   /** The address that it has to bind, if a proxy has its own. */
   listen?(node: NodeId): string;
   /** Where a member keeps its data, as it sees it itself. */
@@ -37,6 +40,8 @@ export interface Machines {
   readonly outage?: Outage;
   /** Disks that can be spoilt, one for each member under its name; undefined if the run needs none. */
   readonly disks: ServedDisks | undefined;
+  /** Sentences on what may have kept a node from booting, whose log ends with these lines. */
+  advice?(launch: Launch, log: readonly string[]): readonly string[];
   /** Ends all there still is. */
   close(): Promise<void>;
 }

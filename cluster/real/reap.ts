@@ -1,17 +1,22 @@
 /**
  * What cleans up after a run, whatever becomes of the tester: a process of its own that waits for the end of its
  * standard input, which the tester holds open as long as it lives. Then it kills every process that bears the run's
- * mark, removes what else there is of the run, and its private directory. Arguments: the mark, the directory.
+ * mark or belongs to one of its nodes, removes what else there is of the run, and its private directory. Arguments: the mark, the directory.
  *
  * Processes bear the mark from their first instruction, so none can slip away between its start and being told of.
  */
 import fs from "node:fs";
-import { argv, kill, stdin } from "node:process";
+import { argv, stdin } from "node:process";
 import { unmountAll } from "../fuse/mounts.ts";
 import { directoryOf, isKept, marked, marksOfDirectories } from "./mark.ts";
+import { signal } from "./proc.ts";
+import { cgroupsOf, tagged } from "./process-set.ts";
+import { noteSharedMemory, removeSharedMemory } from "./shared-memory.ts";
 
 /** Looks in a row that must find nobody: a process may be between its birth and its own environment. */
 const CLEAN_LOOKS = 3;
+/** A process that has become another user's may be seen, and not be killed. */
+const MOST_LOOKS = 1_000;
 const PAUSE_MS = 20;
 
 /** The whole of a reaper's program, but for `remove`, which removes what bears a mark and is no process. */
@@ -30,23 +35,30 @@ export async function reapAbandoned(
 }
 
 async function reap(mark: string, directory: string, remove: (mark: string) => Promise<void>): Promise<void> {
-  for (let clean = 0; clean < CLEAN_LOOKS; ) {
+  for (let clean = 0, look = 0; clean < CLEAN_LOOKS && look < MOST_LOOKS; look++) {
     // First: who waits for a disk that is served no more cannot be killed, and can hold up who looks at it.
     await unmountAll(directory);
-    const left = marked(mark);
+    const cgroups = cgroupsOf(mark);
+    const left = [...marked(mark), ...tagged(mark).keys(), ...cgroups.flatMap((cgroup) => cgroup.pids())];
     clean = left.length === 0 ? clean + 1 : 0;
-    for (const process of left) {
-      try {
-        kill(process, "SIGKILL");
-      } catch {
-        // It was quicker.
-      }
-    }
+    noteSharedMemory(directory, () => left);
+    for (const pid of left) signal(pid, "SIGKILL");
+    // In version 1, the frozen do not die.
+    for (const cgroup of cgroups) attempt(() => cgroup.freeze(false));
     await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
   }
+  for (const cgroup of cgroupsOf(mark)) attempt(() => cgroup.remove());
+  attempt(() => removeSharedMemory(directory));
   try {
     await remove(mark);
   } finally {
     fs.rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
   }
+}
+
+/** Two may clean up after one run, and what one step cannot do must not keep the others from being done. */
+function attempt(step: () => void): void {
+  try {
+    step();
+  } catch {}
 }

@@ -1,28 +1,25 @@
 /** A booted cluster of real members, in real time. */
 import fs from "node:fs";
-import type { Verdict } from "../../core/checker.ts";
+import { join } from "node:path";
 import type { Ability } from "../../core/cluster.ts";
-import type { Nanos, NodeId } from "../../core/history/op.ts";
+import type { Nanos } from "../../core/history/op.ts";
 import type { Observed, Stage } from "../../core/place.ts";
-import { type Plan, UsageError } from "../../core/plan.ts";
+import { type Plan, PlanFields, UsageError } from "../../core/plan.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import { parsePlan } from "../../systems/plan.ts";
+import type { ClientContext } from "../../core/system.ts";
 import { RealCluster } from "./cluster.ts";
+import { connectOf, definitionOf } from "./legacy.ts";
 import type { Machines } from "./machines.ts";
+import { Nodes, type NodesOptions } from "./nodes.ts";
 import { RealRuntime } from "./runtime.ts";
 import type { System } from "./system.ts";
+import { verdictsOf } from "./verdicts.ts";
 
-/** Findings that a verdict shows. */
-const SHOWN = 20;
-
-/** The names of a plan's members. */
-export function nodesOf({ nodes }: Plan): NodeId[] {
-  return Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
-}
+export { nodesOf } from "./nodes.ts";
 
 /** Throws UsageError if a plan asks for what only the simulator can promise. */
 export function requireReal(plan: Plan): void {
-  const simulated = parsePlan({});
+  const simulated = PlanFields.parse({ system: plan.system });
   if (plan.future !== undefined)
     throw new UsageError(
       `future: only a simulated run can take another course from a moment on; place ${plan.place} has real members`,
@@ -35,49 +32,62 @@ export function requireReal(plan: Plan): void {
         );
 }
 
-/** Boots a cluster on machines, which are its own from now on. `remains` is the directory of what it leaves behind. */
-export async function bootReal<Api>(
+export interface BootOptions<Api> extends Omit<NodesOptions, "runtime" | "logs"> {
+  readonly connect: (context: ClientContext) => Api;
+  /** Why something cannot be done here; undefined if it can. */
+  readonly lacks: (ability: Ability) => string | undefined;
+  /** The directory of what the nodes leave behind. */
+  readonly remains: string;
+}
+
+/** Boots a cluster on machines, which are its own from now on. */
+export async function bootCluster<Api>(options: BootOptions<Api>): Promise<Stage<Api>> {
+  const { plan, machines, connect, lacks, remains } = options;
+  let nodes: Nodes | undefined;
+  try {
+    fs.mkdirSync(remains, { recursive: true });
+    nodes = new Nodes({ ...options, runtime: new RealRuntime(plan.seed), logs: remains });
+    const cluster = new RealCluster(nodes, connect, lacks);
+    await cluster.boot();
+    nodes.runtime.begin();
+    return new RealStage(cluster, nodes, remains);
+  } catch (error) {
+    // What went wrong first is what has to be told.
+    await nodes?.stop().catch(() => undefined);
+    await machines.close();
+    throw error;
+  }
+}
+
+export function bootReal<Api>(
   plan: Plan,
   system: System<Api>,
   machines: Machines,
   lacks: (ability: Ability) => string | undefined,
   remains: string,
 ): Promise<Stage<Api>> {
-  let cluster: RealCluster<Api> | undefined;
-  try {
-    fs.mkdirSync(remains, { recursive: true });
-    const runtime = new RealRuntime(plan.seed);
-    const nodes = nodesOf(plan);
-    cluster = new RealCluster({ plan, nodes, system, machines, runtime, lacks, logs: remains });
-    await cluster.boot();
-    runtime.begin();
-    return new RealStage(system, cluster, machines, runtime, remains);
-  } catch (error) {
-    // What went wrong first is what has to be told.
-    await cluster?.stop().catch(() => undefined);
-    await machines.close();
-    throw error;
-  }
+  const connect = connectOf(system);
+  return bootCluster({
+    plan,
+    system: definitionOf(system),
+    connect,
+    backend: "docker",
+    machines,
+    lacks,
+    remains,
+  });
 }
 
 class RealStage<Api> implements Stage<Api> {
   readonly cluster: RealCluster<Api>;
   readonly runtime: RealRuntime;
-  readonly #system: System<Api>;
-  readonly #machines: Machines;
+  readonly #nodes: Nodes;
   readonly #remains: string;
 
-  constructor(
-    system: System<Api>,
-    cluster: RealCluster<Api>,
-    machines: Machines,
-    runtime: RealRuntime,
-    remains: string,
-  ) {
-    this.#system = system;
+  constructor(cluster: RealCluster<Api>, nodes: Nodes, remains: string) {
     this.cluster = cluster;
-    this.#machines = machines;
-    this.runtime = runtime;
+    this.runtime = nodes.runtime;
+    this.#nodes = nodes;
     this.#remains = remains;
   }
 
@@ -101,8 +111,8 @@ class RealStage<Api> implements Stage<Api> {
 
   observed(): Observed {
     return {
-      verdicts: [this.#judgeLogs()],
-      nodeEnds: this.cluster.nodeEnds,
+      verdicts: verdictsOf(this.#nodes),
+      nodeEnds: this.#nodes.ends,
       trace: this.runtime.events,
       messages: [],
       reached: {},
@@ -112,31 +122,12 @@ class RealStage<Api> implements Stage<Api> {
   }
 
   async close(failed: boolean): Promise<void> {
-    await this.cluster.stop();
-    if (failed) await this.cluster.keepData(this.#remains);
-    await this.#machines.close();
-  }
-
-  /** A member that panics, or finds itself in a state it holds impossible, has told of a bug. */
-  #judgeLogs(): Verdict {
-    const found: { readonly node: NodeId; readonly what: string }[] = [];
-    let lines = 0;
-    for (const { node, line } of this.cluster.logged()) {
-      lines++;
-      const what = this.#system.finding(line);
-      if (what !== undefined) found.push({ node, what });
+    const { names, machines } = this.#nodes;
+    try {
+      await this.cluster.stop();
+      if (failed) for (const node of names) await machines.storage(node).keep(join(this.#remains, node));
+    } finally {
+      await machines.close();
     }
-    return {
-      checker: "logs",
-      validity: found.length > 0 ? "invalid" : lines > 0 ? "valid" : "unknown",
-      reason: `${lines} lines checked, ${found.length} of them fatal`,
-      checked: lines,
-      anomalies: found.slice(0, SHOWN).map(({ node, what }) => ({
-        name: "fatal log entry",
-        guarantee: "members: none panics or finds itself in an impossible state",
-        explanation: `${node} logged: ${what}`,
-        witness: [],
-      })),
-    };
   }
 }

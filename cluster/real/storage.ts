@@ -8,11 +8,11 @@ import type { NodeId } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { ServedDisks } from "../fuse/disks.ts";
+import type { RealSystem } from "./definition.ts";
 import type { Storage } from "./machines.ts";
 import { MARK } from "./mark.ts";
+import { nodesOf } from "./nodes.ts";
 import type { Custody } from "./resources.ts";
-import { nodesOf } from "./stage.ts";
-import type { System } from "./system.ts";
 
 const execute = promisify(execFile);
 const COPY_DURABLY =
@@ -21,7 +21,7 @@ const COPY_DURABLY =
 /** Mounts a disk for each member, if the run needs any. The reaper unmounts them. */
 export async function disksFor(
   plan: Plan,
-  { syncsNames = false }: System<unknown>,
+  { syncsDirectories = false }: Pick<RealSystem, "syncsDirectories">,
   needs: ReadonlySet<Ability>,
   custody: Custody,
 ): Promise<ServedDisks | undefined> {
@@ -31,7 +31,7 @@ export async function disksFor(
     disks: nodesOf(plan),
     seed: plan.seed,
     syncLatency: plan.disk.syncMs * MILLISECOND,
-    journal: !syncsNames,
+    journal: !syncsDirectories,
   };
   return ServedDisks.mount(service, { [MARK]: custody.mark });
 }

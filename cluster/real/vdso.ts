@@ -10,6 +10,7 @@ import fs from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Nanos } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { readProc, statusOf } from "./proc.ts";
 
 /** Seconds, nanoseconds and microseconds to add, each 64 bits: what the replaced functions read. */
 const OFFSET_BYTES = 24;
@@ -142,8 +143,8 @@ export class ProcessClock {
     this.#data = data;
   }
 
-  /** Takes hold of the clock of a process, which goes on telling the true time. It is stopped for some milliseconds. */
-  static async attach(pid: number): Promise<ProcessClock> {
+  /** Takes hold of the clock of a process, and sets it. The process may be stopped for some milliseconds. */
+  static async attach(pid: number, offset: Nanos = 0): Promise<ProcessClock> {
     if (process.platform !== "linux" || process.arch !== "x64")
       throw new Error(
         `clocks of processes can be moved on Linux with x86-64, not on ${process.platform} with ${process.arch}`,
@@ -155,16 +156,22 @@ export class ProcessClock {
       const image = Buffer.alloc(page.end - page.start);
       fs.readSync(memory, image, 0, image.length, page.start);
       const { code, data } = patchOf(image);
-      const wasStopped = stateOf(pid) === "T";
+      const clock = new ProcessClock(memory, page.start + data);
+      // A fork has its parent's page.
+      if (code.every(({ at, bytes }) => bytes.equals(image.subarray(at, at + bytes.length)))) {
+        clock.set(offset);
+        return clock;
+      }
+      const wasStopped = statusOf(pid)?.state === "T";
       try {
         await stopOutside(pid, page, wasStopped ? 1 : ATTEMPTS);
-        fs.writeSync(memory, Buffer.alloc(OFFSET_BYTES), 0, OFFSET_BYTES, page.start + data);
+        clock.set(offset);
         for (const { at, bytes } of code) fs.writeSync(memory, bytes, 0, bytes.length, page.start + at);
       } finally {
         // One that somebody else had stopped stays so.
         if (!wasStopped) process.kill(pid, "SIGCONT");
       }
-      return new ProcessClock(memory, page.start + data);
+      return clock;
     } catch (error) {
       fs.closeSync(memory);
       throw error;
@@ -182,7 +189,7 @@ export class ProcessClock {
     fs.writeSync(this.#memory, bytes, 0, bytes.length, this.#data);
   }
 
-  /** What is added to its clock, read from the process; undefined if that has ended. */
+  /** What is added to its clock, read from the process; undefined if that has ended, or runs another program. */
   offset(): Nanos | undefined {
     const bytes = Buffer.alloc(OFFSET_BYTES);
     if (fs.readSync(this.#memory, bytes, 0, bytes.length, this.#data) === 0) return undefined;
@@ -201,19 +208,12 @@ interface Span {
 
 /** Where the page is; undefined if there is none, as while the process becomes another program, or ends. */
 export function vdsoOf(pid: number): Span | undefined {
-  const line = fs
-    .readFileSync(`/proc/${pid}/maps`, "utf8")
+  const line = readProc(pid, "maps")
     .split("\n")
     .find((mapping) => mapping.endsWith("[vdso]"));
   const [, start, end] = /^([0-9a-f]+)-([0-9a-f]+) /.exec(line ?? "") ?? [];
   if (start === undefined || end === undefined) return undefined;
   return { start: Number.parseInt(start, 16), end: Number.parseInt(end, 16) };
-}
-
-/** The state of a process as /proc tells it: R, S, D, T, Z, … */
-function stateOf(pid: number): string {
-  const stat = fs.readFileSync(`/proc/${pid}/stat`, "latin1");
-  return stat.slice(stat.lastIndexOf(")") + 2, stat.lastIndexOf(")") + 3);
 }
 
 /** Stops a process at a moment at which none of its threads is inside the span. */

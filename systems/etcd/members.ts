@@ -11,7 +11,7 @@ const PEER_PORT = 2380;
 export const PORTS = [CLIENT_PORT, PEER_PORT];
 
 export const clientUrl = (address: string): string => `http://${address}:${CLIENT_PORT}`;
-const peerUrl = (address: string): string => `http://${address}:${PEER_PORT}`;
+export const peerUrl = (address: string): string => `http://${address}:${PEER_PORT}`;
 
 /** Who the member is, and whom it knows. */
 export function founderFlags({ name, address, directory, cluster }: MemberSpec): string[] {

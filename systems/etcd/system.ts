@@ -4,11 +4,14 @@ import { defineSystem } from "../define.ts";
 import { explainer } from "./explain/explainer.ts";
 import { connect } from "./members.ts";
 import { EtcdOptions } from "./options.ts";
+import { check, real } from "./real.ts";
 
 export const etcd = defineSystem({
   name: "etcd",
   summary: "etcd 3.4 to 3.6, as installed or named by etcd.binary",
   options: EtcdOptions,
+  check,
+  ...real,
   clients: { etcd: ({ address, timeout }) => connect(address, timeout) },
   explain: explainer,
 });

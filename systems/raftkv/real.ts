@@ -1,12 +1,15 @@
 /** The store of this repository, each member a process of `faultline kv start` from this same installation. */
 
 import { program, serverBundle } from "../../cluster/installation.ts";
+import type { RealSystem } from "../../cluster/real/definition.ts";
 import type { System } from "../../cluster/real/system.ts";
-import { UsageError } from "../../core/plan.ts";
+import { type Plan, UsageError } from "../../core/plan.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { KvApi } from "../../workloads/etcd/api.ts";
+import { admin, leads, ready } from "../etcd/admin.ts";
 import { clientUrl, connect, EtcdControl, founderFlags, memberFlags, PORTS } from "../etcd/members.ts";
 import { plantedBugs } from "./bugs/catalogue.ts";
+import type { RaftKvOptions } from "./options.ts";
 import { EXPERIMENT, type Experiment } from "./server/experiment.ts";
 
 /** `faultline kv` alone, which starts in half the time. */
@@ -17,6 +20,65 @@ const PACKED = "/opt/faultline/faultline-kv.mjs";
 const FATAL = 60;
 /** How Node ends a process whose code has thrown. */
 const UNCAUGHT = /^(?:Uncaught )?\w*(?:Error|Exception)\b.*:|^#\s*Fatal error|^FATAL ERROR|the harness broke/;
+
+/** Throws UsageError if the plan asks real nodes for what only simulated ones have. */
+function checkReal({ bug }: Plan, { peerTransport }: RaftKvOptions): void {
+  if (peerTransport === "datagram")
+    throw new UsageError("raftkv.peerTransport: real members speak by streams; datagrams are simulated only");
+  if (plantedBugs.some(({ name, area }) => name === bug && area === "client"))
+    throw new UsageError(
+      `bug ${bug} is planted in the simulator's client; other bugs are found on real members`,
+    );
+}
+
+const server = (): string[] => [process.execPath, program(SERVER)];
+
+export const real: Omit<RealSystem<RaftKvOptions>, "name"> = {
+  program(node) {
+    const { plan, options, backend } = node;
+    checkReal(plan, options);
+    const { peerTransport: _, ...settings } = options;
+    const experiment: Experiment = { bug: plan.bug, raftkv: settings };
+    return {
+      command: [
+        ...(backend === "docker" ? ["node", PACKED] : server()),
+        "start",
+        ...memberFlags({ ...node, cluster: node.nodes }),
+      ],
+      env: { [EXPERIMENT]: JSON.stringify(experiment) },
+      createDirectory: false,
+    };
+  },
+  ports: PORTS,
+  ready,
+  leads,
+  quorum: "majority",
+  syncsDirectories: true,
+  failoverMs: ({ tickMs, electionTicks }) => 2 * tickMs * electionTicks,
+  admin: {
+    ...admin,
+    keptEntries: ({ snapshotEvery, catchUpEntries }) => snapshotEvery + catchUpEntries,
+    backup: {
+      save: ({ address }, file) => [...server(), "snapshot", "save", file, "--endpoint", clientUrl(address)],
+      restore: (node, file) => [
+        ...server(),
+        "snapshot",
+        "restore",
+        file,
+        ...founderFlags({ ...node, cluster: node.nodes }),
+      ],
+    },
+  },
+  logs: {
+    fatal(line) {
+      const entry = parsed(line);
+      if (entry === undefined) return UNCAUGHT.test(line);
+      return entry.level === FATAL && `${entry.msg}: ${entry.reason}`;
+    },
+    // A new member asks the others who it is, and not for ever. To be told that it is nobody is another matter.
+    expectedExit: /cannot join the cluster: \S+: /,
+  },
+};
 
 export const raftkv: System<KvApi> = {
   name: "raftkv",

@@ -1,0 +1,83 @@
+/** Real processes on this machine, in real time. */
+import { join } from "node:path";
+import type { Backend } from "../../core/backend.ts";
+import type { Ability } from "../../core/cluster.ts";
+import type { Place } from "../../core/place.ts";
+import { type Plan, UsageError } from "../../core/plan.ts";
+import { type ClientContext, optionsOf } from "../../core/system.ts";
+import { lacksFuse } from "../fuse/mounts.ts";
+import { abilitiesOf } from "../real/admin.ts";
+import { lacksClocks } from "../real/clocks.ts";
+import type { RealSystem } from "../real/definition.ts";
+import { type Launch, launchOf } from "../real/launch.ts";
+import { nodesOf } from "../real/nodes.ts";
+import { lacksDetour } from "../real/packet-tunnel.ts";
+import { Custody } from "../real/resources.ts";
+import { bootCluster, requireReal } from "../real/stage.ts";
+import { machinesFor } from "./machines.ts";
+import { lacksNamespaces } from "./namespaces.ts";
+import { checkLaunch } from "./programs.ts";
+
+const REAPER = "cluster/processes/reaper";
+/** What depends on the machine. */
+const MACHINE: readonly Ability[] = ["links", "packets", "clocks", "disks", "power"];
+/** Stand in for what is only drawn at boot. */
+const SAMPLE = { directory: "/node", network: "127.0.0", listen: "127.255.255.254" };
+
+/** It needs Linux. */
+export const processBackend: Backend<RealSystem> = {
+  name: "processes",
+  summary:
+    "a process per member on this machine, in real time: real crashes, real disks, nothing repeats exactly",
+  deterministic: false,
+  runs: (system) => system.program !== undefined,
+  place<Api>(system: RealSystem, connect: (context: ClientContext) => Api): Place<Api> {
+    return {
+      name: processBackend.name,
+      summary: processBackend.summary,
+      systems: [system.name],
+      abilities(plan) {
+        system.check?.(plan, optionsOf(system, plan));
+        const proxied = check(system, plan);
+        const machine = MACHINE.filter((one) => lacks(one) === undefined || (one === "links" && proxied));
+        return new Set([...abilitiesOf(system), ...machine]);
+      },
+      lacks,
+      async boot(plan, watching, needs = new Set()) {
+        const proxied = check(system, plan);
+        const custody = new Custody(REAPER);
+        const machines = await machinesFor(plan, system, custody, { needs, proxied }).catch(async (error) => {
+          await custody.close();
+          throw error;
+        });
+        const remains = watching.remains ?? join(custody.directory, "remains");
+        return bootCluster({ plan, system, connect, backend: "processes", machines, lacks, remains });
+      },
+    };
+  },
+};
+
+/** Why something cannot be done on this machine; undefined if it can. */
+export function lacks(ability: Ability): string | undefined {
+  if (ability === "links") return lacksNamespaces();
+  if (ability === "packets") return lacksNamespaces() ?? lacksDetour();
+  if (ability === "clocks") return lacksClocks();
+  if (ability === "disks") return lacksFuse();
+  // Peers of a machine without power must not hear from it.
+  if (ability === "power") return lacksFuse() ?? lacksNamespaces();
+  return undefined;
+}
+
+/** Throws UsageError if the plan cannot run. Returns whether nodes can stand behind proxies: they bind `listen`. */
+function check(system: RealSystem, plan: Plan): boolean {
+  if (process.platform !== "linux")
+    throw new UsageError(`place processes needs Linux, and this is ${process.platform}; try --place docker`);
+  requireReal(plan);
+  const { directory, network, listen } = SAMPLE;
+  const cluster = nodesOf(plan).map((name, i) => ({ name, address: `${network}.${i + 1}` }));
+  const launches: Launch[] = cluster.map((peer) =>
+    launchOf(system, plan, "processes", { ...peer, listen, directory, cluster, founding: true }),
+  );
+  for (const launch of launches) checkLaunch(system.name, launch, directory);
+  return system.ports !== undefined && launches.every((launch) => JSON.stringify(launch).includes(listen));
+}

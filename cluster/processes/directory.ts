@@ -1,0 +1,39 @@
+/** The directory of a node that is a program of this machine. */
+import fs from "node:fs/promises";
+import { dirname, join } from "node:path";
+import type { Launch } from "../real/launch.ts";
+import type { User } from "./user.ts";
+
+/** Makes it anew, with nothing but the `files`. */
+export async function createDirectory(directory: string, files: Launch["files"]): Promise<void> {
+  await fs.rm(directory, { recursive: true, force: true });
+  await fs.mkdir(directory, { mode: 0o700 });
+  for (const [path, text] of Object.entries(files)) {
+    await fs.mkdir(dirname(join(directory, path)), { recursive: true });
+    await fs.writeFile(join(directory, path), text);
+  }
+}
+
+/** Gives a user all that is in it, unless it is this user's already. */
+export async function handOver(directory: string, { uid, gid }: User): Promise<void> {
+  if ((await fs.stat(directory)).uid === uid) return;
+  for (const path of await treeOf(directory)) await fs.lchown(path, uid, gid);
+}
+
+/** Makes it survive a loss of power, as an installation that was done long ago would. */
+export async function syncDirectory(directory: string): Promise<void> {
+  for (const path of [...(await treeOf(directory)), dirname(directory)]) {
+    const handle = await fs.open(path);
+    await handle.sync().finally(() => handle.close());
+  }
+}
+
+/** The innermost first. */
+async function treeOf(directory: string): Promise<string[]> {
+  const paths: string[] = [];
+  for (const entry of await fs.readdir(directory, { withFileTypes: true })) {
+    const path = join(directory, entry.name);
+    paths.push(...(entry.isDirectory() ? await treeOf(path) : [path]));
+  }
+  return [...paths, directory];
+}

@@ -1,0 +1,31 @@
+/** System V objects and /dev/shm of a node's own: they survive a kill, as on a machine, and go with the run. */
+import { spawn } from "node:child_process";
+import type { Socket } from "node:net";
+import { lacksCapabilities, lacksCommands } from "../installation.ts";
+import { directoryOf, environmentOf } from "../real/mark.ts";
+
+const SHM = "/dev/shm";
+
+/**
+ * Makes the namespaces, which a process of the run holds. Resolves to the words before a command that enter them;
+ * undefined where the tester may not. Mounts that the nodes need have to be there.
+ */
+export async function ipcNamespace(mark: string): Promise<readonly string[] | undefined> {
+  if ((lacksCapabilities() ?? lacksCommands("unshare", "nsenter", "mount")) !== undefined) return undefined;
+  const hidden = [directoryOf(mark), process.cwd()].some((path) => `${path}/`.startsWith(`${SHM}/`));
+  const mount = hidden ? "true" : `mount -n -t tmpfs -o mode=1777 shm ${SHM}`;
+  const words = ["--ipc", "--mount", "--propagation", "slave", "/bin/sh", "-c", `${mount} && echo && read _`];
+  const holder = spawn("unshare", words, {
+    detached: true,
+    stdio: ["pipe", "pipe", "ignore"],
+    env: environmentOf(mark),
+  });
+  const made = await new Promise<boolean>((resolve) => {
+    holder.stdout.once("data", () => resolve(true));
+    holder.once("exit", () => resolve(false)).once("error", () => resolve(false));
+  });
+  holder.unref();
+  holder.stdout.destroy();
+  (holder.stdin as Socket).unref();
+  return made ? ["nsenter", "--target", String(holder.pid), "--ipc", "--mount", "--"] : undefined;
+}

@@ -1,0 +1,79 @@
+/** This machine, as the machines of a cluster. */
+import fs from "node:fs";
+import { join } from "node:path";
+import type { Ability } from "../../core/cluster.ts";
+import type { NodeId } from "../../core/history/op.ts";
+import type { Plan } from "../../core/plan.ts";
+import type { RealSystem } from "../real/definition.ts";
+import { type Launch, launchOf } from "../real/launch.ts";
+import type { Machines, MemberSpec } from "../real/machines.ts";
+import { nodesOf } from "../real/nodes.ts";
+import { ProcessSet } from "../real/process-set.ts";
+import type { Custody } from "../real/resources.ts";
+import { trackSharedMemory } from "../real/shared-memory.ts";
+import { disksFor, inDirectory, onDisk } from "../real/storage.ts";
+import type { Fabric } from "./fabric.ts";
+import { ipcNamespace } from "./ipc.ts";
+import { loopback } from "./loopback.ts";
+import { lacksNamespaces, Namespaces } from "./namespaces.ts";
+import { ProcessMember } from "./process.ts";
+import { adviceOn } from "./programs.ts";
+
+export interface Wishes {
+  readonly needs: ReadonlySet<Ability>;
+  /** Where nodes can have no networks of their own, proxies may stand before their ports. */
+  readonly proxied: boolean;
+}
+
+/** What is made belongs to `custody`, also if this rejects. */
+export async function machinesFor(
+  plan: Plan,
+  system: RealSystem,
+  custody: Custody,
+  { needs, proxied }: Wishes,
+): Promise<Machines> {
+  const { mark } = custody;
+  const nodes = nodesOf(plan);
+  const disks = await disksFor(plan, system, needs, custody);
+  const sharesNetwork = lacksNamespaces() !== undefined;
+  const fabric: Fabric = sharesNetwork
+    ? await loopback(nodes, mark, system.ports, proxied)
+    : await Namespaces.create(nodes, mark);
+  const ipc = await Promise.all(nodes.map(() => ipcNamespace(mark)));
+  if (ipc.includes(undefined)) trackSharedMemory(custody.directory);
+  const directory = (node: NodeId): string => join(disks?.path(node) ?? custody.directory, node);
+
+  function launch(spec: MemberSpec): Launch {
+    const made = launchOf(system, plan, "processes", spec);
+    // Another user must get through to the node's directory.
+    if (made.user !== undefined && process.getuid?.() === 0) {
+      fs.chmodSync(custody.directory, 0o711);
+      if (disks !== undefined) fs.chmodSync(disks.path("."), 0o711);
+    }
+    return made;
+  }
+
+  return {
+    address: (node) => fabric.address(node),
+    listen: (node) => fabric.listen?.(node) ?? fabric.address(node),
+    directory,
+    mark,
+    scratch: custody.directory,
+    storage: (node) => (disks === undefined ? inDirectory(directory(node)) : onDisk(disks, node)),
+    ...(fabric.links !== undefined && { links: fabric.links }),
+    ...(fabric.outage !== undefined && { outage: fabric.outage }),
+    disks,
+    member(node, options) {
+      const index = nodes.indexOf(node);
+      const inside = (command: readonly string[]): readonly string[] =>
+        fabric.inside(node, [...(ipc[index] ?? []), ...command]);
+      const host = { mark, processes: new ProcessSet(mark, index), inside };
+      return new ProcessMember({ ...options, host, launch, volatile: disks !== undefined });
+    },
+    advice: (launch, log) => adviceOn(launch, log, sharesNetwork),
+    async close() {
+      await fabric.close();
+      await custody.close();
+    },
+  };
+}

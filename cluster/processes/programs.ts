@@ -1,0 +1,60 @@
+/** Finds the programs that a node's commands name, and says what is wrong before anything runs. */
+import fs from "node:fs";
+import { delimiter, isAbsolute, resolve } from "node:path";
+import { UsageError } from "../../core/plan.ts";
+import type { Launch } from "../real/launch.ts";
+import { userOf } from "./user.ts";
+
+/** The absolute path of a program: a name is looked for on the PATH, a relative path in the tester's directory. */
+export function locate(program: string, { env }: Launch): string | undefined {
+  const directories = program.includes("/") ? ["."] : (env.PATH ?? process.env.PATH ?? "").split(delimiter);
+  return directories.map((directory) => resolve(directory, program)).find(isProgram);
+}
+
+function isProgram(path: string): boolean {
+  try {
+    fs.accessSync(path, fs.constants.X_OK);
+    return fs.statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}
+
+/** Throws UsageError if the node could not be started on this machine. */
+export function checkLaunch(system: string, launch: Launch, directory: string): void {
+  const { commands, init, setup, ready = [], user } = launch;
+  if (commands.length === 0)
+    throw new UsageError(`program of system ${system}: "command" is required, or "commands" for several`);
+  for (const [program] of [...init, ...commands, ...setup, ready]) {
+    if (program === undefined || locate(program, launch) !== undefined) continue;
+    // The init may yet put it into the node's directory.
+    const own = isAbsolute(program) ? program.startsWith(`${directory}/`) : program.includes("/");
+    if (own && init.length > 0) continue;
+    throw new UsageError(`system ${system} runs ${program}, which ${complaint(program)}`);
+  }
+  userOf(user);
+}
+
+function complaint(program: string): string {
+  if (/\s/.test(program)) return "is no program: a command is a list of words, and no shell reads it";
+  if (!program.includes("/")) return "is not on the PATH: install it, or give its full path";
+  if (fs.existsSync(program)) return "is not executable: chmod +x it, or name its interpreter first";
+  return "does not exist: install it, or correct the path";
+}
+
+/** On mistakes that only show when a node has died of them. */
+export function adviceOn(launch: Launch, log: readonly string[], sharesNetwork: boolean): string[] {
+  const logged = (text: string): boolean => log.some((line) => line.includes(text));
+  const relative = [...launch.init, ...launch.commands]
+    .flatMap((command) => command.slice(1))
+    .find((word) => !isAbsolute(word) && !(word in launch.files) && logged(word) && fs.existsSync(word));
+  const taken = log.some((line) => /EADDRINUSE|address already in use/i.test(line));
+  return [
+    ...(relative !== undefined && launch.createDirectory
+      ? [`Commands run in the node's own directory: write ${resolve(relative)} for ${relative}.`]
+      : []),
+    ...(taken && sharesNetwork
+      ? ["Without root, nodes share the machine's network: each must bind its own `listen` address only."]
+      : []),
+  ];
+}

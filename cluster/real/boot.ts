@@ -1,0 +1,87 @@
+/**
+ * From nothing to a cluster that serves: start the nodes, wait for their port, run the setup, wait until all are ready.
+ * The setup comes first because a probe may need it: a schema, or the command that forms the cluster.
+ */
+import type { Nanos, NodeId } from "../../core/history/op.ts";
+import { UsageError } from "../../core/plan.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
+import type { Nodes } from "./nodes.ts";
+import { PROBE_PAUSE, type Probes } from "./probes.ts";
+
+/** Machines that test are slow. */
+const BOOT_MS = 120_000;
+const SETUP_TIMEOUT: Nanos = 30 * SECOND;
+/** Lines of a log that an error shows. */
+const SHOWN = 15;
+
+/** Throws UsageError, with the end of the node's log, as soon as a node ends, or if it takes too long. */
+export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
+  const { system, names, runtime } = nodes;
+  const limitMs = system.bootTimeoutMs ?? BOOT_MS;
+  /** What each node has yet to do, and why it has not. */
+  const waiting = new Map<NodeId, string>();
+
+  async function until(node: NodeId, what: string, attempt: () => Promise<unknown>): Promise<void> {
+    waiting.set(node, what);
+    for (;;) {
+      try {
+        await attempt();
+        waiting.delete(node);
+        return;
+      } catch (error) {
+        if (error instanceof UsageError) throw error;
+        waiting.set(node, `${what}: ${error instanceof Error ? error.message : String(error)}`);
+        if (error instanceof ReferenceError) throw failure(nodes, node, waiting.get(node) as string);
+        await nodes.sleep(PROBE_PAUSE);
+      }
+    }
+  }
+
+  async function steps(): Promise<void> {
+    await Promise.all(
+      names.map(async (node) => {
+        waiting.set(node, "has not finished its init");
+        await nodes.start(node);
+        await until(node, "has not opened its port", () => probes.listens(node));
+      }),
+    );
+    for (const node of names)
+      for (const command of nodes.launch(node).setup)
+        await until(node, "fails its setup", () => probes.exec(node, command, SETUP_TIMEOUT));
+    const [first = "n1"] = names;
+    const setup = system.setup?.bind(system);
+    if (setup !== undefined)
+      await until(first, "fails its setup", () => probes.send(first, setup, SETUP_TIMEOUT));
+    await Promise.all(names.map((node) => until(node, "is not ready", () => probes.serves(node))));
+  }
+
+  let cancel = (): void => {};
+  const failed = new Promise<never>((_, reject) => {
+    const timer = runtime.timer((limitMs / 1_000) * SECOND, () => {
+      const [[node, why] = ["n1", "is not ready"]] = waiting;
+      reject(failure(nodes, node, `${why} (waited ${limitMs / 1_000} s, the system's bootTimeoutMs)`));
+    });
+    cancel = () => timer.cancel();
+    void nodes.firstEnd.then(({ node, how }) => reject(failure(nodes, node, endOf(how))));
+  });
+  try {
+    await Promise.race([steps(), failed]);
+  } finally {
+    cancel();
+  }
+}
+
+function endOf(how: number | string): string {
+  if (how === 0) return "ended at boot with exit code 0; its processes must stay in the foreground";
+  return `ended at boot (${typeof how === "number" ? `exit code ${how}` : how})`;
+}
+
+function failure(nodes: Nodes, node: NodeId, what: string): UsageError {
+  const lines = nodes.get(node).log.tail(SHOWN);
+  const log =
+    lines.length === 0 ? ["It logged nothing."] : ["Its log ends:", ...lines.map((line) => `  ${line}`)];
+  const advice = nodes.machines.advice?.(nodes.launch(node), lines) ?? [];
+  return new UsageError(
+    [`node ${node} of system ${nodes.system.name} ${what}`, ...log, ...advice].join("\n"),
+  );
+}

@@ -1,0 +1,105 @@
+/** What can be done to any node, whatever it runs: to its processes, links, clock, disk and power. */
+import type { Abilities, Ability, Clocks, Disks, Links, Power, Processes } from "../../core/cluster.ts";
+import type { NodeId } from "../../core/history/op.ts";
+import type { ServedDisks } from "../fuse/disks.ts";
+import type { Outage } from "./machines.ts";
+import { type Nodes, SPARED } from "./nodes.ts";
+
+/** What a disk did to a node that then gives up. */
+const DISK_ERRORS: readonly string[] = ["errors", "full", "syncErrors"];
+
+/** `lacks` says why something cannot be done here; undefined if it can. */
+export function machineAbilities(nodes: Nodes, lacks: (ability: Ability) => string | undefined): Abilities {
+  const { links, disks, outage } = nodes.machines;
+  return {
+    processes: processesOf(nodes),
+    ...(links !== undefined && { links: linksOf(nodes, links) }),
+    ...(lacks("packets") === undefined && { packets: true }),
+    ...(lacks("clocks") === undefined && { clocks: clocksOf(nodes) }),
+    ...(disks !== undefined && { disks: disksOf(nodes, disks) }),
+    ...(disks !== undefined && outage !== undefined && { power: powerOf(nodes, outage, disks) }),
+  };
+}
+
+function processesOf(nodes: Nodes): Processes {
+  return {
+    kill: (node) => nodes.inject(node, "kill", (member) => member.kill()),
+    stop: (node) => nodes.inject(node, "stop", (member) => member.stop()),
+    start: (node) => nodes.start(node),
+    pause: (node) =>
+      nodes.inject(node, "pause", (member) => nodes.clocks.exclusively(node, () => member.pause())),
+    resume: (node) => nodes.resume(node),
+    state: (node) => nodes.get(node).member.state,
+  };
+}
+
+function clocksOf({ clocks, core }: Nodes): Clocks {
+  return {
+    jump: async (node, by) => (core.has(node) ? SPARED : clocks.jump(node, by)),
+    drift: async (node, rate) => (core.has(node) ? SPARED : clocks.drift(node, rate)),
+    reset: (node) => clocks.reset(node),
+    offset: (node) => clocks.offset(node),
+  };
+}
+
+function linksOf({ core, linkFaults }: Nodes, links: Links): Links {
+  return {
+    async spoil(pairs, fault) {
+      const hit = pairs.filter(([from, to]) => !core.has(from) || !core.has(to));
+      const handle = await links.spoil(hit, fault);
+      linkFaults.push(handle);
+      return handle;
+    },
+    reset: async (a, b) => (core.has(a) && core.has(b) ? SPARED : links.reset(a, b)),
+    resetClients: async (node) => (core.has(node) ? SPARED : links.resetClients(node)),
+  };
+}
+
+function disksOf(nodes: Nodes, disks: ServedDisks): Disks {
+  return {
+    spoil: (node, fault) =>
+      nodes.inject(node, "spoil disk", () => {
+        // Nobody notices that a disk lies.
+        if (fault.kind !== "lying-sync") {
+          const own = nodes.get(node);
+          if (fault.kind === "bit-flip" || fault.kind === "truncate") own.disk = "corrupt";
+          else if (own.disk === "sound") own.disk = "faulty";
+          nodes.excuse(node);
+        }
+        return disks.spoil(node, fault);
+      }),
+    async heal(node) {
+      const effects = await disks.heal(node);
+      await diskHealed(nodes, node, effects);
+      return effects;
+    },
+  };
+}
+
+/** A node that has met an error will end itself, perhaps seconds later: who starts it next must find it dead. */
+export async function diskHealed(
+  nodes: Nodes,
+  node: NodeId,
+  effects: { readonly [effect: string]: number },
+): Promise<void> {
+  const own = nodes.get(node);
+  if (own.disk !== "faulty") return;
+  own.disk = "sound";
+  if (DISK_ERRORS.some((effect) => effect in effects)) await own.member.kill();
+}
+
+function powerOf(nodes: Nodes, outage: Outage, disks: ServedDisks): Power {
+  return {
+    off: (node) =>
+      nodes.inject(node, "power off", async (member) => {
+        const others = nodes.names.filter((other) => other !== node);
+        const loss = await disks.powerFails(node);
+        nodes.get(node).silence ??= await outage.silence(node, others);
+        await disks.powerOff(node);
+        const ended = await member.kill();
+        await outage.hangUp(node);
+        await disks.powerOn(node);
+        return { ended, ...loss };
+      }),
+  };
+}

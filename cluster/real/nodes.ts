@@ -1,0 +1,183 @@
+/** The nodes of a real cluster and their state: what all that is done to the cluster has in common. */
+import { join } from "node:path";
+import type { LinkHandle } from "../../core/cluster.ts";
+import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
+import type { Plan } from "../../core/plan.ts";
+import type { NodeEnd } from "../../core/result.ts";
+import { MILLISECOND } from "../../core/runtime/runtime.ts";
+import { optionsOf } from "../../core/system.ts";
+import { ProcessClocks } from "./clocks.ts";
+import type { NodeContext, Peer, RealSystem } from "./definition.ts";
+import { type Launch, launchOf } from "./launch.ts";
+import type { Machines, Member, MemberSpec } from "./machines.ts";
+import { NodeLog } from "./node-log.ts";
+import { withDescendants } from "./proc.ts";
+import type { RealRuntime } from "./runtime.ts";
+
+/** What a fault is told that aimed at a node of the core. */
+export const SPARED = "spared: it belongs to the core that has to recover";
+const FAILOVER_MS = 2_000;
+
+export interface RealNode {
+  readonly member: Member;
+  readonly log: NodeLog;
+  spec: MemberSpec;
+  /** Its removal was asked for, and may happen or have happened. */
+  leaving: boolean;
+  /** Added without a vote, and not known to have got one. */
+  learning: boolean;
+  /** Whoever comes next is a new member, with an empty disk. */
+  vacant: boolean;
+  /** Nobody hears anything from a machine without power. */
+  silence: LinkHandle | undefined;
+  /** Whether it can have met a disk fault: until that is healed ("faulty"), or until it gets another disk. */
+  disk: "sound" | "faulty" | "corrupt";
+}
+
+export interface NodesOptions {
+  readonly plan: Plan;
+  readonly system: RealSystem;
+  readonly backend: NodeContext["backend"];
+  readonly machines: Machines;
+  readonly runtime: RealRuntime;
+  /** Where each node's log goes, as NODE.log. */
+  readonly logs: string;
+}
+
+/** The names of a plan's nodes. */
+export function nodesOf({ nodes }: Plan): NodeId[] {
+  return Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
+}
+
+export class Nodes {
+  readonly names: readonly NodeId[];
+  readonly plan: Plan;
+  readonly system: RealSystem;
+  /** The system's own. */
+  readonly options: unknown;
+  readonly backend: NodeContext["backend"];
+  readonly machines: Machines;
+  readonly runtime: RealRuntime;
+  readonly clocks: ProcessClocks;
+  /** How long nodes may take to notice a dead leader. */
+  readonly failover: Nanos;
+  /** Nodes that ended without being made to. */
+  readonly ends: NodeEnd[] = [];
+  /** Resolves with the first of them; `how` is its exit code or signal. */
+  readonly firstEnd: Promise<{ readonly node: NodeId; readonly how: number | string }>;
+  /** Nodes that no fault may touch: those that have to recover. */
+  readonly core = new Set<NodeId>();
+  /** All link faults there have been. To heal one twice does nothing. */
+  readonly linkFaults: LinkHandle[] = [];
+  readonly #nodes = new Map<NodeId, RealNode>();
+  #stopped = false;
+
+  constructor({ plan, system, backend, machines, runtime, logs }: NodesOptions) {
+    this.names = nodesOf(plan);
+    this.plan = plan;
+    this.system = system;
+    this.options = optionsOf(system, plan);
+    this.backend = backend;
+    this.machines = machines;
+    this.runtime = runtime;
+    this.failover = (system.failoverMs?.(this.options, plan) ?? FAILOVER_MS) * MILLISECOND;
+    this.clocks = new ProcessClocks(runtime, (node) => this.#pids(node));
+    let announce: (end: Awaited<Nodes["firstEnd"]>) => void;
+    this.firstEnd = new Promise((resolve) => {
+      announce = resolve;
+    });
+    const cluster = this.peers(this.names);
+    for (const { name, address } of cluster) {
+      const log = new NodeLog(join(logs, `${name}.log`), system.logs);
+      const ended = (how: number | string): void => {
+        const reason = `ended by itself (${how}): ${log.lastWords()}`;
+        const kind = log.end() || how === 0 ? "exit" : "crash";
+        this.ends.push({ node: name, time: this.now(), kind, reason });
+        announce({ node: name, how });
+      };
+      const listen = machines.listen?.(name) ?? address;
+      this.#nodes.set(name, {
+        member: machines.member(name, { log: log.file, ended }),
+        log,
+        spec: { name, address, listen, directory: machines.directory(name), cluster, founding: true },
+        leaving: false,
+        learning: false,
+        vacant: false,
+        silence: undefined,
+        disk: "sound",
+      });
+    }
+  }
+
+  get(node: NodeId): RealNode {
+    const found = this.#nodes.get(node);
+    if (found === undefined) throw new Error(`no node is called ${node}`);
+    return found;
+  }
+
+  peers(nodes: readonly NodeId[]): Peer[] {
+    return nodes.map((name) => ({ name, address: this.machines.address(name) }));
+  }
+
+  launch(node: NodeId): Launch {
+    return launchOf(this.system, this.plan, this.backend, this.get(node).spec);
+  }
+
+  running(): NodeId[] {
+    return this.names.filter((node) => this.get(node).member.state === "running");
+  }
+
+  /** Also resumes a paused node. */
+  async start(node: NodeId): Promise<Json> {
+    const own = this.get(node);
+    await this.resume(node);
+    await own.silence?.heal();
+    own.silence = undefined;
+    if (this.#stopped) throw new Error("the cluster has been stopped");
+    this.runtime.tell(node, "start", {});
+    if (own.member.state === "dead") own.log.begin(own.disk !== "sound" || own.leaving);
+    const started = await own.member.start(own.spec);
+    await this.clocks.started(node);
+    return started;
+  }
+
+  resume(node: NodeId): Promise<Json> {
+    return this.clocks.exclusively(node, () => this.get(node).member.resume());
+  }
+
+  /** Injects a fault into a node, unless it belongs to the core. */
+  async inject(node: NodeId, what: string, fault: (member: Member) => Promise<Json>): Promise<Json> {
+    if (this.core.has(node)) return SPARED;
+    this.runtime.tell(node, what, {});
+    return fault(this.get(node).member);
+  }
+
+  /** If the node ends before its next start, that is no crash. */
+  excuse(node: NodeId): void {
+    const { member, log } = this.get(node);
+    if (member.state !== "dead") log.excuse();
+  }
+
+  /** Ends the nodes for good, and the time of whoever would go on with them. */
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    this.runtime.stop();
+    this.clocks.close();
+    await Promise.all([...this.#nodes.values()].map(({ member }) => member.kill()));
+  }
+
+  now(): Nanos {
+    return this.runtime.clock.monotonic();
+  }
+
+  sleep(delay: Nanos): Promise<void> {
+    return new Promise((resolve) => {
+      this.runtime.timer(delay, resolve);
+    });
+  }
+
+  #pids(node: NodeId): readonly number[] {
+    const { member } = this.get(node);
+    return member.pids?.() ?? (member.pid === undefined ? [] : withDescendants([member.pid]));
+  }
+}

@@ -1,0 +1,162 @@
+/** The tester's own requests to nodes: whether they serve, who leads, and whatever an admin operation sends. */
+import net from "node:net";
+import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
+import { UsageError } from "../../core/plan.ts";
+import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
+import type { ClientContext } from "../../core/system.ts";
+import type { Nodes } from "./nodes.ts";
+
+export const PROBE_PAUSE: Nanos = 100 * MILLISECOND;
+const TIMEOUT: Nanos = 2 * SECOND;
+/** The same for a question to many nodes, some of which may be gone. */
+const SHORT_TIMEOUT: Nanos = SECOND;
+/** A probe may be several requests, and a command has to start first. */
+const TIMEOUTS_PER_PROBE = 3;
+/** A tunnel accepts every connection, and closes it if nobody listens behind it. */
+const STAYS_OPEN_MS = 50;
+
+export type Request<T> = (context: ClientContext) => Promise<T>;
+
+export class Probes {
+  readonly #nodes: Nodes;
+
+  constructor(nodes: Nodes) {
+    this.#nodes = nodes;
+  }
+
+  context(node: NodeId, timeout: Nanos = TIMEOUT, process?: Process): ClientContext {
+    const { names, machines, options, plan, runtime } = this.#nodes;
+    const addressOf = (name: NodeId): string => machines.reach?.(name) ?? machines.address(name);
+    return {
+      node,
+      nodes: names,
+      address: addressOf(node),
+      addressOf,
+      timeout,
+      timeoutMs: Math.ceil(timeout / MILLISECOND),
+      options,
+      plan,
+      process,
+      runtime,
+      network: undefined,
+    };
+  }
+
+  /** Rejects in the end, also if the system's code ignores its timeout. */
+  async send<T>(node: NodeId, request: Request<T>, timeout: Nanos = TIMEOUT): Promise<T> {
+    const limit = TIMEOUTS_PER_PROBE * timeout;
+    let cancel = (): void => {};
+    const late = new Promise<never>((_, reject) => {
+      const timer = this.#nodes.runtime.timer(limit, () =>
+        reject(new Error(`no response after ${limit / SECOND} s`)),
+      );
+      cancel = () => timer.cancel();
+    });
+    try {
+      return await Promise.race([request(this.context(node, timeout)), late]);
+    } finally {
+      cancel();
+    }
+  }
+
+  /** Tries nodes in turn, leaders first, until one answers. Rejects with the last refusal. */
+  async sendToAny<T>(request: Request<T>, except?: NodeId): Promise<T> {
+    const leading = await this.#leading();
+    let refusal: unknown = new Error("no node is running");
+    for (const node of new Set([...leading, ...this.#nodes.running()])) {
+      if (node === except) continue;
+      try {
+        return await this.send(node, request);
+      } catch (error) {
+        refusal = error;
+      }
+    }
+    throw refusal;
+  }
+
+  /** Runs a command inside a node. */
+  async exec(node: NodeId, command: readonly string[], timeout: Nanos): Promise<void> {
+    const { member } = this.#nodes.get(node);
+    if (member.exec === undefined)
+      throw new UsageError(`backend ${this.#nodes.backend} cannot run ${command[0]} inside a node`);
+    await member.exec(command, timeout / MILLISECOND);
+  }
+
+  /** Rejects unless the system's first port, if it has any, accepts a connection. */
+  async listens(node: NodeId): Promise<void> {
+    const [port] = this.#nodes.system.ports ?? [];
+    if (port !== undefined)
+      await accepts(this.#nodes.machines.listen?.(node) ?? this.context(node).address, port);
+  }
+
+  /** Rejects with the reason why the node does not serve. */
+  async serves(node: NodeId): Promise<void> {
+    const { system } = this.#nodes;
+    const { state } = this.#nodes.get(node).member;
+    if (state !== "running") throw new Error(`it is ${state}`);
+    const { ready } = this.#nodes.launch(node);
+    if (ready !== undefined) await this.exec(node, ready, TIMEOUTS_PER_PROBE * TIMEOUT);
+    if (system.ready !== undefined) await this.send(node, system.ready.bind(system));
+    else if (ready === undefined) await this.listens(node);
+  }
+
+  /** Keeps trying as long as it takes. */
+  async ready(node: NodeId): Promise<void> {
+    for (;;) {
+      try {
+        return await this.serves(node);
+      } catch {
+        await this.#nodes.sleep(PROBE_PAUSE);
+      }
+    }
+  }
+
+  /** Busy nodes answer late, and an election takes its time: faults that look for a leader shall find one. */
+  async leaders(): Promise<readonly NodeId[]> {
+    const nodes = this.#nodes;
+    if (nodes.system.leads === undefined) return [];
+    const deadline = nodes.now() + nodes.failover;
+    for (;;) {
+      const leading = await this.#leading();
+      if (leading.length > 0 || nodes.running().length === 0 || nodes.now() > deadline) return leading;
+      await nodes.sleep(PROBE_PAUSE);
+    }
+  }
+
+  /** Rejects if there is none. */
+  async leader(): Promise<NodeId> {
+    const [leader] = await this.leaders();
+    if (leader === undefined) throw new Error("nobody leads");
+    return leader;
+  }
+
+  /** The term that a node believes to lead in, 0 in a system without terms; undefined if it does not lead. */
+  async term(node: NodeId, timeout?: Nanos): Promise<number | undefined> {
+    const leads = await this.send(node, async (context) => this.#nodes.system.leads?.(context), timeout);
+    if (typeof leads === "number") return leads;
+    return leads === true ? 0 : undefined;
+  }
+
+  /** Newest term first. */
+  async #leading(): Promise<readonly NodeId[]> {
+    const terms = await Promise.all(
+      this.#nodes.running().map(async (node) => {
+        const term = await this.term(node, SHORT_TIMEOUT).catch(() => undefined);
+        return term === undefined ? [] : [{ node, term }];
+      }),
+    );
+    return terms
+      .flat()
+      .sort((a, b) => b.term - a.term)
+      .map(({ node }) => node);
+  }
+}
+
+function accepts(host: string, port: number): Promise<void> {
+  const socket = net.connect({ host, port, timeout: TIMEOUT / MILLISECOND });
+  return new Promise<void>((resolve, reject) => {
+    const refused = (): void => reject(new Error(`nothing accepts connections at ${host}:${port}`));
+    socket.on("error", refused).once("close", refused).once("timeout", refused);
+    socket.once("data", () => resolve()).once("connect", () => setTimeout(resolve, STAYS_OPEN_MS));
+  }).finally(() => socket.destroy());
+}

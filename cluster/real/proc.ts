@@ -1,0 +1,62 @@
+/** What /proc says of processes. A process may end at any moment, so nothing here throws. */
+import fs from "node:fs";
+
+export interface Status {
+  /** As the kernel abbreviates it: R, S, D, T, Z, … */
+  readonly state: string;
+  readonly parent: number;
+  readonly group: number;
+}
+
+/** The numbers in a directory of /proc; none where there is no such thing. */
+function numbersIn(directory: string): number[] {
+  try {
+    return fs.readdirSync(directory).map(Number).filter(Number.isInteger);
+  } catch {
+    return [];
+  }
+}
+
+export function allPids(): number[] {
+  return numbersIn("/proc");
+}
+
+/** Empty if the process is over, or somebody else's. */
+export function readProc(pid: number, file: string): string {
+  try {
+    return fs.readFileSync(`/proc/${pid}/${file}`, "utf8");
+  } catch {
+    return "";
+  }
+}
+
+export function statusOf(pid: number, file = "stat"): Status | undefined {
+  const stat = readProc(pid, file);
+  if (stat === "") return undefined;
+  const [state = "", parent, group] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  return { state, parent: Number(parent), group: Number(group) };
+}
+
+/** The states of its threads that have not ended. Without any, it holds no file, port or memory. */
+export function liveThreads(pid: number): string[] {
+  return numbersIn(`/proc/${pid}/task`)
+    .flatMap((thread) => statusOf(pid, `task/${thread}/stat`)?.state ?? [])
+    .filter((state) => state !== "Z" && state !== "X");
+}
+
+export function withDescendants(pids: readonly number[]): number[] {
+  if (pids.length === 0) return [];
+  const parents = allPids().map((pid) => ({ pid, parent: statusOf(pid)?.parent }));
+  const found = new Set(pids);
+  for (const known of found) for (const { pid, parent } of parents) if (parent === known) found.add(pid);
+  return [...found];
+}
+
+/** A negative `pid` is a process group. */
+export function signal(pid: number, name: NodeJS.Signals): void {
+  try {
+    process.kill(pid, name);
+  } catch {
+    // It has ended, or is not ours to signal: whoever waits for the effect finds out.
+  }
+}

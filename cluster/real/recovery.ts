@@ -1,0 +1,55 @@
+/** The recovery phase: the nodes that the system needs are healed, and cut off from those that stay broken. */
+import type { LinkHandle, Members, Recovery } from "../../core/cluster.ts";
+import type { NodeId } from "../../core/history/op.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
+import { diskHealed } from "./machine-faults.ts";
+import type { Nodes } from "./nodes.ts";
+
+export function recoveryOf(nodes: Nodes, members: Members | undefined): Recovery {
+  const { machines, names } = nodes;
+  let isolation: LinkHandle | undefined;
+  return {
+    bound: 15 * nodes.failover + 30 * SECOND,
+    async healCore() {
+      const core = await chooseCore(nodes, members);
+      for (const node of core) nodes.core.add(node);
+      for (const fault of nodes.linkFaults) await fault.heal();
+      for (const node of core) {
+        await nodes.resume(node);
+        await nodes.clocks.reset(node);
+        await diskHealed(nodes, node, (await machines.disks?.endFaults(node)) ?? {});
+        await nodes.start(node);
+      }
+      const outside = names.filter((node) => !nodes.core.has(node));
+      const pairs = core.flatMap((a) => outside.flatMap((b) => [[a, b] as const, [b, a] as const]));
+      if (pairs.length > 0) isolation = await machines.links?.spoil(pairs, { cut: true });
+      return { core };
+    },
+    async releaseCore() {
+      await isolation?.heal();
+      isolation = undefined;
+      nodes.core.clear();
+    },
+  };
+}
+
+/**
+ * A random majority if that is enough for the system, else all. Last come members that may still be removed, as was
+ * asked for, and such that ended themselves: starting them again may not help. Whoever was taken out has no vote, also
+ * where nobody is left to say who has one.
+ */
+async function chooseCore(nodes: Nodes, members: Members | undefined): Promise<NodeId[]> {
+  const { names, system, runtime } = nodes;
+  const { voters = [] } = (await members?.list().catch(() => undefined)) ?? {};
+  // Without a leader nobody lists them: a learner is left out all the same, as it could not elect one.
+  const thoughtToVote = names.filter((node) => !nodes.get(node).learning);
+  const candidates = (voters.length > 0 ? voters : thoughtToVote).filter((node) => !nodes.get(node).vacant);
+  if (system.quorum !== "majority") return candidates;
+  const shuffled = runtime.random.fork("core").shuffle(candidates);
+  const gaveUp = new Set(nodes.ends.map(({ node }) => node));
+  const unfit = (node: NodeId): boolean => gaveUp.has(node) || nodes.get(node).leaving;
+  const ranked = [...shuffled.filter((node) => !unfit(node)), ...shuffled.filter(unfit)];
+  // Of all nodes: a member whose addition is under way may count as a voter at any moment, and not be there yet.
+  const core = new Set(ranked.slice(0, Math.floor(names.length / 2) + 1));
+  return candidates.filter((node) => core.has(node));
+}
