@@ -11,6 +11,7 @@ import {
   snapshotStatus,
 } from "../../systems/raftkv/server/saved-snapshot.ts";
 import { merge, SettingsError, settings } from "../../systems/raftkv/server/settings.ts";
+import { warn } from "./terminal.ts";
 
 /** What `restore` is told, of all that a server is. */
 const FOUNDER_SETTINGS: ReadonlySet<string> = new Set([
@@ -56,6 +57,8 @@ function saveCommand(): Command {
       const colon = user?.indexOf(":") ?? 0;
       if (user !== undefined && colon < 1)
         throw new UsageError(`--user ${JSON.stringify(user)} has to be name:password`);
+      if (url.protocol === "http:" && (cacert ?? cert) !== undefined)
+        warn("--cacert, --cert and --key have no effect: the endpoint is not https");
       const tls = {
         ...text("ca", "cacert", cacert),
         ...text("cert", "cert", cert),

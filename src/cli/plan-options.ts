@@ -1,14 +1,17 @@
-/** Plans from the command line: flags over a YAML file over defaults; and back, as the line that repeats a run. */
-import { readFileSync } from "node:fs";
+/** Plans from the command line: flags over a YAML file over defaults. */
 import { type Command, Option } from "commander";
-import { parse as parseYaml } from "yaml";
 import { z } from "zod";
-import type { Json } from "../../core/history/op.ts";
-import { type PlanInput, UsageError, withSetting } from "../../core/plan.ts";
+import { type PlanInput, UsageError } from "../../core/plan.ts";
 import type { SystemBase } from "../../core/system.ts";
-import { Plan, parsePlan } from "../../systems/plan.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { systemOf } from "../registry.ts";
+import { withDefaults } from "../run/resolve.ts";
+import { faultList, nodesOf, planOf, seconds, threads } from "../settings/spellings.ts";
+import { parseSettings } from "../settings/text.ts";
+import { readSettings } from "../store/settings-file.ts";
+import { idleFlags } from "./idle-flags.ts";
 import { project, systemOption } from "./project.ts";
+import { warn } from "./terminal.ts";
 
 export interface PlanFlags {
   readonly config?: string;
@@ -30,6 +33,8 @@ export interface PlanFlags {
   readonly swarm?: boolean;
   readonly set?: readonly string[];
 }
+
+export { seconds };
 
 const collect = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value];
 
@@ -63,12 +68,14 @@ export function storeOption(): Option {
 
 /** What the flags and the file say, nothing added. Throws UsageError. */
 export function planInput(flags: PlanFlags): PlanInput {
-  let input: Record<string, unknown> = flags.config === undefined ? {} : readPlanFile(flags.config);
+  const expected = 'a plan is a map of settings, such as "workload: register"';
+  const file = flags.config === undefined ? {} : readSettings(flags.config, expected);
+  const given: Record<string, unknown> = {};
   const put = (field: string, value: unknown): void => {
-    if (value !== undefined) input[field] = value;
+    if (value !== undefined) given[field] = value;
   };
   put("workload", flags.workload);
-  put("faults", flags.faults === undefined ? undefined : faultList(flags.faults));
+  put("faults", flags.faults === undefined ? undefined : faultList("--faults", flags.faults));
   put("faultInterval", seconds("--fault-interval", flags.faultInterval));
   put("target", flags.target);
   put("system", flags.system);
@@ -83,23 +90,17 @@ export function planInput(flags: PlanFlags): PlanInput {
   put("failFast", flags.failFast);
   put("swarm", flags.swarm);
   const system = project().systems.find(
-    ({ name }) => name === (input.system ?? systemOf({}, project()).name),
+    ({ name }) => name === (flags.system ?? file.system ?? systemOf({}, project()).name),
   );
-  for (const setting of flags.set ?? []) input = assigned(input, setting, system);
-  const nodes =
-    typeof input.nodes === "number" ? input.nodes : (system?.defaults?.nodes ?? Plan.parse({}).nodes);
-  put("concurrency", concurrency(flags.concurrency, nodes));
+  const assignments = (flags.set ?? []).map((setting) => assignment(setting, system));
+  const layers = [file, given, ...assignments.map(([path, value]) => ({ [path]: value }))];
+  const input = planOf(layers, flags.config ?? "plan", complete);
+  if (flags.concurrency !== undefined)
+    input.concurrency = threads("--concurrency", flags.concurrency, nodesOf(input, complete));
   parsePlan({ system: system?.name, ...input }, flags.config ?? "plan");
+  const paths = assignments.map(([path]) => path);
+  for (const sentence of idleFlags(flags, paths, input, project())) warn(sentence);
   return input as PlanInput;
-}
-
-/** "90", "90s", "1.5m", "2h", "250ms" as seconds. Throws UsageError. */
-export function seconds(flag: string, text: string | undefined): number | undefined {
-  if (text === undefined) return undefined;
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(text);
-  if (match === null) throw new UsageError(`${flag}: ${text} is not a time; write 250ms, 60s, 5m or 1h`);
-  const scale = { ms: 0.001, s: 1, m: 60, h: 3_600 }[(match[2] ?? "s") as "ms" | "s" | "m" | "h"];
-  return Number(match[1]) * scale;
 }
 
 /** The number that a flag gives. Throws UsageError. */
@@ -117,76 +118,20 @@ export function natural(flag: string, text: string, least: number): number {
   return value;
 }
 
-function concurrency(text: string | undefined, nodes: number): number | undefined {
-  if (text === undefined) return undefined;
-  const match = /^(\d+)(n?)$/.exec(text);
-  if (match === null)
-    throw new UsageError(`--concurrency: ${text} is not a count; write 10, or 2n for two per node`);
-  return Number(match[1]) * (match[2] === "n" ? nodes : 1);
-}
-
-function faultList(text: string): string[] {
-  if (text === "none" || text === "") return [];
-  const names = text.split(",").map((name) => name.trim());
-  if (names.includes(""))
-    throw new UsageError(`--faults: ${text} lacks a name; write kill,partition, or none`);
-  return names;
-}
-
-/** An option of the system may be named without the system: `bug=true` for `kv.bug=true`. */
-function assigned(
-  input: Record<string, unknown>,
-  setting: string,
-  system: SystemBase | undefined,
-): Record<string, unknown> {
+/** The path and value of a `--set`. An option of the system may be named without the system: `bug=true` for `kv.bug=true`. */
+function assignment(setting: string, system: SystemBase | undefined): readonly [string, unknown] {
   const at = setting.indexOf("=");
   if (at <= 0)
     throw new UsageError(`--set: ${setting} has no value; write path=value, such as raftkv.preVote=false`);
-  const given = setting.slice(0, at);
+  const [given, text] = [setting.slice(0, at), setting.slice(at + 1)];
   const isOption =
     system?.options instanceof z.ZodObject &&
     Object.hasOwn(system.options.shape, given.split(".")[0] as string);
   const path = isOption ? `${system.name}.${given}` : given;
-  return withSetting(input, path, settingValue(path, setting.slice(at + 1)));
+  return [path, parseSettings(text, `--set ${path}`, `${text} is not a value`)];
 }
 
-function settingValue(path: string, text: string): Json {
-  try {
-    return parseYaml(text) as Json;
-  } catch (error) {
-    throw new UsageError(`--set ${path}: ${text} is not a value: ${firstLine(error)}`);
-  }
-}
-
-function readPlanFile(path: string): Record<string, unknown> {
-  return readSettings(path, 'a plan is a map of settings, such as "workload: register"');
-}
-
-/** The map in a YAML or JSON file. Throws UsageError; `expected` says what it should hold. */
-export function readSettings(path: string, expected: string): Record<string, unknown> {
-  let text: string;
-  try {
-    text = new TextDecoder("utf-8", { fatal: true }).decode(readFileSync(path));
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    throw new UsageError(
-      code === "ERR_ENCODING_INVALID_ENCODED_DATA"
-        ? `${path}: is not UTF-8; save it as that`
-        : `${path}: cannot be read: ${code ?? String(error)}`,
-    );
-  }
-  let value: unknown;
-  try {
-    value = parseYaml(text);
-  } catch (error) {
-    throw new UsageError(`${path}: neither YAML nor JSON: ${firstLine(error)}`);
-  }
-  if (typeof value !== "object" || value === null || Array.isArray(value))
-    throw new UsageError(`${path}: ${expected}`);
-  return { ...value };
-}
-
-function firstLine(error: unknown): string {
-  const line = (error instanceof Error ? error.message : String(error)).split("\n")[0] as string;
-  return line.replace(/:$/, "");
+/** A plan with the defaults of its system in this project. */
+export function complete(plan: PlanInput): PlanInput {
+  return withDefaults(plan, project());
 }

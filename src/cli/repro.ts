@@ -9,6 +9,7 @@ import type { StoredRun } from "../run/stored-run.ts";
 import { scenarios } from "../scenarios/index.ts";
 import { departure, FORMS, type FormName, planOf, type Scenario, shownBy } from "../scenarios/scenario.ts";
 import { execute } from "./execute.ts";
+import { warnOfAll } from "./idle-flags.ts";
 import { printItems } from "./list.ts";
 import { natural, storeOption } from "./plan-options.ts";
 import { requireRunnable } from "./sweep.ts";
@@ -41,8 +42,11 @@ export function reproCommand(): Command {
     .option("-s, --seed <number>", "what chance is drawn from, instead of the scenario's own seed")
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
-    .action(async (name: string | undefined, flags: ReproFlags) => {
-      if (name === undefined) return printItems(scenarios);
+    .action(async (name: string | undefined, flags: ReproFlags, command: Command) => {
+      if (name === undefined) {
+        warnOfAll(command, "no scenario is named");
+        return printItems(scenarios);
+      }
       process.exitCode = await reproduce(lookUp("scenario", name, scenarios), flags);
     });
 }

@@ -22,15 +22,17 @@ Examples:
 
 export interface ShrinkFlags {
   readonly store: string;
-  readonly shrinkBudget: string;
+  readonly shrinkBudget?: string;
 }
+
+const BUDGET = 60;
 
 /** How long a failing run is shrunk. */
 export function shrinkOption(): Option {
   return new Option(
     "--shrink-budget <seconds>",
-    "CPU-seconds for shrinking a failing run; 0 for none",
-  ).default("60");
+    `CPU-seconds for shrinking a failing run; 0 for none (default: ${BUDGET})`,
+  );
 }
 
 export function shrinkCommand(): Command {
@@ -77,7 +79,7 @@ async function shrinkAndKeep(plan: Plan, flags: ShrinkFlags): Promise<StoredRun>
 }
 
 function budgetOf({ shrinkBudget }: ShrinkFlags): number {
-  const budget = number("--shrink-budget", shrinkBudget) ?? 0;
+  const budget = number("--shrink-budget", shrinkBudget) ?? BUDGET;
   if (budget < 0) throw new UsageError(`--shrink-budget: ${shrinkBudget} is less than 0`);
   return budget;
 }

@@ -9,17 +9,20 @@ import { UsageError } from "../../core/plan.ts";
 import { counted } from "../../reports/html/format.ts";
 import { builtins, isDeterministic, systemOf, workloadsFor } from "../registry.ts";
 import { withDefaults } from "../run/resolve.ts";
+import { seconds } from "../settings/spellings.ts";
+import { readSettings } from "../store/settings-file.ts";
 import { SuiteDirectory } from "../store/suite-directory.ts";
 import { builtinSuiteFor, builtinSuites } from "../suite/builtin.ts";
 import { renderJUnit, renderMarkdown } from "../suite/ci-output.ts";
 import { evidence, renderSuite, sinceWords, suiteSentence } from "../suite/page.ts";
-import { conduct, type Hands } from "../suite/scheduler.ts";
+import { conduct, type Hands, isSimulated } from "../suite/scheduler.ts";
 import { type Cell, cellsOf, parseSuite, type Suite } from "../suite/suite.ts";
 import { type SuiteSummary, suiteExitCode, summarize } from "../suite/summary.ts";
-import type { Trial } from "../suite/trial.ts";
+import { latest, type Trial } from "../suite/trial.ts";
 import { execute } from "./execute.ts";
+import { warnIfGiven } from "./idle-flags.ts";
 import { onInterrupt } from "./interrupt.ts";
-import { natural, readSettings, seconds, storeOption } from "./plan-options.ts";
+import { complete, natural, storeOption } from "./plan-options.ts";
 import { workerPool } from "./pool.ts";
 import { project, systemOption, withSystem } from "./project.ts";
 import { Status } from "./status.ts";
@@ -54,7 +57,7 @@ export function suiteCommand(): Command {
     .option("--budget <time>", "begin no trial after that time, such as 20m")
     .option("--jobs <count>", "worker threads; one per core unless given")
     .option("--first <seed>", "begin with other seeds: this many further on in every matrix")
-    .option("--resume <directory>", "go on with a suite that was interrupted")
+    .option("--resume <directory>", "go on with a suite that was interrupted, or in which the harness broke")
     .addOption(systemOption())
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
@@ -69,9 +72,8 @@ export function suiteCommand(): Command {
       const suite =
         known?.suite ??
         further(suiteOf(name as string, flags.system), natural("--first", flags.first ?? "0", 0));
-      const cells = cellsOf(suite, requireRunnable).map((cell) =>
-        cell.impossible === undefined ? { ...cell, plan: withDefaults(cell.plan, project()) } : cell,
-      );
+      const cells = cellsOf(suite, requireRunnable, complete);
+      if (!cells.some(isSimulated)) warnIfGiven({ "--jobs": flags.jobs }, "real clusters run one at a time");
       const directory = known ?? SuiteDirectory.create(flags.store, suite, new Date());
       const summary = await runSuite(directory, cells, { jobs, budget: budget * 1_000, store: flags.store });
       process.exitCode = suiteExitCode(summary);
@@ -124,7 +126,10 @@ async function runSuite(
     status.clear();
     return `interrupted after ${trials.length} trials; go on with ${resume}`;
   });
-  const showing = setInterval(() => status.update(() => progress(cells, trials, elapsed(), budget)), REFRESH);
+  const showing = setInterval(
+    () => status.update(() => progress(cells, latest(trials), elapsed(), budget)),
+    REFRESH,
+  );
   const pool = workerPool("suite-worker", jobs);
   const hands: Hands = {
     simulate: (plan) => pool.run(plan),
@@ -187,6 +192,6 @@ function tell(summary: SuiteSummary, page: string, resume: string): void {
     if (cellState === "unknown") stdout.write(`  unknown ${id}\n`);
     if (impossible !== undefined) stdout.write(`  ${pc.yellow("left out")} ${id}: ${impossible}\n`);
   }
-  if (summary.done < summary.planned) stdout.write(`  go on: ${resume}\n`);
+  if (summary.done < summary.planned || broken.length > 0) stdout.write(`  go on: ${resume}\n`);
   stdout.write(`  page: ${page}\n`);
 }

@@ -6,7 +6,8 @@ import { Argument, Command, Option } from "commander";
 import pc from "picocolors";
 import { type PlanInput, UsageError } from "../../core/plan.ts";
 import { builtins, isDeterministic, systemOf } from "../registry.ts";
-import { withDefaults } from "../run/resolve.ts";
+import { seconds } from "../settings/spellings.ts";
+import { readSettings } from "../store/settings-file.ts";
 import { builtinStudies } from "../tune/builtin.ts";
 import {
   type Conclusion,
@@ -18,9 +19,10 @@ import {
 } from "../tune/conclusion.ts";
 import { renderTuning } from "../tune/page.ts";
 import { type Candidate, candidatesOf, parseStudy, type Study } from "../tune/study.ts";
+import { warnIfGiven, warnOfAll } from "./idle-flags.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { printItems } from "./list.ts";
-import { natural, readSettings, seconds } from "./plan-options.ts";
+import { complete, natural } from "./plan-options.ts";
 import { workerPool } from "./pool.ts";
 import { project, systemOption, withSystem } from "./project.ts";
 import { Status } from "./status.ts";
@@ -71,16 +73,20 @@ export function tuneCommand(): Command {
     )
     .addOption(systemOption())
     .addHelpText("after", EXAMPLES)
-    .action(async (name: string | undefined, flags: TuneFlags) => {
-      if (name === undefined)
+    .action(async (name: string | undefined, flags: TuneFlags, command: Command) => {
+      if (name === undefined) {
+        warnOfAll(command, "no study is named");
         return printItems(builtinStudies.map((study) => ({ name: study.name, summary: study.question })));
+      }
       for (const option of ["json", "page"] as const) requireWritable(option, flags[option]);
       const study = withFlags(studyOf(name, flags.system), flags);
       if (flags.confirm !== undefined && study.goal === undefined)
         throw new UsageError(`--confirm: ${study.name} asks for no best setting that could be tried again`);
-      const candidates = candidatesOf(study, requireRunnable, (plan) => withDefaults(plan, project()));
+      const candidates = candidatesOf(study, requireRunnable, complete);
       // Real clusters beside each other would measure each other.
-      const jobs = candidates.every(({ plan }) => isDeterministic(plan)) ? jobsOf(flags) : 1;
+      const isSimulated = candidates.every(({ plan }) => isDeterministic(plan));
+      if (!isSimulated) warnIfGiven({ "--jobs": flags.jobs }, "real clusters run one at a time");
+      const jobs = isSimulated ? jobsOf(flags) : 1;
       const budget = 1_000 * (seconds("--budget", flags.budget) as number);
       const conclusion = conclude(study, await run(study, candidates, { jobs, budget }));
       tell(conclusion);

@@ -1,5 +1,5 @@
 /** How people write settings, in flags and files alike: `1m30s`, `none`, `kill,pause`, `2n`, `network.loss: 0.1`. */
-import { PlanFields, UsageError, withSetting } from "../../core/plan.ts";
+import { PlanFields, type PlanInput, UsageError, withSetting } from "../../core/plan.ts";
 import { LIMITS, tooDeep } from "./limits.ts";
 
 export type Settings = { readonly [name: string]: unknown };
@@ -51,12 +51,23 @@ export function faultList(name: string, text: string): string[] {
   return names;
 }
 
+/** Adds to a plan what its system has as defaults. */
+export type Complete = (plan: PlanInput) => PlanInput;
+
 /** The plan that layers of settings describe, the last on top. Throws UsageError that begins with `source`. */
-export function planOf(layers: readonly Settings[], source: string): Record<string, unknown> {
-  return normalized(
-    layers.reduce((plan, layer) => withSettings(plan, layer, source), {}),
-    source,
-  );
+export function planOf(
+  layers: readonly Settings[],
+  source: string,
+  complete: Complete = (plan) => plan,
+): Record<string, unknown> {
+  const plan = layers.reduce((below, layer) => withSettings(below, layer, source), {});
+  return normalized(plan, source, complete);
+}
+
+/** The size of the cluster of a plan that has not been checked yet. */
+export function nodesOf({ nodes, system }: Settings, complete: Complete): number {
+  if (typeof nodes === "number") return nodes;
+  return complete({ system: typeof system === "string" ? system : undefined, faults: [] }).nodes ?? NODES;
 }
 
 const FLAG_NAMES: ReadonlyMap<string, string> = new Map([
@@ -98,7 +109,7 @@ const NUMBERS = ["nodes", "rate", "seed", "budget"];
  * `plan` with the values that are spelled as in flags turned into those of its schema; what is no text is left to that.
  * Throws UsageError that begins with `source`.
  */
-function normalized(plan: Settings, source: string): Record<string, unknown> {
+function normalized(plan: Settings, source: string, complete: Complete): Record<string, unknown> {
   let result = { ...plan };
   const read = (path: string, meaning: (name: string, text: string) => unknown): void => {
     const value = path.split(".").reduce<unknown>((group, name) => Object(group)[name], result);
@@ -107,9 +118,7 @@ function normalized(plan: Settings, source: string): Record<string, unknown> {
   };
   for (const path of TIMES) read(path, seconds);
   for (const path of NUMBERS) read(path, (_, text) => (NUMBER.test(text) ? Number(text) : text));
-  read("concurrency", (name, text) =>
-    threads(name, text, typeof result.nodes === "number" ? result.nodes : NODES),
-  );
+  read("concurrency", (name, text) => threads(name, text, nodesOf(result, complete)));
   const { faults, script } = plan;
   if (Array.isArray(faults) && faults.every((fault) => typeof fault === "string"))
     result.faults = faults.join(",");

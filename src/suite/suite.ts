@@ -6,7 +6,7 @@ import { z } from "zod";
 import { combinations, type PlanInput, parse, UsageError } from "../../core/plan.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { requireFewCells } from "../settings/limits.ts";
-import { planOf } from "../settings/spellings.ts";
+import { type Complete, planOf } from "../settings/spellings.ts";
 
 const name = z.string().regex(/^[A-Za-z0-9][\w.-]*$/, "is no name; use letters, digits, dots and dashes");
 const settings = z.record(z.string(), z.json());
@@ -68,12 +68,16 @@ export function parseSuite(value: unknown, source: string): Suite {
  * The cells of a suite, matrix by matrix. `require` throws UsageError for a plan that cannot be run here.
  * Throws UsageError that names the cell if its plan is none, or cannot be run although it is required.
  */
-export function cellsOf(suite: Suite, require: (plan: PlanInput) => void): readonly Cell[] {
+export function cellsOf(
+  suite: Suite,
+  require: (plan: PlanInput) => void,
+  complete: Complete = (plan) => plan,
+): readonly Cell[] {
   return suite.matrices.flatMap((matrix) =>
     combinations(eachOnce(matrix.vary)).map(({ name: special, settings: chosen }): Cell => {
       const id = special === "" ? matrix.name : `${matrix.name}: ${special}`;
       const source = `${suite.name}, ${id}`;
-      const plan = planOf([suite.base, matrix.base, chosen], source);
+      const plan = planOf([suite.base, matrix.base, chosen], source, complete);
       if ("seed" in plan) throw new UsageError(`${source}: seed: a suite sets it; use "first" and "seeds"`);
       parsePlan(plan, source);
       const seeds = { first: matrix.first, length: matrix.seeds };
@@ -85,7 +89,7 @@ export function cellsOf(suite: Suite, require: (plan: PlanInput) => void): reado
         if (matrix.required) throw new UsageError(`${source}: ${error.message}`);
         return { ...cell, impossible: error.message };
       }
-      return cell;
+      return { ...cell, plan: complete(plan) };
     }),
   );
 }

@@ -1,9 +1,11 @@
 /** A study: which settings to hold against each other, in which networks, and what is wanted of them. */
 
 import { z } from "zod";
-import { combinations, type PlanInput, parse, suggestion, UsageError, withSetting } from "../../core/plan.ts";
+import { combinations, type PlanInput, parse, suggestion, UsageError } from "../../core/plan.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { isDeterministic } from "../registry.ts";
+import { requireFewCells } from "../settings/limits.ts";
+import { type Complete, planOf } from "../settings/spellings.ts";
 import { metrics } from "./metrics.ts";
 
 /** A network to try settings in: what it adds to a plan. */
@@ -80,6 +82,10 @@ export function parseStudy(value: unknown, source: string): Study {
   const study = parse(Study, value, source);
   const { limits, goal } = study;
   const used = [...Object.keys(limits), ...(goal === undefined ? [] : [goal])];
+  const { base, vary, networks: where } = study;
+  const listed = Object.values(study.settings).map((paths) => ({ shared: [base, paths], vary: { where } }));
+  const varied = Object.keys(vary).length === 0 ? [] : [{ shared: base, vary: { ...vary, "": where } }];
+  requireFewCells([...listed, ...varied], source);
   const grid = combinations(study.vary).filter(({ name }) => name !== "");
   const all = { ...study.settings, ...Object.fromEntries(grid.map((each) => [each.name, each.settings])) };
   if (Object.keys(all).length === 0)
@@ -91,15 +97,13 @@ export function parseStudy(value: unknown, source: string): Study {
 export function candidatesOf(
   study: Study,
   require: (plan: PlanInput) => void,
-  complete = (plan: PlanInput): PlanInput => plan,
+  complete: Complete = (plan) => plan,
 ): readonly Candidate[] {
   return study.networks.flatMap((name) => {
     const { network, weather } = networks.find((each) => each.name === name) as Network;
     return Object.entries(study.settings).map(([setting, paths]): Candidate => {
       const source = `${study.name}, ${setting}`;
-      let plan: Record<string, unknown> = { network };
-      for (const [path, value] of [...Object.entries(study.base), ...Object.entries(paths)])
-        plan = withSetting(plan, path, value);
+      let plan = planOf([{ network }, study.base, paths], source, complete);
       if ("seed" in plan) throw new UsageError(`${source}: seed: a study sets it; use "first" and "seeds"`);
       parsePlan(plan, source);
       try {
