@@ -1,5 +1,6 @@
 /** Where systems run. */
 import { dockerPlace } from "../cluster/docker/place.ts";
+import { processBackend } from "../cluster/processes/backend.ts";
 import { processPlace } from "../cluster/processes/place.ts";
 import { simulatedBackend } from "../cluster/simulated/backend.ts";
 import type { Backend } from "../core/backend.ts";
@@ -17,10 +18,17 @@ function standIn(place: Place<unknown>): Backend<SystemDefinition> {
   };
 }
 
+const processes = standIn(processPlace(systems));
+
 export const backends: readonly Backend<SystemDefinition>[] = [
   simulatedBackend,
 
-  standIn(processPlace(systems)),
+  {
+    ...processBackend,
+    runs: (system) => processBackend.runs(system) || processes.runs(system),
+    place: (system, connect) =>
+      (processBackend.runs(system) ? processBackend : processes).place(system, connect),
+  },
 
   standIn(dockerPlace(systems)),
 ];
