@@ -39,3 +39,13 @@ it("makes a run vacuous in which a fault had no room", async () => {
   expect(result.vacuous).toBe(true);
   expect(result.faults.map(({ starts }) => starts)).toContain(0);
 });
+
+it.each([0, 1, 2, 3])("gives up a fault that is always refused at once (seed %i)", async (seed) => {
+  const never = spanFault({
+    ...{ name: "never", summary: "", colour: "", needs: [], draw: () => ({}) },
+    begin: () => Promise.reject(new Error("not now")),
+  });
+  const test = { ...brief({ seed, faultInterval: 1_000, duration: 2, faults: [] }), faults: [never] };
+  const record = ({ index }: { readonly index: number }) => expect(index).toBeLessThan(1_000);
+  expect((await run(test, { ...sink, record })).result.vacuous).toBe(true);
+});

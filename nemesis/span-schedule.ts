@@ -91,7 +91,8 @@ class SpanSchedule implements OpGenerator {
     if (load === undefined) return this;
     const latest = Math.round(load.until - Math.min(span, (load.until - load.from) / 4));
     if (this.due <= latest || now >= latest) return this;
-    return this.#with({ ...this.#turn, due: now + ((this.due - latest) % (latest - now)) });
+    // Never at once: a start that is refused takes no time, and would be tried for ever.
+    return this.#with({ ...this.#turn, due: now + Math.max(1, (this.due - latest) % (latest - now)) });
   }
 
   #with(turn: Turn, tookEffect = this.#tookEffect): SpanSchedule {
