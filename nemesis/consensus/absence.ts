@@ -3,12 +3,16 @@
  * three, which can never change the membership again: no Raft store survives that.
  */
 import type { Cluster } from "../../core/cluster.ts";
+import { type Runtime, SECOND } from "../../core/runtime/runtime.ts";
 import type { Damage } from "../spans.ts";
 
 /** With so many nodes, a majority is left when one is removed and another is lost. */
 const ROOM_FOR_TWO = 4;
 
 const absences = new WeakMap<Cluster<unknown>, number>();
+/** Those whose newest member has not been seen at work yet. */
+const unsettled = new WeakSet<Cluster<unknown>>();
+const SETTLING = 2 * SECOND;
 
 /** Does `begin`, unless the cluster cannot spare another member; the member counts as absent until the heal is done. */
 export async function withAbsence(cluster: Cluster<unknown>, begin: () => Promise<Damage>): Promise<Damage> {
@@ -22,7 +26,23 @@ export async function withAbsence(cluster: Cluster<unknown>, begin: () => Promis
     async heal() {
       const healed = await damage.heal();
       count(-1);
+      unsettled.add(cluster);
       return healed;
     },
   };
+}
+
+/**
+ * Rejects unless every node has served a write since the last change of membership. Until then the new member may be
+ * empty and another may not know of it, so that the loss of a third leaves no quorum.
+ */
+export async function requireSettled(cluster: Cluster<unknown>, runtime: Runtime): Promise<void> {
+  if (!unsettled.has(cluster)) return;
+  await new Promise<void>((resolve, reject) => {
+    const timer = runtime.timer(SETTLING, () =>
+      reject(new Error("not all nodes serve since the last member joined")),
+    );
+    cluster.ready(cluster.nodes).then(() => resolve(timer.cancel()), reject);
+  });
+  unsettled.delete(cluster);
 }

@@ -4,7 +4,7 @@ import type { Fault } from "../../core/fault.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../../core/runtime/runtime.ts";
-import { withAbsence } from "../consensus/absence.ts";
+import { requireSettled, withAbsence } from "../consensus/absence.ts";
 import { powerOff, sleep } from "../process/lifecycle.ts";
 import { spanFault, total } from "../spans.ts";
 import { drawTarget, resolveTarget, type Target } from "../targets.ts";
@@ -131,6 +131,7 @@ function rot(
         const { disks, processes } = abilities(cluster);
         const { members } = cluster.can;
         if (members === undefined) throw new Error("this place cannot replace a member");
+        await requireSettled(cluster, runtime);
         const [node] = await resolveTarget(String(value.target), cluster, random);
         if (node === undefined || processes.state(node) !== "running")
           throw new Error("the victim is not running");
@@ -139,6 +140,7 @@ function rot(
         await processes.start(node);
         let hit: { readonly [effect: string]: number } = {};
         let refused = false;
+        let asked = false;
         let removed = false;
         return {
           evidence: { ...value, nodes: [node] },
@@ -148,10 +150,13 @@ function rot(
               await processes.start(node);
               refused = await refuses(cluster, node, runtime);
             }
-            // An earlier removal may have gone through without an answer.
-            if (refused && !removed && (await members.list()).voters.includes(node))
-              await members.remove(node);
-            removed = refused;
+            if (refused && !removed) {
+              // An earlier request may have gone through without an answer. Before any, a stale list would mislead.
+              const gone = asked && !(await members.list()).voters.includes(node);
+              asked = true;
+              if (!gone) await members.remove(node);
+              removed = true;
+            }
             if (refused) await members.add(node, false);
             return { evidence: { hit, refused }, bites: total(hit) };
           },
