@@ -106,5 +106,3 @@ function drawFaults(faults: readonly string[], apt: readonly string[], random: R
   const drawn = apt.filter((fault) => random.fork(fault).chance(chance));
   return drawn.length > 0 ? drawn : [random.fork("only").pick(apt.length > 0 ? apt : faults)];
 }
-
-export { survivable } from "../../systems/raftkv/search.ts";
