@@ -1,4 +1,5 @@
 /** Where systems run. */
+import { dockerBackend } from "../cluster/docker/backend.ts";
 import { dockerPlace } from "../cluster/docker/place.ts";
 import { processBackend } from "../cluster/processes/backend.ts";
 import { processPlace } from "../cluster/processes/place.ts";
@@ -19,6 +20,7 @@ function standIn(place: Place<unknown>): Backend<SystemDefinition> {
 }
 
 const processes = standIn(processPlace(systems));
+const containers = standIn(dockerPlace(systems));
 
 export const backends: readonly Backend<SystemDefinition>[] = [
   simulatedBackend,
@@ -30,5 +32,10 @@ export const backends: readonly Backend<SystemDefinition>[] = [
       (processBackend.runs(system) ? processBackend : processes).place(system, connect),
   },
 
-  standIn(dockerPlace(systems)),
+  {
+    ...dockerBackend,
+    runs: (system) => dockerBackend.runs(system) || containers.runs(system),
+    place: (system, connect) =>
+      (dockerBackend.runs(system) ? dockerBackend : containers).place(system, connect),
+  },
 ];

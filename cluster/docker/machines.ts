@@ -1,329 +1,228 @@
-/**
- * Containers as machines: a network of the run's own, with a fixed address for each member.
- *
- * A member's network belongs to a container that does nothing (its *anchor*), so it stays as it is while the member is
- * killed and started. One more container is in the daemon's own network, where the bridge between members is: a table
- * of the firewall there spoils links, all those of a fault at one moment. It knows only the run's addresses.
- */
+/** Containers as machines: the services of a layout in a network of the run's own. */
 import fs from "node:fs";
-import { networkInterfaces } from "node:os";
-import { join } from "node:path";
+import { join, posix } from "node:path";
 import type Docker from "dockerode";
 import type { Ability } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import { type Plan, UsageError } from "../../core/plan.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
-import { program } from "../installation.ts";
-import { Firewall } from "../real/firewall.ts";
-import { type Detour, FirewallLinks, type Switch } from "../real/firewall-links.ts";
+import { FirewallLinks } from "../real/firewall-links.ts";
+import { type Launch, launchOf } from "../real/launch.ts";
 import type { Machines, Member, MemberOptions, Storage } from "../real/machines.ts";
-import { type Junction, TunnelDetour } from "../real/packet-tunnel.ts";
 import type { Custody } from "../real/resources.ts";
-import { nodesOf } from "../real/stage.ts";
-import { disksFor, onDisk } from "../real/storage.ts";
-import type { MemberSpec, Packed, System } from "../real/system.ts";
-import { ContainerMember } from "./container.ts";
-import { connect, converse, execute } from "./engine.ts";
-import { imageWith, present } from "./image.ts";
-import { labelsOf, nameOf, TOOLS } from "./labels.ts";
-import { removeAbandoned } from "./removal.ts";
-import { Tunnel } from "./tunnel.ts";
-import { makeVolume, onVolume, type Volume } from "./volume.ts";
+import { disksFor } from "../real/storage.ts";
+import { Casing } from "./containers/casing.ts";
+import { ContainerMember } from "./containers/member.ts";
+import { Startup } from "./containers/startup.ts";
+import { mountsOf, volumesOf } from "./containers/volumes.ts";
+import { connect } from "./daemon/engine.ts";
+import { removeAbandoned } from "./daemon/removal.ts";
+import type { Daemon } from "./daemon/survey.ts";
+import type { ContainerSystem } from "./definition.ts";
+import { helperImage } from "./images/helper.ts";
+import { built, type Inspected, present } from "./images/obtain.ts";
+import { RunNetwork } from "./network/network.ts";
+import type { Layout, Service } from "./service.ts";
 
-/** Networks of runs: 10.214.0.0/24 up to 10.214.255.0/24. */
-const NETWORKS = 256;
-/** Addresses within one. The first is the daemon's machine, where the tester is. */
-const TESTER = 1;
-const RELAY = 2;
-const FIRST_MEMBER = 11;
-/** Where a member's volume is in it. */
-const VOLUME = "/data";
-/** So that a connection that was cut for long is used again soon after: half a minute of TCP's back-off would go by. */
-const LONGEST_RETRANSMISSION = { name: "net.ipv4.tcp_rto_max_ms", value: "1000" };
-const FOREVER = ["sleep", "infinity"];
-/** Where the tools' image has the far end of the tunnel. */
-const GATE = "/faultline-gate.mjs";
+export interface Order {
+  readonly plan: Plan;
+  readonly system: ContainerSystem;
+  readonly layout: Layout;
+  /** That of a node, with addresses and a directory that stand in for the real ones. */
+  readonly sample: Launch;
+  readonly daemon: Daemon;
+  readonly needs: ReadonlySet<Ability>;
+  readonly custody: Custody;
+  /** Where the logs of helpers go. */
+  readonly logs: string;
+}
 
-export class DockerMachines implements Machines, Switch {
-  readonly firewall: Firewall;
-  readonly detour: Detour;
-  readonly links: FirewallLinks;
-  readonly outage: FirewallLinks;
-  readonly #docker: Docker;
-  readonly #plan: Plan;
-  readonly #system: System<unknown>;
-  readonly #custody: Custody;
-  readonly #nodes: readonly NodeId[];
-  readonly #packed: Packed;
-  /** Image of the containers that do not run a member. */
-  #tools = "";
-  /** Image of those that do. */
-  #image = "";
-  /** The third byte of its addresses. */
-  #network = 0;
-  /** The device that joins them. */
-  #bridge = "";
-  readonly #anchors = new Map<NodeId, Docker.Container>();
-  #switch: Docker.Container | undefined;
-  #disks: ServedDisks | undefined;
-  /** Only if the tester is not in the members' network. */
-  #tunnel: Tunnel | undefined;
+export class DockerMachines implements Machines {
+  links?: FirewallLinks;
+  outage?: FirewallLinks;
+  disks: ServedDisks | undefined;
+  readonly #order: Order;
+  readonly #casings = new Map<string, Casing>();
+  readonly #startup = new Startup(() => this.#endBoot?.());
+  #network!: RunNetwork;
+  #endBoot: (() => void) | undefined;
+  #booting = true;
 
-  private constructor(docker: Docker, plan: Plan, system: System<unknown>, custody: Custody) {
-    this.#docker = docker;
-    this.#plan = plan;
-    this.#system = system;
-    this.#custody = custody;
-    this.#nodes = nodesOf(plan);
-    this.#packed = system.packed(plan);
-    this.firewall = new Firewall(nameOf(custody.mark));
-    this.detour = new TunnelDetour(() => this.#junction());
-    this.links = new FirewallLinks(this);
-    this.outage = this.links;
+  constructor(order: Order) {
+    this.#order = order;
   }
 
-  /** Rejects with nothing left behind if the daemon does not let it. */
-  static async create(
-    plan: Plan,
-    system: System<unknown>,
-    custody: Custody,
-    needs: ReadonlySet<Ability>,
-  ): Promise<DockerMachines> {
-    try {
-      const docker = await connect();
-      await removeAbandoned(docker);
-      const machines = new DockerMachines(docker, plan, system, custody);
-      machines.#disks = await disksFor(
-        plan,
-        { syncsDirectories: system.syncsNames === true },
-        needs,
-        custody,
-      );
-      await machines.#build();
-      return machines;
-    } catch (error) {
-      await custody.close();
-      throw error;
-    }
+  /** Whoever calls it has to call `close`, also if it rejects. */
+  async open(): Promise<void> {
+    const { plan, system, layout, needs, custody, logs } = this.#order;
+    const docker = await connect();
+    await removeAbandoned(docker);
+    const services = [...layout.nodes, ...layout.helpers];
+    const helper = await helperImage(docker, plan.docker.baseImage);
+    const images = await imagesOf(docker, services, helper);
+    this.disks = await disksFor(plan, system, needs, custody);
+    this.#network = new RunNetwork(docker, custody.mark, helper.Id, services);
+    await this.#network.open([...new Set([...(system.ports ?? []), ...layout.ports])]);
+    const cannot = await this.#network.prepareFaults(needs.has("packets"));
+    for (const [ability, why] of Object.entries(cannot))
+      if (needs.has(ability as Ability) || (ability === "links" && needs.has("power")))
+        throw new UsageError(`place docker: ${why}`);
+    if (cannot.links === undefined) this.links = this.outage = new FirewallLinks(this.#network);
+    for (const [service, image] of images)
+      this.#casings.set(service.name, this.#casing(docker, service, image));
+    fs.mkdirSync(logs, { recursive: true });
+    for (const { name } of layout.helpers) this.#startup.addHelper(this.#get(name), logs);
   }
 
-  address(node: NodeId): string {
-    const index = this.#nodes.indexOf(node);
-    if (index < 0) throw new Error(`no member is called ${node}`);
-    return this.#host(FIRST_MEMBER + index);
+  /** Why the boot has failed, if a helper is the cause. */
+  get failure(): UsageError | undefined {
+    return this.#startup.failure;
   }
 
-  reach(node: NodeId): string {
-    return this.#tunnel?.address(node) ?? this.address(node);
-  }
-
-  directory(node: NodeId): string {
-    return `${VOLUME}/${node}`;
-  }
-
-  get tester(): string {
-    return this.#host(TESTER);
-  }
-
-  #host(number: number): string {
-    return `10.214.${this.#network}.${number}`;
-  }
-
-  get disks(): ServedDisks | undefined {
-    return this.#disks;
+  /** From now on, the end of a helper does not end the run. */
+  booted(): void {
+    this.#booting = false;
   }
 
   get mark(): string {
-    return this.#custody.mark;
+    return this.#order.custody.mark;
   }
 
   get scratch(): string {
-    return this.#custody.directory;
+    return this.#order.custody.directory;
   }
 
-  storage(node: NodeId): Storage {
-    return this.#disks === undefined ? onVolume(this.#volume(node)) : onDisk(this.#disks, node);
+  address(node: NodeId): string {
+    return this.#network.address(node);
+  }
+
+  reach(node: NodeId): string {
+    return this.#network.reach(node);
+  }
+
+  reachFrom(words: readonly string[]): Promise<readonly string[]> {
+    return this.#network.reroute(words);
+  }
+
+  directory(node: NodeId): string {
+    return this.#get(node).parts.directory;
   }
 
   member(node: NodeId, options: MemberOptions): Member {
-    const container = (spec: MemberSpec): Docker.ContainerOptions => {
-      const { words, environment = {} } = this.#system.invocation(spec, this.#plan);
-      const [program, ...rest] = this.#packed.command;
-      return {
-        ...this.#casing(node),
-        Entrypoint: [program as string],
-        Cmd: [...rest, ...words],
-        Env: Object.entries(environment).map(([name, value]) => `${name}=${value}`),
-      };
-    };
-    return new ContainerMember({ docker: this.#docker, container }, options);
-  }
-
-  /** What all containers of a member have in common. */
-  #casing(node: NodeId) {
+    const { system, plan } = this.#order;
+    const member = new ContainerMember(this.#get(node), options);
+    const startup = this.#startup;
+    startup.track(this.#get(node), member);
+    // A boot ends with the first node that does.
+    this.#endBoot ??= () => this.#booting && options.ended("a service failed");
     return {
-      name: this.#name(node),
-      Image: this.#image,
-      Labels: this.#labels,
-      HostConfig: {
-        NetworkMode: `container:${this.#name(node, "anchor")}`,
-        Binds: [`${this.#disks?.path(node) ?? this.#name(node)}:${VOLUME}`],
+      get state() {
+        return member.state;
       },
-    };
-  }
-
-  #volume(node: NodeId): Volume {
-    return {
-      docker: this.#docker,
-      name: this.#name(node),
-      labels: labelsOf(this.#custody.mark),
-      shell: { ...this.#casing(node), Entrypoint: ["sleep"], Cmd: [] },
-      directory: this.directory(node),
-    };
-  }
-
-  nft(words: readonly string[]): Promise<string> {
-    return this.#atSwitch(["nft", ...words]);
-  }
-
-  #atSwitch(words: readonly string[]): Promise<string> {
-    return execute(this.#docker, this.#switch as Docker.Container, words);
-  }
-
-  /** The relay is a process of the tester's in the network of one more container that does nothing. */
-  async #junction(): Promise<Junction> {
-    const relay = this.#host(RELAY);
-    const container = await this.#idle(this.#name("relay"), { NetworkMode: this.#name() }, relay);
-    const { Pid } = (await container.inspect()).State;
-    return {
-      mark: this.#custody.mark,
-      bridge: this.#bridge,
-      address: this.tester,
-      run: (words) => this.#atSwitch(words),
-      relay,
-      there: ["nsenter", `--net=/proc/${Pid}/ns/net`, "--"],
-    };
-  }
-
-  async reset(node: NodeId, address?: string): Promise<number> {
-    const anchor = this.#anchors.get(node) as Docker.Container;
-    const whose = address === undefined ? [] : ["dst", address];
-    const gone = await execute(this.#docker, anchor, ["ss", "-K", "-H", "-t", ...whose]);
-    return gone.split("\n").filter((line) => line !== "").length;
-  }
-
-  /** The reaper does it. */
-  async close(): Promise<void> {
-    this.#tunnel?.close();
-    await this.#custody.close();
-  }
-
-  get #labels(): { readonly [name: string]: string } {
-    return { ...labelsOf(this.#custody.mark), [TOOLS]: this.#tools };
-  }
-
-  #name(...parts: readonly string[]): string {
-    return [nameOf(this.#custody.mark), ...parts].join("-");
-  }
-
-  async #build(): Promise<void> {
-    const { image, files } = this.#packed;
-    this.#tools = await imageWith(
-      this.#docker,
-      { ...files, [GATE]: program("cluster/docker/gate") },
-      this.#plan.docker.baseImage,
-      join(this.#custody.directory, "image"),
-    );
-    this.#image = image === undefined ? this.#tools : (await present(this.#docker, image)).name;
-    await this.#drawNetwork();
-    const { name, value } = LONGEST_RETRANSMISSION;
-    const known = fs.existsSync(`/proc/sys/${name.replaceAll(".", "/")}`);
-    await Promise.all([
-      ...this.#nodes.map(async (node) => {
-        if (this.#disks === undefined) await makeVolume(this.#volume(node));
-        const anchor = await this.#idle(
-          this.#name(node, "anchor"),
-          {
-            NetworkMode: this.#name(),
-            CapAdd: ["NET_ADMIN"],
-            ...(known ? { Sysctls: { [name]: value } } : {}),
-          },
-          this.address(node),
+      get pid() {
+        return member.pid;
+      },
+      pids: () => member.pids(),
+      async start(spec) {
+        const evidence = await startup.start(node, () =>
+          member.start(launchOf(system, plan, "docker", spec)),
         );
-        this.#anchors.set(node, anchor);
-      }),
-      (async () => {
-        this.#switch = await this.#idle(this.#name("switch"), {
-          NetworkMode: "host",
-          CapDrop: ["ALL"],
-          CapAdd: ["NET_ADMIN"],
-        });
-        await this.nft([this.firewall.empty()]);
-      })(),
-    ]);
-    const own = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
-    if (!own.some(({ address }) => address === this.tester)) await this.#dig();
+        await startup.complete(node);
+        return evidence;
+      },
+      exec: (command, timeoutMs) => member.exec(command, timeoutMs),
+      kill: () => member.kill(),
+      stop: () => member.stop(),
+      pause: () => member.pause(),
+      resume: () => member.resume(),
+    };
   }
 
-  async #dig(): Promise<void> {
-    const { name, ports } = this.#system;
-    if (ports === undefined)
+  storage(node: NodeId): Storage {
+    const casing = this.#get(node);
+    const { disks } = this;
+    return {
+      async wipe() {
+        await casing.wipe();
+        await disks?.wipe(node);
+      },
+      async replace(directory) {
+        await disks?.wipe(node);
+        await casing.replace(directory);
+      },
+      keep: (directory) => disks?.copy(node, node, directory) ?? casing.keep(directory),
+    };
+  }
+
+  advice(): string[] {
+    return [...this.#startup.waiting.values()];
+  }
+
+  /** The reaper removes what there is. */
+  async close(): Promise<void> {
+    this.#network?.close();
+    await this.#startup.close();
+    await this.#order.custody.close();
+  }
+
+  #get(name: string): Casing {
+    return this.#casings.get(name) as Casing;
+  }
+
+  #casing(docker: Docker, service: Service, image: Inspected): Casing {
+    const { system, layout, sample, daemon } = this.#order;
+    const { name } = service;
+    const isNode = layout.nodes.includes(service);
+    const nested = isNode && !sample.createDirectory;
+    const root = isNode ? this.disks?.path(name) : undefined;
+    const disk = root === undefined ? undefined : { root, data: nested ? root : join(root, name) };
+    const others = [...layout.nodes, ...layout.helpers].filter((other) => other !== service);
+    const mounts = mountsOf(this.mark, name, volumesOf(service, image), others, disk);
+    // Else the faults would hit a disk that nobody writes to.
+    const declared = service.volumes.length + Object.keys(image.Config.Volumes ?? {}).length > 0;
+    if (
+      root !== undefined &&
+      (mounts.every(({ shared }) => shared) || (!declared && sample.commands.length === 0))
+    )
       throw new UsageError(
-        `containers of this Docker daemon can be reached through it only, and system ${name} does not say at which ports: give it \`ports\``,
+        `faults of disks and power need to know where ${service.hostname} keeps its data: ${system.compose === undefined ? "set image.dataDirectory" : "give the service a volume of its own"}`,
       );
-    const gate = await converse(this.#docker, this.#switch as Docker.Container, ["node", GATE]);
-    const members = new Map(this.#nodes.map((node) => [node, this.address(node)]));
-    this.#tunnel = await Tunnel.open(gate, { members, ports });
-  }
-
-  /** A container that does nothing by itself. */
-  async #idle(
-    name: string,
-    host: Docker.ContainerOptions["HostConfig"],
-    address?: string,
-  ): Promise<Docker.Container> {
-    const [program, ...words] = FOREVER as [string, ...string[]];
-    const container = await this.#docker.createContainer({
-      name,
-      Image: this.#tools,
-      Entrypoint: [program],
-      Cmd: words,
-      Labels: this.#labels,
-      HostConfig: host,
-      ...(address === undefined
-        ? {}
-        : {
-            NetworkingConfig: {
-              EndpointsConfig: { [host.NetworkMode]: { IPAMConfig: { IPv4Address: address } } },
-            },
-          }),
+    const directory = posix.join(mounts[0]?.path as string, nested ? name : "");
+    const networkMode = this.#network.modeOf(name);
+    return new Casing({
+      docker,
+      daemon,
+      mark: this.mark,
+      service,
+      image,
+      networkMode,
+      mounts,
+      directory,
+      disk: root,
     });
-    await container.start();
-    return container;
   }
+}
 
-  /** Draws a free network: the daemon does not give the same addresses twice. */
-  async #drawNetwork(): Promise<void> {
-    let refusal: unknown;
-    for (let network = 0; network < NETWORKS; network++) {
-      try {
-        const { id } = await this.#docker.createNetwork({
-          Name: this.#name(),
-          Driver: "bridge",
-          Internal: true,
-          Labels: labelsOf(this.#custody.mark),
-          IPAM: {
-            Config: [{ Subnet: `10.214.${network}.0/24`, Gateway: `10.214.${network}.${TESTER}` }],
-          },
-        });
-        this.#network = network;
-        this.#bridge = `br-${id.slice(0, 12)}`;
-        return;
-      } catch (error) {
-        refusal = error;
-        if (!/overlap/i.test((error as Error).message)) throw error;
-      }
-    }
-    throw new Error("all networks of 10.214.0.0/16 are in use", { cause: refusal });
+/** One after the other: most services have the same. */
+async function imagesOf(
+  docker: Docker,
+  services: readonly Service[],
+  helper: Inspected,
+): Promise<Map<Service, Inspected>> {
+  const known = new Map<string, Inspected>();
+  const images = new Map<Service, Inspected>();
+  for (const service of services) {
+    // A service may use the image that another builds.
+    const builder = services.find(
+      ({ image }) => image.build && image.name && image.name === service.image.name,
+    );
+    const { name, build = builder?.image.build, platform } = service.image;
+    const key = JSON.stringify(build ?? name ?? null);
+    let image = known.get(key);
+    if (build !== undefined) image ??= await built(docker, build);
+    else if (name !== undefined) image ??= await present(docker, name, platform);
+    known.set(key, image ?? helper);
+    images.set(service, image ?? helper);
   }
+  return images;
 }

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { program } from "../installation.ts";
-import { lacksDocker } from "./place.ts";
+import { lacksDocker } from "./abilities.ts";
 
 const home = fs.mkdtempSync(join(tmpdir(), "faultline-tunnel-"));
 afterAll(() => fs.rmSync(home, { recursive: true }));

@@ -86,7 +86,6 @@ export class Namespaces implements Fabric, Switch {
       address: this.#host(BRIDGE),
       run: (words) => this.#run([...within(this.#switch), ...words]),
       relay: this.tester,
-      there: [],
     }));
     this.links = new FirewallLinks(this);
     this.outage = this.links;

@@ -2,8 +2,9 @@
  * Links that do more than lose packets, with nothing but the kernel's own means: packets of spoilt links leave the
  * bridge by a tunnel that ends at a process (`relay.ts`), and come back through it when it is time.
  */
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { createInterface } from "node:readline";
+import { Duplex } from "node:stream";
 import type { LinkFault } from "../../core/cluster.ts";
 import { lacksCapabilities, lacksCommands, program } from "../installation.ts";
 import type { AddressPairs } from "./firewall.ts";
@@ -25,30 +26,34 @@ export interface Junction {
   run(words: readonly string[]): Promise<string>;
   /** Where the relay listens. That must be in another network namespace: a tunnel has no end where it begins. */
   readonly relay: string;
-  /** The words before a command that run it there. */
-  readonly there: readonly string[];
+  /** Starts a program of this installation there, and gives its standard streams. By default, on this machine. */
+  start?(path: string, words: readonly string[]): Promise<Duplex>;
 }
 
 /** The tunnel, which may be among other devices of the machine. */
-export function tunnelOf(mark: string): string {
+function tunnelOf(mark: string): string {
   return `fl-${mark}`;
 }
 
 /** The table that leads into it, as nft wants it: its family and its name. */
-export function detourOf(mark: string): string {
+function detourOf(mark: string): string {
   return `netdev faultline-${mark}`;
 }
+
+/** Commands that succeed if the kernel has what a detour takes. */
+export const DETOUR_TRIAL = [
+  "ip link add name attempt type vxlan id 1 dstport 4789",
+  `nft '${chain("netdev attempt", "attempt", ["attempt"])}'`,
+];
 
 /** Why packets cannot take a detour on this machine; undefined if they can. Tried in a namespace that is thrown away. */
 export function lacksDetour(): string | undefined {
   if (process.getuid?.() !== 0) return "packets can be held back by root only: run it with sudo";
   const missing = lacksCapabilities() ?? lacksCommands("ip", "bridge", "nft", "nsenter", "unshare");
   if (missing !== undefined) return missing;
-  const attempt = [
-    "ip link add name attempt type vxlan id 1 dstport 4789",
-    `nft '${chain("netdev attempt", "attempt", ["attempt"])}'`,
-  ];
-  const { status } = spawnSync("unshare", ["--net", "sh", "-c", attempt.join(" && ")], { stdio: "ignore" });
+  const { status } = spawnSync("unshare", ["--net", "sh", "-c", DETOUR_TRIAL.join(" && ")], {
+    stdio: "ignore",
+  });
   return status === 0
     ? undefined
     : "this kernel has no VXLAN, or nftables without fwd: modprobe vxlan nft_fwd_netdev";
@@ -108,7 +113,8 @@ interface Built {
 async function build(where: () => Promise<Junction>): Promise<Built> {
   const junction = await where();
   const { run, mark, bridge, address, relay: remote } = junction;
-  const relay = new Relay(junction);
+  const start = junction.start ?? startHere(mark);
+  const relay = new Relay(await start("cluster/real/relay", [remote, address]));
   const port = await relay.port;
   const listed = JSON.parse(await run(["ip", "-j", "link", "show", "master", bridge]));
   const ports = (listed as readonly { readonly ifname: string }[]).map(({ ifname }) => ifname);
@@ -129,25 +135,30 @@ async function build(where: () => Promise<Junction>): Promise<Built> {
   return { junction, relay };
 }
 
-/** The tester's end of the process. It ends with the run. */
-class Relay {
-  readonly port: Promise<string>;
-  readonly #process: ChildProcess;
-  readonly #answers: AsyncIterator<string>;
-
-  constructor({ mark, there, relay, address }: Junction) {
-    const [command, ...words] = [...there, process.execPath, program("cluster/real/relay"), relay, address];
-    this.#process = spawn(command as string, words, {
+function startHere(mark: string): NonNullable<Junction["start"]> {
+  return async (path, words) => {
+    const { stdin, stdout } = spawn(process.execPath, [program(path), ...words], {
       stdio: ["pipe", "pipe", "ignore"],
       env: { ...process.env, [MARK]: mark },
     });
-    const { stdout } = this.#process;
-    this.#answers = createInterface(stdout as NonNullable<typeof stdout>)[Symbol.asyncIterator]();
+    return Duplex.from({ readable: stdout, writable: stdin }).on("error", () => {});
+  };
+}
+
+/** The tester's end of the process. It ends with the run. */
+class Relay {
+  readonly port: Promise<string>;
+  readonly #streams: Duplex;
+  readonly #answers: AsyncIterator<string>;
+
+  constructor(streams: Duplex) {
+    this.#streams = streams;
+    this.#answers = createInterface(streams)[Symbol.asyncIterator]();
     this.port = this.#next();
   }
 
   async ask(order: Order): Promise<{ readonly [effect: string]: number }> {
-    this.#process.stdin?.write(`${JSON.stringify(order)}\n`);
+    this.#streams.write(`${JSON.stringify(order)}\n`);
     return JSON.parse(await this.#next());
   }
 

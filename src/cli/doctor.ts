@@ -4,7 +4,7 @@ import { arch, platform, release, userInfo } from "node:os";
 import { version as node, stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
-import { survey } from "../../cluster/docker/engine.ts";
+import { tryDocker } from "../../cluster/docker/abilities.ts";
 import { lacksFuse } from "../../cluster/fuse/mounts.ts";
 import { lacksCommands, serverBundle } from "../../cluster/installation.ts";
 import { lacksNamespaces } from "../../cluster/processes/namespaces.ts";
@@ -45,14 +45,16 @@ function userName(): string {
 }
 
 async function examine(): Promise<{ readonly [name: string]: Finding }> {
-  const { version = "", elsewhere, lacks } = await survey();
-  const docker = elsewhere === undefined ? version : `${version} on ${elsewhere}`;
+  const daemon = await tryDocker();
   return {
     "network namespaces": unless(lacksNamespaces()),
     "packets held back": unless(lacksDetour()),
     "clocks of processes": unless(lacksClocks()),
     "disks that can be spoilt": unless(lacksFuse()),
-    Docker: lacks === undefined ? { has: docker } : { lacks },
+    Docker:
+      "lacks" in daemon
+        ? daemon
+        : { has: daemon.engine === "Docker" ? daemon.version : `as Podman ${daemon.version}` },
     etcd: attempt(() => `${versionOf("etcd")}`),
     "backups of etcd": unless(lacksCommands("etcdctl")),
     "server in one file": attempt(serverBundle),

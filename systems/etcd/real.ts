@@ -1,7 +1,7 @@
 /** etcd itself, 3.4 to 3.6: the program on the PATH, or the one that the plan names. */
 import { spawnSync } from "node:child_process";
+import type { ContainerSystem } from "../../cluster/docker/definition.ts";
 import { lacksCommands, onPath } from "../../cluster/installation.ts";
-import type { RealSystem } from "../../cluster/real/definition.ts";
 import type { System } from "../../cluster/real/system.ts";
 import { type Plan, UsageError } from "../../core/plan.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
@@ -42,7 +42,13 @@ export function check({ place, bug, faults }: Plan, { binary, image }: EtcdOptio
   if (place !== "simulated") versionOf(binary);
 }
 
-export const real: Omit<RealSystem<EtcdOptions>, "name"> = {
+export const real: Omit<ContainerSystem<EtcdOptions>, "name"> = {
+  image: ({ binary, image }) => ({
+    name: image,
+    copy: image === undefined ? { [PACKED]: binary.includes("/") ? binary : (onPath(binary) ?? binary) } : {},
+    entrypoint: [],
+    dataDirectory: "/data",
+  }),
   program(node) {
     const {
       binary,

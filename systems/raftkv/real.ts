@@ -1,7 +1,7 @@
 /** The store of this repository, each member a process of `faultline kv start` from this same installation. */
 
+import type { ContainerSystem } from "../../cluster/docker/definition.ts";
 import { program, serverBundle } from "../../cluster/installation.ts";
-import type { RealSystem } from "../../cluster/real/definition.ts";
 import type { System } from "../../cluster/real/system.ts";
 import { type Plan, UsageError } from "../../core/plan.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
@@ -33,7 +33,8 @@ function checkReal({ bug }: Plan, { peerTransport }: RaftKvOptions): void {
 
 const server = (): string[] => [process.execPath, program(SERVER)];
 
-export const real: Omit<RealSystem<RaftKvOptions>, "name"> = {
+export const real: Omit<ContainerSystem<RaftKvOptions>, "name"> = {
+  image: () => ({ copy: { [PACKED]: serverBundle() }, entrypoint: [], dataDirectory: "/data" }),
   program(node) {
     const { plan, options, backend } = node;
     checkReal(plan, options);

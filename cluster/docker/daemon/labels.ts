@@ -11,8 +11,9 @@ const MACHINE_ID = "/etc/machine-id";
 /** A link to the name of what sees the same processes: this machine, or a container. */
 const PROCESSES = "/proc/self/ns/pid";
 
-/** An image with tools for networks, which a container of the run is or stands beside. */
-export const TOOLS = "dev.faultline.tools";
+/** What a container is for. Each role shares a namespace with the next, so Podman removes them in this order only. */
+export const ROLE = "dev.faultline.role";
+export const ROLES = ["service", "anchor", "switch"] as const;
 
 /** The name of everything of a run begins with it. */
 export function nameOf(mark: string): string {
@@ -26,6 +27,6 @@ export function host(): string {
   return [os.hostname(), id, processes].filter((part) => part !== "").join(" ");
 }
 
-export function labelsOf(mark: string): { readonly [name: string]: string } {
-  return { [RUN]: mark, [HOST]: host() };
+export function labelsOf(mark: string, role?: (typeof ROLES)[number]): { [name: string]: string } {
+  return { [RUN]: mark, [HOST]: host(), ...(role === undefined ? {} : { [ROLE]: role }) };
 }

@@ -1,0 +1,85 @@
+/** What the daemon and this machine let faults do. */
+import { spawnSync } from "node:child_process";
+import type { Ability } from "../../core/cluster.ts";
+import { UsageError } from "../../core/plan.ts";
+import { lacksFuse } from "../fuse/mounts.ts";
+import { program } from "../installation.ts";
+import { lacksClocks } from "../real/clocks.ts";
+import { Custody } from "../real/resources.ts";
+import { connect, reasonOf } from "./daemon/engine.ts";
+import { type Daemon, type Survey, survey } from "./daemon/survey.ts";
+import { helperImage } from "./images/helper.ts";
+import { RunNetwork } from "./network/network.ts";
+
+export const REAPER = "cluster/docker/reaper";
+/** Those that depend on the daemon or the machine. */
+export const MACHINE: readonly Ability[] = ["links", "packets", "clocks", "disks", "power"];
+
+/** Asking takes a process, and every plan of a suite would ask. */
+let known: { readonly host: string | undefined; readonly survey: Survey } | undefined;
+
+export function surveyNow(): Survey {
+  const host = process.env.DOCKER_HOST;
+  if (known !== undefined && known.host === host) return known.survey;
+  const { stdout } = spawnSync(process.execPath, [program("cluster/docker/daemon/probe")], {
+    encoding: "utf8",
+  });
+  const found = JSON.parse(stdout) as Survey;
+  // A daemon that is not there may be started any time.
+  if (!("lacks" in found)) known = { host, survey: found };
+  return found;
+}
+
+/** Why containers cannot run; undefined if they can. */
+export function lacksDocker(): string | undefined {
+  const found = surveyNow();
+  return "lacks" in found ? found.lacks : undefined;
+}
+
+/** Throws UsageError. */
+export function requireDaemon(found: Survey): Daemon {
+  if ("lacks" in found) throw new UsageError(`place docker: ${found.lacks}`);
+  return found;
+}
+
+export function lacks(ability: Ability, daemon: Survey): string | undefined {
+  if (!MACHINE.includes(ability)) return undefined;
+  if ("lacks" in daemon) return daemon.lacks;
+  if (ability === "links" || ability === "packets") return daemon.cannot?.[ability];
+  if (daemon.apart !== undefined) return daemon.apart;
+  if (ability === "disks") return lacksFuse();
+  if (ability === "power") return lacksFuse() ?? daemon.cannot?.links;
+  return process.getuid?.() === 0
+    ? lacksClocks()
+    : "the clock of a container can be moved by root only: run it with sudo";
+}
+
+/**
+ * Surveys the daemon by doing what a run does: it makes the helper image if that is missing, and a network with one
+ * host. From then on, this process knows what the trial has shown.
+ */
+export async function tryDocker(): Promise<Survey> {
+  let found = await survey();
+  if (!("lacks" in found)) found = await trial(found);
+  known = { host: process.env.DOCKER_HOST, survey: found };
+  return found;
+}
+
+async function trial(daemon: Daemon): Promise<Survey> {
+  const custody = new Custody(REAPER);
+  let network: RunNetwork | undefined;
+  try {
+    const docker = await connect();
+    const { Id } = await helperImage(docker, undefined);
+    network = new RunNetwork(docker, custody.mark, Id, [{ name: "n1", hostname: "n1", aliases: [] }]);
+    await network.open([]);
+    return { ...daemon, cannot: await network.prepareFaults(true) };
+  } catch (error) {
+    return {
+      lacks: `${daemon.engine} ${daemon.version} answers, but cannot run a cluster: ${reasonOf(error)}`,
+    };
+  } finally {
+    network?.close();
+    await custody.close();
+  }
+}

@@ -1,0 +1,134 @@
+/** Users' systems in containers, through the command line: the examples, images as people have them, compose files. */
+import { spawnSync } from "node:child_process";
+import fs from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { onPath, program } from "../installation.ts";
+import { lacksDocker } from "./abilities.ts";
+import { connect } from "./daemon/engine.ts";
+import { importImage, localImage, withLibraries } from "./images/local.ts";
+import { find } from "./images/obtain.ts";
+
+const home = fs.mkdtempSync(join(tmpdir(), "faultline-backend-"));
+afterAll(() => fs.rmSync(home, { recursive: true }));
+const example = (path: string) => fileURLToPath(new URL(`../../examples/${path}`, import.meta.url));
+const local = localImage();
+/** Has etcd and nothing else, not even a shell. */
+const ETCD = "faultline-test:etcd";
+
+const missing = lacksDocker();
+if (missing !== undefined) console.warn(`SKIPPED: systems in containers, because ${missing}`);
+
+function run(system: string, words: string[], before: string[] = []) {
+  const [command = "", ...rest] = [
+    ...before,
+    process.execPath,
+    program("src/cli/main"),
+    "run",
+    "--system",
+    system,
+    ...words,
+  ];
+  const { status, stdout, stderr } = spawnSync(command, rest, { cwd: home, encoding: "utf8" });
+  return { status, output: stdout + stderr };
+}
+
+function write(name: string, text: string): string {
+  fs.writeFileSync(join(home, name), text);
+  return join(home, name);
+}
+
+/** The starter's system with other fields. */
+const variant = (name: string, fields: string) =>
+  write(
+    `${name}.ts`,
+    `import notes from "${example("starter-docker/system.ts")}"; export default { ...notes, ${fields} };`,
+  );
+
+describe.skipIf(missing !== undefined)("in containers", () => {
+  beforeAll(async () => {
+    const docker = await connect();
+    if (local !== undefined && (await find(docker, local.name)) === undefined) await local.make(docker);
+    await importImage(docker, ETCD, withLibraries(new Map([["/usr/bin/etcd", onPath("etcd") as string]])));
+  });
+
+  it("the starter's mistake is found", () => {
+    const { status, output } = run(example("starter-docker/system.ts"), [
+      "-d",
+      "4s",
+      "-f",
+      "kill",
+      "--set",
+      "notes.bug=true",
+    ]);
+    expect(status, output).toBe(1);
+    expect(output).toMatch(/lost/);
+  });
+
+  it("the compose example is valid for a tester without /proc and with one loopback address", () => {
+    const script = `hostname laptop && ip link set lo up && ip address del 127.0.0.1/8 dev lo && ip address add 127.0.0.1/32 dev lo && mount -t tmpfs none /proc && exec "$@"`;
+    const words = [
+      "-d",
+      "6s",
+      "-f",
+      "partition,kill,delay",
+      "--fault-interval",
+      "1s",
+      "--set",
+      `trio.image=${ETCD}`,
+    ];
+    const { status, output } = run(example("compose/system.ts"), words, [
+      "unshare",
+      "--net",
+      "--uts",
+      "--mount",
+      "sh",
+      "-c",
+      script,
+      "sh",
+    ]);
+    expect(status, output).toBe(0);
+  });
+
+  it("files, init, a second process, setup and ready work for a user that is not root", () => {
+    const fields = `program: (node) => ({
+      user: "1001",
+      files: { "conf/a": "a" },
+      init: [["sh", "-c", "test -f conf/a && echo > conf/b"]],
+      commands: [["sleep", "infinity"], notes.program(node).command],
+      setup: [["sh", "-c", "test -f conf/b && echo > conf/c"]],
+      ready: ["sh", "-c", "test -f conf/c"],
+    })`;
+    const { status, output } = run(variant("steps", fields), ["-d", "4s"]);
+    expect(status, output).toBe(0);
+  });
+
+  it("a node that dies at boot ends the run with its log", () => {
+    const { status, output } = run(
+      variant("dies", `program: () => ({ command: ["sh", "-c", "echo no licence; exit 3"] })`),
+      [],
+    );
+    expect(status, output).toBe(254);
+    expect(output).toMatch(/exit code 3[\s\S]*no licence/);
+  });
+
+  it("so does a helper, which has waited for a node's healthcheck", () => {
+    const file = write(
+      "helper.yaml",
+      `services:
+        db: { image: "${local?.name}", command: "sh -c 'sleep 0.3; echo > /tmp/up; sleep 99'", healthcheck: { test: test -f /tmp/up } }
+        job:
+          image: "${local?.name}"
+          command: [node, -e, "require('dns').lookup('db', (_, address) => { console.log('db is', address); process.exit(4); })"]
+          depends_on: { db: { condition: service_healthy } }`,
+    );
+    const { status, output } = run(
+      variant("helper", `image: undefined, program: undefined, compose: { file: "${file}", nodes: ["db"] }`),
+      [],
+    );
+    expect(status, output).toBe(254);
+    expect(output).toMatch(/service job ended at boot \(exit code 4\)[\s\S]*db is 10\.214\.\d+\.11/);
+  });
+});

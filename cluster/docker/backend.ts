@@ -1,0 +1,100 @@
+/** Containers of a Docker or Podman daemon, in real time. */
+import { join } from "node:path";
+import type { Backend } from "../../core/backend.ts";
+import type { Ability } from "../../core/cluster.ts";
+import type { Place, Stage, Watching } from "../../core/place.ts";
+import { type Plan, UsageError } from "../../core/plan.ts";
+import { type ClientContext, optionsOf } from "../../core/system.ts";
+import { abilitiesOf } from "../real/admin.ts";
+import { type Launch, launchOf } from "../real/launch.ts";
+import { nodesOf } from "../real/nodes.ts";
+import { Custody } from "../real/resources.ts";
+import { bootCluster, requireReal } from "../real/stage.ts";
+import { lacks, MACHINE, REAPER, requireDaemon, surveyNow } from "./abilities.ts";
+import { reasonOf, statusOf } from "./daemon/engine.ts";
+import { survey } from "./daemon/survey.ts";
+import type { ContainerSystem } from "./definition.ts";
+import { layoutOf } from "./layout.ts";
+import { DockerMachines } from "./machines.ts";
+import type { Layout } from "./service.ts";
+
+/** What its places have in common, whatever the system. */
+export const general = {
+  name: "docker",
+  summary: "a container per node, in real time: a network and a volume of its own, nothing repeats exactly",
+  lacks: (ability: Ability): string | undefined => lacks(ability, surveyNow()),
+};
+
+/** The backend whose nodes are containers of the daemon that the `docker` command would use. */
+export const dockerBackend: Backend<ContainerSystem> = {
+  name: general.name,
+  summary: general.summary,
+  deterministic: false,
+  runs: ({ image, compose }) => image !== undefined || compose !== undefined,
+  place: <Api>(system: ContainerSystem, connect: (context: ClientContext) => Api): Place<Api> => ({
+    ...general,
+    systems: [system.name],
+    abilities(plan) {
+      requireReal(plan);
+      system.check?.(plan, optionsOf(system, plan));
+      examine(system, plan);
+      const daemon = requireDaemon(surveyNow());
+      return new Set([
+        ...abilitiesOf(system),
+        ...MACHINE.filter((ability) => lacks(ability, daemon) === undefined),
+      ]);
+    },
+    boot: (plan, watching, needs = new Set()) => boot(system, connect, plan, watching, needs),
+  }),
+};
+
+/** Throws UsageError for whatever is wrong before the daemon is asked. */
+function examine(system: ContainerSystem, plan: Plan): { layout: Layout; sample: Launch } {
+  const layout = layoutOf(system, plan);
+  const { length } = layout.nodes;
+  if (length !== plan.nodes)
+    throw new UsageError(
+      `the compose file of system ${system.name} has ${length} nodes (${layout.nodes.map(({ hostname }) => hostname).join(", ")}), not ${plan.nodes}: say --nodes ${length}`,
+    );
+  const cluster = nodesOf(plan).map((name, i) => ({ name, address: `10.214.0.${i + 11}` }));
+  const spec = { name: "n1", address: "10.214.0.11", directory: "/data", cluster, founding: true };
+  return { layout, sample: launchOf(system, plan, "docker", spec) };
+}
+
+async function boot<Api>(
+  system: ContainerSystem,
+  connect: (context: ClientContext) => Api,
+  plan: Plan,
+  watching: Watching,
+  needs: ReadonlySet<Ability>,
+): Promise<Stage<Api>> {
+  const examined = examine(system, plan);
+  const daemon = requireDaemon(await survey());
+  const custody = new Custody(REAPER);
+  const remains = watching.remains ?? join(custody.directory, "remains");
+  const machines = new DockerMachines({ ...examined, plan, system, daemon, needs, custody, logs: remains });
+  try {
+    await machines.open().catch(async (error) => {
+      await machines.close();
+      throw error instanceof UsageError ? error : refusal(daemon.engine, error);
+    });
+    const backend = "docker";
+    const stage = await bootCluster({
+      plan,
+      system,
+      connect,
+      backend,
+      machines,
+      remains,
+      lacks: (ability) => lacks(ability, daemon),
+    });
+    machines.booted();
+    return stage;
+  } catch (error) {
+    throw machines.failure ?? (statusOf(error) === undefined ? error : refusal(daemon.engine, error));
+  }
+}
+
+function refusal(engine: string, error: unknown): UsageError {
+  return new UsageError(`${engine} cannot run the cluster: ${reasonOf(error)}`, { cause: error });
+}

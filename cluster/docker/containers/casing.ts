@@ -1,0 +1,193 @@
+/**
+ * The container of a service, and its volumes. It is made once and started again after each kill, as `docker restart`
+ * would: what a node wrote outside its volumes is still there.
+ */
+import { posix } from "node:path";
+import type Docker from "dockerode";
+import type { Launch } from "../../real/launch.ts";
+import { type Entry, entriesOf, type Owner, put, ROOT } from "../daemon/archive.ts";
+import { unlessMissing } from "../daemon/engine.ts";
+import { labelsOf, nameOf } from "../daemon/labels.ts";
+import { removeContainer } from "../daemon/removal.ts";
+import type { Daemon } from "../daemon/survey.ts";
+import type { Inspected } from "../images/obtain.ts";
+import type { Service } from "../service.ts";
+import { ownerOf } from "./owner.ts";
+import { copyOut, isOnDisk, type Mount, makeDurable, makeMount } from "./volumes.ts";
+
+export interface Parts {
+  readonly docker: Docker;
+  readonly daemon: Daemon;
+  readonly mark: string;
+  readonly service: Service;
+  readonly image: Inspected;
+  readonly networkMode: string;
+  /** The first is the data directory. */
+  readonly mounts: readonly Mount[];
+  /** The node's directory: the data directory, or one in it that the program makes itself. */
+  readonly directory: string;
+  /** Where its disk is mounted on this machine, if it has one. */
+  readonly disk: string | undefined;
+}
+
+/** Runs a container to its end, and gives whether it succeeded. */
+export type RunStep = (container: Docker.Container) => Promise<boolean>;
+
+export class Casing {
+  readonly parts: Parts;
+  #made: { readonly container: Docker.Container; readonly options: string } | undefined;
+  #mounted = false;
+  #initialised = false;
+  #owner: Owner = ROOT;
+
+  constructor(parts: Parts) {
+    this.parts = parts;
+  }
+
+  /** The container to start; undefined if a step of the program's `init` did not succeed. */
+  async prepare(launch: Launch, run: RunStep): Promise<Docker.Container | undefined> {
+    const options = this.#options(launch);
+    // A node that joins the cluster anew is started with other words.
+    if (this.#made?.options !== JSON.stringify(options)) {
+      await this.#discard();
+      const container = await this.#create({
+        ...options,
+        name: `${nameOf(this.parts.mark)}-${this.parts.service.name}`,
+      });
+      this.#made = { container, options: JSON.stringify(options) };
+    }
+    const { container } = this.#made;
+    if (this.#initialised) return container;
+    await put(container, filesOf(launch, this.parts.directory), this.#owner);
+    for (const command of launch.init) {
+      const step = await this.#create({ ...options, Entrypoint: command.slice(0, 1), Cmd: command.slice(1) });
+      if (await run(step).finally(() => step.remove({ force: true, v: true }))) continue;
+      await this.wipe();
+      return undefined;
+    }
+    if (this.parts.disk !== undefined) await makeDurable(this.parts.disk);
+    this.#initialised = true;
+    return container;
+  }
+
+  /** Removes the container and the volumes that it has to itself. Whoever owns its disk wipes that. */
+  async wipe(): Promise<void> {
+    const { docker, mounts } = this.parts;
+    await this.#discard();
+    for (const mount of mounts)
+      if (!mount.shared && !isOnDisk(mount)) await unlessMissing(docker.getVolume(mount.source).remove());
+    this.#mounted = false;
+    this.#initialised = false;
+  }
+
+  /** Puts a directory of this machine in the place of the node's. */
+  async replace(source: string): Promise<void> {
+    const options = JSON.parse(this.#made?.options ?? "null") ?? this.#options(NO_PROGRAM);
+    await this.wipe();
+    const container = await this.#create(options);
+    try {
+      await put(container, entriesOf(source, this.parts.directory), this.#owner);
+    } finally {
+      await container.remove({ force: true, v: true });
+    }
+    if (this.parts.disk !== undefined) await makeDurable(this.parts.disk);
+    this.#initialised = true;
+  }
+
+  async keep(target: string): Promise<void> {
+    if (this.#made !== undefined) await copyOut(this.#made.container, this.parts.directory, target);
+  }
+
+  async #discard(): Promise<void> {
+    if (this.#made !== undefined) await unlessMissing(removeContainer(this.#made.container));
+    this.#made = undefined;
+  }
+
+  async #create(options: Docker.ContainerCreateOptions): Promise<Docker.Container> {
+    const { docker, mark, mounts, service, image } = this.parts;
+    const fresh = !this.#mounted;
+    if (fresh) for (const mount of mounts) await makeMount(docker, mark, mount);
+    this.#mounted = true;
+    const container = await docker.createContainer(options);
+    this.#owner = await ownerOf(container, options.User ?? image.Config.User ?? "");
+    // A new volume is root's, unless the image has a directory there.
+    const roots =
+      fresh && this.#owner !== ROOT
+        ? mounts.map(({ path, shared }) => ({ path, mode: shared ? 0o777 : 0o700 }))
+        : [];
+    const inVolume = (path: string): boolean => mounts.some((mount) => mount.path === path);
+    const copies = Object.entries(service.copy).filter(([path]) => fresh || !inVolume(path));
+    await put(
+      container,
+      [...roots, ...copies.flatMap(([path, source]) => entriesOf(source, path))],
+      this.#owner,
+    );
+    return container;
+  }
+
+  #options(launch: Launch): Docker.ContainerCreateOptions {
+    const { daemon, mark, service, image, networkMode, mounts, directory } = this.parts;
+    const { settings } = service;
+    const { Entrypoint: entrypoint, Cmd: command, WorkingDir: workdir } = image.Config;
+    // The daemons differ in what an empty entrypoint means, so the whole command is put together here.
+    const words = [
+      ...[settings.Entrypoint ?? entrypoint ?? []].flat(),
+      ...(launch.commands[0] ??
+        settings.Cmd ??
+        (settings.Entrypoint === undefined ? command : undefined) ??
+        []),
+    ];
+    const needsDirectory = launch.init.length + Object.keys(launch.files).length > 0;
+    const inDirectory =
+      launch.createDirectory &&
+      (needsDirectory || (launch.commands.length > 0 && ["", "/"].includes(workdir ?? "")));
+    return {
+      ...settings,
+      Image: image.Id,
+      Labels: labelsOf(mark, "service"),
+      // Docker takes it from the container that has the network, and refuses it here.
+      Hostname: daemon.engine === "Podman" ? service.hostname : undefined,
+      Entrypoint: words.slice(0, 1),
+      Cmd: words.slice(1),
+      Env: [
+        ...(settings.Env ?? []),
+        ...Object.entries(launch.env).map(([name, value]) => `${name}=${value}`),
+      ],
+      User: launch.user ?? settings.User,
+      WorkingDir: settings.WorkingDir ?? (inDirectory ? directory : undefined),
+      StopSignal: launch.stopSignal === "SIGTERM" ? settings.StopSignal : launch.stopSignal,
+      Healthcheck: { Test: ["NONE"] },
+      HostConfig: {
+        ...settings.HostConfig,
+        NetworkMode: networkMode,
+        Binds: mounts.map(({ source, path }) => `${source}:${path}`),
+      },
+    };
+  }
+}
+
+/** What a service runs that is no node. */
+export const NO_PROGRAM: Launch = {
+  commands: [],
+  init: [],
+  files: {},
+  setup: [],
+  env: {},
+  stopSignal: "SIGTERM",
+  createDirectory: true,
+};
+
+/** With their directories, or those would be root's. */
+function filesOf({ files }: Launch, directory: string): Entry[] {
+  const directories = new Set<string>();
+  for (const name of Object.keys(files))
+    for (let path = posix.dirname(name); path !== "."; path = posix.dirname(path)) directories.add(path);
+  return [
+    ...[...directories].sort().map((name) => ({ path: posix.join(directory, name), mode: 0o755 })),
+    ...Object.entries(files).map(([name, text]) => ({
+      path: posix.join(directory, name),
+      mode: text.startsWith("#!") ? 0o755 : 0o644,
+      content: Buffer.from(text),
+    })),
+  ];
+}

@@ -1,0 +1,252 @@
+/** A node or a helper as a container. The daemon kills and freezes by cgroup, so no process of it escapes. */
+import fs from "node:fs";
+import { Writable } from "node:stream";
+import type Docker from "dockerode";
+import type { Json } from "../../../core/history/op.ts";
+import type { Launch } from "../../real/launch.ts";
+import type { MemberOptions } from "../../real/machines.ts";
+import { allPids } from "../../real/proc.ts";
+import { Collected, drain, launch, reasonOf, statusOf } from "../daemon/engine.ts";
+import type { Casing } from "./casing.ts";
+
+/** Seconds that a container may take to end when it is asked to. */
+const GRACE = 10;
+const KILLED = 128 + 9;
+/** What a shell says of a command that it cannot start. */
+const NOT_STARTED = 127;
+
+/** From a start of the container to its end. */
+interface Life {
+  readonly container: Docker.Container;
+  /** On the daemon's machine; undefined once it is over. */
+  pid: number | undefined;
+  paused: boolean;
+  expected: boolean;
+  /** How a process beside the first has ended, which ended the container. */
+  cause?: number;
+  exit: Promise<void>;
+}
+
+export class ContainerMember {
+  readonly #casing: Casing;
+  readonly #docker: Docker;
+  readonly #options: MemberOptions;
+  #life: Life | undefined;
+  /** A command of `init` that runs now. */
+  #step: Docker.Container | undefined;
+  #incarnations = 0;
+  /** What is done to it is done in order. */
+  #turn: Promise<unknown> = Promise.resolve();
+
+  constructor(casing: Casing, options: MemberOptions) {
+    this.#casing = casing;
+    this.#docker = casing.parts.docker;
+    this.#options = options;
+  }
+
+  get state(): "running" | "paused" | "dead" {
+    if (this.#life === undefined) return "dead";
+    return this.#life.paused ? "paused" : "running";
+  }
+
+  get pid(): number | undefined {
+    return this.#casing.parts.daemon.apart === undefined ? this.#life?.pid : undefined;
+  }
+
+  /** Those of its PID namespace: what `exec` starts is no child of the first. */
+  pids(): number[] {
+    const own = this.pid === undefined ? undefined : namespaceOf(this.pid);
+    if (own === undefined || own === namespaceOf(process.pid)) return [];
+    return allPids().filter((pid) => namespaceOf(pid) === own);
+  }
+
+  start(program: Launch): Promise<Json> {
+    return this.#next(async () => {
+      if (this.#life?.pid === undefined) await this.#life?.exit;
+      if (this.#life === undefined) await this.#begin(program);
+      return { ...this.#evidence(), incarnation: this.#incarnations };
+    });
+  }
+
+  async exec(command: readonly string[], timeoutMs: number): Promise<void> {
+    if (this.#life === undefined) throw new Error("it is not running");
+    const output = new Collected();
+    const exit = launch(this.#docker, this.#life.container, command, output).then((started) => started.exit);
+    let timer: NodeJS.Timeout | undefined;
+    const late = new Promise<undefined>((resolve) => {
+      timer = setTimeout(() => resolve(undefined), timeoutMs);
+    });
+    const code = await Promise.race([exit, late]).finally(() => clearTimeout(timer));
+    if (code === 0) return;
+    const end = code === undefined ? `no end after ${timeoutMs} ms` : `exit code ${code}`;
+    throw new Error(`${command.join(" ")}: ${output.text() || end}`);
+  }
+
+  kill(): Promise<Json> {
+    const step = this.#step;
+    this.#step = undefined;
+    step?.kill().catch(() => undefined);
+    return this.#end((container) => container.kill(), "SIGKILL");
+  }
+
+  stop(): Promise<Json> {
+    const t = this.#casing.parts.service.settings.StopTimeout ?? GRACE;
+    return this.#end((container) => container.stop({ t }), "SIGTERM");
+  }
+
+  pause(): Promise<Json> {
+    return this.#next(async () => {
+      const life = this.#life;
+      if (life === undefined) return "was not running";
+      if (!life.paused) await unlessOver(life.container, life.container.pause());
+      life.paused = (await life.container.inspect()).State.Paused;
+      return life.paused ? { ...this.#evidence(), stopped: true } : "was not running";
+    });
+  }
+
+  resume(): Promise<Json> {
+    return this.#next(async () => {
+      const life = this.#life;
+      if (life?.paused !== true) return "was not paused";
+      await unlessOver(life.container, life.container.unpause());
+      life.paused = false;
+      return this.#evidence();
+    });
+  }
+
+  async #begin(program: Launch): Promise<void> {
+    const container = await this.#casing.prepare(program, (step) => this.#runStep(step));
+    if (container === undefined) return;
+    const started = await this.#run(container);
+    if (started === undefined) return this.#options.ended(NOT_STARTED);
+    this.#incarnations++;
+    const { Pid } = (await container.inspect()).State;
+    // Zero if it is over already.
+    const life: Life = {
+      container,
+      pid: Pid || undefined,
+      paused: false,
+      expected: false,
+      exit: Promise.resolve(),
+    };
+    this.#life = life;
+    life.exit = this.#watch(life, started);
+    for (const command of program.commands.slice(1)) await this.#beside(life, command);
+  }
+
+  async #runStep(step: Docker.Container): Promise<boolean> {
+    const started = await this.#run(step);
+    this.#step = step;
+    const code = (await started?.code) ?? NOT_STARTED;
+    await started?.silence;
+    const killed = this.#step === undefined;
+    this.#step = undefined;
+    if (code !== 0 && !killed) this.#options.ended(code);
+    return code === 0;
+  }
+
+  /** Undefined, with the reason in the log, if the daemon cannot start its program. */
+  async #run(container: Docker.Container): Promise<Started | undefined> {
+    const output = await container.attach({ stream: true, stdout: true, stderr: true });
+    const silence = drain(output, this.#log(), this.#log(), this.#docker);
+    try {
+      await container.start();
+    } catch (error) {
+      output.end();
+      if (statusOf(error) === undefined) throw error;
+      fs.appendFileSync(this.#options.log, `${reasonOf(error)}\n`);
+      return undefined;
+    }
+    // A container that is removed, or whose daemon goes, is as good as killed.
+    const code = container
+      .wait()
+      .then(({ StatusCode }) => StatusCode as number)
+      .catch(() => KILLED);
+    return { code, silence };
+  }
+
+  async #watch(life: Life, started: Started): Promise<void> {
+    const own = await started.code;
+    life.pid = undefined;
+    const code = own === KILLED ? (life.cause ?? own) : own;
+    await started.silence;
+    this.#life = undefined;
+    if (!life.expected) this.#options.ended(code === KILLED ? "SIGKILL" : code);
+  }
+
+  /** Starts one more process of the node, whose end is the node's. */
+  async #beside(life: Life, command: readonly string[]): Promise<void> {
+    const ended = (code: number): void => {
+      if (life.expected || life.pid === undefined) return;
+      life.cause ??= code;
+      // In its turn, so that it cannot hit the next life.
+      void this.#next(async () => life.pid === undefined || life.container.kill()).catch(() => undefined);
+    };
+    try {
+      const { exit } = await launch(this.#docker, life.container, command, this.#log());
+      exit.then(ended, () => ended(KILLED));
+    } catch (error) {
+      if ((await life.container.inspect()).State.Running)
+        fs.appendFileSync(this.#options.log, `${reasonOf(error)}\n`);
+      ended(NOT_STARTED);
+    }
+  }
+
+  #end(how: (container: Docker.Container) => Promise<unknown>, signal: string): Promise<Json> {
+    return this.#next(async () => {
+      const life = this.#life;
+      if (life === undefined) return "was not running";
+      const evidence = this.#evidence();
+      life.expected = true;
+      // Docker thaws what it signals. Podman refuses to stop what is frozen, and may wait for ever to kill it.
+      if (life.paused && this.#casing.parts.daemon.engine === "Podman") await life.container.unpause();
+      await unlessOver(life.container, how(life.container));
+      await life.exit;
+      return { ...evidence, signal };
+    });
+  }
+
+  /** Writes at once: who reads the log next shall find it. */
+  #log(): Writable {
+    return new Writable({
+      write: (chunk: Buffer, _encoding, done) => {
+        fs.appendFileSync(this.#options.log, chunk);
+        done();
+      },
+    });
+  }
+
+  #evidence(): { readonly container: string; readonly pid: number | null } {
+    return { container: (this.#life?.container.id ?? "").slice(0, 12), pid: this.#life?.pid ?? null };
+  }
+
+  #next<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#turn.then(work);
+    this.#turn = done.catch(() => undefined);
+    return done;
+  }
+}
+
+interface Started {
+  readonly code: Promise<number>;
+  /** All its output is in the log. */
+  readonly silence: Promise<void>;
+}
+
+/** A container that has ended by itself refuses everything, with a status that differs between daemons. */
+async function unlessOver(container: Docker.Container, request: Promise<unknown>): Promise<void> {
+  try {
+    await request;
+  } catch (error) {
+    if (statusOf(error) === 404 || statusOf(error) === 304) return;
+    if ((await container.inspect()).State.Running && statusOf(error) !== 409) throw error;
+  }
+}
+
+function namespaceOf(pid: number): string | undefined {
+  try {
+    return fs.readlinkSync(`/proc/${pid}/ns/pid`);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,118 @@
+/** Requests to the daemon, be it Docker's or Podman's. */
+import { Duplex, PassThrough, Writable } from "node:stream";
+import type Docker from "dockerode";
+import { endpoint } from "./endpoint.ts";
+
+export async function connect(): Promise<Docker> {
+  // Loaded here, because few runs need it, and it takes its time.
+  const { default: Client } = await import("dockerode");
+  const [, socketPath] = /^(?:unix|npipe):\/\/(.+)/.exec(endpoint(process.env)) ?? [];
+  // All other kinds come from DOCKER_HOST, which dockerode reads itself.
+  return new Client(socketPath === undefined ? {} : { socketPath });
+}
+
+/** The HTTP status with which the daemon refused; undefined for other errors. */
+export function statusOf(error: unknown): number | undefined {
+  return (error as { readonly statusCode?: number } | undefined)?.statusCode;
+}
+
+/** What the daemon said, on one line and without dockerode's guess at the meaning of the status. */
+export function reasonOf(error: unknown): string {
+  const message = error instanceof Error ? error.message : String(error);
+  return message
+    .replace(/^\(HTTP code \d+\) .*? - /, "")
+    .replace(/\s+/g, " ")
+    .trim();
+}
+
+/** Undefined if the daemon does not have what was asked for. */
+export async function unlessMissing<T>(request: Promise<T>): Promise<T | undefined> {
+  try {
+    return await request;
+  } catch (error) {
+    if (statusOf(error) === 404) return undefined;
+    throw error;
+  }
+}
+
+/** Resolves when the daemon has sent all of a stream of output. */
+export function drain(stream: NodeJS.ReadableStream, stdout: Writable, stderr: Writable, docker: Docker) {
+  docker.modem.demuxStream(stream, stdout, stderr);
+  return new Promise<void>((resolve) => {
+    for (const event of ["end", "close", "error"]) stream.on(event, () => resolve());
+  });
+}
+
+/** Starts a command in a running container. `exit` gives its exit code. */
+export async function launch(
+  docker: Docker,
+  container: Docker.Container,
+  command: readonly string[],
+  stdout: Writable,
+  stderr: Writable = stdout,
+): Promise<{ readonly exit: Promise<number> }> {
+  const exec = await container.exec({ Cmd: [...command], AttachStdout: true, AttachStderr: true });
+  const output = await exec.start({});
+  const exit = async (): Promise<number> => {
+    await drain(output, stdout, stderr, docker);
+    for (;;) {
+      const { Running, ExitCode } = await exec.inspect();
+      if (!Running) return ExitCode ?? -1;
+      await new Promise((resolve) => setTimeout(resolve, 10));
+    }
+  };
+  return { exit: exit() };
+}
+
+/** Runs a command in a container, and gives what it printed. Rejects with what it wrote to stderr if it fails. */
+export async function execute(
+  docker: Docker,
+  container: Docker.Container,
+  command: readonly string[],
+): Promise<string> {
+  const [stdout, stderr] = [new Collected(), new Collected()];
+  const code = await (await launch(docker, container, command, stdout, stderr)).exit;
+  if (code !== 0)
+    throw new Error(`${command.join(" ")}: ${stderr.text() || stdout.text() || `it ended with ${code}`}`);
+  return stdout.text();
+}
+
+/** The standard input and output of a command that goes on in a container. */
+export async function converse(
+  docker: Docker,
+  container: Docker.Container,
+  command: readonly string[],
+): Promise<Duplex> {
+  const attached = { AttachStdin: true, AttachStdout: true, AttachStderr: true } as const;
+  const exec = await container.exec({ Cmd: [...command], ...attached });
+  const stream = await exec.start({ hijack: true, stdin: true });
+  const readable = new PassThrough();
+  void drain(stream, readable, new Collected(), docker).then(() => readable.end());
+  // Who reads it learns of the end.
+  return Duplex.from({ readable, writable: stream }).on("error", () => {});
+}
+
+/** Waits for a pull, an import or a build. Rejects with the error that the daemon reports. */
+export async function progress(docker: Docker, stream: NodeJS.ReadableStream): Promise<void> {
+  await new Promise<void>((resolve, reject) => {
+    docker.modem.followProgress(stream, (error, steps: readonly { error?: string; stream?: string }[]) => {
+      const failure = steps?.find((step) => step.error !== undefined)?.error;
+      if (failure === undefined) return error === null ? resolve() : reject(error);
+      const output = steps.flatMap((step) => step.stream?.trim() || []).slice(-4);
+      reject(new Error([...output, failure].join("; ")));
+    });
+  });
+}
+
+export class Collected extends Writable {
+  readonly #chunks: Buffer[] = [];
+
+  override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
+    this.#chunks.push(chunk);
+    done();
+  }
+
+  text(): string {
+    return Buffer.concat(this.#chunks).toString("utf8").trim();
+  }
+}

@@ -1,0 +1,80 @@
+/** What there is to know of a daemon before it is asked for anything. */
+import fs from "node:fs";
+import os from "node:os";
+import type Docker from "dockerode";
+import { UsageError } from "../../../core/plan.ts";
+import { onPath } from "../../installation.ts";
+import { endpoint } from "./endpoint.ts";
+import { connect, reasonOf } from "./engine.ts";
+
+/** A daemon that is starting, or hangs, accepts connections all the same. */
+const PATIENCE_MS = 30_000;
+
+export interface Daemon {
+  readonly engine: "Docker" | "Podman";
+  readonly version: string;
+  /** Why the tester has no hold on the processes and mounts of containers; undefined if it has. */
+  readonly apart?: string;
+  /** What a trial has shown its kernel to lack. */
+  readonly cannot?: { readonly links?: string; readonly packets?: string };
+}
+
+/** A daemon, or why containers cannot run and what would help. */
+export type Survey = Daemon | { readonly lacks: string };
+
+interface Info {
+  readonly Name: string;
+  readonly KernelVersion: string;
+  readonly OSType: string;
+  readonly SecurityOptions?: readonly string[] | null;
+}
+
+export async function survey(): Promise<Survey> {
+  let host = "its socket";
+  try {
+    host = endpoint(process.env);
+    return await Promise.race([describe(await connect()), impatience()]);
+  } catch (error) {
+    if (error instanceof UsageError) return { lacks: error.message };
+    const { code } = error as NodeJS.ErrnoException;
+    return {
+      lacks: `no Docker daemon answers at ${host} (${code ?? reasonOf(error)}): ${remedy(code, host)}`,
+    };
+  }
+}
+
+async function describe(docker: Docker): Promise<Survey> {
+  const [{ Version: version, Components }, info] = await Promise.all([docker.version(), docker.info()]);
+  if ((info as Info).OSType !== "linux")
+    return { lacks: "the Docker daemon runs Windows containers: switch it to Linux containers" };
+  const engine = Components?.some(({ Name }) => Name.startsWith("Podman")) ? "Podman" : "Docker";
+  const apart = whyApart(info);
+  return { engine, version, ...(apart === undefined ? {} : { apart }) };
+}
+
+function whyApart({ Name, KernelVersion, SecurityOptions }: Info): string | undefined {
+  if (Name !== os.hostname() || KernelVersion !== os.release())
+    return /^docker-desktop$|^colima|^orbstack$/.test(Name) || process.platform !== "linux"
+      ? "the containers run in a virtual machine: run faultline on Linux, as root, beside the daemon"
+      : `the Docker daemon is on another machine: run faultline on ${Name}`;
+  if (!fs.existsSync("/proc/self/status")) return "the containers' processes cannot be seen: mount /proc";
+  if (SecurityOptions?.some((option) => /name=(rootless|userns)/.test(option)))
+    return "the daemon is rootless, or remaps users: use one that runs containers as root";
+  return undefined;
+}
+
+function impatience(): Promise<never> {
+  return new Promise((_, reject) => {
+    setTimeout(() => reject(new Error(`silent for ${PATIENCE_MS / 1000} s`)), PATIENCE_MS).unref();
+  });
+}
+
+function remedy(code: string | undefined, host: string): string {
+  if (code === "ERR_MODULE_NOT_FOUND") return "npm install";
+  const podman =
+    host.includes("podman") || (onPath("podman") !== undefined && onPath("dockerd") === undefined);
+  if (process.platform !== "linux") return podman ? "podman machine start" : "start Docker Desktop";
+  if (podman) return `systemctl ${process.getuid?.() === 0 ? "" : "--user "}start podman.socket`;
+  if (code === "EACCES") return "sudo usermod -aG docker $USER, and log in again";
+  return onPath("dockerd") === undefined ? "apt-get install docker.io" : "systemctl start docker";
+}

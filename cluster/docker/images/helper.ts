@@ -1,0 +1,47 @@
+/** The helper image: Node and the tools for networks, so that the images under test need neither. */
+import { createHash } from "node:crypto";
+import type Docker from "dockerode";
+import { UsageError } from "../../../core/plan.ts";
+import { pack } from "../daemon/archive.ts";
+import { progress, reasonOf } from "../daemon/engine.ts";
+import { localImage } from "./local.ts";
+import { find, type Inspected, present } from "./obtain.ts";
+
+const DEFAULT_BASE = "node:22-slim";
+const INSTALL = [
+  "command -v node && { { command -v nft && command -v ss; }",
+  "|| { command -v apk && apk add --no-cache nftables iproute2; }",
+  "|| { apt-get update && apt-get install -y --no-install-recommends nftables iproute2; }; }",
+].join(" ");
+
+/** Makes it if it is not there. Throws UsageError. */
+export async function helperImage(docker: Docker, baseImage: string | undefined): Promise<Inspected> {
+  if (baseImage !== undefined) return withTools(docker, baseImage);
+  const local = localImage();
+  const made = local && (await find(docker, local.name));
+  if (made !== undefined) return made;
+  try {
+    return await withTools(docker, DEFAULT_BASE);
+  } catch (error) {
+    if (local === undefined || !(error instanceof UsageError)) throw error;
+    await local.make(docker);
+    return docker.getImage(local.name).inspect();
+  }
+}
+
+async function withTools(docker: Docker, base: string): Promise<Inspected> {
+  const { Id } = await present(docker, base);
+  const t = `faultline:${createHash("sha256").update(Id).update(INSTALL).digest("hex").slice(0, 12)}`;
+  const found = await find(docker, t);
+  if (found !== undefined) return found;
+  const content = Buffer.from(`FROM ${base}\nUSER 0\nRUN ${INSTALL}\n`);
+  try {
+    const context = pack([{ path: "/Dockerfile", mode: 0o644, content }]);
+    await progress(docker, await docker.buildImage(context, { t, forcerm: true }));
+  } catch (error) {
+    throw new UsageError(
+      `the helper image cannot be built on ${base} (${reasonOf(error)}): --set docker.baseImage=IMAGE names one that has Node, nft and iproute2`,
+    );
+  }
+  return docker.getImage(t).inspect();
+}

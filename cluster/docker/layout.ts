@@ -1,0 +1,69 @@
+/** From a system's `image` or `compose` to its services. Nothing is asked of the daemon. */
+import fs from "node:fs";
+import { resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { z } from "zod";
+import { type Plan, parse, UsageError } from "../../core/plan.ts";
+import { optionsOf } from "../../core/system.ts";
+import { nodesOf } from "../real/nodes.ts";
+import { composeLayout } from "./compose/services.ts";
+import type { Configured, ContainerSystem } from "./definition.ts";
+import type { Layout } from "./service.ts";
+
+const Existing = z
+  .union([z.string(), z.instanceof(URL)], "expected a path or a URL")
+  .transform((location) => (typeof location === "string" ? resolve(location) : fileURLToPath(location)))
+  .refine((path) => fs.existsSync(path), { error: ({ input }) => `${input} does not exist` });
+const Absolute = z.string().startsWith("/", "expected an absolute path");
+
+const ImageFields = z.strictObject({
+  name: z.string().min(1).optional(),
+  build: Existing.optional(),
+  copy: z.record(Absolute, Existing, "expected files by absolute paths in the container").default({}),
+  entrypoint: z.array(z.string()).optional(),
+  dataDirectory: Absolute.optional(),
+  workdir: Absolute.optional(),
+});
+
+const ComposeFields = z.strictObject({
+  file: Existing,
+  nodes: z.array(z.string()).min(1).optional(),
+  env: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]).optional()).default({}),
+});
+
+/** Throws UsageError. */
+export function layoutOf(system: ContainerSystem, plan: Plan): Layout {
+  const [image, compose] = [system.image, system.compose].map((given) => configured(given, system, plan));
+  if (image !== undefined && compose !== undefined)
+    throw new UsageError(`system ${system.name} has both image and compose: keep one`);
+  if (compose === undefined) return imageLayout(system, plan, image);
+  const given = typeof compose === "string" || compose instanceof URL ? { file: compose } : compose;
+  return composeLayout(parse(ComposeFields, given, `compose of system ${system.name}`));
+}
+
+function configured(given: Configured<unknown, unknown>, system: ContainerSystem, plan: Plan): unknown {
+  return typeof given === "function" ? given(optionsOf(system, plan), plan) : given;
+}
+
+function imageLayout(system: ContainerSystem, plan: Plan, image: unknown): Layout {
+  const given = typeof image === "string" ? { name: image } : image;
+  const fields = parse(ImageFields, given, `image of system ${system.name}`);
+  const { name, build, copy, entrypoint, dataDirectory, workdir } = fields;
+  if (name !== undefined && build !== undefined)
+    throw new UsageError(`image of system ${system.name} has both name and build: keep one`);
+  const common = {
+    aliases: [],
+    image: {
+      name,
+      build: build === undefined ? undefined : { context: build, dockerfile: "Dockerfile", args: {} },
+    },
+    copy,
+    volumes: dataDirectory === undefined ? [] : [{ path: dataDirectory }],
+    settings: { Entrypoint: entrypoint, WorkingDir: workdir },
+  };
+  return {
+    nodes: nodesOf(plan).map((node) => ({ ...common, name: node, hostname: node })),
+    helpers: [],
+    ports: [],
+  };
+}

@@ -1,0 +1,243 @@
+/**
+ * The network of a run. One container, the *switch*, has a bridge that all hosts are plugged into, and the firewall on
+ * it. A host's interface belongs to a container that does nothing, its *anchor*, so it stays while the node is killed
+ * and started. Nothing is changed outside these containers, so a rootless daemon can do all of it.
+ *
+ * The switch's own interface is a port of the bridge too: a tester on the daemon's machine comes in by it.
+ */
+import { networkInterfaces } from "node:os";
+import type Docker from "dockerode";
+import { UsageError } from "../../../core/plan.ts";
+import { Firewall } from "../../real/firewall.ts";
+import type { Detour, Switch } from "../../real/firewall-links.ts";
+import { DETOUR_TRIAL, type Junction, TunnelDetour } from "../../real/packet-tunnel.ts";
+import { execute, reasonOf } from "../daemon/engine.ts";
+import { labelsOf, nameOf } from "../daemon/labels.ts";
+import type { Daemon } from "../daemon/survey.ts";
+import { runScript } from "./scripts.ts";
+import { Tunnel } from "./tunnel.ts";
+
+/** Networks of runs: 10.214.0.0/24 up to 10.214.255.0/24. */
+const NETWORKS = 256;
+/** Addresses within one. The gateway is the daemon's machine. */
+const [GATEWAY, SWITCH, RELAY, FIRST_HOST] = [1, 2, 3, 11];
+const BRIDGE = "switch";
+/** How Docker and Podman say that a subnet is taken. */
+const TAKEN = /overlap|already used|already in use/i;
+/** So that a connection that was cut for long is used again soon after: half a minute of TCP's back-off would go by. */
+const LONGEST_RETRANSMISSION = { name: "net.ipv4.tcp_rto_max_ms", value: "1000" };
+
+export interface Host {
+  readonly name: string;
+  readonly hostname: string;
+  /** More names that resolve to it. */
+  readonly aliases: readonly string[];
+}
+
+export class RunNetwork implements Switch {
+  readonly firewall: Firewall;
+  readonly detour: Detour = new TunnelDetour(() => this.#junction());
+  readonly #docker: Docker;
+  readonly #mark: string;
+  readonly #image: string;
+  readonly #hosts: readonly Host[];
+  readonly #anchors = new Map<string, Docker.Container>();
+  /** The first three bytes of its addresses. */
+  #subnet = "";
+  #sysctls: { [name: string]: string } = {};
+  #switch!: Docker.Container;
+  #tunnel: Tunnel | undefined;
+
+  /** `image` is the helper image. */
+  constructor(docker: Docker, mark: string, image: string, hosts: readonly Host[]) {
+    this.#docker = docker;
+    this.#mark = mark;
+    this.#image = image;
+    this.#hosts = hosts;
+    this.firewall = new Firewall(nameOf(mark));
+  }
+
+  /** `ports` are those that programs beside the tester may connect to. */
+  async open(ports: readonly number[]): Promise<void> {
+    await this.#drawSubnet();
+    this.#switch = await this.#idle("switch", SWITCH, { Labels: labelsOf(this.#mark, "switch") });
+    const { name, value } = LONGEST_RETRANSMISSION;
+    const known = await this.#shell(this.#switch, [
+      `ip link add name ${BRIDGE} type bridge`,
+      "ip address flush dev eth0",
+      `ip link set eth0 master ${BRIDGE}`,
+      `ip address add ${this.#at(SWITCH)}/24 dev ${BRIDGE}`,
+      `ip link set ${BRIDGE} address 02:00:00:00:00:02 up`,
+      `if [ -e /proc/sys/${name.replaceAll(".", "/")} ]; then echo yes; fi`,
+    ]);
+    if (known === "yes") this.#sysctls = { [name]: value };
+    await Promise.all(this.#hosts.map((host, i) => this.#anchor(host, FIRST_HOST + i)));
+    await this.#plug(this.#hosts.map((_, i) => FIRST_HOST + i));
+    const own = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
+    if (own.some(({ address }) => address === this.#at(GATEWAY))) return;
+    const gate = await runScript(this.#docker, this.#switch, "cluster/docker/network/gate");
+    this.#tunnel = await Tunnel.open(
+      gate,
+      this.#hosts.map(({ name }) => this.address(name)),
+      ports,
+    );
+  }
+
+  /** Sets up the firewall and, if asked to, tries what delaying packets takes. Gives what the kernel lacks. */
+  async prepareFaults(packets: boolean): Promise<NonNullable<Daemon["cannot"]>> {
+    const fails = (attempt: Promise<unknown>) => attempt.then(() => false).catch(() => true);
+    if (await fails(this.nft([this.firewall.empty()]))) {
+      const links = "the daemon's kernel has no nftables for bridges: modprobe nf_tables there";
+      return { links, packets: links };
+    }
+    const trial = [...DETOUR_TRIAL, "nft delete table netdev attempt", "ip link delete attempt"];
+    if (!packets || !(await fails(this.#shell(this.#switch, trial)))) return {};
+    return {
+      packets:
+        "the daemon's kernel has no VXLAN, or nftables without fwd: modprobe vxlan nft_fwd_netdev there",
+    };
+  }
+
+  /** Of a host, by any of its names. */
+  address(name: string): string {
+    const index = this.#hosts.findIndex((host) => namesOf(host).includes(name));
+    if (index < 0) throw new Error(`no node or service is called ${name}`);
+    return this.#at(FIRST_HOST + index);
+  }
+
+  /** The same for the tester. */
+  reach(name: string): string {
+    return this.#tunnel?.reach(this.address(name)) ?? this.address(name);
+  }
+
+  /** A command of the tester's machine, so that it reaches the hosts that it names. */
+  async reroute(words: readonly string[]): Promise<readonly string[]> {
+    return this.#tunnel?.reroute(words) ?? words;
+  }
+
+  /** The network mode of a container that is to be this host. */
+  modeOf(name: string): string {
+    return `container:${this.#anchors.get(name)?.id}`;
+  }
+
+  get tester(): string {
+    return this.#at(this.#tunnel === undefined ? GATEWAY : SWITCH);
+  }
+
+  nft(words: readonly string[]): Promise<string> {
+    return execute(this.#docker, this.#switch, ["nft", ...words]);
+  }
+
+  async reset(name: string, address?: string): Promise<number> {
+    const anchor = this.#anchors.get(name) as Docker.Container;
+    const whose = address === undefined ? [] : ["dst", address];
+    const gone = await execute(this.#docker, anchor, ["ss", "-K", "-H", "-t", ...whose]);
+    return gone.split("\n").filter((line) => line !== "").length;
+  }
+
+  /** The reaper removes the rest. */
+  close(): void {
+    this.#tunnel?.close();
+  }
+
+  #at(number: number): string {
+    return `${this.#subnet}.${number}`;
+  }
+
+  #shell(container: Docker.Container, commands: readonly string[]): Promise<string> {
+    return execute(this.#docker, container, ["sh", "-c", commands.join(" && ")]);
+  }
+
+  /**
+   * Its interface in the daemon's network gives way to one that ends in the switch, which is process 1 to it. It
+   * joins that network all the same, or Podman would not hand its /etc/hosts on.
+   */
+  async #anchor({ name, hostname }: Host, number: number): Promise<Docker.Container> {
+    const hosts = this.#hosts.flatMap((host) =>
+      namesOf(host).map((each) => `${each}:${this.address(host.name)}`),
+    );
+    const anchor = await this.#idle(`anchor${number}`, number, {
+      Hostname: hostname,
+      Labels: labelsOf(this.#mark, "anchor"),
+      HostConfig: { PidMode: `container:${this.#switch.id}`, ExtraHosts: hosts, Sysctls: this.#sysctls },
+    });
+    await this.#shell(anchor, [
+      "ip address flush dev eth0",
+      "ip link set eth0 down",
+      "ip link set eth0 name unused",
+      `ip link add eth0 type veth peer name port${number} netns 1`,
+      `ip address add ${this.#at(number)}/24 dev eth0`,
+      "ip link set eth0 up",
+    ]);
+    this.#anchors.set(name, anchor);
+    return anchor;
+  }
+
+  async #plug(numbers: readonly number[]): Promise<void> {
+    await this.#shell(
+      this.#switch,
+      numbers.map((number) => `ip link set port${number} master ${BRIDGE} up`),
+    );
+  }
+
+  /** The relay runs in one more anchor. */
+  async #junction(): Promise<Junction> {
+    const anchor = await this.#anchor({ name: "", hostname: "relay", aliases: [] }, RELAY);
+    await this.#plug([RELAY]);
+    return {
+      mark: this.#mark,
+      bridge: BRIDGE,
+      address: this.#at(SWITCH),
+      run: (words) => execute(this.#docker, this.#switch, words),
+      relay: this.#at(RELAY),
+      start: (path, words) => runScript(this.#docker, anchor, path, words),
+    };
+  }
+
+  async #idle(
+    name: string,
+    number: number,
+    options: Docker.ContainerCreateOptions,
+  ): Promise<Docker.Container> {
+    const network = nameOf(this.#mark);
+    const container = await this.#docker.createContainer({
+      ...options,
+      name: `${network}.${name}`,
+      Image: this.#image,
+      Entrypoint: ["sleep"],
+      Cmd: ["infinity"],
+      StopSignal: "SIGKILL",
+      HostConfig: { ...options.HostConfig, NetworkMode: network, CapAdd: ["NET_ADMIN"] },
+      NetworkingConfig: { EndpointsConfig: { [network]: { IPAMConfig: { IPv4Address: this.#at(number) } } } },
+    });
+    await container.start();
+    return container;
+  }
+
+  /** The daemon does not give the same addresses twice. */
+  async #drawSubnet(): Promise<void> {
+    const own = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
+    for (let i = 0; i < NETWORKS; i++) {
+      this.#subnet = `10.214.${i}`;
+      // This machine may have it from another daemon.
+      if (own.some(({ address }) => address.startsWith(`${this.#subnet}.`))) continue;
+      try {
+        await this.#docker.createNetwork({
+          Name: nameOf(this.#mark),
+          Driver: "bridge",
+          Internal: true,
+          Labels: labelsOf(this.#mark),
+          IPAM: { Driver: "default", Config: [{ Subnet: `${this.#at(0)}/24`, Gateway: this.#at(GATEWAY) }] },
+        });
+        return;
+      } catch (error) {
+        if (!TAKEN.test(reasonOf(error))) throw error;
+      }
+    }
+    throw new UsageError("all networks of 10.214.0.0/16 are in use: docker network prune");
+  }
+}
+
+function namesOf({ name, hostname, aliases }: Host): string[] {
+  return [...new Set([name, hostname, ...aliases])];
+}

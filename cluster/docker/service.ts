@@ -1,0 +1,38 @@
+/** What a container is made of, whether a system gave an image or a compose file. */
+import type Docker from "dockerode";
+import type { Build } from "./images/obtain.ts";
+import type { Host } from "./network/network.ts";
+
+export type Condition = "service_started" | "service_healthy" | "service_completed_successfully";
+
+export interface Service extends Host {
+  /** Without `name` and `build`, the helper image. */
+  readonly image: {
+    readonly name?: string | undefined;
+    readonly build?: Build | undefined;
+    readonly platform?: string | undefined;
+  };
+  /** Paths of this machine by their path in the container. */
+  readonly copy: { readonly [path: string]: string };
+  /** The first is its data directory. Services that give a volume the same name share it. */
+  readonly volumes: readonly { readonly path: string; readonly name?: string | undefined }[];
+  /** Where the image and the program do not decide. */
+  readonly settings: Pick<
+    Docker.ContainerCreateOptions,
+    "Entrypoint" | "Cmd" | "Env" | "User" | "WorkingDir" | "StopSignal" | "StopTimeout" | "HostConfig"
+  >;
+  /** By the `name` of other services. */
+  readonly dependsOn?: { readonly [service: string]: Condition };
+  /** As in an image: "CMD" or "CMD-SHELL" and its words. */
+  readonly healthcheck?: readonly string[] | undefined;
+  /** A helper that fails is started again. */
+  readonly restarts?: boolean;
+}
+
+export interface Layout {
+  /** Named n1, n2, … */
+  readonly nodes: readonly Service[];
+  readonly helpers: readonly Service[];
+  /** Where they listen, as far as that is declared beside the system's `ports`. */
+  readonly ports: readonly number[];
+}

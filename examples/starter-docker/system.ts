@@ -1,0 +1,44 @@
+/** An HTTP server that keeps a set in a file, run in a container. Replace it with your system. */
+import { type ClientContext, defineSystem, z } from "faultline";
+
+const PORT = 8470;
+
+/** One request, sent once: a retry would turn one operation into two. */
+async function call({ address, timeoutMs }: ClientContext, method: string, path: string): Promise<unknown> {
+  const response = await fetch(`http://${address}:${PORT}/${path}`, {
+    method,
+    signal: AbortSignal.timeout(timeoutMs),
+  });
+  return response.json();
+}
+
+export default defineSystem({
+  name: "notes",
+  summary: "an HTTP server that keeps a set in a file",
+  options: z.object({ bug: z.boolean().default(false) }),
+  defaults: {
+    place: "docker",
+    nodes: 1,
+    workload: "set",
+    faults: ["kill", "pause"],
+    duration: 8,
+    faultInterval: 1,
+  },
+
+  // For your own, write `image: "name:tag"`. An image without a name has Node.
+  image: { copy: { "/app/server.mjs": new URL("server.mjs", import.meta.url) } },
+  // Every node has an address and a volume of its own; `nodes` lists its peers.
+  program: ({ directory, options }) => ({
+    command: ["node", "/app/server.mjs", directory, PORT, ...(options.bug ? ["--lazy"] : [])],
+    user: "1000",
+  }),
+  ports: [PORT],
+
+  // A set client gets you the set workload and its checker. If `add` throws, its outcome counts as unknown.
+  clients: {
+    set: (node) => ({
+      add: (element) => call(node, "POST", `${element}`),
+      read: async () => (await call(node, "GET", "")) as number[],
+    }),
+  },
+});
