@@ -21,7 +21,7 @@ let known: { readonly host: string | undefined; readonly survey: Survey } | unde
 export function surveyNow(): Survey {
   const host = process.env.DOCKER_HOST;
   if (known !== undefined && known.host === host) return known.survey;
-  const { stdout } = spawnSync(process.execPath, [program("cluster/docker/daemon/probe")], {
+  const { stdout } = spawnSync(process.execPath, [program("cluster/docker/probe")], {
     encoding: "utf8",
   });
   const found = JSON.parse(stdout) as Survey;

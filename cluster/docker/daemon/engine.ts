@@ -61,7 +61,14 @@ export async function launch(
       await new Promise((resolve) => setTimeout(resolve, 10));
     }
   };
-  return { exit: exit() };
+  const ended = exit();
+  // The daemon responds before the process exists, and a pause in between would fail its start.
+  for (let over = false; !over; ) {
+    const born = exec.inspect().then(({ Pid }) => Pid > 0);
+    over = await Promise.race([born, ended.then(() => true)]);
+    if (!over) await new Promise((resolve) => setTimeout(resolve, 10));
+  }
+  return { exit: ended };
 }
 
 /** Runs a command in a container, and gives what it printed. Rejects with what it wrote to stderr if it fails. */

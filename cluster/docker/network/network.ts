@@ -75,7 +75,7 @@ export class RunNetwork implements Switch {
     await this.#plug(this.#hosts.map((_, i) => FIRST_HOST + i));
     const own = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
     if (own.some(({ address }) => address === this.#at(GATEWAY))) return;
-    const gate = await runScript(this.#docker, this.#switch, "cluster/docker/network/gate");
+    const gate = await runScript(this.#docker, this.#switch, "cluster/docker/gate");
     this.#tunnel = await Tunnel.open(
       gate,
       this.#hosts.map(({ name }) => this.address(name)),
