@@ -71,9 +71,9 @@ describe.skipIf(missing !== undefined)("in containers", () => {
     const script = `hostname laptop && ip link set lo up && ip address del 127.0.0.1/8 dev lo && ip address add 127.0.0.1/32 dev lo && mount -t tmpfs none /proc && exec "$@"`;
     const words = [
       "-d",
-      "6s",
+      "10s",
       "-f",
-      "partition,kill,delay",
+      "partition,delay",
       "--fault-interval",
       "1s",
       "--set",
@@ -101,7 +101,7 @@ describe.skipIf(missing !== undefined)("in containers", () => {
       setup: [["sh", "-c", "test -f conf/b && echo > conf/c"]],
       ready: ["sh", "-c", "test -f conf/c"],
     })`;
-    const { status, output } = run(variant("steps", fields), ["-d", "4s"]);
+    const { status, output } = run(variant("steps", fields), ["-d", "6s", "-f", "kill"]);
     expect(status, output).toBe(0);
   });
 

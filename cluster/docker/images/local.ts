@@ -44,10 +44,10 @@ export function localImage(): LocalImage | undefined {
 }
 
 export async function importImage(docker: Docker, name: string, entries: readonly Entry[]): Promise<void> {
-  const [repo, tag] = name.split(":") as [string, string];
+  // The tag goes with the repository: Podman ignores one that is given apart.
   await progress(
     docker,
-    await docker.importImage(pack(entries), { repo, tag, changes: `ENV PATH=${SEARCH_PATH}` }),
+    await docker.importImage(pack(entries), { repo: name, changes: `ENV PATH=${SEARCH_PATH}` }),
   );
 }
 

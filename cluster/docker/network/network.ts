@@ -46,6 +46,7 @@ export class RunNetwork implements Switch {
   #subnet = "";
   #sysctls: { [name: string]: string } = {};
   #switch!: Docker.Container;
+  #relay: Docker.Container | undefined;
   #tunnel: Tunnel | undefined;
 
   /** `image` is the helper image. */
@@ -91,7 +92,12 @@ export class RunNetwork implements Switch {
       return { links, packets: links };
     }
     const trial = [...DETOUR_TRIAL, "nft delete table netdev attempt", "ip link delete attempt"];
-    if (!packets || !(await fails(this.#shell(this.#switch, trial)))) return {};
+    if (!packets) return {};
+    if (!(await fails(this.#shell(this.#switch, trial)))) {
+      // Now, or the first fault would spend its time on it.
+      await this.#relayAnchor();
+      return {};
+    }
     return {
       packets:
         "the daemon's kernel has no VXLAN, or nftables without fwd: modprobe vxlan nft_fwd_netdev there",
@@ -181,9 +187,16 @@ export class RunNetwork implements Switch {
   }
 
   /** The relay runs in one more anchor. */
+  async #relayAnchor(): Promise<Docker.Container> {
+    if (this.#relay === undefined) {
+      this.#relay = await this.#anchor({ name: "", hostname: "relay", aliases: [] }, RELAY);
+      await this.#plug([RELAY]);
+    }
+    return this.#relay;
+  }
+
   async #junction(): Promise<Junction> {
-    const anchor = await this.#anchor({ name: "", hostname: "relay", aliases: [] }, RELAY);
-    await this.#plug([RELAY]);
+    const anchor = await this.#relayAnchor();
     return {
       mark: this.#mark,
       bridge: BRIDGE,
