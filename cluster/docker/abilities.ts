@@ -8,7 +8,7 @@ import { lacksClocks } from "../real/clocks.ts";
 import { Custody } from "../real/resources.ts";
 import { connect, reasonOf } from "./daemon/engine.ts";
 import { type Daemon, type Survey, survey } from "./daemon/survey.ts";
-import { helperImage } from "./images/helper.ts";
+import { helperImage } from "./images/helper-image.ts";
 import { RunNetwork } from "./network/network.ts";
 
 export const REAPER = "cluster/docker/reaper";

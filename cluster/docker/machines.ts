@@ -19,7 +19,7 @@ import { connect } from "./daemon/engine.ts";
 import { removeAbandoned } from "./daemon/removal.ts";
 import type { Daemon } from "./daemon/survey.ts";
 import type { ContainerSystem } from "./definition.ts";
-import { helperImage } from "./images/helper.ts";
+import { helperImage } from "./images/helper-image.ts";
 import { built, type Inspected, present } from "./images/obtain.ts";
 import { RunNetwork } from "./network/network.ts";
 import type { Layout, Service } from "./service.ts";
