@@ -8,11 +8,8 @@ import { type Plan, PlanFields, UsageError } from "../../core/plan.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { RealCluster } from "./cluster.ts";
-import { connectOf, definitionOf } from "./legacy.ts";
-import type { Machines } from "./machines.ts";
 import { Nodes, type NodesOptions } from "./nodes.ts";
 import { RealRuntime } from "./runtime.ts";
-import type { System } from "./system.ts";
 import { verdictsOf } from "./verdicts.ts";
 
 export { nodesOf } from "./nodes.ts";
@@ -57,25 +54,6 @@ export async function bootCluster<Api>(options: BootOptions<Api>): Promise<Stage
     await machines.close();
     throw error;
   }
-}
-
-export function bootReal<Api>(
-  plan: Plan,
-  system: System<Api>,
-  machines: Machines,
-  lacks: (ability: Ability) => string | undefined,
-  remains: string,
-): Promise<Stage<Api>> {
-  const connect = connectOf(system);
-  return bootCluster({
-    plan,
-    system: definitionOf(system),
-    connect,
-    backend: "docker",
-    machines,
-    lacks,
-    remains,
-  });
 }
 
 class RealStage<Api> implements Stage<Api> {
