@@ -20,7 +20,6 @@ const enabled: readonly Command[] = [
   user("u"),
   { kind: "auth-enable" },
 ];
-const full: Command = { kind: "alarm", action: "activate", member: "1", alarm: "nospace" };
 
 /** What the store itself refuses: the error, the command that gets it, and those before. */
 const refusals: readonly (readonly [StatusError, Command, ...Command[]])[] = [
@@ -32,7 +31,6 @@ const refusals: readonly (readonly [StatusError, Command, ...Command[]])[] = [
   [kvErrors.ErrDuplicateKey, { kind: "txn", compare: [], success: [put(), put()], failure: [] }],
   [kvErrors.ErrCompacted, { kind: "compact", revision: 2 }, put(), put(), { kind: "compact", revision: 2 }],
   [kvErrors.ErrFutureRev, { kind: "compact", revision: 9 }],
-  [kvErrors.ErrNoSpace, put(), full],
   [kvErrors.ErrLeaseExist, grant(), grant()],
   [kvErrors.ErrLeaseTTLTooLarge, grant(9e9 + 1)],
   [kvErrors.ErrRootUserNotExist, { kind: "auth-enable" }],
@@ -105,6 +103,10 @@ describe("the table of errors", () => {
     ["UNAVAILABLE", "etcdserver: leader changed"],
     ["UNAVAILABLE", "etcdserver: request timed out"],
     ["UNAVAILABLE", "etcdserver: no leader"],
+    // etcd sends these for requests that it has applied, too.
+    ["RESOURCE_EXHAUSTED", "etcdserver: mvcc: database space exceeded"],
+    ["FAILED_PRECONDITION", "etcdserver: can only promote a learner member"],
+    ["NOT_FOUND", "etcdserver: member not found"],
   ])("takes %s %s for indefinite", (code, message) => {
     expect(isDefinite(code, message)).toBe(false);
   });

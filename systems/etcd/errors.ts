@@ -3,7 +3,11 @@
  * listed as indefinite, may be the answer to a request that took effect, or still will.
  *
  * Messages are etcd's (api/v3rpc/rpctypes/error.go), or our clients'. An error that says the same to every
- * request can only be definite if no member can send it after it has proposed the request.
+ * request can only be definite if no member can send it for a request that is applied. The functions named below are
+ * etcd's, as of 3.4.45, 3.5.33 and 3.6.14.
+ *
+ * Lock and Campaign are several requests inside the server. It passes their errors on with the code UNKNOWN, so
+ * the rows for single requests do not apply to them.
  */
 import type { StatusCode } from "../../workloads/etcd/request.ts";
 
@@ -28,39 +32,53 @@ export const DEADLINE_EXCEEDED = "context deadline exceeded";
 export const NOT_SENT = "context deadline exceeded before there was a connection";
 
 export const knownErrors: readonly KnownError[] = [
-  // Decided before a proposal, or by the state machine itself: every member agrees.
+  // The gRPC layer refuses before the server sees the request: checkPutRequest, checkRangeRequest, checkTxnRequest,
+  // checkIntervals.
   ...all("INVALID_ARGUMENT", true, [
     "etcdserver: key is not provided",
-    "etcdserver: key not found",
     "etcdserver: value is provided",
     "etcdserver: lease is provided",
     "etcdserver: too many operations in txn request",
     "etcdserver: duplicate key given in txn request",
     "etcdserver: invalid sort option",
-    "etcdserver: request is too large",
-    "etcdserver: user name is empty",
-    "etcdserver: role name is empty",
-    "etcdserver: authentication failed, invalid user ID or password",
-    "etcdserver: permission not given",
-    "etcdserver: invalid auth management",
-    "etcdserver: revision of auth store is old",
   ]),
+  // So do newUnaryInterceptor and newStreamInterceptor, whose code 3.6 changed.
+  ...(["UNAVAILABLE", "FAILED_PRECONDITION"] as const).flatMap((code) =>
+    all(code, true, ["etcdserver: not capable", "etcdserver: rpc not supported for learner"]),
+  ),
+
+  // processInternalRaftRequestOnce refuses before it proposes; the token is checked there, by AuthInfoFromCtx.
+  ...all("RESOURCE_EXHAUSTED", true, ["etcdserver: too many requests"]),
+  ...all("INVALID_ARGUMENT", true, ["etcdserver: request is too large"]),
+  ...all("UNAUTHENTICATED", true, ["etcdserver: invalid auth token"]),
+
+  // Every member refuses the entry when it applies it, before it changes anything: Put, the checks of a Txn's path
+  // (checkRequests; checkTxn in 3.6), updateCompactRev, and the lessor's Grant and Revoke.
+  ...all("INVALID_ARGUMENT", true, ["etcdserver: key not found"]),
   ...all("OUT_OF_RANGE", true, [
     "etcdserver: mvcc: required revision has been compacted",
     "etcdserver: mvcc: required revision is a future revision",
     "etcdserver: too large lease TTL",
   ]),
-  ...all("NOT_FOUND", true, ["etcdserver: requested lease not found", "etcdserver: member not found"]),
+  ...all("NOT_FOUND", true, ["etcdserver: requested lease not found"]),
+  ...all("FAILED_PRECONDITION", true, ["etcdserver: lease already exists"]),
+
+  // authApplierV3 checks permissions before it hands an entry on (isOpPermitted, IsAdminPermitted). doSerialize may
+  // find the revision old afterwards, but serves reads only.
+  ...all("PERMISSION_DENIED", true, ["etcdserver: permission denied"]),
+  ...all("INVALID_ARGUMENT", true, [
+    "etcdserver: user name is empty",
+    "etcdserver: revision of auth store is old",
+  ]),
+
+  // The methods of authStore (AuthEnable, CheckPassword, UserAdd, RoleAdd, …) validate before their first write.
+  ...all("INVALID_ARGUMENT", true, [
+    "etcdserver: role name is empty",
+    "etcdserver: authentication failed, invalid user ID or password",
+    "etcdserver: permission not given",
+    "etcdserver: invalid auth management",
+  ]),
   ...all("FAILED_PRECONDITION", true, [
-    "etcdserver: lease already exists",
-    "etcdserver: member ID already exist",
-    "etcdserver: Peer URLs already exists",
-    "etcdserver: re-configuration failed due to not enough started members",
-    "etcdserver: can only promote a learner member",
-    "etcdserver: can only promote a learner member which is in sync with leader",
-    "etcdserver: too many learner members in cluster",
-    "etcdserver: not leader",
-    "etcdserver: bad leader transferee",
     "etcdserver: root user does not exist",
     "etcdserver: root user does not have root role",
     "etcdserver: user name already exists",
@@ -71,19 +89,31 @@ export const knownErrors: readonly KnownError[] = [
     "etcdserver: permission is not granted to the role",
     "etcdserver: authentication is not enabled",
   ]),
-  ...all("PERMISSION_DENIED", true, ["etcdserver: permission denied"]),
-  ...all("UNAUTHENTICATED", true, ["etcdserver: invalid auth token"]),
-  ...all("RESOURCE_EXHAUSTED", true, [
-    "etcdserver: mvcc: database space exceeded",
-    "etcdserver: too many requests",
+
+  // mayAddMember, mayRemoveMember, mayPromoteMember and MoveLeader refuse before they propose; a change that
+  // ValidateConfigurationChange refuses is applied as none.
+  ...all("UNAVAILABLE", true, ["etcdserver: unhealthy cluster"]),
+  ...all("FAILED_PRECONDITION", true, [
+    "etcdserver: re-configuration failed due to not enough started members",
+    "etcdserver: member ID already exist",
+    "etcdserver: Peer URLs already exists",
+    "etcdserver: too many learner members in cluster",
+    "etcdserver: not leader",
+    "etcdserver: bad leader transferee",
   ]),
-  ...all("UNAVAILABLE", true, [
-    "etcdserver: unhealthy cluster",
-    "etcdserver: not capable",
-    "etcdserver: rpc not supported for learner",
-  ]),
-  // Lock: the key that stood for the caller is gone, so the lock is not and will not be held by it.
+
+  // Mutex.Lock: the key that stood for the caller is gone, so the lock is not and will not be held by it.
   ...all("UNKNOWN", true, ["mutex: session is expired"]),
+
+  // quotaApplierV3 applies the Put, Txn or LeaseGrant that exceeds the quota, and then returns this error for it.
+  ...all("RESOURCE_EXHAUSTED", false, ["etcdserver: mvcc: database space exceeded"]),
+
+  // PromoteMember on a follower asks the leader again when it gets no response: these may be about its first attempt.
+  ...all("NOT_FOUND", false, ["etcdserver: member not found"]),
+  ...all("FAILED_PRECONDITION", false, [
+    "etcdserver: can only promote a learner member",
+    "etcdserver: can only promote a learner member which is in sync with leader",
+  ]),
 
   // The request may have been proposed.
   ...all("UNAVAILABLE", false, [
