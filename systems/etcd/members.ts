@@ -3,12 +3,18 @@
 import type { Control, MemberSpec, Membership } from "../../cluster/real/system.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import { EtcdClient } from "./client/client.ts";
+import { ROOT } from "./client/logins.ts";
 import { ClusterService, MaintenanceService } from "./protocol/generated/rpc.ts";
 
 /** etcd's own. Every member has an address to itself. */
 const CLIENT_PORT = 2379;
 const PEER_PORT = 2380;
 export const PORTS = [CLIENT_PORT, PEER_PORT];
+
+/** Of every user, once a workload has switched authentication on. */
+const PASSWORD = "faultline";
+/** For a command that has to be root then. */
+export const ROOT_FLAGS = ["--user", `${ROOT}:${PASSWORD}`];
 
 export const clientUrl = (address: string): string => `http://${address}:${CLIENT_PORT}`;
 export const peerUrl = (address: string): string => `http://${address}:${PEER_PORT}`;
@@ -29,11 +35,13 @@ export function memberFlags(member: MemberSpec): string[] {
     ...["--listen-client-urls", clientUrl(listen), "--advertise-client-urls", clientUrl(address)],
     ...["--listen-peer-urls", peerUrl(listen)],
     ...["--initial-cluster-state", founding ? "new" : "existing"],
+    // At the default cost, each login takes a core for a tenth of a second.
+    ...["--bcrypt-cost", "4"],
   ];
 }
 
 export function connect(address: string, timeout: Nanos): EtcdClient {
-  return new EtcdClient(`${address}:${CLIENT_PORT}`, { timeout });
+  return new EtcdClient(`${address}:${CLIENT_PORT}`, { timeout, password: PASSWORD });
 }
 
 export class EtcdControl implements Control {

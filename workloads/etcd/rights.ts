@@ -34,6 +34,10 @@ const Options = z.strictObject({
   newcomers: z.number().min(0).max(1).default(0.02),
   /** Share of the operations that change rights. */
   changes: z.number().min(0).max(1).default(0.25),
+  /** Whether users send nested transactions. */
+  nested: z.boolean().default(true),
+  /** Whether a user gets rights to spans that begin at the same key and end at different ones. */
+  sameStart: z.boolean().default(true),
 });
 type Options = z.infer<typeof Options>;
 
@@ -67,7 +71,7 @@ export const rights: WorkloadFactory<KvApi> = {
 };
 
 function behaviour(options: Options): Behaviour<RightsSignature, Memory> {
-  const { keys, users: most, newcomers, changes } = options;
+  const { users: most, newcomers, changes } = options;
   return {
     draw(memory, _thread, random, { time }) {
       if (memory.setup === "under way") return { until: time + 50 * MILLISECOND };
@@ -82,14 +86,14 @@ function behaviour(options: Options): Behaviour<RightsSignature, Memory> {
       const chosen = random.below(users.length);
       const { name, spans } = users[chosen] as Memory["users"][number];
       if (draw < newcomers + changes) {
-        const call = drawChange(name, spans, keys, random);
+        const call = drawChange(name, spans, options, random);
         if (call.f !== "grant") return { call, memory };
         const { from, to } = call.value;
         const known = spans.some((span) => span.from === from && span.to === to);
         const after = known ? spans : [...spans, { from, to }];
         return { call, memory: { ...memory, users: users.with(chosen, { name, spans: after }) } };
       }
-      return { call: { f: "act", value: { user: name, ...drawDeed(keys, random) } }, memory };
+      return { call: { f: "act", value: { user: name, ...drawDeed(options, random) } }, memory };
     },
     learn(memory, event, { random }) {
       if (event.type === "invoke") return memory;
@@ -111,7 +115,7 @@ function drawSpan(keys: number, random: Random): Span {
 function drawChange(
   user: string,
   spans: readonly Span[],
-  keys: number,
+  { keys, sameStart }: Options,
   random: Random,
 ): Call<RightsSignature> {
   const draw = random.below(100);
@@ -119,7 +123,9 @@ function drawChange(
   if (draw < 25) return { f: "reinstate", value: { user } };
   if (draw < 60 && spans.length > 0) return { f: "revoke", value: { user, ...random.pick(spans) } };
   const access: Access = random.pick(["read", "write", "readwrite"]);
-  return { f: "grant", value: { user, ...drawSpan(keys, random), access } };
+  const drawn = drawSpan(keys, random);
+  const span = sameStart ? drawn : (spans.find(({ from }) => from === drawn.from) ?? drawn);
+  return { f: "grant", value: { user, ...span, access } };
 }
 
 /** What a deed asks for, given its interval of keys. Puts are of the first key alone. */
@@ -164,8 +170,8 @@ function txn(success: readonly RequestOp[]): TxnRequest & { readonly kind: "txn"
   return { kind: "txn", compare: [], success, failure: [] };
 }
 
-function drawDeed(keys: number, random: Random): Deed {
-  const { how, access } = random.pick(WAYS);
+function drawDeed({ keys, nested }: Options, random: Random): Deed {
+  const { how, access } = random.pick(nested ? WAYS : WAYS.filter((way) => !way.how.startsWith("nested")));
   const span = drawSpan(keys, random);
   return how.includes("put") ? { how, access, from: span.from, to: span.from + 1 } : { how, access, ...span };
 }
@@ -250,7 +256,7 @@ class RightsClient implements Client<RightsSignature> {
     const way = WAYS.find(({ how }) => how === deed.how);
     if (way === undefined) throw new TypeError(`nobody knows how to ${deed.how}`);
     for (let logins = 1; ; logins++) {
-      this.#login ??= (await this.#api.request({ kind: "auth-status" })).revision;
+      this.#login ??= await this.#authRevision();
       try {
         await this.#api.request(way.request(interval(deed)), { user, revision: this.#login });
         return ok({ allowed: true });
@@ -260,6 +266,16 @@ class RightsClient implements Client<RightsSignature> {
         if (error.message !== OLD_REVISION || logins === LOGINS) throw error;
         this.#login = undefined;
       }
+    }
+  }
+
+  /** etcd 3.4 does not tell it. Its tokens carry it, as those of every real cluster do. */
+  async #authRevision(): Promise<number> {
+    try {
+      return (await this.#api.request({ kind: "auth-status" })).revision;
+    } catch (error) {
+      if (error instanceof ApiError && error.code === "UNIMPLEMENTED") return 0;
+      throw error;
     }
   }
 }

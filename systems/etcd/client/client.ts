@@ -1,7 +1,9 @@
 /**
  * A client of one member of whatever speaks etcd's API: what is asked is sent once, over one connection, which is made
- * with the first request and anew with the next after it broke. Nothing is tried again, and nobody else is asked.
+ * with the first request and anew with the next after it broke. Nobody else is asked, and nothing is tried again but a
+ * request that was refused for lack of a token.
  */
+
 import * as grpc from "@grpc/grpc-js";
 import type { Nanos } from "../../../core/history/op.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
@@ -15,7 +17,8 @@ import {
   type WatchHandlers,
 } from "../../../workloads/etcd/api.ts";
 import type { Caller, ResponseHeader, WatchCreateRequest } from "../../../workloads/etcd/request.ts";
-import { LeaseService, WatchService } from "../protocol/generated/rpc.ts";
+import { toText } from "../protocol/bytes.ts";
+import { AuthService, LeaseService, WatchService } from "../protocol/generated/rpc.ts";
 import {
   callOf,
   campaignCall,
@@ -27,6 +30,7 @@ import {
 } from "./calls.ts";
 import { toHeader } from "./convert.ts";
 import { failureOf, isDisconnection } from "./failure.ts";
+import { Logins } from "./logins.ts";
 import { ClientWatch } from "./watch.ts";
 
 /** A connection of its own for every client, and failure rather than another attempt. */
@@ -42,7 +46,14 @@ const OPTIONS: grpc.ClientOptions = {
 export interface EtcdClientOptions {
   /** For one request, whatever the member does; Infinity for no limit but the member's own. */
   readonly timeout: Nanos;
+  /**
+   * The password of every user. With it the client logs in as the caller of a request, or as root where a request
+   * without one is refused; users that it adds without a password get this one.
+   */
+  readonly password?: string;
 }
+
+type User = Exclude<Caller, "member">;
 
 const bytesOf = (bytes: Buffer): Buffer => bytes;
 
@@ -50,25 +61,35 @@ export class EtcdClient implements KvApi {
   readonly #address: string;
   readonly #timeout: number;
   readonly #calls = new Set<{ cancel(): void }>();
+  readonly #password: string | undefined;
+  readonly #logins: Logins | undefined;
   #connection: grpc.Client | undefined;
   #closed = false;
 
   /** `address` is "host:port". Nothing is sent yet. */
-  constructor(address: string, { timeout }: EtcdClientOptions) {
+  constructor(address: string, { timeout, password }: EtcdClientOptions) {
     this.#address = address;
     this.#timeout = timeout / MILLISECOND;
+    this.#password = password;
+    this.#logins =
+      password === undefined ? undefined : new Logins((user) => this.#authenticate(user, password));
   }
 
   async request<R extends KvRequest>(request: R, caller?: Caller): Promise<KvResponse<R["kind"]>> {
-    if (caller !== undefined)
+    if (caller !== undefined && (caller === "member" || this.#logins === undefined))
       throw new ApiError("FAILED_PRECONDITION", "this client has no user to speak for", true);
-    const answer = isSpecial(request) ? await this.#special(request) : await this.#call(callOf(request));
+    const sent = this.#withPassword(request);
+    const answer = isSpecial(sent)
+      ? await this.#special(sent, caller)
+      : await this.#call(callOf(sent), caller);
     return answer as KvResponse<R["kind"]>;
   }
 
   /** Calls a method that the api has no request for. Rejects with ApiError. */
   async ask<Q, A>(method: Method<Q, A>, request: Q): Promise<A> {
-    return method.responseDeserialize(await this.#unary(method.path, method.requestSerialize(request)));
+    return method.responseDeserialize(
+      await this.#unaryAs(undefined, method.path, method.requestSerialize(request)),
+    );
   }
 
   watch(request: WatchCreateRequest, handlers: WatchHandlers): Watch {
@@ -112,7 +133,28 @@ export class EtcdClient implements KvApi {
     return this.#timeout === Number.POSITIVE_INFINITY ? {} : { deadline: Date.now() + this.#timeout };
   }
 
-  async #unary(path: string, request: Buffer): Promise<Buffer> {
+  #withPassword(request: KvRequest): KvRequest {
+    const password = this.#password;
+    return request.kind === "user-add" && request.noPassword && password !== undefined
+      ? { ...request, password, noPassword: false }
+      : request;
+  }
+
+  async #authenticate(name: string, password: string): Promise<string> {
+    const { path, requestSerialize, responseDeserialize } = AuthService.authenticate;
+    return responseDeserialize(await this.#unary(path, requestSerialize({ name, password }))).token;
+  }
+
+  #unaryAs(user: User | undefined, path: string, request: Buffer): Promise<Buffer> {
+    return (
+      this.#logins?.send(user && toText(user.user), (token) => this.#unary(path, request, token)) ??
+      this.#unary(path, request)
+    );
+  }
+
+  async #unary(path: string, request: Buffer, token?: string): Promise<Buffer> {
+    const metadata = new grpc.Metadata();
+    if (token !== undefined) metadata.set("token", token);
     const connection = this.#open();
     return new Promise((resolve, reject) => {
       const done: grpc.requestCallback<Buffer> = (error, answer) => {
@@ -121,13 +163,16 @@ export class EtcdClient implements KvApi {
       };
       this.#follow(
         connection,
-        connection.makeUnaryRequest(path, bytesOf, bytesOf, request, this.#callOptions, done),
+        connection.makeUnaryRequest(path, bytesOf, bytesOf, request, metadata, this.#callOptions, done),
       );
     });
   }
 
-  async #call<R>({ path, request, answer }: UnaryCall<R>): Promise<R & { readonly header: ResponseHeader }> {
-    const { header, response } = answer(await this.#unary(path, request));
+  async #call<R>(
+    { path, request, answer }: UnaryCall<R>,
+    user: User | undefined,
+  ): Promise<R & { readonly header: ResponseHeader }> {
+    const { header, response } = answer(await this.#unaryAs(user, path, request));
     return { ...response, header: toHeader(header) };
   }
 
@@ -154,6 +199,7 @@ export class EtcdClient implements KvApi {
 
   async #special(
     request: Special,
+    user: User | undefined,
   ): Promise<KvResponses[Special["kind"]] & { readonly header: ResponseHeader }> {
     switch (request.kind) {
       case "lease-keep-alive": {
@@ -168,17 +214,23 @@ export class EtcdClient implements KvApi {
         };
       }
       case "lock":
-        return this.#lock(request);
+        return this.#lock(request, user);
       case "authenticate":
         throw new ApiError("UNIMPLEMENTED", "only members record tokens", true);
     }
   }
 
   /** etcd's Lock does not say which revision the ownership began with, so that is asked for. */
-  async #lock(request: Extract<Special, { readonly kind: "lock" }>): Promise<KvResponse<"lock">> {
-    if (request.value !== undefined) return this.#call(campaignCall(request, request.value));
-    const { key } = await this.#call(lockCall(request));
-    const { kvs, header } = await this.request({ kind: "range", key });
+  async #lock(
+    request: Extract<Special, { readonly kind: "lock" }>,
+    user: User | undefined,
+  ): Promise<KvResponse<"lock">> {
+    if (request.value !== undefined) return this.#call(campaignCall(request, request.value), user);
+    const { key } = await this.#call(lockCall(request), user);
+    const { kvs, header } = await this.request({ kind: "range", key }, user).catch((error: unknown) => {
+      // The lock is held, however sure it is that this read failed.
+      throw error instanceof ApiError ? new ApiError(error.code, error.message, false) : error;
+    });
     const [owner] = kvs;
     if (owner === undefined) throw new ApiError("UNKNOWN", "mutex: session is expired", true);
     return { kind: "lock", key, revision: owner.createRevision, header };
