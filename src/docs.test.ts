@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { parse as parseYaml } from "yaml";
 import { z } from "zod";
 import { specifications } from "../checkers/catalogue/catalogue.ts";
@@ -24,6 +24,7 @@ import { ruleOf } from "../systems/raftkv/explain/raft-rules.ts";
 import { survivable } from "../systems/raftkv/search.ts";
 import { settings } from "../systems/raftkv/server/settings.ts";
 import { workloads } from "../workloads/index.ts";
+import { parseOptions } from "../workloads/options.ts";
 import { listCheckers } from "./catalogue.ts";
 import { lookUp } from "./registry.ts";
 import { assemble } from "./run/assemble.ts";
@@ -244,6 +245,9 @@ describe("docs/plans.md", () => {
   });
 });
 
+// To see which options each workload declares.
+vi.mock("../workloads/options.ts", { spy: true });
+
 describe("docs/workloads.md", () => {
   const text = read("docs/workloads.md");
 
@@ -267,21 +271,8 @@ describe("docs/workloads.md", () => {
     expect(told?.result.traceHash).toBe(plain?.result.traceHash);
     expect(told?.history.events).toEqual(plain?.history.events);
 
-    const files = ["etcd", "generic", "transactions", "coordination"].map(
-      (at) => `workloads/${at}/${name}.ts`,
-    );
-    const source = read(files.find((file) => existsSync(join(root, file))) as string);
-    const start = source.indexOf("strictObject({");
-    const schema = source.slice(
-      start,
-      source.indexOf("\n  }", start) > 0 ? source.indexOf("})", start) : undefined,
-    );
-    // Workloads of transactions share some.
-    const shared = source.includes("shapeOptions")
-      ? (/shapeOptions = \{[\s\S]*?\n\};/.exec(read("workloads/transactions/transactional.ts"))?.[0] ?? "")
-      : "";
-    const declared = [...(schema + shared).matchAll(/^\s+(\w+): /gm)].map(([, option]) => option as string);
-    expect(firsts(options).sort()).toEqual(declared.sort());
+    const [, schema] = vi.mocked(parseOptions).mock.calls.findLast(([workload]) => workload === name) ?? [];
+    expect(firsts(options).sort()).toEqual(Object.keys(Object(schema).shape).sort());
 
     const used = new Set(plain?.history.client.map(({ f }) => f as string));
     expect(firsts(rows(part, "Function")).sort()).toEqual([...used].sort());

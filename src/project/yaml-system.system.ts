@@ -8,7 +8,7 @@ import { faultline } from "../compatibility/testing/command-line.ts";
 
 it.each([
   ["--faults kill --duration 3s --fault-interval 1s", 0, /VALID/],
-  ["--set kv.cache=true --faults none --duration 2s", 1, /INVALID/],
+  ["--set kv.cache=true --set workloadOptions.keys=1 --faults none --duration 3s", 1, /INVALID/],
 ])("examples/python-client with %s", async (flags, status, verdict) => {
   const home = mkdtempSync(join(tmpdir(), "faultline-python-"));
   onTestFinished(() => rmSync(home, { recursive: true, force: true }));
