@@ -28,7 +28,10 @@ export interface LocalImage {
 /** Undefined if a program is missing. */
 export function localImage(): LocalImage | undefined {
   if (process.platform !== "linux") return undefined;
-  const programs = new Map([["/usr/local/bin/node", process.execPath]]);
+  // Without /proc, Node knows itself only by the word that started it.
+  const node = fs.existsSync(process.execPath) ? process.execPath : onPath(process.execPath);
+  if (node === undefined) return undefined;
+  const programs = new Map([["/usr/local/bin/node", node]]);
   for (const tool of TOOLS) {
     const file = onPath(tool);
     if (file === undefined) return undefined;
