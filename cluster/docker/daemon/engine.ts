@@ -94,7 +94,11 @@ export async function converse(
   const exec = await container.exec({ Cmd: [...command], ...attached });
   const stream = await exec.start({ hijack: true, stdin: true });
   const readable = new PassThrough();
-  void drain(stream, readable, new Collected(), docker).then(() => readable.end());
+  void drain(stream, readable, new Collected(), docker).then(() => {
+    readable.end();
+    // The daemon closes only its own half, and the other would keep this process alive.
+    stream.destroy();
+  });
   // Who reads it learns of the end.
   return Duplex.from({ readable, writable: stream }).on("error", () => {});
 }
