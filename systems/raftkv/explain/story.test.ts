@@ -722,7 +722,7 @@ describe("the strongest anomaly", () => {
 
 describe("the story of a real run", () => {
   it("of a quorum that is too small tells of the split brain", async () => {
-    const found = story(await real({ workload: "register", bug: "quorum-half", seed: 5, duration: 12 }));
+    const found = story(await real({ workload: "register", bug: "quorum-half", seed: 9, duration: 12 }));
     expect(found?.headline).toContain("split brain");
     expect(told(found, "How it came to that")).toMatch(
       /While .* cut off from .*, two nodes took themselves for the leader, n\d in term 2 and n\d in term 3, and clients on both sides were answered\./,
