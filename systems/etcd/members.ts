@@ -2,6 +2,7 @@
 
 import type { Control, MemberSpec, Membership } from "../../cluster/real/system.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
+import type { Plan } from "../../core/plan.ts";
 import { EtcdClient } from "./client/client.ts";
 import { ROOT } from "./client/logins.ts";
 import { ClusterService, MaintenanceService } from "./protocol/generated/rpc.ts";
@@ -13,8 +14,11 @@ export const PORTS = [CLIENT_PORT, PEER_PORT];
 
 /** Of every user, once a workload has switched authentication on. */
 const PASSWORD = "faultline";
+
 /** For a command that has to be root then. */
-export const ROOT_FLAGS = ["--user", `${ROOT}:${PASSWORD}`];
+export function rootFlags({ workload }: Plan): string[] {
+  return workload === "rights" ? ["--user", `${ROOT}:${PASSWORD}`] : [];
+}
 
 export const clientUrl = (address: string): string => `http://${address}:${CLIENT_PORT}`;
 export const peerUrl = (address: string): string => `http://${address}:${PEER_PORT}`;

@@ -7,7 +7,7 @@ import { type Plan, UsageError } from "../../core/plan.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { KvApi } from "../../workloads/etcd/api.ts";
 import { admin, defragment, leads, ready } from "./admin.ts";
-import { clientUrl, connect, EtcdControl, founderFlags, memberFlags, PORTS } from "./members.ts";
+import { clientUrl, connect, EtcdControl, founderFlags, memberFlags, PORTS, rootFlags } from "./members.ts";
 import type { EtcdOptions } from "./options.ts";
 
 /** An entry of zap's at a level from which etcd does not come back, or what Go writes when it dies. */
@@ -85,7 +85,15 @@ export const real: Omit<ContainerSystem<EtcdOptions>, "name"> = {
     defragment,
     keptEntries: ({ snapshotCount }) => snapshotCount + CATCH_UP_ENTRIES,
     backup: {
-      save: ({ address }, file) => ["etcdctl", "--endpoints", clientUrl(address), "snapshot", "save", file],
+      save: ({ address, plan }, file) => [
+        "etcdctl",
+        "--endpoints",
+        clientUrl(address),
+        "snapshot",
+        "save",
+        ...rootFlags(plan),
+        file,
+      ],
       // Since etcd 3.5 there is a program of its own for it, and in 3.6 no other has it.
       restore: (node, file) => [
         onPath("etcdutl") ?? "etcdctl",
@@ -136,8 +144,16 @@ export const etcd: System<KvApi> = {
   api: connect,
   control: (address, timeout) => new EtcdControl(address, timeout),
   keptEntries: ({ etcd: { snapshotCount } }) => snapshotCount + CATCH_UP_ENTRIES,
-  backups: () => ({
-    save: (address, file) => ["etcdctl", "--endpoints", clientUrl(address), "snapshot", "save", file],
+  backups: (plan) => ({
+    save: (address, file) => [
+      "etcdctl",
+      "--endpoints",
+      clientUrl(address),
+      "snapshot",
+      "save",
+      ...rootFlags(plan),
+      file,
+    ],
     // Since etcd 3.5 there is a program of its own for it, and in 3.6 no other has it.
     restore: (member, file) => [
       onPath("etcdutl") ?? "etcdctl",

@@ -7,7 +7,15 @@ import { type Plan, UsageError } from "../../core/plan.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { KvApi } from "../../workloads/etcd/api.ts";
 import { admin, leads, ready } from "../etcd/admin.ts";
-import { clientUrl, connect, EtcdControl, founderFlags, memberFlags, PORTS } from "../etcd/members.ts";
+import {
+  clientUrl,
+  connect,
+  EtcdControl,
+  founderFlags,
+  memberFlags,
+  PORTS,
+  rootFlags,
+} from "../etcd/members.ts";
 import { plantedBugs } from "./bugs/catalogue.ts";
 import type { RaftKvOptions } from "./options.ts";
 import { EXPERIMENT, type Experiment } from "./server/experiment.ts";
@@ -60,7 +68,15 @@ export const real: Omit<ContainerSystem<RaftKvOptions>, "name"> = {
     ...admin,
     keptEntries: ({ snapshotEvery, catchUpEntries }) => snapshotEvery + catchUpEntries,
     backup: {
-      save: ({ address }, file) => [...server(), "snapshot", "save", file, "--endpoint", clientUrl(address)],
+      save: ({ address, plan }, file) => [
+        ...server(),
+        "snapshot",
+        "save",
+        ...rootFlags(plan),
+        file,
+        "--endpoint",
+        clientUrl(address),
+      ],
       restore: (node, file) => [
         ...server(),
         "snapshot",
@@ -111,10 +127,17 @@ export const raftkv: System<KvApi> = {
   api: connect,
   control: (address, timeout) => new EtcdControl(address, timeout),
   keptEntries: ({ raftkv: { snapshotEvery, catchUpEntries } }) => snapshotEvery + catchUpEntries,
-  backups() {
+  backups(plan) {
     const snapshot = [process.execPath, program(SERVER), "snapshot"];
     return {
-      save: (address, file) => [...snapshot, "save", file, "--endpoint", clientUrl(address)],
+      save: (address, file) => [
+        ...snapshot,
+        "save",
+        ...rootFlags(plan),
+        file,
+        "--endpoint",
+        clientUrl(address),
+      ],
       restore: (member, file) => [...snapshot, "restore", file, ...founderFlags(member)],
     };
   },

@@ -1,0 +1,21 @@
+/** The workload that switches authentication on, on real clusters. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { faultline } from "../../src/compatibility/testing/command-line.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "faultline-rights-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const RUN = "run --place processes -w rights -n 1 -d 3s --rate 100 -s 1 --fault-interval 1s";
+const AROUND_BUGS = "--set workloadOptions.nested=false --set workloadOptions.sameStart=false";
+
+it.each([
+  ["-f compact", "VALID"],
+  ["-f none --bug any-right-suffices", "INVALID"],
+  [`-f compact --system etcd ${AROUND_BUGS}`, "VALID"],
+])("rights with %s is %s", async (flags, verdict) => {
+  const { stdout } = await faultline(`${RUN} ${flags}`.split(" "), folder);
+  expect(stdout).toMatch(new RegExp(`^${verdict} .*authorization`));
+});
