@@ -1,5 +1,5 @@
 /** One PostgreSQL server under list-append. Try --set 'postgres.isolation=read committed'. */
-import { DefiniteError, defineSystem, z } from "faultline";
+import { defineSystem, z } from "faultline";
 import pg from "pg";
 
 const APPEND =
@@ -48,7 +48,7 @@ export default defineSystem({
             // Class 40: the server has rolled the transaction back.
             if (!(error instanceof pg.DatabaseError && error.code?.startsWith("40"))) throw error;
             await sql.query("rollback");
-            throw new DefiniteError(error.message);
+            throw Object.assign(error, { definite: true });
           }
         },
         close: () => sql.end(),

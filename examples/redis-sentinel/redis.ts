@@ -20,7 +20,7 @@ async function primary(context: ClientContext): Promise<Redis> {
 
 export default defineSystem({
   name: "redis",
-  defaults: { nodes: 3, faults: ["partition"], target: "n1", faultInterval: 16, duration: 20, timeout: 1 },
+  defaults: { nodes: 3, faults: ["partition"], target: "halves", faultInterval: 16, duration: 20 },
   ports: [6380, 26380],
   program: ({ id, address, listen, nodes: [first] }) => ({
     files: {

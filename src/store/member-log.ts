@@ -7,12 +7,20 @@ import { readLines } from "./history-file.ts";
 const STAMP =
   /(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:?\d\d)?)|"(?:time|ts)":(?:(\d{13})|(\d{10}\.\d+))/;
 
-/** Its lines, oldest first. Those without a time, as of a stack trace, are left out. */
+/** As Redis has it, in local time. */
+const DAY_FIRST = /\b\d\d [A-Z][a-z]{2} \d{4} \d\d:\d\d:\d\d(?:\.\d+)?/;
+
+/** Its lines, oldest first. One without a time, as of a stack trace, has that of the line before it, if there is one. */
 export function* readMemberLog(path: string): Generator<LogLine, void> {
+  let wall: number | undefined;
   for (const text of readLines(path)) {
-    const [, date, milliseconds, seconds] = STAMP.exec(text) ?? [];
-    if (date !== undefined) yield { wall: Date.parse(date), text };
-    else if (milliseconds !== undefined) yield { wall: Number(milliseconds), text };
-    else if (seconds !== undefined) yield { wall: 1_000 * Number(seconds), text };
+    wall = timeOf(text) ?? wall;
+    if (wall !== undefined) yield { wall, text };
   }
+}
+
+function timeOf(text: string): number | undefined {
+  const [, date = DAY_FIRST.exec(text)?.[0], milliseconds, seconds] = STAMP.exec(text) ?? [];
+  const wall = date === undefined ? Number(milliseconds ?? 1_000 * Number(seconds)) : Date.parse(date);
+  return Number.isNaN(wall) ? undefined : wall;
 }
