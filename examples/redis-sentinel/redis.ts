@@ -4,8 +4,7 @@ import { Redis } from "ioredis";
 
 /** A connection that sends each command once. */
 async function connect(host: string, port: number, { timeoutMs }: ClientContext): Promise<Redis> {
-  const timeouts = { connectTimeout: timeoutMs, commandTimeout: timeoutMs };
-  const redis = new Redis(port, host, { lazyConnect: true, retryStrategy: null, ...timeouts });
+  const redis = new Redis(port, host, { lazyConnect: true, retryStrategy: null, commandTimeout: timeoutMs });
   await redis.on("error", () => {}).connect();
   return redis;
 }
@@ -22,19 +21,16 @@ export default defineSystem({
   name: "redis",
   defaults: { nodes: 3, faults: ["partition"], target: "halves", faultInterval: 16, duration: 20 },
   ports: [6380, 26380],
-  program: ({ id, address, listen, nodes: [first] }) => ({
+  program: ({ id, address, listen, nodes: [first, ...replicas] }) => ({
     files: {
       "redis.conf": `bind ${listen}\nport 6380\nprotected-mode no\nappendonly yes\nappendfsync always
         replica-announce-ip ${address}\nrepl-diskless-sync-delay 0
         ${id === 1 ? "" : `replicaof ${first.address} 6380`}`,
       "sentinel.conf": `bind ${listen}\nport 26380\nprotected-mode no\nsentinel announce-ip ${address}
-        sentinel monitor m ${first.address} 6380 2
-        sentinel down-after-milliseconds m 500\nsentinel failover-timeout m 2000`,
+        sentinel monitor m ${first.address} 6380 2\nsentinel down-after-milliseconds m 500
+        sentinel failover-timeout m 1000\n${replicas.map((r) => `sentinel known-replica m ${r.address} 6380`).join("\n")}`,
     },
-    commands: [
-      ["redis-server", "redis.conf"],
-      ["redis-server", "sentinel.conf", "--sentinel"],
-    ],
+    commands: [["redis.conf"], ["sentinel.conf", "--sentinel"]].map((words) => ["redis-server", ...words]),
     ready: ["redis-cli", "-e", "-h", listen, "-p", 26380, "SENTINEL", "CKQUORUM", "m"],
   }),
   clients: {
@@ -42,7 +38,11 @@ export default defineSystem({
       const redis = await primary(context);
       return {
         add: (element) => redis.sadd("set", element),
-        read: async () => (await redis.smembers("set")).map(Number),
+        // The primary of now: a deposed one still has what is about to be lost.
+        async read() {
+          const now = await primary(context);
+          return (await now.smembers("set").finally(() => now.disconnect())).map(Number);
+        },
         close: () => redis.disconnect(),
       };
     },
