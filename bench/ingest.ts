@@ -85,7 +85,7 @@ function measure(path: string): void {
   const megabytes = statSync(path).size / 1e6;
   const peak = process.resourceUsage().maxRSS / 1024;
   console.log(
-    `${format.name}: ${history.columns.length} operations, ${megabytes.toFixed(0)} MB in ${seconds.toFixed(2)} CPU-s, ${(megabytes / seconds).toFixed(1)} MB/s, ${peak.toFixed(0)} MiB at most`,
+    `${format}: ${history.columns.length} operations, ${megabytes.toFixed(0)} MB in ${seconds.toFixed(2)} CPU-s, ${(megabytes / seconds).toFixed(1)} MB/s, ${peak.toFixed(0)} MiB at most`,
   );
 }
 

@@ -1,6 +1,6 @@
 /** The judgements that are asked for most, as functions of a history. */
 import { Budget, type Verdict } from "../core/checker.ts";
-import { detectFormat, historyFrom } from "../core/history/formats/format.ts";
+import { detectFormat, recordingOf } from "../core/history/formats/format.ts";
 import { FormatError, TextSource } from "../core/history/formats/text-source.ts";
 import type { History } from "../core/history/history.ts";
 import type { Signature } from "../core/history/op.ts";
@@ -58,5 +58,5 @@ export function readHistory(...pieces: readonly string[]): History {
   const source = new TextSource(pieces);
   const format = detectFormat(source);
   if (format === undefined) throw new FormatError("not a history in any format that is known");
-  return historyFrom(format, source);
+  return recordingOf(format, source).history;
 }

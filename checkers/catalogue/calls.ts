@@ -31,6 +31,14 @@ export const versionedRegister = {
   cas: "[null, [any, any]] -> [number | null, any]",
 } satisfies Calls;
 export const casRegister = { ...register, cas: "[any, any] -> any" } satisfies Calls;
+export const keyedRegister = {
+  get: register.read,
+  put: register.write,
+  set: register.write,
+  delete: register.write,
+  ...casRegister,
+} satisfies Calls;
+export const echo = { echo: "any -> any" } satisfies Calls;
 export const lock = { acquire: "any -> any", release: "any -> any" } satisfies Calls;
 export const fencedLock = {
   acquire: "any -> number | boolean | null",
@@ -48,7 +56,7 @@ export const changingSet = {
   read: "any -> any[] | null",
 } satisfies Calls;
 export const counter = { add: "number -> any", read: "any -> number | null" } satisfies Calls;
-export const identifiers = { generate: "any -> number | string" } satisfies Calls;
+export const identifiers = { generate: "any -> number | string | any[] | {[field]: any}" } satisfies Calls;
 export const queue = { enqueue: "any -> any", dequeue: "any -> any" } satisfies Calls;
 export const drainedQueue = {
   enqueue: "number | string -> any",

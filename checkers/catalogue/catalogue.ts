@@ -2,11 +2,13 @@
  * The checkers that judge a history of any origin, by the name of what they hold it against. Functions and values are
  * those that Jepsen's workloads use; an answer may also be wrapped as our own workloads do, `{ value, revision }`.
  */
+
 import type { Checker } from "../../core/checker.ts";
 import { compose } from "../../core/compose.ts";
-import { TYPES } from "../../core/history/columns.ts";
-import { History, type Operation } from "../../core/history/history.ts";
-import type { Json, Signature } from "../../core/history/op.ts";
+import { canonical } from "../../core/history/canonical.ts";
+import { isObject } from "../../core/history/formats/fields.ts";
+import type { History } from "../../core/history/history.ts";
+import type { Json } from "../../core/history/op.ts";
 import { counterChecker } from "../collections/counter.ts";
 import { kafka } from "../collections/kafka.ts";
 import { queue } from "../collections/queue.ts";
@@ -23,16 +25,14 @@ import { replicaChecker } from "../etcd/replica.ts";
 import type { EtcdSignature } from "../etcd/signature.ts";
 import { snapshotChecker } from "../etcd/snapshot.ts";
 import { recordedWatches } from "../etcd/watches.ts";
-import { independent } from "../independent.ts";
-import { asCalled, type Called, linearizable } from "../linearizable/checker.ts";
-import { type CounterCall, counter as sum } from "../models/counter.ts";
-import { type KvCall, kv } from "../models/kv.ts";
-import { type MultiRegisterCall, multiRegister, type RegisterStep } from "../models/multi-register.ts";
-import { fencedMutex, type MutexCall, mutex, ownedMutex, reentrantMutex } from "../models/mutex.ts";
+import { asCalled, linearizable } from "../linearizable/checker.ts";
+import { counter as sum } from "../models/counter.ts";
+import { kv } from "../models/kv.ts";
+import { multiRegister } from "../models/multi-register.ts";
+import { fencedMutex, mutex, ownedMutex, reentrantMutex } from "../models/mutex.ts";
 import { fifoQueue, stack, unorderedQueue } from "../models/queue.ts";
-import { type RegisterCall, register } from "../models/register.ts";
 import { set } from "../models/set.ts";
-import { type VersionTold, versionedRegister } from "../models/versioned-register.ts";
+import { versionedRegister } from "../models/versioned-register.ts";
 import { causalReverse } from "../ordering/causal-reverse.ts";
 import { monotonic } from "../ordering/monotonic.ts";
 import { sequential } from "../ordering/sequential.ts";
@@ -49,6 +49,23 @@ import { longFork } from "../transactions/long-fork.ts";
 import { weakIsolationChecker } from "../transactions/weak-isolation.ts";
 import { watchChecker } from "../watch/checker.ts";
 import * as calls from "./calls.ts";
+import { echo } from "./echo.ts";
+import { registersFrom, startingWith } from "./initial.ts";
+import {
+  answersAsText,
+  asCanonical,
+  asSet,
+  counterCall,
+  mutexCall,
+  ownerCall,
+  perKey,
+  readingNil,
+  registerChecker,
+  textCall,
+  transactionCall,
+  untyped,
+  versionedCall,
+} from "./translations.ts";
 
 /** What the notation of a history does not tell. */
 export interface Conventions {
@@ -66,6 +83,12 @@ export interface Specification {
   readonly summary: string;
   /** The functions of clients that it knows, and what they are given and answer. */
   readonly calls: calls.Calls;
+  /** The shape (shape.ts) of `Conventions.init`; missing if objects can only begin empty. */
+  readonly init?: string;
+  /** The conventions that its checker heeds besides. */
+  readonly heeds?: readonly ("nilIsUnknown" | "consistency")[];
+  /** The model that asks the same of a system that only converges. */
+  readonly converging?: string;
   /** Whether a history that makes such calls looks as if it were meant for it. */
   fits?(history: History): boolean;
   checker(conventions: Conventions): Checker;
@@ -82,6 +105,39 @@ const LEVELS = {
   causal: "causal consistency",
 };
 
+const NIL = ["nilIsUnknown"] as const;
+const SCALAR = "number | string | boolean";
+const ELEMENTS = "(number | string)[]";
+
+/** What the models of sets with add and read have in common. */
+function setModel(checker: Checker<SetSignature>): Pick<Specification, "init" | "heeds" | "checker"> {
+  return {
+    init: ELEMENTS,
+    heeds: NIL,
+    checker: ({ init, nilIsUnknown }) =>
+      startingWith("add", listOf(init), readingNil(nilIsUnknown ? undefined : [], perKey(checker))),
+  };
+}
+
+function counterModel(checker: Checker): Pick<Specification, "calls" | "init" | "heeds" | "checker"> {
+  return {
+    calls: calls.counter,
+    init: "number",
+    heeds: NIL,
+    checker: ({ init, nilIsUnknown }) =>
+      startingWith("add", init ? [init] : [], readingNil(nilIsUnknown ? undefined : 0, checker)),
+  };
+}
+
+const registerModel: Pick<Specification, "init" | "heeds" | "fits" | "checker"> = {
+  init: "any",
+  heeds: NIL,
+  fits: isWritten,
+  checker: ({ init, nilIsUnknown }) => registerChecker(init, nilIsUnknown),
+};
+
+const broadcastModel = setModel(setChecker({ linearizable: false }));
+
 export const specifications: readonly Specification[] = [
   {
     name: "long-fork",
@@ -93,22 +149,23 @@ export const specifications: readonly Specification[] = [
     name: "versioned-register",
     summary: "linearizable: a value with read, write and cas, all of which answer [version, value]",
     calls: calls.versionedRegister,
+    init: "any",
+    heeds: NIL,
     fits: isWritten,
-    checker: ({ init }) => linearizable(versionedRegister(init), versionedCall),
+    checker: ({ init, nilIsUnknown }) =>
+      linearizable(versionedRegister(canonical(init), nilIsUnknown), versionedCall),
   },
   {
     name: "register",
     summary: "linearizable: a value with read and write",
     calls: calls.register,
-    fits: isWritten,
-    checker: registerChecker,
+    ...registerModel,
   },
   {
     name: "cas-register",
     summary: "linearizable: a value with read, write and compare-and-set [from, to]",
     calls: calls.casRegister,
-    fits: isWritten,
-    checker: registerChecker,
+    ...registerModel,
   },
   {
     name: "mutex",
@@ -121,58 +178,61 @@ export const specifications: readonly Specification[] = [
     summary: "a set with add and read, of which nothing acknowledged may be lost",
     calls: calls.set,
     fits: isWritten,
-    checker: () => answered(perKey(setChecker({ linearizable: true }))),
+    converging: "g-set",
+    ...setModel(setChecker({ linearizable: true })),
   },
   {
     name: "g-set",
     summary: "the same, whose reads may lag behind",
     calls: calls.set,
     fits: () => false,
-    checker: () => answered(perKey(setChecker({ linearizable: false }))),
+    ...setModel(setChecker({ linearizable: false })),
   },
   {
     name: "broadcast",
     summary: "messages of which each must be in all reads in the end, whoever it was given to",
     calls: calls.broadcast,
-    checker: () => answered(perKey(asSet(setChecker({ linearizable: false })))),
+    ...broadcastModel,
+    checker: (conventions) => asSet(broadcastModel.checker(conventions)),
   },
   {
     name: "causal-reverse",
     summary: "a set whose reads never show an element without one that was added before it",
     calls: calls.set,
     fits: () => false,
-    checker: () => answered(perKey(causalReverse)),
+    ...setModel(causalReverse),
   },
   {
     name: "counter",
     summary: "a counter with add and read, whose reads lie between what they must and may contain",
-    calls: calls.counter,
-    checker: () => answered(perKey(counterChecker({ linearizable: true }))),
+    converging: "pn-counter",
+    ...counterModel(perKey(counterChecker({ linearizable: true }))),
   },
   {
     name: "pn-counter",
     summary: "a counter whose reads may lag behind, but for the last ones, when nobody adds any more",
-    calls: calls.counter,
     fits: () => false,
-    checker: () => answered(perKey(counterChecker({ linearizable: false }))),
+    ...counterModel(perKey(counterChecker({ linearizable: false }))),
   },
   {
     name: "unique-ids",
     summary: "identifiers that generate gives out, none of them twice",
     calls: calls.identifiers,
-    checker: () => perKey(uniqueIds),
+    checker: () => answersAsText(perKey(uniqueIds)),
   },
   {
     name: "total-queue",
     summary: "a queue of which everything enqueued is dequeued or drained, once, in any order",
     calls: calls.drainedQueue,
-    checker: () => perKey(totalQueue),
+    init: ELEMENTS,
+    checker: ({ init }) => startingWith("enqueue", listOf(init), perKey(totalQueue)),
   },
   {
     name: "queue",
     summary: "a queue that gives first what came in first",
     calls: calls.drainedQueue,
-    checker: () => perKey(queue),
+    init: ELEMENTS,
+    checker: ({ init }) => startingWith("enqueue", listOf(init), perKey(queue)),
   },
   {
     name: "owned-mutex",
@@ -196,11 +256,13 @@ export const specifications: readonly Specification[] = [
     name: "multi-register",
     summary: "linearizable: registers read and written together, as transactions of [f, register, value]",
     calls: calls.registers,
+    init: "{[register]: any}",
+    heeds: NIL,
     // The same transactions are made to test isolation.
     fits: () => false,
     checker: ({ nilIsUnknown, init }) =>
       linearizable(
-        multiRegister(init === null ? {} : (init as { readonly [register: string]: Json })),
+        multiRegister(isObject(init) ? (canonical(init) as typeof init) : {}),
         transactionCall(nilIsUnknown),
       ),
   },
@@ -208,6 +270,7 @@ export const specifications: readonly Specification[] = [
     name: "list-append",
     summary: "transactions that append to lists and read them, held against strict serializability",
     calls: calls.transactions,
+    heeds: ["consistency"],
     fits: (history) => transactsWith(history, "append"),
     checker: ({ consistency: model }) => untyped(listAppendChecker(model === undefined ? {} : { model })),
   },
@@ -215,8 +278,11 @@ export const specifications: readonly Specification[] = [
     name: "rw-register",
     summary: "transactions that read and write registers, held against strict serializability",
     calls: calls.transactions,
+    init: SCALAR,
+    heeds: ["consistency"],
     fits: (history) => transactsWith(history, "w") && history.columns.untimed === undefined,
-    checker: ({ consistency: model }) => untyped(rwRegisterChecker(model === undefined ? {} : { model })),
+    checker: ({ consistency: model, init }) =>
+      registersFrom(init, untyped(rwRegisterChecker(model === undefined ? {} : { model }))),
   },
   ...levels.map((level) => ({
     name: level === "causal" ? "causal-consistency" : level,
@@ -224,19 +290,24 @@ export const specifications: readonly Specification[] = [
     calls: calls.transactions,
     // Who promises so little says so, but for those who record no more than this takes.
     fits: ({ columns }: History) => level === "causal" && columns.untimed === true,
-    checker: () => untyped(weakIsolationChecker({ level })),
+    init: SCALAR,
+    checker: ({ init }: Conventions) => registersFrom(init, untyped(weakIsolationChecker({ level }))),
   })),
   {
     name: "kv",
     summary: "linearizable: a text per key, with get, put and append; a missing one is empty",
     calls: calls.texts,
-    checker: ({ nilIsUnknown }) => linearizable(kv, nilIsUnknown ? textCall : asCalled),
+    init: "string",
+    heeds: NIL,
+    checker: ({ init, nilIsUnknown }) =>
+      startingWith("put", init ? [init] : [], linearizable(kv, nilIsUnknown ? textCall : asCalled)),
   },
   {
     name: "etcd",
     summary:
       "all keys of a store with etcd's revisions, transactions, ranges, deletes, leases and compaction, replayed",
     calls: calls.etcd,
+    init: "number",
     fits: calling("range", "grant", "revoke"),
     checker: ({ init }) => {
       const replay = etcdChecker(typeof init === "number" ? init : 1);
@@ -252,47 +323,53 @@ export const specifications: readonly Specification[] = [
     name: "fifo-queue",
     summary: "linearizable: a queue, whose values are dequeued in the order they were enqueued in",
     calls: calls.queue,
-    checker: () => linearizable(fifoQueue, asCalled),
+    init: "any[]",
+    checker: ({ init }) => startingWith("enqueue", listOf(init), linearizable(fifoQueue, asCanonical)),
   },
   {
     name: "unordered-queue",
     summary: "linearizable: a bag, whose values are dequeued in any order",
     calls: calls.queue,
-    checker: () => linearizable(unorderedQueue, asCalled),
+    init: "any[]",
+    checker: ({ init }) => startingWith("enqueue", listOf(init), linearizable(unorderedQueue, asCanonical)),
   },
   {
     name: "stack",
     summary: "linearizable: a stack, where what was pushed last is popped first",
     calls: calls.stack,
-    checker: () => linearizable(stack, asCalled),
+    init: "any[]",
+    checker: ({ init }) => startingWith("push", listOf(init), linearizable(stack, asCanonical)),
   },
   {
     name: "linearizable-set",
     summary: "linearizable: a set with add, remove, contains and read",
     calls: calls.changingSet,
-    checker: () => answered(linearizable(set, asCalled)),
+    init: "any[]",
+    heeds: NIL,
+    checker: ({ init, nilIsUnknown }) =>
+      startingWith(
+        "add",
+        listOf(init),
+        readingNil(nilIsUnknown ? undefined : [], linearizable(set, asCanonical)),
+      ),
   },
   {
     name: "linearizable-counter",
     summary: "linearizable: a number with add and read",
-    calls: calls.counter,
-    checker: () =>
-      linearizable(sum, (operation) =>
-        // Jepsen repeats what was added.
-        operation.f === "add" && operation.output !== undefined
-          ? { ...asCalled<CounterCall>(operation), output: null }
-          : asCalled<CounterCall>(operation),
-      ),
+    ...counterModel(linearizable(sum, counterCall)),
   },
   {
     name: "bank",
     summary: "accounts whose sum no transfer changes; accounts and sum are those of the first read",
     calls: calls.bank,
-    checker: () =>
-      answered(
+    init: "{[account]: number} | number",
+    heeds: NIL,
+    checker: ({ init, nilIsUnknown }) =>
+      readingNil(
+        nilIsUnknown ? undefined : {},
         perKey<BankSignature>({
           name: "bank",
-          check: (history, budget) => bankChecker(firstBalances(history)).check(history, budget),
+          check: (history, budget) => bankChecker(initialBank(history, init)).check(history, budget),
         }),
       ),
   },
@@ -381,62 +458,35 @@ export const specifications: readonly Specification[] = [
     fits: calling("watch"),
     checker: () => untyped(watchChecker),
   },
+  {
+    name: "kv-register",
+    summary: "linearizable: any value per key, with get, put, delete and compare-and-set [from, to]",
+    calls: calls.keyedRegister,
+    ...registerModel,
+  },
+  {
+    name: "echo",
+    summary: "responses that repeat their requests, as in Maelstrom's workload",
+    calls: calls.echo,
+    checker: () => echo,
+  },
 ];
 
-function firstBalances(history: History<BankSignature>): BankCheckerOptions {
-  for (const { f, type, output } of history.operations()) {
-    if (f !== "read" || type !== "ok") continue;
-    const balances = Object.entries(balancesIn(output));
-    return {
-      accounts: balances.map(([account]) => account),
-      total: balances.reduce((sum, [, balance]) => sum + Number(balance), 0),
-    };
-  }
-  return { accounts: [], total: 0 };
+function listOf(init: Json): readonly Json[] {
+  return Array.isArray(init) ? init : [];
 }
 
-/** A history has as many objects as keys, if it has keys at all. */
-function perKey<S extends Signature>(checker: Checker<S>): Checker {
-  const separately = independent(checker);
-  return untyped<S>({
-    name: checker.name,
-    check: (history, budget) =>
-      (history.columns.keys.length > 0 ? separately : checker).check(history, budget),
-  });
+function bankOf(balances: { readonly [account: string]: Json }): BankCheckerOptions {
+  const total = Object.values(balances).reduce<number>((sum, balance) => sum + Number(balance), 0);
+  return { accounts: Object.keys(balances), total };
 }
 
-const [OK, INFO] = [TYPES.indexOf("ok"), TYPES.indexOf("info")] as const;
-
-/** Where there is always something to read, one that is ok with null tells that nobody knows what it read. */
-function answered(checker: Checker): Checker {
-  return {
-    name: checker.name,
-    check(history, budget) {
-      const { columns: c, rows, nemesis } = history;
-      const read = c.functions.indexOf("read");
-      const nothing = c.values.encode(null);
-      const type = c.type.map((type, row) =>
-        type === OK && c.f[row] === read && c.output[row] === nothing ? INFO : type,
-      );
-      return checker.check(new History({ columns: { ...c, type }, nemesis }, rows), budget);
-    },
-  };
-}
-
-/** To broadcast a message is to add it to what all members know. */
-function asSet(checker: Checker<SetSignature>): Checker<SetSignature> {
-  return {
-    name: "broadcast",
-    check({ columns, rows, nemesis }, budget) {
-      const functions = columns.functions.map((f) => (f === "broadcast" ? "add" : f));
-      return checker.check(new History({ columns: { ...columns, functions }, nemesis }, rows), budget);
-    },
-  };
-}
-
-/** That the functions of a history are a checker's does not make their values so: what they are is seen then. */
-function untyped<S extends Signature>(checker: Checker<S>): Checker {
-  return checker as unknown as Checker;
+/** `init` has the balances, or their sum; what it does not say is as in the first read. */
+function initialBank(history: History<BankSignature>, init: Json): BankCheckerOptions {
+  if (isObject(init)) return bankOf(init);
+  const first = history.byFunction("read").find((read) => read.type === "ok");
+  const bank = bankOf(first === undefined ? {} : balancesIn(first.output));
+  return typeof init === "number" ? { ...bank, total: init } : bank;
 }
 
 /** Whether one of these functions is called: others that a model has are those of more models. */
@@ -454,67 +504,4 @@ function transactsWith(history: History, f: string): boolean {
   for (const { input } of history.operations())
     if (Array.isArray(input) && input.some((op) => Array.isArray(op) && op[0] === f)) return true;
   return false;
-}
-
-function registerChecker({ nilIsUnknown, init }: Conventions): Checker {
-  return linearizable(register(init), (operation: Operation): Called<RegisterCall, Json> => {
-    const { f, type } = operation;
-    const input = { f, value: operation.input } as RegisterCall;
-    if (type !== "ok") return { input, output: undefined };
-    const answer = unwrapped(operation.output);
-    switch (f) {
-      case "read":
-        return { input, output: answer === null && nilIsUnknown ? undefined : answer };
-      case "cas":
-        // Jepsen repeats the input of what was done.
-        return { input, output: answer !== false };
-      default:
-        return { input, output: null };
-    }
-  });
-}
-
-/** What a read found, or whether a compare-and-set did swap, without the revision beside it. */
-function unwrapped(answer: Json): Json {
-  if (typeof answer !== "object" || answer === null || !("revision" in answer)) return answer;
-  const { value, swapped } = answer as { readonly [field: string]: Json };
-  return value ?? swapped ?? null;
-}
-
-function versionedCall({ f, input, output }: Operation): Called<RegisterCall, VersionTold> {
-  const [, value] = input as readonly [null, Json];
-  return { input: { f, value } as RegisterCall, output: output as VersionTold | undefined };
-}
-
-function mutexCall({ f, input, output }: Operation): Called<MutexCall, Json> {
-  return { input: { f, value: input } as MutexCall, output };
-}
-
-/** The owner is the process. */
-function ownerCall({ f, output, process }: Operation): Called<MutexCall, Json> {
-  return { input: { f, value: process } as MutexCall, output };
-}
-
-/** A get that was ok with null has an unknown result. */
-function textCall(operation: Operation): Called<KvCall, Json> {
-  const called = asCalled<KvCall>(operation);
-  return operation.f === "get" && called.output === null ? { ...called, output: undefined } : called;
-}
-
-/** Steps may be called read and write, too. A read of unknown result is left out: it observed nothing. */
-function transactionCall(nilIsUnknown: boolean) {
-  return ({ input, output }: Operation): Called<MultiRegisterCall, readonly RegisterStep[]> => {
-    const asked = input as readonly RegisterStep[];
-    const answered = output as readonly RegisterStep[] | undefined;
-    const steps: RegisterStep[] = [];
-    const results: RegisterStep[] = [];
-    asked.forEach(([f, register, value], i) => {
-      const kind = f.startsWith("r") ? "r" : "w";
-      const result = answered?.[i]?.[2] ?? null;
-      if (kind === "r" && result === null && nilIsUnknown) return;
-      steps.push([kind, String(register), kind === "r" ? null : value]);
-      results.push([kind, String(register), kind === "r" ? result : value]);
-    });
-    return { input: { f: "txn", value: steps }, output: answered && results };
-  };
 }

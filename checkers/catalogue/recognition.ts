@@ -1,6 +1,8 @@
 /** Which specification a history is meant for, and what in it does not fit the one it is held against. */
+
+import { excerpt } from "../../core/history/formats/text-source.ts";
 import type { History } from "../../core/history/history.ts";
-import { transactions } from "./calls.ts";
+import { type Calls, transactions } from "./calls.ts";
 import { type Specification, specifications } from "./catalogue.ts";
 import { anything, shapeOf } from "./shape.ts";
 
@@ -14,13 +16,18 @@ export function guess(history: History): Specification | undefined {
 
 /** What a specification cannot judge in a history, in words; undefined if there is nothing. */
 export function mismatch({ name, calls }: Specification, history: History): string | undefined {
+  return mismatchOfCalls(`model ${name}`, calls, history);
+}
+
+/** The same for any calls; `owner` is whose they are. */
+export function mismatchOfCalls(owner: string, calls: Calls, history: History): string | undefined {
   const { columns, rows } = history;
   const { functions, values } = columns;
-  const strange = functions.find((f) => !(f in calls));
+  const strange = functions.find((f) => !Object.hasOwn(calls, f));
   if (strange !== undefined)
-    return `model ${name} has no function ${strange}; it has ${Object.keys(calls).join(", ")}`;
+    return `${owner} has no function ${strange}; it has ${Object.keys(calls).join(", ")}`;
   if (columns.untimed && calls !== transactions)
-    return `model ${name} is about real time, and the history does not tell what ended before what began`;
+    return `${owner} is about real time, and the history does not tell what ended before what began`;
   const expected = functions.map((f) => {
     const [given, answered] = (calls[f] as string).split(" -> ") as [string, string];
     return { f, given, answered, input: shapeOf(given), output: shapeOf(answered) };
@@ -33,7 +40,7 @@ export function mismatch({ name, calls }: Specification, history: History): stri
       code: number | undefined,
       shape: string,
     ): string =>
-      `event ${index}: ${f} ${what} ${excerpt(JSON.stringify(values.decode(code as number)))}, where model ${name} has ${shape}`;
+      `event ${index}: ${f} ${what} ${excerpt(values.decode(code as number))}, where ${owner} has ${shape}`;
     if (input !== anything && !input(values.decode(columns.input[row] as number)))
       return wrong(columns.invokeIndex[row], "is given", columns.input[row], given);
     if (output === anything || columns.type[row] !== 0) continue;
@@ -41,11 +48,4 @@ export function mismatch({ name, calls }: Specification, history: History): stri
       return wrong(columns.completeIndex[row], "answers", columns.output[row], answered);
   }
   return undefined;
-}
-
-/** Characters of a value that an error shows. */
-const SHOWN = 80;
-
-function excerpt(text: string): string {
-  return text.length <= SHOWN ? text : `${text.slice(0, SHOWN)}…`;
 }

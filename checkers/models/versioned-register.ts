@@ -15,9 +15,12 @@ export type VersionTold = readonly [number: number | null, value: Json];
 
 /**
  * A read answers the version and the value, a write or a successful compare-and-set the version that it made. One that
- * found another value is no operation: it fails.
+ * found another value is no operation: it fails. `nilIsUnknown`: a read that shows null does not tell the value.
  */
-export function versionedRegister(init: Json = null): Model<Version, RegisterCall, VersionTold> {
+export function versionedRegister(
+  init: Json = null,
+  nilIsUnknown = true,
+): Model<Version, RegisterCall, VersionTold> {
   return {
     name: "versioned register",
     summary: "one value and how often it was changed, with read, write and compare-and-set",
@@ -27,7 +30,8 @@ export function versionedRegister(init: Json = null): Model<Version, RegisterCal
       const told = output?.[0] ?? undefined;
       if (call.f === "read") {
         const shown = output?.[1] ?? null;
-        const isSo = shown === null || textOf(shown) === textOf(state.value);
+        const isSo =
+          (shown === null && (nilIsUnknown || output === undefined)) || textOf(shown) === textOf(state.value);
         return isSo && (told === undefined || told === state.number) ? state : undefined;
       }
       if (call.f === "cas" && textOf(call.value[0]) !== textOf(state.value))

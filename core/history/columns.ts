@@ -12,8 +12,14 @@ export class MalformedHistory extends Error {
   override readonly name = "MalformedHistory";
   /** Position of the offending event in the list. */
   readonly position: number;
-  constructor(position: number, event: Pick<Op, "process" | "type" | "f">, what: string) {
-    const who = event.process === NEMESIS ? "the nemesis" : `process ${event.process}`;
+  /** `name` is what the process is called where the history comes from. */
+  constructor(
+    position: number,
+    event: Pick<Op, "process" | "type" | "f">,
+    what: string,
+    name: string = String(event.process),
+  ) {
+    const who = event.process === NEMESIS ? "the nemesis" : `process ${name}`;
     super(`event ${position} (${who}, ${event.type} ${event.f}): ${what}`);
     this.position = position;
   }
@@ -107,6 +113,18 @@ export class ColumnsBuilder {
   /** By process: the row of the operation it has open; of the nemesis, the position in `#nemesis`. */
   readonly #pending = new Map<Process, number>();
   readonly #retired = new Set<Process>();
+  readonly #nameOf: (process: Process) => string;
+
+  /** `nameOf` gives what errors call a process. */
+  constructor(nameOf: (process: Process) => string = String) {
+    this.#nameOf = nameOf;
+  }
+
+  /** The function of the operation that a client has open. */
+  pendingFunction(process: Process): string | undefined {
+    const row = this.#pending.get(process);
+    return row === undefined ? undefined : this.#functions.list[this.#columns.f[row] as number];
+  }
 
   /**
    * The next event. It may be changed afterwards, but not its value. Throws `MalformedHistory` unless indexes count up from 0, every completion follows an
@@ -140,7 +158,7 @@ export class ColumnsBuilder {
         this.#isPending({ process, type, f }, this.#columns.invokeIndex[open] as number);
       if (this.#retired.has(process)) {
         const what = "the process ended as info before and cannot be used again";
-        throw new MalformedHistory(index, { process, type, f }, what);
+        throw this.#malformed({ process, type, f }, what);
       }
       this.#invoke(index, time, process, f, value, key, node);
       return;
@@ -195,16 +213,21 @@ export class ColumnsBuilder {
   #pendingAt(event: Pick<Op, "index" | "process" | "type" | "f">): number | undefined {
     const at = this.#events++;
     if (event.index !== at)
-      throw new MalformedHistory(at, event, `has index ${event.index}, but indexes count up from 0`);
+      throw this.#malformed(event, `has index ${event.index}, but indexes count up from 0`);
     const open = this.#pending.get(event.process);
     if (open === undefined && event.type !== "invoke")
-      throw new MalformedHistory(at, event, "completes, but nothing is pending");
+      throw this.#malformed(event, "completes, but nothing is pending");
     return open;
+  }
+
+  /** Of the event that was added last. */
+  #malformed(event: Pick<Op, "process" | "type" | "f">, what: string): MalformedHistory {
+    return new MalformedHistory(this.#events - 1, event, what, this.#nameOf(event.process));
   }
 
   #isPending(event: Pick<Op, "process" | "type" | "f">, invoked: number): never {
     const what = `invoked while its operation of event ${invoked} is pending`;
-    throw new MalformedHistory(this.#events - 1, event, what);
+    throw this.#malformed(event, what);
   }
 
   /** Throws unless a completion is one of the operation that was invoked. */
@@ -217,11 +240,11 @@ export class ColumnsBuilder {
   ): void {
     if (invoked !== event.f) {
       const what = `completes event ${invokedAt}, which invoked ${invoked}`;
-      throw new MalformedHistory(this.#events - 1, event, what);
+      throw this.#malformed(event, what);
     }
     if (key !== undefined && key !== invokedKey) {
       const what = `completes event ${invokedAt} with key ${key} instead of ${invokedKey ?? "none"}`;
-      throw new MalformedHistory(this.#events - 1, event, what);
+      throw this.#malformed(event, what);
     }
   }
 

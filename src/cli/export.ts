@@ -1,57 +1,106 @@
-/** `faultline export RUN`: a history in the format of other tools. */
-import { closeSync, openSync, writeSync } from "node:fs";
+/** `faultline export RUN`: a history in the format of other tools. Checking the export gives the same verdict. */
+import { closeSync, openSync, writeFileSync } from "node:fs";
 import { stdout } from "node:process";
 import { Command, Option } from "commander";
 import { JepsenPrinter } from "../../core/history/formats/edn-print.ts";
-import type { Op } from "../../core/history/op.ts";
+import { ORIGIN_FIELD, type Origin } from "../../core/history/formats/origin.ts";
+import type { History } from "../../core/history/history.ts";
+import type { Json, Op } from "../../core/history/op.ts";
 import { UsageError } from "../../core/plan.ts";
-import { historyFile, readHistory } from "../store/history-file.ts";
+import type { RunDirectory } from "../store/run-directory.ts";
+import { type ReadFlags, warnOfUnused, withReadFlags } from "./history-flags.ts";
+import { openHistory } from "./history-input.ts";
+import { warn } from "./terminal.ts";
 
-const printers: { readonly [format: string]: () => (event: Op) => string } = {
-  edn: () => {
-    const printer = new JepsenPrinter();
+const printers: { readonly [format: string]: (origin: Origin) => (event: Op) => string } = {
+  edn: (origin) => {
+    const printer = new JepsenPrinter(origin);
     return (event) => printer.print(event);
   },
-  jsonl: () => (event) => `${JSON.stringify(event)}\n`,
+  jsonl: (origin) => {
+    // A run is exported as its journal is, and other journals have nothing to add.
+    const { nil, ...rest } = origin;
+    const isPlain = origin.plan !== undefined || (nil === "empty" && Object.keys(rest).length === 0);
+    return (event) =>
+      `${JSON.stringify(event.index > 0 || isPlain ? event : { ...event, [ORIGIN_FIELD]: origin })}\n`;
+  },
 };
 
 /** Characters written at once. */
 const BLOCK = 1 << 16;
 
+interface Flags extends ReadFlags {
+  readonly format: string;
+  readonly output?: string;
+}
+
 export function exportCommand(): Command {
-  return new Command("export")
+  const command = new Command("export")
     .description("write a history in the format of other tools")
-    .argument("[run]", "run directory, journal, or history of Jepsen's", "store/latest")
+    .argument("[run]", "run directory, or any history that check reads", "store/latest")
     .addOption(
       new Option("--format <name>", "edn: operations as Jepsen, Knossos and Elle read them; jsonl: a journal")
         .choices(Object.keys(printers))
         .default("edn"),
     )
-    .option("-o, --output <file>", "where to write it; to standard output unless given")
-    .action((path: string, flags: { readonly format: string; readonly output?: string }) => {
-      const { history } = readHistory(historyFile(path));
-      const print = (printers[flags.format] as (typeof printers)[string])();
-      const { write, close } = target(flags.output);
-      let block = "";
-      for (const event of history.events) {
-        block += print(event);
-        if (block.length < BLOCK) continue;
-        write(block);
-        block = "";
-      }
+    .option("-o, --output <file>", "where to write it; to standard output unless given");
+  return withReadFlags(command).action((path: string, flags: Flags) => {
+    const input = openHistory(path, flags);
+    for (const note of input.notes) warn(note);
+    if (input.run !== undefined) warnOfUnused(flags, ["nil"], "in a run, nil means empty");
+    const { history, origin, torn } = input.run === undefined ? input.read() : ownHistory(input.run);
+    if (torn) warn(`${input.name} ends in the middle of a line, which is left out`);
+    const print = (printers[flags.format] as (typeof printers)[string])(origin);
+    const { write, close } = target(flags.output);
+    let block = "";
+    for (const event of history.events) {
+      block += print(event);
+      if (block.length < BLOCK) continue;
       write(block);
-      close();
-    });
+      block = "";
+    }
+    write(block);
+    close();
+  });
+}
+
+function ownHistory(run: RunDirectory): {
+  readonly history: History;
+  readonly origin: Origin;
+  readonly torn: boolean;
+} {
+  const { history, torn, plan: whole } = run.read();
+  const { workload, workloadOptions, client, nodes, concurrency, timeout, seed } = whole;
+  const plan = {
+    workload,
+    workloadOptions: workloadOptions as Json,
+    ...(client && { client }),
+    nodes,
+    concurrency,
+    timeout,
+    seed,
+  };
+  return {
+    history,
+    torn,
+    origin: { nil: "empty", plan, ...(history.columns.unfinished && { unfinished: true }) },
+  };
 }
 
 function target(path: string | undefined): { write(text: string): void; close(): void } {
   if (path === undefined) return { write: (text) => void stdout.write(text), close: () => {} };
-  try {
-    const descriptor = openSync(path, "w");
-    return { write: (text) => void writeSync(descriptor, text), close: () => closeSync(descriptor) };
-  } catch (error) {
-    throw new UsageError(
-      `--output: ${path} cannot be written: ${(error as NodeJS.ErrnoException).code ?? String(error)}`,
-    );
-  }
+  const writing = <T>(write: () => T): T => {
+    try {
+      return write();
+    } catch (error) {
+      throw new UsageError(
+        `--output: ${path} cannot be written: ${(error as NodeJS.ErrnoException).code ?? String(error)}`,
+      );
+    }
+  };
+  const descriptor = writing(() => openSync(path, "w"));
+  return {
+    write: (text) => writing(() => writeFileSync(descriptor, text)),
+    close: () => closeSync(descriptor),
+  };
 }

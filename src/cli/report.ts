@@ -1,37 +1,126 @@
-/** `faultline report RUN`: the report of a stored run, rendered anew. */
-
-import { writeFileSync } from "node:fs";
+/** `faultline report RUN`: the page of a stored run, rendered anew, or of a history of any origin. */
+import { statSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
 import { stdout } from "node:process";
 import { Command } from "commander";
+import { withFaultNames } from "../../core/history/formats/jepsen-faults.ts";
+import type { Nanos } from "../../core/history/op.ts";
 import { UsageError } from "../../core/plan.ts";
+import type { RunResult } from "../../core/result.ts";
 import { renderReport } from "../../reports/pages/run.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { explainerOf } from "../registry.ts";
-import { repeatLine } from "../run/repeat-line.ts";
+import { quote, repeatLine } from "../run/repeat-line.ts";
 import { RunDirectory } from "../store/run-directory.ts";
+import { type Case, caseOf, requireFlags } from "./check-case.ts";
+import { type Checked, checkCase } from "./check-verdicts.ts";
+import { type CheckFlags, warnOfUnused, withCheckFlags } from "./history-flags.ts";
+import { openHistory } from "./history-input.ts";
 import { seconds } from "./plan-options.ts";
 import { project } from "./project.ts";
+import { printable } from "./terminal.ts";
+
+interface Flags extends CheckFlags {
+  readonly output?: string;
+  readonly around?: string;
+}
+
+/** Flags that a verdict depends on. */
+const DECISIVE = ["workload", "model", "init", "consistency", "nil", "order", "keys", "budget"] as const;
+
+/** Files that stand for the run whose directory they are in. */
+const OF_RUN = /^(?:(?:plan|result|build)\.json|(?:history|trace|messages)\.jsonl|report\.html)$/;
 
 export function reportCommand(): Command {
-  return new Command("report")
-    .description("render the report of a stored run")
-    .argument("[run]", "run directory", "store/latest")
-    .option("-o, --output <file>", "where to write it; into the run directory unless given")
-    .option("--around <time>", "of a run too long for one file, show the operations around this moment: 95s")
-    .action(async (path: string, options: { readonly output?: string; readonly around?: string }) => {
-      const around = seconds("--around", options.around);
-      const directory = RunDirectory.open(path);
-      const html = await renderReport(directory.read(), {
-        repeat: repeatLine(directory.plan(), directory, project()),
-        explainer: explainerOf(directory.plan(), project()),
-        ...(around === undefined ? {} : { around: around * 1e9 }),
-      });
-      const output = options.output ?? directory.file("report");
-      try {
-        writeFileSync(output, html);
-      } catch (error) {
-        const reason = (error as NodeJS.ErrnoException).code ?? String(error);
-        throw new UsageError(`${output}: cannot be written (${reason}); name another file with --output`);
-      }
-      stdout.write(`${output}\n`);
-    });
+  const command = new Command("report")
+    .description("render the report of a stored run, or check a history of any origin and render its report")
+    .argument("[run]", "run directory, or any history that check reads", "store/latest")
+    .option("-o, --output <file>", "where to write it; into the run directory, or to FILE.html, unless given")
+    .option("--around <time>", "of a run too long for one file, show the operations around this moment: 95s");
+  return withCheckFlags(command).action(async (path: string, flags: Flags) => {
+    const moment = seconds("--around", flags.around);
+    const around = moment === undefined ? undefined : moment * 1e9;
+    requireFlags(flags);
+    const inRun = OF_RUN.test(basename(path)) && RunDirectory.find(dirname(path)) !== undefined;
+    const input = openHistory(inRun ? dirname(path) : path, flags);
+    const { run, name } = input;
+    const output = flags.output ?? run?.file("report") ?? pageBeside(name);
+    if (run !== undefined && (flags.model ?? flags.workload) === undefined) {
+      warnOfUnused(
+        flags,
+        ["init", "consistency", "nil", "budget", "jobs"],
+        "a run's report has its recorded verdicts",
+      );
+      writePage(output, await runPage(run, around), "--output", name);
+    } else {
+      if (run !== undefined && flags.output === undefined)
+        throw new UsageError("--output: name a file, so that the run keeps its own report");
+      const given = caseOf(input, flags);
+      const page = await historyPage(path, given, await checkCase(given, flags), flags, around);
+      writePage(output, page, "--output", name);
+    }
+    stdout.write(`${printable(output)}\n`);
+  });
+}
+
+export function runPage(directory: RunDirectory, around?: Nanos): Promise<string> {
+  return renderReport(directory.read(), {
+    repeat: repeatLine(directory.plan(), directory, project()),
+    explainer: explainerOf(directory.plan(), project()),
+    ...(around !== undefined && { around }),
+  });
+}
+
+/** The page of a history that has no plan, no trace and no messages. */
+export function historyPage(
+  path: string,
+  { name, history, about }: Case,
+  { validity, verdicts, hints }: Checked,
+  flags: CheckFlags,
+  around?: Nanos,
+): Promise<string> {
+  const decisive = verdicts.filter((verdict) => verdict.validity === validity);
+  const result: RunResult = {
+    validity,
+    vacuous: false,
+    summary: decisive.map(({ checker, reason }) => `${checker}: ${reason}`).join("; "),
+    verdicts,
+    faults: [],
+    nodeEnds: [],
+    reached: {},
+    counts: { operations: history.columns.length, events: 0, virtualSeconds: history.end / 1e9 },
+    traceHash: "",
+    phases: {},
+    notes: [],
+  };
+  const given = DECISIVE.flatMap((flag) =>
+    flags[flag] === undefined ? [] : [`--${flag}`, quote(flags[flag])],
+  );
+  const plan = parsePlan({ faults: [] });
+  return renderReport(
+    { plan, history: withFaultNames(history), torn: false, trace: [], messages: [], result },
+    {
+      repeat: ["npx faultline check", quote(path), ...given].join(" "),
+      source: { name, notes: [...about, ...hints] },
+      ...(around !== undefined && { around }),
+    },
+  );
+}
+
+/** Throws UsageError. */
+export function writePage(output: string, page: string, flag: string, history: string): void {
+  if (resolve(output) === resolve(history))
+    throw new UsageError(`${flag}: ${output} is the history itself; name another file`);
+  try {
+    writeFileSync(output, page);
+  } catch (error) {
+    const reason = (error as NodeJS.ErrnoException).code ?? String(error);
+    throw new UsageError(`${output}: cannot be written (${reason}); name another file with ${flag}`);
+  }
+}
+
+function pageBeside(history: string): string {
+  const found = statSync(history, { throwIfNoEntry: false });
+  if (found?.isDirectory()) return join(history, "report.html");
+  return found?.isFile() ? `${history}.html` : "report.html";
 }

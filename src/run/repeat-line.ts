@@ -75,6 +75,6 @@ function withoutDefaults(input: PlanInput, changed: PlanInput): PlanInput {
   );
 }
 
-function quote(word: string): string {
+export function quote(word: string): string {
   return /^[\w.,:=/@+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -110,12 +110,12 @@ function report(lastEvent: object, listed: readonly (readonly [string, object, n
 
 function judge() {
   const { history, format } = readHistory(directory);
-  expect(format.name).toBe("report of etcd's robustness tests");
+  expect(format).toBe("report of etcd's robustness tests");
   const specification = guess(history);
   expect(specification?.name).toBe("etcd");
   return specifications
     .find(({ name }) => name === "etcd")
-    ?.checker({ nilIsUnknown: format.nilIsUnknown, init: null })
+    ?.checker({ nilIsUnknown: false, init: null })
     .check(history, new Budget(10_000));
 }
 

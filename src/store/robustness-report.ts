@@ -2,9 +2,10 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { readJsonValues } from "../../core/history/formats/json.ts";
+import type { Recording } from "../../core/history/formats/recorder.ts";
 import { type ClientReport, readRobustness } from "../../core/history/formats/robustness.ts";
 import { FormatError, TextSource } from "../../core/history/formats/text-source.ts";
-import { History, MalformedHistory } from "../../core/history/history.ts";
+import { MalformedHistory } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 import { UsageError } from "../../core/plan.ts";
 
@@ -27,14 +28,14 @@ export function isRobustnessReport(path: string): boolean {
 }
 
 /** Throws UsageError that names the file. */
-export function readRobustnessReport(path: string): History {
+export function readRobustnessReport(path: string): Recording {
   const reports = clientsOf(path).map(
     (client): ClientReport => ({
       operations: values(join(client, FILES.operations)),
       watches: values(join(client, FILES.watches)),
     }),
   );
-  return named(path, () => new History([...readRobustness(reports)]));
+  return named(path, () => readRobustness(reports));
 }
 
 function values(file: string): readonly Json[] {

@@ -2,11 +2,10 @@ import { appendFileSync, mkdtempSync, readFileSync, readlinkSync, rmSync, writeF
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { journal } from "../../core/history/formats/format.ts";
 import type { Op } from "../../core/history/op.ts";
 import { UsageError } from "../../core/plan.ts";
 import { parsePlan } from "../../systems/plan.ts";
-import { readHistory } from "./history-file.ts";
+import { readHistory, readJournal } from "./history-file.ts";
 import { RunDirectory } from "./run-directory.ts";
 
 const invoke: Op = { index: 0, time: 5, process: 0, type: "invoke", f: "read", value: null, key: "x" };
@@ -90,7 +89,7 @@ describe("a journal", () => {
   it("forgives a torn last line", () => {
     write(JSON.stringify(invoke));
     appendFileSync(path(), '{"index":1,"time":9,"pro');
-    const { history, torn } = readHistory(path(), journal);
+    const { history, torn } = readJournal(path());
     expect(torn).toBe(true);
     expect(history.columns.unfinished).toBe(true);
     expect(history.events).toEqual([invoke]);
@@ -108,18 +107,17 @@ describe("a journal", () => {
     ["a completion of nothing", JSON.stringify({ ...ok, process: 3 }), /nothing is pending/],
   ])("names %s", (_, line, message) => {
     write(JSON.stringify(invoke), line, JSON.stringify({ ...ok, index: 2 }));
-    expect(() => readHistory(path(), journal)).toThrow(message);
-    expect(() => readHistory(path(), journal)).toThrow(UsageError);
+    expect(() => readJournal(path())).toThrow(message);
+    expect(() => readJournal(path())).toThrow(UsageError);
   });
 
   it("may begin with the mark of an editor", () => {
     write(`\ufeff${JSON.stringify(invoke)}`, JSON.stringify(ok));
-    for (const format of [journal, undefined])
-      expect(readHistory(path(), format).history.events).toEqual([invoke, ok]);
+    for (const read of [readJournal, readHistory]) expect(read(path()).history.events).toEqual([invoke, ok]);
   });
 
   it("without operations is no history", () => {
     writeFileSync(path(), "");
-    expect(() => readHistory(path(), journal)).toThrow(/holds no operations/);
+    expect(() => readJournal(path())).toThrow(/holds no operations/);
   });
 });

@@ -26,14 +26,13 @@ import {
 import { basename, dirname, join, relative, resolve } from "node:path";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
-import { journal } from "../../core/history/formats/format.ts";
 import { History } from "../../core/history/history.ts";
 import { type Plan, parse, UsageError } from "../../core/plan.ts";
 import { cameToItsEnd, type MessageRecord, type RunResult } from "../../core/result.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { requireBounded } from "../settings/limits.ts";
 import { Build, thisBuild } from "./build.ts";
-import { readHistory, readValues, type StoredHistory } from "./history-file.ts";
+import { readJournal, readValues, type StoredHistory } from "./history-file.ts";
 import { Journal } from "./journal.ts";
 import { readMemberLog } from "./member-log.ts";
 import { writeWhole } from "./run-files.ts";
@@ -158,8 +157,8 @@ export class RunDirectory {
     // A shrunk run may need no operation at all to fail; one that died before its first is no history.
     const finished = existsSync(this.file("result"));
     if (finished && statSync(this.file("history"), { throwIfNoEntry: false })?.size === 0)
-      return { history: new History([]), format: journal, torn: false };
-    return readHistory(this.file("history"), journal);
+      return { history: new History([]), torn: false };
+    return readJournal(this.file("history"));
   }
 
   read(): FinishedRun {

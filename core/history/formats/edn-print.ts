@@ -1,5 +1,8 @@
 /** Histories as Jepsen writes them: one operation map in EDN per line. */
+
 import { type Json, NEMESIS, type Op, type Process } from "../op.ts";
+import { hasRevision } from "./fields.ts";
+import { ORIGIN_FIELD, type Origin } from "./origin.ts";
 
 /** Words that can be keywords. */
 const WORD = /^[A-Za-z*+!_?<>=-][\w.*+!?<>=-]*$/;
@@ -18,14 +21,29 @@ export function printEdn(value: Json): string {
  * Prints the events of a history in their order, in the words of Jepsen's tools: a key goes into the value,
  * `[key value]`; what worked repeats what was asked for, unless it answers something; a revision beside an answer is
  * left out; a compare-and-set that did not swap has failed; the nemesis only has events of type info.
+ *
+ * What that would lose stands in fields under `:faultline/`, which other tools pass over. Without an `origin` they are
+ * left out.
  */
 export class JepsenPrinter {
-  readonly #asked = new Map<Process, Json>();
+  readonly #origin: Origin | undefined;
+  readonly #invocations = new Map<Process, Op>();
+  /** Whether values have a field `revision` of their own. */
+  #ownRevisions = false;
+
+  constructor(origin?: Origin) {
+    this.#origin = origin;
+  }
 
   print(event: Op): string {
-    const { index, time, process, f, key, node } = event;
-    if (event.type === "invoke") this.#asked.set(process, event.value);
-    const [type, value] = this.#told(event);
+    const { index, time, process, f, node } = event;
+    if (event.type === "invoke") {
+      this.#invocations.set(process, event);
+      if (f === "write" || f === "cas") this.#ownRevisions ||= [event.value].flat().some(hasRevision);
+    }
+    const invocation = this.#invocations.get(process) ?? event;
+    const { key } = invocation;
+    const [type, value] = this.#told(event, invocation.value);
     const fields = [
       `:index ${index}`,
       `:time ${time}`,
@@ -36,15 +54,20 @@ export class JepsenPrinter {
     ];
     if (event.type === "fail" || event.type === "info") fields.push(`:error ${JSON.stringify(event.error)}`);
     if (node !== undefined) fields.push(`:node ${JSON.stringify(node)}`);
+    if (this.#origin !== undefined) {
+      if (key !== undefined) fields.push(`:faultline/key ${JSON.stringify(key)}`);
+      if (value !== event.value) fields.push(`:faultline/output ${printEdn(event.value)}`);
+      if (index === 0) fields.push(`:${ORIGIN_FIELD} ${printEdn(this.#origin)}`);
+    }
     return `{${fields.join(", ")}}\n`;
   }
 
-  #told(event: Op): readonly [Op["type"], Json] {
+  #told(event: Op, asked: Json): readonly [Op["type"], Json] {
     if (event.type !== "ok" || event.process === NEMESIS) return [event.type, event.value];
-    const asked = this.#asked.get(event.process) ?? null;
     const answer = event.value;
     if (answer === null) return ["ok", asked];
-    if (typeof answer !== "object" || !("revision" in answer)) return ["ok", answer];
+    if (event.f === "cas" && typeof answer === "boolean") return [answer ? "ok" : "fail", asked];
+    if (this.#ownRevisions || !hasRevision(answer)) return ["ok", answer];
     if ("swapped" in answer) return [answer["swapped"] === true ? "ok" : "fail", asked];
     if ("value" in answer) return ["ok", answer["value"] as Json];
     return ["ok", Object.keys(answer).length === 1 ? asked : answer];

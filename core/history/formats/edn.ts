@@ -2,15 +2,23 @@
  * Reads EDN (edn-format.org), the notation of Clojure's data, in which Jepsen keeps its histories.
  *
  * What JSON lacks becomes what comes nearest: keywords, symbols and characters are strings (`:ok` is "ok"), lists,
- * vectors and sets are arrays, map keys are strings (others as their JSON text), tags are dropped, integers that a
+ * vectors and sets are arrays (sets sorted, so that equal ones look the same), map keys are strings (others as their JSON text), tags are dropped, integers that a
  * number cannot hold exactly are strings of digits.
  */
+import { canonical } from "../canonical.ts";
 import type { Json } from "../op.ts";
-import { detached, END_OF_TEXT, FormatError, TextSource } from "./text-source.ts";
+import { detached, END_OF_TEXT, FormatError, MAX_DEPTH, TextSource, tooDeep } from "./text-source.ts";
 
 /** All values in `text`, one after another. Throws FormatError. */
 export function parseEdn(text: string): readonly Json[] {
   return [...readEdn(new TextSource([text]))];
+}
+
+/** The first value in `text`, and the text behind it. Throws FormatError. */
+export function parseFirstEdn(text: string): readonly [value: Json, rest: string] {
+  const source = new TextSource([text]);
+  const value = new Reader(source).next(undefined) ?? null;
+  return [value, source.text.slice(source.at)];
 }
 
 /**
@@ -64,13 +72,20 @@ const INTEGER = /^[+-]?\d+N?$/;
 const SAFE_DIGITS = 15;
 /** Words that were read are kept, as a history has few that differ. A power of two. */
 const WORDS = 1 << 10;
+const words: string[] = new Array(WORDS).fill("");
+/** What Clojure prints for numbers that JSON lacks. */
+const SYMBOLIC = new Map([
+  ["##Inf", "Infinity"],
+  ["##-Inf", "-Infinity"],
+  ["##NaN", "NaN"],
+]);
 
 class Reader {
   readonly #source: TextSource;
-  readonly #words: string[] = new Array(WORDS).fill("");
   /** Items of the lists that are being read: a list that is cut out of it is no larger than it must be. */
   readonly #stack: Json[] = [];
   #top = 0;
+  #depth = 0;
   #text: string;
   #at: number;
 
@@ -109,6 +124,7 @@ class Reader {
       this.#text = this.#source.text;
       this.#at = this.#source.at;
       this.#top = 0;
+      this.#depth = 0;
       try {
         const result = read();
         // A token that ends with the text may go on in the next piece.
@@ -138,8 +154,10 @@ class Reader {
         this.#at = end < 0 ? text.length : end;
       } else if (code === HASH && text.charCodeAt(this.#at + 1) === UNDERSCORE) {
         this.#at += 2;
+        this.#descend();
         if (!this.#more()) throw new FormatError("nothing to discard");
         this.#value();
+        this.#depth--;
       } else return true;
     }
   }
@@ -183,10 +201,10 @@ class Reader {
     }
     this.#at = end;
     const slot = (hash ^ (hash >>> 15)) & (WORDS - 1);
-    const known = this.#words[slot] as string;
+    const known = words[slot] as string;
     if (known.length === end - start && text.startsWith(known, start)) return known;
     const word = detached(text.slice(start, end));
-    this.#words[slot] = word;
+    words[slot] = word;
     return word;
   }
 
@@ -247,21 +265,32 @@ class Reader {
   #tagged(): Json {
     if (this.#text.charCodeAt(this.#at + 1) === OPEN_MAP) {
       this.#at++;
-      return this.#items(CLOSE_MAP);
+      return sorted(this.#items(CLOSE_MAP));
     }
     const tag = this.#word();
+    // A symbolic number or a var stands alone.
+    if (tag.startsWith("##") || tag.startsWith("#'")) return SYMBOLIC.get(tag) ?? tag;
+    this.#descend();
     if (!this.#more()) throw new FormatError(`the tag ${tag} has no value`);
-    return this.#value();
+    const value = this.#value();
+    this.#depth--;
+    return value;
+  }
+
+  #descend(): void {
+    if (++this.#depth > MAX_DEPTH) throw tooDeep();
   }
 
   #items(closing: number): Json[] {
     this.#at++;
+    this.#descend();
     const base = this.#top;
     while (this.#more()) {
       if (this.#code() === closing) {
         this.#at++;
         const items = this.#stack.slice(base, this.#top);
         this.#top = base;
+        this.#depth--;
         return items;
       }
       const item = this.#value();
@@ -272,10 +301,12 @@ class Reader {
 
   #map(): Json {
     this.#at++;
+    this.#descend();
     const map: { [key: string]: Json } = {};
     while (this.#more()) {
       if (this.#code() === CLOSE_MAP) {
         this.#at++;
+        this.#depth--;
         return map;
       }
       const key = this.#value();
@@ -288,6 +319,15 @@ class Reader {
     }
     throw new FormatError("{ is never closed");
   }
+}
+
+/** The elements of a set: numbers by size, others by their text. */
+function sorted(elements: Json[]): Json[] {
+  if (elements.every((element) => typeof element === "number")) return elements.sort((a, b) => a - b);
+  return elements
+    .map((element) => ({ element, text: JSON.stringify(canonical(element)) }))
+    .sort((a, b) => (a.text < b.text ? -1 : a.text > b.text ? 1 : 0))
+    .map(({ element }) => element);
 }
 
 function closingOf(code: number | undefined): number | undefined {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { printEvents } from "../notation.ts";
-import { detectFormat, historyFrom } from "./format.ts";
+import { detectFormat, recordingOf } from "./format.ts";
 import { TextSource } from "./text-source.ts";
 
 /** Cut into pieces of every small size, as files are, and read; the format's name and the events in our notation. */
@@ -12,7 +12,7 @@ function read(text: string): { readonly name: string; readonly events: string; r
     const source = new TextSource(pieces);
     const format = detectFormat(source);
     if (format === undefined) throw new Error("no format");
-    const { events } = historyFrom(format, source);
+    const { events } = recordingOf(format, source).history;
     return { name: format.name, events: printEvents(events), torn: source.torn };
   });
   for (const result of results) expect(result).toEqual(results[0]);
@@ -58,7 +58,7 @@ describe("a history recorded elsewhere", () => {
       'INFO  jepsen.util - :nemesis :info  :start  "cut off"',
     );
     expect(read(log)).toEqual({
-      name: "log of Jepsen",
+      name: "log of Jepsen, as Porcupine's tests have it",
       events: lines(
         "0       invoke read",
         "1       invoke cas [1,2]",
@@ -140,8 +140,8 @@ describe("what is no history", () => {
       2,
       'the type of an operation is invoke, ok, fail or info, not "done"',
     ],
-    [lines(op, op.replace("0", '"me"')), 2, 'a process is a number or the nemesis, not "me"'],
-    [lines(op, op.replace('"read"', "1")), 2, "an operation has a function :f, not 1"],
+    [lines(op, op.replace("0", "[]")), 2, "a process is a number or a name, not []"],
+    [lines(op, op.replace('"read"', "1")), 2, "an operation has the name of its function in :f, not 1"],
     [lines(op, "[]"), 2, "an operation is a map with :process, :type, :f and :value"],
     [
       lines('{"index":5,"type":"invoke","f":"a"}', '{"index":5,"type":"ok","f":"a"}'),
@@ -152,14 +152,50 @@ describe("what is no history", () => {
     [lines(`[${op},`), 2, "[ is never closed"],
     [lines(`[${op}]`, "more"), 2, "unexpected m after the end of the list"],
     [
-      "INFO jepsen.util - 0 :invoke :read nil\nINFO jepsen.util - 0 :done",
+      "INFO jepsen.util - 0 :invoke :read nil\nINFO jepsen.util - 0 :done\n",
       2,
-      "not PROCESS, :TYPE, :FUNCTION and VALUE behind jepsen.util -",
+      "expected PROCESS :TYPE :FUNCTION VALUE",
     ],
   ])("is told with its line: %j", (text, line, message) => {
     const source = new TextSource([text]);
     const format = detectFormat(source);
-    expect(() => format?.history(source)).toThrow(message);
+    expect(() => recordingOf(format!, source)).toThrow(message);
     expect(source.line).toBe(line);
   });
 });
+
+it.each([
+  [
+    "history.txt with an error of several lines",
+    "0\t:invoke\t:write\t1\n0\t:info\t:write\t1\tbad\n{:a\n0\t:invoke\t:read\tnil\n",
+    ["0 info write 1", "1 info read null"],
+  ],
+  [
+    "jepsen.log",
+    "2025-03-01 09:00:01,100{GMT}\tINFO\t[w] jepsen.util: 0\t:invoke\t:write\t#{2 1}\n",
+    ["0 info write [1,2]"],
+  ],
+  [
+    "operations with start and end, by named clients",
+    '{"client":"c7","op":"read","result":1,"start":5,"end":6}\n{"client":"c3","op":"write","value":1,"start":0.1,"end":0.2}\n',
+    ["3 ok write 1", "7 ok read null"],
+  ],
+  [
+    "one client after the other",
+    '{"process":0,"type":"INVOKE","f":"read","time":9}\n{"process":1,"type":"invoke","f":"write","value":2,"time":1}\n',
+    ["1 info write 2", "0 info read null"],
+  ],
+])("reads %s", (_, text, operations) => {
+  const source = new TextSource([text]);
+  const { client } = recordingOf(detectFormat(source)!, source).history;
+  expect(
+    client.map(({ process, type, f, input }) => `${process} ${type} ${f} ${JSON.stringify(input)}`),
+  ).toEqual(operations);
+});
+
+it.each([`{:value ${"[".repeat(600)}`, `{"value":${"[".repeat(600)}${"]".repeat(600)}}\n`])(
+  "refuses deep nesting %#",
+  (text) => {
+    expect(() => read(text)).toThrow("nested too deeply");
+  },
+);

@@ -1,115 +1,114 @@
 /** The notations of histories that are read, and how each is told from the others. */
-import { type Built, ColumnsBuilder } from "../columns.ts";
-import { History } from "../history.ts";
 import type { Json, Op } from "../op.ts";
 import { readEdn } from "./edn.ts";
-import { journalIn } from "./journal.ts";
+import { readJournal } from "./journal.ts";
 import { readJsonLines, readJsonValues } from "./json.ts";
-import { withKeysApart } from "./keys.ts";
-import { readLog } from "./log.ts";
-import { numbered, OperationMaps, type RecordedEvent, withInvocations } from "./recorded.ts";
+import { readLog, readPrinted } from "./log.ts";
+import type { Nil } from "./origin.ts";
+import { type ReadOptions, Recorder, type Recording } from "./recorder.ts";
+import { RecordReader } from "./records.ts";
 import { readLitmus, readPlume } from "./sessions.ts";
-import { FormatError, type TextSource } from "./text-source.ts";
+import type { TextSource } from "./text-source.ts";
 
 export interface Format {
   /** What it is, for people. */
   readonly name: string;
-  /** Jepsen's convention: a read that completed with nil has an unknown result, and did not find nothing. */
-  readonly nilIsUnknown: boolean;
+  readonly nil: Nil;
   /** By the beginning of the file, without blanks and comments. */
   recognises(head: string): boolean;
   /** Throws FormatError, whose line the source then knows, and MalformedHistory. */
-  history(source: TextSource): History;
+  read(source: TextSource, recorder: Recorder): void;
 }
 
 export const journal: Format = {
   name: "journal of Faultline",
-  nilIsUnknown: false,
-  recognises: (head) => /^\{"index":0,"time":\d+,"process":/.test(head),
-  history: journalIn,
+  nil: "empty",
+  recognises: (head) =>
+    /^\{ *"index" *: *0 *, *"time" *: *\d+ *, *"process" *:[^\n]*\}[ \t\r]*(?:\n|$)/.test(head),
+  read: readJournal,
 };
 
 /** The first that recognises a file reads it. */
-const formats: readonly Format[] = [
+export const formats: readonly Format[] = [
   journal,
   {
-    name: "log of Jepsen",
-    nilIsUnknown: false,
-    recognises: (head) => /(?:^|\n)[^\n]*\bjepsen\.util - (?:\d+|:nemesis)\s+:\w+\s/.test(head),
-    history: (source) => new History(built(numbered(readLog(source)))),
-  },
-  {
-    name: "transactions by session, as AWDIT's litmus tests have them",
-    nilIsUnknown: false,
-    recognises: (head) => /^(?:[-=]+\s+)*[rw][ \t]+\d+[ \t]+\d+\s*(?:\n|$)/.test(head),
-    history: (source) => untimed(readLitmus(source)),
-  },
-  {
-    name: "transactions by session, as Plume and PolySI have them",
-    nilIsUnknown: false,
-    recognises: (head) => /^[rw]\(\d+,\d+,\d+,-?\d+\)/.test(head),
-    history: (source) => untimed(readPlume(source)),
-  },
-  {
     name: "EDN operations",
-    nilIsUnknown: true,
-    recognises: (head) => /^[[(]?\s*(?:#jepsen\.history\.Op\s*)?\{\s*:/.test(head),
-    history: (source) => operations(source, (text) => readEdn(text, true)),
+    nil: "ambiguous",
+    recognises: (head) => /^[[(]?(?:\s|;[^\n]*\n)*(?:#[\w.]+\.Op\s*)?\{\s*:/.test(head),
+    read: records((source) => readEdn(source, true)),
   },
   {
     name: "JSON operations, one a line",
-    nilIsUnknown: true,
+    nil: "ambiguous",
     recognises: (head) => /^\{[ \t]*"[^\n]*\}[ \t\r]*(?:\n|$)/.test(head),
-    history: (source) => operations(source, readJsonLines),
+    read: records(readJsonLines),
   },
   {
     name: "JSON operations",
-    nilIsUnknown: true,
+    nil: "ambiguous",
     recognises: (head) => /^\[?\s*\{\s*"/.test(head),
-    history: (source) => operations(source, readJsonValues),
+    read: records(readJsonValues),
+  },
+  {
+    name: "history.txt of Jepsen",
+    nil: "ambiguous",
+    recognises: (head) => /^(?:\d+|:nemesis)\s+:(?:invoke|info)\s/.test(head),
+    read: readPrinted,
+  },
+  {
+    name: "log of Jepsen, as Porcupine's tests have it",
+    nil: "empty",
+    recognises: (head) => /\bjepsen\.util - (?:\d+|:nemesis)\s+:\w+\s/.test(head),
+    read: (source, recorder) => readLog(source, recorder, true),
+  },
+  {
+    name: "log of Jepsen",
+    nil: "ambiguous",
+    recognises: (head) => /\b(?:INFO|WARN)\b[^\n]{0,200}\bjepsen\.[a-z]/.test(head),
+    read: (source, recorder) => readLog(source, recorder),
+  },
+  {
+    name: "transactions by session, as AWDIT's litmus tests have them",
+    nil: "empty",
+    recognises: (head) => /^(?:[-=]+\s+)*[rw][ \t]+\d+[ \t]+\d+\s*(?:\n|$)/.test(head),
+    read: sessions(readLitmus),
+  },
+  {
+    name: "transactions by session, as Plume and PolySI have them",
+    nil: "empty",
+    recognises: (head) => /^[rw]\(\d+,\d+,\d+,-?\d+\)/.test(head),
+    read: sessions(readPlume),
   },
 ];
 
 /** Characters by which the format is told. */
-const SEEN = 1 << 16;
+export const HEAD = 1 << 16;
 
 /** The format of a text by its beginning; undefined if none knows it. */
 export function detectFormat(source: TextSource): Format | undefined {
-  while (source.text.length < SEEN && source.more());
-  const head = source.text.replace(/^(?:\s|;[^\n]*\n|\ufeff)+/, "");
+  while (source.text.length < HEAD && source.more());
+  const head = source.text.slice(0, 2 * HEAD).replace(/^(?:\s|;[^\n]*\n)+/, "");
   return formats.find((format) => format.recognises(head));
 }
 
 /** The history in a text of that format. Throws FormatError and MalformedHistory. */
-export function historyFrom(format: Format, source: TextSource): History {
-  return notEmpty(format.history(source));
+export function recordingOf(format: Format, source: TextSource, options?: ReadOptions): Recording {
+  const recorder = new Recorder(options);
+  format.read(source, recorder);
+  return recorder.finish(source.torn);
 }
 
-/** Throws FormatError for a history without events. */
-export function notEmpty(history: History): History {
-  if (history.columns.length === 0 && history.nemesis.length === 0)
-    throw new FormatError("holds no operations");
-  return history;
+function records(values: (source: TextSource) => Iterable<Json>): Format["read"] {
+  return (source, recorder) => {
+    const reader = new RecordReader(recorder);
+    for (const value of values(source)) reader.add(value);
+    reader.end();
+  };
 }
 
-function built(events: Iterable<Op>): Built {
-  const builder = new ColumnsBuilder();
-  for (const event of events) builder.add(event);
-  return builder.build();
-}
-
-function untimed(events: Iterable<Op>): History {
-  const { columns, nemesis } = built(events);
-  return new History({ columns: { ...columns, untimed: true }, nemesis });
-}
-
-type Values = (source: TextSource) => Iterable<Json>;
-
-function operations(source: TextSource, values: Values): History {
-  return new History(withKeysApart(built(numbered(withInvocations(recorded(values(source)))))));
-}
-
-function* recorded(values: Iterable<Json>): Generator<RecordedEvent> {
-  const maps = new OperationMaps();
-  for (const value of values) yield maps.read(value);
+function sessions(events: (source: TextSource) => Iterable<Op>): Format["read"] {
+  return (source, recorder) => {
+    recorder.declare({ untimed: true });
+    for (const event of events(source)) recorder.add(event);
+  };
 }

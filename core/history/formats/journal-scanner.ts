@@ -22,6 +22,7 @@ const OPEN_MAP = 0x7b;
 const CLOSE_MAP = 0x7d;
 /** Digits of an integer that a number surely holds. */
 const SAFE_DIGITS = 15;
+const MAX_PROCESS = 0x7fffffff;
 /** Lists in lists. */
 const MOST_DEPTH = 100;
 
@@ -44,8 +45,11 @@ const FALSE = bytesOf("false");
 /** A surprise, in place of a number or of a code. */
 const STRANGE = Number.NaN;
 
+/** What takes the events of clients. */
+export type Sink = Pick<ColumnsBuilder, "values" | "addCoded">;
+
 export class JournalScanner {
-  readonly #builder: ColumnsBuilder;
+  readonly #builder: Sink;
   readonly #values: Values;
   #bytes: Uint8Array = new Uint8Array(0);
   #at = 0;
@@ -59,7 +63,7 @@ export class JournalScanner {
   /** Codes of the items of the lists that are being read, and below them the names of fields. */
   readonly #stack: number[] = [];
 
-  constructor(builder: ColumnsBuilder) {
+  constructor(builder: Sink) {
     this.#builder = builder;
     this.#values = builder.values;
   }
@@ -78,7 +82,8 @@ export class JournalScanner {
     if (!this.#skip(PROCESS)) return NONE;
     const process = this.#integer();
     // The nemesis has few events, and they are kept as they are.
-    if (Number.isNaN(index + time) || !(process >= 0) || !this.#skip(TYPE)) return NONE;
+    if (Number.isNaN(index + time) || !(process >= 0 && process <= MAX_PROCESS) || !this.#skip(TYPE))
+      return NONE;
     const type = this.#word(this.#types);
     if (type === undefined || !this.#skip(FUNCTION)) return NONE;
     const f = this.#word(this.#functions);

@@ -7,9 +7,11 @@
 import { ColumnsBuilder, NONE } from "../columns.ts";
 import { History } from "../history.ts";
 import type { Json, Op } from "../op.ts";
-import { JournalScanner } from "./journal-scanner.ts";
+import { JournalScanner, type Sink } from "./journal-scanner.ts";
 import { notJson, parseJsonValue } from "./json.ts";
-import { FormatError, type TextSource } from "./text-source.ts";
+import type { Recorder } from "./recorder.ts";
+import { RecordReader } from "./records.ts";
+import { FormatError, MAX_LENGTH, type TextSource, tooLong } from "./text-source.ts";
 
 const NEWLINE = 10;
 
@@ -26,10 +28,27 @@ export class JournalReader {
     this.#pieces = pieces;
   }
 
-  /** To be called once. Throws FormatError for what is not an event, and MalformedHistory; `line` then says where. */
+  /**
+   * Reads a journal of our own, which has nothing but events as the driver writes them. Throws FormatError and
+   * MalformedHistory; `line` then says where.
+   */
   history(): History {
     const builder = new ColumnsBuilder();
-    const scanner = new JournalScanner(builder);
+    this.#read(builder, (value) => builder.add(asOp(value)));
+    return new History(builder.build());
+  }
+
+  /** Reads a file that begins like a journal, and may go on in any way that operation records can. */
+  record(recorder: Recorder): void {
+    const records = new RecordReader(recorder);
+    // Scanned times are nanoseconds from 0, so all others must be.
+    recorder.clock.read(0, 1);
+    this.#read(recorder, (value) => records.add(value));
+    records.end();
+  }
+
+  #read(sink: Sink, add: (value: Json) => void): void {
+    const scanner = new JournalScanner(sink);
     for (const block of wholeLines(this.#pieces))
       for (let at = 0; at < block.length; ) {
         this.line++;
@@ -40,30 +59,28 @@ export class JournalReader {
         }
         const newline = block.indexOf(NEWLINE, at);
         const end = newline < 0 ? block.length : newline;
-        const event = this.#parsed(this.#decoder.decode(block.subarray(at, end)), newline >= 0);
-        if (event !== undefined) builder.add(event);
+        const value = this.#parsed(this.#decoder.decode(block.subarray(at, end)), newline >= 0);
+        if (value !== undefined) add(value);
         at = end + 1;
       }
-    return new History(builder.build());
   }
 
   /** Undefined for what is no line. */
-  #parsed(line: string, whole: boolean): Op | undefined {
+  #parsed(line: string, whole: boolean): Json | undefined {
     if (line.trim() === "") return undefined;
     const value = parseJsonValue(line);
-    if (value !== undefined) return asOp(value);
+    if (value !== undefined) return value;
     if (whole) throw notJson(line);
     this.torn = true;
     return undefined;
   }
 }
 
-/** The history in a journal that is text. */
-export function journalIn(source: TextSource): History {
+/** Reads a journal that is text. */
+export function readJournal(source: TextSource, recorder: Recorder): void {
   const reader = new JournalReader(encoded(source));
-  const history = reader.history();
+  reader.record(recorder);
   source.torn = reader.torn;
-  return history;
 }
 
 function* encoded(source: TextSource): Generator<Uint8Array> {
@@ -85,6 +102,7 @@ function* wholeLines(pieces: Iterable<Uint8Array>): Generator<Uint8Array> {
     if (end === 0) {
       // Whose bytes they are may write others there.
       held.push(new Uint8Array(piece));
+      if (held.length % 64 === 0 && lengthOf(held) > MAX_LENGTH) throw tooLong();
       continue;
     }
     yield held.length === 0 ? piece.subarray(0, end) : joined([...held, piece.subarray(0, end)]);
@@ -93,8 +111,12 @@ function* wholeLines(pieces: Iterable<Uint8Array>): Generator<Uint8Array> {
   if (held.length > 0) yield joined(held);
 }
 
+function lengthOf(parts: readonly Uint8Array[]): number {
+  return parts.reduce((sum, { length }) => sum + length, 0);
+}
+
 function joined(parts: readonly Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
+  const whole = new Uint8Array(lengthOf(parts));
   let at = 0;
   for (const part of parts) {
     whole.set(part, at);

@@ -1,12 +1,13 @@
 /** JSON values one after another: one per line, or over many lines, or as the items of one array. */
 import type { Json } from "../op.ts";
-import { FormatError, type TextSource } from "./text-source.ts";
+import { FormatError, MAX_DEPTH, type TextSource, tooDeep } from "./text-source.ts";
 
 /** One value per line; blank lines do not count. Throws FormatError. */
 export function* readJsonLines(source: TextSource): Generator<Json> {
   for (let line = source.nextLine(); line !== undefined; line = source.nextLine()) {
     if (line.trim() === "") continue;
-    const value = parseJsonValue(line);
+    // Lines cut out of a list keep their commas.
+    const value = parseJsonValue(line) ?? parseJsonValue(line.replace(/,\s*$/, ""));
     if (value !== undefined) yield value;
     // A writer that died left part of a line, and no newline after it.
     else if (source.text[source.at - 1] === "\n") throw notJson(line);
@@ -52,13 +53,40 @@ function next(source: TextSource): Json {
   }
 }
 
-/** Undefined for what is no JSON. Integers that a number cannot hold exactly become strings of digits. */
+/** What Python writes for numbers that JSON lacks. */
+const STRING_OR_INFINITE = /"(?:[^"\\]|\\.)*"|-?\bInfinity\b|\bNaN\b/g;
+
+/**
+ * Undefined for what is no JSON. Integers that a number cannot hold exactly become strings of digits. Throws
+ * FormatError for a value that is nested too deeply.
+ */
 export function parseJsonValue(text: string): Json | undefined {
+  const value = parsed(text, LONG.test(text) ? STRING_OR_LONG : undefined);
+  if (value === undefined) return /Infinity|NaN/.test(text) ? parsed(text, STRING_OR_INFINITE) : undefined;
+  return value;
+}
+
+/** The tokens that `quoting` matches are read as strings. */
+function parsed(text: string, quoting: RegExp | undefined): Json | undefined {
+  if (text.length > MAX_DEPTH && isTooDeep(text)) throw tooDeep();
   try {
-    return JSON.parse(LONG.test(text) ? text.replace(STRING_OR_LONG, quoted) : text) as Json;
+    return JSON.parse(quoting === undefined ? text : text.replace(quoting, quoted)) as Json;
   } catch {
     return undefined;
   }
+}
+
+function isTooDeep(text: string): boolean {
+  let depth = 0;
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if (code === 0x22) {
+      at = endOfString(text, at + 1);
+      if (at < 0) return false;
+    } else if (code === 0x7d || code === 0x5d) depth--;
+    else if ((code === 0x7b || code === 0x5b) && ++depth > MAX_DEPTH) return true;
+  }
+  return false;
 }
 
 function quoted(token: string): string {

@@ -1,63 +1,65 @@
 /**
  * Independent keys as Jepsen writes them: the value of every operation is a pair of the key and what would be the
- * value without it, `[12 [3 4]]`. That looks like any other pair, so it is told by the whole history: all clients
- * invoke with pairs, some of them ask for the value of a key with `[12 nil]`, and all answers name the key again.
+ * value without it, `[12 [3 4]]`. That looks like any other pair, so the whole history decides: all clients invoke
+ * with pairs, no answer names another key, and some pair makes sense only with a key: that of a read, `[12 nil]`, or
+ * of a compare-and-set around another pair.
  */
 import { type Built, type Columns, NONE } from "../columns.ts";
+import { excerpt, FormatError } from "./text-source.ts";
 
-/** Takes the keys out of the values, if they are in there. */
-export function withKeysApart(built: Built): Built {
+/** Whether values are pairs of a key and a value. */
+export type Keys = "pairs" | "none";
+
+/** Takes the keys out of the values, if they are in there. Throws FormatError if they are said to be, and are not. */
+export function withKeysApart(built: Built, told?: Keys): Built {
   const { columns } = built;
-  if (!areKeyed(columns)) return built;
+  if (told === "none" || (told === undefined && !areKeyed(columns))) return built;
   const { values, length } = columns;
-  const names = new Map<number, number>();
+  const keys = new Map<string, number>();
   const key = new Int32Array(length);
   const input = new Int32Array(length);
   const output = new Int32Array(length);
   const keyRepeated = new Uint8Array(length);
+  const nameIn = (pair: number): string => {
+    const name = values.decode(values.item(pair, 0));
+    return typeof name === "object" ? JSON.stringify(name) : String(name);
+  };
   for (let row = 0; row < length; row++) {
     const pair = columns.input[row] as number;
-    const name = values.item(pair, 0);
-    key[row] = names.get(name) ?? names.size;
-    names.set(name, key[row] as number);
+    if (values.length(pair) !== 2)
+      throw new FormatError(
+        `--keys pairs: event ${columns.invokeIndex[row]} has ${excerpt(values.decode(pair))}, which is not [key value]`,
+      );
+    const name = nameIn(pair);
+    key[row] = keys.get(name) ?? keys.size;
+    keys.set(name, key[row] as number);
     input[row] = values.item(pair, 1);
     const answer = columns.output[row] as number;
-    // What did not work may tell something else instead.
-    const repeated = isPair(columns, answer, name);
+    const repeated = values.length(answer) === 2 && nameIn(answer) === name;
     output[row] = repeated ? values.item(answer, 1) : answer;
     keyRepeated[row] = repeated ? 1 : 0;
   }
-  const keys = [...names.keys()].map((name) => {
-    const value = values.decode(name);
-    return typeof value === "string" ? value : JSON.stringify(value);
-  });
-  return { ...built, columns: { ...columns, keys, key, keyRepeated, input, output } };
+  return { ...built, columns: { ...columns, keys: [...keys.keys()], key, keyRepeated, input, output } };
 }
 
 function areKeyed(columns: Columns): boolean {
-  const { values, length, input, output, type } = columns;
+  const { values, length, input, output, type, functions } = columns;
   const nothing = values.encode(null);
-  let asked = false;
+  const reads = functions.map((f) => /^(?:read|get)$/i.test(f));
+  const swaps = functions.map((f) => /^cas$/i.test(f));
+  let proven = false;
   for (let row = 0; row < length; row++) {
     const pair = input[row] as number;
-    if (columns.key[row] !== NONE || !isPair(columns, pair)) return false;
+    if (columns.key[row] !== NONE || values.length(pair) !== 2) return false;
+    const key = values.item(pair, 0);
+    if (key === nothing || !values.isScalar(key)) return false;
     const answer = output[row] as number;
-    if (type[row] === 0 && answer !== nothing && !isPair(columns, answer, values.item(pair, 0))) return false;
+    const repeats = values.length(answer) === 2 && values.item(answer, 0) === key;
+    if (type[row] === 0 && !repeats && !values.isScalar(answer)) return false;
     const given = values.item(pair, 1);
-    asked ||= given === nothing || isEmptyVersion(columns, given);
+    const f = columns.f[row] as number;
+    if (swaps[f] === true && values.length(given) !== 2) return false;
+    proven ||= given === nothing || reads[f] === true || swaps[f] === true;
   }
-  return asked;
-}
-
-/** `[nil nil]`: a version and a value that are asked for, as Jepsen's test of etcd does. */
-function isEmptyVersion({ values }: Columns, code: number): boolean {
-  const nothing = values.encode(null);
-  return values.length(code) === 2 && values.item(code, 0) === nothing && values.item(code, 1) === nothing;
-}
-
-/** Of a key, which is that of this code if one is given, and something else. */
-function isPair({ values }: Columns, code: number, key?: number): boolean {
-  if (values.length(code) !== 2) return false;
-  const first = values.item(code, 0);
-  return key === undefined ? values.isScalar(first) && first !== values.encode(null) : first === key;
+  return proven;
 }

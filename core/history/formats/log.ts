@@ -1,34 +1,83 @@
 /**
- * Operations in a log of Jepsen's, as Porcupine's tests have them:
+ * Operations as Jepsen prints them: alone in a history.txt, or behind the logger's prefix in a log.
  *
+ *     2	:fail	:cas	[1 0]	:timeout
+ *     2025-03-01 09:00:01,100{GMT}	INFO	[jepsen worker 2] jepsen.util: 2	:invoke	:cas	[1 0]
  *     INFO  jepsen.util - 2	:invoke	:cas	[1 0]
  *
- * Other lines of the log are passed over. A compare-and-set that failed without an error has compared and lost,
- * which is an observation and not a failure; where something went wrong instead, its word stands for the value.
+ * The value is EDN. The error behind it is any text, and may go on over further lines.
  */
 import type { Op } from "../op.ts";
-import { parseEdn } from "./edn.ts";
-import type { RecordedEvent } from "./recorded.ts";
-import { FormatError, type TextSource } from "./text-source.ts";
+import { parseFirstEdn } from "./edn.ts";
+import type { RecordedEvent, Recorder } from "./recorder.ts";
+import { excerpt, FormatError, type TextSource } from "./text-source.ts";
 
-const MARK = /\bjepsen\.util - /;
-const OPERATION = /\bjepsen\.util - (\d+|:nemesis)\s+:(invoke|ok|fail|info)\s+:([^\s]+)(?:\s+(.*))?$/;
+const OPERATION = /^\s*(\d+|:?nemesis)\s+:(invoke|ok|fail|info)\s+:?(\S+)\s*(.*)$/s;
+/** What is meant as an operation, whether or not it is one. */
+const ATTEMPT = /^\s*(?:\d+|:nemesis)\s+:\w/;
+const LOGGER = /\bjepsen\.(?:util|print)(?::| -)? /;
+const TIME = /\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d[,.]\d+/;
+const NEW_TEST = /\bjepsen\.core(?::| -)? Running test\b/;
+/** The codes that colour a console. */
+const COLOUR = /\p{Cc}\[[\d;]*m/gu;
 
-export function* readLog(source: TextSource): Generator<RecordedEvent> {
+/** Throws FormatError and MalformedHistory. */
+export function readPrinted(source: TextSource, recorder: Recorder): void {
+  let inError = false;
   for (let line = source.nextLine(); line !== undefined; line = source.nextLine()) {
-    if (!MARK.test(line)) continue;
-    const match = OPERATION.exec(line.trimEnd());
-    if (match === null) throw new FormatError("not PROCESS, :TYPE, :FUNCTION and VALUE behind jepsen.util -");
-    const [, process, type, f, rest] = match as unknown as [string, string, Op["type"], string, string?];
-    const [value = null, more] = parseEdn(rest ?? "");
-    if (process === ":nemesis") {
-      yield { process: "nemesis", type, f, value };
+    if (ATTEMPT.test(line) || !(inError || line.trim() === "")) {
+      const event = parseLine(line, source);
+      if (event === undefined) return;
+      recorder.add(event);
+      inError = event.error !== undefined;
+    }
+  }
+}
+
+/**
+ * Other lines of the log are passed over. `casCompares`: a compare-and-set that failed without an error has compared
+ * and lost, which is an observation. Throws FormatError and MalformedHistory.
+ */
+export function readLog(source: TextSource, recorder: Recorder, casCompares = false): void {
+  for (let line = source.nextLine(); line !== undefined; line = source.nextLine()) {
+    const logger = LOGGER.exec(line);
+    if (logger === null) {
+      if (!recorder.isEmpty && NEW_TEST.test(line))
+        throw new FormatError("a second test begins here; check the log of each test by itself");
       continue;
     }
-    const word = type === "fail" || type === "info" ? (more ?? value) : undefined;
-    const error = typeof word === "string" ? word : undefined;
-    const common = { process: Number(process), f, error };
-    if (type === "fail" && f === "cas" && error === undefined) yield { ...common, type: "ok", value: false };
-    else yield { ...common, type, value: value === error ? null : value };
+    const text = line.slice(logger.index + logger[0].length).replace(COLOUR, "");
+    if (!ATTEMPT.test(text)) continue;
+    const event = parseLine(text, source);
+    if (event === undefined) return;
+    // The lines have the order: threads take their time stamps before they write.
+    const time = recorder.clock.read(TIME.exec(line.slice(0, logger.index))?.[0]);
+    const lost = casCompares && event.type === "fail" && event.f === "cas" && event.error === undefined;
+    recorder.add({ ...event, index: recorder.length, time, ...(lost && { type: "ok", value: false }) });
   }
+}
+
+/** Undefined for a last line that was cut off. */
+function parseLine(line: string, source: TextSource): RecordedEvent | undefined {
+  try {
+    return eventOf(line);
+  } catch (error) {
+    if (!(error instanceof FormatError) || source.text[source.at - 1] === "\n") throw error;
+    source.torn = true;
+    return undefined;
+  }
+}
+
+function eventOf(line: string): RecordedEvent {
+  const match = OPERATION.exec(line.trimEnd());
+  const [, name, type, f, rest] = (match ?? []) as unknown as [string, string, Op["type"], string, string?];
+  if (rest === undefined || rest === "")
+    throw new FormatError(`expected PROCESS :TYPE :FUNCTION VALUE, not ${excerpt(line.trim())}`);
+  const process = name.endsWith("nemesis") ? name : Number(name);
+  const [value, behind] = parseFirstEdn(rest);
+  const error = behind.trim().replace(/^:/, "");
+  if (error !== "") return { process, type, f, value, error };
+  // Early versions of Jepsen put the error in the place of the value.
+  const isError = (type === "fail" || type === "info") && typeof process === "number" && rest.startsWith(":");
+  return isError ? { process, type, f, value: null, error: String(value) } : { process, type, f, value };
 }

@@ -4,9 +4,10 @@
  *
  * They become one history of etcd's operations and watches, in the order of their times. A request that failed with
  * an error is of unknown outcome if it was a write. Long values are known by their hashes alone, so all are.
+ * Older reports have no `Version` and no `IsCreate`; for watches, both follow from the events before.
  */
-import type { Json, Op } from "../op.ts";
-import { numbered, type RecordedEvent } from "./recorded.ts";
+import type { Json } from "../op.ts";
+import { type RecordedEvent, Recorder, type Recording } from "./recorder.ts";
 import { FormatError } from "./text-source.ts";
 
 /** What one client recorded; each list may be empty. */
@@ -25,7 +26,7 @@ interface Moment {
 }
 
 /** Throws FormatError. */
-export function readRobustness(reports: readonly ClientReport[]): Iterable<Op> {
+export function readRobustness(reports: readonly ClientReport[]): Recording {
   const moments: Moment[] = [];
   let processes = 0;
   for (const { operations } of reports)
@@ -35,7 +36,9 @@ export function readRobustness(reports: readonly ClientReport[]): Iterable<Op> {
   for (const { watches } of reports)
     for (const watch of watches) addWatch(moments, fields(watch), ++processes, lives);
   moments.sort((a, b) => a.time - b.time || Number(a.ends) - Number(b.ends));
-  return numbered(moments.map(({ event }) => event));
+  const recorder = new Recorder({ order: "file", keys: "none" });
+  for (const { event } of moments) recorder.add(event);
+  return recorder.finish();
 }
 
 /** Adds the invocation and the completion; the process. */
@@ -164,7 +167,11 @@ function answerOf(output: Fields, success: readonly Json[], failure: readonly Js
 function foundOf(range: Fields, keysOnly: boolean) {
   const entries = list(range["KVs"]).map((json): Json => {
     const { Key: key = "", Value: value, ModRevision, Version } = fields(json);
-    const entry = { key, modRevision: number(ModRevision), version: number(Version) };
+    const entry = {
+      key,
+      modRevision: number(ModRevision),
+      ...(number(Version) > 0 && { version: number(Version) }),
+    };
     return keysOnly ? entry : { ...entry, value: textOf(value) };
   });
   return { entries, count: number(range["Count"]) };
@@ -187,9 +194,12 @@ function livesOf(watches: readonly Json[]): Lives {
     let created = 0;
     let version = 0;
     for (const [revision, event] of [...ofKey].sort(([a], [b]) => a - b)) {
-      if (event["Type"] === "delete-operation") continue;
+      if (event["Type"] === "delete-operation") {
+        version = 0;
+        continue;
+      }
       const before = number(fields(event["PrevValue"])["Version"]);
-      if (event["IsCreate"] === true) [created, version] = [revision, 1];
+      if (event["IsCreate"] ?? version === 0) [created, version] = [revision, 1];
       else version = (before > 0 ? before : version) + 1;
       lives.set(`${revision} ${key}`, { created, version });
     }
@@ -258,7 +268,7 @@ function observed(event: Fields, lives: Lives): Json {
             value: textOf(value),
             created: life(before).created,
             revision: before,
-            version: number(Version),
+            version: number(Version) || life(before).version,
           },
         };
   if (event["Type"] === "delete-operation")

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { detectFormat } from "./format.ts";
+import { detectFormat, recordingOf } from "./format.ts";
 import { TextSource } from "./text-source.ts";
 
 /** Whom the history is by, and what it says, without times. */
@@ -7,7 +7,7 @@ function read(text: string): readonly string[] {
   const source = new TextSource([text]);
   const format = detectFormat(source);
   if (format === undefined) return ["not recognised"];
-  const history = format.history(source);
+  const { history } = recordingOf(format, source);
   expect(history.columns.untimed).toBe(true);
   const told = history.client.map(
     ({ process, type, input }) => `${process} ${type} ${JSON.stringify(input)}`,
@@ -37,6 +37,6 @@ it("is read as Plume writes it, with the beginning that it takes for granted", (
 
 it.each(["w 0 0\nx 1 1", "w(1,2,3,4)\nw(1,2)"])("has nothing else in it: %j", (text) => {
   const source = new TextSource([text]);
-  expect(() => detectFormat(source)?.history(source)).toThrow("not ");
+  expect(() => recordingOf(detectFormat(source)!, source)).toThrow("not ");
   expect(source.line).toBe(2);
 });

@@ -1,4 +1,5 @@
 /** Text that comes in pieces, read from front to back: only what is not yet read is held. */
+import type { Json } from "../op.ts";
 
 /** Thrown for text that does not follow its format. Who knows where the text is from adds file and line. */
 export class FormatError extends Error {
@@ -8,8 +9,25 @@ export class FormatError extends Error {
 /** What stands where a character is missing. */
 export const END_OF_TEXT = "end of the file";
 
-/** One item of a history that is longer than this is a bracket or quote that was never closed. */
-const MOST_HELD = 1 << 28;
+/** The limits of one line or operation: its characters, and the lists and maps around any value in it. */
+export const MAX_LENGTH = 1 << 25;
+export const MAX_DEPTH = 500;
+
+export function tooLong(): FormatError {
+  return new FormatError(
+    `a line or operation is longer than ${MAX_LENGTH >> 20} MiB, or a bracket or quote is never closed`,
+  );
+}
+
+export function tooDeep(): FormatError {
+  return new FormatError(`a value is nested too deeply: the limit is ${MAX_DEPTH} levels`);
+}
+
+/** The beginning of a value, for a message. */
+export function excerpt(value: Json | undefined): string {
+  const text = value === undefined ? "missing" : JSON.stringify(value);
+  return text.length <= 80 ? text : `${text.slice(0, 80)}…`;
+}
 
 export class TextSource {
   readonly #pieces: Iterator<string>;
@@ -46,8 +64,8 @@ export class TextSource {
     this.#begin = Math.max(this.#begin, read);
     this.#count();
     let rest = this.text.slice(read);
-    if (rest.length > MOST_HELD) throw new FormatError(`goes on for more than ${MOST_HELD} characters`);
-    const enough = 2 * rest.length;
+    if (rest.length > MAX_LENGTH) throw tooLong();
+    const enough = Math.min(2 * rest.length, MAX_LENGTH + 1);
     let came = false;
     while (!came || rest.length < enough) {
       const next = this.#pieces.next();

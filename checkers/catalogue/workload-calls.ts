@@ -1,0 +1,38 @@
+/** What the histories of the workloads on etcd's API look like, for files that are said to be theirs. */
+import * as calls from "./calls.ts";
+
+const SEEN = "any -> {value: any, revision: number, modRevision: number}";
+
+const register = {
+  read: SEEN,
+  "stale-read": SEEN,
+  write: "any -> {revision: number}",
+  cas: "[any, any] -> {swapped: boolean, revision: number}",
+} satisfies calls.Calls;
+
+/** By workload. Of those that are missing, only their checkers know. */
+export const workloadCalls: ReadonlyMap<string, calls.Calls> = new Map(
+  Object.entries<calls.Calls>({
+    register,
+    kv: calls.etcd,
+    watch: calls.watch,
+    lock: calls.leasedLock,
+    election: calls.election,
+    lease: calls.lease,
+    registry: calls.registry,
+    set: calls.set,
+    bank: calls.bank,
+    append: calls.transactions,
+    wr: calls.transactions,
+    counter: calls.counter,
+    "unique-ids": calls.identifiers,
+    queue: calls.drainedQueue,
+    replica: calls.replica,
+    snapshot: calls.snapshot,
+    config: calls.config,
+    "long-fork": calls.longFork,
+    g2: calls.insertions,
+    monotonic: calls.growingValue,
+    sequential: calls.parts,
+  }),
+);

@@ -1,0 +1,244 @@
+/** What a history is checked against: its run's checkers, a workload's, or a model. */
+import { type Conventions, type Specification, specifications } from "../../checkers/catalogue/catalogue.ts";
+import { nilReads } from "../../checkers/catalogue/observations.ts";
+import { guess, mismatch, mismatchOfCalls } from "../../checkers/catalogue/recognition.ts";
+import { shapeOf } from "../../checkers/catalogue/shape.ts";
+import { workloadCalls } from "../../checkers/catalogue/workload-calls.ts";
+import { models as consistencyModels, modelNamed } from "../../checkers/transactions/models.ts";
+import type { Checker } from "../../core/checker.ts";
+import { TYPES } from "../../core/history/columns.ts";
+import { parseJsonValue } from "../../core/history/formats/json.ts";
+import type { Origin } from "../../core/history/formats/origin.ts";
+import type { FormatError } from "../../core/history/formats/text-source.ts";
+import { History } from "../../core/history/history.ts";
+import type { Json } from "../../core/history/op.ts";
+import { type Plan, UsageError } from "../../core/plan.ts";
+import type { RunResult } from "../../core/result.ts";
+import { parsePlan } from "../../systems/plan.ts";
+import { clientOf, lookUp, workloadOf } from "../registry.ts";
+import { checkersOfPlan } from "../run/assemble.ts";
+import type { HistoryFile } from "../store/history-file.ts";
+import type { RunDirectory } from "../store/run-directory.ts";
+import { type CheckerSource, checkersOf } from "./check-source.ts";
+import { type CheckFlags, warnOfUnused } from "./history-flags.ts";
+import type { HistoryInput } from "./history-input.ts";
+import { project } from "./project.ts";
+
+export interface Case {
+  readonly name: string;
+  readonly history: History;
+  readonly source: CheckerSource;
+  readonly checkers: readonly Checker[];
+  readonly budget: number;
+  /** What was read, what checks it, and what was left out, in lines. */
+  readonly about: readonly string[];
+  /** Of the run, if it is one of ours and checked by its own checkers. */
+  readonly result?: RunResult | undefined;
+  /** The workload that a file is only said to be of. */
+  readonly claimed?: string;
+  readonly model?: ModelCase;
+}
+
+export interface ModelCase {
+  readonly specification: Specification;
+  readonly conventions: Conventions;
+  readonly origin: Origin;
+  readonly nilReads: number;
+}
+
+const TORN = "The file ends in the middle of a line: its writer died. Everything before it is checked.";
+
+/** Throws UsageError for flags that are wrong whatever the history is. */
+export function requireFlags(flags: CheckFlags): void {
+  const { workload, model, consistency, init } = flags;
+  if (workload !== undefined && model !== undefined)
+    throw new UsageError("--model: the workload's checkers judge already; leave one of the two out");
+  if (workload !== undefined) lookUp("workload", workload, project().workloads);
+  if (model !== undefined) lookUp("model", model, specifications);
+  if (consistency !== undefined)
+    lookUp("consistency model", modelNamed(consistency)?.name ?? consistency, consistencyModels);
+  initOf(init);
+}
+
+/** Throws UsageError. */
+export function caseOf(input: HistoryInput, flags: CheckFlags): Case {
+  const { run, name } = input;
+  const named = flags.workload !== undefined || flags.model !== undefined;
+  if (run !== undefined && !named) return ownCase(input, run, flags);
+  const file = input.read();
+  const { workload, system } = flags;
+  if (workload !== undefined) {
+    const client =
+      run?.plan().client ??
+      clientOf(workloadOf({ workload, system: system ?? parsePlan({}).system }, project()));
+    return workloadCase(input, file, parsePlan({ workload, client, faults: [] }), flags);
+  }
+  if (flags.model === undefined && file.origin.plan !== undefined && flags.init === undefined)
+    return workloadCase(input, file, parsePlan({ ...file.origin.plan, faults: [] }, name), flags);
+  const history = withPlainFunctions(file.history);
+  const chosen = modelFor(history, file.origin, flags);
+  if (chosen !== undefined) return modelCase(input, { ...file, history }, chosen, flags);
+  const [fitting] =
+    [...workloadCalls].find(([, calls]) => mismatchOfCalls("", calls, history) === undefined) ?? [];
+  if (fitting !== undefined)
+    return workloadCase(input, file, parsePlan({ workload: fitting, faults: [] }), flags);
+  const { functions } = history.columns;
+  const near = specifications.find(({ calls }) => functions.every((f) => Object.hasOwn(calls, f)));
+  const why = (near && mismatch(near, history)) ?? `no model has the functions ${listed(functions)}`;
+  throw new UsageError(
+    `${name}: ${why}; say what it is held against: --model or --workload (see: faultline list models)`,
+  );
+}
+
+function ownCase({ name, notes }: HistoryInput, run: RunDirectory, flags: CheckFlags): Case {
+  warnOfModelFlags(flags);
+  const { plan, history, torn, result } = run.read();
+  const { workload, others } = checkersOfPlan(plan, project());
+  return {
+    name,
+    history,
+    source: { plan },
+    checkers: [...workload, ...(plan.faults.length > 0 || result !== undefined ? others : [])],
+    budget: plan.budget,
+    about: [...notes, ...(torn ? [TORN] : [])],
+    result,
+  };
+}
+
+function warnOfModelFlags(flags: CheckFlags): void {
+  if (flags.init !== undefined) throw new UsageError("--init: say of which model, with --model");
+  warnOfUnused(flags, ["consistency", "nil"], "a workload's checkers are fixed; name a --model instead");
+}
+
+function workloadCase(input: HistoryInput, file: HistoryFile, plan: Plan, flags: CheckFlags): Case {
+  const { history } = file;
+  const { workload } = plan;
+  const isOwn = input.run?.plan().workload === workload || file.origin.plan?.["workload"] === workload;
+  const calls = isOwn || clientOf(plan) !== "etcd" ? undefined : workloadCalls.get(workload);
+  const wrong = calls && mismatchOfCalls(`workload ${workload}`, calls, history);
+  if (wrong !== undefined) {
+    const specification = guess(history);
+    if (workload === "register" && specification?.name.endsWith("register") && "read" in specification.calls)
+      return modelCase(input, file, { specification, why: ", as its values have no revisions" }, flags);
+    const remedy =
+      specification === undefined ? "see: faultline list models" : `try --model ${specification.name}`;
+    throw new UsageError(`${input.name}: ${wrong}; ${remedy}`);
+  }
+  warnOfModelFlags(flags);
+  const source = { plan };
+  return {
+    name: input.name,
+    history,
+    source,
+    checkers: checkersOf(source),
+    budget: plan.budget,
+    about: about(input, file, `workload ${workload}`),
+    ...(!isOwn && { claimed: workload }),
+  };
+}
+
+interface Choice {
+  readonly specification: Specification;
+  readonly why: string;
+}
+
+function modelFor(history: History, origin: Origin, flags: CheckFlags): Choice | undefined {
+  if (flags.model !== undefined)
+    return { specification: lookUp("model", flags.model, specifications), why: "" };
+  const recorded = specifications.find(({ name }) => name === origin.model);
+  if (recorded !== undefined) return { specification: recorded, why: ", as the test was run for it" };
+  const guessed = guess(history);
+  const converging = specifications.find(({ name }) => origin.converges && name === guessed?.converging);
+  if (converging !== undefined) return { specification: converging, why: ", as it has final reads" };
+  return (
+    guessed && { specification: guessed, why: `, as its functions are ${listed(history.columns.functions)}` }
+  );
+}
+
+function modelCase(
+  input: HistoryInput,
+  file: HistoryFile,
+  { specification, why }: Choice,
+  flags: CheckFlags,
+): Case {
+  const { history, origin } = file;
+  const { name, heeds = [] } = specification;
+  const wrong = mismatch(specification, history);
+  if (wrong !== undefined) throw new UsageError(`${input.name}: ${wrong}`);
+  const init = initOf(flags.init);
+  if (init !== null && specification.init === undefined)
+    throw new UsageError(`--init: model ${name} has no initial value; leave it out`);
+  if (init !== null && !shapeOf(specification.init ?? "any")(init))
+    throw new UsageError(`--init: model ${name} begins with ${specification.init}, not ${flags.init}`);
+  if (!heeds.includes("nilIsUnknown")) warnOfUnused(flags, ["nil"], `in model ${name}, nil has one meaning`);
+  if (!heeds.includes("consistency"))
+    warnOfUnused(
+      flags,
+      ["consistency"],
+      `it is for the transactions of list-append and rw-register, and the model is ${name}`,
+    );
+  const consistency =
+    modelNamed(flags.consistency ?? origin.consistency ?? "")?.name ?? "strict-serializable";
+  const conventions = { nilIsUnknown: origin.nil === "unknown", init, consistency };
+  const source = { model: name, conventions };
+  const nils = origin.nil === "empty" ? 0 : nilReads(specification, history);
+  const isRecorded = flags.consistency === undefined && consistency === origin.consistency;
+  return {
+    name: input.name,
+    history,
+    source,
+    checkers: checkersOf(source),
+    budget: parsePlan({}).budget,
+    about: [
+      ...about(input, file, `model ${name}${why}`),
+      ...(isRecorded && heeds.includes("consistency") ? [`The test was run for ${consistency}.`] : []),
+      ...(conventions.nilIsUnknown && nils > 0
+        ? [`Reads of nil that are left out as unknown: ${nils}.`]
+        : []),
+    ],
+    model: { specification, conventions, origin, nilReads: nils },
+  };
+}
+
+function about({ name, notes }: HistoryInput, file: HistoryFile, checkedBy: string): readonly string[] {
+  const { history, format, torn, origin } = file;
+  const { length, type } = history.columns;
+  const [, failed, unknown] = TYPES.map((_, code) =>
+    type.reduce((sum, each) => sum + Number(each === code), 0),
+  );
+  return [
+    `${name}: ${format}, ${length} operations; ${checkedBy}`,
+    ...notes,
+    ...file.notes,
+    ...(failed || unknown
+      ? [`Without a result to check: ${failed} that failed, ${unknown} of unknown outcome.`]
+      : []),
+    ...(origin.unordered ? ["Only completions are recorded, so all operations count as concurrent."] : []),
+    ...(torn ? [TORN] : []),
+  ];
+}
+
+/** Models name their functions in lower case. */
+function withPlainFunctions(history: History): History {
+  const { columns, nemesis } = history;
+  const plain = columns.functions.map((f) => f.toLowerCase());
+  if (plain.every((f, i) => f === columns.functions[i])) return history;
+  const functions = [...new Set(plain)];
+  const f = columns.f.map((code) => functions.indexOf(plain[code] as string));
+  return new History({ columns: { ...columns, functions, f }, nemesis });
+}
+
+function initOf(init: string | undefined): Json {
+  if (init === undefined) return null;
+  try {
+    const value = parseJsonValue(init);
+    if (value !== undefined) return value;
+  } catch (error) {
+    throw new UsageError(`--init: ${(error as FormatError).message}`);
+  }
+  throw new UsageError(`--init: ${init} is not JSON; write 0, null or '"text"'`);
+}
+
+function listed(functions: readonly string[]): string {
+  return `${functions.slice(0, 12).join(", ") || "none"}${functions.length > 12 ? ", …" : ""}`;
+}

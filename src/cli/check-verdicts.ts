@@ -1,0 +1,136 @@
+/** The verdicts on a case. None is valid that rests on a guess about the history. */
+import type { Conventions } from "../../checkers/catalogue/catalogue.ts";
+import { needsOrder, observesNothing } from "../../checkers/catalogue/observations.ts";
+import { shapeOf } from "../../checkers/catalogue/shape.ts";
+import { Budget, type Checker, type Validity, type Verdict } from "../../core/checker.ts";
+import { checkAll, worst } from "../../core/compose.ts";
+import type { History } from "../../core/history/history.ts";
+import { UsageError } from "../../core/plan.ts";
+import { counted } from "../../reports/html/format.ts";
+import { parsePlan } from "../../systems/plan.ts";
+import type { Case, ModelCase } from "./check-case.ts";
+import { withHelp } from "./check-jobs.ts";
+import { type CheckerSource, checkersOf } from "./check-source.ts";
+import type { CheckFlags } from "./history-flags.ts";
+import { number } from "./plan-options.ts";
+import { jobsOf } from "./sweep.ts";
+
+export interface Checked {
+  readonly validity: Validity;
+  readonly verdicts: readonly Verdict[];
+  /** Flags with which an invalid history is valid. */
+  readonly hints: readonly string[];
+}
+
+/** Other readings are tried on histories up to so many operations, with so many steps each. */
+const HINTS = { operations: 50_000, steps: 200_000 };
+
+/** Throws UsageError. */
+export async function checkCase(given: Case, flags: CheckFlags): Promise<Checked> {
+  const budget = number("--budget", flags.budget);
+  if (budget !== undefined) parsePlan({ budget }, "--budget");
+  const steps = budget ?? given.budget;
+  const jobs = jobsOf(flags);
+  const check = async (work: Case): Promise<readonly Verdict[]> => {
+    const helped = await withHelp(work, steps, jobs);
+    return work.claimed === undefined
+      ? checkAll(helped, work.history, new Budget(steps))
+      : checkClaimed(work, helped, new Budget(steps));
+  };
+  const { model, history } = given;
+  let verdicts = await check(given);
+  if (model !== undefined) {
+    let verdict = verdicts[0] as Verdict;
+    if (model.origin.nil === "ambiguous" && model.nilReads > 0 && verdict.validity !== "valid") {
+      const source = sourceOf(model, { nilIsUnknown: true });
+      const [lenient] = await check({ ...given, source, checkers: checkersOf(source) });
+      verdict = underBothMeanings(verdict, lenient as Verdict, model.nilReads);
+    }
+    verdicts = [withDoubts(verdict, model, history)];
+  }
+  verdicts = [...verdicts, ...recorded(given, verdicts)];
+  const validity = worst(verdicts.map((verdict) => verdict.validity));
+  return { validity, verdicts, hints: model && validity === "invalid" ? hints(model, history) : [] };
+}
+
+function sourceOf(
+  { specification, conventions }: ModelCase,
+  other: Partial<Conventions>,
+  model = specification.name,
+): CheckerSource {
+  return { model, conventions: { ...conventions, ...other } };
+}
+
+/** A workload's checkers trust the values of its clients: one that throws was given others. */
+function checkClaimed(
+  { name, claimed, history }: Case,
+  checkers: readonly Checker[],
+  budget: Budget,
+): readonly Verdict[] {
+  let failure: TypeError | undefined;
+  const watched = checkers.map(
+    (checker): Checker => ({
+      name: checker.name,
+      check(...args) {
+        try {
+          return checker.check(...args);
+        } catch (error) {
+          if (error instanceof TypeError) failure ??= error;
+          throw error;
+        }
+      },
+    }),
+  );
+  const verdicts = checkAll(watched, history, budget);
+  if (failure === undefined) return verdicts;
+  throw new UsageError(
+    `${name}: the values are not those of workload ${claimed} (${failure.message}); name a --model instead (see: faultline list models)`,
+  );
+}
+
+/** `empty` is not valid. What is invalid without the reads of nil is invalid with them. */
+function underBothMeanings(empty: Verdict, unknown: Verdict, reads: number): Verdict {
+  if (unknown.validity === "invalid") return unknown;
+  if (empty.validity === unknown.validity) return empty;
+  const reason = `the verdict depends on ${counted(reads, "read")} of nil: it is ${empty.validity} if nil means that the object was empty (--nil empty), and ${unknown.validity} if nil means that the result is unknown (--nil unknown)`;
+  return { ...empty, validity: "unknown", reason };
+}
+
+function withDoubts(
+  verdict: Verdict,
+  { specification, conventions, origin }: ModelCase,
+  history: History,
+): Verdict {
+  if (verdict.validity !== "valid") return verdict;
+  const unknown = (reason: string): Verdict => ({ ...verdict, validity: "unknown", reason });
+  if (origin.unordered && needsOrder(specification))
+    return unknown("nothing says when operations began; record invocations, or a start and an end for each");
+  if (observesNothing(specification, history, conventions.nilIsUnknown))
+    return unknown("no read has a result, and any order explains writes alone");
+  return verdict;
+}
+
+/** What only the run itself could see is taken as it was recorded. */
+function recorded({ result }: Case, again: readonly Verdict[]): readonly Verdict[] {
+  const checked = new Set(again.map((verdict) => verdict.checker));
+  return (result?.verdicts ?? [])
+    .filter((verdict) => !checked.has(verdict.checker))
+    .map((verdict) => ({ ...verdict, reason: `${verdict.reason} (as recorded)` }));
+}
+
+function hints(model: ModelCase, history: History): readonly string[] {
+  if (history.columns.length > HINTS.operations) return [];
+  const { converging, init: shape } = model.specification;
+  const holds = (source: CheckerSource): boolean =>
+    checkAll(checkersOf(source), history, new Budget(HINTS.steps))[0]?.validity === "valid";
+  const found: string[] = [];
+  if (converging !== undefined && holds(sourceOf(model, {}, converging)))
+    found.push(`If reads may lag behind, it is valid: --model ${converging}`);
+  if (shape === undefined || model.conventions.init !== null) return found;
+  const first = history.client.find(({ f, type }) => type === "ok" && (f === "read" || f === "get"))?.output;
+  const init = [...new Set([0, typeof first === "number" ? first : 0])].find(
+    (value) => shapeOf(shape)(value) && holds(sourceOf(model, { init: value })),
+  );
+  if (init !== undefined) found.push(`If the initial value is ${init}, it is valid: --init ${init}`);
+  return found;
+}

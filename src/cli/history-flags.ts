@@ -1,0 +1,59 @@
+/** The flags that say how a history is read and checked, which `check`, `report` and `export` share. */
+import { type Command, Option } from "commander";
+import type { ReadOptions } from "../../core/history/formats/recorder.ts";
+import { systemOption } from "./project.ts";
+import { warn } from "./terminal.ts";
+
+export interface ReadFlags extends ReadOptions {
+  readonly nil?: "empty" | "unknown" | undefined;
+}
+
+export interface CheckFlags extends ReadFlags {
+  readonly system?: string;
+  readonly workload?: string;
+  readonly model?: string;
+  readonly init?: string;
+  readonly consistency?: string;
+  readonly budget?: string;
+  readonly jobs?: string;
+}
+
+export function withReadFlags(command: Command): Command {
+  return command
+    .addOption(
+      new Option(
+        "--nil <meaning>",
+        "what an ok read of nil means: the object was empty, or the result is unknown",
+      ).choices(["empty", "unknown"]),
+    )
+    .addOption(
+      new Option(
+        "--order <source>",
+        "whether the lines or the times order the events; detected unless given",
+      ).choices(["file", "time"]),
+    )
+    .addOption(
+      new Option("--keys <layout>", "whether values are [key value] pairs; detected unless given").choices([
+        "pairs",
+        "none",
+      ]),
+    );
+}
+
+export function withCheckFlags(command: Command): Command {
+  return withReadFlags(
+    command
+      .addOption(systemOption())
+      .option("-w, --workload <name>", "the workload whose checkers check it; the run's own unless given")
+      .option("-m, --model <name>", "the model to check it against (see: list models); guessed unless given")
+      .option("--init <json>", "what each object holds in the beginning; empty unless given")
+      .option("--consistency <model>", "the guarantee of transactions; strict-serializable unless given"),
+  )
+    .option("--budget <steps>", "steps each checker may take")
+    .option("--jobs <count>", "worker threads for what takes long; one per core unless given");
+}
+
+/** Warns of each of these flags that is given. */
+export function warnOfUnused(flags: CheckFlags, names: readonly (keyof CheckFlags)[], why: string): void {
+  for (const name of names) if (flags[name] !== undefined) warn(`--${name} has no effect: ${why}`);
+}

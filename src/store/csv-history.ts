@@ -1,0 +1,100 @@
+/** Histories as tables: a header that names the fields, and a row for each event or operation. */
+import { CsvError, parse } from "csv-parse/sync";
+import { parseEdn } from "../../core/history/formats/edn.ts";
+import { fieldNamed, type Role } from "../../core/history/formats/fields.ts";
+import { parseJsonValue } from "../../core/history/formats/json.ts";
+import type { Recorder } from "../../core/history/formats/recorder.ts";
+import { RecordReader } from "../../core/history/formats/records.ts";
+import { excerpt, FormatError, MAX_LENGTH } from "../../core/history/formats/text-source.ts";
+import type { Json } from "../../core/history/op.ts";
+import { requireHeap } from "./file-pieces.ts";
+
+export const CSV = "CSV";
+
+const DELIMITERS = [",", ";", "\t", "|"];
+/** Titles and comments may stand above the header. */
+const MOST_ABOVE = 20;
+
+export interface Header {
+  /** From 1. */
+  readonly line: number;
+  readonly delimiter: string;
+}
+
+/** The first line that names a function and a type or a start. */
+export function findHeader(head: string): Header | undefined {
+  for (const [i, line] of head.split(/\r\n|\r|\n/, MOST_ABOVE).entries())
+    for (const delimiter of DELIMITERS) {
+      const roles = new Set(line.split(delimiter, 200).map((name) => fieldNamed(name.slice(0, 40))?.role));
+      const needed: readonly Role[] = ["f", "type", "start", "end", "duration"];
+      if (needed.filter((role) => roles.has(role)).length >= 2) return { line: i + 1, delimiter };
+    }
+  return undefined;
+}
+
+export class CsvReader {
+  /** Of the row that was read last. */
+  line = 0;
+
+  /** Throws FormatError and MalformedHistory. */
+  record(bytes: Buffer, { line, delimiter }: Header, recorder: Recorder): void {
+    const records = new RecordReader(recorder);
+    let columns: readonly Column[] | undefined;
+    const add = (cells: readonly string[], { lines }: { readonly lines: number }): null => {
+      this.line = lines;
+      if (lines % 4096 === 0) requireHeap();
+      if (columns === undefined) columns = cells.map((name) => ({ name, role: fieldNamed(name)?.role }));
+      // Tables that were joined repeat their header.
+      else if (columns.some(({ name }, i) => name !== cells[i])) records.add(recordOf(columns, cells));
+      return null;
+    };
+    try {
+      parse(bytes, {
+        delimiter,
+        from_line: line,
+        record_delimiter: ["\r\n", "\n", "\r"],
+        trim: true,
+        relax_quotes: true,
+        relax_column_count: true,
+        skip_records_with_empty_values: true,
+        max_record_size: MAX_LENGTH,
+        on_record: add,
+      });
+    } catch (error) {
+      if (!(error instanceof CsvError)) throw error;
+      this.line++;
+      throw new FormatError(`not CSV: ${error.message.slice(0, 120)}`);
+    }
+    records.end();
+  }
+}
+
+interface Column {
+  readonly name: string;
+  readonly role: Role | undefined;
+}
+
+function recordOf(columns: readonly Column[], cells: readonly string[]): Json {
+  if (cells.slice(columns.length).some((cell) => cell !== ""))
+    throw new FormatError(
+      `has ${cells.length} cells under ${columns.length} names; put quotes around a value that holds the delimiter`,
+    );
+  return Object.fromEntries(
+    columns.map(({ name, role }, i) => [name, cellValue(cells[i]?.trim() ?? "", role)]),
+  );
+}
+
+/** Numbers, lists and maps are written as in JSON or EDN; what is neither is text. */
+function cellValue(cell: string, role: Role | undefined): Json {
+  if (/^(?:|nil|null|none)$/i.test(cell)) return null;
+  if (role === undefined || role === "key" || role === "node" || role === "error") return cell;
+  if (/^(?:true|false)$/i.test(cell)) return cell.toLowerCase() === "true";
+  if (!/^[-\d"[{#]/.test(cell)) return cell;
+  const json = parseJsonValue(cell);
+  if (json !== undefined) return json;
+  if (!/^(?:\[|#?\{)/.test(cell)) return cell;
+  const [value, ...more] = parseEdn(cell);
+  if (value === undefined || more.length > 0)
+    throw new FormatError(`${excerpt(cell)} is neither JSON nor EDN`);
+  return value;
+}

@@ -1,0 +1,151 @@
+/** The bytes of a file or of standard input, a piece at a time: unpacked if they are gzip, and as UTF-8. */
+import { closeSync, openSync, readSync } from "node:fs";
+import { StringDecoder } from "node:string_decoder";
+import { getHeapStatistics } from "node:v8";
+import { gunzipSync } from "node:zlib";
+import { FormatError } from "../../core/history/formats/text-source.ts";
+import { UsageError } from "../../core/plan.ts";
+
+/** Small enough for the caches of a processor: twice as fast as a megabyte. */
+const PIECE = 1 << 16;
+const NEWLINE = 10;
+/** Node unpacks synchronously only as a whole. */
+const MAX_UNPACKED = 1 << 30;
+/** The share of the heap that reading may fill. */
+const HEAP_SHARE = 0.8;
+
+const GZIP = "1f8b";
+/** What other files begin with, and what to do about them. */
+const UNREADABLE: readonly (readonly [mark: string, remedy: string])[] = [
+  ["504b0304", "is a zip archive or a spreadsheet; unpack it, or save it as CSV"],
+  ["28b52ffd", "is packed with zstd; pipe it in: zstd -dc FILE | faultline check -"],
+  ["fd377a58", "is packed with xz; pipe it in: xz -dc FILE | faultline check -"],
+  ["425a68", "is packed with bzip2; pipe it in: bzip2 -dc FILE | faultline check -"],
+  ["4a455053454e", "is Jepsen's binary test file; check the history.edn or history.txt beside it"],
+];
+
+export function isStandardInput(path: string): boolean {
+  return path === "-" || path === "/dev/stdin";
+}
+
+/** A piece is valid until the next is asked for. Throws FormatError and UsageError. */
+export function* piecesOf(path: string): Generator<Uint8Array> {
+  let count = 0;
+  for (const piece of decoded(rawPieces(path))) {
+    if (++count % 16 === 0) requireHeap();
+    yield piece;
+  }
+}
+
+export function* textOf(pieces: Iterable<Uint8Array>): Generator<string> {
+  const decoder = new StringDecoder("utf8");
+  for (const piece of pieces) yield decoder.write(piece as Buffer);
+  yield decoder.end();
+}
+
+/** At least `length` bytes of the beginning, if there are so many, and all pieces again. */
+export function peek(
+  pieces: Generator<Uint8Array>,
+  length: number,
+): { readonly head: Buffer; readonly all: Generator<Uint8Array> } {
+  const taken: Buffer[] = [];
+  for (let size = 0; size < length; ) {
+    const next = pieces.next();
+    if (next.done === true) break;
+    taken.push(Buffer.from(next.value));
+    size += next.value.length;
+  }
+  const head = Buffer.concat(taken);
+  return { head, all: chained(head, pieces) };
+}
+
+/** All bytes at once. Throws FormatError for more than a gibibyte. */
+export function whole(pieces: Iterable<Uint8Array>): Buffer {
+  const taken: Buffer[] = [];
+  let size = 0;
+  for (const piece of pieces) {
+    size += piece.length;
+    if (size > MAX_UNPACKED) throw new FormatError("is larger than 1 GiB, the limit for gzip and CSV");
+    taken.push(Buffer.from(piece));
+  }
+  return Buffer.concat(taken);
+}
+
+function* chained(head: Uint8Array, rest: Iterable<Uint8Array>): Generator<Uint8Array> {
+  yield head;
+  yield* rest;
+}
+
+function* decoded(raw: Generator<Uint8Array>, packed = false): Generator<Uint8Array> {
+  const { head, all } = peek(raw, 8);
+  const mark = head.toString("hex", 0, 8);
+  const remedy = UNREADABLE.find(([start]) => mark.startsWith(start))?.[1];
+  if (remedy !== undefined) throw new FormatError(remedy);
+  if (mark.startsWith(GZIP) && !packed) yield* decoded(slices(unpacked(whole(all))), true);
+  else if (head.toString("latin1", 257, 262) === "ustar")
+    throw new FormatError("is a tar archive; unpack it");
+  else if (mark.startsWith("fffe") || mark.startsWith("feff")) {
+    const decoder = new TextDecoder(mark.startsWith("fffe") ? "utf-16le" : "utf-16be");
+    for (const piece of all) yield Buffer.from(decoder.decode(piece, { stream: true }));
+  } else yield* chained(head.subarray(mark.startsWith("efbbbf") ? 3 : 0), raw);
+}
+
+function unpacked(bytes: Buffer): Buffer {
+  try {
+    return gunzipSync(bytes, { maxOutputLength: MAX_UNPACKED });
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    const what =
+      code === "ERR_BUFFER_TOO_LARGE" ? "unpacks to more than 1 GiB" : `is damaged gzip (${message})`;
+    throw new FormatError(`${what}; pipe it in: gzip -dc FILE | faultline check -`);
+  }
+}
+
+function* slices(bytes: Uint8Array): Generator<Uint8Array> {
+  for (let at = 0; at < bytes.length; at += PIECE) yield bytes.subarray(at, at + PIECE);
+}
+
+/** A piece ends with a line if it can: what need not be joined with the piece before is much faster to scan. */
+function* rawPieces(path: string): Generator<Uint8Array> {
+  const descriptor = isStandardInput(path) ? 0 : accessing(path, () => openSync(path, "r"));
+  try {
+    const bytes = Buffer.allocUnsafe(PIECE);
+    let held = 0;
+    for (;;) {
+      const read = accessing(path, () => readSync(descriptor, bytes, held, PIECE - held, null));
+      if (read === 0) break;
+      held += read;
+      const newline = bytes.lastIndexOf(NEWLINE, held - 1);
+      const cut = newline < 0 ? held : newline + 1;
+      yield bytes.subarray(0, cut);
+      bytes.copyWithin(0, cut, held);
+      held -= cut;
+    }
+    yield bytes.subarray(0, held);
+  } finally {
+    if (descriptor !== 0) closeSync(descriptor);
+  }
+}
+
+function accessing(path: string, access: () => number): number {
+  for (;;) {
+    try {
+      return access();
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      if (code !== "EAGAIN") throw new UsageError(`${path}: cannot be read (${code})`);
+      // A pipe that does not block has nothing yet.
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+    }
+  }
+}
+
+/** The engine cannot report a full heap: it aborts. */
+export function requireHeap(): void {
+  const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
+  if (used < HEAP_SHARE * limit) return;
+  const megabytes = Math.round(limit / (1 << 20));
+  throw new FormatError(
+    `does not fit in a heap of ${megabytes} MB; set NODE_OPTIONS=--max-old-space-size=${4 * megabytes}`,
+  );
+}
