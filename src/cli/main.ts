@@ -9,6 +9,7 @@ import { runProgram } from "./entry.ts";
 import { exportCommand } from "./export.ts";
 import { futuresCommand } from "./futures.ts";
 import { huntCommand } from "./hunt.ts";
+import { initCommand } from "./init.ts";
 import { kvCommand } from "./kv.ts";
 import { listCommand } from "./list.ts";
 /** The command line. */
@@ -27,6 +28,7 @@ import { zooCommand } from "./zoo.ts";
 const EXAMPLES = `
 Examples:
   npx faultline demo                                      see a split brain found, explained and repeated
+  npx faultline init                                      a project that tests a system of your own
   npx faultline run --workload kv --faults partition,kill one run, with a random seed
   npx faultline sweep --workload watch --seeds 1000       a thousand runs, each with its own sizes and faults
   npx faultline list bugs                                 what can be planted with --bug
@@ -39,6 +41,7 @@ const root = new Command("faultline")
   .addHelpText("after", EXAMPLES);
 for (const command of [
   demoCommand(),
+  initCommand(),
   runCommand(),
   sweepCommand(),
   suiteCommand(),

@@ -1,0 +1,41 @@
+/** `faultline init`: a small working project in the working directory. */
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { stdout } from "node:process";
+import { Argument, Command } from "commander";
+import pc from "picocolors";
+import { UsageError } from "../../core/plan.ts";
+import { findConfig } from "../project/load.ts";
+import { type Starter, starterFiles, starters } from "../project/starter.ts";
+
+const NEXT = `
+Next:
+  npx faultline run                  valid: the system keeps its guarantee under faults
+  npx faultline run --set bug=true   invalid: finds the mistake that is planted in it
+  npx faultline suite suite.yaml     many runs, as the workflow makes them every night
+
+Then put your own system into system.ts.
+`;
+
+export function initCommand(): Command {
+  return new Command("init")
+    .description("write a small working project: a config, a system, a suite and a CI workflow")
+    .addArgument(new Argument("[kind]", "how its nodes run").choices(starters).default("simulated"))
+    .action((starter: Starter) => {
+      const files = new Map(starterFiles(starter));
+      const taken = [...new Set([findConfig(".") ?? [], ...files.keys()].flat())].filter((path) =>
+        existsSync(path),
+      );
+      if (taken.length > 0)
+        throw new UsageError(
+          `init would overwrite ${taken.join(", ")}; run it in another folder, or move them away`,
+        );
+      if (!existsSync(".gitignore")) files.set(".gitignore", "node_modules/\nstore/\n");
+      for (const [path, text] of files) {
+        mkdirSync(dirname(path), { recursive: true });
+        writeFileSync(path, text, { flag: "wx" });
+        stdout.write(`${pc.green("wrote")} ${path}\n`);
+      }
+      stdout.write(NEXT);
+    });
+}

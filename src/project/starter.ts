@@ -1,0 +1,77 @@
+/** The files of a new project: a starter of examples/, and what every project has around its system. */
+import { readdirSync, readFileSync } from "node:fs";
+
+export const starters = ["simulated", "process", "docker"] as const;
+export type Starter = (typeof starters)[number];
+
+const EXAMPLES = new URL(
+  import.meta.url.endsWith(".ts") ? "../../examples/" : "../../../examples/",
+  import.meta.url,
+);
+
+const CONFIG = `import { defineConfig } from "faultline";
+import system from "./system.ts";
+
+// Every command tests the first system, unless --system names another.
+export default defineConfig({ systems: [system] });
+`;
+
+const SUITES: { readonly [starter in Starter]: string } = {
+  simulated: `# npx faultline suite suite.yaml
+name: nightly
+matrices:
+  - name: swarm # each seed draws its own faults and network conditions
+    base: { swarm: true }
+    seeds: 20
+  - name: sizes
+    vary: { nodes: [3, 5], faults: [[partition], [kill, power]] }
+    seeds: 3
+`,
+  process: realSuite(),
+  docker: realSuite(),
+};
+
+function realSuite(): string {
+  return `# npx faultline suite suite.yaml
+name: nightly
+matrices:
+  - name: faults
+    vary: { faults: [[kill], [pause]] }
+    seeds: 2
+`;
+}
+
+const WORKFLOW = `name: faultline
+on:
+  schedule: [{ cron: "0 2 * * *" }]
+  workflow_dispatch:
+jobs:
+  nightly:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with: { node-version: 22 }
+      - run: npm ci
+      # Earlier nights tell since when a finding is there.
+      - uses: actions/cache/restore@v4
+        with: { path: store/suites, key: "suites-\${{ github.run_id }}-\${{ github.run_attempt }}", restore-keys: suites- }
+      - run: npx faultline suite suite.yaml --budget 1h --first \${{ github.run_number }}0000
+      - uses: actions/cache/save@v4
+        if: always()
+        with: { path: store/suites, key: "suites-\${{ github.run_id }}-\${{ github.run_attempt }}" }
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with: { name: store, path: store }
+`;
+
+/** Their contents, by their paths in the project. */
+export function starterFiles(starter: Starter): ReadonlyMap<string, string> {
+  const folder = new URL(`starter-${starter}/`, EXAMPLES);
+  return new Map([
+    ["faultline.config.ts", CONFIG],
+    ...readdirSync(folder).map((name) => [name, readFileSync(new URL(name, folder), "utf8")] as const),
+    ["suite.yaml", SUITES[starter]],
+    [".github/workflows/faultline.yml", WORKFLOW],
+  ]);
+}
