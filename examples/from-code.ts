@@ -9,6 +9,9 @@ export function isLinearizable(bug: boolean, store = "store"): Promise<void> {
 
 /** One run, stored with its report whatever the verdict. */
 export async function underPartitions(store = "store"): Promise<string> {
-  const { result, report } = await runPlan({ system: quorum, faults: ["partition"], duration: 10 }, { store });
+  const { result, report } = await runPlan(
+    { system: quorum, faults: ["partition"], duration: 10 },
+    { store },
+  );
   return `${result.validity}: ${report}`;
 }
