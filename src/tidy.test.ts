@@ -91,10 +91,12 @@ const real = [
   "cluster/installation.ts",
 ];
 
+/** Code that speaks to the user, and to their files. */
+const application = ["src/cli/", "src/project/", "src/run/stored-run.ts", "src/serve/", "src/store/"];
+
 /** Code that must give the same bytes on every machine. */
 const deterministic = product.filter(
-  ({ path }) =>
-    !["src/cli/", "src/store/", "src/serve/", "src/tidy", ...real].some((prefix) => path.startsWith(prefix)),
+  ({ path }) => ![...application, ...real].some((prefix) => path.startsWith(prefix)),
 );
 const banned: readonly (readonly [what: string, pattern: RegExp, instead: string])[] = [
   ["Date", /\bDate\b(?!\))/, "runtime.clock"],
@@ -149,7 +151,7 @@ describe("the tree", () => {
 
   it("does files and sockets only at the edges", () => {
     const io = /^node:(fs|net|tls|http|http2|dgram|child_process|worker_threads|os)\b/;
-    const edges = ["src/cli/", "src/store/", "src/serve/", "reports/", ...real];
+    const edges = [...application, "reports/", ...real];
     const found = product
       .filter(
         ({ path, packages }) =>
