@@ -2,8 +2,17 @@
 
 export { z } from "zod";
 export * from "../checkers/index.ts";
+export type { Compose, ContainerSystem, Image } from "../cluster/docker/definition.ts";
 export { dockerPlace } from "../cluster/docker/place.ts";
 export { processPlace } from "../cluster/processes/place.ts";
+export type {
+  AdminOperations,
+  Command,
+  LogPatterns,
+  NodeContext as ProgramContext,
+  Program,
+  RealSystem,
+} from "../cluster/real/definition.ts";
 export type { Control, Invocation, MemberSpec, Membership, Peer, System } from "../cluster/real/system.ts";
 export { simulatedBackend } from "../cluster/simulated/backend.ts";
 export type {
@@ -11,12 +20,14 @@ export type {
   EventKind,
   NodeContext as SimulatedNodeContext,
   NodeHandle,
+  SimulatedSystem,
   Simulation,
   SimulationHooks,
   SimulationSettings,
 } from "../cluster/simulated/definition.ts";
 export { type RequestTarget, request, type Service, serve } from "../cluster/simulated/rpc.ts";
 export type { Client, Handlers, InvokeContext } from "../core/client.ts";
+export { DefiniteError } from "../core/client.ts";
 export type * from "../core/cluster.ts";
 export type { Fault, FaultOptions, Injector } from "../core/fault.ts";
 export {
@@ -81,7 +92,7 @@ export { wait } from "../core/runtime/wait.ts";
 export type { ShrinkingHints, SwarmDraw, SwarmHints } from "../core/search/hints.ts";
 export type { Failure } from "../core/shrink/failure.ts";
 export { type ShrinkOptions, type Shrunk, shrink } from "../core/shrink/shrink.ts";
-export type { Bug, ClientContext } from "../core/system.ts";
+export type { Bug, ClientContext, SystemBase } from "../core/system.ts";
 export { version } from "../core/version.ts";
 export {
   type Experiment,
@@ -102,10 +113,25 @@ export type { Violation } from "../reports/explain/violation.ts";
 export { defineSystem, type SystemDefinition } from "../systems/define.ts";
 export { parsePlan, resolvePlan } from "../systems/plan.ts";
 export { simulated } from "../systems/raftkv/simulated/place.ts";
+export type {
+  BankClient,
+  Clients,
+  CounterClient,
+  ListAppendClient,
+  ListAppendOp,
+  LockClient,
+  QueueClient,
+  RegisterClient,
+  RwRegisterClient,
+  RwRegisterOp,
+  SetClient,
+  UniqueIdsClient,
+} from "../workloads/clients.ts";
 export type { KvApi } from "../workloads/etcd/api.ts";
 export { workloads } from "../workloads/index.ts";
 export { parseOptions } from "../workloads/options.ts";
 export { attemptRead, attemptWrite, ok } from "../workloads/outcome.ts";
+export { type ClientProgram, programClient } from "../workloads/program-client/client.ts";
 export { stateful } from "../workloads/stateful.ts";
 export { places } from "./places.ts";
 export { type Config, defineConfig } from "./project/config.ts";

@@ -84,6 +84,7 @@ const real = [
   "systems/raftkv/live/",
   "systems/raftkv/server/",
   "systems/raftkv/api/",
+  "workloads/program-client/",
   "cluster/fuse/",
   "cluster/real/",
   "cluster/processes/",
@@ -174,7 +175,6 @@ describe("the tree", () => {
       "cluster/docker/reaper.ts",
       "cluster/docker/gate.ts",
       "cluster/docker/probe.ts",
-      "cluster/docker/dockerode.d.ts",
     ];
     const used = new Set(sources.flatMap((source) => source.imports));
     const dead = own.map(({ path }) => path).filter((path) => !used.has(path) && !entries.includes(path));

@@ -1,6 +1,6 @@
 /**
  * A system under test on real machines: how a member of it is started, how it is spoken to, and what its log means.
- * One such value is all it takes to test another system; `raftkv.ts` and `etcd.ts` are two.
+ * One such value is all it takes to test another system; `defineSystem` is its successor.
  */
 import type { Json, Nanos } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";

@@ -235,7 +235,7 @@ async function conclude(
   const unknown = count((result) => result.validity === "unknown");
   const vacuous = count((result) => result.validity === "valid" && result.vacuous);
   // The faults of a pair are asked for, not drawn.
-  const toothless = toothlessFaults(results, pairs === undefined ? input : {});
+  const toothless = toothlessFaults(results, pairs === undefined ? input : { faults: input.faults });
   const plan = resolve({ ...input, swarm: false, faults: [] }, project());
   // Only the built-in store has a table of sites, and only the simulator sees them.
   const hasSites = systemOf(plan, project()) === systemOf({}, builtins) && isDeterministic(plan);

@@ -6,6 +6,7 @@ import { mutants } from "./bugs/catalogue.ts";
 import { check } from "./check.ts";
 import { explainer } from "./explain/explainer.ts";
 import { RaftKvOptions } from "./options.ts";
+import { real } from "./real.ts";
 import { shrinking, swarm } from "./search.ts";
 import { simulatedClient, simulation } from "./simulated/simulation.ts";
 
@@ -14,6 +15,7 @@ export const raftkv = defineSystem({
   summary: "the Raft key-value store of this repository, with etcd's semantics",
   options: RaftKvOptions,
   bugs: mutants.map(({ name, mutation }) => ({ name, summary: mutation })),
+  ...real,
   check,
   simulation,
   swarm,
