@@ -9,22 +9,20 @@ import type { Place, Stage } from "../../core/place.ts";
 import { type PlanInput, UsageError } from "../../core/plan.ts";
 import { run } from "../../core/runner/run.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
+import { places as builtIn } from "../../src/places.ts";
 import { assemble } from "../../src/run/assemble.ts";
-import { systems } from "../../systems/index.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { inspect } from "../../systems/raftkv/server/inspect.ts";
 import type { KvApi } from "../../workloads/etcd/api.ts";
 import { lacksDocker } from "../docker/abilities.ts";
-import { dockerPlace } from "../docker/place.ts";
 import { program } from "../installation.ts";
-import { processPlace } from "../processes/place.ts";
 import { isKept } from "./mark.ts";
 import { machineWithoutRuns, tracesOf, wallClock } from "./testdata/traces.ts";
 
 const home = fs.mkdtempSync(join(tmpdir(), "faultline-place-"));
 afterAll(() => fs.rmSync(home, { recursive: true }));
 
-const all = [processPlace(systems), dockerPlace(systems)];
+const all = builtIn.filter(({ name }) => name !== "simulated");
 const withoutDocker = lacksDocker();
 if (withoutDocker !== undefined) console.warn(`SKIPPED: place docker, because ${withoutDocker}`);
 const places = all.filter(({ name }) => name !== "docker" || withoutDocker === undefined);
@@ -34,7 +32,7 @@ it.skipIf(withoutDocker !== undefined)("place docker can be tested", () => expec
 /** What not every machine has for its members. */
 const ABILITIES: readonly Ability[] = ["links", "clocks", "disks"];
 const base: PlanInput = { nodes: 3, faults: [], seed: 1 };
-const combinations = places.flatMap((place) => systems.map((system) => ({ place, system: system.name })));
+const combinations = places.flatMap((place) => ["raftkv", "etcd"].map((system) => ({ place, system })));
 
 describe.each(combinations)("$system at place $place.name", { timeout: 120_000 }, ({ place, system }) => {
   const logs = join(home, `${place.name}-${system}`);

@@ -4,13 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import type { DiskFault, Disks, Power, Processes } from "../../core/cluster.ts";
+import type { Place } from "../../core/place.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import { systems } from "../../systems/index.ts";
+import { places } from "../../src/places.ts";
 import { parsePlan } from "../../systems/plan.ts";
-import type { KvRequest } from "../../workloads/etcd/api.ts";
-import { processPlace } from "../processes/place.ts";
+import type { KvApi, KvRequest } from "../../workloads/etcd/api.ts";
 
-const place = processPlace(systems);
+const place = places.find(({ name }) => name === "processes") as Place<KvApi>;
 const missing = place.lacks?.("power") ?? place.lacks?.("disks");
 if (missing !== undefined) console.warn(`SKIPPED: losses of power, because ${missing}`);
 

@@ -2,12 +2,9 @@
 import { spawnSync } from "node:child_process";
 import type { ContainerSystem } from "../../cluster/docker/definition.ts";
 import { lacksCommands, onPath } from "../../cluster/installation.ts";
-import type { System } from "../../cluster/real/system.ts";
 import { type Plan, UsageError } from "../../core/plan.ts";
-import { MILLISECOND } from "../../core/runtime/runtime.ts";
-import type { KvApi } from "../../workloads/etcd/api.ts";
 import { admin, defragment, leads, ready } from "./admin.ts";
-import { clientUrl, connect, EtcdControl, founderFlags, memberFlags, PORTS, rootFlags } from "./members.ts";
+import { clientUrl, founderFlags, memberFlags, PORTS, rootFlags } from "./members.ts";
 import type { EtcdOptions } from "./options.ts";
 
 /** An entry of zap's at a level from which etcd does not come back, or what Go writes when it dies. */
@@ -103,64 +100,4 @@ export const real: Omit<ContainerSystem<EtcdOptions>, "name"> = {
   },
   // A new member asks the others who belongs to the cluster, just once.
   logs: { fatal: LAST_WORDS, expectedExit: /cannot fetch cluster info from peer urls/ },
-};
-
-export const etcd: System<KvApi> = {
-  name: "etcd",
-  summary: "etcd 3.4 to 3.6, as installed or named by etcd.binary",
-  can: ["admin", "backups", "logs", "maintenance", "members"],
-  ports: PORTS,
-  check({ place, bug, faults, etcd: { binary, image } }) {
-    if (bug !== "") throw new UsageError(`bug ${bug} is planted in raftkv; etcd has only bugs of its own`);
-    const missing = faults.includes("restore") ? lacksCommands("etcdctl") : undefined;
-    if (missing !== undefined) throw new UsageError(`fault restore: ${missing}`);
-    if (place === "docker" && image !== undefined) return;
-    if (image !== undefined)
-      throw new UsageError(`etcd.image: place ${place} has no containers; add --place docker`);
-    versionOf(binary);
-  },
-  electionTimeout: ({ etcd: { electionMs } }) => 2 * electionMs * MILLISECOND,
-  program: ({ etcd: { binary } }) => [binary],
-  packed({ etcd: { binary, image } }) {
-    if (image !== undefined) return { command: ["etcd"], image, files: {} };
-    const path = binary.includes("/") ? binary : onPath(binary);
-    if (path === undefined) throw new UsageError(`etcd.binary: there is no ${binary} on the PATH`);
-    return { command: [PACKED], files: { [PACKED]: path } };
-  },
-  invocation(member, { etcd: settings }) {
-    const { heartbeatMs, electionMs, snapshotCount, compactionBatchLimit, watchProgressMs, flags } = settings;
-    return {
-      words: [
-        ...memberFlags(member),
-        ...["--heartbeat-interval", `${heartbeatMs}`, "--election-timeout", `${electionMs}`],
-        ...["--snapshot-count", `${snapshotCount}`],
-        ...["--experimental-compaction-batch-limit", `${compactionBatchLimit}`],
-        ...["--experimental-watch-progress-notify-interval", `${watchProgressMs}ms`],
-        ...["--logger", "zap", "--log-outputs", "stderr"],
-        ...flags,
-      ],
-    };
-  },
-  api: connect,
-  control: (address, timeout) => new EtcdControl(address, timeout),
-  keptEntries: ({ etcd: { snapshotCount } }) => snapshotCount + CATCH_UP_ENTRIES,
-  backups: (plan) => ({
-    save: (address, file) => [
-      "etcdctl",
-      "--endpoints",
-      clientUrl(address),
-      "snapshot",
-      "save",
-      ...rootFlags(plan),
-      file,
-    ],
-    // Since etcd 3.5 there is a program of its own for it, and in 3.6 no other has it.
-    restore: (member, file) => [
-      onPath("etcdutl") ?? "etcdctl",
-      ...["snapshot", "restore", file, ...founderFlags(member)],
-    ],
-  }),
-  finding: (line) => (LAST_WORDS.test(line) ? line : undefined),
-  // A new member asks the others who belongs to the cluster, just once.
-  abandoned: (line) => line.includes("cannot fetch cluster info from peer urls"),
 };

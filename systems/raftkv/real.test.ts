@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { raftkv } from "./real.ts";
+import { real } from "./real.ts";
 
 it.each([
   ["cannot join the cluster: http://10.0.0.2:2380: no answer", true],
@@ -10,5 +10,7 @@ it.each([
   ["cannot join the cluster: there is nobody to ask", false],
   ["the log is damaged", false],
 ])("a member that ends with '%s' does so for want of others: %s", (reason, isAbandoned) => {
-  expect(raftkv.abandoned?.(JSON.stringify({ level: 60, msg: "cannot start", reason }))).toBe(isAbandoned);
+  const line = JSON.stringify({ level: 60, msg: "cannot start", reason });
+  const expectedExit = real.logs?.expectedExit as RegExp;
+  expect(expectedExit.test(line)).toBe(isAbandoned);
 });

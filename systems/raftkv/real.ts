@@ -2,20 +2,9 @@
 
 import type { ContainerSystem } from "../../cluster/docker/definition.ts";
 import { program, serverBundle } from "../../cluster/installation.ts";
-import type { System } from "../../cluster/real/system.ts";
 import { type Plan, UsageError } from "../../core/plan.ts";
-import { MILLISECOND } from "../../core/runtime/runtime.ts";
-import type { KvApi } from "../../workloads/etcd/api.ts";
 import { admin, leads, ready } from "../etcd/admin.ts";
-import {
-  clientUrl,
-  connect,
-  EtcdControl,
-  founderFlags,
-  memberFlags,
-  PORTS,
-  rootFlags,
-} from "../etcd/members.ts";
+import { clientUrl, founderFlags, memberFlags, PORTS, rootFlags } from "../etcd/members.ts";
 import { plantedBugs } from "./bugs/catalogue.ts";
 import type { RaftKvOptions } from "./options.ts";
 import { EXPERIMENT, type Experiment } from "./server/experiment.ts";
@@ -95,59 +84,6 @@ export const real: Omit<ContainerSystem<RaftKvOptions>, "name"> = {
     // A new member asks the others who it is, and not for ever. To be told that it is nobody is another matter.
     expectedExit: /cannot join the cluster: \S+: /,
   },
-};
-
-export const raftkv: System<KvApi> = {
-  name: "raftkv",
-  summary: "the Raft key-value store of this repository, with etcd's semantics",
-  can: ["admin", "backups", "logs", "members"],
-  syncsNames: true,
-  ports: PORTS,
-  check({ raftkv, bug }) {
-    if (raftkv.peerTransport === "datagram")
-      throw new UsageError(
-        "raftkv.peerTransport: real members speak by streams; datagrams are simulated only",
-      );
-    if (plantedBugs.some(({ name, area }) => name === bug && area === "client"))
-      throw new UsageError(
-        `bug ${bug} is planted in the simulator's client; other bugs are found on real members`,
-      );
-  },
-  electionTimeout: ({ raftkv: { tickMs, electionTicks } }) => 2 * tickMs * electionTicks * MILLISECOND,
-  program: () => [process.execPath, program(SERVER)],
-  packed: () => ({ command: ["node", PACKED], files: { [PACKED]: serverBundle() } }),
-  invocation(member, { raftkv, bug }) {
-    const { peerTransport: _, ...settings } = raftkv;
-    const experiment: Experiment = { bug, raftkv: settings };
-    return {
-      words: ["start", ...memberFlags(member)],
-      environment: { [EXPERIMENT]: JSON.stringify(experiment) },
-    };
-  },
-  api: connect,
-  control: (address, timeout) => new EtcdControl(address, timeout),
-  keptEntries: ({ raftkv: { snapshotEvery, catchUpEntries } }) => snapshotEvery + catchUpEntries,
-  backups(plan) {
-    const snapshot = [process.execPath, program(SERVER), "snapshot"];
-    return {
-      save: (address, file) => [
-        ...snapshot,
-        "save",
-        ...rootFlags(plan),
-        file,
-        "--endpoint",
-        clientUrl(address),
-      ],
-      restore: (member, file) => [...snapshot, "restore", file, ...founderFlags(member)],
-    };
-  },
-  finding(line) {
-    const entry = parsed(line);
-    if (entry === undefined) return UNCAUGHT.test(line) ? line : undefined;
-    return entry.level === FATAL ? `${entry.msg}: ${entry.reason}` : undefined;
-  },
-  // A new member asks the others who it is, and not for ever. To be told that it is nobody is another matter.
-  abandoned: (line) => /cannot join the cluster: \S+: /.test(line),
 };
 
 /** An entry of the log; undefined if the line is none. */
