@@ -13,6 +13,7 @@ const SIMULATED = [
   "src/cli/{bad-input,check-jobs,commands,replay,suite}.system.ts",
   "src/compatibility/{store,surface}.system.ts",
   "src/determinism.system.ts",
+  "src/project/project.system.ts",
 ];
 /** Has examples of both kinds, and runs those of its project. */
 const DOCS = "src/docs.system.ts";

@@ -1,6 +1,6 @@
 /** Plans as users write them: the common fields, the options of the built-in systems, and those of the system named. */
 import { z } from "zod";
-import { PlanFields, type PlanInput, type Plan as PlanValue, parse } from "../core/plan.ts";
+import { PlanFields, type PlanInput, type Plan as PlanValue, parse, ScriptedCall } from "../core/plan.ts";
 import { drawSwarm } from "../core/search/swarm.ts";
 import { EtcdOptions } from "./etcd/options.ts";
 import { RaftKvOptions } from "./raftkv/options.ts";
@@ -20,7 +20,13 @@ const anyOptions = z.record(z.string(), z.json()).optional();
  * are, so that a stored plan opens without that system's code; they are checked when the plan is run.
  */
 export function parsePlan(value: unknown, source = "plan"): Plan {
-  const { system } = Object(value) as { readonly system?: unknown };
+  const { system, script } = Object(value) as { readonly system?: unknown; readonly script?: unknown };
+  // The first wrong call says enough; a complaint about each of a million would fill the heap.
+  const wrong = Array.isArray(script)
+    ? script.findIndex((call) => !ScriptedCall.safeParse(call).success)
+    : -1;
+  if (wrong >= 0)
+    parse(PlanFields.pick({ script: true }), { script: (script as unknown[]).slice(0, wrong + 1) }, source);
   if (typeof system !== "string" || system in Plan.shape) return parse(Plan, value, source);
   return parse(Plan.extend({ [system]: anyOptions }), value, source) as unknown as Plan;
 }

@@ -8,6 +8,8 @@ export const LIMITS = {
   depth: 64,
   /** Settings of one map that are named by a path: each copies the plan. */
   paths: 1_000,
+  /** Anchors and aliases of one file: the parser searches all for each. */
+  aliases: 2_000,
   /** In one file, with aliases expanded. */
   values: 1_000_000,
   /** A parser of YAML needs some hundred times the size of its text. */

@@ -1,5 +1,5 @@
 /** Settings as YAML or JSON, within the limits. */
-import { type Document, isScalar, LineCounter, parseDocument, visit } from "yaml";
+import { CST, type Document, isScalar, Lexer, LineCounter, parseDocument, visit } from "yaml";
 import { UsageError } from "../../core/plan.ts";
 import { LIMITS, mebibytes, requireBounded, tooDeep } from "./limits.ts";
 
@@ -10,7 +10,7 @@ import { LIMITS, mebibytes, requireBounded, tooDeep } from "./limits.ts";
 export function parseSettings(text: string, source: string, unreadable = "neither YAML nor JSON"): unknown {
   let value: unknown;
   try {
-    value = text.length > LIMITS.yamlBytes ? parseLong(text, source) : parseYaml(text);
+    value = text.length > LIMITS.yamlBytes ? parseLong(text, source) : parseYaml(bounded(text, source));
   } catch (error) {
     if (error instanceof UsageError) throw error;
     const [complaint = ""] = (error instanceof Error ? error.message : String(error)).split("\n");
@@ -26,6 +26,22 @@ function parseLong(text: string, source: string): unknown {
   throw new UsageError(
     `${source}: is too large; the limit is ${mebibytes(LIMITS.yamlBytes)} of YAML, or ${mebibytes(LIMITS.jsonBytes)} of JSON`,
   );
+}
+
+/** Looks at the tokens alone for what would cost the parser minutes, or its heap. */
+function bounded(text: string, source: string): string {
+  let depth = 0;
+  let aliases = 0;
+  for (const token of new Lexer().lex(text)) {
+    const type = CST.tokenType(token);
+    if ((type === "flow-seq-start" || type === "flow-map-start") && ++depth > LIMITS.depth)
+      throw tooDeep(source);
+    if ((type === "flow-seq-end" || type === "flow-map-end") && --depth < -LIMITS.depth)
+      throw new Error(`a ${token} closes nothing`);
+    if ((type === "anchor" || type === "alias") && ++aliases > LIMITS.aliases)
+      throw new UsageError(`${source}: has too many anchors and aliases; the limit is ${LIMITS.aliases}`);
+  }
+  return text;
 }
 
 function parseYaml(text: string): unknown {
