@@ -389,6 +389,7 @@ const guarantees: readonly (readonly [prefix: string, promise: string])[] = [
   ["lease: gone after its ttl", "A lease that nobody renews dies in bounded time, and its keys with it."],
   ["lease: dead once revoked", "A lease that was revoked is dead for ever."],
   ["lease: all keys go at once", "All keys of a lease disappear in one step when it dies."],
+  ["leases of keys", "A key is attached to the lease that it was put under, and only while that exists."],
   ["lease", "A lease lives as long as promised, dies once, and takes its keys with it."],
   [
     "bank: money",
@@ -473,8 +474,8 @@ const guarantees: readonly (readonly [prefix: string, promise: string])[] = [
 ];
 
 export function promise(guarantee: string): string | undefined {
-  // One word is a whole name, or a family before a colon: "logins are unique" is not about a log.
+  // One word is a whole name, or a family before a colon or "of": "logins are unique" is not about a log.
   const isOf = (prefix: string): boolean =>
-    prefix.includes(" ") ? guarantee.startsWith(prefix) : guarantee.split(":")[0] === prefix;
+    prefix.includes(" ") ? guarantee.startsWith(prefix) : guarantee.split(/:| of /)[0] === prefix;
   return transactionPromise(guarantee) ?? guarantees.find(([prefix]) => isOf(prefix))?.[1];
 }
