@@ -6,6 +6,7 @@
  * The switch's own interface is a port of the bridge too: a tester on the daemon's machine comes in by it.
  */
 import { networkInterfaces } from "node:os";
+import type { Duplex } from "node:stream";
 import type Docker from "dockerode";
 import { UsageError } from "../../../core/plan.ts";
 import { Firewall } from "../../real/firewall.ts";
@@ -42,6 +43,8 @@ export class RunNetwork implements Switch {
   readonly #image: string;
   readonly #hosts: readonly Host[];
   readonly #anchors = new Map<string, Docker.Container>();
+  /** The standard streams of our programs in containers. */
+  readonly #scripts: Duplex[] = [];
   /** The first three bytes of its addresses. */
   #subnet = "";
   #sysctls: { [name: string]: string } = {};
@@ -76,7 +79,7 @@ export class RunNetwork implements Switch {
     await this.#plug(this.#hosts.map((_, i) => FIRST_HOST + i));
     const own = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
     if (own.some(({ address }) => address === this.#at(GATEWAY))) return;
-    const gate = await runScript(this.#docker, this.#switch, "cluster/docker/gate");
+    const gate = await this.#script(this.#switch, "cluster/docker/gate");
     this.#tunnel = await Tunnel.open(
       gate,
       this.#hosts.map(({ name }) => this.address(name)),
@@ -144,6 +147,14 @@ export class RunNetwork implements Switch {
   /** The reaper removes the rest. */
   close(): void {
     this.#tunnel?.close();
+    // The daemon may keep them open after their containers are gone, and they would keep this process alive.
+    for (const streams of this.#scripts) streams.destroy();
+  }
+
+  async #script(container: Docker.Container, path: string, words: readonly string[] = []): Promise<Duplex> {
+    const streams = await runScript(this.#docker, container, path, words);
+    this.#scripts.push(streams);
+    return streams;
   }
 
   #at(number: number): string {
@@ -203,7 +214,7 @@ export class RunNetwork implements Switch {
       address: this.#at(SWITCH),
       run: (words) => execute(this.#docker, this.#switch, words),
       relay: this.#at(RELAY),
-      start: (path, words) => runScript(this.#docker, anchor, path, words),
+      start: (path, words) => this.#script(anchor, path, words),
     };
   }
 
