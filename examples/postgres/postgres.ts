@@ -1,6 +1,14 @@
 /** One PostgreSQL server under list-append. Try --set 'postgres.isolation=read committed'. */
+import { existsSync, readdirSync } from "node:fs";
 import { defineSystem, z } from "faultline";
 import pg from "pg";
+
+/** Debian keeps the server's programs off the PATH, in a directory for each version. */
+const DEBIAN = "/usr/lib/postgresql";
+const versions = existsSync(DEBIAN) ? readdirSync(DEBIAN) : [];
+const newest = versions
+  .filter((version) => existsSync(`${DEBIAN}/${version}/bin/postgres`))
+  .sort((a, b) => Number(b) - Number(a))[0];
 
 const APPEND =
   "insert into lists values ($1, array[$2::int]) on conflict (k) do update set v = lists.v || $2::int";
@@ -8,7 +16,7 @@ const APPEND =
 export default defineSystem({
   name: "postgres",
   options: z.object({
-    bin: z.string().default("/usr/lib/postgresql/15/bin"),
+    bin: z.string().default(newest === undefined ? "/usr/bin" : `${DEBIAN}/${newest}/bin`),
     isolation: z.enum(["read committed", "repeatable read", "serializable"]).default("serializable"),
   }),
   defaults: { nodes: 1, workload: "append", faults: ["kill", "pause"], faultInterval: 3, duration: 15 },

@@ -19,7 +19,7 @@ async function primary(context: ClientContext): Promise<Redis> {
 
 export default defineSystem({
   name: "redis",
-  defaults: { nodes: 3, faults: ["partition"], target: "halves", faultInterval: 16, duration: 20 },
+  defaults: { nodes: 3, faults: ["partition"], target: "halves", faultInterval: 8, duration: 30 },
   ports: [6380, 26380],
   program: ({ id, address, listen, nodes: [first, ...replicas] }) => ({
     files: {
