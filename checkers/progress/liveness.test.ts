@@ -39,10 +39,10 @@ describe("liveness", () => {
       check(healed.replace("13s", "33s").replace('"recovered": 500000000', `"recovered": null${more}`))
         .anomalies[0]?.explanation;
     expect(told(', "unserving": ["n1", "n3"]')).toBe(
-      "by 13.000 s every fault had been healed, but 20.000 s later no write through n1, n3 had succeeded.",
+      "by 13.000 s every fault had been healed, but 20.000 s later n1, n3 did not serve.",
     );
     expect(told("")).toBe(
-      "by 13.000 s every fault had been healed, but 20.000 s later not all nodes served writes.",
+      "by 13.000 s every fault had been healed, but 20.000 s later not all nodes served.",
     );
   });
 

@@ -50,10 +50,7 @@ export const liveness: Checker = {
           : "every fault had been healed";
       findings.add("no recovery", "liveness", [begun, event.index], () => {
         const { bound, unserving } = healed;
-        const lack =
-          unserving.length > 0
-            ? `no write through ${unserving.join(", ")} had succeeded`
-            : "not all nodes served writes";
+        const lack = unserving.length > 0 ? `${unserving.join(", ")} did not serve` : "not all nodes served";
         return `by ${seconds(event.time - bound)} ${what}, but ${seconds(bound)} later ${lack}.`;
       });
     }
