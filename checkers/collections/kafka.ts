@@ -3,7 +3,9 @@
  * order of offsets. Offsets may have gaps. After Jepsen's kafka workload (jepsen/src/jepsen/tests/kafka.clj), without
  * the isolation of transactions.
  */
+
 import type { Checker } from "../../core/checker.ts";
+import { canonical } from "../../core/history/canonical.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
@@ -92,7 +94,7 @@ class Judge {
       log = { messages: new Map(), byOffset: new Map() };
       this.#logs.set(key, log);
     }
-    const text = JSON.stringify(value);
+    const text = JSON.stringify(canonical(value));
     let message = log.messages.get(text);
     if (message === undefined) {
       message = { text, sender: undefined, poller: undefined, offset: undefined, by: undefined };
@@ -111,7 +113,12 @@ class Judge {
         this.#doubt ??= `${message.text} was sent to ${nameOf(key)} twice, so a poll does not tell which it got`;
       message.sender = act;
       const answer = act.output?.[i]?.[2] as Json | undefined;
-      if (!Array.isArray(answer) || answer.length !== 2 || JSON.stringify(answer[1]) !== message.text) return;
+      if (
+        !Array.isArray(answer) ||
+        answer.length !== 2 ||
+        JSON.stringify(canonical(answer[1])) !== message.text
+      )
+        return;
       this.#place(nameOf(key), message, answer[0], act);
     });
   }
@@ -291,5 +298,5 @@ function* polledBy(act: Act): Generator<[string, Entries]> {
 
 /** As the keys of what is polled are written. */
 function nameOf(key: Key): string {
-  return typeof key === "string" ? key : JSON.stringify(key);
+  return typeof key === "string" ? key : JSON.stringify(canonical(key));
 }

@@ -1,4 +1,5 @@
 /** A history of transactions as columns of numbers: one pass over the history, some sixty bytes a transaction. */
+import { canonical } from "../../core/history/canonical.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 import type { Values } from "../../core/history/values.ts";
@@ -201,7 +202,7 @@ export class TransactionTable {
   /** Equal for equal values, whatever they are. */
   canonical(code: number): number {
     if (this.#codes.isScalar(code)) return code;
-    const text = JSON.stringify(this.#codes.decode(code));
+    const text = JSON.stringify(canonical(this.#codes.decode(code)));
     const known = this.#compounds.get(text);
     if (known !== undefined) return known;
     this.#compounds.set(text, code);
