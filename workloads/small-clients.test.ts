@@ -7,6 +7,7 @@ import type { PlanInput } from "../core/plan.ts";
 import type { Run } from "../core/runner/run.ts";
 import type { NodeRuntime } from "../core/runtime/runtime.ts";
 import type { ClientContext } from "../core/system.ts";
+import { faultline, fileWith, jsonLines } from "../src/cli/testing/history-commands.ts";
 import { projectOf } from "../src/project/config.ts";
 import { runInMemory } from "../src/run/stored-run.ts";
 import { requiredMethods } from "./clients.ts";
@@ -162,6 +163,14 @@ describe("every workload", () => {
     ["lock", "two holders at once"],
   ])("%s finds the planted bug: %s", async (kind, anomaly) => {
     expect(anomalies(await play(kind, { bug: true }))).toContainEqual(expect.stringMatching(anomaly));
+  });
+
+  it.each(Object.keys(requiredMethods))("%s has journals that check --workload reads", async (kind) => {
+    for (const bug of [false, true]) {
+      const journal = fileWith(jsonLines((await play(kind, { bug })).history.events));
+      const { code, text } = await faultline("check", journal, "--workload", workloadOf[kind] ?? kind);
+      expect(code, text).toBe(Number(bug));
+    }
   });
 });
 

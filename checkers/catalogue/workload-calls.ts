@@ -1,4 +1,4 @@
-/** What the histories of the workloads on etcd's API look like, for files that are said to be theirs. */
+/** What the histories of the built-in workloads look like, for files that are said to be theirs. */
 import * as calls from "./calls.ts";
 
 const SEEN = "any -> {value: any, revision: number, modRevision: number}";
@@ -10,7 +10,13 @@ const register = {
   cas: "[any, any] -> {swapped: boolean, revision: number}",
 } satisfies calls.Calls;
 
-/** By workload. Of those that are missing, only their checkers know. */
+/** The lock workload over a small client. */
+export const holdCalls = {
+  acquire: "null -> {token: number | null, leaseMs: number | null}",
+  release: "null -> any",
+} satisfies calls.Calls;
+
+/** By workload on etcd's API. Of those that are missing, only their checkers know. */
 export const workloadCalls: ReadonlyMap<string, calls.Calls> = new Map(
   Object.entries<calls.Calls>({
     register,

@@ -3,7 +3,7 @@ import { type Conventions, type Specification, specifications } from "../../chec
 import { nilReads } from "../../checkers/catalogue/observations.ts";
 import { guess, mismatch, mismatchOfCalls } from "../../checkers/catalogue/recognition.ts";
 import { shapeOf } from "../../checkers/catalogue/shape.ts";
-import { workloadCalls } from "../../checkers/catalogue/workload-calls.ts";
+import { holdCalls, workloadCalls } from "../../checkers/catalogue/workload-calls.ts";
 import { models as consistencyModels, modelNamed } from "../../checkers/transactions/models.ts";
 import type { Checker } from "../../core/checker.ts";
 import { TYPES } from "../../core/history/columns.ts";
@@ -67,6 +67,9 @@ export function caseOf(input: HistoryInput, flags: CheckFlags): Case {
   if (run !== undefined && !named) return ownCase(input, run, flags);
   const file = input.read();
   const { workload, system } = flags;
+  const mayBeLock = workload === "lock" || (!named && file.origin.plan === undefined);
+  if (mayBeLock && hasHolds(file.history))
+    return workloadCase(input, file, parsePlan({ workload: "lock", client: "lock", faults: [] }), flags);
   if (workload !== undefined) {
     const client =
       run?.plan().client ??
@@ -87,6 +90,14 @@ export function caseOf(input: HistoryInput, flags: CheckFlags): Case {
   const why = (near && mismatch(near, history)) ?? `no model has the functions ${listed(functions)}`;
   throw new UsageError(
     `${name}: ${why}; say what it is held against: --model or --workload (see: faultline list models)`,
+  );
+}
+
+/** Whether the lock workload of a small client recorded it. No model of a mutex knows that its leases expire. */
+function hasHolds(history: History): boolean {
+  return (
+    mismatchOfCalls("", holdCalls, history) === undefined &&
+    history.byFunction("acquire").some(({ type }) => type === "ok")
   );
 }
 

@@ -4,6 +4,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { stdout } from "node:process";
 import { Command } from "commander";
 import { withFaultNames } from "../../core/history/formats/jepsen-faults.ts";
+import { lacksTimes } from "../../core/history/formats/recorder.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { UsageError } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
@@ -30,6 +31,9 @@ const DECISIVE = ["workload", "model", "init", "consistency", "nil", "order", "k
 
 /** Files that stand for the run whose directory they are in. */
 const OF_RUN = /^(?:(?:plan|result|build)\.json|(?:history|trace|messages)\.jsonl|report\.html)$/;
+
+const NO_TIMES =
+  "The history has no times. This page puts events one millisecond apart, so its times and latencies show only their order.";
 
 export function reportCommand(): Command {
   const command = new Command("report")
@@ -96,12 +100,15 @@ export function historyPage(
   const given = DECISIVE.flatMap((flag) =>
     flags[flag] === undefined ? [] : [`--${flag}`, quote(flags[flag])],
   );
-  const plan = parsePlan({ faults: [] });
+  // Nothing tells which processes are one client, so each has a lane of its own.
+  const concurrency = history.columns.process.reduce((most, each) => Math.max(most, each), 0) + 1;
+  const plan = { ...parsePlan({ faults: [] }), concurrency };
+  const notes = [...about, ...hints, ...(lacksTimes(history) ? [NO_TIMES] : [])];
   return renderReport(
     { plan, history: withFaultNames(history), torn: false, trace: [], messages: [], result },
     {
       repeat: ["npx faultline check", quote(path), ...given].join(" "),
-      source: { name, notes: [...about, ...hints] },
+      source: { name, notes: notes.map((note) => note.replace(`${name}: `, "")) },
       ...(around !== undefined && { around }),
     },
   );

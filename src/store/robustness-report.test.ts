@@ -142,6 +142,31 @@ describe("a report of etcd's robustness tests", () => {
     expect(judge()?.anomalies.map(({ name }) => name)).toContain("phantom event");
   });
 
+  it("is judged without the versions and creations that older reports lack", () => {
+    const old = (value: object) =>
+      JSON.parse(
+        JSON.stringify(value, (name, inner) => (/^(Version|IsCreate)$/.test(name) ? undefined : inner)),
+      );
+    const PrevValue = { Value: { Value: "1" }, ModRevision: 2 };
+    const events = [
+      event("put", "k1", { Value: "1" }, 2),
+      event("put", "k1", { Value: "2" }, 3, { PrevValue }),
+    ];
+    const { Request, Responses } = watch([{ Events: events, Revision: 3, Time: 45 }]);
+    write(2, "watch.json", old({ Request: { ...Request, WithPrevKV: true }, Responses }));
+    const listing = (value: string, revision: number) => {
+      write(
+        1,
+        "operations.json",
+        operation(1, 10, 20, put("k1", "1"), { Error: "etcdserver: request timed out" }),
+        operation(3, 30, 40, put("k1", "2"), done(3)),
+        old(operation(3, 50, 60, list, found(3, ["k1", { Value: value }, revision]))),
+      );
+      return judge()?.validity;
+    };
+    expect([listing("2", 3), listing("1", 2)]).toEqual(["valid", "invalid"]);
+  });
+
   it("is refused, by the name of the file, if it is something else", () => {
     write(1, "operations.json", operation(1, 10, 20, { Type: "move" }, {}));
     expect(() => readHistory(directory)).toThrow(/not "move"/);

@@ -48,6 +48,12 @@ export interface Recording {
 /** Nanoseconds between two events without times. */
 const UNTIMED = 1_000_000;
 
+/** Whether its times only count its events, as those of a history that was recorded without any do. */
+export function lacksTimes({ columns }: History): boolean {
+  const { length, invokeTime, invokeIndex } = columns;
+  return invokeIndex.subarray(0, length).every((index, row) => invokeTime[row] === index * UNTIMED);
+}
+
 export class Recorder {
   readonly clock = new Clock();
   readonly notes: string[] = [];
