@@ -58,6 +58,12 @@ describe("formats", () => {
     });
   });
 
+  it("says of a table which value is text among numbers", async () => {
+    const table = (value: string) => fileWith(`op;value;start;end\nwrite;2.5;1;2\nread;${value};3;4\n`);
+    expect((await faultline("check", table("2,5"))).text).toContain('such as "2,5" in line 3');
+    expect((await faultline("check", table("2.5"))).text).not.toContain("read as text");
+  });
+
   it("refuses a row with more cells than names, and gzip that is damaged", async () => {
     expect(await faultline("check", fileWith("process,type,f,value\n0,invoke,cas,[1,2]\n"))).toEqual({
       code: 254,
@@ -210,13 +216,13 @@ describe("models", () => {
   });
 
   it("kv-register", async () => {
-    const after = (read: number | null) =>
+    const reading = (read: number | null) =>
       faultline(
         "check",
         fileOf(["put", 1], ["cas", [1, 2]], ["get", null, 2], ["delete", null], ["get", null, read]),
       );
-    expect(await after(null)).toEqual({ code: 0, text: expect.stringContaining("model kv-register") });
-    expect((await after(2)).code).toBe(1);
+    expect(await reading(null)).toEqual({ code: 0, text: expect.stringContaining("model kv-register") });
+    expect((await reading(2)).code).toBe(1);
   });
 
   it("a lock whose lease ran out is no mutex with two holders", async () => {

@@ -12,6 +12,7 @@ import { requireHeap } from "./file-pieces.ts";
 export const CSV = "CSV";
 
 const DELIMITERS = [",", ";", "\t", "|"];
+const VALUES: readonly (Role | undefined)[] = ["value", "input", "output", "from", "to"];
 /** Titles and comments may stand above the header. */
 const MOST_ABOVE = 20;
 
@@ -35,6 +36,9 @@ export function findHeader(head: string): Header | undefined {
 export class CsvReader {
   /** Of the row that was read last. */
   line = 0;
+  #hasNumbers = false;
+  /** The first value that is text, and where. */
+  #firstText: string | undefined;
 
   /** Throws FormatError and MalformedHistory. */
   record(bytes: Buffer, { line, delimiter }: Header, recorder: Recorder): void {
@@ -45,7 +49,7 @@ export class CsvReader {
       if (lines % 4096 === 0) requireHeap();
       if (columns === undefined) columns = cells.map((name) => ({ name, role: fieldNamed(name)?.role }));
       // Tables that were joined repeat their header.
-      else if (columns.some(({ name }, i) => name !== cells[i])) records.add(recordOf(columns, cells));
+      else if (columns.some(({ name }, i) => name !== cells[i])) records.add(this.#recordOf(columns, cells));
       return null;
     };
     try {
@@ -66,22 +70,34 @@ export class CsvReader {
       throw new FormatError(`not CSV: ${error.message.slice(0, 120)}`);
     }
     records.end();
+    if (this.#hasNumbers && this.#firstText !== undefined)
+      recorder.notes.push(
+        `Some values are read as text, which equals no number, such as ${this.#firstText}. Write numbers like -1500.25.`,
+      );
+  }
+
+  #recordOf(columns: readonly Column[], cells: readonly string[]): Json {
+    if (cells.slice(columns.length).some((cell) => cell !== ""))
+      throw new FormatError(
+        `has ${cells.length} cells under ${columns.length} names; put quotes around a value that holds the delimiter`,
+      );
+    return Object.fromEntries(
+      columns.map(({ name, role }, i) => {
+        const value = cellValue(cells[i]?.trim() ?? "", role);
+        if (VALUES.includes(role)) {
+          this.#hasNumbers ||= typeof value === "number";
+          if (typeof value === "string" && !/^ok$/i.test(value))
+            this.#firstText ??= `${excerpt(value)} in line ${this.line}`;
+        }
+        return [name, value];
+      }),
+    );
   }
 }
 
 interface Column {
   readonly name: string;
   readonly role: Role | undefined;
-}
-
-function recordOf(columns: readonly Column[], cells: readonly string[]): Json {
-  if (cells.slice(columns.length).some((cell) => cell !== ""))
-    throw new FormatError(
-      `has ${cells.length} cells under ${columns.length} names; put quotes around a value that holds the delimiter`,
-    );
-  return Object.fromEntries(
-    columns.map(({ name, role }, i) => [name, cellValue(cells[i]?.trim() ?? "", role)]),
-  );
 }
 
 /** Numbers, lists and maps are written as in JSON or EDN; what is neither is text. */

@@ -95,7 +95,8 @@ export class RecordReader {
     const { layout, duration } = fields;
     const role = fields.start === undefined ? "time" : "start";
     const start = clock.read(fields[role], layout[role]?.unit);
-    if (start === undefined) throw new FormatError("an operation with an end has a start");
+    if (start === undefined)
+      throw new FormatError("has no start; give it one, or remove it if it is no operation, such as a total");
     const endRole = layout.end === undefined && role === "start" ? "time" : "end";
     const end =
       clock.read(fields[endRole], layout[endRole]?.unit) ??
