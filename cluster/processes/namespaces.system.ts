@@ -17,7 +17,7 @@ const built = (module: string): string =>
   JSON.stringify(fileURLToPath(new URL(`../../dist/cluster/${module}.js`, import.meta.url)));
 /** Tells its mark, and makes a network. */
 const TESTER = `
-const { Custody } = await import(${built("real/custody")});
+const { Custody } = await import(${built("real/resources")});
 const { Namespaces } = await import(${built("processes/namespaces")});
 const custody = new Custody("cluster/processes/reaper");
 console.log(custody.mark);
@@ -26,7 +26,7 @@ console.log("done");
 setInterval(() => {}, 1000);`;
 /** Makes a network and dies. Who cleans up has been killed before, and cannot. */
 const ORPHAN = `
-const { Custody } = await import(${built("real/custody")});
+const { Custody } = await import(${built("real/resources")});
 const { Namespaces } = await import(${built("processes/namespaces")});
 const custody = new Custody("cluster/processes/reaper");
 const fabric = await Namespaces.create(["n1"], custody.mark);
