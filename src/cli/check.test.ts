@@ -64,6 +64,11 @@ describe("formats", () => {
     expect((await faultline("check", table("2.5"))).text).not.toContain("read as text");
   });
 
+  it("names the line ends of a file that seems to be one line", async () => {
+    const file = fileWith(jsonLines(register(1)).replaceAll("\n", "\r"));
+    expect(await faultline("check", file)).toEqual({ code: 254, text: expect.stringContaining("line feed") });
+  });
+
   it("refuses a row with more cells than names, and gzip that is damaged", async () => {
     expect(await faultline("check", fileWith("process,type,f,value\n0,invoke,cas,[1,2]\n"))).toEqual({
       code: 254,

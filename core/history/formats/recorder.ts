@@ -139,7 +139,10 @@ export class Recorder {
   /** To be called once, after the last event; `torn` if more was cut off. Throws FormatError. */
   finish(torn = false): Recording {
     if (torn) this.origin = { ...this.origin, unfinished: true };
-    if (this.isEmpty) throw new FormatError("holds no operations");
+    if (this.isEmpty)
+      throw new FormatError(
+        `holds no operations${torn ? ": its only line is cut off, or its lines do not end with a line feed" : ""}`,
+      );
     let built = this.#builder.build();
     this.notes.push(...this.#processes.settle(built.columns.process));
     if (this.#isOrderedByTime(built)) built = inOrderOfTime(built, !this.#seen.anonymous);
