@@ -143,6 +143,8 @@ export const specifications: readonly Specification[] = [
     name: "long-fork",
     summary: "transactions that write keys once, or read groups of them, and see the writes in one order",
     calls: calls.longFork,
+    // Reads of empty lists are those of any collection.
+    fits: ({ client }) => client.some(({ output, input }) => [input, output].some(hasItems)),
     checker: () => untyped(longFork),
   },
   {
@@ -474,6 +476,10 @@ export const specifications: readonly Specification[] = [
 
 function listOf(init: Json): readonly Json[] {
   return Array.isArray(init) ? init : [];
+}
+
+function hasItems(value: Json | undefined): boolean {
+  return Array.isArray(value) && value.length > 0;
 }
 
 function bankOf(balances: { readonly [account: string]: Json }): BankCheckerOptions {

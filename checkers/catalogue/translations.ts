@@ -49,13 +49,23 @@ export function readingNil(empty: Json | undefined, checker: Checker): Checker {
   };
 }
 
-/** To broadcast a message is to add it to what all members know. */
+/** To broadcast a message is to add it to what all members know. One that arrives twice may be listed twice. */
 export function asSet(checker: Checker): Checker {
   return {
     name: "broadcast",
     check({ columns, rows, nemesis }, budget) {
       const functions = columns.functions.map((f) => (f === "broadcast" ? "add" : f));
-      return checker.check(new History({ columns: { ...columns, functions }, nemesis }, rows), budget);
+      const { values } = columns;
+      const output = columns.output.map((code, row) => {
+        const messages = columns.type[row] === OK ? values.decode(code) : null;
+        if (!Array.isArray(messages)) return code;
+        const distinct = new Set<Json>(messages);
+        return distinct.size === messages.length ? code : values.encode([...distinct]);
+      });
+      return checker.check(
+        new History({ columns: { ...columns, functions, output }, nemesis }, rows),
+        budget,
+      );
     },
   };
 }

@@ -18,6 +18,10 @@ function read(process: number, size: number, ...seen: readonly number[]): string
 }
 
 describe("long fork checker", () => {
+  it("learns nothing from reads of no keys", () => {
+    expect(check(read(0, 0) + read(1, 0)).validity).toBe("unknown");
+  });
+
   it("names two reads that see two writes in opposite orders", () => {
     const verdict = check(write(0, 0) + write(1, 1) + read(2, 2, 0) + read(3, 2, 1));
     expect(verdict.anomalies).toEqual([

@@ -46,7 +46,7 @@ export const longFork: Checker<LongForkSignature> = {
       const seen = keysSeen(read).length;
       counts.reads++;
       if (seen === 0) counts.sawNothing++;
-      if (seen === read.output.length) counts.sawAll++;
+      else if (seen === read.output.length) counts.sawAll++;
       const name = JSON.stringify(read.output.map(([, key]) => key).sort());
       const group = groups.get(name);
       if (group === undefined) groups.set(name, [read]);

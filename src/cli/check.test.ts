@@ -220,6 +220,14 @@ describe("models", () => {
     });
   });
 
+  it("broadcast lets a message be listed twice, and reads of nothing prove nothing", async () => {
+    expect(await code(fileOf(["broadcast", 1], ["read", null, [1, 1]]))).toBe(0);
+    expect(await faultline("check", fileOf(["read", null, []]))).toEqual({
+      code: 2,
+      text: expect.stringContaining("model broadcast"),
+    });
+  });
+
   it("kv-register", async () => {
     const reading = (read: number | null) =>
       faultline(
