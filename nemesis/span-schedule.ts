@@ -10,7 +10,10 @@ import type { Context, OpGenerator, Step } from "../core/generator/generator.ts"
 import { fields } from "../core/history/fault-spans.ts";
 import { type Call, type Json, type Nanos, NEMESIS, type Op } from "../core/history/op.ts";
 import type { Random } from "../core/runtime/random.ts";
-import { MILLISECOND } from "../core/runtime/runtime.ts";
+import { MILLISECOND, SECOND } from "../core/runtime/runtime.ts";
+
+/** A load has to be longer to have room for a fault: clients would hardly feel one that was squeezed into it. */
+const NO_ROOM: Nanos = SECOND;
 
 export interface Spans {
   readonly name: string;
@@ -88,7 +91,7 @@ class SpanSchedule implements OpGenerator {
   /** The same, but due early enough for clients to feel the fault, if that is still possible at `now`. */
   withinLoad(now: Nanos): SpanSchedule {
     const { load, span } = this.#options;
-    if (load === undefined) return this;
+    if (load === undefined || load.until - load.from <= NO_ROOM) return this;
     const latest = Math.round(load.until - Math.min(span, (load.until - load.from) / 4));
     if (this.due <= latest || now >= latest) return this;
     // Never at once: a start that is refused takes no time, and would be tried for ever.

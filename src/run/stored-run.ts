@@ -72,7 +72,7 @@ export async function runAndStore(
     directory.writeReport(
       await renderReport(directory.read(), { repeat, explainer: explainerOf(plan, project) }),
     );
-    return { ...finished, plan, directory, report: directory.file("report"), repeat };
+    return { ...finished, plan, directory, report: `${directory.path}/report.html`, repeat };
   } catch (error) {
     if (error instanceof UsageError) throw error;
     throw new Error(`in the run of ${directory.path}; repeat: ${repeat}`, { cause: error });
