@@ -39,7 +39,10 @@ require("node:http").createServer((request, response) => {
   let text = "";
   request.on("data", (part) => { text += part; }).on("end", () => {
     notes.set(key, text);
-    const write = () => fs.writeFileSync(directory + "/" + key, text);
+    const write = () => {
+      fs.writeFileSync(directory + "/.new", text);
+      fs.renameSync(directory + "/.new", directory + "/" + key);
+    };
     if (lazy === "0") write();
     else setTimeout(write, Number(lazy));
     response.end();

@@ -48,5 +48,7 @@ describe("stats", () => {
     const defect = check([...fine, "0 invoke write 1", "0 info write 1 ! TypeError: x is undefined"]);
     expect(defect.validity).toBe("unknown");
     expect(defect.reason).toContain("event 3: TypeError: x is undefined");
+    const refused = check([...fine, "0 invoke write 1", "0 info write 1 ! TypeError: fetch failed"]);
+    expect(refused.validity).toBe("valid");
   });
 });

@@ -4,10 +4,12 @@ import type { Json } from "../../core/history/op.ts";
 
 /** A function tried at least this often without a single success makes the verdict `unknown`. */
 const OFTEN = 10;
+/** How `fetch` reports a connection that was refused, or that broke during the response. */
+const FETCH_FAILURE = /^TypeError: (fetch failed|terminated)\b/;
 
 /** Whether an error is one of the language itself, or says that a client broke its contract. */
 export function namesDefect(error: string): boolean {
-  return /^(Type|Range|Reference|Syntax|Assertion|Client)Error\b/.test(error);
+  return /^(Type|Range|Reference|Syntax|Assertion|Client)Error\b/.test(error) && !FETCH_FAILURE.test(error);
 }
 
 type Counts = { ok: number; fail: number; info: number };
