@@ -1,6 +1,22 @@
 /** A system of one's own, described as in release 0.1.0, keeps working. */
-import { expect, it } from "vitest";
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { beforeAll, expect, it, vi } from "vitest";
 import { runNotebook } from "./testdata/0.1.0/programs/notebook.ts";
+
+// Its server empties a file before it fills it. On a disk that takes so long that a kill may well come in between.
+beforeAll(() => {
+  const memory = mkdtempSync(join(tmpdir(), "faultline-memory-"));
+  spawnSync("mount", ["-t", "tmpfs", "tmpfs", memory]);
+  vi.stubEnv("TMPDIR", memory);
+  return () => {
+    vi.unstubAllEnvs();
+    spawnSync("umount", ["--lazy", memory]);
+    rmSync(memory, { recursive: true });
+  };
+});
 
 it("a System runs in processPlace", async () => {
   const { result } = await runNotebook({ faults: ["kill"], faultInterval: 1, duration: 2, rate: 50 }, 0);
