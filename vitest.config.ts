@@ -11,6 +11,8 @@ const WITH_IO = [
   "systems/raftkv/{api,live,server}",
   "src/{cli,serve}",
 ].map((folders) => `${folders}/**/*.test.ts`);
+/** Tests that replace modules, which others in their process may have imported before. */
+const MOCKING = ["src/docs.test.ts", "workloads/documented-options.test.ts"];
 
 export default defineConfig({
   // The examples import the package as its users do.
@@ -31,9 +33,9 @@ export default defineConfig({
       // These share their processes: importing everything anew for each file takes longer than most of them.
       {
         extends: true,
-        test: { name: "pure", include: [ALL], exclude: WITH_IO, isolate: false },
+        test: { name: "pure", include: [ALL], exclude: [...WITH_IO, ...MOCKING], isolate: false },
       },
-      { extends: true, test: { name: "io", include: WITH_IO } },
+      { extends: true, test: { name: "isolated", include: [...WITH_IO, ...MOCKING] } },
     ],
   },
 });

@@ -76,7 +76,7 @@ it("runs in a browser: a bundle needs the language alone, and the judgement is t
     absWorkingDir: root,
   });
   const parts = new Set(Object.keys(metafile.inputs).map((path) => path.replace(/\/[^/]*$/, "")));
-  expect([...parts].filter((part) => !/^(?:checkers|examples|src|src\/history)\b/.test(part))).toEqual([]);
+  expect([...parts].filter((part) => !/^(?:checkers|examples|core)\b/.test(part))).toEqual([]);
   const page = createContext({ race });
   const verdict: unknown = runInContext(`${outputFiles[0]?.text}; JSON.stringify(example.judge(race))`, page);
   expect(JSON.parse(verdict as string)).toEqual(JSON.parse(JSON.stringify(judge(race))));

@@ -31,7 +31,10 @@ describe("what can strike", () => {
     const { can, cannot } = faultsFor(parsePlan({}));
     const names = faults.map(({ name }) => name);
     expect(can).toEqual(names.filter((name) => !["defragment", "restore"].includes(name)));
-    expect([...cannot]).toEqual([["", ["defragment", "restore"]]]);
+    expect([...cannot]).toEqual([
+      [expect.stringContaining("maintenance"), ["defragment"]],
+      ["", ["restore"]],
+    ]);
   });
 
   it("and what cannot make up all faults of real members, with what would help", () => {

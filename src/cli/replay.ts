@@ -80,7 +80,7 @@ export interface Replay {
 }
 
 /** Runs the plan of a stored run again. Throws UsageError if it was not simulated or holds nothing. */
-export function replayRun(directory: RunDirectory): Promise<Replay> {
+export async function replayRun(directory: RunDirectory): Promise<Replay> {
   const plan = directory.plan();
   if (!isDeterministic(plan))
     throw new UsageError(
@@ -90,10 +90,10 @@ export function replayRun(directory: RunDirectory): Promise<Replay> {
   const { result, history } = directory.read();
   const text = readFileSync(directory.file("history"), "utf8");
   const lines = text.slice(0, text.lastIndexOf("\n")).split("\n");
-  // What came after the last event of a run that did not end is of no interest; it may be hours.
+  const replay = await repeat({ input: plan, lines, traceHash: result?.traceHash });
+  if (result !== undefined) return replay;
   const last = (history.events.at(-1)?.time ?? 0) / SECOND + 1;
-  const input = result === undefined ? { ...plan, duration: Math.min(plan.duration, last) } : plan;
-  return repeat({ input, lines, traceHash: result?.traceHash });
+  return { ...replay, plan: { ...plan, duration: Math.min(plan.duration, last) } };
 }
 
 interface Remembered {
@@ -104,15 +104,25 @@ interface Remembered {
   readonly traceHash: string | undefined;
 }
 
-async function remember(input: PlanInput): Promise<Remembered & { readonly result: RunResult }> {
+/** Ends the run after about `most` events: what came after a run that did not end may be hours. */
+async function remember(
+  input: PlanInput,
+  most = Number.POSITIVE_INFINITY,
+): Promise<Remembered & { readonly result: RunResult | undefined }> {
   const lines: string[] = [];
-  const { result } = await tryPlan(input, (event) => lines.push(JSON.stringify(event)));
-  return { input, lines, traceHash: result.traceHash, result };
+  const enough = new Error("enough events");
+  const finished = await tryPlan(input, (event) => {
+    // A shorter duration would not do: it decides when faults start.
+    if (lines.push(JSON.stringify(event)) > most && event.type === "invoke") throw enough;
+  }).catch((error: unknown) => {
+    if (error !== enough) throw error;
+  });
+  return { input, lines, traceHash: finished?.result.traceHash, result: finished?.result };
 }
 
 async function repeat(was: Remembered): Promise<Replay> {
-  const now = await remember(was.input);
   const ended = was.traceHash !== undefined;
+  const now = await remember(was.input, ended ? undefined : was.lines.length);
   return {
     plan: was.input,
     difference: differenceOf(was, now),
