@@ -1,5 +1,5 @@
 /** How often each function succeeded. A run in which something never worked has not tested it. */
-import type { Checker } from "../../core/checker.ts";
+import type { Checker, Verdict } from "../../core/checker.ts";
 import type { Json } from "../../core/history/op.ts";
 
 /** A function tried at least this often without a single success makes the verdict `unknown`. */
@@ -66,3 +66,19 @@ export const stats: Checker = {
     return { ...verdict, validity: "valid", reason: `${ok} of ${attempts} operations succeeded` };
   },
 };
+
+/** The most frequent error in a verdict of `stats`, if most operations did not succeed, or some function never did. */
+export function commonestError({
+  checker,
+  validity,
+  checked,
+  evidence,
+}: Verdict): { readonly error: string; readonly count: number } | undefined {
+  if (checker !== stats.name) return undefined;
+  const { errors = {} } = Object(evidence) as { readonly errors?: { readonly [line: string]: number } };
+  const all = Object.entries(errors).map(([error, count]) => ({ error, count }));
+  const failed = all.reduce((sum, { count }) => sum + count, 0);
+  return 2 * failed > checked || validity === "unknown"
+    ? all.sort((a, b) => b.count - a.count)[0]
+    : undefined;
+}

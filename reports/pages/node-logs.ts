@@ -72,6 +72,7 @@ function said(line: string): string {
       name: _6,
       ...rest
     } = JSON.parse(line);
+    if (msg === undefined) return line;
     return Object.keys(rest).length === 0 ? String(msg) : `${msg} ${JSON.stringify(rest)}`;
   } catch {
     return line;

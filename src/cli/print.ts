@@ -2,6 +2,7 @@
 
 import { stdout } from "node:process";
 import pc from "picocolors";
+import { commonestError } from "../../checkers/progress/stats.ts";
 import type { Verdict } from "../../core/checker.ts";
 import { counted } from "../../reports/html/format.ts";
 import { isDeterministic } from "../registry.ts";
@@ -25,6 +26,9 @@ export function printResult({ plan, result, report, repeat }: RunSummary): void 
   for (const { checker, validity, reason } of result.verdicts) {
     stdout.write(`  ${colours[validity](validity.padEnd(8))} ${checker}: ${printable(reason)}\n`);
   }
+  const [common] = result.verdicts.flatMap((verdict) => commonestError(verdict) ?? []);
+  if (common !== undefined)
+    stdout.write(`  commonest error, ${counted(common.count, "time")}: ${printable(common.error)}\n`);
   const faults = result.faults
     .filter((fault) => fault.starts > 0)
     .map(({ fault, starts }) => `${fault} x${starts}`);

@@ -116,6 +116,20 @@ describe("a project", () => {
     });
   });
 
+  it("is told the commonest error when most operations fail", async () => {
+    const { home, cli } = await project();
+    const source = readFileSync(join(home, "system.ts"), "utf8");
+    const refusing = source.replace(
+      'request(node, "write", value)',
+      'Promise.reject(new Error("read-only"))',
+    );
+    writeFileSync(join(home, "system.ts"), refusing);
+    expect(await cli("run -d 5s -s 1 -f none")).toMatchObject({
+      status: 2,
+      stdout: expect.stringMatching(/commonest error, \d+ times: .*read-only/),
+    });
+  });
+
   it("is not overwritten by init", async () => {
     const { home, cli } = folder();
     writeFileSync(join(home, "system.ts"), "mine");
