@@ -491,7 +491,7 @@ describe("a mistake", () => {
     [["check", "diary"], /diary: not a history: expected operations/],
     [
       ["check", "log.jsonl", "-w", "register"],
-      /log\.jsonl:1: the type of an operation is invoke, ok, fail or info/,
+      /log\.jsonl:1: an operation has a type \(invoke, ok, fail or info\), or a start and an end/,
     ],
     [["check", "empty"], /empty: holds no operations/],
     [["check", "binary"], /binary: not a history/],
