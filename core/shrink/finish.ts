@@ -1,0 +1,165 @@
+/** The last stage of shrinking: makes a small script easy to read, with plainer calls, triggers and round times. */
+import type { Moment } from "../fault.ts";
+import { faultCall, fields } from "../history/fault-spans.ts";
+import { IDLE, type Nanos } from "../history/op.ts";
+import type { ScriptedCall } from "../plan.ts";
+import type { Run } from "../runner/run.ts";
+import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
+import { hasSymptom, isSeen, shows } from "./failure.ts";
+import { reduce, toScript } from "./reduce.ts";
+import { operationsOf, scripted } from "./script.ts";
+import { callsOf, SEEDS, type Shrinking, THINNED, TOLERABLE } from "./shrinking.ts";
+
+/** The part of the whole budget after which times stay as they are. */
+const SETTLED = 0.98;
+/** A fault that waits for an event begins to wait that long before, at most. */
+const WAIT: Nanos = 200 * MILLISECOND;
+/** Seconds after the end of a run at which a call is added. */
+const LINGER = 0.1;
+/** Times are rounded to these, in seconds, the coarsest that still fails. */
+const ROUNDING = [0.1, 0.01, 0.001];
+
+/** From a script to the plainest one. What clients saw stays, unless a search has failed to make it small. */
+export async function finish(shrinking: Shrinking, isGiven: boolean): Promise<void> {
+  shrinking.budget = { from: 0, size: 1 };
+  shrinking.allowed = THINNED;
+  if (shrinking.plan.script === undefined) await toScript(shrinking);
+  shrinking.needsSymptom = hasSymptom(shrinking.best.run.result) && (isGiven || callsOf(shrinking.plan) <= TOLERABLE);
+  await reduce(shrinking, THINNED);
+  await idleToEnd(shrinking);
+  while (await substitute(shrinking)) await reduce(shrinking, THINNED);
+  await thinHeals(shrinking);
+  shrinking.allowed = SETTLED;
+  await trigger(shrinking);
+  await settle(shrinking);
+  await reduce(shrinking, SETTLED);
+  await untangle(shrinking);
+  await resetOptions(shrinking);
+}
+
+/**
+ * Comes last, and keeps script and seed: a default may be weaker than what was tested, and with it the search would
+ * find failures that the tested system does not have.
+ */
+async function resetOptions(shrinking: Shrinking): Promise<void> {
+  shrinking.allowed = 1;
+  const space = shrinking.space;
+  const others = Object.keys(space.options(shrinking.plan)).filter((name) => !space.tunables.includes(name));
+  for (const name of space.changed(shrinking.plan, others)) await shrinking.accept(space.reset(shrinking.plan, [name]));
+}
+
+/** A script ends with its last call: takes out those that are there only so that it lasts until the failure. */
+async function idleToEnd(shrinking: Shrinking): Promise<void> {
+  const { plan, run, failure } = shrinking.best;
+  const { script = [] } = plan;
+  if (script.length === 0 || isSeen(failure.checker)) return;
+  const idle = { at: run.history.end / SECOND + LINGER, f: IDLE, value: null };
+  if (await shrinking.acceptSeeds([...script, idle], 1)) await reduce(shrinking, THINNED);
+}
+
+/**
+ * Lets a plainer function stand in for one call, in its place or after all others; true if one did. One defect has many
+ * symptoms, and a read that misses a write is easier to follow than two revisions that do not fit. So the symptom may
+ * change, as long as clients see one, and the run has any signature of the first, such as the rule that broke inside.
+ */
+async function substitute(shrinking: Shrinking): Promise<boolean> {
+  const { plan, run, failure } = shrinking.best;
+  const { script = [] } = plan;
+  if (script.length > TOLERABLE) return false;
+  const last = run.history.end / SECOND + LINGER;
+  for (const [i, call] of [...script.entries()].reverse())
+    for (const standIn of call.thread === undefined ? [] : (shrinking.hints.standIns?.(call) ?? []))
+      for (const at of [call.at, last]) {
+        const plainer = scripted(plan, script.with(i, { ...call, ...standIn, at }));
+        const found = await shrinking.fail(plainer, shrinking.needsSymptom ? shrinking.all : [failure]);
+        if (found === undefined || !(shrinking.needsSymptom || shows(found.run.result, failure))) continue;
+        shrinking.take(found);
+        shrinking.failures = [found.failure];
+        return true;
+      }
+  return false;
+}
+
+/** A fault whose end does not matter lasts until the run is over, and that is as soon as it can be. */
+async function thinHeals(shrinking: Shrinking): Promise<void> {
+  for (const call of shrinking.plan.script ?? [])
+    if (call.thread === undefined && (faultCall(call.f)[0] === "heal" || call.f === IDLE))
+      await shrinking.acceptSeeds(
+        (shrinking.plan.script ?? []).filter((other) => other !== call),
+        1,
+      );
+}
+
+/**
+ * Lets faults wait for what a member had just done, instead of a time: that says why they begin when they do, and
+ * holds when the rest of the run takes another course.
+ */
+async function trigger(shrinking: Shrinking): Promise<void> {
+  for (const i of (shrinking.plan.script ?? []).keys()) {
+    const script = shrinking.plan.script ?? [];
+    const call = script[i] as ScriptedCall;
+    const given = fields(call.value);
+    if (faultCall(call.f)[0] !== "start" || given.after !== undefined) continue;
+    const moment = momentBefore(shrinking.best.run, call.at, shrinking.space.hints.moments ?? []);
+    if (moment === undefined) continue;
+    const { at, ...after } = moment;
+    const value = { ...given, after };
+    await shrinking.accept(scripted(shrinking.plan, script.with(i, { ...call, at, value })));
+  }
+}
+
+/** Closes gaps in which nothing is called, then rounds the times. */
+async function settle(shrinking: Shrinking): Promise<void> {
+  for (let i = 0; i < (shrinking.plan.script?.length ?? 0); i++) {
+    const script = shrinking.plan.script ?? [];
+    const gap = (script[i]?.at ?? 0) - (script[i - 1]?.at ?? 0);
+    for (const share of [1, 0.75, 0.5, 0.25]) {
+      if (gap * share < 0.1) break;
+      const moved = script.map((call, j) => (j < i ? call : { ...call, at: call.at - gap * share }));
+      if (await shrinking.acceptSeeds(moved, 1)) break;
+    }
+  }
+  for (const step of ROUNDING) {
+    const rounded = (shrinking.plan.script ?? []).map((call) => ({ ...call, at: roundTo(call.at, step) }));
+    if (await shrinking.acceptSeeds(rounded, SEEDS)) break;
+  }
+}
+
+/** Lets each operation wait for the one before it, where that still fails: what overlaps is then part of the failure. */
+async function untangle(shrinking: Shrinking): Promise<void> {
+  for (let i = 1; i < (shrinking.plan.script?.length ?? 0) && !shrinking.isOver; i++) {
+    const { script = [] } = shrinking.plan;
+    const operations = operationsOf(shrinking.plan, shrinking.best.run.history);
+    const free = Math.max(...operations.slice(0, i).map((op) => (op?.type === "ok" ? op.completeTime : 0)));
+    if ((operations[i]?.invokeTime ?? free) >= free) continue;
+    const wait = (free + MILLISECOND) / SECOND - (script[i] as ScriptedCall).at;
+    await shrinking.acceptSeeds(
+      script.map((call, j) => (j < i ? call : { ...call, at: roundTo(call.at + wait, 0.001) })),
+      1,
+    );
+  }
+}
+
+/** What a member did last before second `at` of the history, and a time at which to begin to wait for it. */
+function momentBefore(
+  { trace, result }: Run,
+  at: number,
+  kinds: readonly string[],
+): ({ readonly at: number } & Moment) | undefined {
+  const begun = trace.findIndex(({ kind }) => kind === "phase-load");
+  const origin = (trace[begun]?.time ?? 0) - (result.phases.load ?? 0);
+  const heard = trace
+    .slice(begun + 1)
+    .filter(({ kind, time }) => kinds.includes(kind) && time < origin + at * SECOND);
+  const last = heard.pop();
+  if (last === undefined) return undefined;
+  const { kind: event, node } = last;
+  const before = heard.findLast((other) => other.kind === event && other.node === node) ?? trace[begun];
+  const wait = Math.min(WAIT, (last.time - (before?.time ?? 0)) / 2);
+  return { at: (last.time - origin - wait) / SECOND, event, node };
+}
+
+function roundTo(value: number, step: number): number {
+  const steps = Math.round(1 / step);
+  return Math.round(value * steps) / steps;
+}

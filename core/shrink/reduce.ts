@@ -1,0 +1,103 @@
+/** Makes a script of a failing run, and takes out of it every call and setting that the failure does not need. */
+import { fields } from "../history/fault-spans.ts";
+import { IDLE } from "../history/op.ts";
+import { ddmin } from "./ddmin.ts";
+import { lastWitness } from "./failure.ts";
+import { joined, operationsOf, portable, renumbered, scripted, scriptOf, type Unit, unitsOf } from "./script.ts";
+import { callsOf, SEEDS, type Shrinking, TOLERABLE } from "./shrinking.ts";
+import { variations } from "./variations.ts";
+
+/** Seeds that it is worth to take out all there is. */
+const WORTH = 40;
+const WORTH_IF_COSTLY = 3;
+
+/** From a plan that draws what to do to one that says it, as far as the failure. */
+export async function toScript(shrinking: Shrinking): Promise<void> {
+  const { plan, run, failure } = shrinking.best;
+  const witness = lastWitness(run.result, failure);
+  for (const end of witness === undefined ? [Infinity] : [witness, Infinity]) {
+    const script = scriptOf(run.history, plan.concurrency, end);
+    if (!(await shrinking.accept(scripted(plan, script)))) continue;
+    // It ends with its proof, so a bisection would gain little.
+    if (end === witness && shrinking.options.costly === true) return;
+    break;
+  }
+  await cut(shrinking);
+  await shrinking.acceptAny(portable(shrinking.plan, shrinking.best.run.history, shrinking.hints), SEEDS);
+}
+
+/** The shortest beginning of the script that fails, by bisection: what comes after the failure cannot matter. */
+async function cut(shrinking: Shrinking): Promise<void> {
+  const script = shrinking.plan.script ?? [];
+  let passes = 0;
+  let fails = script.length;
+  while (fails - passes > 1) {
+    const middle = (passes + fails) >> 1;
+    if (await shrinking.accept(scripted(shrinking.plan, script.slice(0, middle)))) fails = middle;
+    else passes = middle;
+  }
+}
+
+/** Until no call can go and none can be simpler: one that is simpler may need fewer others. */
+export async function reduce(shrinking: Shrinking, allowed: number): Promise<void> {
+  shrinking.allowed = allowed;
+  do await thin(shrinking, 0);
+  while ((await renumber(shrinking)) || (await simplify(shrinking)));
+}
+
+/** Takes out writes that are there only to count up to a revision that others name. True if there was any. */
+async function renumber(shrinking: Shrinking): Promise<boolean> {
+  const named = shrinking.hints.revisions;
+  const before = shrinking.best;
+  for (let i = (shrinking.plan.script?.length ?? 0) - 1; i >= 0 && named !== undefined && !shrinking.isOver; i--) {
+    const { plan, run } = shrinking.best;
+    const { revision } = fields(operationsOf(plan, run.history)[i]?.output ?? null);
+    if (typeof revision !== "number" || revision < 2) continue;
+    const rest = (plan.script ?? []).toSpliced(i, 1);
+    await shrinking.acceptSeeds(
+      rest.map((call) => ({ ...call, value: renumbered(call.value, named, revision, call.f) })),
+      SEEDS,
+    );
+  }
+  return shrinking.best !== before;
+}
+
+/** Takes from settings and calls what the failure does not need, since a reader would suspect it. True if there was any. */
+async function simplify(shrinking: Shrinking): Promise<boolean> {
+  const before = shrinking.best;
+  for (let i = 0; shrinking.plan.script !== undefined && !shrinking.isOver; ) {
+    const variation = variations(shrinking.plan, shrinking.hints, shrinking.space, shrinking.space.tunables)[i];
+    if (variation === undefined) break;
+    if (!(await shrinking.acceptAny(variation.plan, SEEDS))) i++;
+  }
+  return shrinking.best !== before;
+}
+
+/** Takes out faults and operations, in parts no smaller than `least` of what is left. */
+export async function thin(shrinking: Shrinking, least: number): Promise<void> {
+  for (let before = Infinity; callsOf(shrinking.plan) < before; ) {
+    before = callsOf(shrinking.plan);
+    await thinUnits(shrinking, "faults", least);
+    await thinUnits(shrinking, "operations", least);
+  }
+}
+
+/** The more a step would take out, the more seeds it is worth. */
+async function thinUnits(shrinking: Shrinking, kind: "faults" | "operations", least: number): Promise<void> {
+  const { script } = shrinking.plan;
+  if (script === undefined) return;
+  const units = unitsOf(script.filter(({ f }) => f !== IDLE));
+  const idle = script.filter(({ f }) => f === IDLE);
+  const rest: readonly Unit[] = [...(kind === "faults" ? units.operations : units.faults), idle];
+  let left = units[kind].length;
+  const fails = async (part: readonly Unit[]) => {
+    // A script of few calls runs quickly even with guests, and there are few parts to try.
+    const worth =
+      shrinking.options.costly === true && callsOf(shrinking.plan) > TOLERABLE ? WORTH_IF_COSTLY : WORTH;
+    const seeds = Math.ceil((worth * (left - part.length)) / left);
+    if (shrinking.isOver || !(await shrinking.acceptSeeds(joined([...rest, ...part]), seeds))) return false;
+    left = part.length;
+    return true;
+  };
+  await ddmin(units[kind], fails, least);
+}

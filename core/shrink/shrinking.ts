@@ -1,0 +1,141 @@
+/** What all stages of shrinking share: the best run so far, the budget, and the test that a candidate has to pass. */
+import { type Plan, type ScriptedCall, UsageError } from "../plan.ts";
+import type { Run } from "../runner/run.ts";
+import type { SearchableSystem } from "../search/hints.ts";
+import type { ShrinkHints } from "../workload.ts";
+import { type Failure, hasSymptom, isSeen, isUnasked, LIVENESS, sameFailure, shows } from "./failure.ts";
+import { PlanSpace } from "./plan-space.ts";
+import { scripted } from "./script.ts";
+
+export interface ShrinkOptions {
+  /** Runs a plan in the simulator. Throws UsageError if it cannot be run. */
+  readonly run: (plan: Plan) => Promise<Run>;
+  /**
+   * The part of the budget that is used up, asked before every run: at 1 the search ends, and what was found by then
+   * is the result.
+   */
+  readonly spent: () => number;
+  /** The plan's workload; without it, the values of calls stay as they are. */
+  readonly workload?: ShrinkHints;
+  /** The plan's system; without it, its options stay as they are, and no fault is tried that the plan does not name. */
+  readonly system?: SearchableSystem;
+  /**
+   * The budget lasts for tens of runs, not thousands: too few to search for a short run that fails, so the given one is
+   * taken apart.
+   */
+  readonly costly?: boolean;
+  /** Called with each smaller plan that still fails. */
+  readonly progress?: (plan: Plan) => void;
+}
+
+/** A run that fails. */
+export interface Found {
+  readonly plan: Plan;
+  readonly run: Run;
+  readonly failure: Failure;
+}
+
+/** The part of the whole budget after which no more calls are taken out. */
+export const THINNED = 0.95;
+/** With more calls than that it is not worth insisting on what clients saw, after the first round. */
+export const TOLERABLE = 10;
+/** Seeds tried where another course of events may do with less. */
+export const SEEDS = 4;
+
+export class Shrinking {
+  readonly options: ShrinkOptions;
+  readonly hints: ShrinkHints;
+  readonly space: PlanSpace;
+  /** What the first run failed with, those that clients saw first. */
+  readonly all: readonly Failure[];
+  /** What a run may fail with for now. */
+  failures: readonly Failure[];
+  /** Whether clients have to see something, whichever signature is kept. */
+  needsSymptom = false;
+  best: Found;
+  /** The stretch of the budget that is this round's, and the part of that which may be used for now. */
+  budget = { from: 0, size: 1 };
+  allowed = 1;
+  runs = 1;
+  /** The part of the budget that the longest run took: none is begun with less left. */
+  #costliest = 0;
+
+  constructor(options: ShrinkOptions, failures: readonly Failure[], first: Found) {
+    this.options = options;
+    this.hints = options.workload ?? {};
+    this.space = new PlanSpace(first.plan, options.system);
+    const kept = failures.filter((failure) => failure === first.failure || !LIVENESS.has(failure.checker));
+    this.failures = [
+      ...kept.filter(({ checker }) => isSeen(checker)),
+      ...kept.filter(({ checker }) => !isSeen(checker)),
+    ];
+    this.all = this.failures;
+    this.best = first;
+  }
+
+  get plan(): Plan {
+    return this.best.plan;
+  }
+
+  get spent(): number {
+    return (this.options.spent() - this.budget.from) / this.budget.size;
+  }
+
+  get isOver(): boolean {
+    return this.spent >= this.allowed || this.options.spent() + this.#costliest >= 1;
+  }
+
+  acceptSeeds(script: readonly ScriptedCall[], seeds: number): Promise<boolean> {
+    return this.acceptAny(scripted(this.plan, script), seeds);
+  }
+
+  async acceptAny(plan: Plan, seeds: number): Promise<boolean> {
+    for (let i = 0; i < seeds; i++) if (await this.accept({ ...plan, seed: plan.seed + i })) return true;
+    return false;
+  }
+
+  async accept(plan: Plan): Promise<boolean> {
+    const found = await this.fail(plan);
+    if (found === undefined) return false;
+    this.take(found);
+    return true;
+  }
+
+  take(found: Found): void {
+    this.best = found;
+    this.options.progress?.(found.plan);
+  }
+
+  /** Whether a script fails without the planted bug, too: then it says nothing of that. */
+  async #failsAnyway(plan: Plan, failure: Failure): Promise<boolean> {
+    if (plan.bug === "" || plan.script === undefined) return false;
+    this.runs++;
+    const { result } = await this.options.run({ ...plan, bug: "" });
+    return shows(result, failure);
+  }
+
+  /** The run of a plan, if it fails as the first one did. */
+  async fail(plan: Plan, failures = this.failures): Promise<Found | undefined> {
+    if (this.isOver) return undefined;
+    this.runs++;
+    try {
+      const before = this.options.spent();
+      const run = await this.options.run(plan);
+      this.#costliest = Math.max(this.#costliest, this.options.spent() - before);
+      const failure = sameFailure(failures, run.result);
+      if (this.needsSymptom && !hasSymptom(run.result)) return undefined;
+      if (failure === undefined || isUnasked(run, failure) || (await this.#failsAnyway(plan, failure)))
+        return undefined;
+      return { plan, run, failure };
+    } catch (error) {
+      // Some simpler plans are none: a partition of one node, a knob that contradicts another.
+      if (error instanceof UsageError) return undefined;
+      throw error;
+    }
+  }
+}
+
+/** The length of a plan's script. */
+export function callsOf({ script }: Plan): number {
+  return script?.length ?? Infinity;
+}
