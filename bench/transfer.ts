@@ -6,8 +6,10 @@
  *
  *   npm run bench:transfer [-- replays [bug...]]
  */
+
 import { cpuUsage } from "node:process";
 import { script } from "../core/generator/script.ts";
+import { faultCall } from "../core/history/fault-call.ts";
 import { NEMESIS } from "../core/history/op.ts";
 import type { Plan, PlanInput } from "../core/plan.ts";
 import { type Run, run } from "../core/runner/run.ts";
@@ -78,11 +80,11 @@ for (const name of named.length > 0 ? named : Object.keys(USUAL)) {
     spent: () => (cpu() - start) / SHRINKING,
   });
   const { script: calls = [] } = small.plan;
-  const schedule = calls.filter(({ thread, f }) => thread === undefined && f.startsWith("start-"));
+  const schedule = calls.filter(({ thread, f }) => thread === undefined && faultCall(f).verb === "start");
   let same = 0;
   for (let i = 0; i < Number(replays); i++)
     if (shows((await replay(small.plan)).result, small.failure)) same++;
   const what = `${small.failure.checker}: ${small.failure.anomaly}`;
-  const struck = schedule.map(({ f }) => f.replace("start-", "")).join(", ") || "none";
+  const struck = schedule.map(({ f }) => faultCall(f).fault).join(", ") || "none";
   console.log(`| \`${name}\` | ${what} | ${struck} | ${same} of ${replays} |`);
 }

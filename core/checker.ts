@@ -54,12 +54,17 @@ export interface Prefix {
   readonly open: number;
 }
 
+/** A guarantee is named "family" or "family: part". */
+export function familyOf(guarantee: string): string {
+  return guarantee.split(":", 1)[0] as string;
+}
+
 /**
- * Smaller is told first: what clients could see, since that is what the cluster promised, then what broke inside, and
+ * Smaller is reported first: what clients could see, since that is what the cluster guarantees, then what broke inside, and
  * then what merely took too long, which the others may explain.
  */
 export function precedence({ guarantee, witness }: Pick<Anomaly, "guarantee" | "witness">): number {
-  if (guarantee.startsWith("liveness")) return 2;
+  if (familyOf(guarantee) === "liveness") return 2;
   return witness.length > 0 ? 0 : 1;
 }
 

@@ -23,12 +23,23 @@ export interface NodeEnd {
   readonly node: string;
   readonly kind: "crash" | "exit";
   readonly reason: string;
-  /** Of a real crash: its cause without what differs between two runs. */
+  /** Of a crash: its cause without what differs between two runs. Hunts and the shrinker tell crashes apart by it. */
   readonly signature?: string;
+  /** Of a simulated crash: the name of what was thrown. */
+  readonly error?: string;
   /** Of a simulated crash: the innermost functions that were running, the one that threw first. */
   readonly functions?: readonly string[];
   /** Of a guest's crash: its frames, innermost first, as "function (file:line:column)". */
   readonly stack?: readonly string[];
+}
+
+/**
+ * A crash to which its backend gave no signature gets one where it is recorded or read from a file: the program's error
+ * and its first clause, without numbers. What follows may quote what was damaged.
+ */
+export function withSignature(end: NodeEnd): NodeEnd {
+  if (end.kind !== "crash" || end.signature !== undefined) return end;
+  return { ...end, signature: end.reason.split(": ", 2).join(": ").replace(/\d+/g, "#") };
 }
 
 /** The checker that stands for a node that crashed. */
@@ -72,6 +83,8 @@ export interface RunResult {
   /** Where the time of the history stands when recovery began. */
   readonly phases: { readonly [phase: string]: Nanos };
   readonly notes: readonly Json[];
+  /** Of a guest whose seed gave another run the second time: where the two part. It is among the `notes`, too. */
+  readonly nondeterminism?: string;
   /** Of a short script that failed in the simulator. */
   readonly contrasts?: Contrasts;
 }

@@ -45,12 +45,10 @@ export function versionedRegister(
       const version = output === undefined || output[0] === null ? "" : ` as version ${output[0]}`;
       if (call.f === "read")
         return output === undefined ? "read something" : `read ${show(output[1])}${version}`;
-      const change =
-        call.f === "cas"
-          ? `swap ${show(call.value[0])} to ${show(call.value[1])}`
-          : `write ${show(call.value)}`;
-      if (output === undefined) return `tried to ${change}`;
-      return `${call.f === "cas" ? change.replace("swap", "swapped") : change.replace("write", "wrote")}${version}`;
+      const [verb, past] = call.f === "cas" ? ["swap", "swapped"] : ["write", "wrote"];
+      const values =
+        call.f === "cas" ? call.value.map((value) => show(value)).join(" to ") : show(call.value);
+      return output === undefined ? `tried to ${verb} ${values}` : `${past} ${values}${version}`;
     },
   };
 }

@@ -1,17 +1,18 @@
 /** When no fault was in force, by what the nemesis recorded. */
+import { faultCall } from "../../core/history/fault-call.ts";
 import type { History } from "../../core/history/history.ts";
 import { lowerBound } from "../bisect.ts";
 
 /**
  * For each event of the history, the index of the one since which the nemesis has been idle with every fault healed;
- * -1 if it is not. A fault whose start or cure has an unknown outcome is in force until a cure succeeds.
+ * -1 if it is not. A fault whose start or heal has an unknown outcome is in force until a heal succeeds.
  */
 export function calmSince(history: Pick<History, "nemesis">): (index: number) => number {
   const inForce = new Set<string>();
   const changes: { readonly index: number; readonly isCalm: boolean }[] = [];
   for (const { f, type, index } of history.nemesis) {
-    const [, verb, fault = ""] = /^(start|heal)-(.*)$/.exec(f) ?? [];
-    if (verb === undefined) continue;
+    const { verb, fault } = faultCall(f);
+    if (fault === "" || (verb !== "start" && verb !== "heal")) continue;
     if (verb === "start" || fault === "core") inForce.add(fault);
     else if (type === "ok" && fault === "all") inForce.clear();
     else if (type === "ok") inForce.delete(fault);

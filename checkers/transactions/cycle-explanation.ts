@@ -36,8 +36,13 @@ export function tellCycle(
     ...(alias === undefined ? [] : [`This is known as ${alias}${code === undefined ? "" : ` (${code})`}.`]),
     ...(shortest ? [] : ["There may be a shorter cycle; the search for it ran out of steps."]),
   ];
+  const missedKeys = edges.flatMap(({ code, key }) =>
+    kindOf(code) === RW_PREDICATE ? [table.keys[key] as Json] : [],
+  );
   return {
     witness: witnessOf(table, edges),
+    // The keys that range reads lack. No one transaction of a cycle is the culprit.
+    ...(missedKeys.length > 0 && { facts: { missedKeys, culprit: undefined, against: undefined } }),
     explanation: [...who, ...steps.map(({ text }) => text), ...ending].join(" "),
     cycle: {
       ...(alias !== undefined && { alias }),

@@ -11,7 +11,7 @@ import { findRegisterAnomalies } from "./register-anomalies.ts";
 import { Registers } from "./registers.ts";
 import { NONE, OK } from "./table.ts";
 import type { TransactionSignature } from "./transaction.ts";
-import { capitalised, eventOf, show, theTransaction } from "./wording.ts";
+import { capitalised, eventOf, show, theTransaction, whoRan } from "./wording.ts";
 
 /** What a cycle is called that is there at this level, and not below. */
 const NAMES = {
@@ -107,7 +107,7 @@ function keysOf(cycle: readonly Edge[], { table }: Registers): Json[] {
 }
 
 function tell(cycle: readonly Edge[], { table }: Registers, initial: number): string {
-  const name = (t: number) => (t === initial ? "the beginning" : theTransaction(table, t).replace(/,$/, ""));
+  const name = (t: number) => (t === initial ? "the beginning" : `the transaction of ${whoRan(table, t)}`);
   const steps = cycle.map(({ from, to, why, key, reader }) => {
     if (from === initial && why === "session") return `${name(to)} comes after the beginning`;
     if (why === "session") return `${name(from)} comes before ${name(to)} in its session`;

@@ -56,9 +56,9 @@ export const watchChecker: Checker<WatchSignature> = {
   },
 };
 
-/** A bookmark in the wrong place often comes with wrong or missing events: those are told, and shrunk to, first. */
+/** A bookmark in the wrong place often comes with wrong or missing events: those are reported, and shrunk to, first. */
 function isOfBookmark({ name }: Anomaly): boolean {
-  return name.startsWith("bookmark ");
+  return name === "bookmark before the start" || name === "bookmark went back";
 }
 
 function streamsOf(history: History<WatchSignature>): readonly WatchStream[] {

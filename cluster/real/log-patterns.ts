@@ -1,5 +1,7 @@
 /** What a system's patterns find in the logs of its nodes. */
+
 import type { Verdict } from "../../core/checker.ts";
+import { template } from "../../core/search/template.ts";
 import type { LogPattern } from "./definition.ts";
 
 /** Findings that a verdict shows. */
@@ -22,7 +24,9 @@ export function logsVerdict(
   logs: readonly { readonly node: string; readonly lines: number; readonly fatal: readonly string[] }[],
 ): Verdict {
   const lines = logs.reduce((sum, log) => sum + log.lines, 0);
-  const found = logs.flatMap(({ node, fatal }) => fatal.map((line) => ({ node, line })));
+  const found = logs.flatMap(({ node, fatal }) =>
+    fatal.map((line) => ({ node, line, signature: template(line) })),
+  );
   return {
     checker: "logs",
     validity: found.length > 0 ? "invalid" : "valid",

@@ -5,7 +5,7 @@ export const ENDLESS_LOOP = "Endless loop";
 
 /** Such a run takes seconds of real time, however short it is, so nothing repeats it unasked. */
 export function hasEndlessLoop({ nodeEnds }: Pick<RunResult, "nodeEnds">): boolean {
-  return nodeEnds.some(({ reason }) => reason.startsWith(ENDLESS_LOOP));
+  return nodeEnds.some(({ error }) => error === ENDLESS_LOOP);
 }
 
 /** The crash of a node that is a program of its own, whose stack is worth showing. */

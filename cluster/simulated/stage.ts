@@ -83,7 +83,16 @@ export class SimulatedStage<Api> implements Stage<Api> {
       ...world.crashes.map(({ node, time, error }) => {
         const reason = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
         const stack = error instanceof ProgramCrash ? { stack: error.frames } : {};
-        return { node, time, kind: "crash", reason, functions: functionsOf(error), ...stack } as const;
+        const thrown = error instanceof Error ? { error: error.name } : {};
+        return {
+          node,
+          time,
+          kind: "crash",
+          reason,
+          ...thrown,
+          functions: functionsOf(error),
+          ...stack,
+        } as const;
       }),
       ...world.exits.map(({ node, time, reason }) => ({ node, time, kind: "exit", reason }) as const),
     ];

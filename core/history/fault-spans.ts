@@ -1,4 +1,5 @@
 /** What the nemesis broke, from when to when, and to whom: read from its own operations in the history. */
+import { faultCall } from "./fault-call.ts";
 import type { History } from "./history.ts";
 import type { Json, Nanos, NodeId, Op } from "./op.ts";
 
@@ -57,7 +58,7 @@ export function faultSpans(history: History): FaultSpan[] {
     };
   };
   for (const event of history.nemesis) {
-    const [verb, fault] = faultCall(event.f);
+    const { verb, fault } = faultCall(event.f);
     if (event.type === "invoke") begunAt = event.time;
     if (verb === "start") {
       if (event.type === "invoke") {
@@ -105,12 +106,6 @@ function waited(healed: Json): Nanos {
   const { bound, recovered } = fields(healed);
   if (typeof recovered === "number") return recovered;
   return recovered === null && typeof bound === "number" ? bound : 0;
-}
-
-/** The nemesis's functions are `start-NAME` and `heal-NAME`; only this takes them apart. */
-export function faultCall(f: string): readonly [verb: string, fault: string] {
-  const dash = f.indexOf("-");
-  return dash < 0 ? [f, ""] : [f.slice(0, dash), f.slice(dash + 1)];
 }
 
 function begun(fault: string, event: Op, end: Nanos): FaultSpan {

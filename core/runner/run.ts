@@ -16,6 +16,7 @@ import type { OpGenerator } from "../generator/generator.ts";
 import { script } from "../generator/script.ts";
 import { clients, nemesis } from "../generator/threads.ts";
 import { stagger, timeLimit } from "../generator/timing.ts";
+import { faultCall } from "../history/fault-call.ts";
 import { announcingCompaction } from "../history/fault-compactions.ts";
 import { History } from "../history/history.ts";
 import {
@@ -31,7 +32,7 @@ import {
 } from "../history/op.ts";
 import type { Place, Stage } from "../place.ts";
 import { type Plan, type ScriptedCall, UsageError } from "../plan.ts";
-import { cameToItsEnd, type FaultSummary, type RunResult } from "../result.ts";
+import { cameToItsEnd, type FaultSummary, type RunResult, withSignature } from "../result.ts";
 import { AssertionLog } from "../runtime/assertions.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import type { Workload } from "../workload.ts";
@@ -104,11 +105,12 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
     const { summaries } = assertions;
     if (stuck !== undefined) verdicts.push(cutShort(stuck, events.length));
     const faults = recorded.faults();
+    const nodeEnds = observed.nodeEnds.map(withSignature);
     const result: RunResult = {
-      ...judge(verdicts, faults, observed.nodeEnds, plan.script !== undefined),
+      ...judge(verdicts, faults, nodeEnds, plan.script !== undefined),
       verdicts,
       faults,
-      nodeEnds: observed.nodeEnds,
+      nodeEnds,
       reached: { ...observed.reached, ...assertionPoints(assertions) },
       ...(summaries.length > 0 && { assertions: summaries }),
       counts: {
@@ -307,23 +309,20 @@ class Recording<Api> {
     if (call.f === IDLE) return null;
     if (call.f === "heal-core") return this.#healer.healCore();
     if (call.f === "heal-all") return this.#healer.healAll();
-    const name = faultOf(call.f);
-    const injector = this.#injectors.get(name);
+    const { verb, fault: name } = faultCall(call.f);
+    const injector = this.#injectors.get(name || verb);
     if (injector === undefined) throw new Error(`no fault answers to ${call.f}`);
-    if (call.f.startsWith("start-")) this.#starts.set(name, (this.#starts.get(name) ?? 0) + 1);
+    if (verb === "start") this.#starts.set(name, (this.#starts.get(name) ?? 0) + 1);
     return injector.invoke(call.f, call.value);
   }
 }
 
-/** Functions of the nemesis are VERB-FAULT. */
-function faultOf(f: string): string {
-  return f.slice(f.indexOf("-") + 1);
-}
-
 /** The event as the history has it: a fault that is able to compact says so before it acts. */
 function announced(event: Op, faults: readonly Fault[]): Op {
-  if (event.process !== NEMESIS || event.type !== "invoke" || event.f.startsWith("heal-")) return event;
-  const compacts = faults.some(({ name, needs }) => name === faultOf(event.f) && needs.includes("admin"));
+  if (event.process !== NEMESIS || event.type !== "invoke") return event;
+  const { verb, fault } = faultCall(event.f);
+  if (verb === "heal") return event;
+  const compacts = faults.some(({ name, needs }) => name === fault && needs.includes("admin"));
   return compacts ? { ...event, value: announcingCompaction(event.value) } : event;
 }
 

@@ -1,5 +1,5 @@
 /** What came too late on a machine that had no processor to spare proves nothing about the system. */
-import type { Anomaly, Verdict } from "../checker.ts";
+import { type Anomaly, familyOf, type Verdict } from "../checker.ts";
 import type { ClusterEvent } from "../cluster.ts";
 import type { History } from "../history/history.ts";
 import type { Nanos } from "../history/op.ts";
@@ -8,8 +8,8 @@ import type { Nanos } from "../history/op.ts";
 export const STARVED = "starved";
 /** The share of a wait that may be lost. Bounds on time have more slack than that. */
 const TOLERATED = 1 / 3;
-/** Guarantees that something happens in time. */
-const TIMELY = /^(?:liveness|availability|lease: gone after its ttl)/;
+/** Guarantees that something happens in time, by name or family. */
+const TIMELY: ReadonlySet<string> = new Set(["liveness", "availability", "lease: gone after its ttl"]);
 
 /** The verdicts without anomalies of lateness whose wait was starved; `unknown` where no others are left. */
 export function withoutStarved(
@@ -20,7 +20,7 @@ export function withoutStarved(
   const samples = trace.filter(({ kind }) => kind === STARVED);
   if (samples.length === 0) return verdicts;
   const isStarved = ({ guarantee, witness, time }: Anomaly): boolean => {
-    if (!TIMELY.test(guarantee)) return false;
+    if (!TIMELY.has(guarantee) && !TIMELY.has(familyOf(guarantee))) return false;
     const times = [...witness.map((index) => history.events[index]?.time), time].filter(
       (t) => t !== undefined,
     );

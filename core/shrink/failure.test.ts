@@ -1,9 +1,12 @@
 import { expect, it } from "vitest";
-import type { RunResult } from "../result.ts";
+import { type RunResult, withSignature } from "../result.ts";
 import { failureOf, shows } from "./failure.ts";
 
 function crashed(reason: string): RunResult {
-  return { nodeEnds: [{ node: "n1", time: 0, kind: "crash", reason }], verdicts: [] } as unknown as RunResult;
+  return {
+    nodeEnds: [withSignature({ node: "n1", time: 0, kind: "crash", reason })],
+    verdicts: [],
+  } as unknown as RunResult;
 }
 
 it("a crash is the same wherever it happens and whatever it quotes of what was damaged", () => {

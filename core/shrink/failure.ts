@@ -122,7 +122,6 @@ export function anomaliesOf({ verdicts }: RunResult, checker: string): readonly 
     .flatMap(({ anomalies }) => anomalies);
 }
 
-/** Of a crash its error and the first clause, without numbers: what follows may quote what was damaged. */
 function kindOf({ signature, reason }: NodeEnd): string {
-  return signature ?? reason.split(": ", 2).join(": ").replace(/\d+/g, "#");
+  return signature ?? reason;
 }

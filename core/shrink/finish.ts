@@ -1,6 +1,7 @@
 /** The last stage of shrinking: makes a small script easy to read, with plainer calls, triggers and round times. */
 import type { Moment } from "../fault.ts";
-import { faultCall, fields } from "../history/fault-spans.ts";
+import { faultCall } from "../history/fault-call.ts";
+import { fields } from "../history/fault-spans.ts";
 import { IDLE, type Nanos } from "../history/op.ts";
 import type { ScriptedCall } from "../plan.ts";
 import type { Run } from "../runner/run.ts";
@@ -24,7 +25,8 @@ export async function finish(shrinking: Shrinking, isGiven: boolean): Promise<vo
   shrinking.budget = { from: 0, size: 1 };
   shrinking.allowed = THINNED;
   if (shrinking.plan.script === undefined) await toScript(shrinking);
-  shrinking.needsSymptom = hasSymptom(shrinking.best.run.result) && (isGiven || callsOf(shrinking.plan) <= TOLERABLE);
+  shrinking.needsSymptom =
+    hasSymptom(shrinking.best.run.result) && (isGiven || callsOf(shrinking.plan) <= TOLERABLE);
   await reduce(shrinking, THINNED);
   await idleToEnd(shrinking);
   while (await substitute(shrinking)) await reduce(shrinking, THINNED);
@@ -45,7 +47,8 @@ async function resetOptions(shrinking: Shrinking): Promise<void> {
   shrinking.allowed = 1;
   const space = shrinking.space;
   const others = Object.keys(space.options(shrinking.plan)).filter((name) => !space.tunables.includes(name));
-  for (const name of space.changed(shrinking.plan, others)) await shrinking.accept(space.reset(shrinking.plan, [name]));
+  for (const name of space.changed(shrinking.plan, others))
+    await shrinking.accept(space.reset(shrinking.plan, [name]));
 }
 
 /** A script ends with its last call: takes out those that are there only so that it lasts until the failure. */
@@ -83,7 +86,7 @@ async function substitute(shrinking: Shrinking): Promise<boolean> {
 /** A fault whose end does not matter lasts until the run is over, and that is as soon as it can be. */
 async function thinHeals(shrinking: Shrinking): Promise<void> {
   for (const call of shrinking.plan.script ?? [])
-    if (call.thread === undefined && (faultCall(call.f)[0] === "heal" || call.f === IDLE))
+    if (call.thread === undefined && (faultCall(call.f).verb === "heal" || call.f === IDLE))
       await shrinking.acceptSeeds(
         (shrinking.plan.script ?? []).filter((other) => other !== call),
         1,
@@ -99,7 +102,7 @@ async function trigger(shrinking: Shrinking): Promise<void> {
     const script = shrinking.plan.script ?? [];
     const call = script[i] as ScriptedCall;
     const given = fields(call.value);
-    if (faultCall(call.f)[0] !== "start" || given.after !== undefined) continue;
+    if (faultCall(call.f).verb !== "start" || given.after !== undefined) continue;
     const moment = momentBefore(shrinking.best.run, call.at, shrinking.space.hints.moments ?? []);
     if (moment === undefined) continue;
     const { at, ...after } = moment;

@@ -3,7 +3,16 @@ import { fields } from "../history/fault-spans.ts";
 import { IDLE } from "../history/op.ts";
 import { ddmin } from "./ddmin.ts";
 import { lastWitness } from "./failure.ts";
-import { joined, operationsOf, portable, renumbered, scripted, scriptOf, type Unit, unitsOf } from "./script.ts";
+import {
+  joined,
+  operationsOf,
+  portable,
+  renumbered,
+  scripted,
+  scriptOf,
+  type Unit,
+  unitsOf,
+} from "./script.ts";
 import { callsOf, SEEDS, type Shrinking, TOLERABLE } from "./shrinking.ts";
 import { variations } from "./variations.ts";
 
@@ -49,7 +58,11 @@ export async function reduce(shrinking: Shrinking, allowed: number): Promise<voi
 async function renumber(shrinking: Shrinking): Promise<boolean> {
   const named = shrinking.hints.revisions;
   const before = shrinking.best;
-  for (let i = (shrinking.plan.script?.length ?? 0) - 1; i >= 0 && named !== undefined && !shrinking.isOver; i--) {
+  for (
+    let i = (shrinking.plan.script?.length ?? 0) - 1;
+    i >= 0 && named !== undefined && !shrinking.isOver;
+    i--
+  ) {
     const { plan, run } = shrinking.best;
     const { revision } = fields(operationsOf(plan, run.history)[i]?.output ?? null);
     if (typeof revision !== "number" || revision < 2) continue;
@@ -66,7 +79,9 @@ async function renumber(shrinking: Shrinking): Promise<boolean> {
 async function simplify(shrinking: Shrinking): Promise<boolean> {
   const before = shrinking.best;
   for (let i = 0; shrinking.plan.script !== undefined && !shrinking.isOver; ) {
-    const variation = variations(shrinking.plan, shrinking.hints, shrinking.space, shrinking.space.tunables)[i];
+    const variation = variations(shrinking.plan, shrinking.hints, shrinking.space, shrinking.space.tunables)[
+      i
+    ];
     if (variation === undefined) break;
     if (!(await shrinking.acceptAny(variation.plan, SEEDS))) i++;
   }

@@ -1,5 +1,5 @@
 /** What a run did, as a script that does it again, and the units that can be taken out of one. */
-import { faultCall } from "../history/fault-spans.ts";
+import { faultCall } from "../history/fault-call.ts";
 import type { History, Operation } from "../history/history.ts";
 import { type Json, NEMESIS } from "../history/op.ts";
 import type { Plan, ScriptedCall } from "../plan.ts";
@@ -73,8 +73,9 @@ export function unitsOf(script: readonly ScriptedCall[]): {
       operations.push([call]);
       continue;
     }
-    const name = faultCall(call.f)[1] || call.f;
-    const span = faultCall(call.f)[0] === "heal" ? open.get(name) : undefined;
+    const { verb, fault } = faultCall(call.f);
+    const name = fault || verb;
+    const span = verb === "heal" ? open.get(name) : undefined;
     if (span !== undefined) {
       span.push(call);
       open.delete(name);
@@ -82,7 +83,7 @@ export function unitsOf(script: readonly ScriptedCall[]): {
     }
     const unit = [call];
     faults.push(unit);
-    if (faultCall(call.f)[0] === "start") open.set(name, unit);
+    if (verb === "start") open.set(name, unit);
   }
   return { faults, operations };
 }
@@ -94,9 +95,8 @@ export function joined(units: readonly Unit[]): ScriptedCall[] {
 
 /** The plan with a script, in the order of its times, and only the faults that it uses. */
 export function scripted(plan: Plan, script: readonly ScriptedCall[]): Plan {
-  const used = new Set(
-    script.flatMap(({ thread, f }) => (thread === undefined ? [f.replace(/^start-/, "")] : [])),
-  );
+  const calls = script.flatMap(({ thread, f }) => (thread === undefined ? faultCall(f) : []));
+  const used = new Set(calls.flatMap(({ verb, fault }) => (verb === "start" ? fault : [])));
   return {
     ...plan,
     script: joined([script]),
@@ -112,7 +112,7 @@ export function sizeOf(script: readonly ScriptedCall[]): {
 } {
   const { faults, operations } = unitsOf(script);
   return {
-    faults: faults.filter(([call]) => faultCall(call?.f ?? "")[0] === "start").length,
+    faults: faults.filter(([call]) => faultCall(call?.f ?? "").verb === "start").length,
     operations: operations.length,
   };
 }

@@ -5,7 +5,7 @@
  * needed. But a part of a few calls costs so little to run that it can be given thousands of chances.
  */
 
-import { faultCall } from "../history/fault-spans.ts";
+import { faultCall } from "../history/fault-call.ts";
 import type { Json } from "../history/op.ts";
 import type { Plan, ScriptedCall } from "../plan.ts";
 import { withFewerNodes } from "../regions.ts";
@@ -124,7 +124,7 @@ export class Slices {
 }
 
 function isOver(fault: Unit, by: number): boolean {
-  return fault.every(({ at }) => at < by) && faultCall(fault.at(-1)?.f ?? "")[0] !== "start";
+  return fault.every(({ at }) => at < by) && faultCall(fault.at(-1)?.f ?? "").verb !== "start";
 }
 
 function unbound(call: ScriptedCall, { simpler, revisions = [] }: ShrinkHints): Json {

@@ -1,5 +1,5 @@
 /** The part of a finding that the history alone shows: the operations of the witness, and how they contradict each other. */
-import type { Anomaly, Verdict } from "../../core/checker.ts";
+import { type Anomaly, familyOf, type Prefix, type Verdict } from "../../core/checker.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
@@ -99,7 +99,9 @@ export function contradictionOf(violation: Violation<Recording>, title: string):
 }
 
 function edgeOf(against: Operation, culprit: Operation, title: string, anomaly: Anomaly): Edge {
-  const [kind, ...labels] = EDGES[title] ?? [isTimely(anomaly) ? "realtime" : "conflict"];
+  const [kind, ...labels] = EDGES[title] ?? [
+    familyOf(anomaly.guarantee) === "liveness" ? "realtime" : "conflict",
+  ];
   const ends = { from: refTo(against), to: refTo(culprit) };
   const label = labels.flatMap((each) => filled(each, anomaly.facts ?? {}) ?? [])[0];
   if (kind !== "realtime") return { ...ends, kind, label: clipped(label ?? "contradiction", 24) };
@@ -212,10 +214,6 @@ function operationAt(witness: readonly Operation[], event: number | undefined): 
 /** An operation of unknown outcome may take effect at any later time. */
 function precedes(a: Operation, b: Operation): boolean {
   return a.type !== "info" && a.completeIndex < b.invokeIndex;
-}
-
-function isTimely({ guarantee }: Anomaly): boolean {
-  return guarantee.split(":")[0] === "liveness";
 }
 
 function endOf({ invokeTime, completeTime }: Operation): Nanos {

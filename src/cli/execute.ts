@@ -1,4 +1,5 @@
 /** A stored run on a terminal: how far it is, and what an interruption leaves. */
+import { faultCall } from "../../core/history/fault-call.ts";
 import { NEMESIS } from "../../core/history/op.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { isDeterministic } from "../registry.ts";
@@ -24,7 +25,7 @@ export async function execute(input: PlanInput, store: string): Promise<StoredRu
         record(event) {
           if (event.type === "invoke") {
             if (event.process !== NEMESIS) operations++;
-            else if (event.f.startsWith("start-")) faults++;
+            else if (faultCall(event.f).verb === "start") faults++;
           }
           status.update(() => {
             const seconds = event.time / 1e9;

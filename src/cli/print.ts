@@ -8,7 +8,6 @@ import type { Verdict } from "../../core/checker.ts";
 import { findingOf } from "../../reports/explain/explain.ts";
 import { counted } from "../../reports/html/format.ts";
 import { explainerOf, isDeterministic } from "../registry.ts";
-import { leakOf } from "../run/repeatability.ts";
 import type { StoredRun } from "../run/stored-run.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { isVerbose } from "./output.ts";
@@ -62,7 +61,7 @@ export function printResult(run: RunSummary, headline = headlineOf(run)): void {
     ...stack.map((frame) => `    at ${printable(frame)}`),
     ...(isVerbose() ? verdictLines(run, headline) : failedLine(result.verdicts)),
     ...(common ? [`commonest error, ${counted(common.count, "time")}: ${printable(common.error)}`] : []),
-    ...(leakOf(result)?.split("\n") ?? []).map((line) => pc.yellow(printable(line))),
+    ...(result.nondeterminism?.split("\n") ?? []).map((line) => pc.yellow(printable(line))),
     `faults: ${faults.map(({ fault, starts }) => `${fault} x${starts}`).join(", ") || "none"}`,
     `seed ${plan.seed}: ${counted(operations, "operation")} in ${virtualSeconds} ${unit}${early}`,
     `report: ${report}`,

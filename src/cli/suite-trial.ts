@@ -38,9 +38,10 @@ export const suiteTrial: TrialKind<PlanInput, Attempt> = {
 };
 
 export function keptOf(run: StoredRun): Kept {
+  const { nondeterminism } = run.result;
   return {
     ...attemptOf(run, run.plan, run.directory.logLines()),
-    notes: run.result.notes,
+    ...(nondeterminism !== undefined && { nondeterminism }),
     run: run.directory.path,
     repeat: run.repeat,
   };

@@ -7,7 +7,7 @@ import type { Operation } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { hashLabel } from "../../core/runtime/random.ts";
-import { template } from "./template.ts";
+import { template } from "../../core/search/template.ts";
 
 /** Operations of a run whose values are looked at, and how deep. */
 const SAMPLED = 200;

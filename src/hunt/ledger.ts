@@ -6,7 +6,6 @@ import type { Failure } from "../../core/shrink/failure.ts";
 import { signatureOf } from "../suite/trial.ts";
 import type { Draft } from "./draft.ts";
 import type { Violation } from "./signature.ts";
-import { template } from "./template.ts";
 import type { Breakdown, HuntResult, HuntTask, Observation, StoredFinding } from "./trial.ts";
 
 export interface Finding extends Violation {
@@ -110,8 +109,7 @@ export class Ledger {
     const tally = this.tallyOf(task.draft.workload);
     tally.trials++;
     if (result.validity === "broken") {
-      const { summary, refused } = result;
-      const key = template(summary);
+      const { summary, refused, signature: key = summary } = result;
       const before = this.#broken.get(key) ?? { summary, refused, plan: task.plan, trials: 0 };
       this.#broken.set(key, { ...before, trials: before.trials + 1 });
       return;

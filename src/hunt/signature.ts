@@ -1,12 +1,11 @@
 /** What tells one bug from another across runs, workloads and faults. */
 import { ASSERTIONS } from "../../core/assertions/verdict.ts";
-import { CRASH, type NodeEnd, type RunResult } from "../../core/result.ts";
+import { CRASH, type RunResult } from "../../core/result.ts";
 import { anomaliesOf, type Failure, isSeen, LIVENESS } from "../../core/shrink/failure.ts";
 import { type Found, foundIn, signatureOf } from "../suite/trial.ts";
-import { template } from "./template.ts";
 
 export interface Violation {
-  /** "checker: anomaly"; a crash or a fatal log entry is named by its message. */
+  /** "checker: anomaly"; a crash or a fatal log entry is named by its own signature. */
   readonly signature: string;
   /** The same as the shrinker knows it. */
   readonly failure: Failure;
@@ -35,16 +34,11 @@ export function violationsOf(result: RunResult): readonly Violation[] {
 }
 
 function nameOf(found: Found, result: RunResult): string {
-  const { checker } = found;
-  if (checker === CRASH) {
-    const {
-      signature,
-      reason,
-      functions = [],
-    } = result.nodeEnds.find(({ kind }) => kind === "crash") as NodeEnd;
+  if (found.checker === CRASH) {
     // In the simulator the function that threw says more than the rest of the message, which may quote data.
-    return `${CRASH}: ${functions[0] === undefined ? (signature ?? template(reason)) : `${found.anomaly} in ${functions[0]}`}`;
+    const thrower = result.nodeEnds.find(({ kind }) => kind === "crash")?.functions?.[0];
+    if (thrower !== undefined) return `${signatureOf(found)} in ${thrower}`;
   }
-  const [entry] = checker === LOGS ? anomaliesOf(result, LOGS) : [];
-  return entry === undefined ? signatureOf(found) : `${LOGS}: ${template(entry.explanation)}`;
+  const logged = found.checker === LOGS ? anomaliesOf(result, LOGS)[0]?.facts?.signature : undefined;
+  return logged === undefined ? signatureOf(found) : `${LOGS}: ${logged}`;
 }

@@ -5,6 +5,7 @@ import type { Validity } from "../../core/checker.ts";
 import { type PlanInput, UsageError } from "../../core/plan.ts";
 import type { FaultSummary, RunResult } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
+import { template } from "../../core/search/template.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
 import { planInTask } from "../executor/plan-input.ts";
 import { isDeterministic } from "../registry.ts";
@@ -45,6 +46,8 @@ export interface StoredFinding {
 export interface Breakdown {
   readonly validity: "broken";
   readonly summary: string;
+  /** The error without its numbers, by which breakdowns are grouped. */
+  readonly signature?: string;
   /** The user's mistake, not the harness's. */
   readonly refused: boolean;
 }
@@ -100,7 +103,8 @@ export function observe(workload: string, run: Run, log?: Iterable<string>): Obs
 }
 
 export function breakdown(error: unknown): Breakdown {
-  return { validity: "broken", summary: reasonOf(error), refused: error instanceof UsageError };
+  const summary = reasonOf(error);
+  return { validity: "broken", summary, signature: template(summary), refused: error instanceof UsageError };
 }
 
 function reasonOf(error: unknown): string {

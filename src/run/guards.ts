@@ -2,6 +2,7 @@
 
 import type { Ability } from "../../core/cluster.ts";
 import { CALL_ACKNOWLEDGED, CALL_BEGUN, type Fault } from "../../core/fault.ts";
+import { faultCall } from "../../core/history/fault-call.ts";
 import { IDLE, type Json, type NodeId } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
 import { type Plan, type ScriptedCall, suggestion, UsageError } from "../../core/plan.ts";
@@ -113,7 +114,7 @@ export function requireEvents(
   const field = place.events === undefined ? "simulation.events" : "logs.events";
   for (const [i, { thread, f, value }] of (plan.script ?? []).entries()) {
     const { after } = Object(value) as { readonly after?: Json };
-    if (thread !== undefined || !f.startsWith("start-") || after === undefined) continue;
+    if (thread !== undefined || faultCall(f).verb !== "start" || after === undefined) continue;
     const where = `script.${i}.value.after`;
     const { event } = Object(after) as { readonly event?: Json };
     if (typeof event !== "string")

@@ -17,7 +17,6 @@ import { assemble } from "./assemble.ts";
 const UNRECORDED = { record: () => {}, messages: false };
 /** A valid run of more events is not worth a second one. */
 const CHEAP = 50_000;
-const LEAK = "nondeterminism: ";
 
 /** The first event in which two more runs of the plan differ, and what led up to it; undefined if they are equal. */
 export async function firstDifference(plan: Plan, registry: Registry): Promise<string | undefined> {
@@ -36,7 +35,7 @@ export async function firstDifference(plan: Plan, registry: Registry): Promise<s
   return `${divergence.description}. Just before, in both:${before.join("")}`;
 }
 
-/** Guests were not written for the simulator, so their run is made again. A difference becomes a note of the result. */
+/** Guests were not written for the simulator, so their run is made again. A difference is recorded in the result. */
 export async function withRepeatability(
   result: RunResult,
   plan: Plan,
@@ -47,17 +46,14 @@ export async function withRepeatability(
   if (hasEndlessLoop(result)) return result;
   if ((await run(assemble(plan, registry), UNRECORDED)).result.traceHash === result.traceHash) return result;
   const difference = (await firstDifference(plan, registry)) ?? "the first run differs from all later ones.";
-  return { ...result, notes: [...result.notes, `${LEAK}this seed does not repeat: ${difference}`] };
-}
-
-/** What `withRepeatability` has found. */
-export function leakOf({ notes }: Pick<RunResult, "notes">): string | undefined {
-  return notes.find((note): note is string => typeof note === "string" && note.startsWith(LEAK));
+  const nondeterminism = `nondeterminism: this seed does not repeat: ${difference}`;
+  return { ...result, nondeterminism, notes: [...result.notes, nondeterminism] };
 }
 
 /** The error for a stored run that came out otherwise than an earlier one: the system's mistake if a leak was found. */
-export function notRepeated(result: Pick<RunResult, "notes">, otherwise: string): Error {
-  const leak = leakOf(result);
-  if (leak === undefined) return new Error(otherwise);
-  return new UsageError(`${leak}\nSomething real reaches the program or its clients; see docs/guests.md`);
+export function notRepeated({ nondeterminism }: Pick<RunResult, "nondeterminism">, otherwise: string): Error {
+  if (nondeterminism === undefined) return new Error(otherwise);
+  return new UsageError(
+    `${nondeterminism}\nSomething real reaches the program or its clients; see docs/guests.md`,
+  );
 }

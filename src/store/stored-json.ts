@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { z } from "zod";
 import { PHENOMENA } from "../../checkers/isolation/phenomena.ts";
 import { parse, UsageError } from "../../core/plan.ts";
-import type { RunResult } from "../../core/result.ts";
+import { type RunResult, withSignature } from "../../core/result.ts";
 import type { SuiteSummary } from "../suite/summary.ts";
 import type { Trial } from "../suite/trial.ts";
 
@@ -84,7 +84,8 @@ export function readJson(path: string, read = (file: string): string => readFile
 }
 
 export function readResult(path: string): RunResult {
-  return outlined<RunResult>(ResultOutline, readJson(path), path);
+  const result = outlined<RunResult>(ResultOutline, readJson(path), path);
+  return { ...result, nodeEnds: result.nodeEnds.map(withSignature) };
 }
 
 export function parseTrial(line: string, source: string): Trial {

@@ -133,10 +133,7 @@ class TrialRunner {
         return { attempt };
       const again = await this.#perform(plan);
       if (again.traceHash !== attempt.traceHash)
-        throw notRepeated(
-          { notes: again.notes ?? [] },
-          `two runs of one plan differ; the second is in ${again.run}`,
-        );
+        throw notRepeated(again, `two runs of one plan differ; the second is in ${again.run}`);
       return { attempt: again, kept: again, failed: { times: 2, of: 2 } };
     });
   }

@@ -25,7 +25,7 @@ export interface Attempt extends Pick<RunResult, "validity" | "summary" | "count
 }
 
 /** The same of a run that was kept. */
-export interface Kept extends Attempt, Partial<Pick<RunResult, "notes">> {
+export interface Kept extends Attempt, Pick<RunResult, "nondeterminism"> {
   /** Path of the run directory. */
   readonly run: string;
   /** The line that repeats it. */
@@ -62,7 +62,7 @@ export function signatureOf({ checker, anomaly }: Failure): string {
   return `${checker}: ${anomaly}`;
 }
 
-/** Every kind of anomaly in a result, once each; first the one that its summary tells of. */
+/** Every kind of anomaly in a result, once each; first the one that its summary names. */
 export function foundIn(result: RunResult): readonly Found[] {
   const named = distinct(failuresOf(result)).map((failure, i): Found => {
     const example = anomaliesOf(result, failure.checker).find(({ name }) => name === failure.anomaly);

@@ -34,6 +34,8 @@ interface Open {
 
 export class Client implements MaelstromClient, Receiver {
   readonly process: Process | undefined;
+  /** A request of it got no reply at all. */
+  hasTimedOut = false;
   readonly #options: ClientOptions;
   readonly #name: string;
   #requests = 0;
@@ -71,7 +73,10 @@ export class Client implements MaelstromClient, Receiver {
         }
         const { stray } = open;
         if (stray !== undefined) this.#complain(request, stray, `lacks "in_reply_to": ${this.#requests}`);
-        else finish({ type: "info", error: `timeout: no reply within ${timeout / SECOND} s` });
+        else {
+          this.hasTimedOut = true;
+          finish({ type: "info", error: `timeout: no reply within ${timeout / SECOND} s` });
+        }
       };
       let timer = runtime.timer(timeout, expire);
       const open: Open = {

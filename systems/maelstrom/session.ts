@@ -198,9 +198,7 @@ export class Session {
     const accepts = async (body: Body): Promise<boolean> => {
       const response = await client.request(body, acknowledged);
       if (response.type !== "ok" && isCurrent()) {
-        const hint = response.error.includes("no reply")
-          ? ". Does it end each message with a newline, and flush stdout?"
-          : "";
+        const hint = client.hasTimedOut ? ". Does it end each message with a newline, and flush stdout?" : "";
         this.violate(
           name,
           "failed start",

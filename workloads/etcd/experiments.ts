@@ -1,6 +1,8 @@
 /** Runs that tell apart what a smallest run cannot, since its numbers coincide: see `ShrinkHints.experiments`. */
+
 import type { EtcdRange, EtcdTxn } from "../../checkers/etcd/signature.ts";
 import type { TransactionSignature } from "../../checkers/transactions/transaction.ts";
+import { strings } from "../../core/history/fault-spans.ts";
 import type { Call, Json } from "../../core/history/op.ts";
 import type { Experiment, Experimenter } from "../../core/workload.ts";
 import { PREFIX } from "./kv-load.ts";
@@ -43,7 +45,7 @@ function comparisons({ compare: [first, another] = [] }: EtcdTxn): Experiment[] 
 }
 
 /** What a range misses may be any key, or only the newest. */
-export const appendExperiments: Experimenter = (calls, { explanation }) => {
+export const appendExperiments: Experimenter = (calls, { facts }) => {
   const stepsOf = (call?: Pick<Call, "value">) => (call?.value ?? []) as TransactionSignature["txn"]["in"];
   if (!stepsOf(calls.at(-1)).some(([kind]) => kind === "range")) return [];
   const change = "in which an unrelated key is changed just before the txn that reads the range";
@@ -55,7 +57,7 @@ export const appendExperiments: Experimenter = (calls, { explanation }) => {
   const unrelated = { change, means, calls: after("other/0") };
   const [, key] =
     stepsOf(calls.at(-2)).find(
-      ([kind, key]) => kind === "append" && explanation.includes(`without ${key},`),
+      ([kind, key]) => kind === "append" && strings(facts?.missedKeys).includes(String(key)),
     ) ?? [];
   if (key === undefined) return [unrelated];
   const again = {

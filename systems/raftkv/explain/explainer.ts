@@ -1,4 +1,5 @@
 /** What reports can say of this store from its trace and its messages. */
+import { familyOf } from "../../../core/checker.ts";
 import type { Plan } from "../../../core/plan.ts";
 import type { Explainer, Explanation } from "../../../reports/explain/explainer.ts";
 import { titleOfTwoLeaders } from "../../../reports/explain/headline.ts";
@@ -51,7 +52,7 @@ function explain(violation: Violation): Explanation {
   const invariant = brokenInvariant(violation);
   const diverged = divergence(violation, log);
   const roles = rolesAt(violation, until);
-  const isStuck = witness.length === 0 && anomaly.guarantee.split(":")[0] === "liveness";
+  const isStuck = witness.length === 0 && familyOf(anomaly.guarantee) === "liveness";
   const steps = [
     ...(diverged?.byTwoLeaders === true ? [diverged] : []),
     ...minorityElections(violation),
