@@ -187,7 +187,7 @@ async function load(
   };
 }
 
-/** One watcher per stream: each is told of each put, and then comes the next one. */
+/** One watcher per stream: each receives each put, and then comes the next one. */
 async function watches(subject: Subject): Promise<Sample> {
   const connections = await open(subject, WATCH, CONNECTIONS);
   const [writer] = (await open(subject, PUT, 1)) as [LoadConnection];

@@ -137,18 +137,18 @@ interface Case {
   /** Operations that one watch is spread over. */
   readonly operations: number;
   /** The last watch misses one event. */
-  readonly spoilt?: boolean;
+  readonly faulty?: boolean;
 }
 
 const cases: readonly Case[] = [
   { name: "every watch follows all keys", ranges: 1, operations: 1 },
   { name: "each follows a tenth of the keys, in 20 operations", ranges: 10, operations: 20 },
-  { name: "all keys, and the last watch misses one event", ranges: 1, operations: 1, spoilt: true },
+  { name: "all keys, and the last watch misses one event", ranges: 1, operations: 1, faulty: true },
 ];
 
 /** The history, and the number of deliveries in it. All watches are opened first, then all changes are made. */
 function historyOf(
-  { ranges, operations, spoilt }: Case,
+  { ranges, operations, faulty }: Case,
   watches: number,
   changes: number,
 ): { readonly history: History<WatchSignature>; readonly deliveries: number } {
@@ -174,7 +174,7 @@ function historyOf(
   let deliveries = 0;
   for (let i = 0; i < watches; i++) {
     let stream = streams[i % ranges]?.[i % MEMBERS] as ObservedResponse[];
-    if (spoilt === true && i === watches - 1) {
+    if (faulty === true && i === watches - 1) {
       const middle = stream.length >> 1;
       stream = stream.filter(({ kind }, at) => at !== middle || kind !== "events");
     }

@@ -79,7 +79,7 @@ export interface LinkFault {
 }
 
 export interface Links {
-  /** Adds a fault to each directed pair. Several faults on one pair combine. Returns a handle. */
+  /** Injects a fault into each directed pair. Several faults on one pair combine. Returns a handle. */
   spoil(pairs: readonly (readonly [from: NodeId, to: NodeId])[], fault: LinkFault): Promise<LinkHandle>;
   /** Breaks the open connections between two nodes once, with a reset. */
   reset(a: NodeId, b: NodeId): Promise<Json>;
@@ -120,6 +120,7 @@ export type DiskFault =
   | { readonly kind: "truncate"; readonly file: string; readonly bytes: number };
 
 export interface Disks {
+  /** Injects a fault into the node's disk. */
   spoil(node: NodeId, fault: DiskFault): Promise<Json>;
   /** Undoes what can be undone; returns counts of what was hit. */
   heal(node: NodeId): Promise<{ readonly [effect: string]: number }>;

@@ -237,7 +237,7 @@ describe("docs/workloads.md", () => {
     expect(simulated).toEqual(names(workloads));
   });
 
-  it.each(serverWorkloads)("tells of $name its options, and that the simulator refuses it", ({ name }) => {
+  it.each(serverWorkloads)("says of $name its options, and that the simulator refuses it", ({ name }) => {
     expect(() => assemble(parsePlan({ workload: name }))).toThrow(/add --place processes/);
     lookUp("workload", name, serverWorkloads).create({ ...contextOf(), options: {} });
     const { calls, results } = vi.mocked(parseOptions).mock;
@@ -249,7 +249,7 @@ describe("docs/workloads.md", () => {
     expect(Object.fromEntries(documented)).toEqual(parsed);
   });
 
-  it.each(workloads)("tells of $name its functions, options and checkers", async ({ name }) => {
+  it.each(workloads)("says of $name its functions, options and checkers", async ({ name }) => {
     const part = section(text, name);
     const options = rows(part, "Option");
     const workloadOptions = Object.fromEntries(
@@ -522,8 +522,8 @@ describe("docs/history.md", () => {
 
 it("docs/history.md has watches that are judged", () => {
   const [example] = blocks(read("docs/history.md"), /^json watch history$/);
-  const judge = (spoil: (text: string) => string) => {
-    const lines = spoil(example?.body ?? "")
+  const judge = (corrupt: (text: string) => string) => {
+    const lines = corrupt(example?.body ?? "")
       .trim()
       .split("\n");
     const history = new History(lines.map((line) => JSON.parse(line) as Op));

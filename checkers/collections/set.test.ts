@@ -89,7 +89,7 @@ describe("set checker", () => {
       2 ok     read ${second}`;
     expect(found(check(reads("[]", "[1]"), false))).toEqual([["lost element", [1, 4, 6]]]);
     expect(found(check(reads("[1]", "[]"), false))).toEqual([["lost element", [1, 5, 7]]]);
-    // Nobody had been told of the other before they began.
+    // Nobody had seen the other before they began.
     expect(check(reads("[1, 2]", "[1]"), false).validity).toBe("valid");
     expect(check(`${reads("[1]", "[]")}\n3 invoke add 3\n3 ok add`, false)).toMatchObject({
       validity: "unknown",

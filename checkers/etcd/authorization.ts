@@ -15,7 +15,7 @@ export type Access = "read" | "write" | "readwrite";
 /** Keys from number `from` up to, not including, number `to`. */
 export type Span = { readonly from: number; readonly to: number };
 /** Reads and writes, each in the ways in which one can be put: `both` reads what it replaces. */
-export type Deed = Span & { readonly access: "read" | "write" | "both"; readonly how: string };
+export type AccessRequest = Span & { readonly access: "read" | "write" | "both"; readonly how: string };
 
 export type RightsSignature = {
   /** Makes the administrator, and switches authentication on. */
@@ -28,7 +28,7 @@ export type RightsSignature = {
   /** Takes the role from its user, and gives it back. */
   suspend: { in: { readonly user: string }; out: null };
   reinstate: { in: { readonly user: string }; out: null };
-  act: { in: Deed & { readonly user: string }; out: { readonly allowed: boolean } };
+  act: { in: AccessRequest & { readonly user: string }; out: { readonly allowed: boolean } };
 };
 
 type Setting = OperationOf<RightsSignature, "enrol" | "grant" | "revoke" | "suspend" | "reinstate">;
@@ -186,7 +186,7 @@ function isOn(setting: Setting | undefined): boolean {
   return setting !== undefined && setting.f !== "suspend";
 }
 
-function needs({ access }: Deed): readonly ("read" | "write")[] {
+function needs({ access }: AccessRequest): readonly ("read" | "write")[] {
   return access === "both" ? ["read", "write"] : [access];
 }
 

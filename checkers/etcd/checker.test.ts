@@ -113,14 +113,14 @@ describe("etcd", () => {
         get(2, ALL, 3, entry("a", 3, 3), entry("b", 2, 2)),
     ],
     [
-      "a write of unknown outcome that only the versions tell of",
+      "a write of unknown outcome that only the versions reveal",
       lost(0, "a", 1) +
         lost(1, "b", 2) +
         put(2, "a", 3, 3) +
         get(2, ALL, 3, entry("a", 3, 3, { version: 2 })),
     ],
     [
-      "a deletion of unknown outcome that only the missing key tells of",
+      "a deletion of unknown outcome that only the missing key reveals",
       put(0, "a", 1, 2) +
         lost(0, "b", 2) +
         '1 invoke delete {"key":"a"}\n1 info delete {"key":"a"} ! timeout\n' +
@@ -538,10 +538,10 @@ describe("histories of one copy", () => {
       const puts = responses.slice(0, -1).filter(({ events }) => events.every(({ type }) => type === "put"));
       const one = random.pick(puts);
       for (const [name, lie] of Object.entries(lies)) {
-        const spoilt = responses.map((response) =>
+        const faulty = responses.map((response) =>
           response === one ? { ...response, events: response.events.flatMap(lie) } : response,
         );
-        const value = { watches: [{ responses: spoilt, ended: "" }] };
+        const value = { watches: [{ responses: faulty, ended: "" }] };
         const history = new History<EtcdSignature>([...events, { ...told, value }]);
         const validities = [etcdChecker(), recordedWatches].map(
           (checker) => checker.check(history, new Budget(100_000)).validity,
@@ -563,8 +563,8 @@ describe("histories of one copy", () => {
             event.value.entries.every(({ value }) => value !== undefined),
         );
         fc.pre(shown.length > 0);
-        const spoilt = shown[at % shown.length] as Op<EtcdSignature> & { f: "range"; type: "ok" };
-        const { entries, ...rest } = spoilt.value;
+        const faulty = shown[at % shown.length] as Op<EtcdSignature> & { f: "range"; type: "ok" };
+        const { entries, ...rest } = faulty.value;
         const lies: readonly (readonly EtcdEntry[])[] = [
           entries.map((entry) => ({ ...entry, value: -1 })),
           entries.map((entry) => ({ ...entry, createRevision: 0 })),
@@ -573,7 +573,7 @@ describe("histories of one copy", () => {
         ];
         for (const lie of lies) {
           const value = { ...rest, entries: lie };
-          const changed = events.map((event) => (event === spoilt ? { ...spoilt, value } : event));
+          const changed = events.map((event) => (event === faulty ? { ...faulty, value } : event));
           expect(judged(changed as Op<EtcdSignature>[]).validity).toBe("invalid");
         }
       }),

@@ -1,5 +1,5 @@
 /**
- * What the replies of a history tell of each key's course through the revisions, and what they leave open: where
+ * What the replies of a history show of each key's course through the revisions, and what they leave open: where
  * somebody unknown may have put or deleted it. A reply that contradicts the others is left out; it is judged when the
  * replay comes to it.
  */
@@ -328,7 +328,7 @@ export class Courses {
         this.#courses[this.#timeline.keyspace.rank(entry.key)]?.see(this.#row, at, entry.modRevision, entry);
   }
 
-  /** What a range in the order of keys does not show does not exist; if it is not too wide to tell of each key. */
+  /** What a range in the order of keys does not show does not exist; if it is not too wide to record each key. */
   #addMissing(
     { limit = 0, sortOrder }: EtcdRange,
     { low, high }: Ranks,

@@ -19,7 +19,7 @@ export interface Change {
   readonly value: Json;
 }
 
-/** What a reply tells of one key in the state right after revision `at`. */
+/** What a reply shows of one key in the state right after revision `at`. */
 export interface Sight {
   readonly key: string;
   readonly at: number;

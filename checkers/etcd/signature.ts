@@ -109,7 +109,7 @@ export function isAmong(key: string, { key: from, end }: EtcdKeys): boolean {
   return key >= from && (end === "\0" || key < end);
 }
 
-/** Whether an answer tells of a change. */
+/** Whether a response reports a change. */
 export function hasChanged(result: EtcdResult): boolean {
   switch (result.kind) {
     case "range":
@@ -135,7 +135,7 @@ export function* partsOf({ success = [], failure = [] }: EtcdTxn): Generator<Par
     }
 }
 
-/** The operations that an answer tells of, those within transactions too, with their results. */
+/** The operations that a response reports, those within transactions too, with their results. */
 export function* stepsOf(
   record: EtcdRecord & { readonly type: "ok" },
 ): Generator<readonly [Part, EtcdResult]> {

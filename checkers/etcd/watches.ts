@@ -1,4 +1,4 @@
-/** The watches of a history of etcd's operations, judged with what its other operations tell of the changes. */
+/** The watches of a history of etcd's operations, checked with what its other operations show of the changes. */
 import type { Checker } from "../../core/checker.ts";
 import { History } from "../../core/history/history.ts";
 import type { Json, Op } from "../../core/history/op.ts";

@@ -100,7 +100,7 @@ export class AccessReader<State, In, Out> {
     return value === undefined ? NONE : this.#numbers.of(value);
   }
 
-  /** Undefined if what it tells of values is not all it may do to the object. */
+  /** Undefined if what it reveals of values is not all it may do to the object. */
   #accessOf(input: In, output: Out | undefined, pending: boolean): Access | undefined {
     const access = this.#model.access?.(input, output);
     if (access === undefined) return undefined;

@@ -8,7 +8,7 @@
  * Who excludes a value needs one of its two boundaries inside the own interval. So a value begins later than it
  * could, or another block comes earlier than it must, or a pending write that nobody met takes effect after all.
  *
- * This is one pass without going back, so it may leave exclusions without a place where another arrangement had one.
+ * This is one pass without going back, so it may leave exclusions unordered that another arrangement would have ordered.
  */
 import { type Accesses, INITIAL, NEVER, NONE } from "./accesses.ts";
 import { groupedBy } from "./counting-sort.ts";

@@ -299,7 +299,9 @@ describe("linearizable mutexes", () => {
       "valid",
     );
     const { anomalies } = checker.check(parseHistory(concurrent + releases(28) + got), new Budget(1000));
-    expect(anomalies[0]?.explanation).toMatch(/these 58 operations .* the earliest without a place is that/);
+    expect(anomalies[0]?.explanation).toMatch(
+      /these 58 operations .* the first that cannot be linearized is that/,
+    );
   });
 
   it("accepts a second holder once the first may have released it", () => {

@@ -1,4 +1,4 @@
-/** Names a violation and tells it in plain words, from the few operations that contradict each other. */
+/** Names a violation and states it in plain words, from the few operations that contradict each other. */
 import type { Facts } from "../../core/checker.ts";
 import type { Json } from "../../core/history/op.ts";
 import { who } from "../findings.ts";
@@ -8,7 +8,7 @@ export interface Explanation<In, Out> {
   readonly name: string;
   readonly explanation: string;
   readonly facts: Facts;
-  /** An operation that failed, which belongs to the proof although no order has to place it. */
+  /** An operation that failed, which belongs to the proof although no order has to include it. */
   readonly failed?: Action<In, Out>;
 }
 
@@ -21,9 +21,9 @@ export interface Context<In, Out> {
 }
 
 /** More operations than this are only counted. */
-const TOLD = 20;
+const LISTED = 20;
 
-/** `impossible` is the operation of the witness that no order can place. */
+/** `impossible` is the operation of the witness that cannot be linearized. */
 export function explain<State, In, Out>(
   model: Model<State, In, Out>,
   witness: readonly Action<In, Out>[],
@@ -31,21 +31,18 @@ export function explain<State, In, Out>(
   context: Context<In, Out>,
 ): Explanation<In, Out> {
   const access = (action: Action<In, Out>): Access => model.access?.(action.input, action.output) ?? {};
-  const told = (action: Action<In, Out>) =>
+  const described = (action: Action<In, Out>) =>
     `${who(action)} ${model.describe?.(action.input, action.output) ?? JSON.stringify([action.input, action.output])}`;
-  const list = witness.map(told).join("; ");
+  const list = witness.map(described).join("; ");
   const name = model.anomaly?.(impossible.input, impossible.output) ?? "nonlinearizable history";
-  const deed = told(impossible);
+  const culprit = described(impossible);
   const on = context.object === "" ? "" : ` on ${context.object}`;
   const about = { culprit: impossible.invoked, ...(context.object !== "" && { key: context.object }) };
-  const unnamed = {
-    name,
-    facts: { ...about, operations: witness.length },
-    explanation:
-      witness.length > TOLD
-        ? `No order of these ${witness.length} operations${on} explains their results: the earliest without a place is that ${deed}.`
-        : `No order of these operations${on} explains their results: ${list}.`,
-  };
+  const noOrder =
+    witness.length > LISTED
+      ? `No order of these ${witness.length} operations${on} explains their results: the first that cannot be linearized is that ${culprit}`
+      : `No order of these operations${on} explains their results: ${list}`;
+  const unnamed = { name, facts: { ...about, operations: witness.length }, explanation: `${noOrder}.` };
 
   const { reads, writes, excludes } = access(impossible);
   const onObject = context.object === "" ? "" : `On ${context.object}, `;
@@ -55,7 +52,7 @@ export function explain<State, In, Out>(
     return {
       name: "cas that should have succeeded",
       facts: { ...about, value: excludes },
-      explanation: `${onObject}${deed}, though, according to the history, it was as expected throughout${witness.length > 1 ? `: ${list}` : ""}.`,
+      explanation: `${onObject}${culprit}, though, according to the history, it was as expected throughout${witness.length > 1 ? `: ${list}` : ""}.`,
     };
   if (reads === undefined || model.access === undefined) return unnamed;
 
@@ -70,20 +67,20 @@ export function explain<State, In, Out>(
       return {
         name: "aborted read",
         facts: { ...about, against: aborted.invoked, value: reads },
-        explanation: `${onObject}${deed}, but the operation of ${who(aborted)} that was to write ${value} had been reported as failed (G1a).`,
+        explanation: `${onObject}${culprit}, but the operation of ${who(aborted)} that was to write ${value} had been reported as failed (G1a).`,
         failed: aborted,
       };
     return {
       name: "value never written",
       facts: { ...about, value: reads },
-      explanation: `${onObject}${deed}, but according to the history, no operation can have written ${value}${onObject === "" ? "" : " there"}.`,
+      explanation: `${onObject}${culprit}, but according to the history, no operation can have written ${value}${onObject === "" ? "" : " there"}.`,
     };
   }
   if (!initial && writers.every((writer) => writer.invoked > impossible.completed)) {
     return {
       name: "read from the future",
       facts: { ...about, value: reads },
-      explanation: `${onObject}${deed} before ${who(writers[0] as Action<In, Out>)} had even begun to write ${value}.`,
+      explanation: `${onObject}${culprit} before ${who(writers[0] as Action<In, Out>)} had even begun to write ${value}.`,
     };
   }
   const rival = witness.find(
@@ -97,7 +94,7 @@ export function explain<State, In, Out>(
     return {
       name: "lost update",
       facts: { ...about, against: rival.invoked, from: reads },
-      explanation: `${onObject}${told(rival)} and ${deed}: both found ${reads === null ? "it empty, though it was so" : `${value} there, though it was there`} for one of them only, so one update overwrote the other.`,
+      explanation: `${onObject}${described(rival)} and ${culprit}: both found ${reads === null ? "it empty, though it was so" : `${value} there, though it was there`} for one of them only, so one update overwrote the other.`,
     };
   const possible = writers.filter((writer) => writer.invoked < impossible.completed);
   const newer = witness.find((action) => {
@@ -118,24 +115,21 @@ export function explain<State, In, Out>(
       ? {
           name: "cas that should have failed",
           facts: missed(newer),
-          explanation: `${onObject}${deed} after ${pastPerfect(told(newer))}: the value compared with was no longer there.`,
+          explanation: `${onObject}${culprit} after ${pastPerfect(described(newer))}: the value compared with was no longer there.`,
         }
       : {
           name: "stale read",
           facts: missed(newer),
-          explanation: `${onObject}${deed} after ${pastPerfect(told(newer))}: a stale read.`,
+          explanation: `${onObject}${culprit} after ${pastPerfect(described(newer))}: a stale read.`,
         };
   const pending = witness.some((action) => action.completed === PENDING);
-  return {
-    ...unnamed,
-    explanation: pending
-      ? `${unnamed.explanation.slice(0, -1)}, whether or not the unanswered ones took effect.`
-      : unnamed.explanation,
-  };
+  return pending
+    ? { ...unnamed, explanation: `${noOrder}, whether or not the unanswered ones took effect.` }
+    : unnamed;
 }
 
-function pastPerfect(told: string): string {
-  return `${told}, which had completed`;
+function pastPerfect(described: string): string {
+  return `${described}, which had completed`;
 }
 
 function same(a: Json | undefined, b: Json): boolean {

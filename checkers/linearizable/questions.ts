@@ -124,16 +124,16 @@ function inquiryOf<S extends Signature, State, In, Out>(
 ): Inquiry {
   const { operations, positions } = subject;
   const view = model.asRegister?.(operations);
-  const told: Told = (witness, impossible, related) => {
+  const report: Report = (witness, impossible, related) => {
     const original = (position: number) => positions?.[position] ?? position;
     const others = related?.map(original);
     return anomalyOf(model, subject, witness.map(original), original(impossible), others, view?.anomaly);
   };
-  const asked = inquiry(model, operations, told);
+  const asked = inquiry(model, operations, report);
   if (view === undefined) return asked;
   const viewed = (position: number) => view.positions[position] as number;
-  const inOriginal: Told = (witness, impossible, related) =>
-    told([...new Set(witness.map(viewed))], viewed(impossible), related?.map(viewed));
+  const inOriginal: Report = (witness, impossible, related) =>
+    report([...new Set(witness.map(viewed))], viewed(impossible), related?.map(viewed));
   const seen = { ...inquiry(register(view.init), view.operations, inOriginal), length: operations.length };
   if (!view.relaxed) return seen;
   const either = eitherOf(seen, asked);
@@ -159,7 +159,7 @@ function eitherOf(relaxed: Inquiry, asked: Inquiry): Inquiry {
       const share = new Budget(Math.floor(budget.left / RELAXED));
       const result = relaxed.decide(share);
       budget.spend(share.total - share.left);
-      // Also a violation is told less well when there are no steps left to look for where it begins.
+      // Also a violation is explained less well when there are no steps left to look for where it begins.
       const hindered = share.left === 0;
       if (result.kind === "violation") return { ...result, relaxed: true, hindered };
       return { ...asked.decide(budget), hindered };
@@ -178,21 +178,21 @@ export function holdsWith(answer: Answer, spent: number, total: number, other: n
 }
 
 /** Nobody but those `related` has anything to do with the witness; undefined: that is not known. */
-type Told = (witness: readonly number[], impossible: number, related?: readonly number[]) => Anomaly;
+type Report = (witness: readonly number[], impossible: number, related?: readonly number[]) => Anomaly;
 
 function inquiry<State, In, Out>(
   model: Model<State, In, Out>,
   operations: ObjectHistory<In, Out>,
-  told: Told,
+  report: Report,
 ): Inquiry {
   return {
     length: operations.length,
     crossCheck: () => crossCheck(model, operations),
     decide: (budget) => decideObject(model, operations, budget),
     anomaly({ impossible, witness, related }) {
-      if (witness !== undefined) return told(witness, impossible, related);
+      if (witness !== undefined) return report(witness, impossible, related);
       const minimal = minimalWitness(model, operations.actions(), impossible, new Budget(WITNESS_STEPS));
-      return told(minimal.positions, impossible);
+      return report(minimal.positions, impossible);
     },
   };
 }
@@ -212,18 +212,18 @@ function anomalyOf<S extends Signature, State, In, Out>(
     others === undefined
       ? whole.actions()
       : [...witness, ...others.map((position) => whole.action(position))];
-  const told = explain(model, witness, culprit, { object, actions, failed: whole.failed() });
-  const proof = told.failed === undefined ? witness : [...witness, told.failed];
+  const explained = explain(model, witness, culprit, { object, actions, failed: whole.failed() });
+  const proof = explained.failed === undefined ? witness : [...witness, explained.failed];
   const indexes = proof.flatMap(({ invoked, completed }) =>
     completed === PENDING ? [invoked] : [invoked, completed],
   );
   const prefix = longestPrefix(model, operations, culprit);
   return {
-    name: name ?? told.name,
+    name: name ?? explained.name,
     guarantee: "linearizability",
-    explanation: told.explanation,
+    explanation: explained.explanation,
     witness: indexes.sort((a, b) => a - b),
     ...(prefix && { prefix }),
-    facts: told.facts,
+    facts: explained.facts,
   };
 }

@@ -41,7 +41,7 @@ export function registerOfHolds(
       if (output === false || invoked < free) return undefined;
       free = completed;
       if (input.f === "acquire") {
-        // One that nobody was told of is of no use to anybody.
+        // One that was never acknowledged is of no use to anybody.
         if (completed === PENDING) continue;
         if (holds === limit) return undefined;
         if (holds++ > 0) add(position, READ, acquired, invoked, completed);

@@ -11,7 +11,7 @@ import type { MutexCall } from "./mutex.ts";
 
 type MutexAction = Action<MutexCall, Json>;
 
-/** Undefined if somebody was refused: that tells of a moment, and changes nothing. */
+/** Undefined if somebody was refused: that observes a moment, and changes nothing. */
 export function decideMutex(actions: readonly MutexAction[]): DirectDecision | undefined {
   if (actions.some(({ output }) => output === false)) return undefined;
   const all = arrange(actions, "acquire", 0, PENDING);

@@ -43,7 +43,7 @@ export interface BankCheckerOptions {
 }
 
 type AnyRead = OperationOf<BankSignature, "read"> & { readonly type: "ok" };
-/** Those that tell of revisions. */
+/** Those that report revisions. */
 type Read = AnyRead & { readonly output: Snapshot };
 type Transfer = OperationOf<BankSignature, "transfer"> & {
   readonly type: "ok";

@@ -155,7 +155,7 @@ describe("the verdict", () => {
     expect(anomaly?.explanation).toContain("phantom (P3)");
   });
 
-  it("tells of an order that versions alone give, and of versions that contradict each other", () => {
+  it("reports an order that versions alone give, and versions that contradict each other", () => {
     const [cycle] = check("x+1@5 y+1@5 \n x+2@6 y+2@4").anomalies;
     expect(cycle?.explanation).toContain("T2 appended 2 later by the versions' numbers");
     const [conflict] = check("x+1@5 \n x+2@6 \n x=1@7").anomalies;

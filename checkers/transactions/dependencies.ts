@@ -92,7 +92,7 @@ export class Dependencies {
   /**
    * Anti-dependencies of all `readers` of a version, those from `begin` to before `end`, on all `writers` of a next
    * one, but of no transaction on itself, in linear space: where there are many of both, they meet in a node between.
-   * Those who did both depend on each other, which is told of neighbours only; the rest follows. Nobody is listed
+   * Those who did both depend on each other, which is recorded for neighbours only; the rest follows. Nobody is listed
    * twice.
    */
   antidependencies(

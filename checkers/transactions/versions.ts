@@ -34,7 +34,7 @@ export class VersionOrder {
   later: Int32Array;
   #byVersion: Digraph | undefined;
 
-  /** `accesses`: how many micro-operations tell of it. */
+  /** `accesses`: how many micro-operations show it. */
   constructor(accesses: number) {
     // As in `Dependencies`: mostly there is no need to grow.
     const capacity = 16 + 2 * accesses;

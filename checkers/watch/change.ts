@@ -1,4 +1,4 @@
-/** One change of the store, and what the watches told of it. */
+/** One change of the store, and what the watches reported of it. */
 import type { OperationOf } from "../../core/history/history.ts";
 import { who } from "../findings.ts";
 import type { ObservedEvent, ObservedVersion, WatchOperation, WatchSignature } from "./signature.ts";
@@ -10,7 +10,7 @@ export type AcknowledgedWrite = Write & { readonly type: "ok" };
 export interface Claim {
   readonly event: ObservedEvent;
   readonly by: WatchOperation;
-  /** Undefined if a watch was told of it; else it is only known as what was there before this event. */
+  /** Undefined if a watch received it; else it is only known as what was there before this event. */
   readonly next: ObservedEvent | undefined;
   /** They differ in what they say of the value before. */
   readonly accounts: Account[];
@@ -50,7 +50,7 @@ export interface Entry {
   before: Entry | undefined;
   /** Writes of unknown outcome that nobody saw must lie between `before` and this. */
   hidden: boolean;
-  /** All watches that tell of it say the same, and nothing else than what is so. */
+  /** All watches that report it say the same, and nothing else than what is so. */
   agreed: boolean;
   /** If so: whether the key existed before. */
   replaces: boolean;
@@ -96,7 +96,7 @@ export function entryOf(
 }
 
 /**
- * What an event replaced, if it tells of this entry: null if the key did not exist, undefined if that is not known.
+ * What an event replaced, if it is about this entry: null if the key did not exist, undefined if that is not known.
  */
 export function replaced({ before, hidden }: Entry, event: ObservedEvent): Entry | null | undefined {
   if (hidden) return undefined;
@@ -104,7 +104,7 @@ export function replaced({ before, hidden }: Entry, event: ObservedEvent): Entry
   return before.type === "delete" ? null : before;
 }
 
-/** Notes whether all that was told of an entry is so; then only the watches that told it are left to be judged. */
+/** Notes whether all that was reported of an entry is so; then only the watches that reported it are left to be checked. */
 export function settle(entry: Entry): void {
   const [claim, other] = entry.claims;
   if (claim === undefined || other !== undefined || contradiction(claim.event, entry) !== undefined) return;

@@ -330,7 +330,7 @@ describe("watch checker", () => {
     expect(next.found).toEqual([]);
   });
 
-  it("tells of wrong events before wrong bookmarks, and of the same bookmark once", () => {
+  it("reports wrong events before wrong bookmarks, and the same bookmark once", () => {
     const store = example();
     const watch = store.watch({ start: 9 }, [
       created(5),
@@ -366,25 +366,25 @@ describe("watch checker", () => {
   });
 
   it("prevKV: names a wrong, a missing, an invented and an unasked previous value", () => {
-    const spoilt = (revision: number, change: (event: ObservedEvent) => ObservedEvent, request = {}) => {
+    const corrupted = (revision: number, change: (event: ObservedEvent) => ObservedEvent, request = {}) => {
       const store = example();
-      const spoil = (events: readonly ObservedEvent[]) =>
+      const corrupt = (events: readonly ObservedEvent[]) =>
         events.map((e) => (e.revision === revision ? change(e) : e));
       store.watch({ end: "z", ...request }, [
         created(5),
-        ...store.changes(2, 4).map((events) => delivered(spoil(events))),
+        ...store.changes(2, 4).map((events) => delivered(corrupt(events))),
       ]);
       return store.found;
     };
     const wrong = { value: "v9", created: 2, revision: 2, version: 1 };
-    expect(spoilt(4, (e) => ({ ...e, previous: wrong }))).toEqual([
+    expect(corrupted(4, (e) => ({ ...e, previous: wrong }))).toEqual([
       ["wrong previous value", "watch: prevKV", [1, 9]],
     ]);
-    expect(spoilt(4, withoutPrevious)).toEqual([["missing previous value", "watch: prevKV", [1, 9]]]);
-    expect(spoilt(3, (e) => ({ ...e, previous: wrong }))).toEqual([
+    expect(corrupted(4, withoutPrevious)).toEqual([["missing previous value", "watch: prevKV", [1, 9]]]);
+    expect(corrupted(3, (e) => ({ ...e, previous: wrong }))).toEqual([
       ["wrong previous value", "watch: prevKV", [9]],
     ]);
-    expect(spoilt(9, (e) => e, { previous: false })).toEqual([
+    expect(corrupted(9, (e) => e, { previous: false })).toEqual([
       ["wrong previous value", "watch: prevKV", [9]],
     ]);
   });
@@ -794,8 +794,8 @@ describe("watch checker on random histories", () => {
 
   const everything: WatchRequest = { ...ALL, start: 1 };
 
-  /** A correct watch of everything, spoilt; the others are sound. Undefined: it cannot be spoilt in this way. */
-  type Spoil = (
+  /** A correct watch of everything, made wrong; the others are sound. Undefined: it cannot be made wrong in this way. */
+  type Corruption = (
     revisions: readonly (readonly ObservedEvent[])[],
     at: number,
   ) => readonly ObservedResponse[] | undefined;
@@ -813,7 +813,11 @@ describe("watch checker on random histories", () => {
       ),
     );
 
-  const spoils: readonly (readonly [what: string, guarantees: readonly string[], spoil: Spoil])[] = [
+  const corruptions: readonly (readonly [
+    what: string,
+    guarantees: readonly string[],
+    corrupt: Corruption,
+  ])[] = [
     [
       "drops a revision",
       ["watch: reliable", "watch: resumable"],
@@ -876,16 +880,16 @@ describe("watch checker on random histories", () => {
     ],
   ];
 
-  it.each(spoils)("notices when a node %s", (_, guarantees, spoil) => {
-    let spoilt = 0;
+  it.each(corruptions)("notices when a node %s", (_, guarantees, corrupt) => {
+    let corrupted = 0;
     fc.assert(
       fc.property(draws, (random) => {
         const store = randomStore(random);
         const revisions = store.changes(1, store.revision, everything);
         fc.pre(revisions.length > 1);
-        const responses = spoil(revisions, random(revisions.length));
+        const responses = corrupt(revisions, random(revisions.length));
         if (responses === undefined) return;
-        spoilt++;
+        corrupted++;
         for (let i = 0; i < 2; i++)
           store.watch(
             everything,
@@ -902,6 +906,6 @@ describe("watch checker on random histories", () => {
       }),
       { seed: 12, numRuns: 60 },
     );
-    expect(spoilt).toBeGreaterThan(10);
+    expect(corrupted).toBeGreaterThan(10);
   });
 });

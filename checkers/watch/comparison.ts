@@ -112,7 +112,7 @@ export class JudgedWatch {
     return `a watch of ${who(this.#operation)} was to reach revision ${until} and reached only ${this.reached}`;
   }
 
-  /** `lead` tells of its events, if that is known: see WatchStream. */
+  /** `lead` describes its events, if that is known: see WatchStream. */
   hear(response: ObservedResponse, operation: WatchOperation, lead: Account | undefined): void {
     this.#operation = operation;
     this.#time = operation.invokeTime + response.at;
@@ -197,7 +197,7 @@ export class JudgedWatch {
 
   /**
    * The common case: how many of the events are the very next changes in the log, one after another, with nothing
-   * told of them that is disputed.
+   * reported of them that is disputed.
    */
   #follow(events: readonly ObservedEvent[], lead: Account | undefined, time: Nanos): number {
     if (lead === undefined || this.#from === undefined || this.#displaced.length > 0) return 0;

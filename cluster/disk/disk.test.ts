@@ -1,4 +1,4 @@
-/** What is true of every disk that can be spoilt: the simulated one, and the one that real members have. */
+/** What is true of every disk that takes faults: the simulated one, and the one that real members have. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { DiskFault } from "../../core/cluster.ts";
@@ -188,7 +188,7 @@ describe.each(subjects)("a %s disk", (_name, make) => {
     it("error: every kind of request fails, and has no effect", () => {
       const disk = make(1);
       create(disk, "f", letters("old"));
-      disk.spoil({ kind: "error", probability: 1 });
+      disk.inject({ kind: "error", probability: 1 });
       expect(() => disk.read("f")).toThrow(expect.objectContaining({ code: "EIO" }));
       expect([
         disk.append("g", letters("new")),
@@ -207,7 +207,7 @@ describe.each(subjects)("a %s disk", (_name, make) => {
     it("full: nothing grows, and what is there can be removed", () => {
       const disk = make(1);
       create(disk, "f", pattern(0, PAGE));
-      disk.spoil({ kind: "full" });
+      disk.inject({ kind: "full" });
       expect(disk.append("f", letters("new"))).toBe("ENOSPC");
       expect(disk.append("g", letters("new"))).toBe("ENOSPC");
       expect(disk.sync("f")).toBe("ok");
@@ -218,7 +218,7 @@ describe.each(subjects)("a %s disk", (_name, make) => {
     it("sync-error: the next sync says ok and the data is not there", () => {
       const disk = make(1);
       create(disk, "f", letters("old"));
-      disk.spoil({ kind: "sync-error" });
+      disk.inject({ kind: "sync-error" });
       disk.append("f", pattern(3, PAGE));
       expect(disk.sync("f")).toBe("EIO");
       expect(disk.sync("f")).toBe("ok");
@@ -235,7 +235,7 @@ describe.each(subjects)("a %s disk", (_name, make) => {
     it("lying-sync: says ok and keeps nothing for sure", () => {
       const seen = outcomes((disk) => {
         create(disk, "f");
-        disk.spoil({ kind: "lying-sync" });
+        disk.inject({ kind: "lying-sync" });
         disk.append("f", letters("x"));
         expect(disk.sync("f")).toBe("ok");
         expect(disk.syncDirectory("")).toBe("ok");
@@ -252,8 +252,8 @@ describe.each(subjects)("a %s disk", (_name, make) => {
       const original = pattern(0, 3000);
       create(disk, "wal-1", original);
       create(disk, "snapshot", original);
-      expect(disk.spoil({ kind: "bit-flip", file: "wal", bits: 5 })).toBe(5);
-      expect(disk.spoil({ kind: "bit-flip", file: "nothing", bits: 5 })).toBe(0);
+      expect(disk.inject({ kind: "bit-flip", file: "wal", bits: 5 })).toBe(5);
+      expect(disk.inject({ kind: "bit-flip", file: "nothing", bits: 5 })).toBe(0);
       disk.powerOff();
       let flipped = 0;
       disk.read("wal-1").forEach((byte, i) => {
@@ -270,7 +270,7 @@ describe.each(subjects)("a %s disk", (_name, make) => {
       create(disk, "wal-1", letters("0123456789"));
       create(disk, "wal-2", letters("01"));
       create(disk, "snapshot", letters("01"));
-      expect(disk.spoil({ kind: "truncate", file: "wal", bytes: 4 })).toBe(6);
+      expect(disk.inject({ kind: "truncate", file: "wal", bytes: 4 })).toBe(6);
       disk.powerOff();
       expect(["wal-1", "wal-2", "snapshot"].map((path) => text(disk.read(path)))).toEqual([
         "012345",
@@ -290,7 +290,7 @@ describe.each(subjects)("a %s disk", (_name, make) => {
         { kind: "lying-sync" },
         { kind: "slow", latency: SECOND },
       ];
-      for (const fault of faults) disk.spoil(fault);
+      for (const fault of faults) disk.inject(fault);
       disk.heal();
       disk.append("f", letters("x"));
       expect(disk.sync("f")).toBe("ok");

@@ -20,7 +20,7 @@ export interface Service {
 }
 
 export type Command =
-  | { readonly kind: "spoil"; readonly fault: DiskFault }
+  | { readonly kind: "inject"; readonly fault: DiskFault }
   | { readonly kind: "end-faults" | "heal" | "power-fails" | "power-off" | "power-on" | "wipe" }
   /** What is called `name` on the disk goes to a path of the machine that does not exist yet. */
   | { readonly kind: "copy"; readonly name: string; readonly to: string };
@@ -81,8 +81,8 @@ export class ServedDisks {
   }
 
   /** Adds a fault; "bit-flip" and "truncate" act at once. Resolves to how many bits or bytes they hit. */
-  spoil(disk: string, fault: DiskFault): Promise<Json> {
-    return this.#ask(disk, { kind: "spoil", fault });
+  inject(disk: string, fault: DiskFault): Promise<Json> {
+    return this.#ask(disk, { kind: "inject", fault });
   }
 
   /** Ends all faults. Resolves to what was hit since the last heal, which is still to be told by the next. */

@@ -73,7 +73,7 @@ export class FileSystem {
   }
 
   /** Adds a fault; "bit-flip" and "truncate" act at once. Returns how many bits or bytes they hit. */
-  spoil(fault: DiskFault): number {
+  inject(fault: DiskFault): number {
     if (fault.kind !== "bit-flip" && fault.kind !== "truncate") {
       this.#faults.add(fault);
       return 0;

@@ -68,7 +68,7 @@ export interface Message {
   readonly request: Request;
 }
 
-/** What the kernel is told of an item. */
+/** What the kernel learns of an item. */
 export interface Stat {
   readonly node: Handle;
   readonly size: number;

@@ -99,8 +99,8 @@ function copy(item: Item, path: string): void {
 function obey(disk: Disk, command: Command): Json {
   const { files } = disk;
   switch (command.kind) {
-    case "spoil":
-      return files.spoil(command.fault);
+    case "inject":
+      return files.inject(command.fault);
     case "end-faults":
       return files.endFaults();
     case "heal":

@@ -1,6 +1,6 @@
 /**
  * The globals and prototypes of one incarnation: a `vm` context, so that nothing survives a kill or is shared by nodes.
- * Node's modules make their values in the tester's realm. What tells the two apart is mended here.
+ * Node's modules make their values in the tester's realm. What tells the two apart is patched here.
  */
 
 import { types } from "node:util";

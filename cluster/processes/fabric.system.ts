@@ -1,4 +1,4 @@
-/** Links between members that are processes, however they are connected: whole, spoilt, and healed. */
+/** Links between members that are processes, however they are connected: whole, faulty, and healed. */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import fs from "node:fs";

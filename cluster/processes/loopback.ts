@@ -1,6 +1,6 @@
 /**
  * Members on the loopback interface, each at an address of its own out of 127.0.0.0/8, which Linux has without being
- * asked. The kernel lets only root of the machine spoil what they send each other; proxies between them do what they can.
+ * asked. The kernel lets only root of the machine disturb what they send each other; proxies between them do what they can.
  */
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
@@ -34,7 +34,7 @@ export interface Fronts {
 
 export type Order =
   | {
-      readonly kind: "spoil";
+      readonly kind: "inject";
       readonly id: number;
       readonly pairs: readonly (readonly [from: NodeId, to: NodeId])[];
       readonly fault: LinkFault;
@@ -91,7 +91,7 @@ class ProxiedLinks implements Links {
     fault: LinkFault,
   ): Promise<LinkHandle> {
     const id = this.#next++;
-    await this.#ask({ kind: "spoil", id, pairs, fault });
+    await this.#ask({ kind: "inject", id, pairs, fault });
     let dropped: Promise<number> | undefined;
     return {
       heal: async () => {

@@ -1,6 +1,6 @@
 /**
  * A network of its own for each member: network namespaces of the kernel, joined by a bridge in a namespace of the
- * run's own, where a firewall spoils the links. The tester joins by an interface of its own. Linux, as root.
+ * run's own, where a firewall injects the faults of links. The tester joins by an interface of its own. Linux, as root.
  *
  * Nothing of the machine's is changed: its firewall and settings are not touched, and what is added, one interface and
  * some named namespaces, bears the run's mark from the moment it is there. So does every command that adds something:

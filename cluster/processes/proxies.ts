@@ -1,5 +1,5 @@
 /**
- * A thread that stands between members on the loopback interface, where the kernel lets nobody spoil what they send:
+ * A thread that stands between members on the loopback interface, where the kernel lets nobody disturb what they send:
  * it takes their connections at the addresses that they are known by, and passes on what comes, late or not until a
  * fault is over. Streams stay streams, so a packet that is lost is one that is late.
  *
@@ -151,7 +151,7 @@ function targetOf(descriptor: string): string | undefined {
 }
 
 function obey(order: Order): number {
-  if (order.kind === "spoil") {
+  if (order.kind === "inject") {
     const links = new Set(order.pairs.map(([from, to]) => linkOf(from, to)));
     faults.set(order.id, { links, fault: order.fault, dropped: 0 });
     return 0;

@@ -98,7 +98,7 @@ it.each([
   { kind: "slow", felt: { slowed: 3 }, lives: 1 },
 ])("a member that has felt $felt of its disk has $lives lives once that is healed", async (disk) => {
   const { cluster, member } = await clusterOn({
-    disks: { spoil: async () => null, heal: async () => disk.felt } as unknown as ServedDisks,
+    disks: { inject: async () => null, heal: async () => disk.felt } as unknown as ServedDisks,
   });
   const disks = cluster.can.disks as Disks;
   await disks.spoil("n1", { kind: disk.kind } as Parameters<Disks["spoil"]>[1]);
@@ -134,9 +134,9 @@ it("heals a link when it is asked again", async () => {
   const { cluster } = await clusterOn({
     links: { spoil: async () => handle } as unknown as Machines["links"] & {},
   });
-  const spoil = await cluster.can.links?.spoil([["n1", "n2"]], { cut: true });
-  await expect(spoil?.heal()).rejects.toThrow("not now");
-  expect(await spoil?.heal()).toEqual({ dropped: 1 });
+  const injection = await cluster.can.links?.spoil([["n1", "n2"]], { cut: true });
+  await expect(injection?.heal()).rejects.toThrow("not now");
+  expect(await injection?.heal()).toEqual({ dropped: 1 });
 });
 
 it.each([true, false])(

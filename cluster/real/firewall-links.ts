@@ -1,4 +1,4 @@
-/** Links between members that are spoilt by a firewall on the bridge between them. */
+/** Links between members whose faults come from a firewall on the bridge between them. */
 
 import type { Clients, LinkFault, LinkHandle, Links } from "../../core/cluster.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
@@ -47,7 +47,7 @@ export class FirewallLinks implements Links, Clients, Outage {
   ): Promise<LinkHandle> {
     const address = (end: NodeId): string =>
       end === CLIENTS ? this.#switch.tester : this.#switch.address(end);
-    return this.#spoil(
+    return this.#inject(
       pairs.map(([from, to]) => [address(from), address(to)]),
       fault,
     );
@@ -56,21 +56,21 @@ export class FirewallLinks implements Links, Clients, Outage {
   async silence(node: NodeId, others: readonly NodeId[]): Promise<LinkHandle> {
     const own = this.#switch.address(node);
     const all = [...others.map((other) => this.#switch.address(other)), this.#switch.tester];
-    return this.#spoil(
+    return this.#inject(
       all.flatMap((address) => [[own, address] as const, [address, own] as const]),
       { cut: true },
     );
   }
 
   stall(node: NodeId): Promise<LinkHandle> {
-    return this.#spoil([[this.#switch.address(node), this.#switch.tester]], { hold: true });
+    return this.#inject([[this.#switch.address(node), this.#switch.tester]], { hold: true });
   }
 
   async hangUp(node: NodeId): Promise<void> {
     await this.#switch.reset(node);
   }
 
-  async #spoil(addresses: AddressPairs, fault: LinkFault): Promise<LinkHandle> {
+  async #inject(addresses: AddressPairs, fault: LinkFault): Promise<LinkHandle> {
     const { firewall, detour } = this.#switch;
     const beyond = unable(fault);
     if (beyond !== undefined && detour === undefined)

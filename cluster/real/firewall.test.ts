@@ -57,7 +57,7 @@ it("a counter is read from what nft prints", () => {
     nftables: [{ metainfo: {} }, { counter: { name: "dropped-1", packets: 12, bytes: 700 } }],
   };
   expect(packetsOf(JSON.stringify(printed))).toBe(12);
-  expect(() => packetsOf('{"nftables":[]}')).toThrow("nft told of no counter");
+  expect(() => packetsOf('{"nftables":[]}')).toThrow("nft reported no counter");
 });
 
 it("what a firewall cannot do is named", () => {

@@ -101,7 +101,7 @@ export function packetsOf(json: string): number {
     readonly nftables: readonly { readonly counter?: { readonly packets: number } }[];
   };
   const found = nftables.find((entry) => entry.counter !== undefined)?.counter;
-  if (found === undefined) throw new Error(`nft told of no counter: ${json}`);
+  if (found === undefined) throw new Error(`nft reported no counter: ${json}`);
   return found.packets;
 }
 

@@ -83,7 +83,7 @@ function clientsOf({ core, linkFaults }: Nodes, clients: Clients): Clients {
 function disksOf(nodes: Nodes, disks: ServedDisks): Disks {
   return {
     spoil: (node, fault) =>
-      nodes.inject(node, "spoil disk", () => {
+      nodes.inject(node, "disk fault", () => {
         // Nobody notices that a disk lies.
         if (fault.kind !== "lying-sync") {
           const own = nodes.get(node);
@@ -91,7 +91,7 @@ function disksOf(nodes: Nodes, disks: ServedDisks): Disks {
           else if (own.disk === "sound") own.disk = "faulty";
           nodes.excuse(node);
         }
-        return disks.spoil(node, fault);
+        return disks.inject(node, fault);
       }),
     async heal(node) {
       const effects = await disks.heal(node);

@@ -46,7 +46,7 @@ export interface Machines {
   readonly clients?: Clients;
   /** Undefined where nothing can keep others from hearing of a process that dies. */
   readonly outage?: Outage;
-  /** Disks that can be spoilt, one for each member under its name; undefined if the run needs none. */
+  /** Disks that take faults, one for each member under its name; undefined if the run needs none. */
   readonly disks: ServedDisks | undefined;
   /** Sentences on what may have kept a node from booting, whose log ends with these lines. */
   advice?(launch: Launch, log: readonly string[]): readonly string[];

@@ -1,5 +1,5 @@
 /**
- * Links that do more than lose packets, with nothing but the kernel's own means: packets of spoilt links leave the
+ * Links that do more than lose packets, with nothing but the kernel's own means: packets of faulty links leave the
  * bridge by a tunnel that ends at a process (`relay.ts`), and come back through it when it is time.
  */
 import { spawn, spawnSync } from "node:child_process";
@@ -63,15 +63,15 @@ export function lacksDetour(): string | undefined {
 function chain(table: string, tunnel: string, ports: readonly string[]): string {
   return [
     `add table ${table}`,
-    `add set ${table} spoilt { ${TYPE}; }`,
+    `add set ${table} faulty { ${TYPE}; }`,
     `add chain ${table} ingress { type filter hook ingress devices = { ${ports.join(", ")} } priority -300; }`,
-    `add rule ${table} ingress ip saddr . ip daddr @spoilt fwd to ${tunnel}`,
+    `add rule ${table} ingress ip saddr . ip daddr @faulty fwd to ${tunnel}`,
   ].join("; ");
 }
 
 export class TunnelDetour implements Detour {
   readonly #junction: () => Promise<Junction>;
-  readonly #spoilt = new Map<number, AddressPairs>();
+  readonly #faulty = new Map<number, AddressPairs>();
   #built: Promise<Built> | undefined;
 
   /** The junction is asked for when the first fault begins. */
@@ -83,22 +83,22 @@ export class TunnelDetour implements Detour {
     this.#built ??= build(this.#junction);
     const { relay } = await this.#built;
     await relay.ask({ id, pairs, fault });
-    this.#spoilt.set(id, pairs);
+    this.#faulty.set(id, pairs);
     await this.#divert();
   }
 
   async remove(id: number): Promise<{ readonly [effect: string]: number }> {
-    if (!this.#spoilt.delete(id)) return {};
+    if (!this.#faulty.delete(id)) return {};
     await this.#divert();
     const { relay } = (await this.#built) as Built;
     return relay.ask({ id, over: true });
   }
 
-  /** Tells the kernel which links are spoilt now, all at one moment. */
+  /** Tells the kernel which links are faulty now, all at one moment. */
   async #divert(): Promise<void> {
     const { junction } = (await this.#built) as Built;
-    const set = `${detourOf(junction.mark)} spoilt`;
-    const pairs = new Set([...this.#spoilt.values()].flat().map((pair) => pair.join(" . ")));
+    const set = `${detourOf(junction.mark)} faulty`;
+    const pairs = new Set([...this.#faulty.values()].flat().map((pair) => pair.join(" . ")));
     const elements = [...pairs].join(", ");
     const add = elements === "" ? "" : `; add element ${set} { ${elements} }`;
     await junction.run(["nft", `flush set ${set}${add}`]);

@@ -70,12 +70,12 @@ describe.each(combinations)("$system at place $place.name", { timeout: 120_000 }
   };
   const timer = (delay: number) => new Promise<void>((resolve) => stage.runtime.timer(delay, resolve));
   /** The tests share a cluster: one that fails shall not leave it broken for all after it. */
-  const spoil: Links["spoil"] = async (pairs, fault) => {
-    const spoilt = await (stage.cluster.can.links as Links).spoil(pairs, fault);
+  const inject: Links["spoil"] = async (pairs, fault) => {
+    const faulty = await (stage.cluster.can.links as Links).spoil(pairs, fault);
     onTestFinished(async () => {
-      await spoilt.heal();
+      await faulty.heal();
     });
-    return spoilt;
+    return faulty;
   };
   /** A cluster may refuse as long as it does not feel well, as after a restart of one of its members. */
   const agreed = async <T>(change: () => Promise<T>): Promise<T> => {
@@ -154,7 +154,7 @@ describe.each(combinations)("$system at place $place.name", { timeout: 120_000 }
     const [leader = "n1"] = await stage.cluster.leaders();
     const others = stage.cluster.nodes.filter((node) => node !== leader);
     const pairs = others.flatMap((other) => [[leader, other] as const, [other, leader] as const]);
-    const cut = await spoil(pairs, { cut: true });
+    const cut = await inject(pairs, { cut: true });
     await stage.cluster.ready(others);
     await expect(put(leader, "alone", "written by a minority")).rejects.toMatchObject({ definite: false });
     await put(others[0] as string, "alone", "written by a majority");
@@ -173,7 +173,7 @@ describe.each(combinations)("$system at place $place.name", { timeout: 120_000 }
       .filter((node) => node !== leader)
       .map((node) => [leader, node] as const);
     const wait = 150 * MILLISECOND;
-    const slow = await spoil(pairs, { delay: wait, duplicate: 1, reorder: 1 });
+    const slow = await inject(pairs, { delay: wait, duplicate: 1, reorder: 1 });
     const begun = stage.runtime.clock.monotonic();
     await put(leader, "slow", "agreed on late");
     expect(stage.runtime.clock.monotonic() - begun).toBeGreaterThanOrEqual(wait);
@@ -186,7 +186,7 @@ describe.each(combinations)("$system at place $place.name", { timeout: 120_000 }
   it.skipIf(packets !== undefined)("passes on over slow links what is too large for one packet", async () => {
     const { nodes } = stage.cluster;
     const pairs = nodes.flatMap((from) => nodes.map((to) => [from, to] as const));
-    const slow = await spoil(pairs, { delay: 5 * MILLISECOND });
+    const slow = await inject(pairs, { delay: 5 * MILLISECOND });
     await put("n1", "large", "agreed on".padEnd(100_001));
     expect((await slow.heal()).delayed).toBeGreaterThan(0);
   });
@@ -194,7 +194,7 @@ describe.each(combinations)("$system at place $place.name", { timeout: 120_000 }
   it.skipIf(packets !== undefined)("understands nothing while all it hears is garbled", async () => {
     const [leader = "n1"] = await stage.cluster.leaders();
     const deaf = stage.cluster.nodes.find((node) => node !== leader) as string;
-    const garbled = await spoil([[leader, deaf]], { corrupt: 1 });
+    const garbled = await inject([[leader, deaf]], { corrupt: 1 });
     await put(leader, "garbled", "agreed on by others");
     expect(await read(deaf, "garbled")).toBeUndefined();
     expect((await garbled.heal()).corrupted).toBeGreaterThan(0);
@@ -257,12 +257,12 @@ describe.each(combinations)("$system at place $place.name", { timeout: 120_000 }
       { kind: "full" },
       { kind: "sync-error" },
     ])("feels what is wrong with its disk: $kind", async (fault) => {
-    const spoiling = stage.cluster.can.disks as Disks;
-    await spoiling.spoil("n3", fault);
+    const storage = stage.cluster.can.disks as Disks;
+    await storage.spoil("n3", fault);
     // Large enough to need new room each. Some faults are felt by the first, which is lost if n3 leads and ends.
     for (let i = 0; i < 20 && processes.state("n3") !== "dead"; i++)
-      await put("n1", "spoilt", `${i}`.padEnd(10_000)).catch(() => undefined);
-    const effects = await spoiling.heal("n3");
+      await put("n1", "faulty", `${i}`.padEnd(10_000)).catch(() => undefined);
+    const effects = await storage.heal("n3");
     expect(Object.values(effects).reduce((sum, count) => sum + count, 0)).toBeGreaterThan(0);
     // It may be about to end.
     await processes.kill("n3");
@@ -283,9 +283,9 @@ describe.each(combinations)("$system at place $place.name", { timeout: 120_000 }
   });
 
   it.skipIf(disks !== undefined)("refuses to start from a log that has rotted", async () => {
-    const spoiling = stage.cluster.can.disks as Disks;
+    const storage = stage.cluster.can.disks as Disks;
     await processes.kill("n3");
-    expect(await spoiling.spoil("n3", { kind: "bit-flip", file: "wal", bits: 500 })).toBe(500);
+    expect(await storage.spoil("n3", { kind: "bit-flip", file: "wal", bits: 500 })).toBe(500);
     await processes.start("n3");
     while (processes.state("n3") !== "dead") await timer(50 * MILLISECOND);
     expect(stage.observed().nodeEnds.at(-1)).toMatchObject({ node: "n3", kind: "exit" });

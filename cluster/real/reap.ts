@@ -3,7 +3,7 @@
  * standard input, which the tester holds open as long as it lives. Then it kills every process that bears the run's
  * mark or belongs to one of its nodes, removes what else there is of the run, and its private directory. Arguments: the mark, the directory.
  *
- * Processes bear the mark from their first instruction, so none can slip away between its start and being told of.
+ * Processes bear the mark from their first instruction, so none can slip away between its start and being registered.
  */
 import fs from "node:fs";
 import { argv, stdin } from "node:process";

@@ -1,4 +1,4 @@
-/** Where members keep their data: in a directory of this machine, or on a disk that can be spoilt. */
+/** Where members keep their data: in a directory of this machine, or on a disk that takes faults. */
 import { execFile, spawnSync } from "node:child_process";
 import fs from "node:fs";
 import { join } from "node:path";

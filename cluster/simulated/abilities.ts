@@ -4,17 +4,17 @@ import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import type { Host } from "./host.ts";
 import type { Machines } from "./machines.ts";
-import { CLIENTS, type Spoil } from "./network.ts";
+import { CLIENTS, type Injection } from "./network.ts";
 
 /** What a fault is told that aimed at a node of the core. */
 const SPARED = "spared: it belongs to the core that has to recover";
 const RECOVERY_BOUND: Nanos = 60 * SECOND;
 
 /** A fault on one directed pair, so that a part of a larger fault can be healed. */
-interface PairSpoil {
+interface PairInjection {
   readonly from: NodeId;
   readonly to: NodeId;
-  readonly spoil: Spoil;
+  readonly injection: Injection;
 }
 
 /** What the simulator can do to any system, and what this system adds. */
@@ -24,11 +24,11 @@ export function abilitiesOf(machines: Machines): Abilities {
 
 class Injection {
   readonly #machines: Machines;
-  readonly #spoils = new Set<PairSpoil>();
+  readonly #injections = new Set<PairInjection>();
   /** Nodes that no fault may touch: those that have to recover. */
   readonly #core = new Set<NodeId>();
   /** Isolates the core from the others. */
-  #moat: Spoil | undefined;
+  #moat: Injection | undefined;
 
   constructor(machines: Machines) {
     this.#machines = machines;
@@ -89,7 +89,7 @@ class Injection {
       },
       packets: true,
       links: {
-        spoil: async (pairs, fault) => this.#spoil(pairs, fault),
+        spoil: async (pairs, fault) => this.#inject(pairs, fault),
         reset: async (a, b) => {
           if (this.#core.has(a) && this.#core.has(b)) return SPARED;
           machines.calm.disturb();
@@ -98,7 +98,7 @@ class Injection {
         resetClients: async (node) => this.#strike(node, () => machines.links.reset(node, CLIENTS)),
       },
       clients: {
-        stall: async (node) => this.#spoil([[node, CLIENTS]], { hold: true }),
+        stall: async (node) => this.#inject([[node, CLIENTS]], { hold: true }),
       },
       clocks: {
         jump: async (node, by) =>
@@ -122,7 +122,7 @@ class Injection {
         spoil: async (node, fault) =>
           this.#strike(node, (host) => {
             machines.hooks.onDiskFault?.(node, fault);
-            return host.disk.spoil(fault);
+            return host.disk.inject(fault);
           }),
         heal: async (node) => {
           machines.hooks.onDiskFault?.(node, undefined);
@@ -160,23 +160,23 @@ class Injection {
     return { incarnation: host.incarnations, lost };
   }
 
-  #spoil(pairs: readonly (readonly [NodeId, NodeId])[], fault: LinkFault): LinkHandle {
+  #inject(pairs: readonly (readonly [NodeId, NodeId])[], fault: LinkFault): LinkHandle {
     const spared = (node: NodeId) => this.#core.has(node) || node === CLIENTS;
     const hit = this.#core.size === 0 ? pairs : pairs.filter(([from, to]) => !(spared(from) && spared(to)));
-    const spoils = hit.map(([from, to]) => ({
+    const injections = hit.map(([from, to]) => ({
       from,
       to,
-      spoil: this.#machines.links.spoil([[from, to]], fault),
+      injection: this.#machines.links.inject([[from, to]], fault),
     }));
-    for (const spoil of spoils) this.#spoils.add(spoil);
+    for (const each of injections) this.#injections.add(each);
     this.#machines.calm.disturb();
     return {
       heal: async () => {
         this.#machines.calm.disturb();
         let effects: { readonly [effect: string]: number } = {};
-        for (const spoil of spoils) {
-          this.#spoils.delete(spoil);
-          effects = sum(effects, spoil.spoil.heal());
+        for (const each of injections) {
+          this.#injections.delete(each);
+          effects = sum(effects, each.injection.heal());
         }
         return effects;
       },
@@ -196,11 +196,11 @@ class Injection {
           this.#core.add(node);
         }
         const inside = new Set<string>([...core, CLIENTS]);
-        for (const spoil of this.#spoils)
-          if (inside.has(spoil.from) && inside.has(spoil.to)) spoil.spoil.heal();
+        for (const each of this.#injections)
+          if (inside.has(each.from) && inside.has(each.to)) each.injection.heal();
         const outside = machines.nodes.filter((node) => !inside.has(node));
         const moat = core.flatMap((a) => outside.flatMap((b) => [[a, b] as const, [b, a] as const]));
-        this.#moat = machines.links.spoil(moat, { cut: true });
+        this.#moat = machines.links.inject(moat, { cut: true });
         machines.calm.disturb();
         return { core };
       },

@@ -338,7 +338,7 @@ describe("disk", () => {
     it("slow: every change takes longer", () => {
       const machine = new Machine();
       const file = machine.create("f");
-      machine.host.disk.spoil({ kind: "slow", latency: SECOND });
+      machine.host.disk.inject({ kind: "slow", latency: SECOND });
       const start = machine.world.now;
       machine.sync(file);
       machine.finish((done) => file.append(letters("x"), done));
@@ -353,7 +353,7 @@ describe("disk", () => {
     it("error: strikes with its probability", () => {
       const machine = new Machine();
       const file = machine.create("f");
-      machine.host.disk.spoil({ kind: "error", probability: 0.3 });
+      machine.host.disk.inject({ kind: "error", probability: 0.3 });
       const outcomes = Array.from({ length: 200 }, () => machine.sync(file));
       const failed = outcomes.filter((outcome) => outcome === "EIO").length;
       expect(failed).toBeGreaterThan(30);
@@ -364,7 +364,7 @@ describe("disk", () => {
     it("full: nothing grows, and a write nobody waited for is reported by the next sync", () => {
       const machine = new Machine();
       const file = machine.create("f", letters("old"));
-      machine.host.disk.spoil({ kind: "full" });
+      machine.host.disk.inject({ kind: "full" });
       expect(machine.finish((done) => file.append(letters("new"), done))).toBe("ENOSPC");
       expect(() => machine.disk.open("g")).toThrow(expect.objectContaining({ code: "ENOSPC" }));
       file.append(letters("new"));
@@ -381,7 +381,7 @@ describe("disk", () => {
       const file = machine.create("f", letters("old and much longer"));
       file.truncate(3);
       expect(machine.sync(file)).toBe("ok");
-      machine.host.disk.spoil({ kind: "sync-error" });
+      machine.host.disk.inject({ kind: "sync-error" });
       file.append(letters("gone"));
       expect(machine.sync(file)).toBe("EIO");
       expect(machine.sync(file)).toBe("ok");
@@ -400,7 +400,7 @@ describe("disk", () => {
       const file = machine.create("f", pattern(0, 1000));
       file.truncate(0);
       file.append(pattern(0, 1000, 1));
-      machine.host.disk.spoil({ kind: "bit-flip", file: "f", bits: 100 });
+      machine.host.disk.inject({ kind: "bit-flip", file: "f", bits: 100 });
       expect(machine.disk.read("f")).toEqual(pattern(0, 1000, 1));
     });
   });

@@ -25,7 +25,7 @@ import { Inode, type PendingSync } from "./inode.ts";
 export interface DiskOptions extends Partial<SyncLatency> {
   /** Time of a change that only reaches the page cache. */
   readonly cacheLatency?: Nanos;
-  /** Told of each request that takes longer than `USUAL_SYNC` mean syncs. */
+  /** Called for each request that takes longer than `USUAL_SYNC` mean syncs. */
   readonly late?: (delay: Nanos) => void;
 }
 
@@ -92,7 +92,7 @@ export class SimulatedDisk {
   }
 
   /** Adds a fault; "bit-flip" and "truncate" act at once. Returns how many bits or bytes they hit. */
-  spoil(fault: DiskFault): number {
+  inject(fault: DiskFault): number {
     if (fault.kind === "bit-flip") return this.#flip(fault.file, fault.bits);
     if (fault.kind === "truncate") return this.#cut(fault.file, fault.bytes);
     this.#faults.add(fault);

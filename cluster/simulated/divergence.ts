@@ -43,7 +43,7 @@ export interface Divergence {
 /** Two runs differ by their trace hashes alone. */
 export class HiddenDivergence extends Error {}
 
-/** Events that are told of before the difference. */
+/** Events that are shown before the difference. */
 const CONTEXT = 5;
 
 /**
@@ -75,7 +75,7 @@ export async function findDivergence(first: WatchedRun, second: WatchedRun): Pro
   return divergence;
 }
 
-/** Tells of every event and every trace, in order; returns the hash at the end. */
+/** Reports every event and every trace, in order; returns the hash at the end. */
 async function record(run: WatchedRun, tell: (event: RecordedEvent) => void): Promise<string> {
   let events = 0;
   let watched: World | undefined;

@@ -36,9 +36,9 @@ export interface Weather {
   readonly retransmit: Nanos;
   /** What the way between two hosts' regions adds to every message. */
   readonly distance?: (from: string, to: string) => Nanos;
-  /** Told of what happens to messages. */
+  /** Called with what happens to messages. */
   readonly reached?: (site: LinkSite) => void;
-  /** Told of each tail of a latency. */
+  /** Called for each tail of a latency. */
   readonly late?: (delay: Nanos) => void;
 }
 

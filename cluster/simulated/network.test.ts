@@ -110,10 +110,10 @@ class Pair {
     return { client, server: this.accepted.at(-1) as Witness };
   }
 
-  spoil(fault: LinkFault, direction: "there" | "back" | "both" = "both") {
+  inject(fault: LinkFault, direction: "there" | "back" | "both" = "both") {
     const there = ["n1", "n2"] as const;
     const back = ["n2", "n1"] as const;
-    return this.network.spoil(
+    return this.network.inject(
       direction === "both" ? [there, back] : direction === "there" ? [there] : [back],
       fault,
     );
@@ -241,7 +241,7 @@ describe("stream", () => {
     it("happens to the end that is left when the other has run out of patience", () => {
       const pair = new Pair({ ...STEADY, breakAfter: 2 * SECOND });
       const { client, server } = pair.connect();
-      const cut = pair.spoil({ cut: true });
+      const cut = pair.inject({ cut: true });
       // Patience differs between the ends by up to a tenth.
       expect(
         pair.world.runUntil(() => client.closed_ !== undefined || server.closed_ !== undefined, 10 * SECOND),
@@ -259,7 +259,7 @@ describe("stream", () => {
     it("loses the goodbye of a killed process with the power of its host", () => {
       const pair = new Pair();
       const { client, server } = pair.connect();
-      const cut = pair.spoil({ cut: true }, "back");
+      const cut = pair.inject({ cut: true }, "back");
       send(server, 1);
       pair.n2.kill();
       pair.n2.powerOff();
@@ -276,7 +276,7 @@ describe("stream", () => {
     it("keeps messages and delivers them in order after healing, with evidence", () => {
       const pair = new Pair();
       const { client, server } = pair.connect();
-      const cut = pair.spoil({ cut: true });
+      const cut = pair.inject({ cut: true });
       send(client, 1, 100);
       pair.world.runFor(5 * SECOND);
       expect(server.numbers).toEqual([]);
@@ -293,7 +293,7 @@ describe("stream", () => {
       const pair = new Pair();
       const { client, server } = pair.connect();
       send(client, 1);
-      const cut = pair.spoil({ cut: true });
+      const cut = pair.inject({ cut: true });
       pair.world.runFor(SECOND);
       expect(server.numbers).toEqual([]);
       expect(cut.effects()).toEqual({ held: 1 });
@@ -303,7 +303,7 @@ describe("stream", () => {
       const pair = new Pair();
       const { client, server } = pair.connect();
       const start = pair.world.now;
-      pair.spoil({ cut: true });
+      pair.inject({ cut: true });
       pair.world.runFor(20 * SECOND);
       for (const end of [client, server]) {
         expect(end.closed_).toBe("timeout");
@@ -317,7 +317,7 @@ describe("stream", () => {
       const pair = new Pair();
       const { client, server } = pair.connect();
       for (let i = 0; i < 5; i++) {
-        const cut = pair.spoil({ cut: true });
+        const cut = pair.inject({ cut: true });
         pair.world.runFor(14 * SECOND);
         expect(cut.heal()).toEqual({});
         pair.world.runFor(SECOND);
@@ -331,7 +331,7 @@ describe("stream", () => {
     it.each(["there", "back"] as const)("can be one-way: %s", (direction) => {
       const pair = new Pair();
       const { client, server } = pair.connect();
-      pair.spoil({ cut: true }, direction);
+      pair.inject({ cut: true }, direction);
       send(client, 1);
       send(server, 2);
       pair.world.runFor(5 * SECOND);
@@ -345,7 +345,7 @@ describe("stream", () => {
     it("makes a dial time out, also when only the answer cannot come back", () => {
       for (const direction of ["there", "back"] as const) {
         const pair = new Pair();
-        const cut = pair.spoil({ cut: true }, direction);
+        const cut = pair.inject({ cut: true }, direction);
         const client = pair.dial();
         pair.world.runFor(6 * SECOND);
         expect(client.closed_).toBe("connect timeout");
@@ -361,11 +361,11 @@ describe("stream", () => {
       const wait = (fault: LinkFault) => {
         const pair = new Pair();
         const { client, server } = pair.connect();
-        const spoil = pair.spoil(fault);
+        const injection = pair.inject(fault);
         send(client, 1);
         pair.world.runFor(SECOND);
         const healed = pair.world.now;
-        spoil.heal();
+        injection.heal();
         pair.world.runFor(SECOND);
         return (server.times[0] as number) - healed;
       };
@@ -379,7 +379,7 @@ describe("stream", () => {
       pair.n2.powerOff();
       pair.serve();
       send(client, 1);
-      pair.spoil({ cut: true }, "back");
+      pair.inject({ cut: true }, "back");
       pair.world.runFor(10 * SECOND);
       expect(client.closed_).toBeUndefined();
       pair.world.runFor(10 * SECOND);
@@ -389,8 +389,8 @@ describe("stream", () => {
     it("lasts until the last of several is healed", () => {
       const pair = new Pair();
       const { client, server } = pair.connect();
-      const first = pair.spoil({ cut: true });
-      const second = pair.spoil({ hold: true }, "there");
+      const first = pair.inject({ cut: true });
+      const second = pair.inject({ hold: true }, "there");
       send(client, 1);
       first.heal();
       pair.world.runFor(SECOND);
@@ -404,7 +404,7 @@ describe("stream", () => {
   it("is held for as long as one likes without breaking", () => {
     const pair = new Pair();
     const { client, server } = pair.connect();
-    const hold = pair.spoil({ hold: true });
+    const hold = pair.inject({ hold: true });
     send(client, 1, 10);
     pair.world.runFor(300 * SECOND);
     expect([client.closed_, server.closed_, server.numbers.length]).toEqual([undefined, undefined, 0]);
@@ -428,7 +428,7 @@ describe("stream", () => {
     const pair = new Pair();
     const { client, server } = pair.connect();
     const start = pair.world.now;
-    const loss = pair.spoil({ loss: 0.5 });
+    const loss = pair.inject({ loss: 0.5 });
     send(client, 1, 20);
     pair.world.runFor(60 * SECOND);
     expect(server.numbers).toEqual(range(1, 20));
@@ -441,7 +441,7 @@ describe("stream", () => {
     (fault) => {
       const pair = new Pair();
       const { client, server } = pair.connect();
-      const first = pair.spoil(fault);
+      const first = pair.inject(fault);
       send(client, 1, 20);
       pair.world.runFor(10 * MILLISECOND);
       expect(server.numbers.length).toBeLessThan(20);
@@ -449,7 +449,7 @@ describe("stream", () => {
       pair.world.runFor(SECOND);
       expect(server.numbers).toEqual(range(1, 20));
       // Nor does the next fault inherit a queue.
-      pair.spoil({ rate: 1 });
+      pair.inject({ rate: 1 });
       send(client, 21);
       pair.world.runFor(10 * MILLISECOND);
       expect(server.numbers).toEqual(range(1, 21));
@@ -458,7 +458,7 @@ describe("stream", () => {
 
   it("keeps back what waits for the handshake when a fault heals meanwhile", () => {
     const pair = new Pair();
-    const loss = pair.spoil({ delay: SECOND });
+    const loss = pair.inject({ delay: SECOND });
     const client = pair.dial();
     send(client, 1);
     loss.heal();
@@ -471,8 +471,8 @@ describe("stream", () => {
     const pair = new Pair();
     const { client, server } = pair.connect();
     const faults = [
-      pair.spoil({ delay: 100 * MILLISECOND }),
-      pair.spoil({ delay: 50 * MILLISECOND }, "there"),
+      pair.inject({ delay: 100 * MILLISECOND }),
+      pair.inject({ delay: 50 * MILLISECOND }, "there"),
     ];
     const start = pair.world.now;
     send(client, 1);
@@ -485,7 +485,7 @@ describe("stream", () => {
   it("is slowed to a rate, and pushes back", () => {
     const pair = new Pair({ ...STEADY, window: 10 });
     const { client, server } = pair.connect();
-    const slow = pair.spoil({ rate: 100 });
+    const slow = pair.inject({ rate: 100 });
     send(client, 1, 50);
     pair.world.runFor(200 * MILLISECOND);
     expect(server.numbers.length).toBeGreaterThanOrEqual(19);
@@ -499,7 +499,7 @@ describe("stream", () => {
   it("breaks at both ends when a message arrives altered, which is not delivered", () => {
     const pair = new Pair();
     const { client, server } = pair.connect();
-    const corrupt = pair.spoil({ corrupt: 1 }, "there");
+    const corrupt = pair.inject({ corrupt: 1 }, "there");
     send(client, 1, 3);
     pair.world.runFor(SECOND);
     expect([client.closed_, server.closed_]).toEqual(["corrupted", "corrupted"]);
@@ -524,7 +524,7 @@ describe("stream", () => {
       expect(pair.accepted[0]?.numbers).toEqual(range(1, 40));
     });
 
-    it("is told of its end when the process is killed instead", () => {
+    it("learns of its end when the process is killed instead", () => {
       const pair = new Pair();
       const { client } = pair.connect();
       pair.n2.pause();
@@ -588,14 +588,14 @@ describe("stream", () => {
       fc.property(fc.array(step, { maxLength: 30 }), fc.nat(1000), fc.boolean(), (steps, seed, codec) => {
         const pair = new Pair({ codec, loss: 0.01, breakAfter: 3 * SECOND }, seed);
         const { client, server } = pair.connect();
-        const faults: ReturnType<Pair["spoil"]>[] = [];
+        const faults: ReturnType<Pair["inject"]>[] = [];
         let sent = 0;
         for (const step of steps) {
           if ("send" in step) {
             send(client, sent + 1, sent + step.send);
             sent += step.send;
           } else if ("wait" in step) pair.world.runFor(step.wait);
-          else if ("fault" in step) faults.push(pair.spoil(step.fault, step.direction));
+          else if ("fault" in step) faults.push(pair.inject(step.fault, step.direction));
           else if ("heal" in step) faults[step.heal % (faults.length || 1)]?.heal();
           else if (step.pause) pair.n2.pause();
           else pair.n2.resume();
@@ -629,12 +629,12 @@ describe("datagrams", () => {
     );
     const runtime = pair.runtime as NodeRuntime;
     const port = runtime.network.bind("udp", NUMBERED, () => {});
-    const spoil = fault === undefined ? undefined : pair.spoil(fault);
+    const injection = fault === undefined ? undefined : pair.inject(fault);
     for (let number = 0; number < count; number++)
       runtime.timer(number * MILLISECOND, () => port.send("n2:udp", { number }));
     pair.world.runFor(60 * SECOND);
     expect(pair.world.crashes).toEqual([]);
-    return { numbers, effects: spoil?.effects() ?? {}, pair, port, spoil };
+    return { numbers, effects: injection?.effects() ?? {}, pair, port, injection };
   }
 
   it("arrive once and in order in fair weather", () => {
@@ -685,10 +685,10 @@ describe("datagrams", () => {
   });
 
   it("vanish in a cut, and none comes back when it heals", () => {
-    const { numbers, effects, spoil, pair, port } = shower(100, {}, { cut: true });
+    const { numbers, effects, injection, pair, port } = shower(100, {}, { cut: true });
     expect(numbers).toEqual([]);
     expect(effects).toEqual({ dropped: 100 });
-    spoil?.heal();
+    injection?.heal();
     pair.world.runFor(SECOND);
     expect(numbers).toEqual([]);
     port.send("n2:udp", { number: 7 });
@@ -697,10 +697,10 @@ describe("datagrams", () => {
   });
 
   it("wait while they are held", () => {
-    const { numbers, effects, spoil, pair } = shower(100, {}, { hold: true });
+    const { numbers, effects, injection, pair } = shower(100, {}, { hold: true });
     expect(numbers).toEqual([]);
     expect(effects).toEqual({ held: 100 });
-    spoil?.heal();
+    injection?.heal();
     pair.world.runFor(SECOND);
     expect(numbers.length).toBe(100);
   });
@@ -791,7 +791,7 @@ describe("network", () => {
     const work = (async () => {
       answers.push(await ask(4));
       times.push(pair.world.now);
-      const cut = pair.network.spoil([["c0", "n2"]], { cut: true });
+      const cut = pair.network.inject([["c0", "n2"]], { cut: true });
       answers.push(await ask(5));
       cut.heal();
       answers.push(await ask(6));
@@ -853,7 +853,7 @@ describe("network", () => {
       const third = new Host(pair.world, pair.network, "n3");
       third.start(({ network }) => network.bind("udp", NUMBERED, () => {}));
       if (busy) {
-        pair.network.spoil([["n1", "n3"]], { loss: 0.5, jitter: MILLISECOND });
+        pair.network.inject([["n1", "n3"]], { loss: 0.5, jitter: MILLISECOND });
         const noise = pair.runtime?.network.bind("noise", NUMBERED, () => {});
         for (let i = 0; i < 100; i++) noise?.send("n3:udp", { number: i });
       }
@@ -875,7 +875,7 @@ describe("network", () => {
       );
       const runtime = pair.runtime as NodeRuntime;
       const port = runtime.network.bind("udp", NUMBERED, () => {});
-      pair.spoil(fault);
+      pair.inject(fault);
       for (let number = 0; number < 100; number++)
         runtime.timer(number * MILLISECOND, () => port.send("n2:udp", { number }));
       pair.world.runFor(SECOND);

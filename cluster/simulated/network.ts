@@ -39,9 +39,9 @@ export interface NetworkOptions {
   readonly window: number;
   /** Sends every message through its protocol's `encode` and `decode` instead of by reference. */
   readonly codec: boolean;
-  /** Told of what happens to messages and connections. */
+  /** Called with what happens to messages and connections. */
   readonly reached: (site: LinkSite | "held-released" | "connection-reset" | "connection-gave-up") => void;
-  /** Told of each tail of a latency. */
+  /** Called for each tail of a latency. */
   readonly late?: (delay: Nanos) => void;
 }
 
@@ -71,7 +71,7 @@ export interface Passage {
 }
 
 /** A fault in force on some links. */
-export interface Spoil {
+export interface Injection {
   /** Undoes it; returns how many messages it hit, by effect. Further calls return the same. */
   heal(): { readonly [effect: string]: number };
   /** What it has done so far. */
@@ -177,7 +177,7 @@ export class SimulatedNetwork {
   }
 
   /** Adds a fault to each directed pair of hosts. Several on one link combine. */
-  spoil(pairs: readonly (readonly [from: string, to: string])[], fault: LinkFault): Spoil {
+  inject(pairs: readonly (readonly [from: string, to: string])[], fault: LinkFault): Injection {
     const active = new ActiveFault(fault);
     const links = [...new Set(pairs.map(([from, to]) => this.link(this.endpoint(from), this.endpoint(to))))];
     for (const link of links) {

@@ -78,7 +78,7 @@ export class Schedule {
     }
   }
 
-  /** To be told of each invocation and completion, once it is in the history. */
+  /** To be called with each invocation and completion, once it is in the history. */
   record(event: Op): void {
     this.#events++;
     if (event.type !== "invoke") this.#release(this.thread(event.process));

@@ -201,7 +201,7 @@ export class World {
     };
   }
 
-  /** Tells of every event before it is executed; one recorder at a time. For comparing runs. */
+  /** Reports every event before it is executed; one recorder at a time. For comparing runs. */
   record(recorder: ((time: Nanos, lane: string, kind: string) => void) | undefined): void {
     this.#recorder = recorder;
   }

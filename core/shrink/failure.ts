@@ -33,12 +33,12 @@ export function hasSymptom(result: RunResult): boolean {
   return failuresOf(result).some(({ checker }) => isSeen(checker) && !LIVENESS.has(checker));
 }
 
-/** The failure that a result's summary tells of; undefined if it holds none. */
+/** The failure that a result's summary names; undefined if it holds none. */
 export function failureOf(result: RunResult): Failure | undefined {
   return failuresOf(result)[0];
 }
 
-/** All failures that a result holds, in the order in which they are told. */
+/** All failures that a result holds, in the order in which they are reported. */
 export function failuresOf(result: RunResult): readonly Failure[] {
   const crashes = result.nodeEnds.filter(({ kind }) => kind === "crash");
   const found = result.verdicts.flatMap(({ checker, validity, anomalies }) =>

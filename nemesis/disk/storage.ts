@@ -12,7 +12,7 @@ import { drawTarget, resolveTarget, type Target } from "../targets.ts";
 type Drawn = { readonly [field: string]: Json };
 
 /**
- * Spoils the victims' disks for a span. A member whose disk fails gives up by itself, and is started again by the
+ * Injects a fault into the victims' disks for a span. A member whose disk fails gives up by itself, and is started again by the
  * cure. `blackout` ends the span with a loss of power, which is when a disk that lied is found out.
  */
 function diskFault(

@@ -83,7 +83,7 @@ function evidenceBy(translate: (operation: Operation) => readonly Step[] | undef
   };
 }
 
-/** The step as far as the witness alone can tell of it. */
+/** The step as far as the witness alone shows it. */
 function settled(
   [act, object, value]: Step,
   known: (object: string, value: unknown) => boolean,

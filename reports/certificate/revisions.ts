@@ -66,7 +66,7 @@ function replyOf(record: Reply): Named {
 
 export type WatchRecord = Operation<WatchSignature>;
 
-/** A change of one key, as a write or a watch was told of it. */
+/** A change of one key, as a write or a watch reported it. */
 export type Change = Pick<ObservedEvent, "type" | "key" | "value" | "revision">;
 
 /** What a watch was told in the end, against one change that it had to tell once, or not at all. */

@@ -7,7 +7,7 @@
 import type { FinishedRun } from "../../core/finished-run.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import type { Reign } from "../explain/leadership.ts";
+import type { Leadership } from "../explain/leadership.ts";
 import type { Scene } from "../explain/scene.ts";
 import { shortened, visible } from "../html/html.ts";
 import {
@@ -90,7 +90,7 @@ export function charts(input: ChartInput): Chart[] {
   const offsets = clockOffsets(input.scene.spans);
   return [
     latency(input, points),
-    ...(input.scene.reigns.length > 0 ? [leaders(input)] : []),
+    ...(input.scene.leaderships.length > 0 ? [leaders(input)] : []),
     throughput(input, rate),
     availabilityChart(input, availability),
     latencyQuantiles(input, points, cut),
@@ -225,11 +225,11 @@ function clocks(input: ChartInput, offsets: ReturnType<typeof clockOffsets>): Ch
 }
 
 function leaders(input: ChartInput): Chart {
-  const values = input.scene.reigns.slice(0, MOST_SPANS).map((reign: Reign) => ({
-    node: plain(reign.node),
-    second: reign.from / 1e9,
-    until: reign.until / 1e9,
-    term: reign.term,
+  const values = input.scene.leaderships.slice(0, MOST_SPANS).map((leadership: Leadership) => ({
+    node: plain(leadership.node),
+    second: leadership.from / 1e9,
+    until: leadership.until / 1e9,
+    term: leadership.term,
   }));
   const y = {
     field: "node",

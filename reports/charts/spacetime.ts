@@ -7,7 +7,7 @@ import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { MessageRecord } from "../../core/result.ts";
 import { type DiagramStyle, isMessageOf, type Moment } from "../explain/explainer.ts";
-import { doubleReigns } from "../explain/leadership.ts";
+import { overlapsOf } from "../explain/leadership.ts";
 import type { Scene } from "../explain/scene.ts";
 import type { Story } from "../explain/story.ts";
 import { at, counted, lasting } from "../html/format.ts";
@@ -25,7 +25,7 @@ export function moments(run: FinishedRun, scene: Scene, story: Story | undefined
   const wanted: Moment[] = [];
   if (story === undefined) {
     const load = run.result?.phases.load ?? 0;
-    const change = scene.reigns.find((reign) => reign.from > load) ?? scene.reigns[0];
+    const change = scene.leaderships.find((leadership) => leadership.from > load) ?? scene.leaderships[0];
     if (change !== undefined)
       wanted.push({ title: `${change.node} becomes leader of term ${change.term}`, time: change.from });
     else {
@@ -48,7 +48,7 @@ export function moments(run: FinishedRun, scene: Scene, story: Story | undefined
         title: `Witness: ${first.f} of process ${first.process}`,
         time: first.invokeTime,
       });
-    const rival = doubleReigns(scene.reigns).find(
+    const rival = overlapsOf(scene.leaderships).find(
       (pair) => pair.from <= story.until && pair.until >= story.from - 5e9,
     );
     if (rival !== undefined)
@@ -186,11 +186,11 @@ function diagram(
       ({ node, kind, cause, from, until }) =>
         html`<g><title>${node}: ${cause} at ${at(from)}</title><rect class="${kind === "paused" ? "frozen" : "dead"}" x="${x(from)}" y="${y(node) - 5}" width="${round(x(until) - x(from))}" height="10"/></g>`,
     );
-  const led = scene.reigns
-    .filter((reign) => within(reign.from, reign.until) && lanes.includes(reign.node))
+  const led = scene.leaderships
+    .filter((leadership) => within(leadership.from, leadership.until) && lanes.includes(leadership.node))
     .map(
-      (reign) =>
-        html`<g><title>${reign.node} is leader of term ${reign.term}</title><path class="leads" d="M${x(reign.from)} ${y(reign.node)}H${x(reign.until)}"/><text class="term" x="${x(reign.from) + 4}" y="${y(reign.node) - 7}">leader, term ${reign.term}</text></g>`,
+      (leadership) =>
+        html`<g><title>${leadership.node} is leader of term ${leadership.term}</title><path class="leads" d="M${x(leadership.from)} ${y(leadership.node)}H${x(leadership.until)}"/><text class="term" x="${x(leadership.from) + 4}" y="${y(leadership.node) - 7}">leader, term ${leadership.term}</text></g>`,
     );
   const proofs = (story?.witness ?? [])
     .filter((op) => within(op.invokeTime, Math.min(op.completeTime, frame.until)))

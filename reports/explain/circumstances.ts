@@ -5,7 +5,7 @@ import { at, listed } from "../html/format.ts";
 import { faultLabel, victimsOf } from "./fault-effects.ts";
 import { outsideOf } from "./faults.ts";
 import type { NodeEvent } from "./finding.ts";
-import { type DoubleReign, doubleReigns, type Reign } from "./leadership.ts";
+import { type Leadership, type Overlap, overlapsOf } from "./leadership.ts";
 import type { Outage } from "./outages.ts";
 import type { Candidate } from "./steps.ts";
 import { factsOf, type Recording, type Violation } from "./violation.ts";
@@ -58,27 +58,29 @@ export function faultSteps(violation: Subject, faults: readonly FaultSpan[]): Ca
 }
 
 /** Nodes that led at once during the violation or shortly before. */
-export function allRivals({ scene, from, until }: Subject): DoubleReign[] {
-  return doubleReigns(scene.reigns.filter((reign) => reign.from <= until && reign.until >= from - SHORTLY));
+export function allRivals({ scene, from, until }: Subject): Overlap[] {
+  return overlapsOf(
+    scene.leaderships.filter((leadership) => leadership.from <= until && leadership.until >= from - SHORTLY),
+  );
 }
 
 /** The last two of them; two of one term first. */
-export function rivalsOf(violation: Subject): DoubleReign | undefined {
+export function rivalsOf(violation: Subject): Overlap | undefined {
   const pairs = allRivals(violation);
   const ofOneTerm = pairs.find(({ older, newer }) => older.term === newer.term && older.term > 0);
   return ofOneTerm ?? pairs.findLast((pair) => pair.until >= violation.from);
 }
 
 /** Whether one operation of the witness was served on the side of each leader, the older one's while it led. */
-export function isSplit({ scene, witness }: Subject, { older, newer, from, until }: DoubleReign): boolean {
+export function isSplit({ scene, witness }: Subject, { older, newer, from, until }: Overlap): boolean {
   const cuts = scene.spans
     .filter((span) => span.from <= until && span.until >= from)
     .flatMap(({ cut }) => cut);
   const isCut = (a: NodeId, b: NodeId): boolean => cuts.some((pair) => pair.includes(a) && pair.includes(b));
-  const follows = (node: NodeId | undefined, own: Reign, other: Reign): boolean =>
+  const follows = (node: NodeId | undefined, own: Leadership, other: Leadership): boolean =>
     node === own.node ||
     (node !== undefined && node !== other.node && isCut(node, other.node) && !isCut(node, own.node));
-  const servedBy = (own: Reign, other: Reign): boolean =>
+  const servedBy = (own: Leadership, other: Leadership): boolean =>
     witness.some(
       ({ node, invokeTime, completeTime }) =>
         invokeTime <= own.until && completeTime >= own.from && follows(node, own, other),
@@ -86,22 +88,24 @@ export function isSplit({ scene, witness }: Subject, { older, newer, from, until
   return servedBy(older, newer) && servedBy(newer, older);
 }
 
-export function leaderSteps(violation: Subject, rivals: DoubleReign | undefined): Candidate[] {
+export function leaderSteps(violation: Subject, rivals: Overlap | undefined): Candidate[] {
   const { scene, from, until } = violation;
-  const recent = scene.reigns.filter((reign) => reign.from <= until && reign.until >= from).slice(-2);
+  const recent = scene.leaderships
+    .filter((leadership) => leadership.from <= until && leadership.until >= from)
+    .slice(-2);
   const single = recent
-    .filter((reign) => reign !== rivals?.older && reign !== rivals?.newer)
+    .filter((leadership) => leadership !== rivals?.older && leadership !== rivals?.newer)
     .map(
-      (reign): Candidate => ({
-        text: `${reign.node} becomes leader${reign.term > 0 ? ` of term ${reign.term}` : ""}.`,
-        time: reign.from,
+      (leadership): Candidate => ({
+        text: `${leadership.node} becomes leader${leadership.term > 0 ? ` of term ${leadership.term}` : ""}.`,
+        time: leadership.from,
         rank:
-          reign.from >= from - SHORTLY && reign !== scene.reigns[0]
+          leadership.from >= from - SHORTLY && leadership !== scene.leaderships[0]
             ? 3.5
             : violation.witness.length === 0
               ? 9
               : Number.POSITIVE_INFINITY,
-        events: [elected(reign)],
+        events: [elected(leadership)],
       }),
     );
   if (rivals === undefined) return single;
@@ -115,7 +119,7 @@ export function leaderSteps(violation: Subject, rivals: DoubleReign | undefined)
   return [{ text, time: rivals.from, rank, events: [elected(newer), elected(older)], conflict }, ...single];
 }
 
-export function elected({ node, term, from }: Reign): NodeEvent {
+export function elected({ node, term, from }: Leadership): NodeEvent {
   return { node, time: from, kind: "elected", label: term > 0 ? `leader, term ${term}` : "leader" };
 }
 

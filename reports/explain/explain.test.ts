@@ -125,7 +125,7 @@ it("takes leaders from probes, and outages from the trace", () => {
   const seen = [1, 3].map((seconds) => event(seconds, "n1", "seen-leading", { term: 2 }));
   const faults = ["pause", "resume", "kill", "power off", "start"].map((kind, i) => event(4 + i, "n2", kind));
   expect(sceneOf(runOf("", {}, [...seen, ...faults]))).toMatchObject({
-    reigns: [{ node: "n1", term: 2, from: 1e9, until: 3e9 }],
+    leaderships: [{ node: "n1", term: 2, from: 1e9, until: 3e9 }],
     outages: [
       { node: "n2", kind: "paused", from: 4e9, until: 5e9 },
       { node: "n2", kind: "down", from: 6e9, until: 8e9 },

@@ -3,8 +3,8 @@ import type { ClusterEvent } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { outagesOf, type Traced } from "./outages.ts";
 
-/** One leadership. `term` is 0 in a system without terms. */
-export interface Reign {
+/** One node leading one term. `term` is 0 in a system without terms. */
+export interface Leadership {
   readonly node: NodeId;
   readonly term: number;
   readonly from: Nanos;
@@ -13,9 +13,9 @@ export interface Reign {
 }
 
 /** Two nodes that led at the same time; `older` has the smaller term. */
-export interface DoubleReign {
-  readonly older: Reign;
-  readonly newer: Reign;
+export interface Overlap {
+  readonly older: Leadership;
+  readonly newer: Leadership;
   readonly from: Nanos;
   readonly until: Nanos;
 }
@@ -28,56 +28,67 @@ const logged: RoleOf = ({ kind, detail }) =>
   kind === "role" ? { leads: detail.leads === true, term: Number(detail.term) } : undefined;
 
 /** By beginning. A leadership ends with the node's next role, or when its process does. */
-export function leadersOf(run: Traced, end: Nanos, roleOf: RoleOf = () => undefined): Reign[] {
+export function leadersOf(run: Traced, end: Nanos, roleOf: RoleOf = () => undefined): Leadership[] {
   const { trace } = run;
-  const reigns: Reign[] = [];
+  const leaderships: Leadership[] = [];
   const open = new Map<NodeId, number>();
   const outages = outagesOf(run).filter(({ kind }) => kind === "down");
-  const goesOn = ({ node, from }: Reign, time: Nanos): boolean =>
+  const goesOn = ({ node, from }: Leadership, time: Nanos): boolean =>
     !outages.some((outage) => outage.node === node && outage.until > from && outage.from < time);
   for (const event of trace) {
     const role = roleOf(event) ?? logged(event);
     if (role === undefined) continue;
     const { node, time } = event;
     const position = open.get(node);
-    const current = position === undefined ? undefined : reigns[position];
+    const current = position === undefined ? undefined : leaderships[position];
     // A log may show one leadership in many lines.
     if (role.leads && current?.term === role.term && goesOn(current, time)) continue;
     if (position !== undefined)
-      reigns[position] = { ...(reigns[position] as Reign), until: time, end: "gave up" };
+      leaderships[position] = { ...(leaderships[position] as Leadership), until: time, end: "gave up" };
     open.delete(node);
     if (!role.leads) continue;
-    open.set(node, reigns.length);
-    reigns.push({ node, term: role.term, from: time, until: Math.max(time, end), end: "end of run" });
+    open.set(node, leaderships.length);
+    leaderships.push({ node, term: role.term, from: time, until: Math.max(time, end), end: "end of run" });
   }
-  return (reigns.length > 0 ? reigns : probed(trace)).map((reign) => {
+  return (leaderships.length > 0 ? leaderships : probed(trace)).map((leadership) => {
     // A line of a log may be read only after its node has gone down.
     const down = outages.find(
-      ({ node, from, until }) => node === reign.node && until > reign.from && from < reign.until,
+      ({ node, from, until }) =>
+        node === leadership.node && until > leadership.from && from < leadership.until,
     );
-    if (down === undefined) return reign;
+    if (down === undefined) return leadership;
     const isOwn = down.cause === "crashed" || down.cause === "exited";
-    return { ...reign, until: Math.max(reign.from, down.from), end: isOwn ? "ended" : "taken down" };
+    return {
+      ...leadership,
+      until: Math.max(leadership.from, down.from),
+      end: isOwn ? "ended" : "taken down",
+    };
   });
 }
 
 /** Without logs: from the first to the last probe that found a node leading a term. Without terms, nothing is known between probes. */
-function probed(trace: readonly ClusterEvent[]): Reign[] {
-  const reigns = new Map<string, Reign>();
+function probed(trace: readonly ClusterEvent[]): Leadership[] {
+  const leaderships = new Map<string, Leadership>();
   for (const { kind, node, time, detail } of trace) {
     if (kind !== "seen-leading") continue;
     const term = Number(detail.term);
     const name = `${node} ${term > 0 ? term : -time}`;
-    reigns.set(name, { node, term, from: reigns.get(name)?.from ?? time, until: time, end: "fell silent" });
+    leaderships.set(name, {
+      node,
+      term,
+      from: leaderships.get(name)?.from ?? time,
+      until: time,
+      end: "fell silent",
+    });
   }
-  return [...reigns.values()];
+  return [...leaderships.values()];
 }
 
-export function doubleReigns(all: readonly Reign[]): DoubleReign[] {
-  const pairs: DoubleReign[] = [];
+export function overlapsOf(all: readonly Leadership[]): Overlap[] {
+  const pairs: Overlap[] = [];
   for (let i = 0; i < all.length; i++) {
     for (let j = i + 1; j < all.length; j++) {
-      const [a, b] = [all[i] as Reign, all[j] as Reign];
+      const [a, b] = [all[i] as Leadership, all[j] as Leadership];
       if (a.node === b.node) continue;
       const from = Math.max(a.from, b.from);
       const until = Math.min(a.until, b.until);

@@ -2,30 +2,32 @@
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { type FaultSpan, faultSpans } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import { leadersOf, type Reign } from "./leadership.ts";
+import { type Leadership, leadersOf } from "./leadership.ts";
 import { type Outage, outagesOf, type Traced } from "./outages.ts";
 
 export interface Scene {
   readonly nodes: readonly NodeId[];
   readonly spans: readonly FaultSpan[];
   /** Empty if the system has no leaders, or does not say who they were. */
-  readonly reigns: readonly Reign[];
+  readonly leaderships: readonly Leadership[];
+  /** @deprecated The same as `leaderships`. */
+  readonly reigns: readonly Leadership[];
   readonly outages: readonly Outage[];
 }
 
 /** Reads from a run who led when. `end` is the end of the run. */
-export type Leaders = (run: FinishedRun, faults: readonly FaultSpan[], end: Nanos) => readonly Reign[];
+export type Leaders = (run: FinishedRun, faults: readonly FaultSpan[], end: Nanos) => readonly Leadership[];
 
 /** Without `leaders`, they are those that a real backend has recorded. */
 export function sceneOf<Run extends Traced & Pick<FinishedRun, "history">>(
   run: Run,
-  leaders?: (run: Run, faults: readonly FaultSpan[], end: Nanos) => readonly Reign[],
+  leaders?: (run: Run, faults: readonly FaultSpan[], end: Nanos) => readonly Leadership[],
 ): Scene {
   const spans = faultSpans(run.history);
   // Without a single operation the history is over before it began, but not the run.
   const end = Math.max(run.history.end, run.trace.at(-1)?.time ?? 0);
-  const reigns = leaders?.(run, spans, end) ?? leadersOf(run, end);
-  return { spans, nodes: membersOf(run, spans), reigns, outages: outagesOf(run) };
+  const leaderships = leaders?.(run, spans, end) ?? leadersOf(run, end);
+  return { spans, nodes: membersOf(run, spans), leaderships, reigns: leaderships, outages: outagesOf(run) };
 }
 
 /** Who stands in the trace for what is done to all nodes, or by none. */

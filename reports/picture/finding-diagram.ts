@@ -164,10 +164,17 @@ function toneOf(
 }
 
 /** An election is the start of its leadership. */
-function eventItem(finding: Finding, event: number, { reigns }: Scene, laneOf: (node: NodeId) => Lane): Item {
+function eventItem(
+  finding: Finding,
+  event: number,
+  { leaderships }: Scene,
+  laneOf: (node: NodeId) => Lane,
+): Item {
   const { node, time, kind, label } = finding.events[event] as Finding["events"][number];
   const item = { lane: laneOf(node), from: time, parts: [label], steps: stepsAt(finding, { event }) };
-  const led = reigns.find((reign) => kind === "elected" && reign.node === node && reign.from === time);
+  const led = leaderships.find(
+    (leadership) => kind === "elected" && leadership.node === node && leadership.from === time,
+  );
   if (led !== undefined) return { ...item, shape: "leader", until: led.until };
   return {
     ...item,
@@ -194,7 +201,7 @@ function faultsOf(finding: Finding, { spans }: Scene): (FaultSpan & { readonly l
 
 /** Who led and who was down meanwhile. Only what coincides with one of `items` gets a text. */
 function stretchesOf(
-  { reigns, outages }: Scene,
+  { leaderships, outages }: Scene,
   items: readonly Item[],
   first: Nanos,
   last: Nanos,
@@ -210,9 +217,11 @@ function stretchesOf(
   const isDrawn = ({ node, from }: Stretch): boolean =>
     items.some((item) => item.shape === "leader" && item.lane.name === node && item.from === from);
   return [
-    ...within(reigns)
-      .filter((reign) => !isDrawn(reign))
-      .map((reign) => itemOf("leader", reign, reign.term > 0 ? `leader, term ${reign.term}` : "leader")),
+    ...within(leaderships)
+      .filter((leadership) => !isDrawn(leadership))
+      .map((leadership) =>
+        itemOf("leader", leadership, leadership.term > 0 ? `leader, term ${leadership.term}` : "leader"),
+      ),
     ...within(outages).map((outage) => itemOf(outage.kind, outage, outage.kind)),
   ];
 }

@@ -27,7 +27,7 @@ const run: FinishedRun = {
   result: undefined,
 };
 const outages = [{ node: "n2", kind: "down", cause: "killed", from: 5e6, until: Number.POSITIVE_INFINITY }];
-const scene = { nodes: ["n1", "n2"], spans: faultSpans(history), reigns: [], outages };
+const scene = { nodes: ["n1", "n2"], spans: faultSpans(history), leaderships: [], outages };
 const data = timelineData(run, { operations: history.client, gaps: [] }, scene, ["kill"], undefined);
 const model = timelineModel(JSON.parse(JSON.stringify(data)) as typeof data);
 const anything = { f: -1, type: -1, node: -1, process: "", key: "", text: "" };

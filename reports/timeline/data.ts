@@ -44,7 +44,7 @@ export interface TimelineData {
   }[];
   /** When nodes were down or paused. */
   readonly outages: readonly { readonly node: number; readonly from: number; readonly until: number }[];
-  readonly reigns: readonly {
+  readonly leaderships: readonly {
     readonly node: number;
     readonly term: number;
     readonly from: number;
@@ -129,11 +129,11 @@ export function timelineData(
       from: micros(from),
       until: micros(Math.min(until, run.history.end)),
     })),
-    reigns: scene.reigns.map((reign) => ({
-      node: nodes.indexOf(reign.node),
-      term: reign.term,
-      from: micros(reign.from),
-      until: micros(reign.until),
+    leaderships: scene.leaderships.map((leadership) => ({
+      node: nodes.indexOf(leadership.node),
+      term: leadership.term,
+      from: micros(leadership.from),
+      until: micros(leadership.until),
     })),
     phases: Object.entries(run.result?.phases ?? {}).map(([name, at]) => ({ name, at: micros(at) })),
     witness: (story?.witness ?? []).flatMap((op) => rows.get(op) ?? []),

@@ -31,7 +31,7 @@ ${
 <span><span class="swatch low" style="background:var(--fail)"></span>fail: did not take effect</span>
 <span><span class="swatch hollow" style="border-color:var(--info)"></span>info: outcome unknown</span>
 ${data.witness.length > 0 ? html`<span><span class="swatch hollow" style="border-color:var(--witness)"></span>witness</span>` : undefined}
-${data.reigns.length > 0 ? html`<span><span class="swatch" style="background:var(--leader)"></span>leader, with its term</span>` : undefined}
+${data.leaderships.length > 0 ? html`<span><span class="swatch" style="background:var(--leader)"></span>leader, with its term</span>` : undefined}
 ${data.outages.length > 0 ? html`<span><span class="swatch" style="background:var(--muted);opacity:.4"></span>down or paused</span>` : undefined}
 ${data.faults.map((fault, i) => html`<span><span class="swatch" style="background:var(--fault${i})"></span>${fault}</span>`)}
 </p>

@@ -7,7 +7,7 @@ const LIST = /<(names|urls|[^>]*,…)>/;
 
 export function heedRepeats(command: Command): void {
   for (const option of command.options) {
-    // One with a parser of its own has been told of the earlier value.
+    // One with a parser of its own has been given the earlier value.
     if (option.isBoolean() || (option.parseArg !== undefined && option.argChoices === undefined)) continue;
     let earlier: string | undefined;
     command.on(`option:${option.name()}`, (value: unknown) => {

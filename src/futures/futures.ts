@@ -13,7 +13,7 @@ export interface ExploreOptions {
   readonly run: (plan: Plan) => Promise<Run>;
   /** The part of the budget that is used up, asked before every run but those of the first pass. */
   readonly spent: () => number;
-  /** Told of what is known after every run. */
+  /** Called with what is known after every run. */
   readonly progress?: (moments: readonly Moment[]) => void;
 }
 

@@ -137,7 +137,7 @@ describe("a report of etcd's robustness tests", () => {
     expect(judge()?.anomalies).toMatchObject([{ name: "lost write", guarantee: "reads at a revision" }]);
   });
 
-  it("is invalid if a watch tells of a change that nobody made", () => {
+  it("is invalid if a watch reports a change that nobody made", () => {
     report(event("put", "k3", { Value: "7" }, 4), all);
     expect(judge()?.anomalies.map(({ name }) => name)).toContain("phantom event");
   });

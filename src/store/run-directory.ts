@@ -4,7 +4,7 @@
  *   plan.json      the plan: alone enough to repeat a simulated run
  *   build.json     the build of Faultline that made it
  *   history.jsonl  the journal, written while the run goes on
- *   trace.jsonl    what nodes told of their inside: elections, commits, snapshots, fault spans
+ *   trace.jsonl    what nodes traced: elections, commits, snapshots, fault spans
  *   messages.jsonl messages between hosts, where the place can see them
  *   members/       what members left behind, where they are processes: n1.log, …, and n1/, … if the run failed
  *   result.json    verdicts and evidence; missing if the run did not finish

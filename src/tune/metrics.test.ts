@@ -84,7 +84,7 @@ describe("operations", () => {
     expect(measured("duplicates", { history: history.replace("14", "10") })).toEqual({ value: 0 });
   });
 
-  it("tell of a lease once, however often its owner asks for it in vain", () => {
+  it("count a lease once, however often its owner asks for it in vain", () => {
     const renewals = [5, 0, 0, 5, 0].map(
       (ttl, i) => `${i + 1}s 0 invoke keepalive\n${i + 1}s 0 ok keepalive {"ttl":${ttl}}`,
     );

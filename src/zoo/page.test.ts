@@ -34,7 +34,7 @@ const control = (alarm: Control["alarm"]): Control => ({
 const render = (rows: readonly Row[], controls: readonly Control[]) =>
   renderZoo({ bugs, limit: 60, rows, controls, score: score(rows) });
 
-it("tells of each bug what was found, and escapes what it quotes", () => {
+it("says of each bug what was found, and escapes what it quotes", () => {
   const page = render([row("found-bug", 3), row("missed-bug", 0)], [control(undefined)]);
   expect(page).toContain("1 of 2 planted bugs were found by most starts");
   expect(page).toContain("what missed-bug does to &lt;entries&gt;");

@@ -50,7 +50,7 @@ function replicationConfig({
   ];
 }
 
-/** Sentinels are told of all nodes: discovery would take up to ten seconds. */
+/** Sentinels are configured with all nodes: discovery would take up to ten seconds. */
 function sentinelConfig({
   name,
   id,

@@ -8,8 +8,8 @@
 import { z } from "zod";
 import {
   type Access,
+  type AccessRequest,
   authorizationChecker,
-  type Deed,
   type RightsSignature,
   type Span,
 } from "../../checkers/etcd/authorization.ts";
@@ -133,7 +133,7 @@ function drawChange(
 }
 
 /** What a deed asks for, given its interval of keys. Puts are of the first key alone. */
-const WAYS: readonly (Pick<Deed, "how" | "access"> & {
+const WAYS: readonly (Pick<AccessRequest, "how" | "access"> & {
   readonly request: (where: { readonly key: string; readonly rangeEnd: string }) => KvRequest;
 })[] = [
   { how: "range", access: "read", request: (where) => ({ kind: "range", ...where }) },
@@ -174,7 +174,7 @@ function txn(success: readonly RequestOp[]): TxnRequest & { readonly kind: "txn"
   return { kind: "txn", compare: [], success, failure: [] };
 }
 
-function drawDeed({ keys, nested }: Options, random: Random): Deed {
+function drawDeed({ keys, nested }: Options, random: Random): AccessRequest {
   const { how, access } = random.pick(nested ? WAYS : WAYS.filter((way) => !way.how.startsWith("nested")));
   const span = drawSpan(keys, random);
   return how.includes("put") ? { how, access, from: span.from, to: span.from + 1 } : { how, access, ...span };

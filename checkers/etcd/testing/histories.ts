@@ -7,7 +7,7 @@ import type { EtcdRange, EtcdSignature } from "../signature.ts";
 
 /**
  * A history of one copy of the store, by several clients, of which some lose answers: all but such a share. In the end
- * a watch may tell of all changes.
+ * a watch may deliver all changes.
  */
 export function honest(random: Random, size: number, heard = 0.85, watched = false): Op<EtcdSignature>[] {
   const events: Op<EtcdSignature>[] = [];

@@ -1,4 +1,4 @@
-/** The two disks that can be spoilt, simulated and served to the kernel, behind one face: what must be true of both. */
+/** The two disks that take faults, simulated and served to the kernel, behind one face: what must be true of both. */
 import { constants } from "node:os";
 import type { DiskFault } from "../../../core/cluster.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
@@ -34,7 +34,7 @@ export interface Subject {
   list(directory: string): string[];
   /** Takes the power away, and gives it back. */
   powerOff(): DiskLoss;
-  spoil(fault: DiskFault): number;
+  inject(fault: DiskFault): number;
   heal(): { readonly [effect: string]: number };
 }
 
@@ -107,8 +107,8 @@ class SimulatedSubject implements Subject {
     this.#disk = this.#boot();
     return loss;
   }
-  spoil(fault: DiskFault): number {
-    return this.#host.disk.spoil(fault);
+  inject(fault: DiskFault): number {
+    return this.#host.disk.inject(fault);
   }
   heal(): { readonly [effect: string]: number } {
     return this.#host.disk.heal();
@@ -207,8 +207,8 @@ export class ServedSubject implements Subject {
     this.files.restart();
     return loss;
   }
-  spoil(fault: DiskFault): number {
-    return this.files.spoil(fault);
+  inject(fault: DiskFault): number {
+    return this.files.inject(fault);
   }
   heal(): { readonly [effect: string]: number } {
     return this.files.heal();

@@ -96,9 +96,9 @@ it("lets time pass between the truncation and the write of writeFile", () => {
 it("fails calls while the disk is faulty", () => {
   const { fs, disk } = machine(1);
   const fd = fs.openSync("f", "w");
-  disk.spoil({ kind: "full" });
+  disk.inject({ kind: "full" });
   expect(() => fs.writeSync(fd, "x")).toThrow("ENOSPC: no space left on device, write");
-  disk.spoil({ kind: "sync-error" });
+  disk.inject({ kind: "sync-error" });
   expect(() => fs.fsyncSync(fd)).toThrow("EIO: i/o error, fsync");
 });
 

@@ -11,7 +11,7 @@ const NUMBERS: Protocol<number> = {
   decode: (bytes) => bytes[0] as number,
 };
 
-/** What a test may plant to spoil determinism: called by every node in every tick. */
+/** What a test may plant to break determinism: called by every node in every tick. */
 export type Flaw = (node: string, tick: number, runtime: NodeRuntime) => void;
 
 function boot(runtime: NodeRuntime, names: readonly string[], flaw: Flaw): void {
@@ -74,7 +74,7 @@ export async function busyWorld(
     const random = world.tester.random;
     while (world.now < 10 * SECOND) {
       const host = random.pick(hosts);
-      const spoil = network.spoil([[random.pick(names), random.pick(names)]], { cut: true, jitter: MILLISECOND });
+      const injection = network.inject([[random.pick(names), random.pick(names)]], { cut: true, jitter: MILLISECOND });
       const actions = [
         () => host.kill(),
         () => host.powerOff(),
@@ -85,7 +85,7 @@ export async function busyWorld(
       random.pick(actions)();
       await sleep(random.below(SECOND));
       await ask(random.pick(names));
-      spoil.heal();
+      injection.heal();
       host.resume();
       start(host);
     }

@@ -180,7 +180,7 @@ function foundOf(range: Fields, keysOnly: boolean) {
 /** Of a key at a revision: when it had been created, and its version. */
 type Lives = ReadonlyMap<string, { readonly created: number; readonly version: number }>;
 
-/** What all watches together tell of when keys were created: each event says only whether it created its key. */
+/** What all watches together show of when keys were created: each event says only whether it created its key. */
 function livesOf(watches: readonly Json[]): Lives {
   const changes = new Map<string, Map<number, Fields>>();
   for (const event of watches.flatMap((watch) => list(fields(watch)["Responses"]).flatMap(eventsOf))) {

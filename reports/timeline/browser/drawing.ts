@@ -108,16 +108,16 @@ export function drawHead({ p, view, model, colours }: Sheet): void {
   for (const { node, from, until } of data.outages)
     p.fillRect(x(from), top + node * NODE + 2, Math.max(2, x(until) - x(from)), NODE - 4);
   p.globalAlpha = 1;
-  for (const reign of data.reigns) {
-    if (reign.until < view.from || reign.from > view.from + view.span) continue;
-    const left = Math.max(LABELS, x(reign.from));
-    const wide = Math.max(2, x(reign.until) - left);
+  for (const leadership of data.leaderships) {
+    if (leadership.until < view.from || leadership.from > view.from + view.span) continue;
+    const left = Math.max(LABELS, x(leadership.from));
+    const wide = Math.max(2, x(leadership.until) - left);
     p.fillStyle = colours.leader;
-    p.fillRect(left, top + reign.node * NODE + 1, wide, NODE - 2);
-    const label = wide > 120 ? `leader, term ${reign.term}` : `${reign.term}`;
+    p.fillRect(left, top + leadership.node * NODE + 1, wide, NODE - 2);
+    const label = wide > 120 ? `leader, term ${leadership.term}` : `${leadership.term}`;
     if (wide > p.measureText(label).width + 6) {
       p.fillStyle = colours.onLeader;
-      p.fillText(label, left + 3, top + reign.node * NODE + NODE / 2 + 0.5);
+      p.fillText(label, left + 3, top + leadership.node * NODE + NODE / 2 + 0.5);
     }
   }
 }
@@ -247,7 +247,7 @@ export function drawLabels({ p, view, model, colours }: Sheet): void {
     label(data.faults[fault] as string, AXIS + i * FAULT + FAULT / 2);
   });
   const top = AXIS + faults.length * FAULT;
-  if (data.reigns.length + data.outages.length > 0) {
+  if (data.leaderships.length + data.outages.length > 0) {
     data.nodes.forEach((node, i) => {
       label(node, top + i * NODE + NODE / 2);
     });

@@ -52,7 +52,7 @@ export function timelineView({ data, until, count }: Model, moved: () => void): 
     head:
       AXIS +
       faults.length * FAULT +
-      (data.reigns.length + data.outages.length > 0 ? data.nodes.length * NODE : 0) +
+      (data.leaderships.length + data.outages.length > 0 ? data.nodes.length * NODE : 0) +
       6,
     end,
     witness: new Set(data.witness),

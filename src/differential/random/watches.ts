@@ -28,7 +28,7 @@ class Listener {
   told: { [id: string]: unknown[] } = {};
   /** Watches that were created and have not ended. */
   readonly open = new Set<string>();
-  /** Responses that told of creations and ends. */
+  /** Responses that reported creations and ends. */
   answers = 0;
   /** The last revision of the mark that was told. */
   marked = 0;

@@ -59,9 +59,9 @@ export function minorityElections({ run, scene, from, until }: Violation): Cause
   const changed = trace.find(({ kind }) => kind === "config-applied")?.time ?? Number.POSITIVE_INFINITY;
   const keptSince = messages.find(({ fields, arrived }) => fields !== undefined && arrived !== null)?.arrived;
   const votes = messages.filter(({ fields }) => fields?.type === "vote-response" && fields.reject === false);
-  const found = scene.reigns.flatMap((reign): Cause[] => {
-    const { node, term, from: time } = reign;
-    if (time > until || time >= changed || reign.until < from - SHORTLY) return [];
+  const found = scene.leaderships.flatMap((leadership): Cause[] => {
+    const { node, term, from: time } = leadership;
+    if (time > until || time >= changed || leadership.until < from - SHORTLY) return [];
     const stood = trace.findLast(
       (event) => event.kind === "become-candidate" && event.node === node && event.time <= time,
     );
@@ -75,7 +75,7 @@ export function minorityElections({ run, scene, from, until }: Violation): Cause
       {
         text: `${node} becomes leader of term ${term} with ${count} of ${plan.nodes} votes.`,
         time,
-        events: [elected(reign)],
+        events: [elected(leadership)],
       },
     ];
   });

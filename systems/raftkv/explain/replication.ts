@@ -2,7 +2,7 @@
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import type { Cause } from "../../../reports/explain/explainer.ts";
 import type { NodeEvent } from "../../../reports/explain/finding.ts";
-import { doubleReigns } from "../../../reports/explain/leadership.ts";
+import { overlapsOf } from "../../../reports/explain/leadership.ts";
 import { factsOf, type Violation } from "../../../reports/explain/violation.ts";
 import { listed, whose } from "../../../reports/html/format.ts";
 import { isFor, type LogEntry, type Step } from "./logs.ts";
@@ -35,7 +35,7 @@ export function divergence(
     const both = scene.nodes.filter((node) =>
       groups.slice(0, 2).every((group) => group.some((each) => each.node === node)),
     );
-    const leaders = scene.reigns.filter(({ node, term }) =>
+    const leaders = scene.leaderships.filter(({ node, term }) =>
       [one, other].some(({ entry }) => entry.author === node && entry.term === term),
     );
     return {
@@ -44,7 +44,7 @@ export function divergence(
       events: [one, other].map(({ node, step }) => marked(node, step.time, `applies index ${index}`)),
       conflict: isForked ? "different entries" : "different results",
       index,
-      byTwoLeaders: isForked && doubleReigns(leaders).length > 0,
+      byTwoLeaders: isForked && overlapsOf(leaders).length > 0,
     };
   }
   return undefined;

@@ -60,7 +60,7 @@ describe("leases", () => {
       const old = await bed.elect();
       const id = await granted(bed, bed.api(old), 4, "a");
       const others = NAMES.filter((name) => name !== old);
-      const spoil = bed.network.spoil(
+      const spoil = bed.network.inject(
         others.flatMap(
           (name) =>
             [

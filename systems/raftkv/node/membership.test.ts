@@ -162,7 +162,7 @@ describe("a cluster", () => {
     await bed.done(admin.request({ kind: "auth-enable" }));
     const links = ["n1", "n2", "n3"].map((name) => [name, "n4"] as const);
     bed.add("n4", 4, true);
-    const cut = bed.network.spoil(links, { cut: true });
+    const cut = bed.network.inject(links, { cut: true });
     bed.start("n4");
     await bed.until(() => bed.node("n4").started);
     const api = bed.api("n4");

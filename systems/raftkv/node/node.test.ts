@@ -107,7 +107,7 @@ describe("a node alone", () => {
     await bed.elect();
     const api = bed.api("n1");
     await bed.done(api.request({ kind: "put", key: "a", value: "1" }));
-    bed.host("n1").disk.spoil({ kind: "sync-error" });
+    bed.host("n1").disk.inject({ kind: "sync-error" });
     const failing = api.request({ kind: "put", key: "b", value: "2" });
     failing.catch(() => {});
     await bed.world.run(() => bed.host("n1").state === "dead", bed.world.now + SECOND);
@@ -137,7 +137,7 @@ describe("a leader that was frozen", () => {
     await bed.done(bed.api(bed.leader()).request({ kind: "put", key: "a", value: "new" }));
     // What the others have sent it is still on its way when it is asked.
     const others = [...bed.machines.keys()].filter((name) => name !== old);
-    bed.network.spoil(
+    bed.network.inject(
       others.map((name) => [name, old]),
       { cut: true },
     );
@@ -159,7 +159,7 @@ describe("a client that is slow", () => {
     );
     await bed.sleep(SECOND);
     // Its answers are held back, too; the writes take place all the same.
-    const held = bed.network.spoil([["n1", "clients"]], { hold: true });
+    const held = bed.network.inject([["n1", "clients"]], { hold: true });
     const values = ["0", "1", "2", "3", "4", "5"];
     for (const value of values) {
       watcher.request({ kind: "put", key: "a", value }).catch(() => {});
@@ -180,7 +180,7 @@ describe("a member that is cut off", () => {
     await bed.done(bed.api(leader).request({ kind: "put", key: "a", value: "1" }));
     await bed.sleep(SECOND);
     const others = ["n1", "n2", "n3"].filter((name) => name !== leader);
-    bed.network.spoil(
+    bed.network.inject(
       others.flatMap((name) => [
         [name, leader],
         [leader, name],

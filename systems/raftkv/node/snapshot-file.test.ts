@@ -147,7 +147,7 @@ describe("snapshot files", () => {
 it("gives up, and does not crash, if there is no room for a snapshot that comes in", () => {
   const world = new World(1);
   const host = new Host(world, new SimulatedNetwork(world), "n1");
-  host.disk.spoil({ kind: "full" });
+  host.disk.inject({ kind: "full" });
   host.start((runtime) => filesOf(runtime).receive());
   expect([world.crashes, world.exits.map(({ reason }) => reason)]).toEqual([[], ["ENOSPC: snap/incoming-1"]]);
 });

@@ -188,13 +188,13 @@ describe("replay", () => {
         machine.append(wal, { entries: [entry(index, 1, 2_000)] });
       machine.boot(write(1));
       machine.world.runFor(200 * MILLISECOND);
-      machine.host.disk.spoil({ kind: "sync-error" });
+      machine.host.disk.inject({ kind: "sync-error" });
       machine.host.kill();
       // The first sync of each start is that of its header.
       machine.boot(() => {});
       machine.world.runFor(200 * MILLISECOND);
       machine.boot((wal) => {
-        machine.host.disk.spoil({ kind: "sync-error" });
+        machine.host.disk.inject({ kind: "sync-error" });
         write(2)(wal);
       });
       machine.world.runFor(200 * MILLISECOND);

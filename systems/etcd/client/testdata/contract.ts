@@ -167,7 +167,7 @@ export function describeContract(server: string, address: () => string): void {
       }
     });
 
-    it("is told of history that is gone", async () => {
+    it("learns of history that is gone", async () => {
       await client.request({ kind: "put", key: "c", value: "1" });
       const revision = await head();
       await client.request({ kind: "put", key: "c", value: "2" });
