@@ -1,5 +1,5 @@
 /** Objects that do not begin empty. */
-import type { Checker, Prefix, Verdict } from "../../core/checker.ts";
+import type { Checker, Facts, Prefix, Verdict } from "../../core/checker.ts";
 import { History } from "../../core/history/history.ts";
 import type { Json, Op } from "../../core/history/op.ts";
 import { withRoles } from "../findings.ts";
@@ -40,9 +40,15 @@ function withoutFirst(added: number, { events }: History, verdict: Verdict): Ver
   const anomalies = verdict.anomalies.map((anomaly) => ({
     ...anomaly,
     witness: anomaly.witness.flatMap((index) => original(index) ?? []),
+    ...(anomaly.facts && { facts: renumberedRoles(anomaly.facts, original) }),
     ...(anomaly.prefix && { prefix: renumbered(anomaly.prefix, original) }),
   }));
   return { ...verdict, anomalies };
+}
+
+function renumberedRoles(facts: Facts, original: (index: number) => number | undefined): Facts {
+  const { culprit = -1, against = -1 } = facts;
+  return withRoles({ ...facts, culprit: original(culprit), against: original(against) }, []);
 }
 
 /** What the initial process did becomes the state before the rest. */

@@ -42,7 +42,14 @@ export function explain<State, In, Out>(
     witness.length > LISTED
       ? `No order of these ${witness.length} operations${on} explains their results: the first that cannot be linearized is that ${culprit}`
       : `No order of these operations${on} explains their results: ${list}`;
-  const unnamed = { name, facts: { ...about, operations: witness.length }, explanation: `${noOrder}.` };
+  const operation = model.describe?.(impossible.input, impossible.output);
+  const facts = {
+    ...about,
+    operations: witness.length,
+    process: impossible.process,
+    ...(operation !== undefined && { operation }),
+  };
+  const unnamed = { name, facts, explanation: `${noOrder}.` };
 
   const { reads, writes, excludes } = access(impossible);
   const onObject = context.object === "" ? "" : `On ${context.object}, `;

@@ -2,39 +2,24 @@
  * The longest linearizable prefix of an object's history: what Knossos calls a final path, and Porcupine a partial
  * linearization. It is for readers; no verdict depends on it.
  */
-import { Budget, type Prefix } from "../../core/checker.ts";
-import { decide } from "./decision.ts";
+import type { Prefix } from "../../core/checker.ts";
+import { firstMisfit } from "./misfit.ts";
 import { type Action, type Model, PENDING } from "./model.ts";
 import type { ObjectHistory } from "./object-history.ts";
 
-/** A prefix of more operations, or one that takes more steps, is not looked for. */
-const MOST_OPERATIONS = 10_000;
-const STEPS = 50_000;
-/** Steps times operations: a step copies the state, which may hold all that was written. */
-const WORK = 10_000_000;
 /** Updates at the end of the order, and operations that cannot come next, that are kept. */
 const KEPT = 3;
 const LONGEST_TEXT = 200;
 
-/**
- * Linearizes the history up to just before `impossible` completes. Undefined if that takes too long, or if the history
- * is not linearizable even so far.
- */
+/** `suspect` is the culprit of a witness. Undefined if the search takes too long. */
 export function longestPrefix<State, In, Out>(
   model: Model<State, In, Out>,
   operations: ObjectHistory<In, Out>,
-  impossible: Action<In, Out>,
+  suspect: Action<In, Out>,
 ): Prefix | undefined {
-  const end = impossible.completed;
-  const begun: Action<In, Out>[] = [];
-  for (let i = 0; i < operations.length; i++) {
-    const action = operations.action(i);
-    if (action.invoked > end) break;
-    if (i === MOST_OPERATIONS) return undefined;
-    if (action.invoked !== impossible.invoked) begun.push(action);
-  }
-  const positions = linearizationUntil(model, begun, end);
-  if (positions === undefined) return undefined;
+  const found = firstMisfit(model, operations, suspect);
+  if (found === undefined) return undefined;
+  const { misfit, begun, order } = found;
 
   let state = model.init;
   /** The last updates, and the last operation. States may be large, so the others are forgotten. */
@@ -48,11 +33,11 @@ export function longestPrefix<State, In, Out>(
     state = after;
     return left.delete(action);
   };
-  for (const position of positions) if (!place(begun[position] as Action<In, Out>)) return undefined;
+  if (!order.every(place)) return undefined;
   // What is still running goes on too, as long as it fits. An update of unknown outcome would always fit.
   const running = () => [...left].filter(({ completed }) => completed !== PENDING);
   while (running().some(place));
-  if (model.step(state, impossible.input, impossible.output) !== undefined) return undefined;
+  if (model.step(state, misfit.input, misfit.output) !== undefined) return undefined;
 
   const shown = (each: State): string => clipped(stateText(model, each));
   const entry = ({ invoked, input, output }: Action<In, Out>) => ({
@@ -63,24 +48,9 @@ export function longestPrefix<State, In, Out>(
     length: begun.length - left.size,
     before: shown(last[0] === undefined ? state : last[0].before),
     last: last.map(({ action, after }) => ({ ...entry(action), state: shown(after) })),
-    next: [impossible, ...running()].slice(0, KEPT).map(entry),
+    next: [misfit, ...running()].slice(0, KEPT).map(entry),
     open: left.size,
   };
-}
-
-/** Of the history as it was before event `end`: what had not completed may yet take effect, or not. */
-function linearizationUntil<State, In, Out>(
-  model: Model<State, In, Out>,
-  actions: readonly Action<In, Out>[],
-  end: number,
-): Iterable<number> | undefined {
-  // A model's own rules do not expect a pending operation to have a result.
-  const pending =
-    model.direct === undefined ? { completed: PENDING } : { completed: PENDING, output: undefined };
-  const cut = actions.map((action) => (action.completed > end ? { ...action, ...pending } : action));
-  const steps = Math.min(STEPS, Math.floor(WORK / (actions.length + 1)));
-  const decision = decide(model, cut, new Budget(steps));
-  return decision.kind === "linearizable" ? decision.order : undefined;
 }
 
 function stateText<State>(model: Pick<Model<State, never, never>, "show" | "key">, state: State): string {

@@ -206,7 +206,12 @@ function anomalyOf<S extends Signature, State, In, Out>(
   name: string | undefined,
 ): Anomaly {
   const witness = positions.map((position) => whole.action(position));
-  const culprit = witness[positions.indexOf(impossible)] ?? whole.action(impossible);
+  const suspect = witness[positions.indexOf(impossible)] ?? whole.action(impossible);
+  const prefix = longestPrefix(model, operations, suspect);
+  const misfit = witness.find(({ invoked }) => invoked === prefix?.next[0]?.event);
+  // Names that come from the values in a witness hold for its own culprit only.
+  const isNamedByValues = model.access !== undefined && model.anomaly === undefined;
+  const culprit = isNamedByValues ? suspect : (misfit ?? suspect);
   const others = related?.filter((position) => !positions.includes(position));
   const actions =
     others === undefined
@@ -217,13 +222,13 @@ function anomalyOf<S extends Signature, State, In, Out>(
   const indexes = proof.flatMap(({ invoked, completed }) =>
     completed === PENDING ? [invoked] : [invoked, completed],
   );
-  const prefix = longestPrefix(model, operations, culprit);
+  const state = culprit === misfit ? (prefix?.last.at(-1)?.state ?? prefix?.before) : undefined;
   return {
     name: name ?? explained.name,
     guarantee: "linearizability",
     explanation: explained.explanation,
     witness: indexes.sort((a, b) => a - b),
     ...(prefix && { prefix }),
-    facts: explained.facts,
+    facts: { ...explained.facts, ...(state !== undefined && { state }) },
   };
 }

@@ -32,6 +32,10 @@ function describe({ f, value }: MutexCall, output: Json | undefined): string {
   return `${f}d ${lock}${typeof output === "number" ? ` with token ${output}` : ""}`;
 }
 
+function showHolder(owner: Json): string {
+  return owner === null ? "free" : `held by ${show(owner)}`;
+}
+
 /** A lock that one holder has at most; who it is does not matter. */
 export const mutex: Model<"free" | "held", MutexCall, Json> = {
   name: "mutex",
@@ -61,6 +65,7 @@ export const ownedMutex: Model<Json, MutexCall, Json> = {
   summary: "a lock that only its holder can release",
   init: null,
   key: textOf,
+  show: showHolder,
   step(state, { f, value }, output) {
     const possible = textOf(state) === textOf(f === "acquire" ? null : value);
     if (output === false) return possible ? undefined : state;
@@ -88,6 +93,7 @@ export function reentrantMutex(limit = 2): Model<ReentrantState, MutexCall, Json
     summary: "a lock that its holder can acquire again, and must release as often",
     init: { owner: null, holds: 0 },
     key: ({ owner, holds }) => `${holds} ${textOf(owner)}`,
+    show: ({ owner, holds }) => `${showHolder(owner)}${holds > 1 ? ` ${holds} times` : ""}`,
     step(state, { f, value }, output) {
       const { owner, holds } = state;
       const own = holds > 0 && textOf(owner) === textOf(value);
@@ -116,6 +122,7 @@ export const fencedMutex: Model<FencedState, MutexCall, Json> = {
   summary: "a lock that only its holder can release, with fencing tokens that grow",
   init: { owner: null, fence: 0 },
   key: ({ owner, fence }) => `${fence} ${textOf(owner)}`,
+  show: ({ owner, fence }) => `${showHolder(owner)}${fence > 0 ? ` (last token ≥ ${fence})` : ""}`,
   step(state, { f, value }, output) {
     const { owner, fence } = state;
     const possible = textOf(owner) === textOf(f === "acquire" ? null : value);

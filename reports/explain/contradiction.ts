@@ -1,5 +1,5 @@
 /** The part of a finding that the history alone shows: the operations of the witness, and how they contradict each other. */
-import { type Anomaly, familyOf, type Prefix, type Verdict } from "../../core/checker.ts";
+import { type Anomaly, familyOf, type Verdict } from "../../core/checker.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
@@ -22,6 +22,7 @@ export interface Contradiction {
 
 const MOST_OPERATIONS = 8;
 const STEP_LENGTH = 44;
+const STATE_LENGTH = 16;
 
 /** By title: the edge from what is contradicted to the culprit. Its label is the first whose fields the anomaly has. */
 const MISSED = [
@@ -56,12 +57,13 @@ export function contradictionOf(violation: Violation<Recording>, title: string):
   const inCycle = cycle && ofCycle(cycle, violation);
   if (inCycle !== undefined) return inCycle;
   const { facts = {} } = anomaly;
-  const culprit = operationAt(witness, facts.culprit);
+  const culprit = operationAt(witness, facts.culprit ?? anomaly.prefix?.next[0]?.event);
   const other = operationAt(witness, facts.against);
-  const against = other === culprit ? undefined : other;
+  const update = culprit && other === undefined ? lastUpdate(violation, culprit) : undefined;
+  const against = update?.operation ?? (other === culprit ? undefined : other);
   const last = culprit ?? witness.at(-1);
   const ranked = [...new Set([last, against, ...witness.toReversed()])].filter((each) => each !== undefined);
-  const shown = witness.filter((operation) => ranked.indexOf(operation) < MOST_OPERATIONS);
+  const shown = ranked.slice(0, MOST_OPERATIONS).sort((a, b) => a.invokeIndex - b.invokeIndex);
   const keys = [facts.key, facts.keys].flat().filter((key) => key !== undefined) as Json[];
   const labelOf = (operation: Operation, length?: number) =>
     watchLabel(violation.run.history, anomaly, operation, length) ?? {
@@ -93,9 +95,26 @@ export function contradictionOf(violation: Violation<Recording>, title: string):
   return {
     operations: shown.map((operation) => labelled(operation, labelOf(operation))),
     edges:
-      against && culprit ? [edgeOf(against, culprit, title, anomaly)] : unnamedEdges(shown, last, anomaly),
+      against && culprit
+        ? [{ ...edgeOf(against, culprit, title, anomaly), ...update?.edge }]
+        : unnamedEdges(shown, last, anomaly),
     steps,
   };
+}
+
+/** What the culprit of a violation of linearizability contradicts: the update that left the state that it does not fit. */
+function lastUpdate(
+  { anomaly: { prefix }, witness, run }: Violation<Recording>,
+  culprit: Operation,
+): { operation: Operation; edge: Pick<Edge, "kind" | "label"> } | undefined {
+  if (prefix?.next[0]?.event !== culprit.invokeIndex) return undefined;
+  const { before, last } = prefix;
+  const { event, state = "" } =
+    last.findLast((each, i) => each.state !== (last[i - 1]?.state ?? before)) ?? {};
+  // A witness of two says by itself who contradicts whom.
+  const operation = operationAt(witness.length === 2 ? witness : run.history.client, event);
+  const label = state.length > STATE_LENGTH ? "state does not fit" : `state is ${state}`;
+  return operation && { operation, edge: { kind: "missed", label } };
 }
 
 function edgeOf(against: Operation, culprit: Operation, title: string, anomaly: Anomaly): Edge {
@@ -115,6 +134,10 @@ function unnamedEdges(shown: readonly Operation[], last: Operation | undefined, 
   const [first, second] = shown;
   if (first === undefined || second === undefined || last === undefined) return [];
   if (shown.length === 2) return [edgeOf(first, second, "", anomaly)];
+  if (anomaly.guarantee === "linearizability") {
+    const rival = shown.findLast((each) => precedes(each, last)) ?? (first === last ? second : first);
+    return [{ from: refTo(rival), to: refTo(last), kind: "conflict", label: "no order fits" }];
+  }
   return shown.flatMap((later): Edge[] => {
     const earlier = shown
       .filter((each) => precedes(each, later))

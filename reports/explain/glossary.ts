@@ -16,9 +16,12 @@ export interface Entry {
 /** The first clause applies whose fields the anomaly has. */
 export type Wording = readonly [title: string, ...clauses: string[]];
 
+/** Of the models of locks. */
+const IN_STATE = "process {process} {operation}[ on key {key}] while it was {state}";
 const HOLDERS: Wording = [
   "Mutual exclusion violated",
   "processes {processes} held the lock at the same time",
+  IN_STATE,
   "two clients held the lock at the same time",
 ];
 const SHARED: Wording = ["Duplicate revision", "two writes were acknowledged with revision {revision}"];
@@ -45,6 +48,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "two holders at once": HOLDERS,
   "two holders at once, or a token that went back": [
     "Fenced lock violated",
+    IN_STATE,
     "two holders overlap, or the later one's token is not greater",
   ],
   "two leaders at once": ["Two election winners", "two clients led at once, in terms {terms}"],
@@ -175,11 +179,16 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "missing previous value": ["Missing prevKV", `${EVENT} lacks the previous value`],
   "nonlinearizable history": [
     "Linearizability violation",
+    "no order of operations[ on key {key}] explains that process {process} {operation}",
     "no order of {operations} operations[ on key {key}] explains their results",
   ],
-  "release of a lock not held": ["Invalid lock release", "a client released a lock that it did not hold"],
-  "refusal of a free lock": ["Free lock refused", "a client was refused a lock that nobody held"],
-  "refusal of its holder": ["Lock release refused", "the holder could not release its lock"],
+  "release of a lock not held": [
+    "Invalid lock release",
+    IN_STATE,
+    "a client released a lock that it did not hold",
+  ],
+  "refusal of a free lock": ["Free lock refused", IN_STATE, "a client was refused a lock that nobody held"],
+  "refusal of its holder": ["Lock release refused", IN_STATE, "the holder could not release its lock"],
   "revision without a write": [
     "Revision gap",
     "no write accounts for revision {revision}",

@@ -58,7 +58,7 @@ function wordingFor(anomaly: Anomaly, own: Explainer["anomalies"]): Wording {
   if (facts?.operator !== undefined)
     return [
       "Wrong comparison",
-      "a transaction succeeded although {key}'s {target} {operator} {operand} is false",
+      "a transaction succeeded although {target}({key}) {operator} {operand} is false",
     ];
   return wordingOf(name) ?? [capital(name)];
 }

@@ -5,7 +5,7 @@ import type { Scene } from "../explain/scene.ts";
 import type { Story } from "../explain/story.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 import { wordsIn } from "../html/section.ts";
-import { withContradiction, withoutAStep, withoutUnnamed } from "../picture/brief.ts";
+import { withOneContradiction, withoutAStep, withoutUnnamed } from "../picture/brief.ts";
 import { findingPicture } from "../picture/finding.ts";
 import { prefixLine } from "../picture/prefix.ts";
 import { type Origin, repeatBox, verdictLine } from "./origin.ts";
@@ -49,8 +49,9 @@ export function firstScreen(
   origin: Origin,
   colourOf: (fault: string) => string,
 ): Html {
-  const { prefix, facts } = anomaly;
-  const culprit = facts?.culprit ?? prefix?.next[0]?.event;
+  const culprit = anomaly.facts?.culprit ?? anomaly.prefix?.next[0]?.event;
+  // One that ends at an earlier violation is only in its own section.
+  const prefix = anomaly.prefix?.next[0]?.event === culprit ? anomaly.prefix : undefined;
   const screen = ({ finding, isTerse, hasPrefix, words }: Content): Html => {
     const { title, headline, steps } = finding;
     const rest = headline.startsWith(title) ? headline.slice(title.length) : `: ${headline}`;
@@ -66,7 +67,7 @@ ${steps.length === 0 ? undefined : html`<ol class="steps">${steps.map(({ text },
 ${repeatBox(origin, isTerse.commands)}
 </header>`;
   };
-  const finding = withoutUnnamed(withContradiction(whole, prefix), "events");
+  const finding = withoutUnnamed(withOneContradiction(whole), "events");
   let content: Content = { finding, isTerse: {}, hasPrefix: true, words: Number.POSITIVE_INFINITY };
   for (const saving of SAVINGS) {
     const markup = screen(content);

@@ -1,5 +1,4 @@
 /** A finding with less in it, for a screen that has no room for all. */
-import type { Prefix } from "../../core/checker.ts";
 import type { Finding, Ref } from "../explain/finding.ts";
 import { idOf } from "./finding-diagram.ts";
 
@@ -39,24 +38,11 @@ export function withoutAStep(finding: Finding): Finding {
   return withoutUnnamed({ ...finding, steps: finding.steps.filter((step) => step !== spare) }, "events");
 }
 
-/**
- * Lanes show the order in real time by themselves, so a chain of such edges goes. If no contradiction is left to draw,
- * it is between the end of the longest linearizable prefix and the operation that does not fit.
- */
-export function withContradiction(finding: Finding, prefix: Prefix | undefined): Finding {
-  if (finding.cycle || (finding.edges.length === 1 && prefix === undefined)) return finding;
+/** Lanes show the order in real time by themselves, so a chain of such edges goes. */
+export function withOneContradiction(finding: Finding): Finding {
+  if (finding.cycle || finding.edges.length === 1) return finding;
   const telling = finding.edges.filter(({ kind }) => kind !== "realtime");
   // One contradiction is enough, and that which clients saw comes first.
   const seen = telling.filter(({ to }) => "operation" in to);
-  const edges = seen.length > 0 ? seen : telling;
-  const isDrawn = ({ event }: { readonly event: number }) =>
-    finding.operations.some(({ index }) => index === event);
-  const [end, misfit] = [prefix?.last.at(-1), prefix?.next[0]];
-  const last = prefix?.last.findLast((each) => each.state === end?.state && isDrawn(each));
-  if (edges.length > 0 || last === undefined || misfit === undefined) return { ...finding, edges };
-  const label = last.state.length > 16 ? "state does not fit" : `state is ${last.state}`;
-  return {
-    ...finding,
-    edges: [{ from: { operation: last.event }, to: { operation: misfit.event }, kind: "missed", label }],
-  };
+  return { ...finding, edges: seen.length > 0 ? seen : telling };
 }

@@ -7,7 +7,7 @@ import { shapeOf } from "../../checkers/catalogue/shape.ts";
 import { callsOf, holdCalls, workloadCalls } from "../../checkers/catalogue/workload-calls.ts";
 import { models as consistencyModels, modelNamed } from "../../checkers/transactions/models.ts";
 import type { Checker } from "../../core/checker.ts";
-import type { ClusterEvent } from "../../core/cluster.ts";
+import type { FinishedRun } from "../../core/finished-run.ts";
 import { TYPES } from "../../core/history/columns.ts";
 import { parseJsonValue } from "../../core/history/formats/json.ts";
 import type { Origin } from "../../core/history/formats/origin.ts";
@@ -15,7 +15,6 @@ import type { FormatError } from "../../core/history/formats/text-source.ts";
 import { History } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 import { type Plan, UsageError } from "../../core/plan.ts";
-import type { RunResult } from "../../core/result.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { clientOf, lookUp, workloadOf } from "../registry.ts";
 import { checkersOfPlan } from "../run/assemble.ts";
@@ -34,9 +33,8 @@ export interface Case {
   readonly budget: number;
   /** What was read, what checks it, and what was left out, in lines. */
   readonly about: readonly string[];
-  /** Of the run, if it is one of ours and checked by its own checkers. */
-  readonly result?: RunResult | undefined;
-  readonly trace?: readonly ClusterEvent[];
+  /** The run, if it is one of ours and checked by its own checkers. */
+  readonly run?: FinishedRun;
   /** The workload that a file is only said to be of. */
   readonly claimed?: string;
   readonly model?: ModelCase;
@@ -109,9 +107,10 @@ function hasHolds(history: History): boolean {
   );
 }
 
-function ownCase({ name, notes }: HistoryInput, run: RunDirectory, flags: CheckFlags): Case {
+function ownCase({ name, notes }: HistoryInput, directory: RunDirectory, flags: CheckFlags): Case {
   warnOfModelFlags(flags);
-  const { plan, history, torn, result, trace } = run.read();
+  const run = directory.read();
+  const { plan, history, torn, result } = run;
   const { workload, others } = checkersOfPlan(plan, project());
   return {
     name,
@@ -120,8 +119,7 @@ function ownCase({ name, notes }: HistoryInput, run: RunDirectory, flags: CheckF
     checkers: [...workload, ...(plan.faults.length > 0 || result !== undefined ? others : [])],
     budget: plan.budget,
     about: [...notes, ...(torn ? [TORN] : [])],
-    result,
-    trace,
+    run,
   };
 }
 

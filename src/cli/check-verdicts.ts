@@ -40,7 +40,7 @@ export async function checkCase(given: Case, flags: CheckFlags): Promise<Checked
       : checkClaimed(work, helped, new Budget(steps));
   };
   const { model, history } = given;
-  let verdicts = withoutStarved(await check(given), history, given.trace ?? []);
+  let verdicts = withoutStarved(await check(given), history, given.run?.trace ?? []);
   if (model !== undefined) {
     let verdict = verdicts[0] as Verdict;
     if (model.origin.nil === "ambiguous" && model.nilReads > 0 && verdict.validity !== "valid") {
@@ -113,9 +113,9 @@ function withDoubts(
 }
 
 /** What only the run itself could see is taken as it was recorded. */
-function recorded({ result }: Case, again: readonly Verdict[]): readonly Verdict[] {
+function recorded({ run }: Case, again: readonly Verdict[]): readonly Verdict[] {
   const checked = new Set(again.map((verdict) => verdict.checker));
-  return (result?.verdicts ?? [])
+  return (run?.result?.verdicts ?? [])
     .filter((verdict) => !checked.has(verdict.checker))
     .map((verdict) => ({ ...verdict, reason: `${verdict.reason} (as recorded)` }));
 }

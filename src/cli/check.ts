@@ -1,12 +1,17 @@
 /** `faultline check FILE`: checks a history: a run of ours, or what was recorded by anybody. */
 import { stdout } from "node:process";
 import { Command } from "commander";
+import type { Verdict } from "../../core/checker.ts";
 import { exitCode } from "../../core/result.ts";
-import { caseOf, requireFlags } from "./check-case.ts";
+import { findingOf, findingOfHistory } from "../../reports/explain/explain.ts";
+import type { Finding } from "../../reports/explain/finding.ts";
+import { explainerOf } from "../registry.ts";
+import { type Case, caseOf, requireFlags } from "./check-case.ts";
 import { checkCase } from "./check-verdicts.ts";
 import { type CheckFlags, withCheckFlags } from "./history-flags.ts";
 import { openHistory } from "./history-input.ts";
-import { printVerdicts } from "./print.ts";
+import { printHeadline, printVerdicts } from "./print.ts";
+import { project } from "./project.ts";
 import { historyPage, runPage, writePage } from "./report.ts";
 import { printable } from "./terminal.ts";
 
@@ -46,6 +51,8 @@ export function checkCommand(): Command {
       if (flags.json === true)
         stdout.write(`${JSON.stringify({ validity, about: [...given.about, ...hints], verdicts })}\n`);
       else printVerdicts(verdicts);
+      const finding = flags.json !== true && validity === "invalid" ? findingIn(given, verdicts) : undefined;
+      if (finding !== undefined) printHeadline(finding.headline);
       print(hints);
       if (flags.report !== undefined) {
         const isOwn = input.run !== undefined && (flags.model ?? flags.workload) === undefined;
@@ -55,6 +62,18 @@ export function checkCommand(): Command {
         writePage(flags.report, page, "--report", input.name);
         print([`report: ${flags.report}`]);
       }
-      process.exitCode = exitCode({ validity, vacuous: given.result?.vacuous ?? false });
+      process.exitCode = exitCode({ validity, vacuous: given.run?.result?.vacuous ?? false });
     });
+}
+
+/** Of a run of ours with all that its report knows, such as who led. */
+function findingIn({ history, run }: Case, verdicts: readonly Verdict[]): Finding | undefined {
+  if (run?.result === undefined) return findingOfHistory(history, verdicts);
+  const checked = { ...run, result: { ...run.result, verdicts } };
+  try {
+    return findingOf(checked, explainerOf(run.plan, project()));
+  } catch {
+    // A mistake in a system's explainer must not change the exit code; the report says what it was.
+    return findingOf(checked);
+  }
 }

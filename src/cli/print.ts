@@ -93,6 +93,11 @@ function verdictLines({ result }: RunSummary, headline: string): readonly string
   ];
 }
 
+/** The finding of a history that was checked, as a run prints it. */
+export function printHeadline(headline: string): void {
+  stdout.write(`\n${colours.invalid(pc.bold("INVALID"))}  ${printable(headline)}\n`);
+}
+
 /** Verdicts with their first anomalies. */
 export function printVerdicts(verdicts: readonly Verdict[]): void {
   for (const { checker, validity, reason, anomalies } of verdicts) {
