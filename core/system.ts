@@ -58,13 +58,13 @@ export interface SystemBase<Options = unknown> {
 }
 
 /** The options of `system` in a plan, with their defaults. Throws UsageError. */
-export function optionsOf<Options>(system: SystemBase<Options>, plan: PlanInput): Options {
+export function optionsOf<Options>(system: SystemBase<Options>, plan: PlanInput, source = "plan"): Options {
   const { name, options = z.strictObject({}) } = system;
   const given = (plan as { readonly [field: string]: unknown })[name] ?? {};
   // A misspelt option must not pass for its default.
   const strict =
     options instanceof z.ZodObject && options.def.catchall === undefined ? options.strict() : options;
-  return parse(z.object({ [name]: strict }), { [name]: given }, "plan")[name] as Options;
+  return parse(z.object({ [name]: strict }), { [name]: given }, source)[name] as Options;
 }
 
 /** An input that was checked before, with every default filled in. Throws UsageError. */

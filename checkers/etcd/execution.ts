@@ -431,7 +431,7 @@ export class Execution {
     const key = this.#offender(failing);
     const place = (txn.compare ?? []).indexOf(failing);
     const which = place > 0 ? ` (its comparison number ${place + 1}; those before it held)` : "";
-    const within = failing.end === undefined ? "" : ", like that of every key in the compared range,";
+    const within = failing.end === undefined ? "" : ", as for every key in its range,";
     const last = this.#store.last(keyspace.rank(key));
     const numbers =
       last?.alive === true && (target === "mod" || target === "create" || target === "version")
@@ -441,7 +441,7 @@ export class Execution {
       "lost update",
       GUARDS,
       () =>
-        `succeeded on the condition that the ${IN_WORDS[target] ?? target} of ${key}${within} was ${operator} ${show(operand)}${which}, but ${last === undefined ? "nobody had put it" : `${toldOf(last.by)} had changed it at revision ${last.modified}${numbers}`}`,
+        `succeeded on the condition that${within} the ${IN_WORDS[target] ?? target} of ${key} was ${operator} ${show(operand)}${which}, but ${last === undefined ? "nobody had put it" : `${toldOf(last.by)} had changed it at revision ${last.modified}${numbers}`}`,
       keyspace.ranks(failing),
       last === undefined ? [] : [last.by],
       { key, target, operator, operand, missedRevision: last?.modified },

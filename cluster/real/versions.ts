@@ -40,16 +40,16 @@ export function withVersion(
   source: string,
 ): Plan {
   if (version === undefined) return plan;
+  let changed: Options;
   try {
-    const changed = typeof version === "object" ? version : optionsFor(system, backend, String(version));
-    const options = { ...Object(Reflect.get(plan, system.name)), ...changed };
-    const own = { ...plan, [system.name]: options };
-    optionsOf(system, own);
-    return own;
+    changed = typeof version === "object" ? version : optionsFor(system, backend, String(version));
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    throw new UsageError(`${source}: ${error.message.replace(/^plan: /, "")}`);
+    throw new UsageError(`${source}: ${error.message}`);
   }
+  const own = { ...plan, [system.name]: { ...Object(Reflect.get(plan, system.name)), ...changed } };
+  optionsOf(system, own, source);
+  return own;
 }
 
 function optionsFor({ name, options, versions }: RealSystem, backend: Backend, version: string): Options {

@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { setChecker } from "../../checkers/collections/set.ts";
+import { asCalled, linearizable } from "../../checkers/linearizable/checker.ts";
+import { mutex } from "../../checkers/models/mutex.ts";
 import { listAppendChecker } from "../../checkers/transactions/checker.ts";
 import { type Anomaly, Budget, type Checker } from "../../core/checker.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
@@ -36,6 +38,18 @@ describe("the finding of a history without a plan", () => {
       steps: [{ at: [{ operation: 0 }] }, { at: [{ operation: 2 }] }],
       events: [],
       faults: [],
+    });
+  });
+
+  it("points from the update that left a state to the operation that does not fit it", () => {
+    const finding = checked(
+      linearizable(mutex, asCalled) as never,
+      "0 invoke acquire\n0 ok acquire\n1 invoke acquire\n2 invoke acquire\n1 ok acquire\n2 ok acquire",
+    );
+    expect(finding).toMatchObject({
+      title: "Mutual exclusion violated",
+      headline: expect.stringContaining("process 1"),
+      edges: [{ from: { operation: 0 }, to: { operation: 2 }, label: expect.stringContaining("held") }],
     });
   });
 

@@ -295,3 +295,19 @@ describe("report FILE", () => {
     expect(readFileSync(file, "utf8")).toBe(jsonLines(register(1)));
   });
 });
+
+describe("the headline", () => {
+  const stale = () => fileWith(jsonLines(register(1)));
+
+  it("follows the verdicts, with the anomaly's standard name and values", async () => {
+    const { code, text } = await faultline("check", stale());
+    expect(code).toBe(1);
+    expect(text.trimEnd().split("\n").at(-1)).toMatch(/^INVALID {2}Stale read: .*\b1\b.*\b2$/);
+  });
+
+  it("is not in JSON, nor in the output for a valid history", async () => {
+    const { text } = await faultline("check", stale(), "--json");
+    expect(Object.keys(JSON.parse(text))).toEqual(["validity", "about", "verdicts"]);
+    expect((await faultline("check", fileWith(jsonLines(register(2))))).text).not.toContain("INVALID");
+  });
+});
