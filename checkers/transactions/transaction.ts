@@ -121,7 +121,7 @@ export class MicroOpReader {
         : '["w", KEY, VALUE] or ["r", KEY, VALUE]';
     const text = JSON.stringify(this.#values.decode(op));
     return new MalformedTransaction(
-      `event ${event}: ${text} is no micro-operation; it takes ${forms}, and perhaps VERSION, an integer from 0, after that; or ["range", [FROM, TO], [[KEY, VALUE], …]]`,
+      `event ${event}: ${text} is not a micro-operation; it takes ${forms}, and perhaps VERSION, an integer from 0, after that; or ["range", [FROM, TO], [[KEY, VALUE], …]]`,
     );
   }
 }

@@ -37,7 +37,7 @@ export function checkLaunch({ name, install }: RealSystem, launch: Launch, direc
 }
 
 function complaint(program: string, install: string | undefined): string {
-  if (/\s/.test(program)) return "is no program: a command is a list of words, and no shell reads it";
+  if (/\s/.test(program)) return "is not a program: a command is a list of words, and no shell reads it";
   if (install !== undefined && !fs.existsSync(program)) return `is not installed; run ${install}`;
   if (!program.includes("/")) return "is not on the PATH: install it, or give its full path";
   if (fs.existsSync(program)) return "is not executable: chmod +x it, or name its interpreter first";

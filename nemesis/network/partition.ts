@@ -110,7 +110,7 @@ export function parseGrudge(text: string, nodes: readonly NodeId[]): Grudge {
   const stranger = named.find((name) => !nodes.includes(name));
   if (stranger !== undefined || groups.length < 2 || new Set(named).size < named.length) {
     throw new UsageError(
-      `target ${text} is no partition; write groups of members such as n1,n2|n3 with each of ${nodes.join(", ")} at most once`,
+      `target ${text} is not a partition; write groups of nodes such as n1,n2|n3 with each of ${nodes.join(", ")} at most once`,
     );
   }
   return groups.flatMap((group, i) => groups.slice(i + 1).flatMap((other) => cutBetween(group, other)));

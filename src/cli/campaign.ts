@@ -82,7 +82,7 @@ export async function resumeCampaign(
   const directory = CampaignDirectory.open(path);
   const { command: its, shard, fingerprint } = directory.campaign;
   if (its !== command.name())
-    throw new UsageError(`${path} is of a ${its}; run npx faultline ${its} --resume ${quote(path)}`);
+    throw new UsageError(`${path} belongs to a ${its}; run npx faultline ${its} --resume ${quote(path)}`);
   const other = difference([`the ${its}`, fingerprint], ["this command", fingerprintOf(project())]);
   if (other !== undefined) {
     // A merge takes the shard's word for what made its results.

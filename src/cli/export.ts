@@ -94,7 +94,7 @@ function target(path: string | undefined): { write(text: string): void; close():
       return write();
     } catch (error) {
       throw new UsageError(
-        `--output: ${path} cannot be written: ${(error as NodeJS.ErrnoException).code ?? String(error)}`,
+        `--output: ${path} cannot be written: ${(error as NodeJS.ErrnoException).code ?? String(error)}; name another file`,
       );
     }
   };

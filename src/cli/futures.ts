@@ -20,7 +20,7 @@ import { Status } from "./status.ts";
 const EXAMPLES = `
 Examples:
   npx faultline futures                                        the newest run
-  npx faultline futures store/register/2026-01-31-1200-seed7   a given run
+  npx faultline futures store/register/2030-01-31-020000-seed7 a given run
   npx faultline futures --cpu-budget 300                       for up to five CPU-minutes`;
 
 /** Happenings printed of the stretch in which the likelihood rises; the page has more. */
@@ -40,7 +40,7 @@ export function futuresCommand(): Command {
       if (!isDeterministic(plan))
         throw new UsageError(`${path}: only simulated runs can be branched; this one ran on ${plan.place}`);
       const budget = number("--cpu-budget", cpuBudget) ?? 0;
-      if (budget <= 0) throw new UsageError(`--cpu-budget: ${cpuBudget} is not more than 0`);
+      if (budget <= 0) throw new UsageError(`--cpu-budget: ${cpuBudget} must be more than 0, such as 60`);
       const futures = await explored(directory, budget);
       const finished = directory.read();
       const page = join(directory.path, "futures.html");

@@ -82,7 +82,7 @@ function coverageLines(coverage: HuntCoverage, trials: number, inDetail: boolean
   ];
   const missed = [
     ...listed("workloads never checked", workloads.missed),
-    ...undecided.map(({ workload, reason }) => `  ${workload} was never decided: ${brief(reason)}`),
+    ...undecided.map(({ workload, reason }) => `  ${workload} was always unknown: ${brief(reason)}`),
     ...listed("faults that never took effect", faults.missed),
     ...listed("functions that never succeeded", functions.missed),
     ...listed("coverage points never reached", points.missed),
@@ -103,7 +103,7 @@ function coverageLines(coverage: HuntCoverage, trials: number, inDetail: boolean
 function leftOutLines(leftOut: HuntCoverage["leftOut"]): string[] {
   const groups = new Map<string, string[]>();
   for (const { kind, name, reason } of leftOut) {
-    const why = `${kind}s not drawn (${brief(reason)})`;
+    const why = `${kind}s left out (${brief(reason)})`;
     groups.set(why, [...(groups.get(why) ?? []), name]);
   }
   return [...groups].flatMap(([why, names]) => listed(why, names));

@@ -73,7 +73,7 @@ export function huntCommand(): Command {
   for (const option of addPlanOptions(new Command()).options)
     if (!REPLACED.includes(option.attributeName())) command.addOption(option);
   return addCampaignOptions(command, "resume a hunt that had --queue or --shard")
-    .option("--bug <name>", "the same as the argument")
+    .option("--bug <name>", "same as the argument")
     .option(
       "--blind",
       "switch the bug on, but do not aim at it; implied by --budget and the other flags above",
@@ -92,7 +92,7 @@ export function huntCommand(): Command {
         return resumeHunt(await resumeCampaign(command, flags.resume, ["budget", "trials"]), flags);
       }
       const ways = [name, flags.bug, flags.all].filter((way) => way !== undefined).length;
-      if (ways > 1) throw new UsageError("hunt: name one planted bug (faultline list bugs), or say --all");
+      if (ways > 1) throw new UsageError("hunt: name one planted bug (faultline list bugs), or give --all");
       const given = command.options.filter(
         (each) => command.getOptionValueSource(each.attributeName()) === "cli",
       );
@@ -102,7 +102,7 @@ export function huntCommand(): Command {
       const bug = name ?? flags.bug;
       if (ways === 1 && blinding === undefined) {
         if (flags.all && flags.shard !== undefined)
-          throw new UsageError("--shard: --all makes a campaign of each bug; name one");
+          throw new UsageError("--shard: --all runs a separate hunt for each bug; name one bug instead");
         // Workers and merges load the project that they are started in.
         if (isSpread(flags)) await openProject(command);
         return huntAimed(bug, flags);

@@ -11,8 +11,8 @@ import { type Starter, starterFiles, starters } from "../project/starter.ts";
 const NEXT = `
 Next:
   npx faultline run                  valid: the system keeps its guarantee under faults
-  npx faultline run --set bug=true   invalid: finds the mistake that is planted in it
-  npx faultline suite suite.yaml     many runs, as the workflow makes them every night
+  npx faultline run --set bug=true   invalid: finds the planted bug
+  npx faultline suite suite.yaml     many runs; the workflow does this every night
 
 Then put your own system into system.ts.
 `;
@@ -24,7 +24,7 @@ Next:
   ${TEST}
       valid: every message reaches every node
   ${TEST} --test-count 20 -- --bug
-      invalid: finds the mistake that is planted in it, and shrinks the run
+      invalid: finds the planted bug, and shrinks the run
   npx faultline sweep
       many seeds, each with its own sizes and faults
 

@@ -56,9 +56,9 @@ export function addMaelstromOptions(command: Command): Command {
   return command
     .requiredOption("--bin <file>", "the program of a node")
     .option("-w, --workload <name>", maelstromWorkloads.map(({ name }) => name).join(", "), "lin-kv")
-    .option("--node-count <count>", "run so many nodes, called n0, n1, …")
-    .option("--nodes <names>", "or nodes of these names, separated by commas (default: n1 to n5)")
-    .option("--time-limit <seconds>", "how long clients work", "60")
+    .option("--node-count <count>", "number of nodes, named n0, n1, …")
+    .option("--nodes <names>", "names of the nodes instead, separated by commas (default: n1 to n5)")
+    .option("--time-limit <seconds>", "how long the workload runs", "60")
     .option("--rate <count>", "requests per second of all clients together", "5")
     .option("--concurrency <count>", "clients, such as 10, or 2n for two per node", "1n")
     .option("--latency <ms>", "mean latency between nodes, and to services", "0")
@@ -71,16 +71,16 @@ export function addMaelstromOptions(command: Command): Command {
     )
     .option(
       "--nemesis-interval <seconds>",
-      "mean time between the start and the end of a fault, and back",
+      "mean length of a fault, and of the pause between two",
       "10",
     )
     .option("--availability <share>", "the share of the operations that must succeed: 0 to 1, or total")
     .addOption(
-      new Option("--topology <name>", "what broadcast suggests to nodes (default: grid)").choices(TOPOLOGIES),
+      new Option("--topology <name>", "the topology that broadcast sends to nodes (default: grid)").choices(TOPOLOGIES),
     )
-    .option("--consistency-models <names>", "what transactions must keep (default: strict-serializable)")
+    .option("--consistency-models <names>", "models that transactions must satisfy (default: strict-serializable)")
     .option("--key-count <count>", "keys in use at a time")
-    .option("--max-txn-length <count>", "most micro-operations in a transaction (default: 4)")
+    .option("--max-txn-length <count>", "maximum micro-operations in a transaction (default: 4)")
     .option("--max-writes-per-key <count>", "writes before a key is replaced (default: 16)")
     .option("--log-stderr", "print what nodes log")
     .option("--log-net-send", "print each message when it is sent")
@@ -88,7 +88,7 @@ export function addMaelstromOptions(command: Command): Command {
     .option("--max-msgs-per-op <count>", "limit on the messages between servers per operation")
     .option("--max-median-latency <ms>", "limit on the median stable latency")
     .option("--max-latency <ms>", "limit on the greatest stable latency")
-    .option("--converge", "after transactions, all nodes must hold the same")
+    .option("--converge", "after transactions, all nodes must hold the same data")
     .addOption(
       new Option(
         "--place <name>",
@@ -121,7 +121,7 @@ export function refuseDashes(words: readonly string[]): void {
   const name = wrong.split(DASHES).join("-").replace(/^-+/, "");
   const dash = wrong.includes("\u2013") ? "an en dash" : "a typographic dash";
   throw new UsageError(
-    `${wrong} has ${dash} in it, and is no flag; type ${name.length === 1 ? "-" : "--"}${name}`,
+    `${wrong} has ${dash} in it, and is not a flag; type ${name.length === 1 ? "-" : "--"}${name}`,
   );
 }
 
@@ -191,7 +191,7 @@ function workloadOptionsOf(workload: string, flags: MaelstromFlags): { [option: 
     if (users.includes(workload)) options[option] = value;
     // A limit that is ignored would seem to be kept.
     else if (flag.endsWith("-latency"))
-      throw new UsageError(`${flag}: only ${users.join(" and ")} measure stable latencies`);
+      throw new UsageError(`${flag}: only ${users.join(" and ")} measure stable latencies; leave it out`);
     else warn(`${flag} has no effect: it is for ${users.join(", ")}`);
   }
   return options;
@@ -214,7 +214,7 @@ function amount(flag: string, text: string): number;
 function amount(flag: string, text: string | undefined): number | undefined;
 function amount(flag: string, text: string | undefined): number | undefined {
   const value = number(flag, text);
-  if (value !== undefined && value < 0) throw new UsageError(`${flag}: ${text} is less than 0`);
+  if (value !== undefined && value < 0) throw new UsageError(`${flag}: ${text} is less than 0; give 0 or more`);
   return value;
 }
 

@@ -120,7 +120,7 @@ it.each([
 it("an en dash is refused with a hint, before anything runs", async () => {
   const { status, stderr } = await test(example("echo.mjs"), "--store unused \u2013-nemesis partition");
   expect([status, existsSync(join(home, "unused"))]).toEqual([254, false]);
-  expect(stderr).toBe("faultline: \u2013-nemesis has an en dash in it, and is no flag; type --nemesis\n");
+  expect(stderr).toBe("faultline: \u2013-nemesis has an en dash in it, and is not a flag; type --nemesis\n");
 });
 
 it("docs/maelstrom.md has every flag, and no other", async () => {

@@ -50,8 +50,8 @@ export function maelstromCommand(): Command {
     .description("run one test; a Node program runs in virtual time, any other in real time")
     .argument("[arguments...]", "passed to the program; write -- before those that begin with a dash");
   addMaelstromOptions(test)
-    .option("--test-count <count>", "run so many seeds, from --seed or 0 on, and stop at the first failure")
-    .option("--jobs <count>", "runs at a time with --test-count; one per core in virtual time, else one")
+    .option("--test-count <count>", "number of seeds to run, from --seed or 0; stops at the first failure")
+    .option("--jobs <count>", "parallel runs with --test-count (default: one per core; 1 in real time)")
     .addOption(shrinkOption())
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
@@ -123,7 +123,7 @@ function figuresOf({ result, directory }: StoredRun): string[] {
   if (staleSeqKv !== undefined && result.validity === "invalid") {
     const { count, last } = fields(staleSeqKv);
     lines.push(
-      `seq-kv served ${count} requests from an old state, as it may. The last: ${printable(String(last))}.`,
+      `seq-kv served ${count} requests from an old state, which is allowed. The last: ${printable(String(last))}.`,
       "  A node sees the newest state after it has written a new value. Without stale reads: --set maelstrom.staleReads=false",
     );
   }

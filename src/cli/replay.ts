@@ -26,10 +26,10 @@ import { tryPlan } from "./trial.ts";
 
 const EXAMPLES = `
 Examples:
-  npx faultline replay                                      the newest run once more
-  npx faultline replay store/register/2026-01-31-1200-seed7 a given run
-  npx faultline replay report.html                          the run of a report that somebody sent
-  npx faultline replay --workload kv --nodes 3 --seed 7     the flags of a repeat line: run twice and compared`;
+  npx faultline replay                                        the newest run
+  npx faultline replay store/register/2030-01-31-020000-seed7 a given run
+  npx faultline replay report.html                            the run of a report that somebody sent
+  npx faultline replay --workload kv --nodes 3 --seed 7       run this plan twice, and compare`;
 
 const ONE_BUILD =
   "A seed gives the same run only in the same build: install that one to repeat it, or use check and report, which need no replay.";
@@ -51,7 +51,7 @@ export function replayCommand(): Command {
     const { place } = described ? withDefaults(input, project()) : input;
     if (!isDeterministic({ place }))
       throw new UsageError(
-        `--place ${place}: only simulated runs repeat byte for byte; on real machines no two runs are the same`,
+        `--place ${place}: only simulated runs repeat byte for byte; use faultline run for a real cluster`,
       );
     const { plan, difference, events, result, otherBuild } = await (described
       ? repeat(await remember(input))
@@ -118,7 +118,7 @@ async function replayReport({ plan, history, result }: RunRecord, path: string):
   const isSame = hash === history.hash && (result === undefined || result.traceHash === now.traceHash);
   const outcome = (count: number, ended: RunRecord["result"]): string =>
     `${count} events${ended === undefined ? "" : `, ${ended.validity}: ${ended.summary}`}`;
-  const what = hash === history.hash ? "inside only: equal histories, but another trace" : "another history";
+  const what = hash === history.hash ? "the histories are equal, but the traces differ" : "the histories differ";
   return {
     plan,
     difference: isSame
@@ -185,7 +185,7 @@ async function repeat(was: Remembered): Promise<Replay> {
 async function partingOfTwo(input: PlanInput): Promise<string> {
   const difference = await firstDifference(resolve(input, project()), project());
   if (difference !== undefined) return `Two runs of this build differ: ${difference}`;
-  return "Two runs of this build are equal: the stored one was changed since, or the code of the system under test was.";
+  return "Two runs of this build are equal, so either the stored run or the code of the system under test has changed.";
 }
 
 function differenceOf(
@@ -199,6 +199,6 @@ function differenceOf(
       return `from event ${i} on\n  was: ${was.lines[i] ?? "(nothing)"}\n  now: ${now.lines[i] ?? "(nothing)"}`;
   }
   if (ended && was.traceHash !== now.traceHash)
-    return `inside only: equal histories, but the trace was ${was.traceHash} and is ${now.traceHash}`;
+    return `the histories are equal, but the trace hash was ${was.traceHash} and is ${now.traceHash}`;
   return undefined;
 }

@@ -93,9 +93,9 @@ it("says what is wrong with a port, and ends by a signal", async () => {
   const { port } = new URL(base);
   expect(faultline("serve", "--port", port)).toMatchObject({
     status: 254,
-    stderr: expect.stringMatching(/^faultline: 127\.0\.0\.1:\d+: cannot be listened on \(EADDRINUSE\)/),
+    stderr: expect.stringMatching(/^faultline: cannot listen on 127\.0\.0\.1:\d+ \(EADDRINUSE\)/),
   });
-  expect(faultline("serve", "--port", "70000").stderr).toMatch(/--port: 70000 is no port/);
+  expect(faultline("serve", "--port", "70000").stderr).toMatch(/--port: 70000 is not a port/);
   server.kill("SIGINT");
   expect(await once(server, "exit")).toEqual([130, null]);
 });

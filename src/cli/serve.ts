@@ -92,7 +92,7 @@ async function compare(a: string, b: string): Promise<string> {
 
 function portOf(text: string): number {
   const port = natural("--port", text, 0);
-  if (port > 65_535) throw new UsageError(`--port: ${text} is no port; the highest is 65535`);
+  if (port > 65_535) throw new UsageError(`--port: ${text} is not a port; the highest is 65535`);
   return port;
 }
 
@@ -102,7 +102,7 @@ async function listening(server: Server, host: string, port: string): Promise<vo
   } catch (error) {
     const reason = (error as NodeJS.ErrnoException).code ?? String(error);
     throw new UsageError(
-      `${host}:${port}: cannot be listened on (${reason}); choose others by --host and --port`,
+      `cannot listen on ${host}:${port} (${reason}); choose another --host or --port`,
     );
   }
 }

@@ -19,9 +19,9 @@ import { printable } from "./terminal.ts";
 
 const EXAMPLES = `
 Examples:
-  npx faultline shrink                                      the newest run
-  npx faultline shrink store/register/2026-01-31-1200-seed7 a given run
-  npx faultline shrink --shrink-budget 300                  for up to five CPU-minutes`;
+  npx faultline shrink                                        the newest run
+  npx faultline shrink store/register/2030-01-31-020000-seed7 a given run
+  npx faultline shrink --shrink-budget 300                    for up to five CPU-minutes`;
 
 export interface ShrinkFlags {
   readonly store: string;
@@ -95,6 +95,6 @@ export async function shrinkAndKeep(
 /** Throws UsageError. */
 export function budgetOf({ shrinkBudget }: ShrinkFlags, costly = false): number {
   const budget = number("--shrink-budget", shrinkBudget) ?? (costly ? BUDGET.guests : BUDGET.usual);
-  if (budget < 0) throw new UsageError(`--shrink-budget: ${shrinkBudget} is less than 0`);
+  if (budget < 0) throw new UsageError(`--shrink-budget: ${shrinkBudget} is less than 0; give 0 to skip shrinking`);
   return budget;
 }

@@ -52,7 +52,7 @@ Examples:
   npx faultline suite isolation                   anomalies of PostgreSQL and MariaDB, by level
   npx faultline suite my-suite.yaml               your own
   npx faultline suite nightly --queue redis://q   on the workers of a queue
-  npx faultline suite --resume store/suites/nightly/2030-01-31-0200
+  npx faultline suite --resume store/suites/nightly/2030-01-31-020000
 
 Exit codes: 0 valid, 1 a new finding, 2 unknown or vacuous, 255 internal error in a trial.`;
 
@@ -74,7 +74,7 @@ export function suiteCommand(): Command {
       if ((name === undefined) === (flags.resume === undefined))
         throw new UsageError("suite: name a suite, or give --resume");
       if (flags.resume !== undefined && flags.first !== undefined)
-        throw new UsageError("--first: a resumed suite keeps its seeds");
+        throw new UsageError("--first: a resumed suite keeps its seeds; leave it out");
       if (flags.resume !== undefined && flags.shard !== undefined)
         throw new UsageError("--shard: a resumed suite keeps its shard; leave it out");
       const budget = seconds("--budget", flags.budget) ?? Number.POSITIVE_INFINITY;

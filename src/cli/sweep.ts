@@ -188,7 +188,7 @@ export async function mergeSweep(shards: Shards, flags: ShrinkFlags): Promise<vo
   const pairs = pairsOf(settings);
   if (pairs !== undefined && pairs.length !== settings.count)
     throw new UsageError(
-      "this machine can inject other faults than those of the shards; merge on one of theirs",
+      "this machine supports other faults than the machines of the shards; merge on one of those",
     );
   const tried: Tried[] = [];
   let cpuSeconds = 0;

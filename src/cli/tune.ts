@@ -54,7 +54,7 @@ Examples:
   npx faultline tune my-study.yaml --seeds 30         your own study: see docs/tuning.md
   npx faultline tune elections --confirm processes    rerun the best two on real processes
 
-Exit codes: 0 there is an answer, 2 no configuration is within the limits.`;
+Exit codes: 0 finished, 2 no configuration is within the limits.`;
 
 export function tuneCommand(): Command {
   return new Command("tune")
@@ -63,7 +63,7 @@ export function tuneCommand(): Command {
     .option("--seeds <count>", "runs of each configuration in each network; overrides the study")
     .option("--first <seed>", "the first seed; overrides the study")
     .option("--budget <time>", "start no new run after this time", "10m")
-    .option("--jobs <count>", "worker threads; one per core by default")
+    .option("--jobs <count>", "worker threads (default: one per core)")
     .option("--json <file>", "write the measurements of every run to a file")
     .option("--page <file>", "write the result as an HTML page")
     .addOption(
@@ -82,7 +82,7 @@ export function tuneCommand(): Command {
       const study = withFlags(studyOf(name, flags.system), flags);
       if (flags.confirm !== undefined && study.goal === undefined)
         throw new UsageError(
-          `--confirm: ${study.name} has no goal, so there is no best configuration to confirm`,
+          `--confirm: ${study.name} has no goal, so there is no best configuration to confirm; give the study a goal`,
         );
       const candidates = candidatesOf(study, requireRunnable, complete);
       // Real clusters beside each other would measure each other.

@@ -94,10 +94,10 @@ function allowance(text: string): Allowance {
   const [, group, option, value] = /^([\w-]+)\.([^=]+)=(.*)$/s.exec(text) ?? [];
   if (value === undefined)
     throw new UsageError(
-      `--allow: ${text} is no setting; write system.option=value, such as etcd.binary=/opt/etcd`,
+      `--allow: ${text} is not a setting; write system.option=value, such as etcd.binary=/opt/etcd`,
     );
   if (!Object.hasOwn(PlanFields.shape, `${group}`) && !project().systems.some(({ name }) => name === group))
-    throw new UsageError(`--allow: this project has no system ${group}`);
+    throw new UsageError(`--allow: this project has no system ${group}; see faultline list systems`);
   return [
     `${group}.${option}`,
     parseSettings(value, `--allow ${group}.${option}`, `${value} is not a value`),

@@ -42,7 +42,7 @@ const MOST_TRIALS = 100_000;
 
 const EXAMPLES = `
 Examples:
-  npx faultline zoo --blind                           every planted bug, as a user's unknown bug would be hunted
+  npx faultline zoo --blind                           every planted bug, hunted as if it were unknown
   npx faultline zoo                                   aimed at each, from ten starts
   npx faultline zoo vote-twice lock-skips-queue       two of them
   npx faultline zoo --starts 1 --require 95           a quick gate: exit 1 unless 95 % are found`;
@@ -54,7 +54,7 @@ export function zooCommand(): Command {
     .option("--blind", "hunt as faultline hunt does, knowing nothing of a bug's workload and faults")
     .option("--starts <count>", "independent starts for each bug (default: 10; blind, 1)")
     .option("--seed <number>", "random seed", "0")
-    .option("--limit <seconds>", "CPU-seconds after which a start is given up", "60")
+    .option("--limit <seconds>", "CPU-seconds for each start", "60")
     .option(
       "--shrink-budget <seconds>",
       "CPU-seconds for shrinking what the first start found; 0 for none (default: 60; blind, 0)",
@@ -68,7 +68,7 @@ export function zooCommand(): Command {
     .action(async (names: readonly string[], flags: ZooFlags) => {
       const bugs = names.length === 0 ? plantedBugs : names.map((name) => lookUp("bug", name, plantedBugs));
       const required = natural("--require", flags.require, 0);
-      if (required > 100) throw new UsageError(`--require: ${required} is more than 100 %`);
+      if (required > 100) throw new UsageError(`--require: ${required} is more than 100 %; give a percentage, such as 95`);
       for (const name of ["json", "page"] as const) requireWritable(name, flags[name]);
       const blind = flags.blind === true;
       const settings: Settings = {
@@ -80,7 +80,7 @@ export function zooCommand(): Command {
         control: natural("--control", flags.control, 0),
         jobs: jobsOf(flags),
       };
-      // What is equivalent to no bug at all belongs to the whole zoo, not to some of its animals.
+      // Equivalent mutants are controls for the whole score, not for single bugs.
       const { rows, controls, falseAlarms } = await hunts(
         bugs,
         names.length === 0 ? equivalentMutants : [],
@@ -117,7 +117,7 @@ export function requireWritable(option: string, file: string | undefined): void 
   try {
     closeSync(openSync(file, "a"));
   } catch (error) {
-    throw new UsageError(`--${option}: ${file} cannot be written: ${(error as NodeJS.ErrnoException).code}`);
+    throw new UsageError(`--${option}: ${file} cannot be written: ${(error as NodeJS.ErrnoException).code}; name another file`);
   }
 }
 

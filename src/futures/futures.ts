@@ -51,7 +51,7 @@ const FINEST = 1 / 1024;
 export async function explore(plan: Plan, options: ExploreOptions): Promise<Futures> {
   const first = await options.run(plan);
   const failure = failureOf(first.result);
-  if (failure === undefined) throw new UsageError("the run has no violation: it has no point of no return");
+  if (failure === undefined) throw new UsageError("the run has no violation; name a run that failed");
   const proved = provedAt(first, failure);
   const base = await shortened(plan, failure, proved, options);
   const moments: Moment[] = Array.from({ length: STRETCHES + 1 }, (_, i) => ({

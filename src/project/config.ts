@@ -106,7 +106,7 @@ function requireSystem(system: SystemDefinition, registry: Registry): void {
   if (name in PlanFields.shape)
     throw new UsageError(`system ${name}: plans have a field of that name; choose another`);
   if (!registry.backends.some((backend) => backend.runs(system)))
-    throw new UsageError(`system ${name} does not say how a node runs (see docs/systems.md)`);
+    throw new UsageError(`system ${name} does not say how a node runs; give it node, program, image or compose (see docs/systems.md)`);
   if (
     typeof clients !== "object" ||
     clients === null ||
@@ -119,7 +119,7 @@ function requireSystem(system: SystemDefinition, registry: Registry): void {
   }
   if (options !== undefined && typeof options.safeParse !== "function")
     throw new UsageError(
-      `system ${name}: options is no schema; write options: z.object({ size: z.number().default(1) })`,
+      `system ${name}: options is not a schema; write options: z.object({ size: z.number().default(1) })`,
     );
   optionsOf(system, parsePlan({ ...defaults, system: name }, `defaults of system ${name}`));
 }

@@ -62,7 +62,7 @@ async function loadSystem(given: string): Promise<SystemDefinition> {
   const file = ENDINGS.map((ending) => given + ending).find((path) =>
     statSync(path, { throwIfNoEntry: false })?.isFile(),
   );
-  if (file === undefined) throw new UsageError(`--system ${given}: there is no such file`);
+  if (file === undefined) throw new UsageError(`--system ${given}: there is no such file; correct the path, or use a name from faultline list systems`);
   if (/\.ya?ml$/.test(file)) return (await import("./yaml-system.ts")).readSystemFile(file);
   return importDefault(file, "defineSystem({ name, ... })");
 }
@@ -85,7 +85,7 @@ async function importDefault<Value>(file: string, expected: string): Promise<Val
   const isNamespace =
     Object.prototype.toString.call(exported) === "[object Module]" || Object(exported).__esModule === true;
   if (typeof exported !== "object" || exported === null || Array.isArray(exported) || isNamespace)
-    throw new UsageError(`${file} has no fitting default export; write export default ${expected}`);
+    throw new UsageError(`${file} has no usable default export; write export default ${expected}`);
   return exported as Value;
 }
 

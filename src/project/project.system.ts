@@ -143,7 +143,7 @@ describe("a project", () => {
   it.each([
     ["export default {", /cannot be loaded: .*:1/],
     ['import "no-such-driver"; export default {}', /run npm install no-such-driver/],
-    ["export const systems = []", /no fitting default export/],
+    ["export const systems = []", /no usable default export/],
     ["export default { sytems: [] }", /did you mean systems\?/],
   ])("says in one line what is wrong with the config %s", async (text, message) => {
     const { home, cli } = folder();

@@ -21,7 +21,7 @@ const MAELSTROM_CONFIG = `import { defineConfig, maelstrom } from "faultline";
 // The program that run, sweep, hunt, suite, replay and shrink test. It may be any executable.
 const system = maelstrom({
   bin: "./broadcast.mjs",
-  args: [], // ["--bug"] switches on the mistake that is planted in it
+  args: [], // ["--bug"] switches on its planted bug
   defaults: { workload: "broadcast", rate: 10, faultInterval: 4 },
 });
 
@@ -79,7 +79,7 @@ jobs:
       - uses: actions/setup-node@v4
         with: { node-version: 22 }
       - run: npm ci
-      # Earlier nights tell since when a finding is there.
+      # Results of earlier nights show when a finding first appeared.
       - uses: actions/cache/restore@v4
         with: { path: store/suites, key: "suites-\${{ github.run_id }}-\${{ github.run_attempt }}", restore-keys: suites- }
       - run: npx faultline suite suite.yaml --budget 1h --first \${{ github.run_number }}0000

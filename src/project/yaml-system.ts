@@ -58,7 +58,7 @@ export function readSystemFile(path: string): SystemDefinition {
   const { options, bugs, defaults, program, image, compose, failoverMs, versions, clients, ...plain } =
     fields;
   if (program === undefined && image === undefined && compose === undefined)
-    throw new UsageError(`${path}: say how a node runs, by program, image or compose`);
+    throw new UsageError(`${path}: does not say how a node runs; add program, image or compose`);
   const here = dirname(resolve(path));
   const schemas = Object.entries(options).map(([name, value]) => [
     name,
@@ -94,7 +94,7 @@ function optionSchema(value: unknown, where: string): z.ZodType {
   // The command line reads `--set NAME.size=10` as a number.
   if (typeof value === "string") return Scalar.transform(String).default(value);
   if (Array.isArray(value)) return z.array(z.json()).default(value);
-  if (value === null) throw new UsageError(`${where}: needs a default, which gives its type`);
+  if (value === null) throw new UsageError(`${where}: needs a default, which gives its type; write one, such as 0, false or ""`);
   const { choices, default: usual } = parse(Choice, value, where);
   return z.literal(choices).default(usual);
 }

@@ -85,10 +85,10 @@ function verdicts(text: string): Html {
   try {
     parsed = Result.safeParse(JSON.parse(text));
   } catch {
-    return html`<section><h2>Checkers</h2><p>result.json is no JSON.</p></section>`;
+    return html`<section><h2>Checkers</h2><p>result.json is not JSON.</p></section>`;
   }
   if (!parsed.success)
-    return html`<section><h2>Checkers</h2><p>result.json is no result of a run: ${shown(parsed.error.issues[0]?.path.join("."))} is missing or wrong.</p></section>`;
+    return html`<section><h2>Checkers</h2><p>result.json is not the result of a run: ${shown(parsed.error.issues[0]?.path.join("."))} is missing or wrong.</p></section>`;
   const { verdicts: all, faults, counts } = parsed.data;
   const known = (validity: string): string =>
     validity === "valid" || validity === "invalid" ? validity : "unknown";

@@ -17,7 +17,7 @@ export function parseShard(text: string): Shard {
   const { data } = Shard.safeParse({ index: Number(index), count: Number(count) });
   if (data === undefined)
     throw new UsageError(
-      `--shard: ${text} is no shard; write 2/8 for the second of eight, counting from 1, of at most ${MOST}`,
+      `--shard: ${text} is not a shard; write 2/8 for the second of eight, counting from 1, of at most ${MOST}`,
     );
   return data;
 }

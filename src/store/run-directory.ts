@@ -63,7 +63,7 @@ export class RunDirectory {
     let nearest = resolve(store);
     while (!existsSync(nearest)) nearest = dirname(nearest);
     try {
-      if (!statSync(nearest).isDirectory()) throw unwritable(store, `${nearest} is no directory`);
+      if (!statSync(nearest).isDirectory()) throw unwritable(store, `${nearest} is not a directory`);
       accessSync(nearest, constants.W_OK);
     } catch (error) {
       throw unwritable(store, error);

@@ -42,7 +42,7 @@ export function findShards(paths: readonly string[], here: Fingerprint): Shards 
         `shard ${shardName(shardOf(each))} did not finish; complete it with npx faultline ${command} --resume ${quote(each.path)}`,
       );
     const other = difference([`shard ${shardName(shardOf(each))}`, fingerprint], ["this merge", here]);
-    if (other !== undefined) throw new UsageError(`${each.path} is of ${other}`);
+    if (other !== undefined) throw new UsageError(`${each.path} was made with ${other}`);
   }
   return [first, ...rest];
 }

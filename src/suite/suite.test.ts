@@ -89,7 +89,7 @@ describe("a suite", () => {
     [
       "a name that is a path",
       { name: "../s", matrices: [{ name: "m" }] },
-      /^f: name: is no name; use letters/,
+      /^f: name: is not a name; use letters/,
     ],
     ["a slip", { name: "s", matrices: [{ name: "m", seed: 3 }] }, /there is no "seed"; did you mean seeds\?/],
     [

@@ -10,7 +10,7 @@ import { requireFewCells } from "../settings/limits.ts";
 import type { Shard } from "../settings/shard.ts";
 import { type Complete, planOf } from "../settings/spellings.ts";
 
-const name = z.string().regex(/^[A-Za-z0-9][\w.-]*$/, "is no name; use letters, digits, dots and dashes");
+const name = z.string().regex(/^[A-Za-z0-9][\w.-]*$/, "is not a name; use letters, digits, dots and dashes");
 const settings = z.record(z.string(), z.json());
 
 export const Matrix = z.strictObject({

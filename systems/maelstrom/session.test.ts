@@ -89,7 +89,7 @@ describe("a line", () => {
     ['{"src":"n0","body":{}}', 'lacks the string "dest"'],
     ['{"src":"n0","dest":"n1","body":[]}', 'lacks the object "body"'],
     ['{"src":"","dest":"n1","body":{}}', 'has an unknown "src" (its own name is "n0")'],
-    ['{"src":"n0","dest":"n2","body":{}}', 'has a "dest" that is no node'],
+    ['{"src":"n0","dest":"n2","body":{}}', 'has a "dest" that is not a node'],
     ["x".repeat(5000), `: ${"x".repeat(300)}… (5000 characters)`],
   ])("that is no message is quoted: %#", async (line, expected) => {
     const { session, violation } = await cluster();

@@ -154,7 +154,7 @@ export class Session {
     if (typeof parsed === "string") complain(parsed);
     else if (!this.#router.knows(parsed.src)) complain(`has an unknown "src" (its own name is "${name}")`);
     else if (!this.#router.knows(parsed.dest))
-      complain(`has a "dest" that is no node, client or service (${SERVICES.join(", ")})`);
+      complain(`has a "dest" that is not a node, client or service (${SERVICES.join(", ")})`);
     else this.#router.send(name, parsed);
   }
 

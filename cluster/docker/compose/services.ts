@@ -133,7 +133,7 @@ function mountsOf(
     const file = resolve(directory, source.replace(/^~(?=\/|$)/, os.homedir()));
     const stats = fs.statSync(file, { throwIfNoEntry: false });
     if (stats === undefined ? readOnly : !stats.isFile() && !stats.isDirectory())
-      throw new UsageError(`services.${name}.volumes: ${file} is no file or directory`);
+      throw new UsageError(`services.${name}.volumes: ${file} is not a file or directory`);
     if (stats === undefined) volumes.push({ path, name: file });
     else copy[path] = file;
     if (stats?.isDirectory() && !readOnly) copied.push({ path, name: file });

@@ -34,7 +34,7 @@ function closing(text: string, start: number): number {
 function expand(expression: string, variables: Variables): string {
   const [, name, colon, operator, word = ""] = /^([A-Za-z_]\w*)(?:(:?)([-+?])(.*))?$/s.exec(expression) ?? [];
   if (name === undefined)
-    throw new UsageError(`\${${expression}} is no variable; write $$ for a dollar sign`);
+    throw new UsageError(`\${${expression}} is not a variable; write $$ for a dollar sign`);
   const value = Object.hasOwn(variables, name) ? variables[name] : undefined;
   const set = value !== undefined && !(colon === ":" && value === "");
   if (operator === "+") return set ? interpolate(word, variables) : "";

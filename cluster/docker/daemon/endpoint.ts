@@ -58,6 +58,6 @@ function hostOf(context: string, env: NodeJS.ProcessEnv): string {
   if (host === undefined)
     throw new UsageError(`Docker context ${context} does not exist: docker context use default`);
   if (!/^(unix|npipe):/.test(host))
-    throw new UsageError(`Docker context ${context} is no local socket: set DOCKER_HOST=${host}`);
+    throw new UsageError(`Docker context ${context} is not a local socket: set DOCKER_HOST=${host}`);
   return host;
 }

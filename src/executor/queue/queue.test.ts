@@ -73,7 +73,7 @@ describe("a worker", () => {
     ["--allow docker.baseImage=other", { docker: { baseImage: "other" } }],
     ["--allow modules.net=./other.js", { modules: { net: "./other.js" } }],
     ["./system.ts", { system: "./system.ts" }],
-    ["is no plan", "text"],
+    ["is not a plan", "text"],
   ])("refuses: %s", (message, plan) => {
     expect(() => admit(plan)).toThrow(message);
   });

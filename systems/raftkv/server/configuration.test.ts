@@ -74,7 +74,7 @@ describe("settings", () => {
   });
 
   it.each([
-    ["a: [", "f is no YAML"],
+    ["a: [", "f is not YAML"],
     ["- a", "f has to be a mapping of settings"],
     ["data_dir: x", 'f: there is no setting "data_dir"; did you mean data-dir?'],
     ["name: [x]", "f: name has to be a text, a number or a boolean"],

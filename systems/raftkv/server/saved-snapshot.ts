@@ -204,6 +204,6 @@ class SnapshotFile {
   }
 
   #wrong(what: string): SnapshotFileError {
-    return new SnapshotFileError(`${this.#path} is no whole snapshot: ${what}`);
+    return new SnapshotFileError(`${this.#path} is not a complete snapshot: ${what}`);
   }
 }

@@ -199,7 +199,7 @@ describe("a snapshot", () => {
     const into = join(cluster.home, "never");
     expect(run("restore", `${file}.bad`, "--data-dir", into)).toMatchObject({
       status: 254,
-      stderr: expect.stringMatching(/is no whole snapshot: its checksum is wrong\n$/),
+      stderr: expect.stringMatching(/is not a complete snapshot: its checksum is wrong\n$/),
     });
     expect(fs.existsSync(into)).toBe(false);
     expect(run("restore", file, "--data-dir", n1.directory)).toMatchObject({

@@ -21,39 +21,39 @@ export interface Setting {
 
 export const settings: readonly Setting[] = [
   { name: "name", value: "<name>", summary: "the member's name", default: "default" },
-  { name: "data-dir", value: "<directory>", summary: "where it keeps its data (default: NAME.faultline)" },
+  { name: "data-dir", value: "<directory>", summary: "data directory (default: NAME.faultline)" },
   {
     name: "listen-client-urls",
     value: "<urls>",
-    summary: "where it serves clients",
+    summary: "URLs to listen on for clients",
     default: "http://127.0.0.1:2379",
   },
   {
     name: "advertise-client-urls",
     value: "<urls>",
-    summary: "where clients find it (default: listen-client-urls)",
+    summary: "client URLs to advertise (default: listen-client-urls)",
   },
   {
     name: "listen-metrics-urls",
     value: "<urls>",
-    summary: "where it also serves /metrics and the health checks, and nothing else",
+    summary: "further URLs to listen on, for /metrics and health checks only",
   },
   {
     name: "listen-peer-urls",
     value: "<urls>",
-    summary: "where it listens to other members",
+    summary: "URLs to listen on for peers",
     default: "http://127.0.0.1:2380",
   },
   {
     name: "initial-advertise-peer-urls",
     value: "<urls>",
-    summary: "where other members find it (default: listen-peer-urls)",
+    summary: "peer URLs to advertise (default: listen-peer-urls)",
   },
   {
     name: "initial-cluster",
     value: "<name=url,…>",
     summary:
-      "the founders of the cluster, or its members for one that joins (default: the member alone, or what its data directory says)",
+      "all members of the new cluster, or of the one to join (default: this member alone, or those in its data directory)",
   },
   {
     name: "initial-cluster-state",
@@ -64,13 +64,13 @@ export const settings: readonly Setting[] = [
   {
     name: "initial-cluster-token",
     value: "<token>",
-    summary: "tells apart clusters founded at the same URLs",
+    summary: "distinguishes clusters that are created at the same URLs",
     default: "faultline-cluster",
   },
   {
     name: "force-new-cluster",
     value: undefined,
-    summary: "remove all other members, and go on alone with the data directory's contents",
+    summary: "remove all other members, and continue alone with the existing data",
   },
   { name: "heartbeat-interval", value: "<ms>", summary: "milliseconds between heartbeats", default: "100" },
   {
@@ -82,7 +82,7 @@ export const settings: readonly Setting[] = [
   {
     name: "pre-vote",
     value: undefined,
-    summary: "campaign only after a majority has said that it would vote",
+    summary: "start an election only if a majority would vote for it",
     default: "true",
   },
   {
@@ -94,13 +94,13 @@ export const settings: readonly Setting[] = [
   {
     name: "experimental-watch-progress-notify-interval",
     value: "<time>",
-    summary: "the same, under the name that etcd 3.4 and 3.5 have",
+    summary: "the same, under its name in etcd 3.4 and 3.5",
   },
   { name: "snapshot-count", value: "<entries>", summary: "entries between two snapshots", default: "10000" },
   {
     name: "snapshot-catchup-entries",
     value: "<entries>",
-    summary: "entries before a snapshot that are kept for members that are behind",
+    summary: "entries kept behind a snapshot for slow followers",
     default: "5000",
   },
   {
@@ -118,44 +118,44 @@ export const settings: readonly Setting[] = [
   {
     name: "quota-backend-bytes",
     value: "<bytes>",
-    summary: "size of the store above which it takes no more writes; 0 for 2 GiB, or half of a smaller heap",
+    summary: "size of the store above which writes are refused; 0 for 2 GiB, or half of a smaller heap",
     default: "0",
   },
-  { name: "max-txn-ops", value: "<count>", summary: "operations of a transaction at most", default: "128" },
+  { name: "max-txn-ops", value: "<count>", summary: "maximum operations in a transaction", default: "128" },
   {
     name: "max-request-bytes",
     value: "<bytes>",
-    summary: "size of a client's request at most",
+    summary: "maximum size of a client request",
     default: "1572864",
   },
-  { name: "cert-file", value: "<file>", summary: "certificate for clients' connections, PEM" },
+  { name: "cert-file", value: "<file>", summary: "server certificate for client connections, PEM" },
   { name: "key-file", value: "<file>", summary: "its key, PEM" },
   {
     name: "trusted-ca-file",
     value: "<file>",
-    summary: "who signs clients' certificates, PEM: refuse clients without one",
+    summary: "CA of client certificates, PEM; clients without one are refused",
   },
   {
     name: "client-cert-auth",
     value: undefined,
-    summary: "take the name in a client's certificate for its user's",
+    summary: "use the common name of a client certificate as the user name",
   },
-  { name: "peer-cert-file", value: "<file>", summary: "certificate for connections of members, PEM" },
+  { name: "peer-cert-file", value: "<file>", summary: "certificate for peer connections, PEM" },
   { name: "peer-key-file", value: "<file>", summary: "its key, PEM" },
   {
     name: "peer-trusted-ca-file",
     value: "<file>",
-    summary: "who signs members' certificates, PEM: refuse members without one",
+    summary: "CA of peer certificates, PEM; peers without one are refused",
   },
   {
     name: "peer-client-cert-auth",
     value: undefined,
-    summary: "adds nothing to --peer-trusted-ca-file, but etcd has it",
+    summary: "accepted for compatibility with etcd; --peer-trusted-ca-file implies it",
   },
   {
     name: "auth-token",
     value: "<kind>",
-    summary: "tokens of users: simple, or jwt with its options",
+    summary: "kind of auth tokens: simple, or jwt with its options",
     default: "simple",
   },
   {
@@ -166,7 +166,7 @@ export const settings: readonly Setting[] = [
   {
     name: "bcrypt-cost",
     value: "<cost>",
-    summary: "how much work hashing a password is, from 4 to 31",
+    summary: "cost of hashing a password, from 4 to 31",
     default: "10",
   },
   {
@@ -218,7 +218,7 @@ export function fromFile(text: string, path: string): Given {
   try {
     document = parseYaml(text);
   } catch (error) {
-    throw new SettingsError(`${path} is no YAML: ${(error as Error).message.split("\n")[0]}`);
+    throw new SettingsError(`${path} is not YAML: ${(error as Error).message.split("\n")[0]}`);
   }
   const add = (fields: unknown, prefix: string): void => {
     if (typeof fields !== "object" || fields === null || Array.isArray(fields))
