@@ -97,22 +97,22 @@ describe.each(ours)("%s", (page) => {
       line,
       status: exit,
     });
-    // A mistake is told in one line, not by a stack.
+    // A usage error is one line, not a stack.
     if (exit === 254) expect(stderr).not.toMatch(/\n {4}at /);
-    const isJudged = isProgram || words[2] === "check";
-    if (exit === 1) expect(stdout).toMatch(isJudged ? /^invalid/im : /npx faultline run /);
+    const isCheck = isProgram || words[2] === "check";
+    if (exit === 1) expect(stdout).toMatch(isCheck ? /^invalid/im : /npx faultline run /);
   });
 });
 
 describe.each(real ? ["a system on real machines"] : [])("the example of %s", () => {
   const plan = { faults: ["kill"], faultInterval: 1, duration: 6, rate: 100, seed: 1 };
 
-  it("keeps its promise if it writes before it answers", async () => {
+  it("is valid if it writes before it responds", async () => {
     const { result } = await runNotebook(plan, 0);
     expect(result).toMatchObject({ validity: "valid", vacuous: false });
   });
 
-  it("is caught if it answers before it writes", async () => {
+  it("is caught if it responds before it writes", async () => {
     const { result } = await runNotebook(plan, 500);
     const found = result.verdicts.filter(({ validity }) => validity === "invalid");
     expect(found.map(({ checker }) => checker)).toEqual(["linearizable"]);
@@ -135,15 +135,26 @@ describe.each(real ? [] : ["docs/cli.md"])("%s", (page) => {
     .map((term) => term.split(" ")[0] as string)
     .filter((name) => name !== "help")
     .sort();
-  const section = (command: string): string => {
-    const start = text.indexOf(`\n## faultline ${command}\n`);
-    const end = text.indexOf("\n## ", start + 1);
-    return start < 0 ? "" : text.slice(start, end < 0 ? undefined : end);
-  };
+  /** What stands under a heading, up to the next one of any level. */
+  const under = (heading: string): string => text.split(`# ${heading}\n`)[1]?.split("\n#")[0] ?? "";
+  const section = (command: string): string => under(`faultline ${command}`);
   const flagsOf = (part: string): string[] =>
     [...part.matchAll(/^\| `((?:-\w, )?--[^`]+)` \|/gm)].map(([, flag]) => flag as string);
-  // These describe what becomes of a run, not the plan.
-  const shared = flagsOf(section("run")).filter((flag) => !/--(store|shrink-budget|json|verbose)/.test(flag));
+  const nameOf = (flag: string): string => /--[\w-]+/.exec(flag)?.[0] ?? "";
+
+  /** The flags that a command's line "Shared flags" stands for: whole tables by their links, others by name. */
+  function sharedBy(command: string): string[] {
+    const line = /^Shared flags: (.*)$/m.exec(section(command))?.[1] ?? "";
+    const described = [...flagsOf(under("Shared flags")), ...flagsOf(section("check"))];
+    return line.split("; ").flatMap((item) => {
+      const names: readonly string[] = item.match(/(?<=`)--[\w-]+/g) ?? [];
+      const table = ["Plan flags", "Flags for many machines"].find((title) =>
+        item.includes(`#${title.toLowerCase().replaceAll(" ", "-")}`),
+      );
+      if (table !== undefined) return flagsOf(under(table)).filter((flag) => !names.includes(nameOf(flag)));
+      return names.map((name) => described.find((flag) => nameOf(flag) === name) ?? name);
+    });
+  }
 
   it("has every command, and README too", () => {
     const documented = [...text.matchAll(/^## faultline (\w+)$/gm)].map(([, name]) => name as string);
@@ -155,9 +166,8 @@ describe.each(real ? [] : ["docs/cli.md"])("%s", (page) => {
   it.each(commands)("has every flag of %s, and no other", (command) => {
     const flags = terms("Options", help(command)).filter((flag) => !flag.includes("--help"));
     const own = flagsOf(section(command));
-    const ofHunts = shared.filter((flag) => !/--(budget|swarm|seed|bug)\b/.test(flag));
-    const ofPlans: Record<string, string[]> = { sweep: shared, replay: shared, hunt: ofHunts };
-    const documented = [...(ofPlans[command] ?? []), ...own];
+    const shared = sharedBy(command).filter((flag) => !own.map(nameOf).includes(nameOf(flag)));
+    const documented = [...shared, ...own];
     expect(documented.sort()).toEqual(flags.sort());
   });
 

@@ -125,6 +125,16 @@ describe.each(pages)("%s", (page) => {
   });
 });
 
+it("the README's index has every page", () => {
+  const index = section(read("README.md"), "Documentation");
+  expect(pages.filter((page) => page !== "README.md" && !index.includes(`](${page})`))).toEqual([]);
+});
+
+it.each(["docs/scenarios.md", "docs/checkers.md"])("%s links to each section from its overview", (page) => {
+  const [overview] = read(page).split("\n## ");
+  expect(headings(read(page)).filter((name) => !overview?.includes(`](#${name})`))).toEqual([]);
+});
+
 describe("docs/scenarios.md", () => {
   const text = read("docs/scenarios.md");
 
@@ -492,21 +502,6 @@ describe("docs/history.md", () => {
     expect(firsts(rows(text, "File"))).toEqual(declared);
   });
 
-  it("has every format", () => {
-    const named = [...read("core/history/formats/format.ts").matchAll(/^ +name: "([^"]+)"/gm)];
-    expect(firsts(rows(text, "Format"))).toEqual(named.map(([, name]) => name));
-  });
-
-  it("has every model as it is", () => {
-    expect(rows(text, "Model")).toEqual(
-      specifications.map(({ name, calls, summary }) => [
-        name,
-        `\`${Object.keys(calls).join("`, `")}\``,
-        summary,
-      ]),
-    );
-  });
-
   it("has an example that is a history, and no field that is none", () => {
     const [example] = blocks(text, /^json history$/);
     const events = (example?.body ?? "")
@@ -520,8 +515,25 @@ describe("docs/history.md", () => {
   });
 });
 
-it("docs/history.md has watches that are judged", () => {
-  const [example] = blocks(read("docs/history.md"), /^json watch history$/);
+describe("docs/check.md", () => {
+  const text = read("docs/check.md");
+
+  it("has every format", () => {
+    const named = [...read("core/history/formats/format.ts").matchAll(/^ +name: "([^"]+)"/gm)];
+    expect(firsts(rows(text, "Format"))).toEqual(named.map(([, name]) => name));
+  });
+
+  it("has every model as it is", () => {
+    expect(rows(text, "Model").sort()).toEqual(
+      specifications
+        .map(({ name, calls, summary }) => [name, `\`${Object.keys(calls).join("`, `")}\``, summary])
+        .sort(),
+    );
+  });
+});
+
+it("docs/check.md has watches that can be checked", () => {
+  const [example] = blocks(read("docs/check.md"), /^json watch history$/);
   const judge = (corrupt: (text: string) => string) => {
     const lines = corrupt(example?.body ?? "")
       .trim()

@@ -185,7 +185,7 @@ export const specifications: readonly Specification[] = [
   },
   {
     name: "g-set",
-    summary: "the same, whose reads may lag behind",
+    summary: "a grow-only set whose reads may lag: only the final reads must be complete",
     calls: calls.set,
     fits: () => false,
     ...setModel(setChecker({ linearizable: false })),
@@ -206,7 +206,7 @@ export const specifications: readonly Specification[] = [
   },
   {
     name: "counter",
-    summary: "a counter with add and read, whose reads lie between what they must and may contain",
+    summary: "a counter with add and read, whose reads include all acknowledged adds, and no failed one",
     converging: "pn-counter",
     ...counterModel(perKey(counterChecker({ linearizable: true }))),
   },
@@ -244,13 +244,13 @@ export const specifications: readonly Specification[] = [
   },
   {
     name: "reentrant-mutex",
-    summary: "linearizable: the same, which its holder can acquire twice, and must release as often",
+    summary: "linearizable: a lock that its holder can acquire twice, and must release as often",
     calls: calls.lock,
     checker: () => linearizable(reentrantMutex(), ownerCall),
   },
   {
     name: "fenced-mutex",
-    summary: "linearizable: the same as owned-mutex, with fencing tokens that grow",
+    summary: "linearizable: an owned-mutex with fencing tokens that grow",
     calls: calls.fencedLock,
     checker: () => linearizable(fencedMutex, ownerCall),
   },
@@ -288,9 +288,9 @@ export const specifications: readonly Specification[] = [
   },
   ...levels.map((level) => ({
     name: level === "causal" ? "causal-consistency" : level,
-    summary: `the same, checked for ${LEVELS[level]}`,
+    summary: `transactions on registers, checked for ${LEVELS[level]}`,
     calls: calls.transactions,
-    // Who promises so little says so, but for those who record no more than this takes.
+    // A weak level has to be named, except for formats without real time, where nothing stronger can be checked.
     fits: ({ columns }: History) => level === "causal" && columns.untimed === true,
     init: SCALAR,
     checker: ({ init }: Conventions) => registersFrom(init, untyped(weakIsolationChecker({ level }))),
@@ -383,7 +383,7 @@ export const specifications: readonly Specification[] = [
   },
   {
     name: "monotonic",
-    summary: "a value that only grows, with inc, read and read-at, all of which give [time stamp, value]",
+    summary: "a value that only grows, with inc, read and read-at, all of which give [timestamp, value]",
     calls: calls.growingValue,
     fits: calling("inc"),
     checker: () => untyped(monotonic({ linearizable: true })),

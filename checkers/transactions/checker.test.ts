@@ -185,7 +185,9 @@ describe("the verdict", () => {
   });
 
   it("refuses what is no transaction, and models that do not exist", () => {
-    expect(() => check("x:=1")).toThrow(/event 1: \["w","x",1\] is not a micro-operation; it takes \["append"/);
+    expect(() => check("x:=1")).toThrow(
+      /event 1: \["w","x",1\] is not a micro-operation; it takes \["append"/,
+    );
     expect(() => rwRegisterChecker({ model: "serialisable" })).toThrow(
       /no consistency model serialisable; there are/,
     );

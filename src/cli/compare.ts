@@ -46,7 +46,8 @@ export function compareCommand(): Command {
 
 function compare(a: string, b: string): Comparison {
   const [kind, other] = [kindOf(a), kindOf(b)];
-  if (kind !== other) throw new UsageError(`${a} and ${b}: ${kind} and ${other} cannot be compared; name two of a kind`);
+  if (kind !== other)
+    throw new UsageError(`${a} and ${b}: ${kind} and ${other} cannot be compared; name two of a kind`);
   switch (kind) {
     case "suites":
       return comparison(kind, a, b, compareSuites(suiteOf(a), suiteOf(b)));
@@ -68,7 +69,9 @@ function suiteOf(path: string): FinishedSuite {
   const directory = SuiteDirectory.open(path);
   const summary = directory.summary();
   if (summary === undefined)
-    throw new UsageError(`${path}: the suite is unfinished; resume it with npx faultline suite --resume ${path}`);
+    throw new UsageError(
+      `${path}: the suite is unfinished; resume it with npx faultline suite --resume ${path}`,
+    );
   return { summary, trials: directory.trials() };
 }
 

@@ -69,16 +69,17 @@ export function addMaelstromOptions(command: Command): Command {
       "--nemesis <names>",
       "faults, separated by commas: partition, one-way, kill, pause, loss, delay, …",
     )
-    .option(
-      "--nemesis-interval <seconds>",
-      "mean length of a fault, and of the pause between two",
-      "10",
-    )
+    .option("--nemesis-interval <seconds>", "mean length of a fault, and of the pause between two", "10")
     .option("--availability <share>", "the share of the operations that must succeed: 0 to 1, or total")
     .addOption(
-      new Option("--topology <name>", "the topology that broadcast sends to nodes (default: grid)").choices(TOPOLOGIES),
+      new Option("--topology <name>", "the topology that broadcast sends to nodes (default: grid)").choices(
+        TOPOLOGIES,
+      ),
     )
-    .option("--consistency-models <names>", "models that transactions must satisfy (default: strict-serializable)")
+    .option(
+      "--consistency-models <names>",
+      "models that transactions must satisfy (default: strict-serializable)",
+    )
     .option("--key-count <count>", "keys in use at a time")
     .option("--max-txn-length <count>", "maximum micro-operations in a transaction (default: 4)")
     .option("--max-writes-per-key <count>", "writes before a key is replaced (default: 16)")
@@ -214,7 +215,8 @@ function amount(flag: string, text: string): number;
 function amount(flag: string, text: string | undefined): number | undefined;
 function amount(flag: string, text: string | undefined): number | undefined {
   const value = number(flag, text);
-  if (value !== undefined && value < 0) throw new UsageError(`${flag}: ${text} is less than 0; give 0 or more`);
+  if (value !== undefined && value < 0)
+    throw new UsageError(`${flag}: ${text} is less than 0; give 0 or more`);
   return value;
 }
 

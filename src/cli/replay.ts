@@ -118,7 +118,8 @@ async function replayReport({ plan, history, result }: RunRecord, path: string):
   const isSame = hash === history.hash && (result === undefined || result.traceHash === now.traceHash);
   const outcome = (count: number, ended: RunRecord["result"]): string =>
     `${count} events${ended === undefined ? "" : `, ${ended.validity}: ${ended.summary}`}`;
-  const what = hash === history.hash ? "the histories are equal, but the traces differ" : "the histories differ";
+  const what =
+    hash === history.hash ? "the histories are equal, but the traces differ" : "the histories differ";
   return {
     plan,
     difference: isSame

@@ -101,8 +101,6 @@ async function listening(server: Server, host: string, port: string): Promise<vo
     await once(server, "listening");
   } catch (error) {
     const reason = (error as NodeJS.ErrnoException).code ?? String(error);
-    throw new UsageError(
-      `cannot listen on ${host}:${port} (${reason}); choose another --host or --port`,
-    );
+    throw new UsageError(`cannot listen on ${host}:${port} (${reason}); choose another --host or --port`);
   }
 }

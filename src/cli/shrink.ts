@@ -95,6 +95,7 @@ export async function shrinkAndKeep(
 /** Throws UsageError. */
 export function budgetOf({ shrinkBudget }: ShrinkFlags, costly = false): number {
   const budget = number("--shrink-budget", shrinkBudget) ?? (costly ? BUDGET.guests : BUDGET.usual);
-  if (budget < 0) throw new UsageError(`--shrink-budget: ${shrinkBudget} is less than 0; give 0 to skip shrinking`);
+  if (budget < 0)
+    throw new UsageError(`--shrink-budget: ${shrinkBudget} is less than 0; give 0 to skip shrinking`);
   return budget;
 }

@@ -128,7 +128,9 @@ function reportCoverage(
       `vacuous: ${toothless.join(", ")} never took effect in any run; raise --seeds or --duration`,
     unmet.length > 0 &&
       `vacuous: ${printable(unmet.join("; "))} in any run; raise --seeds, or add faults that lead there`,
-    requireSites && (unreached.length > 0 || !hasPoints) && "vacuous: not every coverage point was reached; raise --seeds",
+    requireSites &&
+      (unreached.length > 0 || !hasPoints) &&
+      "vacuous: not every coverage point was reached; raise --seeds",
   ].find((line) => line !== false);
   return { shortfall, unreached, excused: ofPairs?.excused };
 }

@@ -68,7 +68,8 @@ export function zooCommand(): Command {
     .action(async (names: readonly string[], flags: ZooFlags) => {
       const bugs = names.length === 0 ? plantedBugs : names.map((name) => lookUp("bug", name, plantedBugs));
       const required = natural("--require", flags.require, 0);
-      if (required > 100) throw new UsageError(`--require: ${required} is more than 100 %; give a percentage, such as 95`);
+      if (required > 100)
+        throw new UsageError(`--require: ${required} is more than 100 %; give a percentage, such as 95`);
       for (const name of ["json", "page"] as const) requireWritable(name, flags[name]);
       const blind = flags.blind === true;
       const settings: Settings = {
@@ -117,7 +118,9 @@ export function requireWritable(option: string, file: string | undefined): void 
   try {
     closeSync(openSync(file, "a"));
   } catch (error) {
-    throw new UsageError(`--${option}: ${file} cannot be written: ${(error as NodeJS.ErrnoException).code}; name another file`);
+    throw new UsageError(
+      `--${option}: ${file} cannot be written: ${(error as NodeJS.ErrnoException).code}; name another file`,
+    );
   }
 }
 

@@ -106,7 +106,9 @@ function requireSystem(system: SystemDefinition, registry: Registry): void {
   if (name in PlanFields.shape)
     throw new UsageError(`system ${name}: plans have a field of that name; choose another`);
   if (!registry.backends.some((backend) => backend.runs(system)))
-    throw new UsageError(`system ${name} does not say how a node runs; give it node, program, image or compose (see docs/systems.md)`);
+    throw new UsageError(
+      `system ${name} does not say how a node runs; give it node, program, image or compose (see docs/systems.md)`,
+    );
   if (
     typeof clients !== "object" ||
     clients === null ||

@@ -62,7 +62,10 @@ async function loadSystem(given: string): Promise<SystemDefinition> {
   const file = ENDINGS.map((ending) => given + ending).find((path) =>
     statSync(path, { throwIfNoEntry: false })?.isFile(),
   );
-  if (file === undefined) throw new UsageError(`--system ${given}: there is no such file; correct the path, or use a name from faultline list systems`);
+  if (file === undefined)
+    throw new UsageError(
+      `--system ${given}: there is no such file; correct the path, or use a name from faultline list systems`,
+    );
   if (/\.ya?ml$/.test(file)) return (await import("./yaml-system.ts")).readSystemFile(file);
   return importDefault(file, "defineSystem({ name, ... })");
 }

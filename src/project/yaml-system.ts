@@ -94,7 +94,10 @@ function optionSchema(value: unknown, where: string): z.ZodType {
   // The command line reads `--set NAME.size=10` as a number.
   if (typeof value === "string") return Scalar.transform(String).default(value);
   if (Array.isArray(value)) return z.array(z.json()).default(value);
-  if (value === null) throw new UsageError(`${where}: needs a default, which gives its type; write one, such as 0, false or ""`);
+  if (value === null)
+    throw new UsageError(
+      `${where}: needs a default, which gives its type; write one, such as 0, false or ""`,
+    );
   const { choices, default: usual } = parse(Choice, value, where);
   return z.literal(choices).default(usual);
 }

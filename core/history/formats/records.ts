@@ -96,7 +96,9 @@ export class RecordReader {
     const role = fields.start === undefined ? "time" : "start";
     const start = clock.read(fields[role], layout[role]?.unit);
     if (start === undefined)
-      throw new FormatError("has no start; give it one, or remove it if it is not an operation, such as a total");
+      throw new FormatError(
+        "has no start; give it one, or remove it if it is not an operation, such as a total",
+      );
     const endRole = layout.end === undefined && role === "start" ? "time" : "end";
     const end =
       clock.read(fields[endRole], layout[endRole]?.unit) ??

@@ -4,17 +4,16 @@ import { planFlags } from "../../run/repeat-line.ts";
 import { type FormName, formOf, type Scenario } from "../scenario.ts";
 
 export function scenarioSection(scenario: Scenario): string {
-  const { name, summary, guarantee, story, symptom, remedy, plan, broken, right } = scenario;
-  const reported = broken.failures.map(({ checker, anomaly }) => `\`${checker}\`: ${anomaly}`).join(", or ");
+  const { name, summary, guarantee, story, symptom, remedy, broken, right } = scenario;
+  const reported = broken.failures.map(({ anomaly }) => `\`${anomaly}\``).join(" or ");
   return [
     `## ${name}`,
     "",
     `${summary[0]?.toUpperCase()}${summary.slice(1)}. ${story}`,
     "",
-    `- **Violates** ${guarantee} (${reported}).`,
+    `- **Violates** ${guarantee}. Reported as ${reported}.`,
     `- **Symptom.** ${symptom}`,
     `- **Fix.** ${remedy}`,
-    `- **Plan.** \`${planFlags(plan)}\``,
     `- **Broken:** ${form(scenario, "broken")}. ${"none" in right ? `**No right form:** ${right.none}` : `**Right:** ${form(scenario, "right")}`}.`,
   ].join("\n");
 }
