@@ -1,5 +1,5 @@
 /**
- * What worker threads buy a check: registers that only a search can judge, all alike, by one thread and by two. The
+ * What worker threads buy a check: registers that only a search can decide, all alike, by one thread and by two. The
  * verdicts must be the same to the letter. CPU-seconds of all threads, and seconds that go by.
  *
  *   npm run bench:check-jobs [-- OPERATIONS]

@@ -34,7 +34,7 @@ interface Expected {
   readonly opts?: Options | string;
 }
 
-/** Where we judge otherwise, and why we hold to it. */
+/** Where our verdict differs, and why we hold to it. */
 const differences: { readonly [path: string]: string } = {
   "recorded/rw-register/checker-test-038.jsonl": "a value was read that nobody wrote",
   "recorded/rw-register/checker-test-057.jsonl": "values were read that nobody wrote",
@@ -74,7 +74,7 @@ function asked(names: readonly string[]): RegExp {
   return new RegExp(`^(?:${patterns.join("|")})$`);
 }
 
-/** What is wrong with our judgement by that of Elle, if anything. */
+/** What is wrong with our verdict by that of Elle, if anything. */
 function difference(
   analysis: Analysis,
   { valid, anomalyTypes = [], opts = {} }: Expected,

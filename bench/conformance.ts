@@ -23,7 +23,7 @@ const COMPILED = 300;
 interface Expected {
   /** null: unusable. */
   readonly linearizable?: boolean | null;
-  /** The same, and what judges it, in the folder of Elle. */
+  /** The same, and what checks it, in the folder of Elle. */
   readonly valid?: boolean;
   readonly checker?: string;
   readonly model?: string;
@@ -64,7 +64,7 @@ async function judge(folder: string): Promise<readonly Row[]> {
     files: { [path: string]: Expected };
   };
   const rows = new Map<string, Row>();
-  // All are read before any is judged: what it costs to read, and to compile what reads, is measured elsewhere.
+  // All are read before any is checked: what it costs to read, and to compile what reads, is measured elsewhere.
   const cases = Object.entries(files)
     .filter(([, expected]) => isOurs(expected))
     .map(([path, expected]) => {

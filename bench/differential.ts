@@ -4,7 +4,7 @@
  *
  *   npm run bench:differential -- [--sequences 1000] [--steps 50] [--seed 1000]
  *
- * So many of each kind: of the store, by users with rights, and of three members. Each goes on from where the last one
+ * So many of each kind: of the store, by users with permissions, and of three members. Each goes on from where the last one
  * of its kind left the store. Exit code 1 if anything differed.
  */
 import { parseArgs } from "node:util";

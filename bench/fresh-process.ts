@@ -18,7 +18,7 @@ export function journalOf(shape: Shape, folder: string): string {
   return path;
 }
 
-/** Throws if the program fails, or judges wrongly. */
+/** Throws if the program fails, or gives a wrong verdict. */
 export function costsOf([command, ...args]: Program, journal: string, { kind, stale }: Shape): Costs {
   const { status, signal, stdout, stderr } = spawnSync(command, [...args, journal, kind], {
     encoding: "utf8",

@@ -1,5 +1,5 @@
 /**
- * What a report of a long run costs: a history with a stale read near its end is judged, rendered, and opened in
+ * What a report of a long run costs: a history with a stale read near its end is checked, rendered, and opened in
  * headless Chromium.
  *
  *   npm run bench:report [-- OPERATIONS]

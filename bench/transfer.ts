@@ -1,6 +1,6 @@
 /**
  * Do failures of the simulator happen on real machines too? Each planted bug is hunted in the simulator and its run is
- * shrunk; then the faults that are left strike the same code on processes at the same times, while clients do what the
+ * shrunk; then the faults that are left hit the same code on processes at the same times, while clients do what the
  * workload has them do. The calls that were left would not do: leases get other names, others lead, and a race of
  * milliseconds is met by one call in many.
  *
@@ -28,7 +28,7 @@ const HUNT = 30;
 const SHRINKING = 6;
 /** Seconds that clients are given on processes at least. */
 const LEAST = 10;
-/** Bugs that clients can see on processes, which faults may strike, and settings that give them time to see it. */
+/** Bugs that clients can see on processes, which faults may hit, and settings that give them time to see it. */
 const USUAL: { readonly [bug: string]: PlanInput } = {
   "read-without-quorum": { faults: ["partition"], raftkv: { checkQuorum: false } },
   "lease-wall-clock": { faults: ["clock"] },

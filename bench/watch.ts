@@ -1,5 +1,5 @@
 /**
- * What it costs to judge many watches of a long history: 1,000 watches of 100,000 changes each, which is a hundred
+ * What it costs to check many watches of a long history: 1,000 watches of 100,000 changes each, which is a hundred
  * million deliveries, and half as many operations again that made the changes.
  *
  *   npm run bench:watch [-- --watches 1000] [--changes 100000]

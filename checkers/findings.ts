@@ -1,7 +1,7 @@
 /**
  * What a checker has found so far, and the verdict that follows from it.
  *
- * One broken promise often shows in thousands of places, so only the first few of each name are told in words,
+ * One violation often shows in thousands of places, so only the first few of each name are told in words,
  * and none twice in the same; all are counted.
  */
 import type { Anomaly, Facts, Verdict } from "../core/checker.ts";

@@ -1,4 +1,4 @@
-/** A checker of one object, lifted to histories of many: every key is judged alone. */
+/** A checker of one object, lifted to histories of many: every key is checked alone. */
 import { Budget, type Checker, type Verdict } from "../core/checker.ts";
 import { worst } from "../core/compose.ts";
 import type { Json, Signature } from "../core/history/op.ts";

@@ -1,4 +1,4 @@
-/** The judgements that are asked for most, as functions of a history. */
+/** The checks that are asked for most, as functions of a history. */
 import { Budget, type Verdict } from "../core/checker.ts";
 import { detectFormat, recordingOf } from "../core/history/formats/format.ts";
 import { FormatError, TextSource } from "../core/history/formats/text-source.ts";

@@ -1,4 +1,4 @@
-/** A checker: a pure, synchronous judgement of a finished history. */
+/** A checker: a pure, synchronous check of a finished history. */
 import type { Excerpt } from "./history/excerpt.ts";
 import type { History } from "./history/history.ts";
 import type { Json, Nanos, NodeId, Signature } from "./history/op.ts";
@@ -108,9 +108,9 @@ export interface Checker<S extends Signature = Signature> {
   check(history: History<S>, budget: Budget): Verdict;
 }
 
-/** A checker that judges parts of a history apart, so that other threads can help. */
+/** A checker that decides parts of a history separately, so that other threads can help. */
 export interface Divisible<S extends Signature = Signature> extends Checker<S> {
-  /** Judges what takes few steps, about `patience` in all. */
+  /** Checks what takes few steps, about `patience` in all. */
   begin(history: History<S>, patience: number): Judgement;
   /** What is to be said about one object, within so many steps for each question about it: plain data. */
   settlement(history: History<S>, object: string, steps: number): unknown;
@@ -120,7 +120,7 @@ export function isDivisible<S extends Signature>(checker: Checker<S>): checker i
   return "begin" in checker;
 }
 
-/** A judgement that was begun, in which others may settle what is still open. */
+/** A check that was begun, in which others may settle what is still open. */
 export interface Judgement {
   /** How many questions there are in all. */
   readonly size: number;

@@ -54,7 +54,7 @@ export const RetryOptions = z.strictObject({
 });
 export type RetryOptions = z.infer<typeof RetryOptions>;
 
-/** Bounds on how long a system may fail to serve; what has none is not judged. */
+/** Bounds on how long a system may fail to serve; what has none is not checked. */
 export const AvailabilityOptions = z.strictObject({
   /** Seconds without any service while load and faults go on. */
   outage: z.number().min(0).max(1_000_000).optional(),
@@ -116,11 +116,11 @@ export const PlanFields = z.strictObject({
   bug: z.string().default(""),
   /** Steps each checker may take. */
   budget: z.number().int().positive().max(Number.MAX_SAFE_INTEGER).default(20_000_000),
-  /** End the load soon after a promise is broken, and skip recovery and final reads. */
+  /** End the load soon after a guarantee is violated, and skip recovery and final reads. */
   failFast: z.boolean().default(false),
-  /** Draw sizes, knobs, network, disk and fault classes from the seed; what is set stays an upper frame. */
+  /** Draw sizes, settings, network, disk and fault classes from the seed; what is set stays. */
   swarm: z.boolean().default(false),
-  /** From this moment on, in seconds, all chance is drawn from another seed; until then the run is that of `seed`. */
+  /** From this moment on, in seconds, all randomness is drawn from another seed; until then the run is that of `seed`. */
   future: z
     .strictObject({
       at: z.number().min(0).max(1_000_000),

@@ -94,7 +94,7 @@ export interface Contrasts {
   /** How many seeds it was run with, and with how many of them it failed in the same way. */
   readonly seeds: number;
   readonly failing: number;
-  /** Changes, each by itself, with which it broke no promise with any of them. */
+  /** Changes, each by itself, with which it violated no guarantee with any of them. */
   readonly cures: readonly Contrast[];
   /** What came of those that the workload had proposed, if it had any. */
   readonly experiments?: readonly {

@@ -1,4 +1,4 @@
-/** What a few measurements tell: middles, shares and differences, each with the bounds that so few can promise. */
+/** What a few measurements tell: middles, shares and differences, each with the bounds that so few can guarantee. */
 import type { Random } from "./runtime/random.ts";
 
 /** A median with the bounds between which the true one lies in 95 of 100 such measurements, as far as so few can tell. */
@@ -24,7 +24,7 @@ export function median(values: readonly number[]): number {
 /**
  * Median and its interval by order statistics, which assumes nothing of the distribution: between the k-th smallest
  * and the k-th largest value lies the true median unless fewer than k values fell on one side of it, which a coin
- * decides for each (David & Nagaraja, Order Statistics, 3rd ed., section 7.1). With fewer than 6 values even the extremes promise less than 95 %.
+ * decides for each (David & Nagaraja, Order Statistics, 3rd ed., section 7.1). With fewer than 6 values even the extremes give less than 95 %.
  */
 export function estimate(values: readonly number[]): Estimate {
   const sorted = [...values].sort((a, b) => a - b);

@@ -1,4 +1,4 @@
-/** A workload: what clients do, and which promise is checked. */
+/** A workload: what clients do, and which guarantee is checked. */
 import type { Anomaly, Checker } from "./checker.ts";
 import type { Client } from "./client.ts";
 import type { OpGenerator } from "./generator/generator.ts";

@@ -1,4 +1,4 @@
-/** Every fault against a simulated cluster: it bites, it is healed, and what a cluster must survive it survives. */
+/** Every fault against a simulated cluster: it takes effect, it is healed, and what a cluster must survive it survives. */
 import { describe, expect, it } from "vitest";
 import type { Ability } from "../core/cluster.ts";
 import type { Plan, PlanInput } from "../core/plan.ts";
@@ -29,12 +29,12 @@ const companions: { readonly [fault: string]: readonly string[] } = {
   "member-hunt": ["membership"],
 };
 
-/** Beyond what raft promises to survive: here a violation is a success of the checkers. */
+/** Beyond what raft is meant to survive: here a violation is a success of the checkers. */
 const beyond: ReadonlySet<string> = new Set(
   faults.filter(({ destructive }) => destructive).map(({ name }) => name),
 );
 
-/** What no simulated member needs; `cluster/real/place.system.ts` has it strike real ones. */
+/** What no simulated member needs; `cluster/real/place.system.ts` has it hit real ones. */
 const elsewhere: ReadonlySet<string> = new Set([
   "defragment",
   "defragment-hunt",

@@ -31,7 +31,7 @@ export interface SpanFault extends Spans, Pick<Fault, "destructive" | "provokedB
   readonly summary: string;
   readonly needs: readonly Ability[];
   readonly colour: string;
-  /** It cannot bite with fewer members; 1 unless said otherwise. */
+  /** It cannot take effect with fewer members; 1 unless said otherwise. */
   readonly leastNodes?: number;
   /** Breaks it. Rejects if it cannot be done now; that is an `info` of the nemesis, not an error of the run. */
   begin(

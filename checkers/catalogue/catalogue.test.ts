@@ -1,4 +1,4 @@
-/** Histories as Jepsen's workloads record them: told by their functions, and judged as meant. */
+/** Histories as Jepsen's workloads record them: told by their functions, and checked as meant. */
 import { describe, expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";

@@ -1,5 +1,5 @@
 /**
- * The checkers that judge a history of any origin, by the name of what they hold it against. Functions and values are
+ * The checkers for a history of any origin, by the name of their model. Functions and values are
  * those that Jepsen's workloads use; an answer may also be wrapped as our own workloads do, `{ value, revision }`.
  */
 

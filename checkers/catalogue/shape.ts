@@ -1,7 +1,7 @@
 /**
  * What values look like, in a notation like that of TypeScript's types: `number | null`, `string[]`,
  * `[number, any]`, `{key: string, lease?: string}`, `{[account]: number}` for any names, `"put"` for that text alone.
- * Fields that are not named may be there, too. Histories of any origin are held against it before they are judged.
+ * Fields that are not named may be there, too. Histories of any origin are compared with it before they are checked.
  */
 import type { Json } from "../../core/history/op.ts";
 

@@ -1,5 +1,5 @@
 /**
- * First in, first out, for queues whose elements are enqueued at most once. Losses are judged by `total-queue`.
+ * First in, first out, for queues whose elements are enqueued at most once. Losses are checked by `total-queue`.
  *
  * The bad patterns of Henzinger, Sezgin and Vafeiadis, "Aspect-Oriented Linearizability Proofs" (CONCUR 2013,
  * section 3): an element taken before its enqueue began; and one that overtakes another, though it was enqueued

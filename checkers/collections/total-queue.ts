@@ -1,6 +1,6 @@
 /**
  * What goes into a queue must come out, once, and nothing else may. After Jepsen's total-queue
- * (jepsen/src/jepsen/checker.clj). The order is judged by `queue`.
+ * (jepsen/src/jepsen/checker.clj). The order is checked by `queue`.
  *
  * A dequeue or a drain of unknown outcome may have taken elements that nobody received. Each such dequeue excuses
  * one missing element and each such drain all of them; Jepsen's checker would call them lost.

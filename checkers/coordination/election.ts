@@ -2,11 +2,11 @@
  * Leader election on a store with leases, as etcd's election API gives it.
  *
  * Every candidate creates a key on a lease of its own; the one with the lowest create revision leads, and that
- * revision is its *term of office*. It proclaims values by writes guarded by that revision, and resigns by deleting
+ * revision is its *term*. It proclaims values by writes guarded by that revision, and resigns by deleting
  * the key. So whatever anybody learns is a claim about one revision of the store:
  *  - "term t leads at revision r", from an observation: every lower term is over at r;
  *  - "term t exists at revision r", from an observation or an accepted proclamation.
- * The two kinds are held against each other, values against the proclamations of their term, revisions against real
+ * The two kinds are compared with each other, values against the proclamations of their term, revisions against real
  * time, and the end of a term against the guaranteed life of its lease (checkers/coordination/lease-lifetime.ts). O(n log n).
  */
 import type { Checker } from "../../core/checker.ts";

@@ -1,6 +1,6 @@
 /**
- * An office that hangs on a lease: a lock that is held, a leadership. The *guaranteed life* of the lease reaches from
- * the answer that gave the office to the granted ttl after the last successful renewal was sent: a lease that could
+ * A tenure that depends on a lease: a lock that is held, a leadership. The *guaranteed life* of the lease reaches from
+ * the answer that began the tenure to the granted ttl after the last successful renewal was sent: a lease that could
  * be renewed had been alive all along. Times are those of the tester.
  */
 import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
@@ -9,7 +9,7 @@ import { type Interval, visitPrecedents } from "../precedence.ts";
 
 const SECOND = 1_000_000_000;
 
-/** The operation that gave the office, or one that learnt of another's. */
+/** The operation that began the tenure, or one that learnt of another's. */
 export interface Act extends Interval {
   readonly process: Process;
   readonly node: NodeId | undefined;
@@ -19,9 +19,9 @@ export interface Act extends Interval {
 
 export interface Tenure {
   readonly begun: Act;
-  /** The fencing token: the create revision of the key that stands for the office. */
+  /** The fencing token: the create revision of the key that stands for the tenure. */
   readonly token: number;
-  /** Index of the invocation of what gives the office up; Infinity if never asked for. */
+  /** Index of the invocation of what ends the tenure; Infinity if never asked for. */
   endAsked: number;
   /** The end of the lease's guaranteed life. */
   guaranteedUntil: Nanos;

@@ -1,5 +1,5 @@
 /**
- * Leases: alive as long as promised, dead soon after, and their keys with them.
+ * Leases: alive as long as guaranteed, dead soon after, and their keys with them.
  *
  * A lease is *sure to live* until its ttl after the invocation of the grant or of the last keepalive that
  * succeeded, unless its revocation was asked for before. It is *sure to be dead* once a revocation was
@@ -50,7 +50,7 @@ export type LeaseSignature = {
 };
 
 export interface LeaseCheckerOptions {
-  /** How much earlier than promised a lease may expire: for servers whose clocks run fast. */
+  /** How much earlier than guaranteed a lease may expire: for servers whose clocks run fast. */
   readonly clockSlack: Nanos;
   /** How much later than its ttl a lease must have gone for a settled read. Elections start leases afresh. */
   readonly expirySlack: Nanos;

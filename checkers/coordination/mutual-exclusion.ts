@@ -1,8 +1,8 @@
 /**
  * Mutual exclusion by a lock whose ownership hangs on a lease.
  *
- * A lease-based lock does not promise that a holder still holds it after a pause longer than the lease; that is
- * by design (Kleppmann, "How to do distributed locking", 2016). Judged is only what is promised:
+ * A lease-based lock does not guarantee that a holder still holds it after a pause longer than the lease; that is
+ * by design (Kleppmann, "How to do distributed locking", 2016). Only what is guaranteed is checked:
  *  - two holds never overlap while both are inside the *guaranteed life* of their leases, which reaches from the
  *    answer to the acquire to the granted ttl after the last successful renewal was sent (a lease that could be
  *    renewed had been alive all along), or to the release, if that was asked for before;

@@ -2,7 +2,7 @@
  * A registry of services: instances that keep an entry alive by a lease, and clients that discover them.
  *
  * Every entry is made once and is gone once, so each list, and each change that a follower was told, is a claim that
- * an entry is there, or is gone, at a revision of the store. Judged is
+ * an entry is there, or is gone, at a revision of the store. The checks:
  *  - that the claims agree: whoever looks at one revision sees the same, and an entry that is gone stays gone;
  *  - that no entry vanishes while its lease is sure to live and nobody asked for its end (checkers/coordination/lease-lifetime.ts);
  *  - that none lingers: not at the revision at which its end was acknowledged, and not in peace, long after its ttl.
@@ -50,7 +50,7 @@ export type RegistrySignature = {
 };
 
 export interface RegistryOptions {
-  /** How much earlier than promised a lease may expire: for servers whose clocks run fast. */
+  /** How much earlier than guaranteed a lease may expire: for servers whose clocks run fast. */
   readonly clockSlack: Nanos;
   /** How much later than its ttl an entry must have gone for a settled list. Elections start leases afresh. */
   readonly expirySlack: Nanos;

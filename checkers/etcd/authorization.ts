@@ -1,7 +1,7 @@
 /**
- * Rights to ranges of keys: nobody does what nobody permits, and nobody is refused what somebody permits.
+ * Permissions on ranges of keys: nobody does what nobody permits, and nobody is refused what somebody permits.
  *
- * The keys are numbered, and rights are given for spans of them. What an administrator has set at a time is known
+ * The keys are numbered, and permissions are given for spans of them. What an administrator has set at a time is known
  * only within bounds, since operations overlap and answers get lost: each setting is a register, and an act may
  * meet any value that a read of a regular register could return (Lamport, On Interprocess Communication, 1986).
  * An act was wrongly permitted if no combination of these values covers it, and wrongly refused if every one does.
@@ -34,7 +34,7 @@ export type RightsSignature = {
 type Setting = OperationOf<RightsSignature, "enrol" | "grant" | "revoke" | "suspend" | "reinstate">;
 type Act = OperationOf<RightsSignature, "act"> & { readonly type: "ok" };
 
-/** What can be set apart from the rest: the rights to one span, or the possession of the role. */
+/** What can be set apart from the rest: the permissions on one span, or the possession of the role. */
 interface Register {
   readonly span: Span | undefined;
   readonly writes: Setting[];

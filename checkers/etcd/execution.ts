@@ -1,4 +1,4 @@
-/** Carries out requests on the replayed store, and holds their answers against it. */
+/** Applies requests on the replayed store, and compares their responses with it. */
 import type { Facts } from "../../core/checker.ts";
 import type { Json } from "../../core/history/op.ts";
 

@@ -1,6 +1,6 @@
 /**
  * What the replies of a history show of each key's course through the revisions, and what they leave open: where
- * somebody unknown may have put or deleted it. A reply that contradicts the others is left out; it is judged when the
+ * somebody unknown may have put or deleted it. A reply that contradicts the others is left out; it is checked when the
  * replay comes to it.
  */
 import { lowerBound } from "../bisect.ts";

@@ -162,7 +162,7 @@ class RevisionCheck {
 
   /**
    * Every revision belongs to a change: to an acknowledged one, or to one of unknown outcome. Holds only if the
-   * history has every writer, which a workload promises by using this checker.
+   * history has every writer, which a workload guarantees by using this checker.
    */
   #checkGaps(): void {
     const known = [...this.#writes.keys()].sort((a, b) => a - b);

@@ -1,6 +1,6 @@
 /**
  * A store of keys with etcd's revisions, transactions, ranges and leases, all keys at once, as plainly as it can be
- * said: the definition that the replay of a whole history (checkers/etcd) is held against.
+ * said: the definition that the replay of a whole history (checkers/etcd) is compared with.
  */
 import type { Json } from "../../core/history/op.ts";
 import {

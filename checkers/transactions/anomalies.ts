@@ -7,7 +7,7 @@
  */
 import { LEVELS, type Level } from "./dependencies.ts";
 
-/** Cycles by what they are made of, the gravest first: a cycle of one class breaks the promises of all after it. */
+/** Cycles by what they are made of, the gravest first: a cycle of one class violates the guarantees of all after it. */
 export const CLASSES = ["G0", "G1c", "G-single", "G-nonadjacent", "G2"] as const;
 export type CycleClass = 0 | 1 | 2 | 3 | 4;
 export const G0 = 0;
@@ -38,7 +38,7 @@ export function cycleName(cycle: CycleClass, item: boolean, level: Level): strin
 export interface AnomalyKind {
   readonly name: string;
   readonly meaning: string;
-  /** What breaks no other promise than this does. */
+  /** What violates no other guarantee than this does. */
   readonly implies: readonly string[];
 }
 

@@ -1,6 +1,6 @@
 /**
  * A bank: transfers move money between accounts, and the total never changes. After Jepsen's bank
- * (jepsen/src/jepsen/tests/bank.clj), whose reads are maps from account to balance; such reads are judged alone.
+ * (jepsen/src/jepsen/tests/bank.clj), whose reads are maps from account to balance; such reads are checked alone.
  *
  * Besides the balances, our replies carry the store's revisions. They are claims to verify: two reads that name the
  * same revision of an account must agree, and a read at revision r must show every transfer up to r and none

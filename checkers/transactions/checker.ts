@@ -1,6 +1,6 @@
 /**
- * Judges transactions by their dependencies on each other, as Elle does (Kingsbury and Alvaro, VLDB 2020): the
- * answers tell who read and overwrote whose writes, and a cycle of such dependencies breaks the promises of some
+ * Checks transactions by their dependencies on each other, as Elle does (Kingsbury and Alvaro, VLDB 2020): the
+ * answers tell who read and overwrote whose writes, and a cycle of such dependencies violates the guarantees of some
  * consistency models. Nothing is searched for: the time is nearly linear in the size of the history.
  */
 import type { Budget, Checker, Verdict } from "../../core/checker.ts";
@@ -12,7 +12,7 @@ import { modelNamed, models, ruledOutBy, strongest, timed, weakest } from "./mod
 import type { TransactionSignature } from "./transaction.ts";
 
 export interface TransactionCheckerOptions {
-  /** The consistency model that is promised; `strict-serializable` if not given. */
+  /** The consistency model that is guaranteed; `strict-serializable` if not given. */
   readonly model?: string;
 }
 

@@ -197,7 +197,7 @@ export function registerReason(registers: Registers, order: VersionOrder): Reaso
       .flatMap((v) => [...targets.subarray(offsets[v], offsets[v + 1])])
       .filter((step) => after.has(order.to[step] as number))
       .filter((step) => levelOf(order.codes[step] as number) === levelOf(edge))
-      // What needs the fewest promises is told.
+      // What needs the fewest guarantees is reported.
       .sort((p, q) => (order.codes[p] as number) - (order.codes[q] as number));
     if (e === undefined) throw new Error(`no reason why ${a} came before ${b}`);
     const [x, y] = [order.from[e], order.to[e]].map((v) => show(table.scalarOf(v as number)));

@@ -2,7 +2,7 @@
  * Dependencies between transactions (Adya, "Weak Consistency", MIT 1999, section 3.1), as lists of numbers.
  *
  * A dependency is known on certain conditions only. Some follow from the answers alone; others from the order of
- * one process, or from real time, and refute nothing that does not promise to respect that (`Level`). And some orders
+ * one process, or from real time, and refute nothing that does not guarantee to respect that (`Level`). And some orders
  * of versions are known only by contradiction: were it the other way round, there would be a cycle of another class
  * (`Kind`: WW_COMMITTED, WW_VIEW). Every cycle is thus a proof of its class, whatever it is made of.
  */

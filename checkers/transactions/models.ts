@@ -171,7 +171,7 @@ export function ruledOutBy(anomaly: string): ReadonlySet<string> {
   );
 }
 
-/** Models that promise something of real time. */
+/** Models that guarantee something of real time. */
 export const timed = ruledOutBy("G0-realtime");
 
 /** Those of `names` that include no other of them. */

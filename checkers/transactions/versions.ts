@@ -1,6 +1,6 @@
 /**
  * Which version of a register came before which: what each history tells, and what it must be if the history is to
- * keep certain promises. Orders of the second kind hold by contradiction (`dependencies.ts`): if a transaction read
+ * keep certain guarantees. Orders of the second kind hold by contradiction (`dependencies.ts`): if a transaction read
  * one version and wrote another, then the first came before the second, or else there is a G1c.
  */
 import type { Json } from "../../core/history/op.ts";

@@ -58,7 +58,7 @@ export class JudgedWatch {
   readonly #reference: Reference;
   /** Invocation of the operation that opened it. */
   readonly #opened: number;
-  /** The operation that told what is being judged, and when it was told. */
+  /** The operation that told what is being checked, and when it was told. */
   #operation: WatchOperation;
   #time: Nanos = 0;
   readonly #keys: KeyRange;
@@ -82,7 +82,7 @@ export class JudgedWatch {
   #lastEvent = 0;
   #lastDelivered: ObservedEvent | undefined;
   #lastBookmark = 0;
-  /** The last response promised more of its revision. */
+  /** The last response announced more of its revision. */
   #unfinished = false;
   events = 0;
   bookmarks = 0;
@@ -271,7 +271,7 @@ export class JudgedWatch {
     const changes = this.#changes;
     const atStart = this.#beginning && this.#request.start > 0;
     const displaced = this.#displaced;
-    // What came out of its place is judged late, but showed when it came.
+    // What came out of its place is checked late, but showed when it came.
     const now = this.#time;
     for (; this.#next < changes.length; this.#next++) {
       const entry = changes[this.#next] as Entry;

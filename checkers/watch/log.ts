@@ -3,7 +3,7 @@
  *
  * Acknowledged writes say what changed at which revision. Watch events say it too, and alone for writes whose
  * outcome is unknown: such a write is in the log if any watch delivered it. Where sources contradict each other,
- * an acknowledged write wins, then what fits the key's history, then what most watches say; the others are judged.
+ * an acknowledged write wins, then what fits the key's history, then what most watches say; the others are compared with it.
  */
 import type { History, OperationOf } from "../../core/history/history.ts";
 import { lowerBound } from "../bisect.ts";
@@ -297,7 +297,7 @@ export class EventLog {
     }
   }
 
-  /** Takes over the best account of a change and judges the others. */
+  /** Takes over the best account of a change and compares the others with it. */
   #choose(entry: Entry): void {
     let best: Claim | undefined;
     let bestRank = -1;

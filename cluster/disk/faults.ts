@@ -15,7 +15,7 @@ type Effect =
   | "tornPages"
   | "lostNames";
 
-/** Faults that last. The others, rot, strike what is stored once. */
+/** Faults that last. The others, rot, hit what is stored once. */
 export type LastingFault = Exclude<DiskFault, { readonly kind: "bit-flip" | "truncate" }>;
 
 /** Each question is asked by a request that would feel the answer, and counted if it does. */

@@ -2,7 +2,7 @@
  * A file system with a memory of what of it would survive a loss of power: contents page by page, and each change of a
  * directory by itself. It does what `SimulatedDisk` does, for programs that write anywhere in a file.
  *
- * Without a journal a name is durable only when its directory was synced, which is all that POSIX promises. With one,
+ * Without a journal a name is durable only when its directory was synced, which is all that POSIX guarantees. With one,
  * as ext4 and XFS have it, changes of names become durable in their order, and all of them with any sync.
  */
 import type { Random } from "../../core/runtime/random.ts";

@@ -5,7 +5,7 @@ import net from "node:net";
 const ATTEMPTS = 20;
 
 /**
- * The first three bytes of addresses that end with `hosts`, and where nobody listens at `ports`. Chance keeps clusters
+ * The first three bytes of addresses that end with `hosts`, and where nobody listens at `ports`. Randomness keeps clusters
  * apart that begin at the same time.
  */
 export async function freeNetwork(hosts: readonly number[], ports: readonly number[]): Promise<string> {

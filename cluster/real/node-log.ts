@@ -35,7 +35,7 @@ export class NodeLog {
     this.#lives.push({ from: fs.statSync(this.file, { throwIfNoEntry: false })?.size ?? 0, excused });
   }
 
-  /** Nothing that the node logs or does until its next start is held against it. */
+  /** Nothing that the node logs or does until its next start counts as a failure. */
   excuse(): void {
     const life = this.#lives.at(-1);
     if (life !== undefined) life.excused = true;

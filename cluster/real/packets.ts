@@ -1,6 +1,6 @@
 /**
  * What becomes of packets on links that delay, double, alter them or let them overtake each other. Arithmetic alone:
- * `relay.ts` carries it out.
+ * `relay.ts` executes it.
  */
 import type { LinkFault } from "../../core/cluster.ts";
 import { seededRandom } from "../../core/runtime/random.ts";

@@ -133,7 +133,7 @@ describe.each(combinations)("$system at place $place.name", { timeout: 120_000 }
     if (members === undefined) throw new Error("membership is an ability of this system");
     await put("n1", "before", "n3 was new");
     await agreed(() => members.remove("n3"));
-    // etcd 3.4 panics if it is asked for its status now, which is not held against it.
+    // etcd 3.4 panics if it is asked for its status now, which is not counted as a failure.
     while (processes.state("n3") !== "dead") await stage.cluster.leaders();
     expect((await members.list()).voters).not.toContain("n3");
     await agreed(() => members.add("n3", true));

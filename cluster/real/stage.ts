@@ -17,7 +17,7 @@ import { verdictsOf } from "./verdicts.ts";
 
 export { nodesOf } from "./nodes.ts";
 
-/** Throws UsageError if a plan asks for what only the simulator can promise. */
+/** Throws UsageError if a plan asks for what only the simulator can guarantee. */
 export function requireReal(plan: Plan): void {
   const simulated = PlanFields.parse({ system: plan.system });
   if (plan.future !== undefined)

@@ -249,7 +249,7 @@ describe("disk", () => {
               file = machine.disk.open("f");
             } else if ("append" in step) file.append(pattern(file.size, file.size + step.append, salt++));
             else file.truncate(Math.min(step.truncate, file.size));
-            // What is promised is a beginning of what is there, at any time.
+            // What is guaranteed is a beginning of what is there, at any time.
             const promised = machine.host.disk.durable("f");
             expect(
               Buffer.compare(promised ?? pattern(0, 1), machine.disk.read("f").subarray(0, promised?.length)),

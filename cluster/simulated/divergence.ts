@@ -1,6 +1,6 @@
 /**
  * Finds where two runs that should be equal part ways: the first is written down whole, the second is compared with
- * it event by event. Each runs once, so that chance that is real cannot move the difference between two looks at it.
+ * it event by event. Each runs once, so that real randomness cannot move the difference between two looks at it.
  */
 import type { Nanos } from "../../core/history/op.ts";
 import type { Place, Watching } from "../../core/place.ts";

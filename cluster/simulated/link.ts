@@ -1,8 +1,8 @@
 /**
  * One direction between two hosts: how long a message takes, and what the faults in force do to it.
  *
- * Each link draws from streams of its own, one for the weather and one for faults, so that the traffic of one link
- * does not shift another's, and a fault does not shift the weather.
+ * Each link draws from streams of its own, one for normal traffic and one for faults, so that the traffic of one link
+ * does not shift another's, and a fault does not shift the normal latencies.
  */
 import type { LinkFault } from "../../core/cluster.ts";
 import type { Nanos } from "../../core/history/op.ts";
@@ -130,7 +130,7 @@ export class Link<Q extends Queue = Queue> {
       if (active.fault.cut === true || active.fault.hold === true) active.count("held", times);
   }
 
-  /** The time a message takes in fair weather. */
+  /** The time a message takes without faults. */
   latency(): Nanos {
     const { jitter, tailProbability, tail } = this.#weather.latency;
     const random = this.#random;

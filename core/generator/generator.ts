@@ -2,7 +2,7 @@
  * The contract of operation generators.
  *
  * A generator is an immutable value that answers "what should happen next?". It is asked often and most answers
- * are thrown away, so `next` must be pure: asked twice in the same context, it gives the same answer. Chance
+ * are thrown away, so `next` must be pure: asked twice in the same context, it gives the same answer. Randomness
  * comes from `context.random`, a stream that belongs to the number of events so far.
  */
 import type { Call, Nanos, Op, Process, Signature, Thread } from "../history/op.ts";

@@ -1,5 +1,5 @@
 /**
- * What a part of a generator gets to see: fewer threads, and chance of its own.
+ * What a part of a generator gets to see: fewer threads, and randomness of its own.
  *
  * Two parts asked in one context must not draw the same numbers, or a mix inside a mix would always agree with it.
  * So whoever asks several parts about one context gives each a scope with a label of its own.

@@ -95,7 +95,7 @@ export function moatOf({ nemesis, end }: History): Moat | undefined {
   return { from: asked.time, until, core: strings(fields(healed.value).core) };
 }
 
-/** Whether it struck only these nodes. Of what names no victims, nobody knows. */
+/** Whether it hit only these nodes. Of what names no victims, nobody knows. */
 function isWithin({ nodes, cut }: FaultSpan, core: readonly NodeId[]): boolean {
   const struck = [...nodes, ...cut.flat()];
   return struck.length > 0 && struck.every((node) => core.includes(node));

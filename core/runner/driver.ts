@@ -65,7 +65,7 @@ export class Driver {
     return this.#options.runtime.clock.monotonic() - this.#start;
   }
 
-  /** Runs one phase: resolves when the generator is done and every operation has ended. Rejects if the harness broke. */
+  /** Runs one phase: resolves when the generator is done and every operation has ended. Rejects on an internal error. */
   phase(generator: OpGenerator<Signature>): Promise<void> {
     this.#schedule.follow(generator);
     return new Promise((resolve, reject) => {

@@ -1,4 +1,4 @@
-/** Runs that end soon after a promise is broken. */
+/** Runs that end soon after a guarantee is violated. */
 import { describe, expect, it } from "vitest";
 import { setChecker } from "../../checkers/collections/set.ts";
 import { assemble } from "../../src/run/assemble.ts";

@@ -1,10 +1,10 @@
 /**
- * Judges a run while it goes on, so that it can end soon after a promise is broken.
+ * Checks a run while it goes on, so that it can end soon after a guarantee is violated.
  *
- * What a checker finds wrong with the beginning of a history is wrong with the whole, so the beginnings are judged:
- * after a few seconds of the history's time, and then whenever it has doubled. All of these judgements together cost
+ * What a checker finds wrong with the beginning of a history is wrong with the whole, so the beginnings are checked:
+ * after a few seconds of the history's time, and then whenever it has doubled. All of these checks together cost
  * about as much as the last one, and a violation is found before the run is twice as long as it was then. When to
- * judge depends on the history alone, so the same run ends at the same event every time.
+ * check depends on the history alone, so the same run ends at the same event every time.
  */
 
 import { Budget, type Checker } from "../checker.ts";
@@ -26,7 +26,7 @@ export class EarlyJudge {
     this.#budget = budget;
   }
 
-  /** To be asked after each event, with all events so far: whether it is time, and they break a promise. */
+  /** To be asked after each event, with all events so far: whether it is time, and they violate a guarantee. */
   condemns(events: readonly Op[]): boolean {
     const now = events.at(-1)?.time ?? 0;
     if (now < this.#next) return false;

@@ -4,7 +4,7 @@
  *   load      clients work while the nemesis breaks things
  *   recovery  a core of the cluster is healed and must make progress; the rest stays broken (liveness)
  *   final     everything is healed; the workload's last reads
- *   verdict   checkers judge the history, the place adds what it saw inside
+ *   verdict   the history is checked, and the backend adds what it saw inside
  */
 
 import { assertionPoints, assertionVerdicts } from "../assertions/verdict.ts";
@@ -154,7 +154,7 @@ class Recording<Api> {
   readonly #healer: Healer;
   readonly #injectors = new Map<string, Injector>();
   readonly #starts = new Map<string, number>();
-  /** A promise was broken while the load went on, and the plan asked to stop then. */
+  /** A guarantee was violated while the load went on, and the plan asked to stop then. */
   #condemned = false;
   readonly phases: { [phase: string]: Nanos } = {};
 
@@ -222,7 +222,7 @@ class Recording<Api> {
       return fault.schedule({
         nodes: cluster.nodes,
         regions: cluster.can.regions?.names,
-        // Each class strikes so rarely that all together strike as often as the plan says.
+        // Each kind starts so rarely that all together start as often as the plan says.
         interval: Math.round(plan.faultInterval * faults.length * SECOND),
         span: Math.round((plan.faultInterval / 2) * SECOND),
         load: { from, until: from + duration },

@@ -1,5 +1,5 @@
 /**
- * The only door to time, chance, network, disk and concurrency.
+ * The only door to time, randomness, network, disk and concurrency.
  *
  * Code that is tested (raft, kv, node) and code that tests (workers, nemesis) take one of these and touch nothing
  * else, so that the simulator can put virtual time and broken hardware behind it. Everything is callback style:

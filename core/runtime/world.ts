@@ -47,7 +47,7 @@ export interface Actor {
   deliver<M>(receiver: { message(message: M): void }, message: M): void;
 }
 
-/** Code of a node threw. A finding, not a failure of the harness. */
+/** Code of a node threw. A finding, not an internal error. */
 export interface Crash {
   readonly node: NodeId;
   readonly time: Nanos;
@@ -129,7 +129,7 @@ export class World {
     return this.#events;
   }
 
-  /** From true time `at` on, all chance is drawn from `seed`: until then it is the world that it was. */
+  /** From true time `at` on, all randomness is drawn from `seed`: until then it is the world that it was. */
   reseedAt(at: Nanos, seed: number): void {
     this.tester.timer(at - this.#now, () => this.random.reseed(seed));
   }

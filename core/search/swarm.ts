@@ -1,6 +1,6 @@
 /**
- * Swarm testing (Groce et al., ISSTA 2012): each seed draws its own sizes, knobs and classes of faults. Leaving most
- * features out of a run reaches states that a run with everything on never sees; small knobs (one entry per message,
+ * Swarm testing (Groce et al., ISSTA 2012): each seed draws its own sizes, settings and classes of faults. Leaving most
+ * features out of a run reaches states that a run with everything on never sees; small settings (one entry per message,
  * a snapshot every twenty entries) make rare interleavings common.
  */
 
@@ -147,7 +147,7 @@ export function drawOptions(hints: SwarmHints, swarm: SwarmDraw): object {
   return { ...Object.fromEntries(picked), ...hints.draw?.({ ...swarm, network }) };
 }
 
-/** Each class that can bite takes part with equal probability, at least one does. */
+/** Each kind that can take effect takes part with equal probability, at least one does. */
 function drawFaults(faults: readonly string[], apt: readonly string[], random: Random): string[] {
   if (faults.length === 0) return [];
   const chance = Math.min(0.5, (CLASSES + Math.floor(faults.length / LONG_LIST)) / faults.length);

@@ -49,7 +49,7 @@ export const freeze: Blow = async (cluster, node, hold, _random, runtime) => {
   return 1;
 };
 
-/** Drops the history that a watch has yet to catch up with. A cluster without a leader refuses: that is no bite. */
+/** Drops the history that a watch has yet to catch up with. A cluster without a leader refuses: that counts as no effect. */
 export const compact: Blow = async ({ can }) =>
   (await can.admin?.compact(0).then(
     () => 1,
@@ -65,7 +65,7 @@ export const starve: Blow = async (cluster, node, hold, _random, runtime) => {
   return total(await handle.heal());
 };
 
-/** A node that is down or busy refuses: that is no bite. */
+/** A node that is down or busy refuses: that counts as no effect. */
 export const defragment: Blow = async ({ can }, node) =>
   (await can.maintenance?.defragment(node).then(
     () => 1,

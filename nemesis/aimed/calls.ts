@@ -1,5 +1,5 @@
 /**
- * Faults that are aimed by the calls of clients, and so need nothing of the system. A span strikes once, at a call of one
+ * Faults that are aimed by the calls of clients, and so need nothing of the system. A span fires once, at a call of one
  * function. Every function is drawn as often, however rarely it is called.
  */
 import { CALL_ACKNOWLEDGED, CALL_BEGUN, type Fault } from "../../core/fault.ts";

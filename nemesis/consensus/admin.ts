@@ -1,4 +1,4 @@
-/** What operators do: compact, defragment, snapshot, restore. Harmless by promise, and where bugs live. */
+/** What operators do: compact, defragment, snapshot, restore. Meant to be harmless, and where bugs live. */
 import type { Ability, Cluster, Snapshots } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import { type Fields, fields } from "../../core/history/fault-spans.ts";

@@ -1,4 +1,4 @@
-/** Changes of membership, one at a time, and the leader's office handed over. */
+/** Changes of membership, one at a time, and transfers of leadership. */
 import type { Cluster, LinkHandle, Members } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";

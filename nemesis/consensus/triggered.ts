@@ -1,5 +1,5 @@
 /**
- * Faults that wait for their moment. Blind chance rarely strikes between a leader's first append and its first
+ * Faults that wait for their moment. A random schedule rarely hits between a leader's first append and its first
  * commit; a listener on the protocol's own events always does. Figure 8 of the raft paper was not met in 540,000
  * simulated seconds of blind faults, and within half a CPU-second by isolating fresh leaders.
  */
@@ -33,16 +33,16 @@ interface Trigger {
   readonly summary: string;
   readonly colour: string;
   readonly leastNodes: number;
-  /** Kinds of protocol events to strike at. Without them, each span draws some of all that the system declares. */
+  /** Kinds of protocol events to fire at. Without them, each span draws some of all that the system declares. */
   readonly on?: readonly string[];
   readonly provokedBy?: string;
   readonly blows: readonly Blow[];
   /** What they take; the usual unless said otherwise. */
   readonly needs?: readonly Ability[];
-  /** Chance to strike at each such event, and how long to hold, drawn per span. */
+  /** Probability of firing at each such event, and how long to hold, drawn per span. */
   readonly chances: readonly number[];
   readonly holdMs: readonly [low: number, high: number];
-  /** Longest wait between event and blow; every other span strikes at once, before any message arrives. */
+  /** Longest wait between event and blow; every other span fires at once, before any message arrives. */
   readonly lagMs: number;
 }
 

@@ -94,7 +94,7 @@ export const diskFaults: readonly Fault[] = [
     () => ({}),
     () => ({ kind: "sync-error" }),
   ),
-  // Beyond what a cluster promises to survive: safety may be lost, and a checker should say so.
+  // Beyond what a cluster is meant to survive: safety may be lost, and a checker should say so.
   diskFault(
     "lying-sync",
     "fsyncs report success and do nothing, then the power fails (beyond what Raft survives)",
@@ -183,7 +183,7 @@ async function refuses(cluster: Cluster<unknown>, node: NodeId, runtime: Runtime
 }
 
 /**
- * Each strikes one member at a time. Flipped bits are found by checksums, and the member is replaced. A log whose
+ * Each hits one member at a time. Flipped bits are found by checksums, and the member is replaced. A log whose
  * durable tail is gone cannot be told from one that was torn by a loss of power: what it held is forgotten.
  */
 export const rotFaults: readonly Fault[] = [

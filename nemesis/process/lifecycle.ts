@@ -20,7 +20,7 @@ export function powerOff(cluster: Cluster<unknown>, node: NodeId): Promise<Json>
   return power.off(node);
 }
 
-/** Takes the victims down by `down`, brings them back by `up`; each victim that was up counts as a bite. */
+/** Takes the victims down by `down`, brings them back by `up`; each victim that was up counts as an effect. */
 async function outage(
   cluster: Cluster<unknown>,
   victims: readonly NodeId[],
@@ -64,7 +64,7 @@ export const kill: Fault = spanFault({
     killAll(cluster, await resolveTarget(String(value.target), cluster, random)),
 });
 
-/** A compaction is answered before it is carried out. */
+/** A compaction is answered before it is applied. */
 export const compactKill: Fault = spanFault({
   name: "compact-kill",
   summary: "compacts the store at its newest revision, and kills nodes during the compaction",

@@ -1,4 +1,4 @@
-/** Shares the work of checkers that judge objects apart among threads. */
+/** Shares the work of checkers that decide objects separately among threads. */
 import { fileURLToPath } from "node:url";
 import Tinypool from "tinypool";
 import { type Checker, type Divisible, isDivisible, type Judgement } from "../../core/checker.ts";
@@ -73,7 +73,7 @@ async function settle(judgement: Judgement, { source, position, share, jobs }: S
       try {
         judgement.settle(part.object, await pool.run(task));
       } catch {
-        // What nobody settles is judged here in the end, and what is wrong with it told.
+        // What nobody settles is checked here in the end, which reports the error.
       }
     }
   };

@@ -37,7 +37,7 @@ export function demoCommand(): Command {
     });
 }
 
-/** The demo itself failed: the harness, or the cluster it ships, is broken. */
+/** The demo itself failed: Faultline, or its built-in store, is broken. */
 const DEMO_FAILED = 255;
 
 /** True if everything went as expected. */

@@ -54,7 +54,7 @@ export const sweepTrial: TrialKind<SweepTask, readonly Attempt[]> = {
   run: sweepSeeds,
 };
 
-/** One seed; says which it was if the harness breaks. */
+/** One seed; says which it was on an internal error. */
 async function attempt(input: PlanInput, keep: boolean, context: TrialContext): Promise<Run | StoredRun> {
   try {
     return await (keep ? context.keep(input) : runInMemory(input, context.project));

@@ -123,7 +123,7 @@ describe("two suites", () => {
   });
 
   describe("by the trials that both ran", () => {
-    /** Latencies of two cells, each trial with a weather of its own that both suites had. */
+    /** Latencies of two cells, each trial with network conditions of its own that both suites had. */
     const trials = (slower: { readonly [cell: string]: number }, seeds = 12): readonly Trial[] =>
       ["one", "two"].flatMap((where) =>
         Array.from({ length: seeds }, (_, seed): Trial => {

@@ -1,4 +1,4 @@
-/** Two of a kind side by side: what was judged, measured, exercised and set, and whether the second is worse. */
+/** Two of a kind side by side: what was checked, measured, exercised and set, and whether the second is worse. */
 import type { Interval } from "../../core/statistics.ts";
 
 /** Of the second beside the first. worse and better are more than chance explains; other is neither. */

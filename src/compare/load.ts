@@ -69,7 +69,7 @@ function compared(
   return { a: alone(a), b: alone(b), standing };
 }
 
-/** Of the time in which clients worked and faults struck; what comes after is the same in all runs. */
+/** Of the time in which clients worked and faults were injected; what comes after is the same in all runs. */
 function loadOf({ history, result }: FinishedRun): Load {
   const end = result?.phases.recovery ?? (history.events.at(-1)?.time ?? 0) + 1;
   const succeeded = all.map(() => 0);

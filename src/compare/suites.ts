@@ -55,7 +55,7 @@ function findings(a: SuiteSummary, b: SuiteSummary): readonly Difference[] {
     const x = { times: before?.trials ?? 0, tries: tried(a) };
     const y = { times: after?.trials ?? 0, tries: tried(b) };
     const change = likelier(x, y);
-    // A promise that is broken for the first time needs no statistics, and one that is broken less is still broken.
+    // A guarantee that is violated for the first time needs no statistics, and one that is violated less is still violated.
     const isNew = x.times === 0 && !after?.known;
     const standing = isNew ? "worse" : !isCertain(change) ? "same" : change.value > 0 ? "worse" : "better";
     return { name, a: percent(x), b: percent(y), standing };

@@ -25,7 +25,7 @@ export function parseTuning(value: unknown, source: string): Tuning {
   return parse(Tuning, value, source);
 }
 
-/** A setting that breaks a limit or a promise now, and did not, is worse; which way a figure is good, its study says. */
+/** A setting that violates a limit or a guarantee now, and did not, is worse; which way a figure is good, its study says. */
 export function compareTunings(a: Tuning, b: Tuning): readonly Section[] {
   const named = ({ rated }: Tuning) =>
     new Map(rated.map((each) => [`${each.setting}, ${each.network}`, each]));

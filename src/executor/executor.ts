@@ -37,7 +37,7 @@ export interface TrialKind<Task = unknown, Result = unknown> {
 export interface Executor {
   /** That run trials at the moment; at least 1. */
   readonly machines: number;
-  /** Rejects if the harness broke in the trial, or with ExecutorError. */
+  /** Rejects on an internal error in the trial, or with ExecutorError. */
   run<Task, Result>(kind: TrialKind<Task, Result>, task: Task): Promise<Result>;
   /**
    * Calls `step` over and over, as many calls at a time as keep all workers busy. A lane ends when its `step` gives

@@ -1,5 +1,5 @@
 /**
- * When a failing run was lost: for moments of the run, how often it still fails in the same way if all chance is drawn
+ * When a failing run was lost: for moments of the run, how often it still fails in the same way if all randomness is drawn
  * anew from that moment on. Where the likelihood rises lies what made the failure inevitable; what comes before did
  * not matter, and what comes after only showed it.
  */

@@ -10,7 +10,7 @@ export interface Scenario {
   readonly name: string;
   /** What goes wrong, in one sentence. */
   readonly summary: string;
-  /** The promise that is broken, as the literature calls it. */
+  /** The guarantee that is violated, as the literature calls it. */
   readonly guarantee: string;
   /** How it comes about, for somebody who has never met it. */
   readonly story: string;

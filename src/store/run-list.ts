@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { Json } from "../../core/history/op.ts";
 import { foldersIn, readPart } from "./run-files.ts";
 
-/** vacuous: valid, but a fault never bit. unfinished: under way, or its tester died. */
+/** vacuous: valid, but a fault never took effect. unfinished: under way, or its tester died. */
 export const STATES = ["valid", "invalid", "unknown", "vacuous", "unfinished"] as const;
 export type RunState = (typeof STATES)[number];
 

@@ -6,7 +6,7 @@ import { evidence, sinceWords, suiteSentence } from "./page.ts";
 import { type CellSummary, grouped, type SuiteSummary } from "./summary.ts";
 
 /**
- * A test suite per matrix and a test case per cell. Findings are failures, a broken harness is an error, and what was
+ * A test suite per matrix and a test case per cell. Findings are failures, internal errors are errors, and what was
  * not run is skipped; known findings are skipped too, as servers have no word for them.
  */
 export function renderJUnit(summary: SuiteSummary): string {

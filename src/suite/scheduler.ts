@@ -14,9 +14,9 @@ import { type Cell, isSimulated } from "./suite.ts";
 import { type Attempt, distinct, failuresIn, type Kept, kindsOf, type Trial } from "./trial.ts";
 
 export interface Hands {
-  /** Runs a simulated plan and keeps nothing. Rejects if the harness broke. */
+  /** Runs a simulated plan and keeps nothing. Rejects on an internal error. */
   simulate(plan: PlanInput): Promise<Attempt>;
-  /** Runs a plan and keeps the run; asked for one at a time. Rejects if the harness broke. */
+  /** Runs a plan and keeps the run; asked for one at a time. Rejects on an internal error. */
   perform(plan: PlanInput): Promise<Kept>;
   /** The same on another machine, for real clusters; asked for once per machine at a time. */
   performElsewhere?(plan: PlanInput): Promise<Kept>;

@@ -4,7 +4,7 @@ import { type IsolationRow, isolationTable } from "./isolation-table.ts";
 import { type Cell, isSimulated, type Suite } from "./suite.ts";
 import { failuresIn, kindsOf, latest, signatureOf, type Trial } from "./trial.ts";
 
-/** broken: the harness failed. vacuous: a fault that was asked for never bit. The worst of a cell's trials counts. */
+/** broken: an internal error. vacuous: a fault that was asked for never took effect. The worst of a cell's trials counts. */
 export type CellState =
   | "broken"
   | "invalid"
@@ -26,7 +26,7 @@ export interface CellSummary {
   readonly broken: number;
   readonly operations: number;
   readonly seconds: number;
-  /** Faults that were asked for and never bit. */
+  /** Faults that were asked for and never took effect. */
   readonly toothless: readonly string[];
   /** Why this machine cannot run it. */
   readonly impossible?: string;
@@ -238,7 +238,7 @@ function streak(
   return seen;
 }
 
-/** A trial that the harness broke shows nothing to be gone. */
+/** A trial with an internal error shows nothing to be gone. */
 function isWhole({ planned, valid, invalid, unknown }: CellSummary): boolean {
   return valid + invalid + unknown === planned;
 }

@@ -35,7 +35,7 @@ export interface Kept extends Attempt, Pick<RunResult, "nondeterminism"> {
 export interface Trial {
   readonly cell: string;
   readonly seed: number;
-  /** broken: the harness failed, and nothing is known of the system. */
+  /** broken: an internal error, and nothing is known of the system. */
   readonly status: Validity | "broken";
   readonly summary: string;
   /** The first of `failures`, and all that release 0.1.0 kept. */
@@ -45,7 +45,7 @@ export interface Trial {
   /** Of the history: virtual, or of the wall clock. */
   readonly seconds: number;
   readonly faults: readonly Pick<FaultSummary, "fault" | "starts" | "bites">[];
-  /** Missing if the harness failed. */
+  /** Missing on an internal error. */
   readonly figures?: Attempt["figures"];
   readonly phenomena?: Tallies;
   /** Where the run is kept, and the line that repeats it; missing if it was not kept. */

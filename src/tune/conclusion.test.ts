@@ -98,7 +98,7 @@ describe("a conclusion", () => {
   });
 
   it("repeated with other seeds, has intervals that hold the truth", () => {
-    // The mean of what luck adds is 0.5, that of a setting's own chance 0.05.
+    // The mean of what luck adds is 0.5, that of a setting's own noise 0.05.
     const truth = 1 + 0.5 + 0.05;
     const studies = Array.from({ length: 100 }, (_, i) =>
       judged({ one: { outage: 1, elections: 0 } }, 12, 100 * i),

@@ -30,7 +30,7 @@ export interface Row {
   readonly shrunk: Bones | undefined;
 }
 
-/** A build without a bug, or with a mutation that breaks no promise, under the same plans: nothing must be found. */
+/** A build without a bug, or with a mutation that violates no guarantee, under the same plans: nothing must be found. */
 export interface Control {
   readonly name: string;
   readonly workload: string;

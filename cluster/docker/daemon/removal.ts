@@ -4,7 +4,7 @@ import { reapAbandoned } from "../../real/reap.ts";
 import { connect } from "./engine.ts";
 import { HOST, host, ROLE, ROLES, RUN } from "./labels.ts";
 
-/** Looks in a row that must find nothing: a request of a tester that is gone may still be carried out. */
+/** Looks in a row that must find nothing: a request of a tester that is gone may still be executed. */
 const CLEAN_LOOKS = 2;
 const MOST_LOOKS = 100;
 const PAUSE_MS = 100;

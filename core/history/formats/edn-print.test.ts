@@ -6,7 +6,7 @@ import { parseEdn } from "./edn.ts";
 import { JepsenPrinter, printEdn } from "./edn-print.ts";
 
 it("prints what is read back", () => {
-  // Of the numbers beyond what is exact, and of what has no negative zero, nothing is promised.
+  // Of the numbers beyond what is exact, and of what has no negative zero, nothing is guaranteed.
   const value = fc.jsonValue().filter((json) => !/e[+]?\d|\d{16}|-0\b/.test(JSON.stringify(json)));
   fc.assert(
     fc.property(value, (json) => {

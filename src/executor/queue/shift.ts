@@ -122,7 +122,7 @@ export class Shift {
       rmSync(store, { recursive: true, force: true });
       return { result, parcels };
     } catch (error) {
-      // The run in which the harness broke stays here, where the error says it is.
+      // The run with the internal error stays here, where the error says it is.
       if (!signal.aborted) return { error: reasonOf(error), stack: inspect(error) };
       rmSync(store, { recursive: true, force: true, maxRetries: 3 });
       if (isSuspect) await redis.srem(suspects, String(job.id));
