@@ -37,7 +37,7 @@ export function explain<State, In, Out>(
   const name = model.anomaly?.(impossible.input, impossible.output) ?? "nonlinearizable history";
   const culprit = described(impossible);
   const on = context.object === "" ? "" : ` on ${context.object}`;
-  const about = { culprit: impossible.invoked, ...(context.object !== "" && { key: context.object }) };
+  const about = { culprit: impossible.invoked };
   const noOrder =
     witness.length > LISTED
       ? `No order of these ${witness.length} operations${on} explains their results: the first that cannot be linearized is that ${culprit}`

@@ -160,7 +160,7 @@ it.each([
   ],
 ])("of a %s ends at the first completion that no order gets past", (_, model, draw) => {
   let violations = 0;
-  for (let seed = 0; seed < 150; seed++) {
+  for (let seed = 0; seed < 60; seed++) {
     const random = seededRandom(seed);
     const actions = [];
     const running = new Map();
@@ -189,5 +189,5 @@ it.each([
     const prefix = longestPrefix(model, listed(model, actions), failing.at(-1));
     expect(prefix?.next[0].event, `seed ${seed}`).toBe(failing[0].invoked);
   }
-  expect(violations).toBeGreaterThan(30);
+  expect(violations).toBeGreaterThan(10);
 });

@@ -58,7 +58,7 @@ export function questionsOf<S extends Signature, State, In, Out>(
   if (model.touches === undefined) {
     const inquire = () => {
       const whole = part.operations();
-      return inquiryOf(model, { object, whole, operations: whole });
+      return inquiryOf(model, { object, key: object, whole, operations: whole });
     };
     return [questionOf(object, size, inquire)];
   }
@@ -73,7 +73,7 @@ export function questionsOf<S extends Signature, State, In, Out>(
           positions.map((position) => actions[position] as Action<In, Out>),
         );
     const own = name === "" ? object : object === "" ? name : `${object}/${name}`;
-    const subject = { object: own, whole, operations, ...(all ? {} : { positions }) };
+    const subject = { object: own, key: object, whole, operations, ...(all ? {} : { positions }) };
     return questionOf(own, positions.length, () => inquiryOf(model, subject));
   });
 }
@@ -101,6 +101,8 @@ function questionOf(object: string, size: number, inquire: () => Inquiry): Quest
 /** What a question is about. */
 interface Subject<S extends Signature, State, In, Out> {
   readonly object: string;
+  /** Of the whole, "" if it has none. The `object` may be a part, named after any of the registers that it connects. */
+  readonly key: string;
   readonly whole: PartOperations<S, State, In, Out>;
   readonly operations: ObjectHistory<In, Out>;
   /** Those of the operations in the whole, if they are not all. */
@@ -199,7 +201,7 @@ function inquiry<State, In, Out>(
 
 function anomalyOf<S extends Signature, State, In, Out>(
   model: Model<State, In, Out>,
-  { object, whole, operations }: Subject<S, State, In, Out>,
+  { object, key, whole, operations }: Subject<S, State, In, Out>,
   positions: readonly number[],
   impossible: number,
   related: readonly number[] | undefined,
@@ -229,6 +231,6 @@ function anomalyOf<S extends Signature, State, In, Out>(
     explanation: explained.explanation,
     witness: indexes.sort((a, b) => a - b),
     ...(prefix && { prefix }),
-    facts: { ...explained.facts, ...(state !== undefined && { state }) },
+    facts: { ...explained.facts, ...(key !== "" && { key }), ...(state !== undefined && { state }) },
   };
 }

@@ -93,7 +93,7 @@ export function reentrantMutex(limit = 2): Model<ReentrantState, MutexCall, Json
     summary: "a lock that its holder can acquire again, and must release as often",
     init: { owner: null, holds: 0 },
     key: ({ owner, holds }) => `${holds} ${textOf(owner)}`,
-    show: ({ owner, holds }) => `${showHolder(owner)}${holds > 1 ? ` ${holds} times` : ""}`,
+    show: ({ owner, holds }) => `${showHolder(owner)}${holds > 1 ? ` (${holds} holds)` : ""}`,
     step(state, { f, value }, output) {
       const { owner, holds } = state;
       const own = holds > 0 && textOf(owner) === textOf(value);

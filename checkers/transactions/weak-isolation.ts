@@ -42,15 +42,19 @@ export function weakIsolationChecker({
         if (ALWAYS.includes(name)) findings.add(name, "read-committed", witness, () => explanation, facts);
       addForgotten(registers, findings);
       const order = new CommitOrder(registers);
+      const cycles: Json[] = [];
       const add = (name: string, guarantee: string, cycle: readonly Edge[]) => {
         const involved = new Set(cycle.flatMap(({ from, to, reader }) => [from, to, reader]));
         involved.delete(order.initial);
         const witness = [...involved].map((t) => eventOf(table, t));
+        // The reader of an initial value has missed a write. Other cycles have no culprit.
+        const missed = cycle.find(({ to, why }) => to === order.initial && why !== "session");
         findings.add(name, guarantee, witness, () => tell(cycle, registers, order.initial), {
           keys: keysOf(cycle, registers),
-          against: undefined,
-          culprit: undefined,
+          against: missed && eventOf(table, missed.from),
+          culprit: missed && eventOf(table, missed.reader),
         });
+        if (missed === undefined) cycles.push({ name, cycle: described(cycle, registers) });
       };
       let strongest: Json = null;
       const basis = order.basis();
@@ -72,7 +76,7 @@ export function weakIsolationChecker({
       const committed = table.outcome.reduce((count, outcome) => count + (outcome === OK ? 1 : 0), 0);
       return findings.verdict("weak-isolation", committed, "committed transactions", {
         doubt,
-        evidence: { strongest },
+        evidence: { strongest, ...(cycles.length > 0 && { cycles }) },
       });
     },
   };
@@ -104,6 +108,35 @@ function addForgotten({ table, read, external, previous }: Registers, findings: 
 
 function keysOf(cycle: readonly Edge[], { table }: Registers): Json[] {
   return [...new Set(cycle.flatMap(({ why, key }) => (why === "session" ? [] : [table.keys[key] as Json])))];
+}
+
+/** In the form of cycle-explanation.ts, which reports draw. What a level concludes is an order of two writes. */
+function described(cycle: readonly Edge[], { table }: Registers): Json {
+  const nameOf = (t: number): string => `T${cycle.findIndex(({ from }) => from === t) + 1}`;
+  return {
+    transactions: cycle.map(({ from }) => ({ name: nameOf(from), event: eventOf(table, from) })),
+    steps: cycle.map((edge): Json => {
+      const [from, to] = [nameOf(edge.from), nameOf(edge.to)];
+      const step = (type: string, reason: string) => ({
+        from,
+        to,
+        type,
+        text: `${from} < ${to}, because ${reason}.`,
+      });
+      if (edge.why === "session")
+        return step("process", `process ${table.process[edge.from]} ran ${from} first`);
+      const key = table.keys[edge.key] as Json;
+      if (edge.why === "read") return { ...step("wr", `${to} read key ${show(key)} from ${from}`), key };
+      const reader = `process ${table.process[edge.reader]}`;
+      return {
+        ...step(
+          "ww",
+          `both wrote key ${show(key)}, and ${reader}, which depends on ${from}, read it from ${to}`,
+        ),
+        key,
+      };
+    }),
+  };
 }
 
 function tell(cycle: readonly Edge[], { table }: Registers, initial: number): string {

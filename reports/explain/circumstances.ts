@@ -1,7 +1,9 @@
 /** What else was going on, for any system: faults, leaders and restarts. These are facts, and none is called the cause. */
 import { type FaultSpan, moatOf, strings } from "../../core/history/fault-spans.ts";
+import { UNNAMED_FAULT } from "../../core/history/formats/jepsen-faults.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { at, listed } from "../html/format.ts";
+import { hasTimes } from "../picture/diagram.ts";
 import { faultLabel, victimsOf } from "./fault-effects.ts";
 import { outsideOf } from "./faults.ts";
 import type { NodeEvent } from "./finding.ts";
@@ -39,12 +41,15 @@ export function faultsNear(violation: Subject): FaultSpan[] {
 
 export function faultSteps(violation: Subject, faults: readonly FaultSpan[]): Candidate[] {
   const { run, scene, from, until } = violation;
+  const isTimed = faults.length > 0 && hasTimes(run.history);
   const steps = faults.map((span, i): Candidate => {
     const [begun, ended] = [at(span.from), at(span.until)];
     const when =
       begun === ended ? `at ${begun}` : span.until > until ? `from ${begun}` : `from ${begun} to ${ended}`;
+    const time = isTimed ? ` ${when}` : "";
+    const label = faultLabel(span, scene.nodes);
     return {
-      text: `Fault ${when}: ${faultLabel(span, scene.nodes)}.`,
+      text: label === UNNAMED_FAULT ? `The nemesis is active${time}.` : `Fault${time}: ${label}.`,
       at: [{ fault: span.index }],
       time: span.from,
       rank: i === 0 ? 1.5 : i === 1 || span.until >= from ? 4 + i : Number.POSITIVE_INFINITY,

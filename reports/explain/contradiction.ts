@@ -3,7 +3,7 @@ import { type Anomaly, familyOf, type Verdict } from "../../core/checker.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
-import { capital, lasting, listed } from "../html/format.ts";
+import { capital, lasting, listed, sentence } from "../html/format.ts";
 import type { Edge, FindingOperation, Ref } from "./finding.ts";
 import type { Headline } from "./headline.ts";
 import { callOf, linesOf, resultOf } from "./operations.ts";
@@ -54,7 +54,7 @@ const EDGES: { readonly [title: string]: readonly [kind: Edge["kind"], ...labels
 export function contradictionOf(violation: Violation<Recording>, title: string): Contradiction {
   const { anomaly, verdict, witness } = violation;
   const cycle = cycleOf(verdict, anomaly);
-  const inCycle = cycle && ofCycle(cycle, violation);
+  const inCycle = cycle && ofCycle(cycle, violation, title);
   if (inCycle !== undefined) return inCycle;
   const { facts = {} } = anomaly;
   const culprit = operationAt(witness, facts.culprit ?? anomaly.prefix?.next[0]?.event);
@@ -72,9 +72,10 @@ export function contradictionOf(violation: Violation<Recording>, title: string):
     };
   // A witness has the invocation of the culprit, and only the completion of the other, if their order in time matters.
   const isOrdered =
-    EDGES[title] === MISSED ||
-    (!anomaly.witness.includes(against?.invokeIndex ?? -1) &&
-      anomaly.witness.includes(culprit?.invokeIndex ?? -1));
+    violation.run.history.columns.untimed !== true &&
+    (EDGES[title] === MISSED ||
+      (!anomaly.witness.includes(against?.invokeIndex ?? -1) &&
+        anomaly.witness.includes(culprit?.invokeIndex ?? -1)));
   const steps = ranked.slice(0, 4).map((operation, i): Candidate => {
     const label = labelOf(operation, STEP_LENGTH);
     const isLater =
@@ -83,7 +84,9 @@ export function contradictionOf(violation: Violation<Recording>, title: string):
       ? `, invoked after ${against.process === operation.process ? "its" : `process ${against.process}'s`} ${against.f} completed`
       : "";
     return {
-      text: `${actor(operation)}: ${label.call}${label.result === "ok" && label.call.includes("→") ? "" : ` → ${label.result}`}${after}.`,
+      text: sentence(
+        `${actor(operation)}: ${label.call}${label.result === "ok" && label.call.includes("→") ? "" : ` → ${label.result}`}${after}`,
+      ),
       at: [refTo(operation)],
       time: "time" in label && label.time !== undefined ? label.time : endOf(operation),
       rank:
@@ -111,8 +114,8 @@ function lastUpdate(
   const { before, last } = prefix;
   const { event, state = "" } =
     last.findLast((each, i) => each.state !== (last[i - 1]?.state ?? before)) ?? {};
-  // A witness of two says by itself who contradicts whom.
-  const operation = operationAt(witness.length === 2 ? witness : run.history.client, event);
+  // An update that merely overlaps the culprit would distract from what the witness shows.
+  const operation = operationAt(witness.length > 1 ? witness : run.history.client, event);
   const label = state.length > STATE_LENGTH ? "state does not fit" : `state is ${state}`;
   return operation && { operation, edge: { kind: "missed", label } };
 }
@@ -148,7 +151,7 @@ function unnamedEdges(shown: readonly Operation[], last: Operation | undefined, 
   });
 }
 
-/** As the checkers of transactions record it (checkers/transactions/cycle-explanation.ts). */
+/** As the checkers of transactions record it (checkers/transactions/cycle-explanation.ts, weak-isolation.ts). */
 interface Cycle {
   readonly alias?: string;
   readonly transactions: readonly { readonly name: string; readonly event: number }[];
@@ -175,6 +178,7 @@ const CYCLE_WORDS = 56;
 function ofCycle(
   { alias, transactions, steps }: Cycle,
   { anomaly, witness }: Violation<Recording>,
+  title: string,
 ): Contradiction | undefined {
   const members = transactions.flatMap(({ event }) => operationAt(witness, event) ?? []);
   if (members.length !== steps.length) return undefined;
@@ -215,7 +219,7 @@ function ofCycle(
     edges,
     steps: candidates,
     headline: {
-      title: alias === undefined ? anomaly.name : `${capital(alias)} (${anomaly.name})`,
+      title: alias === undefined ? title : `${capital(alias)} (${anomaly.name})`,
       clause: `${who} form a dependency cycle${types}${on}`,
       isWhole: true,
     },

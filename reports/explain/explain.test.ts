@@ -2,7 +2,9 @@ import { describe, expect, it } from "vitest";
 import { setChecker } from "../../checkers/collections/set.ts";
 import { asCalled, linearizable } from "../../checkers/linearizable/checker.ts";
 import { mutex } from "../../checkers/models/mutex.ts";
+import { register } from "../../checkers/models/register.ts";
 import { listAppendChecker } from "../../checkers/transactions/checker.ts";
+import { weakIsolationChecker } from "../../checkers/transactions/weak-isolation.ts";
 import { type Anomaly, Budget, type Checker } from "../../core/checker.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
@@ -68,6 +70,32 @@ describe("the finding of a history without a plan", () => {
     });
     expect(finding?.edges.map(({ kind }) => kind)).toEqual(["rw", "rw"]);
     expect(finding?.steps.map(({ at }) => at)).toEqual(finding?.edges.map(({ from, to }) => [from, to]));
+  });
+
+  it("draws what weak isolation forbids as a cycle, or as a missed write if an initial value was read", () => {
+    const inTurn = (...steps: string[]) =>
+      steps.map((each, process) => `${process} invoke txn ${each}\n${process} ok txn ${each}`).join("\n");
+    const write = (value: number) => `[["w","x",${value}],["w","y",${value}]]`;
+    const fractured = (...steps: string[]) => checked(weakIsolationChecker() as never, inTurn(...steps));
+    expect(fractured(write(1), write(2), '[["r","x",1],["r","y",2]]')).toMatchObject({
+      title: "Fractured read",
+      cycle: true,
+      edges: [{ kind: "ww" }, { kind: "ww" }],
+    });
+    expect(fractured(write(1), '[["r","x",null],["r","y",1]]')).toMatchObject({
+      title: "Fractured read",
+      edges: [{ from: { operation: 0 }, to: { operation: 2 } }],
+    });
+  });
+
+  it("gives a fault no time that the history does not have", () => {
+    const events = parseHistory("nemesis invoke start-kill\n0 invoke read null\n0 ok read 1");
+    const { steps } = findingOfHistory(events, [
+      linearizable(register(), asCalled).check(events, new Budget(1e3)),
+    ]);
+    expect(steps.filter(({ at }) => "fault" in at[0])).toEqual([
+      { text: "Fault: kill.", at: [{ fault: 0 }] },
+    ]);
   });
 
   it("is missing if nothing is invalid", () => {

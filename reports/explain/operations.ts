@@ -10,6 +10,8 @@ export const RESULT_LENGTH = 24;
 const BARE: readonly string[] = ["kind", "user", "key", "value"];
 /** Fields of requests in which 0 means that they are not set. */
 const UNSET: readonly string[] = ["revision", "limit", "ttl"];
+/** Functions for which null is no result. */
+const VOID: readonly string[] = ["acquire", "release", "lock", "unlock"];
 /** Characters beyond which a value is shown only after the others. */
 const LONG = 14;
 
@@ -36,10 +38,13 @@ export function linesOf({ input, output }: Operation, keys: readonly Json[]): st
 
 /** "2, rev 101", "ok", "failed" */
 export function resultOf(operation: Operation, keys: readonly Json[], length = RESULT_LENGTH): string {
-  const { type, input, output = null } = operation;
+  const { f, type, input, output = null } = operation;
   if (type !== "ok") return type === "fail" ? "failed" : "unknown";
   // Jepsen's completions repeat the input. Only without one can null be a result.
-  const isEcho = input !== null && (output === null || JSON.stringify(output) === JSON.stringify(input));
+  const isEcho =
+    output === null
+      ? input !== null || VOID.includes(f)
+      : f !== "read" && JSON.stringify(output) === JSON.stringify(input);
   return isEcho || isTransaction(input) ? "ok" : clipped(summary(output, keys, length, true), length) || "ok";
 }
 
@@ -61,7 +66,9 @@ function summary(value: Json, keys: readonly Json[], length: number, isResult: b
       (isResult || name === "value" || Boolean(item) || (item === 0 && !UNSET.includes(name))),
   );
   const rank = ([name, item]: [string, Json]): number =>
-    [...BARE, "error", "revision", ...(String(item).length > LONG ? [""] : []), name].indexOf(name);
+    keys.some((key) => String(key) === name)
+      ? -1
+      : [...BARE, "error", "revision", ...(String(item).length > LONG ? [""] : []), name].indexOf(name);
   const parts = scalars
     .sort((a, b) => rank(a) - rank(b))
     .map(
@@ -77,6 +84,8 @@ function summary(value: Json, keys: readonly Json[], length: number, isResult: b
   let text = parts.shift() ?? "";
   for (const part of parts)
     if (text.length + separator.length + part.length <= length) text += separator + part;
+    // Entries of a table, such as accounts, would look complete.
+    else if (scalars.every(([name]) => !Number.isNaN(Number(name)))) return `${text}…`;
   return text;
 }
 
