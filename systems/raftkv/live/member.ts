@@ -6,7 +6,8 @@ import { resolve } from "node:path";
 import type { Json, Nanos } from "../../../core/history/op.ts";
 import { type ConnectionHandlers, MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { type Connected, connect } from "../node/client.ts";
-import { Node, type NodeOptions, recoverNode } from "../node/node.ts";
+import { Node, recoverNode } from "../node/node.ts";
+import type { NodeOptions } from "../node/options.ts";
 import {
   CLIENT_PORT,
   type ClientMessage,

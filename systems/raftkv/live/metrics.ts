@@ -2,7 +2,8 @@
 import { Counter, exponentialBuckets, Gauge, Histogram, Registry } from "prom-client";
 import type { NodeId } from "../../../core/history/op.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
-import type { Node, NodeOptions } from "../node/node.ts";
+import type { Node } from "../node/node.ts";
+import type { NodeOptions } from "../node/options.ts";
 import { WAL_DIRECTORY } from "../node/wal.ts";
 import { hexId } from "./identity.ts";
 import type { PeerMeter } from "./network.ts";

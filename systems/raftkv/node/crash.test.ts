@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import type { Connected } from "./client.ts";
-import type { NodeOptions } from "./node.ts";
+import type { NodeOptions } from "./options.ts";
 import { Testbed } from "./testing/testbed.ts";
 
 const NAMES = ["n1", "n2", "n3"] as const;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { type Member, Membership, type PeerView } from "./membership.ts";
-import type { NodeOptions } from "./node.ts";
+import type { NodeOptions } from "./options.ts";
 import { Testbed } from "./testing/testbed.ts";
 
 const voter = (id: number): Member => ({ id, node: `n${id}`, learner: false });

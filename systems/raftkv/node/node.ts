@@ -1,126 +1,42 @@
 /**
- * One member of the cluster: a raft core, a store, and their host. Every event (a tick, a message, a finished write)
- * is put into the core or the store; then `#pump` carries out what the core wants done, in its order: persist, send,
+ * One member of the cluster: a raft core, a store, and what connects them. Every event (a tick, a message, a finished
+ * write) is put into the core or the store; then `#pump` does what the core wants done, in its order: persist, send,
  * apply. All I/O goes through the runtime, so the same code runs in the simulator and on real machines.
  */
-import type { Nanos, NodeId } from "../../../core/history/op.ts";
-import type { Disk, DiskError, NodeRuntime } from "../../../core/runtime/runtime.ts";
+import type { Nanos } from "../../../core/history/op.ts";
+import type { Disk, NodeRuntime } from "../../../core/runtime/runtime.ts";
 import type { ResponseHeader, Revision } from "../../../workloads/etcd/request.ts";
-import { encodeCommand, textBytes } from "../kv/codec.ts";
-import { type Applied, type Command, withoutRanges } from "../kv/command.ts";
-import { ErrRequestTooLarge, ErrTooManyRequests } from "../kv/errors.ts";
 import { Store } from "../kv/store.ts";
 import { DEFAULT_MAX_TXN_OPS } from "../kv/validate.ts";
 import { WatchHub } from "../kv/watch.ts";
-import type { Entry, HardState, Index, MemberId, Message, RaftCore, Snapshot } from "../raft/message.ts";
+import type { HardState, Index, MemberId, Message, RaftCore, Snapshot } from "../raft/message.ts";
 import { createRaft } from "../raft/raft.ts";
-import { type Append, Batch } from "./batch.ts";
-import { Deadlines } from "./deadlines.ts";
-import { commandOf } from "./entry-command.ts";
-import { LeaderRequests } from "./leader-requests.ts";
-import { LeaseKeeper } from "./lease-keeper.ts";
-import { Locks } from "./lock.ts";
-import { NodeLog } from "./log.ts";
-import {
-  decodeUpdate,
-  encodeUpdate,
-  isUpdate,
-  type Member,
-  type MemberChange,
-  type MembersChanged,
-  Membership,
-  type MemberUpdate,
-} from "./membership.ts";
-import type { Holdings, NodeObserver, ProgressObserver } from "./observer.ts";
+import { Applier } from "./applier.ts";
+import type { Append } from "./batch.ts";
+import { Host } from "./host.ts";
+import type { NodeLog } from "./log.ts";
+import { type Member, Membership } from "./membership.ts";
+import type { Holdings, NodeObserver } from "./observer.ts";
+import type { NodeOptions } from "./options.ts";
 import { Peers } from "./peers.ts";
-import { proposalBody } from "./proposal.ts";
-import { type ProposalDone, Proposals } from "./proposals.ts";
 import type { PeerMessage } from "./protocol.ts";
-import { type ReadReady, Reads } from "./reads.ts";
-import { complete, type Recovered, recover } from "./recovery.ts";
+import { complete, nothingRecovered, type Recovered, recover } from "./recovery.ts";
 import { Requests } from "./requests.ts";
 import { PROGRESS_TICKS, Server } from "./server.ts";
-import { type Reception, SnapshotFiles } from "./snapshot-file.ts";
-import { type DecodedSnapshot, framesOf, type SnapshotSource } from "./snapshot-format.ts";
-import { Wal, WalError } from "./wal.ts";
-
-export interface NodeOptions {
-  readonly clusterId: number;
-  readonly member: MemberId;
-  /** The founders of the cluster, this one included; empty if it joins. */
-  readonly members: readonly { readonly id: MemberId; readonly node: NodeId; readonly learner?: boolean }[];
-  /** Whether the cluster exists already, so that an empty disk means to learn from the others. */
-  readonly join: boolean;
-  readonly tick: Nanos;
-  readonly electionTicks: number;
-  readonly heartbeatTicks: number;
-  readonly preVote: boolean;
-  readonly checkQuorum: boolean;
-  readonly readMode: "safe" | "lease";
-  /** Entries applied between two snapshots. */
-  readonly snapshotEvery: number;
-  /** Length of the pieces that a snapshot is written, sent and read in, roughly; half a MiB unless told otherwise. */
-  readonly snapshotChunkBytes?: number;
-  /** Entries before the newest snapshot that are kept for members that are behind. */
-  readonly catchUpEntries: number;
-  readonly maxEntriesPerMessage: number;
-  readonly maxInflightMessages: number;
-  readonly segmentBytes: number;
-  readonly requestTimeout: Nanos;
-  readonly peerTransport: "stream" | "datagram";
-  readonly watchMaxEvents: number;
-  /** Messages that wait for a client above which its watches are told no more; 64 unless told otherwise. */
-  readonly watchBuffer?: number;
-  /** Ticks between progress notifications of an idle watch; 10 by default. */
-  readonly progressTicks?: number;
-  readonly leaseCheckpoints: boolean;
-  /** Time between two checkpoints of a lease; 5 minutes unless told otherwise. */
-  readonly leaseCheckpointInterval?: Nanos;
-  /** Whether compacting and all requests on leases need permissions; true by default. */
-  readonly strictPermissions?: boolean;
-  /** Operations of a transaction at most; 128 unless told otherwise, as in etcd. */
-  readonly maxTxnOps?: number;
-  /** Bytes of a request at most; one and a half MiB unless told otherwise, as in etcd. */
-  readonly maxRequestBytes?: number;
-  /** Bytes of the store above which the member raises an alarm; none unless told otherwise. */
-  readonly quotaBytes?: number;
-  /** Bytes of a state that this member takes from another at most; any unless told otherwise. */
-  readonly maxStateBytes?: number;
-  /** Name of a planted bug, or "". */
-  readonly bug: string;
-  readonly observer?: NodeObserver;
-  readonly progress?: ProgressObserver;
-  /** Called once, when the node has recovered and takes part. */
-  readonly started?: () => void;
-}
-
-/** A snapshot that has come in: as raft hands it on. */
-type Received = DecodedSnapshot & { readonly reception: Reception };
-
-/** What applying a proposal gives its proposer. */
-type Outcome = Applied | MembersChanged;
-
-type Proposed = "proposed" | "config-change-pending" | "refused";
+import { framesOf } from "./snapshot-format.ts";
+import type { State } from "./state.ts";
+import { NodeStorage, type Received } from "./storage.ts";
+import { WalError } from "./wal.ts";
 
 const MAX_BYTES_PER_MESSAGE = 1 << 20;
 const MAX_UNCOMMITTED_BYTES = 64 << 20;
-/** A turn of the host takes a few batches; a core whose state is damaged may go on for ever. */
+/** A turn takes a few batches; a core whose state is damaged may go on for ever. */
 const MAX_BATCHES_PER_TURN = 100_000;
-/** No cluster gets this far between two words of it: half a century of elections, one each second. */
+/** No cluster gets this far between two messages: half a century of elections, one each second. */
 const MAX_TERM_JUMP = 2 ** 31;
-const DEFAULT_MAX_REQUEST_BYTES = 1.5 * 1024 * 1024;
-/** Of an entry at most, whatever a request may be: others are sent it in one message. */
-const MAX_ENTRY_BYTES = 48 << 20;
 const DEFAULT_WATCH_BUFFER = 64;
-const MAX_UNAPPLIED_ENTRIES = 5000;
 /** What is applied in one turn at most: a member that comes back may have a long log to apply. */
 const MAX_APPLIED_PER_TURN = { entries: 2000, bytes: 2 << 20 };
-/** Longer than what a disk writes at once, so that other work comes in between. */
-const DEFAULT_SNAPSHOT_CHUNK_BYTES = 1 << 19;
-/** What is kept of the log for members that are behind, at most: it is in memory. */
-const MAX_CATCH_UP_BYTES = 64 << 20;
-/** A store above this is not written anew before the log has grown by half of its size. */
-const LARGE_STORE_BYTES = 16 << 20;
 
 /** What a node with these options finds on its disk; gives way now and then. Throws WalError. */
 export function recoverNode(disk: Disk, options: NodeOptions): Generator<void, Recovered> {
@@ -137,33 +53,15 @@ export class Node {
   readonly #runtime: NodeRuntime;
   readonly #options: NodeOptions;
   readonly #observer: NodeObserver | undefined;
-  readonly #wal: Wal;
-  readonly #snapshots: SnapshotFiles;
-  readonly #chunkBytes: number;
+  readonly #state: State;
+  readonly #storage: NodeStorage;
   readonly #peers: Peers;
-  readonly #deadlines = new Deadlines();
-  readonly #proposals: Proposals<Outcome>;
-  readonly #reads: Reads;
-  readonly #leases: LeaseKeeper;
-  readonly #locks: Locks;
+  readonly #host: Host;
   readonly #hub: WatchHub;
-  readonly #leaderRequests: LeaderRequests;
+  readonly #applier: Applier;
   readonly #server: Server;
   readonly #clusterName: string;
   readonly #memberName: string;
-  #store: Store;
-  #membership: Membership;
-  #applied: Index;
-  /** Index of the newest snapshot; what `snapshotEvery` counts from. */
-  #snapshotIndex: Index;
-  /** What was applied since then. */
-  #appliedBytes = 0;
-  /** A snapshot of this member's own is not durable yet. */
-  #savingSnapshot = false;
-  /** A snapshot that has come in, until raft has taken it or not. */
-  #arrived: Reception | undefined;
-  /** Appends that wait until the incoming snapshot of the first one is saved. */
-  readonly #held: Append[] = [];
   /** Why this member must not start, if so. */
   #refused: string | undefined;
   #started = false;
@@ -172,8 +70,8 @@ export class Node {
   #tickDue: Nanos = 0;
   #leader: MemberId = 0;
   #leaderChanges = 0;
-  /** Ticks left to a member that was removed, for the others to learn of it. */
-  #farewell: number | undefined;
+  /** Ticks left to a member once it is removed, for the others to learn of it. */
+  #farewell: number;
 
   /**
    * Goes on from what was recovered from the disk, or recovers it now, and starts once what it has read is durable.
@@ -186,100 +84,58 @@ export class Node {
     this.member = options.member;
     this.#clusterName = String(options.clusterId);
     this.#memberName = String(options.member);
-    const failed = (error: DiskError) => {
-      // A disk that fails or is full says EIO or ENOSPC; a file that is not there is a mistake of ours.
-      if (error.code !== "EIO" && error.code !== "ENOSPC") throw error;
-      runtime.exit(`disk failure: ${error.message}`);
-    };
+    this.#farewell = 2 * options.electionTicks;
 
     const recovered = known ?? this.#recover();
-    const { contents, snapshot, entries, hard } = recovered;
-    this.log = new NodeLog(snapshot?.meta, () => this.#stateNow());
-    this.log.append(entries);
-    this.#store = snapshot?.store ?? new Store({ bug: options.bug });
-    this.#membership = new Membership(snapshot?.members ?? []);
-    this.#applied = snapshot?.meta.index ?? 0;
-    this.#snapshotIndex = this.#applied;
-    this.#wal = new Wal(
-      runtime.disk,
-      {
-        clusterId: options.clusterId,
-        member: options.member,
-        segmentBytes: options.segmentBytes,
-        bug: options.bug,
-        trace: (kind, detail) => runtime.trace(kind, detail),
-        failed,
-      },
-      contents,
-    );
-    this.#chunkBytes = options.snapshotChunkBytes ?? DEFAULT_SNAPSHOT_CHUNK_BYTES;
-    const store = { bug: options.bug };
-    this.#snapshots = new SnapshotFiles(runtime.disk, {
-      chunkBytes: this.#chunkBytes,
-      store,
-      maxBytes: options.maxStateBytes,
-      failed,
+    const { contents, snapshot, hard } = recovered;
+    const applied = snapshot?.meta.index ?? 0;
+    const state: State = {
+      store: snapshot?.store ?? new Store({ bug: options.bug }),
+      membership: new Membership(snapshot?.members ?? []),
+      applied,
+      snapshotIndex: applied,
+      appliedBytes: 0,
+    };
+    this.#state = state;
+    this.#storage = new NodeStorage(runtime, options, recovered, {
+      state,
+      raft: () => this.raft,
+      durable: this.#durable,
     });
+    this.log = this.#storage.log;
     this.raft = this.#createRaft(hard);
-
-    this.#proposals = new Proposals(this.raft, options.member, this.#wal.incarnation, options.bug);
-    this.#reads = new Reads(this.raft, this.#wal.incarnation, options.bug, (context, again) => {
-      if (again) runtime.trace("read-asked-again", { context });
-      this.#observer?.readRequested(context, again);
-    });
     this.#peers = new Peers(runtime, this.#peersOptions());
-    this.#peers.update(this.#membership.list());
-    const host = new Node.#Host(this);
-    this.#leases = new LeaseKeeper(
-      runtime.clock,
-      {
-        extend: options.electionTicks * options.tick,
-        checkpoints: options.leaseCheckpoints,
-        checkpointInterval: options.leaseCheckpointInterval,
-        bug: options.bug,
-      },
-      host,
-    );
-    this.#locks = new Locks(host);
-    this.#hub = new WatchHub(this.#store, { bug: options.bug, maxEventsPerResponse: options.watchMaxEvents });
-    this.#leaderRequests = new LeaderRequests(host, this.#wal.incarnation);
-    const requests = new Requests(runtime, host, {
-      electionTimeout: options.electionTicks * options.tick,
-      maxTxnOps: options.maxTxnOps ?? DEFAULT_MAX_TXN_OPS,
-      quotaBytes: options.quotaBytes ?? 0,
-      strictPermissions: options.strictPermissions ?? true,
-    });
-    this.#server = new Server({
-      hub: this.#hub,
-      requests,
-      leaderRequests: this.#leaderRequests,
-      watchBuffer: options.watchBuffer ?? DEFAULT_WATCH_BUFFER,
-      progressTicks: options.progressTicks ?? PROGRESS_TICKS,
-      progress: options.progress,
-      header: (revision) => this.#header(revision),
+    this.#peers.update(state.membership.list());
+    this.#host = new Host(runtime, options, {
+      raft: this.raft,
+      peers: this.#peers,
+      state,
+      incarnation: this.#storage.incarnation,
       schedule: () => this.#schedule(),
-      trace: (kind) => runtime.trace(kind),
     });
-    if (this.#refused === undefined) this.#open(recovered);
-    else runtime.exit(this.#refused);
+    this.#hub = new WatchHub(state.store, { bug: options.bug, maxEventsPerResponse: options.watchMaxEvents });
+    this.#applier = new Applier(runtime, state, this.#host, this.#hub, options.observer);
+    this.#server = this.#createServer();
+    if (this.#refused !== undefined) runtime.exit(this.#refused);
+    else this.#storage.open(recovered, () => this.#start(hard, contents.tornBytes));
   }
 
   get store(): Store {
-    return this.#store;
+    return this.#state.store;
   }
 
   /** Last index the store has applied. */
   get applied(): Index {
-    return this.#applied;
+    return this.#state.applied;
   }
 
   /** Last index whose entry, or a snapshot in its place, is truly on disk. */
   get durableIndex(): Index {
-    return this.#wal.syncedIndex;
+    return this.#storage.durableIndex;
   }
 
   get snapshotIndex(): Index {
-    return this.#snapshotIndex;
+    return this.#state.snapshotIndex;
   }
 
   /** Whether it has recovered and takes part. */
@@ -288,7 +144,7 @@ export class Node {
   }
 
   members(): readonly Member[] {
-    return this.#membership.list();
+    return this.#state.membership.list();
   }
 
   /** The leader's id as far as this member knows; 0 for none. */
@@ -302,7 +158,7 @@ export class Node {
   }
 
   get proposals(): { readonly pending: number; readonly failed: number } {
-    return this.#proposals;
+    return this.#host.proposals;
   }
 
   get learner(): boolean {
@@ -319,20 +175,25 @@ export class Node {
   }
 
   holdings(): Holdings {
-    return { watches: Math.max(this.#hub.size, this.watches), awaited: this.#locks.awaited() };
+    return { watches: Math.max(this.#hub.size, this.watches), awaited: this.#host.locks.awaited() };
   }
 
-  /** As in an answer given now. */
+  /** As in a response given now. */
   header(): ResponseHeader {
-    return this.#header(this.#store.revision);
+    return this.#header(this.#state.store.revision);
   }
 
   /** Takes a snapshot now, unless one is being taken or nothing has changed since the last. */
   snapshotNow(): void {
-    if (this.#started && !this.#savingSnapshot && this.#applied > this.#snapshotIndex) this.#takeSnapshot();
+    if (this.#started && this.applied > this.snapshotIndex) this.#storage.takeSnapshot();
   }
 
-  // Birth
+  /** The state up to the last entry applied, in frames. */
+  snapshot(): Iterable<Uint8Array> {
+    return framesOf(this.#storage.stateNow());
+  }
+
+  // Start
 
   #recover(): Recovered {
     try {
@@ -340,19 +201,7 @@ export class Node {
     } catch (error) {
       if (!(error instanceof WalError)) throw error;
       this.#refused = error.message;
-      const hard: HardState = { term: 0, vote: 0, commit: 0 };
-      const contents = {
-        incarnation: 0,
-        hard,
-        entries: [],
-        markers: [],
-        segments: [],
-        length: 0,
-        tornBytes: 0,
-        unproven: new Uint8Array(0),
-        overwritten: 0,
-      };
-      return { contents, snapshot: undefined, entries: [], hard, unsaved: false };
+      return nothingRecovered();
     }
   }
 
@@ -363,7 +212,7 @@ export class Node {
       id: options.member,
       storage: this.log,
       hard,
-      applied: this.#applied,
+      applied: this.#state.applied,
       electionTicks: options.electionTicks,
       heartbeatTicks: options.heartbeatTicks,
       preVote: options.preVote,
@@ -394,17 +243,15 @@ export class Node {
       bug: this.#options.bug,
       believable: (term) => term <= this.raft.term + MAX_TERM_JUMP,
       received: (message) => this.#received(message),
-      receive: (term) =>
-        term < this.raft.term || this.#held.length > 0 ? undefined : this.#snapshots.receive(),
-      arrived: (reception, snapshot, from, term) => {
-        const data: Received = { ...snapshot, reception };
-        this.#arrived = reception;
-        this.#step({ type: "snapshot", from, to: this.member, term, snapshot: { meta: data.meta, data } });
+      receive: (term) => (term < this.raft.term ? undefined : this.#storage.receive()),
+      arrived: (reception, decoded, from, term) => {
+        const snapshot = this.#storage.arrived(reception, decoded);
+        this.#step({ type: "snapshot", from, to: this.member, term, snapshot });
         this.#schedule();
       },
       interrupted: (reception, reason) => {
         this.#runtime.trace("snapshot-interrupted", { reason });
-        this.#snapshots.discard(reception);
+        this.#storage.discard(reception);
       },
       unreachable: (member) => this.raft.reportUnreachable(member),
       snapshotReported: (member, delivered) => {
@@ -414,96 +261,25 @@ export class Node {
     };
   }
 
-  /** What the parts of a node see of it. A class: V8 keeps a literal with getters as a slow dictionary. */
-  static readonly #Host = class {
-    readonly self: MemberId;
-    readonly raft: RaftCore;
-    readonly peers: Peers;
-    readonly deadlines: Deadlines;
-    readonly bug: string;
-    readonly #node: Node;
-
-    constructor(node: Node) {
-      this.self = node.member;
-      this.raft = node.raft;
-      this.peers = node.#peers;
-      this.deadlines = node.#deadlines;
-      this.bug = node.#options.bug;
-      this.#node = node;
-    }
-
-    get store(): Store {
-      return this.#node.#store;
-    }
-
-    get applied(): Index {
-      return this.#node.#applied;
-    }
-
-    get membership(): Membership {
-      return this.#node.#membership;
-    }
-
-    get leases(): LeaseKeeper {
-      return this.#node.#leases;
-    }
-
-    get locks(): Locks {
-      return this.#node.#locks;
-    }
-
-    get leaderRequests(): LeaderRequests {
-      return this.#node.#leaderRequests;
-    }
-
-    get deadline(): Nanos {
-      return this.#node.#deadline();
-    }
-
-    propose(command: Command, done: ProposalDone<Applied>): void {
-      this.#node.#propose(command, done);
-    }
-
-    proposeAsLeader(command: Command, done: ProposalDone<Applied>): void {
-      this.#node.#proposeAsLeader({ kind: "normal" }, encodeCommand(command), done as ProposalDone<Outcome>);
-    }
-
-    proposeChange(plan: MemberChange, done: ProposalDone<MembersChanged>): Proposed {
-      const body = new TextEncoder().encode(JSON.stringify(plan.member));
-      const proposal = { kind: "config", change: plan.change } as const;
-      return this.#node.#proposeAsLeader(proposal, body, done as ProposalDone<Outcome>);
-    }
-
-    proposeUpdate(update: MemberUpdate, done: ProposalDone<MembersChanged>): Proposed {
-      return this.#node.#proposeAsLeader(
-        { kind: "normal" },
-        encodeUpdate(update),
-        done as ProposalDone<Outcome>,
-      );
-    }
-
-    renewed(id: string): void {
-      this.#node.#options.progress?.renewed(id);
-    }
-
-    linearizable(ready: ReadReady): void {
-      this.#node.#linearizable(ready);
-    }
-
-    trace(kind: string, detail: { readonly [field: string]: string | number }): void {
-      this.#node.#runtime.trace(kind, detail);
-    }
-  };
-
-  #open(recovered: Recovered): void {
-    const { contents, snapshot, unsaved, hard } = recovered;
-    const start = () => this.#start(hard, contents.tornBytes);
-    const openLog = () => this.#wal.open(contents, start);
-    if (snapshot === undefined || !unsaved) openLog();
-    else {
-      const chunks = snapshot.store.snapshot(this.#chunkBytes);
-      this.#snapshots.save({ ...snapshot, chunks }, openLog);
-    }
+  #createServer(): Server {
+    const options = this.#options;
+    const requests = new Requests(this.#runtime, this.#host, {
+      electionTimeout: options.electionTicks * options.tick,
+      maxTxnOps: options.maxTxnOps ?? DEFAULT_MAX_TXN_OPS,
+      quotaBytes: options.quotaBytes ?? 0,
+      strictPermissions: options.strictPermissions ?? true,
+    });
+    return new Server({
+      hub: this.#hub,
+      requests,
+      leaderRequests: this.#host.leaderRequests,
+      watchBuffer: options.watchBuffer ?? DEFAULT_WATCH_BUFFER,
+      progressTicks: options.progressTicks ?? PROGRESS_TICKS,
+      progress: options.progress,
+      header: (revision) => this.#header(revision),
+      schedule: () => this.#schedule(),
+      trace: (kind) => this.#runtime.trace(kind),
+    });
   }
 
   #start(hard: HardState, tornBytes: number): void {
@@ -512,16 +288,16 @@ export class Node {
       core: this.raft,
       storage: this.log,
       hard,
-      applied: this.#applied,
-      state: this.#store,
-      incarnation: this.#wal.incarnation,
+      applied: this.#state.applied,
+      state: this.#state.store,
+      incarnation: this.#storage.incarnation,
       tornBytes,
     });
     this.#peers.start();
     this.#server.start(this.#runtime);
     this.#runtime.timer(this.#options.tick, this.#tick);
     this.#tickDue = this.#runtime.clock.monotonic() + this.#options.tick;
-    // Who is alone need not wait for the word of another.
+    // A single voter need not wait for an election timeout.
     const { voters, votersOutgoing } = this.raft.configuration;
     if (voters.length === 1 && voters[0] === this.member && votersOutgoing.length === 0) this.raft.campaign();
     this.#options.started?.();
@@ -536,13 +312,13 @@ export class Node {
     this.#mindSleep();
     this.#tickDue += this.#options.tick;
     this.raft.tick();
-    if (this.#options.bug !== "requests-never-expire") this.#deadlines.check(this.#runtime.clock.monotonic());
-    this.#reads.tick();
-    this.#leaderRequests.tick();
-    this.#leases.tick();
+    if (this.#options.bug !== "requests-never-expire") this.#host.deadlines.check(this.#runtime.clock.monotonic());
+    this.#host.reads.tick();
+    this.#host.leaderRequests.tick();
+    this.#host.leases.tick();
     this.#peers.tick();
     this.#server.tick();
-    if (this.#farewell !== undefined && --this.#farewell <= 0) {
+    if (this.#applier.removed && --this.#farewell <= 0) {
       this.#runtime.exit("removed from the cluster");
       return;
     }
@@ -565,7 +341,7 @@ export class Node {
         return;
       case "ask-leader":
       case "leader-answer":
-        this.#leaderRequests.received(message);
+        this.#host.leaderRequests.received(message);
         break;
       default:
         this.#step(message);
@@ -578,144 +354,6 @@ export class Node {
   #step(message: Message): void {
     this.#options.progress?.received(message);
     this.raft.step(message);
-  }
-
-  #deadline(): Nanos {
-    return this.#runtime.clock.monotonic() + this.#options.requestTimeout;
-  }
-
-  #propose(command: Command, done: ProposalDone<Applied>): void {
-    const body = encodeCommand(command);
-    if (this.#isTooLarge(command, body)) done(ErrRequestTooLarge);
-    else if (this.raft.commit > this.#applied + MAX_UNAPPLIED_ENTRIES) done(ErrTooManyRequests);
-    else {
-      const pending = this.#proposals.add(body, this.#deadline(), done as ProposalDone<Outcome>);
-      this.#observer?.proposed(command, pending.data);
-      this.#deadlines.add(pending);
-      this.#schedule();
-    }
-  }
-
-  #isTooLarge(command: Command, body: Uint8Array): boolean {
-    const { maxRequestBytes = DEFAULT_MAX_REQUEST_BYTES } = this.#options;
-    if (body.length <= maxRequestBytes) return false;
-    return body.length > MAX_ENTRY_BYTES || textBytes(command) > maxRequestBytes;
-  }
-
-  #proposeAsLeader(
-    proposal: Parameters<Proposals<Outcome>["addAsLeader"]>[0],
-    body: Uint8Array,
-    done: ProposalDone<Outcome>,
-  ): Proposed {
-    const result = this.#proposals.addAsLeader(proposal, body, this.#deadline(), done);
-    if (typeof result === "string") return result;
-    this.#deadlines.add(result);
-    this.#schedule();
-    return "proposed";
-  }
-
-  #linearizable(ready: ReadReady): void {
-    if (this.#options.bug === "follower-reads-locally" && this.raft.role !== "leader") {
-      ready();
-      return;
-    }
-    this.#deadlines.add(this.#reads.add(this.#deadline(), ready));
-    this.#schedule();
-  }
-
-  // Work
-
-  /** Lets `#pump` run once after this event, however much happens in it. */
-  #schedule(): void {
-    if (this.#scheduled || !this.#started) return;
-    this.#scheduled = true;
-    this.#runtime.defer(this.#pump);
-  }
-
-  /** After what gives raft something to do only now and then. */
-  #scheduleIfDue(): void {
-    if (this.raft.hasReady() || this.#proposals.waiting || this.#reads.waiting) this.#schedule();
-  }
-
-  readonly #pump = (): void => {
-    this.#scheduled = false;
-    this.#mindSleep();
-    const { raft } = this;
-    const entries = this.#applied + MAX_APPLIED_PER_TURN.entries;
-    const bytes = this.#appliedBytes + MAX_APPLIED_PER_TURN.bytes;
-    for (let batches = 0; ; batches++) {
-      if (batches > MAX_BATCHES_PER_TURN) throw new Error("raft's core hands out work without end");
-      this.#proposals.flush();
-      this.#reads.flush();
-      if (!raft.hasReady()) break;
-      const ready = raft.takeReady();
-      this.#observer?.ready(ready);
-      if (ready.soft !== undefined) this.#roleChanged(ready.soft.leader);
-      for (const message of ready.messages) this.#send(message);
-      if (ready.append !== undefined) this.#persist(ready.append);
-      if (ready.committed.length > 0) this.#apply(ready.committed);
-      for (const read of ready.readStates) this.#reads.confirmed(read.context, read.index, this.#applied);
-      if (this.#applied > entries || this.#appliedBytes > bytes) {
-        this.#scheduled = true;
-        this.#runtime.timer(0, this.#pump);
-        break;
-      }
-    }
-    if (this.#arrived !== undefined && !raft.hasReady()) this.#discard(this.#arrived);
-    this.#server.deliver();
-  };
-
-  #send(message: Message): void {
-    this.#observer?.sent(message);
-    this.#options.progress?.sent(message);
-    this.#peers.send(message);
-  }
-
-  #roleChanged(leader: MemberId): void {
-    if (this.raft.role !== "leader") this.#leases.demote();
-    if (leader === this.#leader) return;
-    this.#leader = leader;
-    if (leader !== 0) {
-      this.#leaderChanges++;
-      this.#reads.retry();
-    }
-    this.#proposals.leaderChanged();
-    this.#leaderRequests.leaderChanged(leader);
-  }
-
-  // Persistence
-
-  #persist(append: Append): void {
-    if (append.snapshot !== undefined) this.#arrived = undefined;
-    if (this.#held.length === 0 && append.snapshot === undefined) this.#write(append);
-    else if (this.#held.push(append) === 1) this.#saveHeld();
-  }
-
-  /** Raft had no use for it. */
-  #discard(reception: Reception): void {
-    this.#arrived = undefined;
-    this.#snapshots.discard(reception);
-  }
-
-  /** Saves the snapshot of the first held append, then writes all up to the next one with a snapshot. */
-  #saveHeld(): void {
-    const snapshot = this.#held[0]?.snapshot;
-    if (snapshot === undefined) return;
-    this.#snapshots.adopt((snapshot.data as Received).reception, snapshot.meta, () => {
-      do {
-        this.#write(this.#held.shift() as Append);
-      } while (this.#held.length > 0 && this.#held[0]?.snapshot === undefined);
-      this.#saveHeld();
-    });
-  }
-
-  #write(append: Append): void {
-    const { hard, entries, snapshot } = append;
-    const early =
-      this.#options.bug === "single-node-replies-early" && this.raft.configuration.voters.length === 1;
-    if (early) this.#durable(append);
-    const batch = new Batch(append, this.#observer, early ? () => {} : this.#durable);
-    this.#wal.append(hard, entries, snapshot?.meta, batch);
   }
 
   readonly #durable = (append: Append): void => {
@@ -732,142 +370,75 @@ export class Node {
     else this.#schedule();
   };
 
-  // Application
-
-  #apply(entries: readonly Entry[]): void {
-    for (const entry of entries) {
-      this.#applied = entry.index;
-      this.#appliedBytes += entry.data.length;
-      if (entry.kind === "config") this.#applyChange(entry);
-      else if (entry.data.length > 0) this.#applyCommand(entry);
-      this.#observer?.applied(entry, this.#store);
-      if (!this.#leases.promoted && this.raft.role === "leader" && entry.term === this.raft.term)
-        this.#leases.promote(entry.term);
-    }
-    this.raft.storageApplied(this.#applied);
-    this.#reads.applied(this.#applied);
-    if (!this.#savingSnapshot && this.#isSnapshotDue()) this.#takeSnapshot();
-  }
-
-  /** A large state takes longer to write than the entries since: then their bytes decide, and not their number. */
-  #isSnapshotDue(): boolean {
-    const size = this.#store.approximateBytes();
-    if (this.#appliedBytes >= Math.max(MAX_CATCH_UP_BYTES, size / 2)) return true;
-    return size < LARGE_STORE_BYTES && this.#applied - this.#snapshotIndex >= this.#options.snapshotEvery;
-  }
-
-  #applyCommand(entry: Entry): void {
-    if (isUpdate(entry.data)) {
-      this.#applyUpdate(entry, decodeUpdate(entry.data));
-      return;
-    }
-    let command = commandOf(entry);
-    if (this.#options.bug === "txn-checked-by-one" && this.#proposals.find(entry.data) === undefined)
-      command = withoutRanges(command);
-    if (this.#options.bug === "lease-id-drawn-on-apply" && command.kind === "lease-grant")
-      command = { ...command, id: String(1 + this.#runtime.random.below(1_000_000_000)) };
-    const applied = this.#store.apply(command);
-    this.#observer?.commandApplied(entry, command, applied);
-    this.#leases.applied(command, applied.response);
-    this.#hub.notify(applied);
-    this.#answer(entry, applied);
-    if (applied.events.length > 0) this.#locks.notify(applied.events, command.kind === "lease-revoke");
-  }
-
-  #applyChange(entry: Extract<Entry, { kind: "config" }>): void {
-    // Raft itself proposes to leave a joint configuration, without a word of ours.
-    if (entry.data.length > 0) {
-      const text = new TextDecoder().decode(proposalBody(entry.data));
-      this.#membership.apply({ change: entry.change, member: JSON.parse(text) as Member });
-      this.#peers.update(this.#membership.list());
-    }
-    // It may ask for a snapshot at once, to send it to a new member.
-    const configuration = this.raft.applyConfigChange(entry.change);
-    this.#observer?.configurationApplied(entry.index, configuration);
-    this.#answer(entry, { members: this.#membership.list() });
-    if (this.#membership.get(this.member) === undefined) this.#farewell ??= 2 * this.#options.electionTicks;
-  }
-
-  #applyUpdate(entry: Entry, update: MemberUpdate): void {
-    this.#membership.update(update);
-    this.#peers.update(this.#membership.list());
-    this.#answer(entry, { members: this.#membership.list() });
-  }
-
-  #answer(entry: Entry, outcome: Outcome): void {
-    const pending = this.#proposals.find(entry.data);
-    if (pending === undefined) return;
-    this.#observer?.acknowledged(entry.index, entry.term);
-    pending.settle(outcome);
-  }
-
-  // Snapshots
-
-  /** The state up to the last entry applied, for whoever wants to keep or send it. */
-  #stateNow(): SnapshotSource {
-    const index = this.#options.bug === "snapshot-index-behind" ? this.#applied - 1 : this.#applied;
-    const term = this.log.term(index);
-    if (term === undefined) throw new RangeError(`there is no entry ${index} to take a snapshot at`);
-    return {
-      meta: { index, term, configuration: this.raft.configuration },
-      members: this.#membership.list(),
-      chunks: this.#store.snapshot(this.#chunkBytes),
-    };
-  }
-
-  /** The same, in frames. */
-  snapshot(): Iterable<Uint8Array> {
-    return framesOf(this.#stateNow());
-  }
-
-  #takeSnapshot(): void {
-    if (this.#held.length > 0) return;
-    this.#savingSnapshot = true;
-    const state = this.#stateNow();
-    const { meta } = state;
-    this.#snapshotIndex = this.#applied;
-    this.#runtime.trace("snapshot-begun", { index: this.#applied });
-    this.#appliedBytes = 0;
-    this.log.keepSnapshot(meta.index, meta.configuration, undefined);
-    this.#snapshots.save(state, () => {
-      // The log learns of a snapshot when it is durable; only then may what it replaces go.
-      this.#wal.append(undefined, [], meta, { durable: () => this.#snapshotSaved(meta.index) });
-    });
-  }
-
-  #snapshotSaved(index: Index): void {
-    this.#savingSnapshot = this.#options.bug === "snapshot-once";
-    this.#runtime.trace("snapshot-saved", { index });
-    this.#snapshots.removeBefore(index);
-    this.#wal.release(index);
-    // Whoever is being sent a snapshot goes on from there: without the entries since, it would need the next, for ever.
-    if (this.raft.status().progress.some(({ state }) => state === "snapshot")) return;
-    const keepFrom = this.log.indexBehind(index, this.#options.catchUpEntries, MAX_CATCH_UP_BYTES);
-    if (keepFrom < this.log.firstIndex) return;
-    if (this.#options.bug === "log-never-truncated" && this.raft.role !== "leader") return;
-    this.log.compact(keepFrom);
-    this.#runtime.trace("compacted", { index: keepFrom });
-  }
-
   /** Replaces everything by a snapshot of the leader's, which is durable here. */
   #restore({ meta, data }: Snapshot): void {
-    const { index } = meta;
-    const { members, store } = data as Received;
     this.log.restore({ meta, data: undefined });
-    this.#store = store;
-    this.#applied = index;
-    this.#appliedBytes = 0;
-    this.#snapshotIndex = index;
-    this.#membership = new Membership(members);
-    this.#peers.update(members);
-    this.#observer?.restored(index, this.#store);
-    this.#runtime.trace("restored", { index, watches: this.#server.watches });
-    this.#hub.restored(this.#store);
-    this.#leases.restored();
-    this.#locks.restored();
-    this.#snapshots.removeBefore(index);
-    this.#wal.release(index);
-    this.#reads.applied(index);
+    this.#applier.restore(data as Received, this.#server.watches);
+    this.#storage.release(meta.index);
+    this.#host.reads.applied(meta.index);
+  }
+
+  // Work
+
+  /** Lets `#pump` run once after this event, however much happens in it. */
+  #schedule(): void {
+    if (this.#scheduled || !this.#started) return;
+    this.#scheduled = true;
+    this.#runtime.defer(this.#pump);
+  }
+
+  /** After what gives raft something to do only now and then. */
+  #scheduleIfDue(): void {
+    if (this.raft.hasReady() || this.#host.proposals.waiting || this.#host.reads.waiting) this.#schedule();
+  }
+
+  readonly #pump = (): void => {
+    this.#scheduled = false;
+    this.#mindSleep();
+    const { raft } = this;
+    const entries = this.#state.applied + MAX_APPLIED_PER_TURN.entries;
+    const bytes = this.#state.appliedBytes + MAX_APPLIED_PER_TURN.bytes;
+    for (let batches = 0; ; batches++) {
+      if (batches > MAX_BATCHES_PER_TURN) throw new Error("raft's core hands out work without end");
+      this.#host.proposals.flush();
+      this.#host.reads.flush();
+      if (!raft.hasReady()) break;
+      const ready = raft.takeReady();
+      this.#observer?.ready(ready);
+      if (ready.soft !== undefined) this.#roleChanged(ready.soft.leader);
+      for (const message of ready.messages) this.#send(message);
+      if (ready.append !== undefined) this.#storage.persist(ready.append);
+      if (ready.committed.length > 0) {
+        this.#applier.apply(ready.committed);
+        this.#storage.snapshotIfDue();
+      }
+      for (const read of ready.readStates) this.#host.reads.confirmed(read.context, read.index, this.#state.applied);
+      if (this.#state.applied > entries || this.#state.appliedBytes > bytes) {
+        this.#scheduled = true;
+        this.#runtime.timer(0, this.#pump);
+        break;
+      }
+    }
+    this.#storage.discardUnused();
+    this.#server.deliver();
+  };
+
+  #send(message: Message): void {
+    this.#observer?.sent(message);
+    this.#options.progress?.sent(message);
+    this.#peers.send(message);
+  }
+
+  #roleChanged(leader: MemberId): void {
+    if (this.raft.role !== "leader") this.#host.leases.demote();
+    if (leader === this.#leader) return;
+    this.#leader = leader;
+    if (leader !== 0) {
+      this.#leaderChanges++;
+      this.#host.reads.retry();
+    }
+    this.#host.proposals.leaderChanged();
+    this.#host.leaderRequests.leaderChanged(leader);
   }
 
   #header(revision: Revision): ResponseHeader {

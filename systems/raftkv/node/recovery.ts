@@ -56,6 +56,23 @@ export function* examine(disk: Disk, identity: Identity): Generator<void, Recove
   return { contents, snapshot: undefined, entries: [], hard: contents.hard, unsaved: false };
 }
 
+/** For a member that must not start: what it is built on until it exits. */
+export function nothingRecovered(): Recovered {
+  const hard: HardState = { term: 0, vote: 0, commit: 0 };
+  const contents = {
+    incarnation: 0,
+    hard,
+    entries: [],
+    markers: [],
+    segments: [],
+    length: 0,
+    tornBytes: 0,
+    unproven: new Uint8Array(0),
+    overwritten: 0,
+  };
+  return { contents, snapshot: undefined, entries: [], hard, unsaved: false };
+}
+
 /** Runs to the end without giving way. */
 export function complete<T>(steps: Generator<void, T>): T {
   for (;;) {

@@ -2,7 +2,8 @@
 import type { NodeHandle, Simulation } from "../../../cluster/simulated/definition.ts";
 import type { NodeId } from "../../../core/history/op.ts";
 import { MILLISECOND, type NodeRuntime } from "../../../core/runtime/runtime.ts";
-import { Node, type NodeOptions } from "../node/node.ts";
+import { Node } from "../node/node.ts";
+import type { NodeOptions } from "../node/options.ts";
 import type { InvariantWatch } from "../observers/invariants.ts";
 import type { ProgressWatch } from "../observers/progress/watch.ts";
 import type { RaftKvOptions } from "../options.ts";

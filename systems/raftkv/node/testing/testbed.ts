@@ -6,7 +6,8 @@ import type { Nanos, NodeId } from "../../../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../../../core/runtime/runtime.ts";
 import { World } from "../../../../core/runtime/world.ts";
 import { type Connected, connect } from "../client.ts";
-import { Node, type NodeOptions } from "../node.ts";
+import { Node } from "../node.ts";
+import type { NodeOptions } from "../options.ts";
 
 /** What a node runs with unless a test says otherwise. */
 export const TESTBED_OPTIONS: Omit<NodeOptions, "member" | "members" | "join"> = {
