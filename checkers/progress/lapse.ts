@@ -18,19 +18,48 @@ export type LapseSignature = {
     in: null;
     out: { leader: string; open: readonly StreamKind[]; ended: readonly StreamKind[] };
   };
-  /** Reads with the client's token. `fresh`: it was issued within this operation. */
-  token: { in: null; out: { fresh: boolean; accepted: boolean } };
-  /** Writes, and reads the revision before the write that it follows. `fresh`: it follows this one. */
-  history: { in: null; out: { fresh: boolean; term: number; revision: number; kept: boolean } };
+  /** Reads with the client's token. `fresh`: it was issued within this operation. Null: it was left unused. */
+  token: { in: null; out: { fresh: boolean; accepted: boolean } | null };
+  /** Writes at `head`, and reads the revision before the write that it follows. `fresh`: it follows this one. */
+  history: {
+    in: null;
+    out: {
+      fresh: boolean;
+      term: number;
+      revision: number;
+      kept: boolean;
+      head: number;
+      /** The oldest revision to be retained, if it was compacted, and the node's newest after that was seen. */
+      lost?: { revision: number; head: number };
+    };
+  };
 };
 export type Lapsing = keyof LapseSignature;
+
+export type Retention =
+  | { readonly mode: "periodic"; readonly time: Nanos }
+  | { readonly mode: "revision"; readonly revisions: number; readonly interval: Nanos };
 
 /** What the servers were started with. */
 export interface LapseSettings {
   readonly checks: readonly Lapsing[];
   readonly election: Nanos;
+  readonly tokens: "jwt" | "simple";
   readonly tokenTtl: Nanos;
-  readonly retention: Nanos;
+  readonly retention: Retention;
+}
+
+/**
+ * From the login, or from the last use of a simple token. A JSON Web Token's expiry is in whole seconds, and etcd looks
+ * for expired simple tokens once a second.
+ */
+export function tokenBound({ tokens, tokenTtl }: LapseSettings): Nanos {
+  return tokenTtl + (tokens === "jwt" ? 1 : 2) * SECOND;
+}
+
+/** Once in each retention period, etcd compacts what is one period old; by revision, once in each interval. */
+export function compactionBound(retention: Retention): Nanos {
+  return (retention.mode === "periodic" ? 3 * retention.time : 2 * retention.interval) + 2 * SECOND;
 }
 
 /** After a longer time between two polls, the node may have had a leader meanwhile. */
@@ -55,6 +84,7 @@ export function lapse(settings: LapseSettings): Checker<LapseSignature> {
         token: checkTokens(history, settings, findings),
         history: checkCompaction(history, settings, findings),
       };
+      checkRetention(history, settings, findings);
       const unseen = settings.checks.find((check) => seen[check] === 0);
       const doubt = unseen && `${UNSEEN[unseen]}, or leave ${unseen} out of workloadOptions.checks`;
       const checked = seen.streams + seen.token + seen.history;
@@ -107,30 +137,31 @@ function checkStreams(
   return Math.min(...Object.values(ended));
 }
 
-/** How many tokens lapsed. Their expiry is in whole seconds, and a fault may have moved the node's clock. */
-function checkTokens(
-  history: History<LapseSignature>,
-  { tokenTtl }: LapseSettings,
-  findings: Findings,
-): number {
+/** How many tokens expired. A fault may have moved the node's clock. */
+function checkTokens(history: History<LapseSignature>, settings: LapseSettings, findings: Findings): number {
+  const { tokens, tokenTtl } = settings;
   const isCalm = calmBetween(history);
+  /** The operation from which a process's token has its whole ttl. */
   const logins = new Map<Process, Polls<"token">>();
   let lapsed = 0;
   for (const use of history.client) {
-    if (use.type !== "ok" || use.f !== "token") continue;
-    if (use.output.fresh) logins.set(use.process, use);
-    const login = logins.get(use.process);
-    if (login === undefined || !login.output.accepted) continue;
+    if (use.type !== "ok" || use.f !== "token" || use.output === null) continue;
+    const { fresh, accepted } = use.output;
+    const login = fresh ? undefined : logins.get(use.process);
+    if (!accepted) logins.delete(use.process);
+    else if (fresh || tokens === "simple") logins.set(use.process, use);
+    if (login === undefined) continue;
     const age = use.invokeTime - login.completeTime;
-    if (!use.output.accepted && use.completeTime - login.invokeTime >= tokenTtl - SECOND) lapsed++;
-    if (!use.output.accepted || age <= tokenTtl + SECOND || !isCalm(login, use)) continue;
+    if (!accepted && use.completeTime - login.invokeTime >= tokenTtl - SECOND) lapsed++;
+    if (!accepted || age <= tokenBound(settings) || !isCalm(login, use)) continue;
     logins.delete(use.process);
     findings.add(
       "token not expired",
       "liveness: progress",
       [login.completeIndex, use.completeIndex],
       () => {
-        return `${who(use)} read with a token that was ${seconds(age)} old; its ttl is ${seconds(tokenTtl)}.`;
+        const state = tokens === "jwt" ? `was ${seconds(age)} old` : `had been unused for ${seconds(age)}`;
+        return `${who(use)} read with a token that ${state}; its ttl is ${seconds(tokenTtl)}.`;
       },
       { elapsedNs: age, limitNs: tokenTtl },
     );
@@ -138,13 +169,16 @@ function checkTokens(
   return lapsed;
 }
 
-/** How many revisions were compacted. Once in each retention period, etcd compacts what is one period old. */
+/** How many revisions were compacted. */
 function checkCompaction(
   history: History<LapseSignature>,
   { retention }: LapseSettings,
   findings: Findings,
 ): number {
-  const bound = 3 * retention + 2 * SECOND;
+  const bound = compactionBound(retention);
+  const isRetained = ({ output }: Polls<"history">): boolean =>
+    retention.mode === "revision" && output.head - output.revision <= retention.revisions;
+  const retained = retention.mode === "periodic" ? seconds(retention.time) : `${retention.revisions} revisions`;
   const isCalm = calmBetween(history);
   const firsts = new Map<Process, Polls<"history">>();
   let compacted = 0;
@@ -159,17 +193,46 @@ function checkCompaction(
     }
     const waited = poll.invokeTime - first.completeTime;
     if (!kept) compacted++;
-    if (!kept || waited <= bound) continue;
+    // The wait begins when the revision has left the retention.
+    if (isRetained(first)) firsts.set(poll.process, poll);
+    if (!kept || waited <= bound || isRetained(first)) continue;
     firsts.delete(poll.process);
     findings.add(
       "missing compaction",
       "liveness: progress",
       [first.completeIndex, poll.completeIndex],
       () => {
-        return `${who(poll)} could still read revision ${revision} after ${seconds(waited)} of writes under one leader and without faults; the retention is ${seconds(retention)}, and the bound ${seconds(bound)}.`;
+        return `${who(poll)} could still read revision ${revision} after ${seconds(waited)} of writes under one leader and without faults; the retention is ${retained}, and the bound ${seconds(bound)}.`;
       },
       { revision, elapsedNs: waited, limitNs: bound },
     );
   }
   return compacted;
+}
+
+/** A compaction by revision keeps so many before the newest. A fault may compact whatever was there when it ended. */
+function checkRetention(history: History<LapseSignature>, { retention }: LapseSettings, findings: Findings): void {
+  if (retention.mode !== "revision") return;
+  const calmAt = calmSince(history);
+  /** The revision of the first write of each calm, by its start. */
+  const firstWrites = new Map<number, number>();
+  for (const poll of history.client) {
+    if (poll.type !== "ok" || poll.f !== "history") continue;
+    const calm = calmAt(poll.invokeIndex);
+    if (calm < 0 || calm !== calmAt(poll.completeIndex)) continue;
+    const firstWrite = firstWrites.get(calm) ?? poll.output.head;
+    firstWrites.set(calm, firstWrite);
+    if (poll.output.lost === undefined) continue;
+    const { revision, head } = poll.output.lost;
+    if (revision < firstWrite || head - revision > retention.revisions) continue;
+    findings.add(
+      "premature compaction",
+      "API conformance",
+      [poll.invokeIndex, poll.completeIndex],
+      () => {
+        return `${who(poll)} found revision ${revision} compacted, while the newest was ${head}; the retention is ${retention.revisions} revisions.`;
+      },
+      { revision },
+    );
+  }
 }

@@ -81,7 +81,7 @@ export function spaceOf(input: PlanInput, registry: Registry): Space {
     place,
     deterministic,
     fixed: defined({ ...rest, system: system.name, place, nodes, duration, faultInterval }),
-    workloads: workloadsOf(input, system, registry),
+    workloads: workloadsOf(input, system, registry, deterministic),
     faults: [],
     namedFaults: input.faults !== undefined,
     nodes:
@@ -97,19 +97,26 @@ function defined(input: PlanInput): PlanInput {
   return Object.fromEntries(Object.entries(input).filter(([, value]) => value !== undefined));
 }
 
-function workloadsOf(input: PlanInput, system: SystemDefinition, registry: Registry): WorkloadChoice[] {
+function workloadsOf(
+  input: PlanInput,
+  system: SystemDefinition,
+  registry: Registry,
+  deterministic: boolean,
+): WorkloadChoice[] {
+  const weightOf = ({ swarm }: WorkloadFactory<unknown>): number =>
+    (deterministic ? undefined : swarm?.realWeight) ?? swarm?.weight ?? 1;
   const { workload, client = system.defaults?.client } = input;
   const named = workload === undefined ? system.swarm?.workloads : [workload];
   const factories =
     named?.map((name) => workloadOf({ system: system.name, workload: name, client }, registry)) ??
     workloadsFor(system, registry).filter(
-      (each) => each.swarm?.weight !== 0 && (client === undefined || clientOf(each) === client),
+      (each) => weightOf(each) !== 0 && (client === undefined || clientOf(each) === client),
     );
   if (factories.length === 0)
     throw new UsageError(`system ${system.name} has no workload to draw; name one with --workload`);
   return factories.map((factory) => ({
     name: factory.name,
-    weight: factory.swarm?.weight || 1,
+    weight: weightOf(factory) || 1,
     options: factory.swarm?.options ?? {},
     // The system's defaults may state a weaker guarantee, which holds for its other workloads too.
     fixed: {

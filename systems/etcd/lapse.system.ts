@@ -13,7 +13,7 @@ const leaderless = (at: number): ScriptedCall[] => [
   { at: at + 2, f: "start-kill", value: { target: "one" } },
 ];
 
-async function check(plan: PlanInput, script: ScriptedCall[]) {
+async function check(plan: PlanInput, script: ScriptedCall[], options = {}) {
   const { result } = await runInMemory(
     {
       place: "processes",
@@ -22,7 +22,7 @@ async function check(plan: PlanInput, script: ScriptedCall[]) {
       nodes: 2,
       concurrency: 4,
       seed: 1,
-      workloadOptions: { tokenTtlSeconds: 2, electionMs: plan.system === "etcd" ? 1_000 : 500 },
+      workloadOptions: { tokenTtlSeconds: 2, electionMs: plan.system === "etcd" ? 1_000 : 500, ...options },
       ...plan,
       script: script.toSorted((a, b) => a.at - b.at),
     },
@@ -31,22 +31,38 @@ async function check(plan: PlanInput, script: ScriptedCall[]) {
   return result.verdicts.find(({ checker }) => checker === "lapse");
 }
 
-const cases: { readonly [bug: string]: readonly [anomaly: string, nodes: number, script: ScriptedCall[]] } = {
+const SIMPLE = { tokens: "simple" };
+const BY_REVISION = { compaction: "revision", retentionRevisions: 2 };
+
+type Case = readonly [anomaly: string, nodes: number, script: ScriptedCall[], options?: object];
+const cases: { readonly [bug: string]: Case } = {
   "stream-ignores-leader": ["stream outlives leader", 2, leaderless(0)],
   "token-never-expires": ["token not expired", 1, polls("token", 0, 7)],
   "compaction-once": ["missing compaction", 1, polls("history", 0, 11)],
+  "idle-token-stays": ["token not expired", 1, polls("token", 0, 8), SIMPLE],
+  "compaction-never-due": ["missing compaction", 1, polls("history", 0, 9), BY_REVISION],
+  "retention-too-short": ["premature compaction", 1, polls("history", 0, 6), BY_REVISION],
 };
 
 describe.concurrent("lapse", () => {
   // On a starved machine the verdict is unknown, and names the anomaly too.
   it.each(serverBugs)("finds $name", async ({ name }) => {
-    const [anomaly = name, nodes, script = []] = cases[name] ?? [];
-    expect((await check({ bug: name, nodes }, script))?.reason).toContain(anomaly);
+    const [anomaly = name, nodes, script = [], options] = cases[name] ?? [];
+    expect((await check({ bug: name, nodes }, script, options))?.reason).toContain(anomaly);
   });
 
   it.each(["raftkv", "etcd"])("sees everything lapse on %s", async (system) => {
     const script = [...polls("token", 0, 6), ...polls("history", 0, 6)];
     const verdict = await check({ system }, [...script, ...leaderless(5)]);
+    expect(verdict?.reason).toMatch(/^nothing wrong|short of CPU/);
+  });
+
+  it.each([
+    ["raftkv", { ...SIMPLE, ...BY_REVISION, checks: ["token", "history"] }],
+    ["etcd", { ...SIMPLE, checks: ["token"] }],
+  ])("sees an unused simple token expire on %s, with %j", async (system, options) => {
+    const script = [...polls("token", 0, 8), ...polls("history", 0, 6, 3)];
+    const verdict = await check({ system, nodes: 1 }, script, options);
     expect(verdict?.reason).toMatch(/^nothing wrong|short of CPU/);
   });
 });

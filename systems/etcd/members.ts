@@ -4,7 +4,7 @@ import type { MemberSpec } from "../../cluster/real/system.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { ClientContext } from "../../core/system.ts";
-import { lapseOptions } from "../../workloads/etcd/lapse.ts";
+import { ETCD_COMPACTION_SECONDS, lapseOptions } from "../../workloads/etcd/lapse.ts";
 import { EtcdClient } from "./client/client.ts";
 import { ROOT } from "./client/logins.ts";
 import { ReportingClient } from "./client/reporting.ts";
@@ -26,10 +26,19 @@ export function rootFlags({ workload }: Plan): string[] {
 /** The settings whose effect the workload `lapse` waits for. */
 export function lapseFlags({ workload, workloadOptions }: Plan): string[] {
   if (workload !== "lapse") return [];
-  const { tokenTtlSeconds, retentionSeconds } = lapseOptions(workloadOptions);
+  const { tokens, tokenTtlSeconds, compaction, retentionSeconds, retentionRevisions, compactionSeconds } =
+    lapseOptions(workloadOptions);
+  const byRevision = compaction === "revision";
   return [
-    ...["--auth-token", webTokens(`${tokenTtlSeconds}s`)],
-    ...["--auto-compaction-mode", "periodic", "--auto-compaction-retention", `${retentionSeconds}s`],
+    ...(tokens === "jwt"
+      ? ["--auth-token", webTokens(`${tokenTtlSeconds}s`)]
+      : ["--auth-token", "simple", "--auth-token-ttl", String(tokenTtlSeconds)]),
+    ...["--auto-compaction-mode", compaction],
+    ...["--auto-compaction-retention", byRevision ? String(retentionRevisions) : `${retentionSeconds}s`],
+    // Only the built-in store has this flag.
+    ...(byRevision && compactionSeconds !== ETCD_COMPACTION_SECONDS
+      ? ["--auto-compaction-interval", `${compactionSeconds}s`]
+      : []),
   ];
 }
 

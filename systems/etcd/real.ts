@@ -3,7 +3,7 @@
 import type { ContainerSystem } from "../../cluster/docker/definition.ts";
 import { lacksCommands, onPath } from "../../cluster/installation.ts";
 import { type Plan, UsageError } from "../../core/plan.ts";
-import { lapseOptions } from "../../workloads/etcd/lapse.ts";
+import { ETCD_COMPACTION_SECONDS, lapseOptions } from "../../workloads/etcd/lapse.ts";
 import { admin, defragment, leads, quota, ready } from "./admin.ts";
 import { clientEvents } from "./client/reporting.ts";
 import { flagsOf, requireOptions } from "./flags.ts";
@@ -21,16 +21,24 @@ const PACKED = "/usr/local/bin/etcd";
 export function check({ place, bug, faults, workload, workloadOptions }: Plan, options: EtcdOptions): void {
   const { binary, image } = options;
   if (bug !== "") throw new UsageError(`bug ${bug} is planted in raftkv; etcd has only bugs of its own`);
-  if (workload === "lapse" && lapseOptions(workloadOptions).electionMs < options.electionMs)
-    throw new UsageError(
-      `workload lapse has to know the election timeout; add --set workloadOptions.electionMs=${options.electionMs}`,
-    );
+  if (workload === "lapse") checkLapse(lapseOptions(workloadOptions), options);
   const missing = faults.includes("restore") ? lacksCommands("etcdctl") : undefined;
   if (missing !== undefined) throw new UsageError(`fault restore: ${missing}`);
   if (place === "docker" && image !== undefined) return;
   if (image !== undefined)
     throw new UsageError(`etcd.image: backend ${place} has no containers; add --place docker`);
   if (place !== "simulated") requireOptions(options, versionOf(binary));
+}
+
+function checkLapse(lapse: ReturnType<typeof lapseOptions>, { electionMs }: EtcdOptions): void {
+  if (lapse.electionMs < electionMs)
+    throw new UsageError(
+      `workload lapse has to know the election timeout; add --set workloadOptions.electionMs=${electionMs}`,
+    );
+  if (lapse.compaction === "revision" && lapse.compactionSeconds !== ETCD_COMPACTION_SECONDS)
+    throw new UsageError(
+      `etcd compacts by revision every five minutes; add --set workloadOptions.compactionSeconds=${ETCD_COMPACTION_SECONDS}, and run for longer than that`,
+    );
 }
 
 export const real: Omit<ContainerSystem<EtcdOptions>, "name"> = {

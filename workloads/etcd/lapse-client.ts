@@ -1,6 +1,8 @@
 /** The client of the workload `lapse`. Between its operations it holds two streams, a token and a revision. */
-import { type LapseSignature, STREAMS, type StreamKind } from "../../checkers/progress/lapse.ts";
+import { type LapseSettings, type LapseSignature, STREAMS, type StreamKind, tokenBound } from "../../checkers/progress/lapse.ts";
 import type { Client } from "../../core/client.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import { type Clock, MILLISECOND } from "../../core/runtime/runtime.ts";
 import { ApiError, type KvApi } from "./api.ts";
 import { attemptRead, ok } from "./outcome.ts";
 import type { AuthRequest, Revision } from "./request.ts";
@@ -21,6 +23,8 @@ const KEY = "lapse";
 const ROOT = "root";
 /** Without a leader nobody can log in. */
 const NOBODY = { user: "", revision: 0 } as const;
+/** A token is left unused for this much longer than its bound: the history's times are taken outside the client. */
+const MARGIN: Nanos = 200 * MILLISECOND;
 
 export async function enableAuthentication(api: KvApi): Promise<void> {
   const requests: readonly AuthRequest[] = [
@@ -44,13 +48,19 @@ async function succeeds(request: Promise<unknown>, refusal: string): Promise<boo
 
 export class LapseClient implements Client<LapseSignature> {
   readonly #api: ServerApi;
+  readonly #clock: Clock;
+  readonly #settings: LapseSettings;
   readonly #streams = new Map<StreamKind, "opening" | "open">();
   readonly #ended: StreamKind[] = [];
   #token: string | undefined;
+  /** Until when a simple token is left alone: every use renews it. */
+  #idleUntil: Nanos = 0;
   #revision: Revision | undefined;
 
-  constructor(api: ServerApi) {
+  constructor(api: ServerApi, clock: Clock, settings: LapseSettings) {
     this.#api = api;
+    this.#clock = clock;
+    this.#settings = settings;
   }
 
   readonly invoke: Client<LapseSignature>["invoke"] = {
@@ -85,21 +95,42 @@ export class LapseClient implements Client<LapseSignature> {
   /** A new token is kept only if the operation succeeds, so that the history shows when it was issued. */
   async #useToken(): Promise<Out<"token">> {
     const fresh = this.#token === undefined;
+    if (!fresh && this.#clock.monotonic() < this.#idleUntil) return null;
     const token = this.#token ?? (await this.#api.issueToken(ROOT));
     this.#token = undefined;
     const accepted = await succeeds(this.#api.readWith(token, KEY), "invalid auth token");
     if (accepted) this.#token = token;
+    if (this.#settings.tokens === "simple")
+      this.#idleUntil = this.#clock.monotonic() + tokenBound(this.#settings) + MARGIN;
     return { fresh, accepted };
   }
 
   /** The write shows that the node applies what its leader commits, as it would a compaction. */
   async #readHistory(): Promise<Out<"history">> {
+    const lost = await this.#readOldestRetained();
     const { header } = await this.#api.request({ kind: "put", key: KEY, value: "" });
     const fresh = this.#revision === undefined;
     const revision = this.#revision ?? header.revision - 1;
-    const read = this.#api.request({ kind: "range", key: KEY, revision, serializable: true });
-    const kept = await succeeds(read, "has been compacted");
+    const kept = await this.#isKept(revision);
     this.#revision = kept ? revision : undefined;
-    return { fresh, term: header.raftTerm, revision, kept };
+    return { fresh, term: header.raftTerm, revision, kept, head: header.revision, ...(lost && { lost }) };
+  }
+
+  /** Before the write, which would move the retention on. Undefined if that revision can be read. */
+  async #readOldestRetained(): Promise<Out<"history">["lost"]> {
+    const { retention } = this.#settings;
+    if (retention.mode !== "revision") return undefined;
+    const revision = (await this.#head()) - retention.revisions;
+    if (revision < 1 || (await this.#isKept(revision))) return undefined;
+    return { revision, head: await this.#head() };
+  }
+
+  async #head(): Promise<Revision> {
+    return (await this.#api.request({ kind: "range", key: KEY, serializable: true })).header.revision;
+  }
+
+  #isKept(revision: Revision): Promise<boolean> {
+    const read = this.#api.request({ kind: "range", key: KEY, revision, serializable: true });
+    return succeeds(read, "has been compacted");
   }
 }

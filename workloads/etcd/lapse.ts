@@ -1,7 +1,8 @@
 /** Holds streams, tokens and old revisions until the server ends them. The simulator has no server around its nodes. */
 import { z } from "zod";
-import { type LapseSignature, type Lapsing, lapse } from "../../checkers/progress/lapse.ts";
+import { compactionBound, type LapseSettings, type LapseSignature, type Lapsing, lapse, tokenBound } from "../../checkers/progress/lapse.ts";
 import { stagger, timeLimit } from "../../core/generator/timing.ts";
+import type { Nanos } from "../../core/history/op.ts";
 import { UsageError } from "../../core/plan.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { untyped, type WorkloadFactory, type WorkloadOptions } from "../../core/workload.ts";
@@ -13,6 +14,8 @@ const CHECKS = ["streams", "token", "history"] as const;
 
 /** Mean time between two operations once the faults are healed. */
 const PACE = 25 * MILLISECOND;
+/** Between two compactions by revision. etcd has no flag for it. */
+export const ETCD_COMPACTION_SECONDS = 300;
 
 const Options = z.strictObject({
   checks: z
@@ -21,9 +24,13 @@ const Options = z.strictObject({
     .default([...CHECKS]),
   /** At least the election timeout of the servers. */
   electionMs: z.number().int().min(1).max(50_000).default(1_000),
-  /** The servers are started with these two. */
+  /** The servers are started with the rest. */
+  tokens: z.enum(["jwt", "simple"]).default("jwt"),
   tokenTtlSeconds: z.number().int().min(2).max(3_600).default(3),
+  compaction: z.enum(["periodic", "revision"]).default("periodic"),
   retentionSeconds: z.number().int().min(1).max(3_600).default(1),
+  retentionRevisions: z.number().int().min(1).max(1_000).default(10),
+  compactionSeconds: z.number().int().min(1).max(3_600).default(1),
 });
 
 /** Throws UsageError. */
@@ -31,14 +38,58 @@ export function lapseOptions(options: WorkloadOptions["options"]): z.infer<typeo
   return parseOptions("lapse", Options, options);
 }
 
+function settingsOf(options: z.infer<typeof Options>): LapseSettings {
+  const { checks, electionMs, tokens, tokenTtlSeconds, compaction } = options;
+  const { retentionSeconds, retentionRevisions: revisions, compactionSeconds } = options;
+  return {
+    checks,
+    election: electionMs * MILLISECOND,
+    tokens,
+    tokenTtl: tokenTtlSeconds * SECOND,
+    retention:
+      compaction === "periodic"
+        ? { mode: compaction, time: retentionSeconds * SECOND }
+        : { mode: compaction, revisions, interval: compactionSeconds * SECOND },
+  };
+}
+
+/** Faults may leave no calm long enough: time for an election, and for either bound to pass. */
+function calmFor(settings: LapseSettings): Nanos {
+  const { election, retention } = settings;
+  // Nobody expects a short run to wait for etcd's five minutes.
+  const compaction =
+    retention.mode === "periodic" || retention.interval < ETCD_COMPACTION_SECONDS * SECOND
+      ? compactionBound(retention) + (retention.mode === "revision" ? 4 * PACE * retention.revisions : 0)
+      : 0;
+  return 2 * election + Math.max(tokenBound(settings) + SECOND, compaction) + 2 * SECOND;
+}
+
 export const lapseWorkload: WorkloadFactory<ServerApi> = {
   name: "lapse",
   summary: "on real nodes: streams end without a leader, tokens expire, and auto-compaction runs",
   client: "etcd-server",
-  // Most faults leave every node its leader, and then it has nothing to say of streams.
-  swarm: { weight: 0 },
+  swarm: {
+    weight: 0,
+    realWeight: 1,
+    options: {
+      // Most faults leave every node its leader, and then it has nothing to say of streams.
+      checks: [
+        ["token", "history"],
+        ["token", "history"],
+        ["token", "history"],
+        [...CHECKS],
+      ],
+      tokens: ["jwt", "simple"],
+      tokenTtlSeconds: [2, 3],
+      compaction: ["periodic", "revision"],
+      retentionSeconds: [1, 2],
+      retentionRevisions: [1, 10, 30],
+      compactionSeconds: [1, 2],
+    },
+  },
   create({ options, nodes, concurrency }) {
-    const { checks, electionMs, tokenTtlSeconds, retentionSeconds } = lapseOptions(options);
+    const settings = settingsOf(lapseOptions(options));
+    const { checks } = settings;
     // Writes and logins block on a node without a leader, so one thread of each node only polls its streams.
     const others: readonly Lapsing[] = checks.filter((check) => check !== "streams");
     const pollers = checks.includes("streams") ? nodes.length : 0;
@@ -52,23 +103,13 @@ export const lapseWorkload: WorkloadFactory<ServerApi> = {
         return { call: { f, value: null }, memory };
       },
     });
-    // Faults may leave no calm long enough: time for an election, and for either bound to pass.
-    const calm =
-      2 * electionMs * MILLISECOND + (Math.max(tokenTtlSeconds, 3 * retentionSeconds) + 4) * SECOND;
     return untyped<LapseSignature, ServerApi>({
       name: "lapse",
       generator,
-      quiet: timeLimit(others.length === 0 ? 0 : calm, stagger(PACE, generator)),
-      checkers: [
-        lapse({
-          checks,
-          election: electionMs * MILLISECOND,
-          tokenTtl: tokenTtlSeconds * SECOND,
-          retention: retentionSeconds * SECOND,
-        }),
-      ],
+      quiet: timeLimit(others.length === 0 ? 0 : calmFor(settings), stagger(PACE, generator)),
+      checkers: [lapse(settings)],
       setup: async (api) => (checks.includes("token") ? enableAuthentication(api) : undefined),
-      open: (api) => new LapseClient(api),
+      open: (api, _process, runtime) => new LapseClient(api, runtime.clock, settings),
     });
   },
 };

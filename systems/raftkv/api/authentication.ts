@@ -1,8 +1,8 @@
 /**
  * Who a call comes from: the token in its metadata says it, or else the common name in the client's certificate.
  * Tokens are of one of two kinds, as in etcd. Simple ones are random, known to all members through the store, and
- * lapse when a member has not seen them for five minutes. JSON Web Tokens say whose they are and until when, and are
- * good for the rights the user had when they were signed.
+ * expire when a member has not seen them for their ttl. JSON Web Tokens say whose they are and until when, and are
+ * good for the permissions the user had when they were signed.
  */
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject, randomInt } from "node:crypto";
 import fs from "node:fs";
@@ -15,13 +15,13 @@ import { type Call, RpcError } from "./rpc.ts";
 
 /** Metadata that carry a token: gRPC's, and what the JSON gateway's clients send. */
 const TOKEN_FIELDS = ["token", "authorization"] as const;
-const SIMPLE_TTL_MS = 5 * 60 * 1000;
 const SIMPLE_LENGTH = 16;
 const LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
-const DEFAULT_JWT_TTL = 5 * 60;
+/** Seconds. */
+const DEFAULT_TTL = 5 * 60;
 
 export interface Tokens {
-  /** Whether all members have to be told of a token before it is good. */
+  /** Whether all members have to record a token before it is good. */
   readonly shared: boolean;
   /** `user` as the store names it. */
   issue(user: string, revision: number): Promise<string>;
@@ -34,9 +34,9 @@ export class Authentication {
   readonly tokens: Tokens;
 
   /** `flag` is what etcd's --auth-token takes. Throws when it makes no sense, or its files cannot be read. */
-  constructor({ node }: LocalMember, flag = "simple", bug = "") {
+  constructor({ node }: LocalMember, flag = "simple", simpleTtl = DEFAULT_TTL, bug = "") {
     this.#node = node;
-    this.tokens = flag === "simple" ? new SimpleTokens(node) : new WebTokens(parseFlag(flag), bug);
+    this.tokens = flag === "simple" ? new SimpleTokens(node, simpleTtl, bug) : new WebTokens(parseFlag(flag), bug);
   }
 
   /** Nobody while there is no authentication. Throws or rejects with RpcError. */
@@ -61,9 +61,12 @@ class SimpleTokens implements Tokens {
   readonly #node: LocalMember["node"];
   /** When this member saw a token last. Wall clock, milliseconds. */
   readonly #seen = new Map<string, number>();
+  readonly #ttlMs: number;
 
-  constructor(node: LocalMember["node"]) {
+  /** `ttl` in seconds. */
+  constructor(node: LocalMember["node"], ttl: number, bug: string) {
     this.#node = node;
+    this.#ttlMs = bug === "idle-token-stays" ? Number.POSITIVE_INFINITY : ttl * 1000;
   }
 
   async issue(): Promise<string> {
@@ -78,7 +81,7 @@ class SimpleTokens implements Tokens {
     const found = auth.token(token);
     const now = Date.now();
     const last = Math.max(found?.issued ?? 0, this.#seen.get(token) ?? 0);
-    if (found === undefined || now - last > SIMPLE_TTL_MS) {
+    if (found === undefined || now - last > this.#ttlMs) {
       this.#seen.delete(token);
       throw invalid();
     }
@@ -150,7 +153,7 @@ function parseFlag(flag: string): WebTokenOptions {
   const [privateFile, publicFile] = [fields.get("priv-key"), fields.get("pub-key")];
   const file = privateFile ?? publicFile;
   if (file === undefined) throw new Error("--auth-token jwt needs a pub-key or a priv-key");
-  const ttl = fields.has("ttl") ? seconds(fields.get("ttl") ?? "") : DEFAULT_JWT_TTL;
+  const ttl = fields.has("ttl") ? seconds(fields.get("ttl") ?? "") : DEFAULT_TTL;
   if (method.startsWith("HS")) {
     const secret = createSecretKey(fs.readFileSync(file));
     return { method, sign: secret, verify: secret, ttl };

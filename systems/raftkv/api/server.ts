@@ -58,6 +58,8 @@ export interface EdgeOptions extends Listening {
   readonly quotaBytes?: number;
   /** What etcd's --auth-token takes; "simple" unless told otherwise. */
   readonly authToken?: string;
+  /** Seconds for which a simple token lasts unused; 300 by default. */
+  readonly authTokenTtl?: number | undefined;
   /** How much work hashing a password is, 4 to 31; 10 unless told otherwise. */
   readonly bcryptCost?: number;
 }
@@ -82,7 +84,7 @@ const FAREWELL_MS = 2_000;
 /** Serves etcd's API for a member. Rejects if it cannot listen. */
 export async function serveEtcd(local: LocalMember, options: EdgeOptions): Promise<Edge> {
   const { maxRequestBytes = MAX_REQUEST_BYTES } = options;
-  const authentication = new Authentication(local, options.authToken, options.bug);
+  const authentication = new Authentication(local, options.authToken, options.authTokenTtl, options.bug);
   const member = new MemberClient(local, authentication);
   const metrics = new EdgeMetrics(local);
   const guard = requireLeader(local, options.bug);

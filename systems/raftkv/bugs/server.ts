@@ -13,4 +13,19 @@ export const serverBugs: readonly ServerBug[] = [
   },
   { name: "token-never-expires", mutation: "the expiry of a JSON Web Token is not checked", ...found },
   { name: "compaction-once", mutation: "automatic compaction stops after its first time", ...found },
+  {
+    name: "idle-token-stays",
+    mutation: "a simple token never expires; needs `workloadOptions.tokens=simple`",
+    ...found,
+  },
+  {
+    name: "compaction-never-due",
+    mutation: "compaction by revision ignores its interval; needs `workloadOptions.compaction=revision`",
+    ...found,
+  },
+  {
+    name: "retention-too-short",
+    mutation: "compaction by revision keeps one revision too few; needs `workloadOptions.compaction=revision`",
+    ...found,
+  },
 ];

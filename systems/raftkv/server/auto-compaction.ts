@@ -7,10 +7,8 @@ import { liveClock } from "../live/runtime.ts";
 
 export type Retention =
   | { readonly mode: "periodic"; readonly time: Nanos }
-  | { readonly mode: "revision"; readonly revisions: number };
+  | { readonly mode: "revision"; readonly revisions: number; readonly interval: Nanos };
 
-/** How often to look. */
-const REVISION_INTERVAL: Nanos = 300 * SECOND;
 /** Samples of the revision within the time to keep. */
 const SAMPLES = 10;
 const MAX_INTERVAL: Nanos = 3600 * SECOND;
@@ -34,7 +32,7 @@ export class Compactor {
   /** Time until the next look. */
   get interval(): Nanos {
     return this.#retention.mode === "revision"
-      ? REVISION_INTERVAL
+      ? this.#retention.interval
       : Math.min(MAX_INTERVAL, Math.ceil(this.#retention.time / SAMPLES));
   }
 
@@ -58,9 +56,15 @@ export class Compactor {
   }
 }
 
+function asPlanted(retention: Retention, bug: string): Retention {
+  if (retention.mode !== "revision") return retention;
+  if (bug === "compaction-never-due") return { ...retention, interval: MAX_INTERVAL };
+  return bug === "retention-too-short" ? { ...retention, revisions: retention.revisions - 1 } : retention;
+}
+
 /** Returns its end. */
 export function compactAutomatically(member: LiveMember, retention: Retention, bug: string): () => void {
-  const compactor = new Compactor(retention);
+  const compactor = new Compactor(asPlanted(retention, bug));
   const client = member.connect();
   const timer = setInterval(() => {
     const { node, log } = member;

@@ -164,6 +164,11 @@ describe("a configuration", () => {
     ],
     [{ "initial-cluster-state": "old" }, "has to be one of new, existing"],
     [{ "auto-compaction-mode": "sometimes" }, "has to be one of periodic, revision"],
+    [{ "auth-token-ttl": "5m" }, "has to be an integer"],
+    [
+      { "auto-compaction-mode": "revision", "auto-compaction-retention": "9", "auto-compaction-interval": "0s" },
+      "has to be from 100ms to 24h",
+    ],
     [{ "auto-compaction-retention": "soon" }, "has to be a time such as 30m or 1h"],
     [{ "auto-compaction-mode": "revision", "auto-compaction-retention": "1h" }, "has to be an integer"],
     [{ "quota-backend-bytes": "8589934593" }, "has to be an integer from 0 to 8589934592"],
@@ -185,7 +190,7 @@ describe("a configuration", () => {
     ["periodic", "0", undefined],
     ["periodic", "90s", { mode: "periodic", time: 90 * SECOND }],
     ["periodic", "2", { mode: "periodic", time: 7200 * SECOND }],
-    ["revision", "1000", { mode: "revision", revisions: 1000 }],
+    ["revision", "1000", { mode: "revision", revisions: 1000, interval: 300 * SECOND }],
   ])("keeps history by %s %s", (mode, text, retention) => {
     const settings = { "auto-compaction-mode": mode, "auto-compaction-retention": text };
     expect(given(settings).retention).toEqual(retention);
@@ -194,7 +199,7 @@ describe("a configuration", () => {
 
 describe("automatic compaction", () => {
   it("keeps a number of revisions, and asks for none twice", () => {
-    const compactor = new Compactor({ mode: "revision", revisions: 100 });
+    const compactor = new Compactor({ mode: "revision", revisions: 100, interval: 1 });
     expect(compactor.look(0, 90, true)).toBeUndefined();
     expect(compactor.look(0, 250, true)).toBe(150);
     expect(compactor.look(0, 250, true)).toBeUndefined();

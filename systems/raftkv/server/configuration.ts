@@ -1,6 +1,7 @@
 /** From settings, which are texts, to what a member and its edge are started with. */
 import fs from "node:fs";
 import v8 from "node:v8";
+import type { Nanos } from "../../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { parseDuration } from "../../etcd/protocol/duration.ts";
 import type { EdgeOptions, Listening } from "../api/server.ts";
@@ -99,6 +100,7 @@ export function configure(given: Given, heapBytes = v8.getHeapStatistics().heap_
       maxRequestBytes,
       quotaBytes,
       authToken: read.text("auth-token"),
+      authTokenTtl: read.integer("auth-token-ttl", 0, 1e9) || undefined,
       bcryptCost: read.integer("bcrypt-cost", 4, 31),
     },
     retention: retention(read),
@@ -214,7 +216,7 @@ function retention(read: Reader): Retention | undefined {
   const text = read.text("auto-compaction-retention");
   if (mode === "revision") {
     const revisions = read.integer("auto-compaction-retention", 0, 1e15);
-    return revisions === 0 ? undefined : { mode, revisions };
+    return revisions === 0 ? undefined : { mode, revisions, interval: compactionInterval(read) };
   }
   const match = /^(\d+)(ms|s|m|h|)$/.exec(text);
   if (match === null)
@@ -224,6 +226,13 @@ function retention(read: Reader): Retention | undefined {
   const units: { readonly [unit: string]: number } = { ms: 1, s: 1e3, m: 6e4, h: 36e5, "": 36e5 };
   const time = Number(match[1]) * (units[match[2] as string] as number) * MILLISECOND;
   return time === 0 ? undefined : { mode, time };
+}
+
+function compactionInterval(read: Reader): Nanos {
+  const name = "auto-compaction-interval";
+  const ms = read.duration(name);
+  if (ms >= 100 && ms <= 24 * 36e5) return Math.round(ms * MILLISECOND);
+  throw new SettingsError(`--${name} ${JSON.stringify(read.text(name))} has to be from 100ms to 24h`);
 }
 
 function parseUrl(name: string, text: string): URL {

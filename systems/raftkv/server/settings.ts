@@ -116,6 +116,12 @@ export const settings: readonly Setting[] = [
     default: "0",
   },
   {
+    name: "auto-compaction-interval",
+    value: "<time>",
+    summary: "time between two compactions by revision, 100ms to 24h; etcd's is fixed",
+    default: "5m",
+  },
+  {
     name: "quota-backend-bytes",
     value: "<bytes>",
     summary: "size of the store above which writes are refused; 0 for 2 GiB, or half of a smaller heap",
@@ -157,6 +163,12 @@ export const settings: readonly Setting[] = [
     value: "<kind>",
     summary: "kind of auth tokens: simple, or jwt with its options",
     default: "simple",
+  },
+  {
+    name: "auth-token-ttl",
+    value: "<seconds>",
+    summary: "how long a simple token lasts unused; 0 for the default",
+    default: "300",
   },
   {
     name: "strict-permissions",
