@@ -27,9 +27,6 @@ import { type WatchRequest, WatchService } from "./protocol/generated/rpc.ts";
 /** By RPC, or by RPC and field. */
 const NOT_SENT: { readonly [what: string]: string } = {
   "Cluster.MemberAdd": "it changes the quorum, so it is a fault: `membership`",
-  "Maintenance.Downgrade": "it needs binaries of two releases, and 3.4 does not have it",
-  "Auth.UserAdd hashedPassword": "the server sets it",
-  "Auth.UserChangePassword hashedPassword": "the server sets it",
 };
 
 const methods = [...methodSchemas].filter(([path]) => !path.startsWith("/grpc."));

@@ -102,6 +102,13 @@ export const knownErrors: readonly KnownError[] = [
     "etcdserver: bad leader transferee",
   ]),
 
+  // Downgrade validates before it proposes.
+  ...all("INVALID_ARGUMENT", true, [
+    "etcdserver: wrong downgrade target version format",
+    "etcdserver: invalid downgrade target version",
+  ]),
+  ...all("FAILED_PRECONDITION", true, ["etcdserver: no inflight downgrade job"]),
+
   // Mutex.Lock: the key that stood for the caller is gone, so the lock is not and will not be held by it.
   ...all("UNKNOWN", true, ["mutex: session is expired"]),
 

@@ -36,6 +36,8 @@ export type KvRequest =
   | kv.ElectionRequest
   | kv.ClusterRequest
   | kv.AlarmRequest
+  | kv.DowngradeRequest
+  | kv.UnknownEnumRequest
   | kv.AuthRequest
   | kv.AuthQuery
   /** Checks a password; the token is not kept. */
@@ -74,6 +76,8 @@ export type KvResponses = {
   leader: { readonly kind: "leader"; readonly kv: kv.KeyValue };
   login: kv.AuthResponse;
   defragment: { readonly kind: "defragment" };
+  downgrade: { readonly kind: "downgrade" };
+  "unknown-enum": { readonly kind: "unknown-enum" };
   /** How much was read. */
   snapshot: { readonly kind: "snapshot"; readonly bytes: number };
   alarm: kv.AlarmResponse;

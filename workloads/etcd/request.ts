@@ -123,6 +123,25 @@ export type ClusterRequest =
   | { readonly kind: "member-remove" | "member-promote" | "move-leader"; readonly id: string }
   | { readonly kind: "member-update"; readonly id: string; readonly peerUrl: string };
 
+export type DowngradeRequest = {
+  readonly kind: "downgrade";
+  readonly action: "validate" | "enable" | "cancel";
+  readonly version: string;
+};
+
+/** A request that is valid but for this field, whose value is none of its enumeration's. It needs gRPC. */
+export type UnknownEnumRequest = {
+  readonly kind: "unknown-enum";
+  readonly field:
+    | "sort-order"
+    | "sort-target"
+    | "compare-result"
+    | "compare-target"
+    | "alarm-action"
+    | "alarm-type"
+    | "downgrade-action";
+};
+
 /**
  * Who asks: a user, as of an auth revision, or a member of the cluster for its own purposes. A client that did not
  * say is nobody, unless it logs in by itself; the user "" is always nobody.
@@ -152,9 +171,16 @@ export type AuthRequest =
       readonly name: string;
       readonly password: string;
       readonly noPassword: boolean;
+      /** For the server to fill in: next to a password, a client's is ignored. */
+      readonly hashedPassword?: string;
     }
   | { readonly kind: "user-delete"; readonly name: string }
-  | { readonly kind: "user-change-password"; readonly name: string; readonly password: string }
+  | {
+      readonly kind: "user-change-password";
+      readonly name: string;
+      readonly password: string;
+      readonly hashedPassword?: string;
+    }
   | { readonly kind: "user-grant-role" | "user-revoke-role"; readonly name: string; readonly role: string }
   | { readonly kind: "role-add" | "role-delete"; readonly name: string }
   | { readonly kind: "role-grant-permission"; readonly name: string; readonly permission: Permission }

@@ -6,9 +6,11 @@ import type {
   AlarmRequest,
   AuthResponse,
   Bytes,
+  DowngradeRequest,
   LeaderKey,
   LeaseId,
   Permission,
+  UnknownEnumRequest,
 } from "../../../workloads/etcd/request.ts";
 import { fromBytes, fromText, toBytes, toText } from "../protocol/bytes.ts";
 import type * as election from "../protocol/generated/election.ts";
@@ -77,6 +79,7 @@ type Response = KvResponses[keyof KvResponses];
 const ACTIONS: readonly AlarmRequest["action"][] = ["get", "activate", "deactivate"];
 const ALARMS: readonly AlarmRequest["alarm"][] = ["none", "nospace", "corrupt"];
 const PERMISSIONS: readonly Permission["type"][] = ["read", "write", "readwrite"];
+const DOWNGRADES: readonly DowngradeRequest["action"][] = ["validate", "enable", "cancel"];
 const AUTH_DONE = (): AuthResponse => ({ kind: "auth" });
 
 export function callOf(request: Exclude<KvRequest, Special>): UnaryCall<Response> {
@@ -152,6 +155,14 @@ export function callOf(request: Exclude<KvRequest, Special>): UnaryCall<Response
       );
     case "defragment":
       return unary(MaintenanceService.defragment, {}, () => ({ kind: "defragment" }));
+    case "downgrade": {
+      const action = DOWNGRADES.indexOf(request.action) as 0 | 1 | 2;
+      return unary(MaintenanceService.downgrade, { action, version: request.version }, () => ({
+        kind: "downgrade",
+      }));
+    }
+    case "unknown-enum":
+      return unknownEnumCall(request);
     case "alarm":
       return unary(
         MaintenanceService.alarm,
@@ -195,6 +206,38 @@ export function callOf(request: Exclude<KvRequest, Special>): UnaryCall<Response
   }
 }
 
+/** Ranges are of all keys, so that there is something to sort. */
+function unknownEnumCall({ kind, field }: UnknownEnumRequest): UnaryCall<Response> {
+  const unknown = 99 as 0;
+  const served = (): Response => ({ kind });
+  const all = { key: "\0", rangeEnd: "\0" };
+  const range = fromRangeRequest({ kind: "range", ...all, sortOrder: "ascend", keysOnly: true });
+  const txn = fromTxnRequest({
+    kind: "txn",
+    compare: [{ ...all, target: "version", result: "equal", operand: 0 }],
+    success: [],
+    failure: [],
+  });
+  const comparing = (change: { readonly result?: 0; readonly target?: 0 }): UnaryCall<Response> =>
+    unary(KVService.txn, { ...txn, compare: txn.compare.map((one) => ({ ...one, ...change })) }, served);
+  switch (field) {
+    case "sort-order":
+      return unary(KVService.range, { ...range, sortOrder: unknown }, served);
+    case "sort-target":
+      return unary(KVService.range, { ...range, sortTarget: unknown }, served);
+    case "compare-result":
+      return comparing({ result: unknown });
+    case "compare-target":
+      return comparing({ target: unknown });
+    case "alarm-action":
+      return unary(MaintenanceService.alarm, { action: unknown, memberID: 1n, alarm: 0 as const }, served);
+    case "alarm-type":
+      return unary(MaintenanceService.alarm, { action: 1 as const, memberID: 1n, alarm: unknown }, served);
+    case "downgrade-action":
+      return unary(MaintenanceService.downgrade, { action: unknown, version: "2.0" }, served);
+  }
+}
+
 function fromLeaderKey({ name, key, revision, lease }: LeaderKey): election.LeaderKey {
   return { name: fromBytes(name), key: fromBytes(key), rev: BigInt(revision), lease: BigInt(lease) };
 }
@@ -225,21 +268,21 @@ function authCallOf(request: AuthCall): UnaryCall<Response> {
         revision: Number(authRevision),
       }));
     case "user-add": {
-      const { password, noPassword } = request;
+      const { password, noPassword, hashedPassword = "" } = request;
       const name = toText(request.name);
       return unary(
         AuthService.userAdd,
-        { name, password, options: { noPassword }, hashedPassword: "" },
+        { name, password, options: { noPassword }, hashedPassword },
         AUTH_DONE,
       );
     }
     case "user-delete":
       return unary(AuthService.userDelete, { name: toText(request.name) }, AUTH_DONE);
     case "user-change-password": {
-      const { password } = request;
+      const { password, hashedPassword = "" } = request;
       return unary(
         AuthService.userChangePassword,
-        { name: toText(request.name), password, hashedPassword: "" },
+        { name: toText(request.name), password, hashedPassword },
         AUTH_DONE,
       );
     }

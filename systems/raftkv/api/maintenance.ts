@@ -1,6 +1,6 @@
 /** etcd's Maintenance service. */
 
-import type { AlarmRequest, AlarmType } from "../../../workloads/etcd/request.ts";
+import type { AlarmRequest, AlarmType, DowngradeRequest } from "../../../workloads/etcd/request.ts";
 import type {
   AlarmMember,
   MaintenanceService,
@@ -22,6 +22,7 @@ const SNAPSHOT_WINDOW = 16;
 const ALARM_NUMBERS: { readonly [type in AlarmType]: 1 | 2 } = { nospace: 1, corrupt: 2 };
 const ALARMS: readonly AlarmRequest["alarm"][] = ["none", "nospace", "corrupt"];
 const ACTIONS: readonly AlarmRequest["action"][] = ["get", "activate", "deactivate"];
+const DOWNGRADES: readonly DowngradeRequest["action"][] = ["validate", "enable", "cancel"];
 
 function unknown(what: string): RpcError {
   return new RpcError("INVALID_ARGUMENT", `etcdserver: unknown ${what}`);
@@ -114,11 +115,10 @@ export function maintenanceHandlers(
     },
     async downgrade({ action, version }, call) {
       await administrator(call);
-      if (action === 2) throw new RpcError("FAILED_PRECONDITION", "etcdserver: no inflight downgrade job");
-      if (action !== 0 && action !== 1) throw new RpcError("UNKNOWN", "etcdserver: unknown method");
-      if (!/^\d+\.\d+(\.\d+)?$/.test(version))
-        throw new RpcError("INVALID_ARGUMENT", "etcdserver: wrong downgrade target version format");
-      throw new RpcError("INVALID_ARGUMENT", "etcdserver: invalid downgrade target version");
+      const known = DOWNGRADES[action];
+      if (known === undefined) throw new RpcError("UNKNOWN", "etcdserver: unknown method");
+      const { header } = await member.request({ kind: "downgrade", action: known, version }, call);
+      return { header: fromHeader(header), version: API_VERSION };
     },
   };
 }

@@ -3,6 +3,7 @@ import type { WatchResponse } from "../../../workloads/etcd/api.ts";
 import type { WatchCreateRequest, WatchEvent } from "../../../workloads/etcd/request.ts";
 import { toBytes } from "../../etcd/protocol/bytes.ts";
 import type * as pb from "../../etcd/protocol/generated/rpc.ts";
+import { DUPLICATE_WATCH } from "../kv/errors.ts";
 import { FROM_KEY } from "../kv/interval.ts";
 import { fromHeader } from "./convert.ts";
 import type { MemberClient, MemberConnection } from "./member.ts";
@@ -101,7 +102,7 @@ class WatchStream {
     }
     const clientId = this.#claimId(request.watchId);
     if (clientId === undefined) {
-      this.#refuse("mvcc: duplicate watch ID provided on the WatchStream");
+      this.#refuse(DUPLICATE_WATCH);
       return;
     }
     const id = ++this.#lastId;

@@ -17,6 +17,15 @@ export const ErrFutureRev = status(
   "OUT_OF_RANGE",
   "etcdserver: mvcc: required revision is a future revision",
 );
+export const ErrNoInflightDowngrade = status("FAILED_PRECONDITION", "etcdserver: no inflight downgrade job");
+export const ErrWrongDowngradeVersionFormat = status(
+  "INVALID_ARGUMENT",
+  "etcdserver: wrong downgrade target version format",
+);
+export const ErrInvalidDowngradeTargetVersion = status(
+  "INVALID_ARGUMENT",
+  "etcdserver: invalid downgrade target version",
+);
 export const ErrNoSpace = status("RESOURCE_EXHAUSTED", "etcdserver: mvcc: database space exceeded");
 
 export const ErrLeaseNotFound = status("NOT_FOUND", "etcdserver: requested lease not found");
@@ -73,3 +82,6 @@ export const ErrUnhealthy = status("UNAVAILABLE", "etcdserver: unhealthy cluster
 export const ErrCorrupt = status("DATA_LOSS", "etcdserver: corrupt cluster");
 export const ErrNotSupportedForLearner = status("UNAVAILABLE", "etcdserver: rpc not supported for learner");
 export const ErrBadLeaderTransferee = status("FAILED_PRECONDITION", "etcdserver: bad leader transferee");
+
+/** No status: the reason in a watch's cancellation. */
+export const DUPLICATE_WATCH = "mvcc: duplicate watch ID provided on the WatchStream";

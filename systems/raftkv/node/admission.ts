@@ -23,6 +23,7 @@ export function checkAdmission(
     case "compact":
       return bug === "anybody-compacts" ? undefined : store.auth.checkAdmin(caller);
     case "defragment":
+    case "downgrade":
     case "snapshot":
     case "hash":
     case "hash-kv":

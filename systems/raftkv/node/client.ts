@@ -14,7 +14,7 @@ import {
 } from "../../../workloads/etcd/api.ts";
 import type { Caller, StatusCode, WatchCreateRequest } from "../../../workloads/etcd/request.ts";
 import { CONNECTION_LOST, CONNECTION_REFUSED, DEADLINE_EXCEEDED, isDefinite } from "../../etcd/errors.ts";
-import { ErrNoLeader, ErrTimeout } from "../kv/errors.ts";
+import { DUPLICATE_WATCH, ErrNoLeader, ErrTimeout } from "../kv/errors.ts";
 import {
   CLIENT_PORT,
   type ClientMessage,
@@ -93,8 +93,10 @@ class Client implements Connected {
   watch(request: WatchCreateRequest, handlers: WatchHandlers, caller = this.#options.caller): Watch {
     const id = ++this.#lastId;
     const session = this.#open();
-    session.watches.set(id, handlers);
-    session.connection.send({ kind: "watch", id, request, ...(isNobody(caller) ? {} : { caller }) });
+    if (session.claim(request.watchId, id)) {
+      session.watches.set(id, handlers);
+      session.connection.send({ kind: "watch", id, request, ...(isNobody(caller) ? {} : { caller }) });
+    } else this.#timers.defer(() => handlers.ended(DUPLICATE_WATCH));
     const send = (message: ClientMessage) => {
       if (session.watches.has(id)) session.connection.send(message);
     };
@@ -251,6 +253,8 @@ class Session {
   readonly closed: () => void;
   everOpen = false;
   readonly watches = new Map<number, WatchHandlers>();
+  /** The numbers of watches, by the id that their caller chose. */
+  readonly #chosen = new Map<number, number>();
 
   constructor(message: (message: Wire) => void, closed: () => void) {
     this.message = message;
@@ -259,6 +263,14 @@ class Session {
 
   opened(): void {
     this.everOpen = true;
+  }
+
+  /** False if a watch of this connection has that id. With gRPC, the server's end of the stream checks this. */
+  claim(watchId: number | undefined, id: number): boolean {
+    if (watchId === undefined) return true;
+    if (this.watches.has(this.#chosen.get(watchId) ?? 0)) return false;
+    this.#chosen.set(watchId, id);
+    return true;
   }
 }
 

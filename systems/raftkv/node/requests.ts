@@ -6,6 +6,7 @@ import type { KvRequest, KvResponses } from "../../../workloads/etcd/api.ts";
 import type {
   Caller,
   ClusterRequest,
+  DowngradeRequest,
   LeaseId,
   RangeRequest,
   Revision,
@@ -15,7 +16,7 @@ import type {
 } from "../../../workloads/etcd/request.ts";
 import { costOf } from "../kv/alarm-table.ts";
 import type { Applied, Command } from "../kv/command.ts";
-import { ErrNoSpace, ErrNotCapable, ErrNotSupportedForLearner } from "../kv/errors.ts";
+import { ErrInvalidDowngradeTargetVersion, ErrNoInflightDowngrade, ErrNoSpace, ErrNotCapable, ErrNotSupportedForLearner, ErrWrongDowngradeVersionFormat } from "../kv/errors.ts";
 import { FROM_KEY } from "../kv/interval.ts";
 import { NO_LEASE } from "../kv/lease-id.ts";
 import { isReadOnly, type Store } from "../kv/store.ts";
@@ -31,6 +32,7 @@ import type { LeaderResponse, MemberRequest } from "./protocol.ts";
 import type { ReadReady } from "./reads.ts";
 
 const SNAPSHOT_CHUNK_BYTES = 32_768;
+const NEEDS_GRPC: StatusError = { kind: "error", code: "UNIMPLEMENTED", message: "only gRPC has such a request" };
 
 export type Answer = KvResponses[KvRequest["kind"]];
 /** Called once. `revision` is the store's, right after the request took effect. */
@@ -157,6 +159,12 @@ export class Requests {
       // What is deleted leaves no holes behind here.
       case "defragment":
         reply({ kind: "defragment" }, host.store.revision);
+        return undefined;
+      case "downgrade":
+        reply(downgradeRefusal(request), host.store.revision);
+        return undefined;
+      case "unknown-enum":
+        reply(NEEDS_GRPC, host.store.revision);
         return undefined;
       case "snapshot":
         reply({ kind: "snapshot", bytes: snapshotBytes(host.store, request.chunks) }, host.store.revision);
@@ -327,6 +335,12 @@ function memberRequestOf(request: ClusterRequest): MemberRequest {
   return request.kind === "member-update"
     ? { kind: request.kind, id, node: request.peerUrl }
     : { kind: request.kind, id };
+}
+
+/** There is one version. */
+function downgradeRefusal({ action, version }: DowngradeRequest): StatusError {
+  if (action === "cancel") return ErrNoInflightDowngrade;
+  return /^\d+\.\d+(\.\d+)?$/.test(version) ? ErrInvalidDowngradeTargetVersion : ErrWrongDowngradeVersionFormat;
 }
 
 /** Of the first `chunks` of a snapshot. */

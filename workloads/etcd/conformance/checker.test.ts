@@ -312,3 +312,33 @@ it("reports an alarm that no client activated once", () => {
     "valid request refused",
   ]);
 });
+
+it("takes a watch id once on a stream", () => {
+  const watches = [1, 1].map((watchId) => ({ key: "a", watchId }));
+  const opened = (...output: (string | null)[]) => anomalies({ f: "open-watches", input: { watches }, output });
+  expect(opened(null, error.DUPLICATE_WATCH)).toEqual([]);
+  expect(opened(null, null)).toEqual(["invalid watch accepted"]);
+  expect(opened(error.DUPLICATE_WATCH, null)).toEqual(["valid watch canceled"]);
+});
+
+it("disarms an alarm by its member and its type only", () => {
+  const disarm = (which: object, ...alarms: object[]) =>
+    served({ kind: "alarm", action: "deactivate", ...alarm, ...which }, 1, { alarms });
+  const [stopped, written] = [refused(put("a"), error.NO_SPACE), served(put("a"), 2)];
+  expect(anomalies(NO_SPACE, disarm({}, alarm), written)).toEqual([]);
+  expect(anomalies(NO_SPACE, disarm({}, alarm), stopped)).toEqual(["valid request refused"]);
+  for (const other of [{ member: "0" }, { alarm: "none" }]) {
+    expect(anomalies(NO_SPACE, disarm(other), stopped)).toEqual([]);
+    expect(anomalies(NO_SPACE, disarm(other), written)).toEqual(["alarm ignored"]);
+  }
+});
+
+it("refuses impossible downgrades and sort options that do not exist", () => {
+  const downgrade = (version: string) => ({ kind: "downgrade", action: "enable", version }) as const;
+  expect(anomalies(refused(downgrade("2.0"), error.INVALID_VERSION))).toEqual([]);
+  expect(anomalies(refused(downgrade("3"), error.INVALID_VERSION))).toEqual(["wrong error"]);
+  expect(anomalies(served(downgrade("2.0"), 1))).toEqual(["invalid request accepted"]);
+  const sort = { kind: "unknown-enum", field: "sort-order" } as const;
+  expect(anomalies(refused(sort, error.INVALID_SORT))).toEqual([]);
+  expect(anomalies(served(sort, 1))).toEqual(["invalid sort option accepted"]);
+});

@@ -171,10 +171,13 @@ function comparisonsOf(
       compare: (state) => compareTranscript(state, transcript, faulty),
     }));
   const { user = ROOT } = operation.input;
-  if (operation.f === "open-watches")
-    return operation.input.watches.map((request, i) => ({
-      compare: (state) => compareCreation(state, request, operation.output[i] ?? null, user),
+  if (operation.f === "open-watches") {
+    const { input, output } = operation;
+    const creations = input.watches.map((request, i) => ({ request, refusal: output[i] ?? null }));
+    return creations.map((creation, i) => ({
+      compare: (state) => compareCreation(state, creation, creations.slice(0, i), user),
     }));
+  }
   const { request } = operation.input;
   const reply = operation.output;
   const compare = (state: State) => compareReply(state, request, reply, { user, faulty });

@@ -7,7 +7,7 @@ import { attemptRead, ok } from "../outcome.ts";
 import type { Caller, ResponseHeader } from "../request.ts";
 import { padded, unpadded } from "./large-values.ts";
 import { byInterval } from "./model/auth.ts";
-import { AUTH_FAILED, codeOf, DENIED, USER_EMPTY } from "./model/errors.ts";
+import { AUTH_FAILED, codeOf, DENIED, DUPLICATE_WATCH, USER_EMPTY } from "./model/errors.ts";
 import { partsOf } from "./model/keys.ts";
 import { byAlarm } from "./model/maintenance.ts";
 import { RecordedWatch } from "./recorded-watch.ts";
@@ -178,6 +178,7 @@ function refusesWatch(reason: string, user: string | undefined): boolean {
   const reasons = [
     DENIED,
     AUTH_FAILED,
+    DUPLICATE_WATCH,
     "range is empty",
     "has been compacted",
     ...(user === NOBODY ? [USER_EMPTY] : []),

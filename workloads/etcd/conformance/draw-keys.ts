@@ -189,7 +189,15 @@ export class KeyDraw {
     ]);
   }
 
-  watch(): WatchCreateRequest {
+  /** For one stream. At times two have the same id. */
+  watches(): WatchCreateRequest[] {
+    const watches = Array.from({ length: this.#random.between(1, 3) }, () => this.#watch());
+    if (!this.invalid(0.15)) return watches;
+    const { watchId = 0 } = this.#random.pick(watches);
+    return [...watches, { ...this.#watch(), watchId }];
+  }
+
+  #watch(): WatchCreateRequest {
     const random = this.#random;
     const filters = random.pick([[], [], [], ["no-put"], ["no-delete"], ["no-put", "no-delete"]] as const);
     const start = this.invalid(0.05) ? -1 : random.chance(0.25) ? this.#state.compacted : this.revision();

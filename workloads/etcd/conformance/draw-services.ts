@@ -1,6 +1,6 @@
 /** Requests of the services beside KV and Watch. */
 import type { Random } from "../../../core/runtime/random.ts";
-import type { LeaderKey, Permission } from "../request.ts";
+import type { LeaderKey, Permission, UnknownEnumRequest } from "../request.ts";
 import type { KeyDraw } from "./draw-keys.ts";
 import { EXPIRING, LEASE_IDS, LONG_TTL, MAX_TTL } from "./model/leases.ts";
 import { keyOf, ownerOf } from "./model/locks.ts";
@@ -24,6 +24,10 @@ const PASSWORDS: readonly string[] = ["one", "two"];
 const ROLES: readonly string[] = ["r", "s"];
 /** Members that no cluster has. */
 const STRANGERS: readonly string[] = ["281474976710655", "281474976710654"];
+/** In base64, as etcd has it. A server that kept it would refuse the password. */
+const STRAY_HASH = "c3RyYXk=";
+/** No release can be downgraded to any of them. */
+const VERSIONS: readonly string[] = ["", "3", "three.four", "2.0", "3.0.0", "99.0"];
 
 export function drawLease({ random, options, keys }: Draw): ApiRequest {
   const id = keys.lease();
@@ -89,6 +93,7 @@ export function drawAuth(draw: Draw): ApiRequest {
   const name = keys.invalid(0.05) ? "" : random.pick(USERS);
   const role = keys.invalid(0.05) ? "" : random.pick(ROLES);
   const password = random.pick(PASSWORDS);
+  const hashed = random.chance(0.3) && { hashedPassword: STRAY_HASH };
   const share = random.below(100);
   if (share < 30)
     return { kind: "role-grant-permission", name: role, permission: drawPermission(draw, role) };
@@ -107,8 +112,8 @@ export function drawAuth(draw: Draw): ApiRequest {
     return random.pick<ApiRequest>([
       { kind: "login", name: GUEST, password },
       { kind: "login", name: GUEST, password },
-      { kind: "user-add", name: GUEST, password, noPassword: random.chance(0.2) },
-      { kind: "user-change-password", name: GUEST, password },
+      { kind: "user-add", name: GUEST, password, noPassword: random.chance(0.2), ...hashed },
+      { kind: "user-change-password", name: GUEST, password, ...hashed },
       { kind: random.chance(0.5) ? "user-delete" : "user-get", name: GUEST },
     ]);
   if (share < 90) {
@@ -141,11 +146,18 @@ function drawPermission({ random, options, state, keys }: Draw, role: string): P
   return { type, key, rangeEnd: isEmpty({ key, rangeEnd: fixed }) ? "" : fixed };
 }
 
-/** Alarms stand for a few requests only, or little else would be served. */
+/**
+ * Alarms stand for a few requests only, or little else would be served. An alarm is disarmed by its member and its type
+ * together: neither 0 nor NONE stands for all.
+ */
 export function drawAlarm({ random, state }: Draw): ApiRequest {
   const raised = state.alarms.length > 0 ? random.pick(state.alarms) : undefined;
   const draw = random.below(10);
   if (raised !== undefined && draw < 7) return { kind: "alarm", action: "deactivate", ...raised };
+  if (raised !== undefined && draw < 8) {
+    const other = random.pick([{ member: "0" }, { alarm: "none" }, { member: "0", alarm: "none" }] as const);
+    return { kind: "alarm", action: "deactivate", ...raised, ...other };
+  }
   const alarm = random.pick(["nospace", "nospace", "corrupt"] as const);
   const action = random.pick(["activate", "activate", "deactivate", "get"] as const);
   const member = random.pick(STRANGERS);
@@ -160,10 +172,23 @@ export function drawMaintenance({ random, keys }: Draw): ApiRequest {
     { kind: "hash-kv", revision: Math.max(0, keys.revision()) },
     { kind: "hash-kv", revision: Math.max(0, keys.revision()) },
     { kind: "defragment" },
+    {
+      kind: "downgrade",
+      action: random.pick(["validate", "enable", "cancel"] as const),
+      version: random.pick(VERSIONS),
+    },
     { kind: "snapshot", ...(random.chance(0.7) && { chunks: 1 }) },
     { kind: "member-list", linearizable: random.chance(0.5) },
     { kind: "move-leader", id },
     { kind: random.pick(["member-remove", "member-promote"]), id },
     { kind: "member-update", id, peerUrl: "http://127.0.0.1:1" },
   ]);
+}
+
+type Field = UnknownEnumRequest["field"];
+const HARMLESS: readonly Field[] = ["sort-order", "compare-result", "compare-target", "downgrade-action"];
+const FATAL: readonly Field[] = ["sort-target", "alarm-action", "alarm-type"];
+
+export function drawUnknownEnum({ random, options }: Draw): ApiRequest {
+  return { kind: "unknown-enum", field: random.pick(options.fatal ? [...HARMLESS, ...FATAL] : HARMLESS) };
 }

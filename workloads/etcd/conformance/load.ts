@@ -17,6 +17,7 @@ import {
   drawLease,
   drawLock,
   drawMaintenance,
+  drawUnknownEnum,
   foundingRequest,
   USERS,
 } from "./draw-services.ts";
@@ -99,7 +100,7 @@ function drawCall(
   if (due !== undefined) return callOf(due, options);
   if (watching.has(thread) ? random.chance(0.25) : options.watches && random.chance(0.05)) {
     if (watching.has(thread)) return { f: "close-watches", value: null };
-    const watches = Array.from({ length: random.between(1, 3) }, () => keys.watch());
+    const watches = keys.watches();
     const stalled = options.stalls && random.chance(0.3);
     return {
       f: "open-watches",
@@ -107,6 +108,7 @@ function drawCall(
     };
   }
   const request = drawRequest(draw);
+  if (request.kind === "unknown-enum") return callOf(request, options);
   const administrative =
     !["kv", "lease", "lock", "election"].includes(serviceOf(request)) || request.kind === "compact";
   const user = request.kind === "login" ? NOBODY : administrative && random.chance(0.6) ? ROOT : drawn;
@@ -137,6 +139,7 @@ function drawRequest(draw: Draw): ApiRequest {
     [5, () => keys.delete()],
     [20, () => keys.txn()],
     [share(options.invalid, 0.5), () => keys.oversized()],
+    [share(options.invalid, 0.5), () => drawUnknownEnum(draw)],
     [share(options.compactions, 2.5), compact],
     [share(options.leases, 12), () => drawLease(draw)],
     [share(options.leases && options.locks, 7), () => drawLock(draw)],

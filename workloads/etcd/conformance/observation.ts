@@ -147,6 +147,8 @@ export function accepted(
     case error.COMPACTED:
     case error.FUTURE_REVISION:
       return found("unavailable revision served", detail);
+    case error.INVALID_SORT:
+      return found("invalid sort option accepted", detail);
     case error.INVALID_MANAGEMENT:
       if (request.kind === "role-grant-permission") return found("empty permission range accepted", detail);
   }
@@ -194,16 +196,23 @@ export function compareOwner(state: State, request: LockRequest, { response }: S
   return wrong === undefined ? { after: state } : found("wrong lock owner", wrong);
 }
 
-/** `refusal`: why the watch was not created. */
+/** A watch, and why it was not created. */
+export type Creation = { readonly request: WatchCreateRequest; readonly refusal: string | null };
+
+/** `earlier`: those before it on its stream. */
 export function compareCreation(
   state: State,
-  request: WatchCreateRequest,
-  refusal: string | null,
+  { request, refusal }: Creation,
+  earlier: readonly Creation[],
   user: string,
 ): Comparison {
   const errors = new error.Errors();
   new Permissions(state, user, errors).need("read", intervalOf(request));
   const watch = `the watch ${show(request)}`;
+  const namesakes = earlier.filter((other) => request.watchId && other.request.watchId === request.watchId);
+  if (refusal === null && namesakes.some((other) => other.refusal === null))
+    return found("invalid watch accepted", `${watch} was created, although its id was in use`, state);
+  if (namesakes.length > 0 && refusal?.endsWith(error.DUPLICATE_WATCH)) return { after: state };
   if (refusal === null)
     return errors.required.length === 0
       ? { after: state }

@@ -4,8 +4,10 @@ const feature = z.boolean().default(true);
 
 /** Each feature can be switched off, so that a known bug of a server does not hide others. */
 export const Options = z.strictObject({
-  /** Malformed requests: empty keys, duplicate keys, too many operations, inverted ranges, negative revisions. */
+  /** Malformed requests: empty keys, duplicate keys, too many operations, inverted ranges, negative revisions, … */
   invalid: feature,
+  /** With `invalid`: values of enumerations that crash releases of etcd, after which nothing more is checked. */
+  fatal: z.boolean().default(false),
   nested: feature,
   /** Ranges at compacted and future revisions inside transactions that write. */
   txnRevisions: feature,
@@ -20,7 +22,7 @@ export const Options = z.strictObject({
   /** Permissions of one role that begin at the same key. */
   sameStart: feature,
   alarms: feature,
-  /** Status, hashes, snapshots, defragmentation, and changes of members that do not exist. */
+  /** Status, hashes, snapshots, defragmentation, downgrades that are refused, and changes of members that do not exist. */
   maintenance: feature,
   /** Calls that the client cancels, and watches that it does not read. */
   stalls: feature,

@@ -101,4 +101,6 @@ const READS: ReadonlySet<ApiRequest["kind"]> = new Set([
   "defragment",
   "snapshot",
   "move-leader",
+  "downgrade",
+  "unknown-enum",
 ]);

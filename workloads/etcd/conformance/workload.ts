@@ -36,6 +36,7 @@ export const apiWorkload: WorkloadFactory<KvApi> = {
     weight: 4,
     options: {
       invalid: MOSTLY,
+      fatal: [false, false, false, true],
       nested: MOSTLY,
       txnRevisions: HALF,
       compactions: MOSTLY,

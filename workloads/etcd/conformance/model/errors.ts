@@ -48,6 +48,19 @@ export const MEMBER_NOT_FOUND = error("NOT_FOUND", "member not found");
 export const NOT_LEADER = error("FAILED_PRECONDITION", "not leader");
 export const BAD_TRANSFEREE = error("FAILED_PRECONDITION", "bad leader transferee");
 
+export const MALFORMED_VERSION = error("INVALID_ARGUMENT", "wrong downgrade target version format");
+export const INVALID_VERSION = error("INVALID_ARGUMENT", "invalid downgrade target version");
+export const NO_DOWNGRADE = error("FAILED_PRECONDITION", "no inflight downgrade job");
+
+export const INVALID_SORT = error("INVALID_ARGUMENT", "invalid sort option");
+export const UNKNOWN_METHOD = error("UNKNOWN", "unknown method");
+/** The built-in store's: etcd has no error for them. */
+export const UNKNOWN_ALARM_ACTION = error("INVALID_ARGUMENT", "unknown alarm action");
+export const UNKNOWN_ALARM_TYPE = error("INVALID_ARGUMENT", "unknown alarm type");
+
+/** Why a watch is cancelled at its creation; it has no code. */
+export const DUPLICATE_WATCH = "duplicate watch ID provided on the WatchStream";
+
 export const NOT_ELECTED = error("UNKNOWN", "not leader", "election: ");
 export const NOBODY_ELECTED = error("UNKNOWN", "no leader", "election: ");
 

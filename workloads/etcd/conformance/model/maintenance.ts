@@ -1,5 +1,5 @@
 /** Alarms, compaction, and what administrators ask of a member. */
-import type { Alarm, AlarmRequest, ClusterRequest } from "../../request.ts";
+import type { Alarm, AlarmRequest, ClusterRequest, DowngradeRequest, UnknownEnumRequest } from "../../request.ts";
 import { type ApiRequest, mayWrite, type Served, serviceOf } from "../signature.ts";
 import * as error from "./errors.ts";
 import { partsOf } from "./keys.ts";
@@ -7,6 +7,8 @@ import { compare, type State } from "./state.ts";
 
 export type MaintenanceRequest =
   | ClusterRequest
+  | DowngradeRequest
+  | UnknownEnumRequest
   | Extract<
       ApiRequest,
       { readonly kind: "compact" | "alarm" | "status" | "hash" | "hash-kv" | "defragment" | "snapshot" }
@@ -18,6 +20,17 @@ type Seen = {
   readonly raftIndex?: number;
   readonly raftAppliedIndex?: number;
   readonly compactRevision?: number;
+};
+
+/** No release refuses a comparison that does not exist, and what it yields is not documented. */
+const UNKNOWN_ENUMS: { readonly [field in UnknownEnumRequest["field"]]: readonly string[] } = {
+  "sort-order": [error.INVALID_SORT],
+  "sort-target": [error.INVALID_SORT],
+  "compare-result": [],
+  "compare-target": [],
+  "alarm-action": [error.UNKNOWN_ALARM_ACTION],
+  "alarm-type": [error.UNKNOWN_ALARM_TYPE],
+  "downgrade-action": [error.UNKNOWN_METHOD],
 };
 
 /** `seen` is the server's response: it is taken where the server has a choice. */
@@ -62,6 +75,22 @@ export function runMaintenance(
       return [state, { members: seen.members?.length ? [...new Set(seen.members)] : ["a member"] }];
     case "hash":
     case "defragment":
+      return [state, {}];
+    // It is sent only with versions that no release can go back to.
+    case "downgrade": {
+      const { action, version } = request;
+      const isVersion = /^\d+\.\d+(\.\d+)?$/.test(version);
+      errors.require(action !== "cancel", isVersion ? error.INVALID_VERSION : error.MALFORMED_VERSION);
+      // Newer releases only log it.
+      errors.allow(action === "cancel", error.NO_DOWNGRADE);
+      return [state, {}];
+    }
+    case "unknown-enum":
+      errors.require(true, ...UNKNOWN_ENUMS[request.field]);
+      errors.allow(
+        state.alarms.some(({ alarm }) => alarm === "corrupt"),
+        error.CORRUPT,
+      );
       return [state, {}];
     // The rest is sent only for members that do not exist.
     case "move-leader":
