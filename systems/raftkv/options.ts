@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { DEFAULT_LIMITS } from "./node/options.ts";
 
 /** Settings of the built-in store in test runs. Sizes are small, so that short runs take snapshots and cut segments. */
 export const RaftKvOptions = z.strictObject({
@@ -11,6 +12,11 @@ export const RaftKvOptions = z.strictObject({
   snapshotEvery: z.number().int().min(5).default(1_000),
   snapshotChunkBytes: z.number().int().min(64).default(524_288),
   catchUpEntries: z.number().int().min(0).default(200),
+  catchUpBytes: z.number().int().min(1_024).default(DEFAULT_LIMITS.catchUpBytes),
+  maxBytesPerMessage: z.number().int().min(1).max(8_388_608).default(DEFAULT_LIMITS.maxBytesPerMessage),
+  maxUncommittedBytes: z.number().int().min(1).default(DEFAULT_LIMITS.maxUncommittedBytes),
+  maxUnappliedEntries: z.number().int().min(1).default(DEFAULT_LIMITS.maxUnappliedEntries),
+  maxAppliedPerTurn: z.number().int().min(1).default(DEFAULT_LIMITS.maxAppliedPerTurn),
   maxEntriesPerMessage: z.number().int().min(1).default(64),
   maxInflightMessages: z.number().int().min(1).default(64),
   segmentBytes: z.number().int().min(512).default(1_048_576),

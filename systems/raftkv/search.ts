@@ -3,6 +3,7 @@ import { longestRoundTripMs } from "../../core/regions.ts";
 import type { ShrinkingHints, SwarmDraw, SwarmHints } from "../../core/search/hints.ts";
 import { datagramFaults } from "./check.ts";
 import { sites } from "./coverage-points.ts";
+import type { Limits } from "./node/options.ts";
 import { RaftKvOptions } from "./options.ts";
 
 export const swarm: SwarmHints<RaftKvOptions> = {
@@ -34,9 +35,13 @@ function draw({ pick, given, faults, network, input }: SwarmDraw<RaftKvOptions>)
   const pieces = pick("snapshot-chunk", [64, 4_096, 524_288]);
   // A snapshot in small pieces takes seconds on such a link. Whether every member then recovers within the bound,
   // with so short a log, is not known: runs must not fail for their settings alone.
-  const hasty = snapshotEvery === 20 && catchUpEntries < 200 && (loss > 0 || latencyMs > 1);
+  const isSlow = loss > 0 || latencyMs > 1;
+  const limits = pick("limits", ["usual", "usual", "tight"]) === "tight" ? drawLimits(pick) : {};
+  const hasty = isSlow && ((snapshotEvery === 20 && catchUpEntries < 200) || "catchUpBytes" in limits);
+  const perMessage = "maxBytesPerMessage" in limits ? 1 : maxEntriesPerMessage;
   const needsDatagrams = faults.some((fault) => datagramFaults.includes(fault));
   return {
+    ...limits,
     tickMs,
     electionTicks: pick("election", [8, 10, 20]),
     preVote: pick("pre-vote", [true, true, false]),
@@ -49,7 +54,7 @@ function draw({ pick, given, faults, network, input }: SwarmDraw<RaftKvOptions>)
     // A window has to carry a thousand entries per second, or the load piles up behind it for ever.
     maxInflightMessages: Math.max(
       pick("inflight", [1, 4, 64]),
-      Math.ceil((2 * latencyMs) / maxEntriesPerMessage),
+      Math.ceil((2 * latencyMs) / perMessage),
     ),
     // Whose patience ends first, the member's or the client's?
     requestTimeoutMs:
@@ -60,6 +65,19 @@ function draw({ pick, given, faults, network, input }: SwarmDraw<RaftKvOptions>)
     watchBuffer: pick("watch-buffer", [1, 64]),
     leaseCheckpointMs: pick("lease-checkpoint", [1_000, 300_000]),
   };
+}
+
+/** Limits that no run reaches at their defaults. */
+const TIGHT: Limits = {
+  catchUpBytes: 4_096,
+  maxBytesPerMessage: 256,
+  maxUncommittedBytes: 1_024,
+  maxUnappliedEntries: 8,
+  maxAppliedPerTurn: 1,
+};
+
+function drawLimits(pick: SwarmDraw["pick"]): Partial<Limits> {
+  return Object.fromEntries(Object.entries(TIGHT).filter(([name]) => pick(name, [true, true, false])));
 }
 
 /**

@@ -17,7 +17,7 @@ import {
   type Membership,
   type MemberUpdate,
 } from "./membership.ts";
-import type { NodeOptions } from "./options.ts";
+import { type Limits, limitsOf, type NodeOptions } from "./options.ts";
 import type { Peers } from "./peers.ts";
 import { type ProposalDone, Proposals } from "./proposals.ts";
 import { type ReadReady, Reads } from "./reads.ts";
@@ -31,7 +31,6 @@ type Proposed = "proposed" | "config-change-pending" | "refused";
 const DEFAULT_MAX_REQUEST_BYTES = 1.5 * 1024 * 1024;
 /** Of an entry at most, whatever a request may be: others are sent it in one message. */
 const MAX_ENTRY_BYTES = 48 << 20;
-const MAX_UNAPPLIED_ENTRIES = 5000;
 
 interface Surroundings {
   readonly raft: RaftCore;
@@ -56,6 +55,7 @@ export class Host {
   readonly leaderRequests: LeaderRequests;
   readonly #runtime: NodeRuntime;
   readonly #options: NodeOptions;
+  readonly #limits: Limits;
   readonly #state: State;
   readonly #schedule: () => void;
 
@@ -68,9 +68,10 @@ export class Host {
     this.bug = bug;
     this.#runtime = runtime;
     this.#options = options;
+    this.#limits = limitsOf(options);
     this.#state = state;
     this.#schedule = schedule;
-    this.proposals = new Proposals(raft, member, incarnation, bug);
+    this.proposals = new Proposals(raft, member, incarnation, bug, this.#limits.maxBytesPerMessage);
     this.reads = new Reads(raft, incarnation, bug, (context, again) => {
       if (again) runtime.trace("read-asked-again", { context });
       observer?.readRequested(context, again);
@@ -108,8 +109,10 @@ export class Host {
   propose(command: Command, done: ProposalDone<Applied>): void {
     const body = encodeCommand(command);
     if (this.#isTooLarge(command, body)) done(ErrRequestTooLarge);
-    else if (this.raft.commit > this.#state.applied + MAX_UNAPPLIED_ENTRIES) done(ErrTooManyRequests);
-    else {
+    else if (this.raft.commit > this.#state.applied + this.#limits.maxUnappliedEntries) {
+      this.trace("proposal-dropped", { term: this.raft.term, reason: "too-much-unapplied" });
+      done(ErrTooManyRequests);
+    } else {
       const pending = this.proposals.add(body, this.deadline, done as ProposalDone<Outcome>);
       this.#options.observer?.proposed(command, pending.data);
       this.deadlines.add(pending);

@@ -17,7 +17,7 @@ import { Host } from "./host.ts";
 import type { NodeLog } from "./log.ts";
 import { type Member, Membership } from "./membership.ts";
 import type { Holdings, NodeObserver } from "./observer.ts";
-import type { NodeOptions } from "./options.ts";
+import { type Limits, limitsOf, type NodeOptions } from "./options.ts";
 import { Peers } from "./peers.ts";
 import type { PeerMessage } from "./protocol.ts";
 import { complete, nothingRecovered, type Recovered, recover } from "./recovery.ts";
@@ -28,15 +28,13 @@ import type { State } from "./state.ts";
 import { NodeStorage, type Received } from "./storage.ts";
 import { WalError } from "./wal.ts";
 
-const MAX_BYTES_PER_MESSAGE = 1 << 20;
-const MAX_UNCOMMITTED_BYTES = 64 << 20;
 /** A turn takes a few batches; a core whose state is damaged may go on for ever. */
 const MAX_BATCHES_PER_TURN = 100_000;
 /** No cluster gets this far between two messages: half a century of elections, one each second. */
 const MAX_TERM_JUMP = 2 ** 31;
 const DEFAULT_WATCH_BUFFER = 64;
-/** What is applied in one turn at most: a member that comes back may have a long log to apply. */
-const MAX_APPLIED_PER_TURN = { entries: 2000, bytes: 2 << 20 };
+/** Beside `maxAppliedPerTurn`, for large entries. */
+const MAX_APPLIED_BYTES_PER_TURN = 2 << 20;
 
 /** What a node with these options finds on its disk; gives way now and then. Throws WalError. */
 export function recoverNode(disk: Disk, options: NodeOptions): Generator<void, Recovered> {
@@ -52,6 +50,7 @@ export class Node {
   readonly member: MemberId;
   readonly #runtime: NodeRuntime;
   readonly #options: NodeOptions;
+  readonly #limits: Limits;
   readonly #observer: NodeObserver | undefined;
   readonly #state: State;
   readonly #storage: NodeStorage;
@@ -80,6 +79,7 @@ export class Node {
   constructor(runtime: NodeRuntime, options: NodeOptions, known?: Recovered) {
     this.#runtime = runtime;
     this.#options = options;
+    this.#limits = limitsOf(options);
     this.#observer = options.observer;
     this.member = options.member;
     this.#clusterName = String(options.clusterId);
@@ -218,11 +218,11 @@ export class Node {
       preVote: options.preVote,
       checkQuorum: options.checkQuorum,
       readMode: options.readMode,
-      maxBytesPerMessage: MAX_BYTES_PER_MESSAGE,
+      maxBytesPerMessage: this.#limits.maxBytesPerMessage,
       maxEntriesPerMessage: options.maxEntriesPerMessage,
       maxInflightMessages: options.maxInflightMessages,
-      maxUncommittedBytes: MAX_UNCOMMITTED_BYTES,
-      maxCommittedBytesPerReady: MAX_BYTES_PER_MESSAGE,
+      maxUncommittedBytes: this.#limits.maxUncommittedBytes,
+      maxCommittedBytesPerReady: this.#limits.maxBytesPerMessage,
       stepDownOnRemoval: true,
       disableProposalForwarding: false,
       random: (bound) => random.below(bound),
@@ -396,8 +396,8 @@ export class Node {
     this.#scheduled = false;
     this.#mindSleep();
     const { raft } = this;
-    const entries = this.#state.applied + MAX_APPLIED_PER_TURN.entries;
-    const bytes = this.#state.appliedBytes + MAX_APPLIED_PER_TURN.bytes;
+    const entries = this.#state.applied + this.#limits.maxAppliedPerTurn;
+    const bytes = this.#state.appliedBytes + MAX_APPLIED_BYTES_PER_TURN;
     for (let batches = 0; ; batches++) {
       if (batches > MAX_BATCHES_PER_TURN) throw new Error("raft's core hands out work without end");
       this.#host.proposals.flush();

@@ -49,7 +49,7 @@ export interface NodeObserver {
   /** The state machine has carried out the command of an entry; `applied` follows. */
   commandApplied(entry: Entry, command: Command, applied: Applied): void;
   /** The state machine has applied an entry, be there a command in it or not. */
-  applied(entry: Entry, state: Hashed): void;
+  applied(entry: Entry, state: Store): void;
   /** The state machine was replaced by that of a snapshot from another member. */
   restored(index: Index, state: Hashed): void;
   configurationApplied(index: Index, configuration: Configuration): void;

@@ -3,7 +3,38 @@ import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import type { MemberId } from "../raft/message.ts";
 import type { NodeObserver, ProgressObserver } from "./observer.ts";
 
-export interface NodeOptions {
+/** What keeps a node's memory and its turns bounded. Only tests change them, to reach them. */
+export interface Limits {
+  /** Of the log that is kept for members that are behind, and of what is applied between two snapshots. */
+  readonly catchUpBytes: number;
+  /** Of the entries in an append, a forwarded proposal or a batch to apply, roughly. A larger entry goes alone. */
+  readonly maxBytesPerMessage: number;
+  /** Above this, a leader refuses proposals. */
+  readonly maxUncommittedBytes: number;
+  /** Above this, any member refuses proposals. */
+  readonly maxUnappliedEntries: number;
+  /** Entries after which other events come first: a member that comes back may have a long log to apply. */
+  readonly maxAppliedPerTurn: number;
+}
+
+export const DEFAULT_LIMITS: Limits = {
+  catchUpBytes: 64 << 20,
+  maxBytesPerMessage: 1 << 20,
+  maxUncommittedBytes: 64 << 20,
+  maxUnappliedEntries: 5000,
+  maxAppliedPerTurn: 2000,
+};
+
+/** Those of `settings`, and the default for any that it lacks. */
+export function limitsOf(settings: Partial<Limits>): Limits {
+  const { catchUpBytes, maxBytesPerMessage, maxUncommittedBytes, maxUnappliedEntries, maxAppliedPerTurn } = {
+    ...DEFAULT_LIMITS,
+    ...settings,
+  };
+  return { catchUpBytes, maxBytesPerMessage, maxUncommittedBytes, maxUnappliedEntries, maxAppliedPerTurn };
+}
+
+export interface NodeOptions extends Partial<Limits> {
   readonly clusterId: number;
   readonly member: MemberId;
   /** The founders of the cluster, this one included; empty if it joins. */

@@ -8,6 +8,7 @@ import type { StatusError } from "../../../workloads/etcd/request.ts";
 import { ErrNoLeader, ErrTimeout, ErrTooManyRequests } from "../kv/errors.ts";
 import type { ConfigChange, MemberId, RaftCore } from "../raft/message.ts";
 import type { Waiting } from "./deadlines.ts";
+import { DEFAULT_LIMITS } from "./options.ts";
 import { encodeProposal, ownCounter } from "./proposal.ts";
 
 /** Called once, with what applying gave, or why there is nothing to wait for. */
@@ -50,9 +51,6 @@ class Pending<T> implements Waiting {
   }
 }
 
-/** What is handed in at a time, roughly: a follower forwards it as one message, which may not be of any length. */
-const MAX_BATCH_BYTES = 1 << 20;
-
 /** `T` is what the host's state machine gives back. */
 export class Proposals<T> {
   readonly #raft: RaftCore;
@@ -69,11 +67,14 @@ export class Proposals<T> {
   #unproposed: Pending<T>[] = [];
   #counter = 0;
   readonly #bug: string;
+  /** What is handed in at a time, roughly: a follower forwards it as one message, which may not be of any length. */
+  readonly #batchBytes: number;
   /** For the planted bug: what other members were asked to propose. */
   #forwarded: Pending<T>[] = [];
 
   /** `bug`: name of a planted bug, or "". */
-  constructor(raft: RaftCore, member: MemberId, incarnation: number, bug: string) {
+  constructor(raft: RaftCore, member: MemberId, incarnation: number, bug: string, batchBytes = DEFAULT_LIMITS.maxBytesPerMessage) {
+    this.#batchBytes = batchBytes;
     this.#raft = raft;
     this.#member = member;
     this.#incarnation = incarnation;
@@ -126,7 +127,7 @@ export class Proposals<T> {
     const all = this.#unproposed;
     this.#unproposed = [];
     for (let from = 0, to = 0; from < all.length; from = to) {
-      for (let bytes = 0; to < all.length && bytes < MAX_BATCH_BYTES; to++)
+      for (let bytes = 0; to < all.length && bytes < this.#batchBytes; to++)
         bytes += all[to]?.data.length ?? 0;
       if (this.#propose(to - from === all.length ? all : all.slice(from, to))) continue;
       this.#unproposed = [...all.slice(from), ...this.#unproposed];

@@ -3,7 +3,7 @@ import type { DiskError, NodeRuntime } from "../../../core/runtime/runtime.ts";
 import type { Index, RaftCore, Snapshot, SnapshotMeta } from "../raft/message.ts";
 import { type Append, Batch } from "./batch.ts";
 import { NodeLog } from "./log.ts";
-import type { NodeOptions } from "./options.ts";
+import { limitsOf, type NodeOptions } from "./options.ts";
 import type { Recovered } from "./recovery.ts";
 import { type Reception, SnapshotFiles } from "./snapshot-file.ts";
 import type { DecodedSnapshot, SnapshotSource } from "./snapshot-format.ts";
@@ -15,8 +15,6 @@ export type Received = DecodedSnapshot & { readonly reception: Reception };
 
 /** Longer than what a disk writes at once, so that other work comes in between. */
 const DEFAULT_SNAPSHOT_CHUNK_BYTES = 1 << 19;
-/** What is kept of the log for members that are behind, at most: it is in memory. */
-const MAX_CATCH_UP_BYTES = 64 << 20;
 /** A store above this is not written anew before the log has grown by half of its size. */
 const LARGE_STORE_BYTES = 16 << 20;
 
@@ -36,6 +34,7 @@ export class NodeStorage {
   readonly #wal: Wal;
   readonly #snapshots: SnapshotFiles;
   readonly #chunkBytes: number;
+  readonly #catchUpBytes: number;
   /** A snapshot of this member's own is not durable yet. */
   #saving = false;
   /** A snapshot that has come in, until raft has taken it or not. */
@@ -61,6 +60,7 @@ export class NodeStorage {
       recovered.contents,
     );
     this.#chunkBytes = options.snapshotChunkBytes ?? DEFAULT_SNAPSHOT_CHUNK_BYTES;
+    this.#catchUpBytes = limitsOf(options).catchUpBytes;
     this.#snapshots = new SnapshotFiles(runtime.disk, {
       chunkBytes: this.#chunkBytes,
       store: { bug },
@@ -188,7 +188,7 @@ export class NodeStorage {
   #isSnapshotDue(): boolean {
     const { store, applied, appliedBytes, snapshotIndex } = this.#host.state;
     const size = store.approximateBytes();
-    if (appliedBytes >= Math.max(MAX_CATCH_UP_BYTES, size / 2)) return true;
+    if (appliedBytes >= Math.max(this.#catchUpBytes, size / 2)) return true;
     return size < LARGE_STORE_BYTES && applied - snapshotIndex >= this.#options.snapshotEvery;
   }
 
@@ -200,7 +200,7 @@ export class NodeStorage {
     this.release(index);
     // Whoever is being sent a snapshot goes on from there: without the entries since, it would need the next, for ever.
     if (raft.status().progress.some(({ state }) => state === "snapshot")) return;
-    const keepFrom = this.log.indexBehind(index, catchUpEntries, MAX_CATCH_UP_BYTES);
+    const keepFrom = this.log.indexBehind(index, catchUpEntries, this.#catchUpBytes);
     if (keepFrom < this.log.firstIndex) return;
     if (bug === "log-never-truncated" && raft.role !== "leader") return;
     this.log.compact(keepFrom);

@@ -15,6 +15,7 @@ import type { SiteWatch } from "./coverage.ts";
 import type { GroundTruth } from "./ground-truth.ts";
 import { LogChronicle } from "./log-events.ts";
 import type { Chronicle } from "./node-events.ts";
+import type { RoundTrips } from "./round-trip.ts";
 
 type Append = NonNullable<Ready["append"]>;
 
@@ -42,6 +43,7 @@ export class InvariantWatch {
   readonly #sites: SiteWatch;
   readonly #truth: GroundTruth;
   readonly #chronicle: Chronicle | undefined;
+  readonly #roundTrips: RoundTrips | undefined;
   readonly #logs: LogChronicle | undefined;
   readonly #nodes = new Map<MemberId, NodeId>();
   /** By member; oldest first. */
@@ -61,7 +63,9 @@ export class InvariantWatch {
     sites: SiteWatch,
     truth: GroundTruth,
     chronicle?: Chronicle,
+    roundTrips?: RoundTrips,
   ) {
+    this.#roundTrips = roundTrips;
     this.#invariants = new RaftInvariants({ maxInflight, nameOf: (member) => this.#describe(member) });
     this.#now = now;
     this.#sites = sites;
@@ -142,6 +146,10 @@ export class InvariantWatch {
         const hash = state.hash();
         truth.applied(node, entry, hash);
         applied(entry.index, state, hash);
+        const failure = this.#roundTrips?.check(entry.index, state);
+        if (failure === undefined || this.#violation !== undefined) return;
+        const explanation = `a snapshot of ${node}'s state at index ${entry.index} cannot be restored (${failure})`;
+        this.#broken(new Violation("equal-state", member, entry.term, entry.index, explanation));
       },
       restored: (index, state) => {
         if (chronicle !== undefined) installed = { index, state };

@@ -526,6 +526,20 @@ describe("followers and progress", () => {
     observer.sent(accept(2, 1, 1, 1));
   });
 
+  it("acknowledges only entries that its leader has", () => {
+    const { observer, n1, n2 } = trio();
+    n2.follow(2);
+    n2.store([entry(1, 1), entry(2, 1), entry(3, 1)], { term: 2, vote: 0, commit: 0 });
+    n1.lead(2);
+    n1.store([entry(1, 1), entry(2, 2)], { term: 2, vote: 1, commit: 0 });
+    observer.sent(accept(2, 1, 2, 1));
+    for (const index of [2, 3])
+      expect(violation(() => observer.sent(accept(2, 1, 2, index)))).toMatchObject({
+        invariant: "acknowledge-matching",
+        index,
+      });
+  });
+
   it("may have acknowledged an entry that a later leader has removed since", () => {
     const { observer, n2 } = trio();
     n2.follow(2);
@@ -549,6 +563,32 @@ describe("followers and progress", () => {
       for (let i = 0; i < 64; i++) n1.ready({});
     });
     expect(seen).toMatchObject({ invariant, member: 1 });
+  });
+});
+
+describe("a change of configuration", () => {
+  const change = (index: Index, term: Term): Entry => ({
+    ...entry(index, term),
+    kind: "config",
+    change: { changes: [], transition: "auto" },
+  });
+
+  it("waits for the last one", () => {
+    const { n1 } = committed();
+    n1.store([change(3, 1), entry(4, 1)]);
+    expect(violation(() => n1.store([change(5, 1)]))).toMatchObject({
+      invariant: "one-change-at-a-time",
+      index: 5,
+    });
+  });
+
+  it("waits for the first commit of the term", () => {
+    const { n2 } = committed();
+    n2.commitTo(2);
+    n2.lead(2);
+    expect(violation(() => n2.store([entry(3, 2), change(4, 2)]))).toMatchObject({
+      invariant: "one-change-at-a-time",
+    });
   });
 });
 

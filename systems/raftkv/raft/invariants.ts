@@ -87,6 +87,7 @@ export class RaftInvariants {
     }
     if (shadow.isLeader) {
       if (shadow.leading !== core.term) this.#elected(shadow);
+      if (ready.append !== undefined) this.#checkChanges(shadow, ready.append.entries);
       if (this.#batches % progressInterval === 0) this.#checkProgress(shadow);
     }
     if (core.commit !== shadow.commit) this.#advanceCommit(shadow);
@@ -116,8 +117,7 @@ export class RaftInvariants {
         if (!message.reject) this.#checkVote(message.from, message.term, message.to);
         break;
       case "append-response":
-        if (!message.reject)
-          this.#shadow(message.from).checkAcknowledged(message.term, message.index, message.to);
+        if (!message.reject) this.#checkAcknowledged(message.from, message.term, message.index, message.to);
         break;
       default:
         break;
@@ -251,6 +251,24 @@ export class RaftInvariants {
   }
 
   // Commit
+
+  #checkAcknowledged(member: MemberId, term: Term, index: Index, to: MemberId): void {
+    const shadow = this.#shadow(member);
+    shadow.checkAcknowledged(term, index, to);
+    const leader = this.#leaders.get(term);
+    // In a later term, either log may have changed.
+    if (leader?.core.term !== term || shadow.core.term !== term) return;
+    const own = shadow.disk.at(index);
+    const theirs = leader.log.at(index);
+    if (own === undefined || index < leader.log.base || own.term === theirs?.term) return;
+    shadow.fail(
+      "acknowledge-matching",
+      index,
+      `acknowledges index ${index} in term ${term}, where it has an entry of term ${own.term} and its leader, ` +
+        `${this.#nameOf(leader.id)}, has ${theirs === undefined ? "none" : `one of term ${theirs.term}`}`,
+      { written: own.term },
+    );
+  }
 
   #advanceCommit(shadow: MemberShadow): void {
     const { commit } = shadow.core;
@@ -439,6 +457,24 @@ export class RaftInvariants {
   }
 
   // Configurations and starts
+
+  /** The commit may have moved since the entries were appended, which only makes this lenient. */
+  #checkChanges(leader: MemberShadow, entries: readonly Entry[]): void {
+    for (let i = 0; i < entries.length; i++) {
+      const { kind, index, term } = entries[i]!;
+      if (kind !== "config" || term !== leader.core.term) continue;
+      const { commit } = leader.core;
+      const fail = (before: string): never =>
+        leader.fail(
+          "one-change-at-a-time",
+          index,
+          `appends a change of configuration at index ${index} in term ${term}, before ${before} is committed`,
+        );
+      if (leader.log.at(commit)?.term !== term) fail("any entry of that term");
+      for (let earlier = commit + 1; earlier < index; earlier++)
+        if (leader.log.at(earlier)?.entry?.kind === "config") fail(`the one at index ${earlier}`);
+    }
+  }
 
   #checkOverlap(shadow: MemberShadow, index: Index, before: Configuration, after: Configuration): void {
     if (Math.max(before.voters.length, after.voters.length) * 2 > maxComparedMembers) return;

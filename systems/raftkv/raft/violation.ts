@@ -37,9 +37,11 @@ export type Invariant =
   | "commit-own-term"
   /** A member says it holds an entry only when its disk does (thesis 10.2.1 on writing in parallel). */
   | "acknowledge-durable"
+  /** What a follower acknowledges is the entry that its leader has at that index (paper 5.3). */
+  | "acknowledge-matching"
   /** What a disk held survives a restart, unless a write under way was about to replace it. */
   | "durable-survives-restart"
-  /** A client is told of a write only after it was committed. */
+  /** A write is acknowledged only after it was committed. */
   | "acknowledged-committed"
   /** Entries are applied in order, once per incarnation, and never ahead of the commit. */
   | "applied-committed"
@@ -49,6 +51,8 @@ export type Invariant =
   | "equal-configuration"
   /** Every quorum of a configuration shares a member with every quorum of the next one (thesis 4.1, 4.3). */
   | "quorums-intersect"
+  /** A leader appends a change of configuration only when the last one, and an entry of its term, are committed (thesis 4.1). */
+  | "one-change-at-a-time"
   /** A read that began after a commit sees it (thesis 6.4). With lease reads: only while clocks drift in bounds. */
   | "read-linearizable"
   /** A leader counts as matching only what the follower's disk holds; 0 <= match < next (thesis 10.2.1). */

@@ -3,7 +3,7 @@ import type { NodeHandle, Simulation } from "../../../cluster/simulated/definiti
 import type { NodeId } from "../../../core/history/op.ts";
 import { MILLISECOND, type NodeRuntime } from "../../../core/runtime/runtime.ts";
 import { Node } from "../node/node.ts";
-import type { NodeOptions } from "../node/options.ts";
+import { limitsOf, type NodeOptions } from "../node/options.ts";
 import type { InvariantWatch } from "../observers/invariants.ts";
 import type { ProgressWatch } from "../observers/progress/watch.ts";
 import type { RaftKvOptions } from "../options.ts";
@@ -82,6 +82,7 @@ export class Roster {
       catchUpEntries: raftkv.catchUpEntries,
       maxEntriesPerMessage: raftkv.maxEntriesPerMessage,
       maxInflightMessages: raftkv.maxInflightMessages,
+      ...limitsOf(raftkv),
       segmentBytes: raftkv.segmentBytes,
       requestTimeout: raftkv.requestTimeoutMs * MILLISECOND,
       peerTransport: raftkv.peerTransport,

@@ -19,6 +19,7 @@ import { GroundTruth } from "../observers/ground-truth.ts";
 import { InvariantWatch } from "../observers/invariants.ts";
 import { Chronicle } from "../observers/node-events.ts";
 import { ProgressWatch } from "../observers/progress/watch.ts";
+import { RoundTrips } from "../observers/round-trip.ts";
 import type { RaftKvOptions } from "../options.ts";
 import { Operator } from "./operator.ts";
 import { RecoveryCore } from "./recovery-core.ts";
@@ -55,7 +56,9 @@ function attach(cluster: Simulation<RaftKvOptions>): SimulationHooks {
   truths.set(cluster.runtime, truth);
   const chronicle = cluster.recording ? new Chronicle(now, note) : undefined;
   if (chronicle !== undefined) truth.onCarriedOut(note);
-  const invariants = new InvariantWatch(maxInflightMessages, now, coverage, truth, chronicle);
+  // As in a node's own restoration: what a planted bug loses in a snapshot is for the clients' checkers to see.
+  const roundTrips = cluster.plan.bug === "" ? new RoundTrips() : undefined;
+  const invariants = new InvariantWatch(maxInflightMessages, now, coverage, truth, chronicle, roundTrips);
   const progress = new ProgressWatch(cluster);
   const roster = new Roster(cluster, invariants, progress);
   const operator = new Operator(cluster, roster);

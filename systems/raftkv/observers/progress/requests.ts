@@ -83,6 +83,16 @@ export class RequestRules {
       );
   }
 
+  /** The node has dropped a proposal for a limit on what is uncommitted or unapplied. */
+  shed(reason: string): void {
+    const { name, node } = this.#subject;
+    if (node.applied === node.raft.status().lastIndex)
+      this.#context.report(
+        "needless refusal",
+        `${name} dropped a proposal (${reason}), although it has applied its whole log.`,
+      );
+  }
+
   /** Its client no longer waits. Only a lock is given up; everything else still ends with a response. */
   abandoned(pending: Pending): void {
     const { request, caller } = pending.message;

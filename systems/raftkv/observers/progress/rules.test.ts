@@ -4,6 +4,7 @@ import { parsePlan } from "../../../plan.ts";
 import { ErrTimeout, ErrTooManyRequests } from "../../kv/errors.ts";
 import { boundsOf } from "./bounds.ts";
 import { ElectionRules } from "./elections.ts";
+import { ReadRules } from "./reads.ts";
 import { ReplicationRules } from "./replication.ts";
 import { RequestRules } from "./requests.ts";
 import type { Context, Subject } from "./subject.ts";
@@ -20,6 +21,7 @@ function fixture(node = {}, raft = {}) {
     bounds,
     calm: { since: 0, now: () => clock.time, group: () => ["n1"] },
     alarms: {},
+    nameOf: String,
     report: (stall: string) => stalls.add(stall),
   } as unknown as Context;
   const subject = {
@@ -81,6 +83,29 @@ it("finds an idle leader that says it is busy", () => {
   expect(refused(ErrTooManyRequests)).toEqual(["needless refusal"]);
   expect(refused(ErrTooManyRequests, { applied: 4 })).toEqual([]);
   expect(refused(ErrTimeout)).toEqual([]);
+});
+
+it("finds a node that sheds load without any", () => {
+  const shed = (node = {}) => {
+    const { stalls, context, subject } = fixture(node);
+    new RequestRules(context, subject).shed("too-much-uncommitted");
+    return [...stalls];
+  };
+  expect(shed()).toEqual(["needless refusal"]);
+  expect(shed({ applied: 4 })).toEqual([]);
+});
+
+it("finds a leader that skips a request for a read index", () => {
+  const respondingTo = (...contexts: number[]) => {
+    const { stalls, context, subject } = fixture();
+    const rules = new ReadRules(context, subject);
+    for (const context of [1, 2]) rules.received({ type: "read-index", from: 2, to: 1, term: 0, context });
+    for (const context of contexts)
+      rules.sent({ type: "read-index-response", from: 1, to: 2, term: 2, context, index: 5 });
+    return [...stalls];
+  };
+  expect(respondingTo(1, 2)).toEqual([]);
+  expect(respondingTo(2)).toEqual(["unanswered request"]);
 });
 
 it("finds a member that runs on after its removal", () => {

@@ -15,6 +15,7 @@ import type { Message, RaftStatus } from "../../raft/message.ts";
 import { boundsOf, SAMPLE } from "./bounds.ts";
 import { ElectionRules } from "./elections.ts";
 import { LeaseRules } from "./leases.ts";
+import { ReadRules } from "./reads.ts";
 import { ReplicationRules } from "./replication.ts";
 import { RequestRules } from "./requests.ts";
 import { SessionRules } from "./session.ts";
@@ -158,6 +159,7 @@ class NodeRules implements Subject {
   readonly #elections: ElectionRules;
   readonly #replication: ReplicationRules;
   readonly #requests: RequestRules;
+  readonly #reads: ReadRules;
   readonly #leases: LeaseRules;
   readonly #storage: StorageRules;
   readonly #sessions = new Set<SessionRules>();
@@ -169,6 +171,7 @@ class NodeRules implements Subject {
     this.#elections = new ElectionRules(context, this);
     this.#replication = new ReplicationRules(context, this);
     this.#requests = new RequestRules(context, this);
+    this.#reads = new ReadRules(context, this);
     this.#leases = new LeaseRules(context, this);
     this.#storage = new StorageRules(context, this, disk);
   }
@@ -177,10 +180,12 @@ class NodeRules implements Subject {
     this.#elections.received(message);
     this.#replication.received(message);
     this.#requests.exchanged(message);
+    this.#reads.received(message);
   }
 
   sent(message: Message): void {
     this.#elections.sent(message);
+    this.#reads.sent(message);
     this.#requests.exchanged(message);
   }
 
@@ -195,7 +200,9 @@ class NodeRules implements Subject {
   }
 
   event(event: ClusterEvent): void {
-    if (UNREST.test(event.kind)) {
+    const isShed = event.kind === "proposal-dropped" && String(event.detail.reason).startsWith("too-much");
+    if (isShed) this.#requests.shed(String(event.detail.reason));
+    if (isShed || UNREST.test(event.kind)) {
       this.unrest = this.#context.calm.now();
       this.steadySince = NEVER;
     }
