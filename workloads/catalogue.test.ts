@@ -63,7 +63,7 @@ describe.each<[workload: string, functions: readonly string[], options?: Options
   });
 });
 
-describe("spoilt answers", () => {
+describe("corrupted responses", () => {
   it.each<[string, string, (request: KvRequest, answer: KvResponse) => KvResponse]>([
     [
       "counter",

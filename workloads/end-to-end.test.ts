@@ -89,7 +89,7 @@ describe("planted bugs", () => {
   });
 });
 
-describe("answers that get lost or spoilt", () => {
+describe("responses that get lost or corrupted", () => {
   const options = { nodes: ["n1"], concurrency: 5, timeout: 5e9, random: seededRandom(1), options: {} };
 
   it("set: accepts lost answers", async () => {

@@ -13,7 +13,7 @@ const PREFIX = "election/";
 /** The first key after all that start with the prefix. */
 const PREFIX_END = "election0";
 
-interface Office {
+interface Leadership {
   readonly lease: string;
   readonly key: string;
   readonly term: number;
@@ -25,7 +25,7 @@ export class ElectionClient implements Client<ElectionSignature> {
   readonly #api: KvApi;
   readonly #runtime: Runtime;
   readonly #patience: Nanos;
-  #office: Office | undefined;
+  #leadership: Leadership | undefined;
 
   constructor(api: KvApi, runtime: Runtime, patience: Nanos) {
     this.#api = api;
@@ -36,34 +36,34 @@ export class ElectionClient implements Client<ElectionSignature> {
   readonly invoke: Client<ElectionSignature>["invoke"] = {
     campaign: ({ ttl, value }) => attemptWrite(() => this.#campaign(ttl, value)),
     keepalive: async () => {
-      const office = this.#office;
-      if (office === undefined) return NOT_LEADING;
+      const leadership = this.#leadership;
+      if (leadership === undefined) return NOT_LEADING;
       return attemptRead(async () => {
-        const { ttl } = await this.#api.request({ kind: "lease-keep-alive", id: office.lease });
+        const { ttl } = await this.#api.request({ kind: "lease-keep-alive", id: leadership.lease });
         return ok({ ttl });
       });
     },
     proclaim: async ({ value }) => {
-      const office = this.#office;
-      if (office === undefined) return NOT_LEADING;
+      const leadership = this.#leadership;
+      if (leadership === undefined) return NOT_LEADING;
       return attemptWrite(async () =>
         ok(
-          await this.#guarded(office, {
+          await this.#guarded(leadership, {
             kind: "put",
-            key: office.key,
+            key: leadership.key,
             value: String(value),
-            lease: office.lease,
+            lease: leadership.lease,
           }),
         ),
       );
     },
     resign: async () => {
-      const office = this.#office;
-      this.#office = undefined;
-      if (office === undefined) return NOT_LEADING;
+      const leadership = this.#leadership;
+      this.#leadership = undefined;
+      if (leadership === undefined) return NOT_LEADING;
       return attemptWrite(async () => {
-        const gone = await this.#guarded(office, { kind: "delete-range", key: office.key });
-        await this.#api.request({ kind: "lease-revoke", id: office.lease }).catch(() => undefined);
+        const gone = await this.#guarded(leadership, { kind: "delete-range", key: leadership.key });
+        await this.#api.request({ kind: "lease-revoke", id: leadership.lease }).catch(() => undefined);
         return ok(gone);
       });
     },
@@ -86,8 +86,8 @@ export class ElectionClient implements Client<ElectionSignature> {
     this.#api.close();
   }
 
-  /** One write, if the key of the office is still that of the term. */
-  async #guarded({ key, term }: Office, write: RequestOp) {
+  /** One write, if the leader key is still that of the term. */
+  async #guarded({ key, term }: Leadership, write: RequestOp) {
     const { succeeded, header } = await this.#api.request({
       kind: "txn",
       compare: [{ key, target: "create", result: "equal", operand: term }],
@@ -116,7 +116,7 @@ export class ElectionClient implements Client<ElectionSignature> {
         await api.request({ kind: "lease-revoke", id: lease.id });
         return { type: "fail", error: "gave up waiting" };
       }
-      this.#office = { lease: lease.id, key, term };
+      this.#leadership = { lease: lease.id, key, term };
       return ok({ term, revision, ttl: lease.ttl, renewed: lease.renewed });
     } finally {
       lease.stop();

@@ -97,7 +97,7 @@ function behaviour(options: Options): Behaviour<RightsSignature, Memory> {
         const after = known ? spans : [...spans, { from, to }];
         return { call, memory: { ...memory, users: users.with(chosen, { name, spans: after }) } };
       }
-      return { call: { f: "act", value: { user: name, ...drawDeed(options, random) } }, memory };
+      return { call: { f: "act", value: { user: name, ...drawAccess(options, random) } }, memory };
     },
     learn(memory, event, { random }) {
       if (event.type === "invoke") return memory;
@@ -132,7 +132,7 @@ function drawChange(
   return { f: "grant", value: { user, ...span, access } };
 }
 
-/** What a deed asks for, given its interval of keys. Puts are of the first key alone. */
+/** The request for an access, given its interval of keys. Puts are of the first key alone. */
 const WAYS: readonly (Pick<AccessRequest, "how" | "access"> & {
   readonly request: (where: { readonly key: string; readonly rangeEnd: string }) => KvRequest;
 })[] = [
@@ -174,7 +174,7 @@ function txn(success: readonly RequestOp[]): TxnRequest & { readonly kind: "txn"
   return { kind: "txn", compare: [], success, failure: [] };
 }
 
-function drawDeed({ keys, nested }: Options, random: Random): AccessRequest {
+function drawAccess({ keys, nested }: Options, random: Random): AccessRequest {
   const { how, access } = random.pick(nested ? WAYS : WAYS.filter((way) => !way.how.startsWith("nested")));
   const span = drawSpan(keys, random);
   return how.includes("put") ? { how, access, from: span.from, to: span.from + 1 } : { how, access, ...span };
@@ -227,7 +227,7 @@ class RightsClient implements Client<RightsSignature> {
       this.#change(null, [{ kind: "role-revoke-permission", name: user, ...interval(span) }]),
     suspend: ({ user }) => this.#change(null, [{ kind: "user-revoke-role", name: user, role: user }]),
     reinstate: ({ user }) => this.#change(null, [{ kind: "user-grant-role", name: user, role: user }]),
-    act: (deed) => attemptWrite(() => this.#act(deed)),
+    act: (attempt) => attemptWrite(() => this.#act(attempt)),
   };
 
   close(): void {
@@ -255,14 +255,14 @@ class RightsClient implements Client<RightsSignature> {
 
   async #act({
     user,
-    ...deed
+    ...attempt
   }: RightsSignature["act"]["in"]): Promise<Outcome<{ readonly allowed: boolean }>> {
-    const way = WAYS.find(({ how }) => how === deed.how);
-    if (way === undefined) throw new TypeError(`nobody knows how to ${deed.how}`);
+    const way = WAYS.find(({ how }) => how === attempt.how);
+    if (way === undefined) throw new TypeError(`nobody knows how to ${attempt.how}`);
     for (let logins = 1; ; logins++) {
       this.#login ??= await this.#authRevision();
       try {
-        await this.#api.request(way.request(interval(deed)), { user, revision: this.#login });
+        await this.#api.request(way.request(interval(attempt)), { user, revision: this.#login });
         return ok({ allowed: true });
       } catch (error) {
         if (!(error instanceof ApiError)) throw error;

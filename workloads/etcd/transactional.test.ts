@@ -1,4 +1,4 @@
-/** The workloads of transactions on a single copy of the store: right as it is, wrong when its answers are spoilt. */
+/** The workloads of transactions on a single copy of the store: right as it is, wrong when its responses are corrupted. */
 import { describe, expect, it } from "vitest";
 import { Budget, type Verdict } from "../../core/checker.ts";
 import { lift } from "../../core/generator/source.ts";
@@ -45,7 +45,7 @@ async function judge(
 }
 
 /** The answer to a transaction, with every range changed. */
-function spoilt(
+function corrupted(
   request: KvRequest,
   answer: KvResponse,
   change: (range: Extract<TxnResponse["responses"][number], { kind: "range" }>) => object,
@@ -99,7 +99,7 @@ describe.each(cases)("%s", (_, factory, options) => {
         // Only where nothing is written: a guard would notice.
         request.kind === "txn" && request.success.some(({ kind }) => kind === "put")
           ? answer
-          : spoilt(request, answer, (range) => (++reads % 20 === 0 ? { ...range, kvs: [] } : range)),
+          : corrupted(request, answer, (range) => (++reads % 20 === 0 ? { ...range, kvs: [] } : range)),
     });
     expect(verdict.validity).toBe("invalid");
     expect(verdict.anomalies.some(({ name }) => /^G-single|^G2/.test(name))).toBe(true);

@@ -61,7 +61,7 @@ export interface SingleCopyOptions {
   readonly operations: number;
   /** Share of operations whose answer is lost, half of them before they took effect. */
   readonly lost?: number;
-  /** Spoils an answer on its way back: what a broken system would have said. */
+  /** Corrupts a response on its way back: what a broken system would have said. */
   readonly distort?: (request: KvRequest, answer: KvResponse) => KvResponse;
 }
 

@@ -1,6 +1,6 @@
 /**
  * bcrypt, for one password at a time: it lets go of the event loop every tenth of a second, but several at once would
- * each take theirs in the same turn, and cost the member its office.
+ * each take theirs in the same turn, and cost the member its leadership.
  */
 import { compare, hash } from "bcryptjs";
 

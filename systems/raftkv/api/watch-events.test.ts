@@ -15,7 +15,7 @@ const version: fc.Arbitrary<KeyValue> = fc.record({
   lease: fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n).map(String),
 });
 
-/** A change as different watches are told of it: with the version before it, and without. */
+/** A change as different watches receive it: with the version before it, and without. */
 const variants = fc
   .record({ type: fc.constantFrom("put", "delete"), kv: version, prevKv: version })
   .chain(({ type, kv, prevKv }) =>
@@ -35,7 +35,7 @@ describe("headers", () => {
   });
 });
 
-describe("events that many watches are told of", () => {
+describe("events that many watches receive", () => {
   it("are encoded as each would be by itself, whatever was told before", () => {
     fc.assert(
       fc.property(

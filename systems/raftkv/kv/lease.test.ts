@@ -81,14 +81,14 @@ describe("expiry", () => {
     expect([leader.lessor.renew("8", 0), leader.lessor.remaining("8", 0)]).toEqual([0, -1]);
   });
 
-  it("never comes within a life of the grant, the last renewal or the taking of office", () => {
+  it("never comes within a life of the grant, the last renewal or the promotion", () => {
     const event = fc.oneof(
       fc.record({
         what: fc.constantFrom("grant", "renew"),
         id: fc.constantFrom("1", "2", "3"),
         ttl: fc.integer({ min: 1, max: 5 }),
       }),
-      fc.record({ what: fc.constantFrom("office", "due", "due"), id: fc.constant("0"), ttl: fc.constant(0) }),
+      fc.record({ what: fc.constantFrom("promotion", "due", "due"), id: fc.constant("0"), ttl: fc.constant(0) }),
     );
     const steps = fc.array(fc.tuple(event, fc.nat(3)), { maxLength: 40, size: "max" });
     fc.assert(
@@ -98,7 +98,7 @@ describe("expiry", () => {
         let now = 0;
         for (const [{ what, id, ttl }, pause] of script) {
           now += pause * SECOND;
-          if (what === "office") {
+          if (what === "promotion") {
             leader.lessor.demote();
             leader.lessor.promote(now, SECOND);
             for (const known of leader.store.leaseIds()) {

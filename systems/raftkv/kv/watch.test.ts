@@ -269,7 +269,7 @@ describe("a watch", () => {
     );
   });
 
-  it("is told of a change as it happens, beside its peers, in one response a revision", () => {
+  it("receives a change as it happens, beside its peers, in one response a revision", () => {
     const store = new Store({ bug: "" });
     const hub = new WatchHub(store, { bug: "", maxEventsPerResponse: 1 });
     const [one, all, other] = [

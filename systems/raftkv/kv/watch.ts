@@ -1,7 +1,7 @@
 /**
  * All watches of one member: what each has been told, and what it is owed.
  *
- * A synced watch is owed nothing older than what is applied next, and is told of it at once. An unsynced one (it
+ * A synced watch is owed nothing older than what is applied next, and receives it at once. An unsynced one (it
  * began in the past, its reader was slow, or the store was replaced) is owed changes from `next` on; `drain` reads
  * them from the store's log until it is synced. All responses pass through one queue, so a progress response,
  * queued only when its watches are synced, cannot overtake an event.
@@ -316,7 +316,7 @@ export class WatchHub {
     else this.#unsynced.add(watch);
   }
 
-  /** Makes a synced watch, told of all changes up to `last`, remember what it is owed from then on. */
+  /** Makes a synced watch, which has all changes up to `last`, remember what it is owed from then on. */
   #desync(watch: Watch, last: Revision): void {
     if (watch.synced) {
       const replayed = this.#bug === "watch-resume-replays" ? 1 : 0;

@@ -95,7 +95,7 @@ class Syncs {
   }
 }
 
-/** Told of each sync of a file, and how long it took. */
+/** Called for each sync of a file, with how long it took. */
 type Synced = (path: string, seconds: number) => void;
 
 export class LiveDisk implements Disk {

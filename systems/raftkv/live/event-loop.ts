@@ -10,7 +10,7 @@ export class EventLoop {
   #flushes: (() => void)[] = [];
   #armed = false;
 
-  /** `crashed` is told of what an event throws. */
+  /** `crashed` is called with what an event throws. */
   constructor(crashed: (error: unknown) => void) {
     this.#crashed = crashed;
   }

@@ -60,7 +60,7 @@ describe("leases", () => {
       const old = await bed.elect();
       const id = await granted(bed, bed.api(old), 4, "a");
       const others = NAMES.filter((name) => name !== old);
-      const spoil = bed.network.inject(
+      const fault = bed.network.inject(
         others.flatMap(
           (name) =>
             [
@@ -71,7 +71,7 @@ describe("leases", () => {
         { cut: true },
       );
       await bed.until(() => bed.leader() !== old && bed.node(bed.leader()).applied > bed.node(old).applied);
-      spoil.heal();
+      fault.heal();
       for (let i = 0; i < 12; i++) {
         await bed.sleep(SECOND / 2);
         await bed.done(bed.api(bed.leader()).request({ kind: "lease-keep-alive", id }));

@@ -117,7 +117,7 @@ const samples: { readonly [T in PeerMessage["type"]]: PeerMessage & { readonly t
 };
 
 /** Every value like `value` with one part of it replaced by something else, or left out. */
-function* spoiled(value: unknown): Generator<unknown> {
+function* malformed(value: unknown): Generator<unknown> {
   if (value instanceof Uint8Array || typeof value !== "object" || value === null) {
     yield* [undefined, null, "x", {}, -1, 0.5].filter(
       (other) => typeof other !== typeof value || other === -1,
@@ -126,7 +126,7 @@ function* spoiled(value: unknown): Generator<unknown> {
     return;
   }
   for (const [field, part] of Object.entries(value))
-    for (const worse of spoiled(part))
+    for (const worse of malformed(part))
       if (Array.isArray(value)) yield value.map((element, i) => (String(i) === field ? worse : element));
       else yield { ...value, [field]: worse };
   yield null;
@@ -271,7 +271,7 @@ describe.each(Object.entries(samples))("a peer message of type %s", (_type, samp
   });
 
   it("is refused when any part of it is not what it should be", () => {
-    const accepted = [...spoiled(sample)].filter((message) => {
+    const accepted = [...malformed(sample)].filter((message) => {
       try {
         peerProtocol.decode(peerProtocol.encode(message as PeerMessage));
         return true;

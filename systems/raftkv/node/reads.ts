@@ -60,7 +60,7 @@ export class Reads {
   #confirmed: Batch[] = [];
 
   /**
-   * `asking` is told of each question before it is put to raft, and whether it was put before. `bug` names a planted
+   * `asking` is called before each request to raft, with whether that is a retry. `bug` names a planted
    * bug, or is "".
    */
   constructor(

@@ -431,7 +431,7 @@ describe("planted bugs", () => {
   });
 
   it.each(["ack-before-fsync", "directory-not-synced", "torn-tail-unchecked"])(
-    "%s loses or spoils something",
+    "%s loses or corrupts something",
     (bug) => {
       let broken = 0;
       for (let seed = 0; seed < 150; seed++) {

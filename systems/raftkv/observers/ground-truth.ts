@@ -1,5 +1,5 @@
 /**
- * What clients were told of their writes, against what the replicated log did. `ok` must have been applied, once;
+ * The outcomes that clients got for their writes, against what the replicated log did. `ok` must have been applied, once;
  * a definite failure never, by no member and at no later time. Only a simulator can look at both ends.
  *
  * A request is followed from the client's hands to the log by identity: unless messages pass through their wire

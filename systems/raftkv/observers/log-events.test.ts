@@ -3,7 +3,7 @@ import type { Json } from "../../../core/history/op.ts";
 import type { Entry } from "../raft/message.ts";
 import { LogChronicle } from "./log-events.ts";
 
-/** The numbers under which entries of term 2 are told of, one after another: each an index and its only byte. */
+/** The numbers under which entries of term 2 are reported, one after another: each an index and its only byte. */
 function numbered(...entries: readonly (readonly [number, number])[]): Json[] {
   const numbers: Json[] = [];
   const chronicle = new LogChronicle({

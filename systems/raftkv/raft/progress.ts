@@ -77,7 +77,7 @@ export class Progress {
     return this.state === "snapshot" || this.flowPaused;
   }
 
-  /** Would an append now tell the member of a commit it can use and has not been told of? */
+  /** Would an append now bring the member a commit index that it can use and has not been sent? */
   canBumpCommit(commit: Index): boolean {
     return commit > this.sentCommit && this.sentCommit < this.next - 1;
   }

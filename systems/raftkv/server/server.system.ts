@@ -53,7 +53,7 @@ describe("three servers", () => {
     await cluster.found(3);
     const [n1, , n3] = cluster.servers as [ServerProcess, ServerProcess, ServerProcess];
     await write(n1, 20, "k");
-    // The leader first: the last of three has nobody to hand its office to.
+    // The leader first: the last of three has nobody to transfer leadership to.
     const leader = await leaderOf(cluster.servers);
     const rest = cluster.servers.filter((server) => server !== leader);
     for (const server of [leader, ...rest]) expect(await server.signal("SIGTERM")).toBe(0);

@@ -183,18 +183,18 @@ export function describeContract(server: string, address: () => string): void {
       expect((await client.request({ kind: "hash-kv" })).compactRevision).toBe(revision + 1);
     });
 
-    it("waits for locks and offices, in the order of those who asked", async () => {
+    it("waits for locks and elections, in the order of those who asked", async () => {
       const grant = async () => (await client.request({ kind: "lease-grant", id: "0", ttl: 60 })).id;
-      for (const office of [{}, { value: "candidate" }]) {
-        const name = `lock${Object.keys(office).length}`;
-        const first = await client.request({ kind: "lock", name, lease: await grant(), ...office });
+      for (const campaign of [{}, { value: "candidate" }]) {
+        const name = `lock${Object.keys(campaign).length}`;
+        const first = await client.request({ kind: "lock", name, lease: await grant(), ...campaign });
         let waited = false;
-        const second = client.request({ kind: "lock", name, lease: await grant(), ...office }).then((held) => {
+        const second = client.request({ kind: "lock", name, lease: await grant(), ...campaign }).then((held) => {
           waited = true;
           return held;
         });
         const owner = await client.request({ kind: "range", key: first.key });
-        expect(owner.kvs[0]).toMatchObject({ createRevision: first.revision, value: Object.values(office)[0] ?? "" });
+        expect(owner.kvs[0]).toMatchObject({ createRevision: first.revision, value: Object.values(campaign)[0] ?? "" });
         expect(waited).toBe(false);
         await client.request({ kind: "unlock", key: first.key });
         expect((await second).revision).toBeGreaterThan(first.revision);
