@@ -69,6 +69,8 @@ export interface WorkloadSwarm {
   readonly options?: { readonly [name: string]: readonly Json[] };
   /** Its share of the first trials, relative to other workloads: 1 by default, 0 to be run only when it is named. */
   readonly weight?: number;
+  /** In place of `weight`, in hunts on real nodes. */
+  readonly realWeight?: number;
 }
 
 /** What a workload knows of how its runs get smaller. Without it, whole operations are taken out, and no more. */

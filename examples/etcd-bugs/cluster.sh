@@ -31,6 +31,12 @@ post() {
   curl --silent --noproxy '*' --max-time 30 "http://$net.$1:23790/v3/$2" --data "$3"
 }
 
+# crash MEMBER: the line with which it panicked, if it does within ten seconds.
+crash() {
+  local i
+  for i in $(seq 100); do grep --max-count 1 "^panic" "$home/n$1.log" && return; sleep 0.1; done
+}
+
 # shows PATTERN OUTPUT: prints the output, and ends the script.
 shows() {
   echo "$2"

@@ -1,10 +1,13 @@
-/** Changes of membership, one at a time, and transfers of leadership. */
+/** Changes of membership, and transfers of leadership. */
 import type { Cluster, LinkHandle, Members } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import { cutBetween, cutTowards, linksOf, written } from "../network/partition.ts";
 import { spanFault, total } from "../spans.ts";
 import { withAbsence } from "./absence.ts";
+
+/** With so many voters, two can be removed and a third lost. */
+const ROOM_FOR_A_PAIR = 5;
 
 function membersOf(cluster: Cluster<unknown>): Members {
   const members = cluster.can.members;
@@ -15,7 +18,8 @@ function membersOf(cluster: Cluster<unknown>): Members {
 /**
  * A span removes a member (wiped, so that it never returns under its old identity) and the heal brings one in, as a
  * learner first every other time: the cluster is back at its size once healed. With `estranged` it joins and is
- * promoted while it cannot reach a member that probably follows, which costs no quorum.
+ * promoted while it cannot reach a member that probably follows, which costs no quorum. With `paired`, two removals are
+ * requested at once: of two members where they can be spared, else of the same.
  */
 export const membership: Fault = spanFault({
   name: "membership",
@@ -23,20 +27,30 @@ export const membership: Fault = spanFault({
   needs: ["members"],
   leastNodes: 3,
   colour: "#16a085",
-  draw: (random) => ({ learner: random.chance(0.5), estranged: random.fork("estranged").chance(0.3) }),
+  draw: (random) => ({
+    learner: random.chance(0.5),
+    estranged: random.fork("estranged").chance(0.3),
+    ...(random.fork("paired").chance(0.3) && { paired: true }),
+  }),
   begin: (cluster, value, random) =>
     withAbsence(cluster, async () => {
       const members = membersOf(cluster);
       const { voters } = await members.list();
       if (voters.length < 3) throw new Error(`only ${voters.length} voters are left: none can be spared`);
       const victim = random.pick(voters);
-      const removed = await attempt(members.remove(victim));
+      const others = voters.length < ROOM_FOR_A_PAIR ? [victim] : voters.filter((node) => node !== victim);
+      const second = value.paired === true ? random.pick(others) : undefined;
+      const [removed] = await Promise.all([
+        attempt(members.remove(victim)),
+        second === undefined ? null : attempt(members.remove(second)),
+      ]);
       return {
-        evidence: { victim, removed },
+        evidence: { victim, removed, ...(second !== undefined && { second }) },
         async heal() {
           const cut = value.estranged === true ? await estrange(cluster, victim) : undefined;
           try {
             const added = await members.add(victim, value.learner === true);
+            if (second !== undefined && second !== victim) await members.add(second, value.learner === true);
             return { evidence: { added }, bites: 1 };
           } finally {
             await cut?.heal();

@@ -4,7 +4,7 @@ import type { NodeId } from "../../core/history/op.ts";
 import { literal } from "./values.ts";
 
 /** Fields of evidence that name one node. */
-const ROLES: readonly string[] = ["victim", "leader", "successor", "to"];
+const ROLES: readonly string[] = ["victim", "second", "leader", "successor", "to"];
 /** Fields that are shown in another way, or say how the fault was drawn. */
 const SKIPPED: readonly string[] = ["instant", "round", "target", "bites", "victim", "kind", "shape"];
 /** Links of an irregular cut that are listed. */

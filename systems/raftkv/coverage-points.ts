@@ -87,7 +87,7 @@ export const sites = [
   {
     name: "proposal-dropped",
     where: "raft",
-    summary: "a leader took a proposal for impossible now, as in a transfer",
+    summary: "a node refused a proposal for now: in a transfer, or above a limit",
   },
   {
     name: "proposal-astray",

@@ -34,6 +34,10 @@ const INVARIANTS: { readonly [name in Invariant]: readonly [title: string, claus
     "Acknowledgement before fsync",
     "a node acknowledged an entry that was not durable",
   ],
+  "acknowledge-matching": [
+    "Acknowledgement of another entry",
+    "{node} acknowledged index {index}, where its log differs from the leader's",
+  ],
   "durable-survives-restart": ["Durable state lost", "{node} restarted without what its disk had held"],
   "acknowledged-committed": [
     "Acknowledgement before commit",
@@ -48,6 +52,10 @@ const INVARIANTS: { readonly [name in Invariant]: readonly [title: string, claus
   "quorums-intersect": [
     "Disjoint quorums",
     "the membership change at index {index} allows two separate quorums",
+  ],
+  "one-change-at-a-time": [
+    "Overlapping membership changes",
+    "leader {node} appended the change at index {index} too early",
   ],
   "read-linearizable": [
     "Stale read index",
@@ -73,12 +81,15 @@ const REQUIREMENTS: { readonly [name in Invariant]: string } = {
   "commit-own-term":
     "A leader commits entries of earlier terms only through one of its own (figure 8 of the Raft paper).",
   "acknowledge-durable": "A node acknowledges an entry only once it is durable.",
+  "acknowledge-matching": "A node acknowledges only entries that its leader has.",
   "durable-survives-restart": "What was durable is there after a restart.",
   "acknowledged-committed": "A write is acknowledged only after it is committed.",
   "applied-committed": "Entries are applied in order, once, and only after they are committed.",
   "equal-state": "Nodes that have applied the same entries hold the same state.",
   "equal-configuration": "Nodes that have applied the same entries have the same membership.",
   "quorums-intersect": "Every quorum of a configuration intersects every quorum of the next.",
+  "one-change-at-a-time":
+    "A leader changes the membership only once the last change and an entry of its own term are committed.",
   "read-linearizable": "A read index covers every entry that was committed before the read.",
   "match-durable": "A leader counts an entry for a node only once it is durable there.",
   "inflight-limit": "A leader has no more appends in flight to a follower than its limit.",

@@ -64,7 +64,9 @@ export function compareReply(
   const [refusal] = errors.required;
   if (refusal !== undefined) {
     const { mismatch } = accepted(state, request, circumstances.user, errors.required);
-    return { ...(mismatch && { mismatch }), ...(wrong === undefined && { after }) };
+    // The model cannot hold an alarm of a type that does not exist.
+    const isKnown = wrong === undefined && refusal !== error.UNKNOWN_ALARM_TYPE;
+    return { ...(mismatch && { mismatch }), ...(isKnown && { after }) };
   }
   if (wrong === undefined) return { after };
   if (wrongRevision && reply.revision < revision && !mayWrite(request))
