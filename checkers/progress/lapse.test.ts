@@ -9,7 +9,14 @@ const check = (checks: Lapsing[], ...lines: string[]) => checkWith({ checks }, l
 function checkWith(settings: Partial<LapseSettings>, lines: string[]): string {
   const history = parseHistory(lines.join("\n")) as unknown as History<LapseSignature>;
   const retention = { mode: "periodic", time: 1e9 } as const;
-  const checker = lapse({ checks: [], election: 0.5e9, tokens: "jwt", tokenTtl: 3e9, retention, ...settings });
+  const checker = lapse({
+    checks: [],
+    election: 0.5e9,
+    tokens: "jwt",
+    tokenTtl: 3e9,
+    retention,
+    ...settings,
+  });
   const { validity, anomalies } = checker.check(history, new Budget(0));
   return anomalies[0]?.name ?? validity;
 }

@@ -178,7 +178,8 @@ function checkCompaction(
   const bound = compactionBound(retention);
   const isRetained = ({ output }: Polls<"history">): boolean =>
     retention.mode === "revision" && output.head - output.revision <= retention.revisions;
-  const retained = retention.mode === "periodic" ? seconds(retention.time) : `${retention.revisions} revisions`;
+  const retained =
+    retention.mode === "periodic" ? seconds(retention.time) : `${retention.revisions} revisions`;
   const isCalm = calmBetween(history);
   const firsts = new Map<Process, Polls<"history">>();
   let compacted = 0;
@@ -211,7 +212,11 @@ function checkCompaction(
 }
 
 /** A compaction by revision keeps so many before the newest. A fault may compact whatever was there when it ended. */
-function checkRetention(history: History<LapseSignature>, { retention }: LapseSettings, findings: Findings): void {
+function checkRetention(
+  history: History<LapseSignature>,
+  { retention }: LapseSettings,
+  findings: Findings,
+): void {
   if (retention.mode !== "revision") return;
   const calmAt = calmSince(history);
   /** The revision of the first write of each calm, by its start. */

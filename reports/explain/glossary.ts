@@ -291,7 +291,10 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "wrong watch event": ["Wrong watch event", "a watch delivered an event that the model does not have"],
   "progress ahead of events": ["Premature progress notification", "it overtook earlier events"],
   "valid watch canceled": ["Valid watch canceled", "a watch was refused or canceled without cause"],
-  "invalid sort option accepted": ["Invalid sort option accepted", "a range was served instead of being rejected"],
+  "invalid sort option accepted": [
+    "Invalid sort option accepted",
+    "a range was served instead of being rejected",
+  ],
   "invalid watch accepted": ["Invalid watch accepted", "a watch was served instead of being rejected"],
   "forbidden act": ["Permission bypass", "{user}'s {request} was served without {permissions} permission"],
   "refused right": ["Permitted request denied", "{user}'s {request} was denied despite its permission"],

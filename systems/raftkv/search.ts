@@ -52,10 +52,7 @@ function draw({ pick, given, faults, network, input }: SwarmDraw<RaftKvOptions>)
     catchUpEntries,
     maxEntriesPerMessage,
     // A window has to carry a thousand entries per second, or the load piles up behind it for ever.
-    maxInflightMessages: Math.max(
-      pick("inflight", [1, 4, 64]),
-      Math.ceil((2 * latencyMs) / perMessage),
-    ),
+    maxInflightMessages: Math.max(pick("inflight", [1, 4, 64]), Math.ceil((2 * latencyMs) / perMessage)),
     // Whose patience ends first, the member's or the client's?
     requestTimeoutMs:
       pick("request-timeout", [5_000, 5_000, 1_000]) + Math.ceil(6 * longestRoundTripMs(input)),

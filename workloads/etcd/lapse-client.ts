@@ -1,5 +1,11 @@
 /** The client of the workload `lapse`. Between its operations it holds two streams, a token and a revision. */
-import { type LapseSettings, type LapseSignature, STREAMS, type StreamKind, tokenBound } from "../../checkers/progress/lapse.ts";
+import {
+  type LapseSettings,
+  type LapseSignature,
+  STREAMS,
+  type StreamKind,
+  tokenBound,
+} from "../../checkers/progress/lapse.ts";
 import type { Client } from "../../core/client.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { type Clock, MILLISECOND } from "../../core/runtime/runtime.ts";

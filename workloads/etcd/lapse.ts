@@ -1,6 +1,13 @@
 /** Holds streams, tokens and old revisions until the server ends them. The simulator has no server around its nodes. */
 import { z } from "zod";
-import { compactionBound, type LapseSettings, type LapseSignature, type Lapsing, lapse, tokenBound } from "../../checkers/progress/lapse.ts";
+import {
+  compactionBound,
+  type LapseSettings,
+  type LapseSignature,
+  type Lapsing,
+  lapse,
+  tokenBound,
+} from "../../checkers/progress/lapse.ts";
 import { stagger, timeLimit } from "../../core/generator/timing.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { UsageError } from "../../core/plan.ts";
@@ -73,12 +80,7 @@ export const lapseWorkload: WorkloadFactory<ServerApi> = {
     realWeight: 1,
     options: {
       // Most faults leave every node its leader, and then it has nothing to say of streams.
-      checks: [
-        ["token", "history"],
-        ["token", "history"],
-        ["token", "history"],
-        [...CHECKS],
-      ],
+      checks: [["token", "history"], ["token", "history"], ["token", "history"], [...CHECKS]],
       tokens: ["jwt", "simple"],
       tokenTtlSeconds: [2, 3],
       compaction: ["periodic", "revision"],

@@ -36,7 +36,8 @@ export class Authentication {
   /** `flag` is what etcd's --auth-token takes. Throws when it makes no sense, or its files cannot be read. */
   constructor({ node }: LocalMember, flag = "simple", simpleTtl = DEFAULT_TTL, bug = "") {
     this.#node = node;
-    this.tokens = flag === "simple" ? new SimpleTokens(node, simpleTtl, bug) : new WebTokens(parseFlag(flag), bug);
+    this.tokens =
+      flag === "simple" ? new SimpleTokens(node, simpleTtl, bug) : new WebTokens(parseFlag(flag), bug);
   }
 
   /** Nobody while there is no authentication. Throws or rejects with RpcError. */

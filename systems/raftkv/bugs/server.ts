@@ -25,7 +25,8 @@ export const serverBugs: readonly ServerBug[] = [
   },
   {
     name: "retention-too-short",
-    mutation: "compaction by revision keeps one revision too few; needs `workloadOptions.compaction=revision`",
+    mutation:
+      "compaction by revision keeps one revision too few; needs `workloadOptions.compaction=revision`",
     ...found,
   },
 ];

@@ -88,7 +88,11 @@ describe("expiry", () => {
         id: fc.constantFrom("1", "2", "3"),
         ttl: fc.integer({ min: 1, max: 5 }),
       }),
-      fc.record({ what: fc.constantFrom("promotion", "due", "due"), id: fc.constant("0"), ttl: fc.constant(0) }),
+      fc.record({
+        what: fc.constantFrom("promotion", "due", "due"),
+        id: fc.constant("0"),
+        ttl: fc.constant(0),
+      }),
     );
     const steps = fc.array(fc.tuple(event, fc.nat(3)), { maxLength: 40, size: "max" });
     fc.assert(

@@ -312,7 +312,8 @@ export class Node {
     this.#mindSleep();
     this.#tickDue += this.#options.tick;
     this.raft.tick();
-    if (this.#options.bug !== "requests-never-expire") this.#host.deadlines.check(this.#runtime.clock.monotonic());
+    if (this.#options.bug !== "requests-never-expire")
+      this.#host.deadlines.check(this.#runtime.clock.monotonic());
     this.#host.reads.tick();
     this.#host.leaderRequests.tick();
     this.#host.leases.tick();
@@ -412,7 +413,8 @@ export class Node {
         this.#applier.apply(ready.committed);
         this.#storage.snapshotIfDue();
       }
-      for (const read of ready.readStates) this.#host.reads.confirmed(read.context, read.index, this.#state.applied);
+      for (const read of ready.readStates)
+        this.#host.reads.confirmed(read.context, read.index, this.#state.applied);
       if (this.#state.applied > entries || this.#state.appliedBytes > bytes) {
         this.#scheduled = true;
         this.#runtime.timer(0, this.#pump);

@@ -73,7 +73,13 @@ export class Proposals<T> {
   #forwarded: Pending<T>[] = [];
 
   /** `bug`: name of a planted bug, or "". */
-  constructor(raft: RaftCore, member: MemberId, incarnation: number, bug: string, batchBytes = DEFAULT_LIMITS.maxBytesPerMessage) {
+  constructor(
+    raft: RaftCore,
+    member: MemberId,
+    incarnation: number,
+    bug: string,
+    batchBytes = DEFAULT_LIMITS.maxBytesPerMessage,
+  ) {
     this.#batchBytes = batchBytes;
     this.#raft = raft;
     this.#member = member;

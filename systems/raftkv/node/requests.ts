@@ -16,7 +16,14 @@ import type {
 } from "../../../workloads/etcd/request.ts";
 import { costOf } from "../kv/alarm-table.ts";
 import type { Applied, Command } from "../kv/command.ts";
-import { ErrInvalidDowngradeTargetVersion, ErrNoInflightDowngrade, ErrNoSpace, ErrNotCapable, ErrNotSupportedForLearner, ErrWrongDowngradeVersionFormat } from "../kv/errors.ts";
+import {
+  ErrInvalidDowngradeTargetVersion,
+  ErrNoInflightDowngrade,
+  ErrNoSpace,
+  ErrNotCapable,
+  ErrNotSupportedForLearner,
+  ErrWrongDowngradeVersionFormat,
+} from "../kv/errors.ts";
 import { FROM_KEY } from "../kv/interval.ts";
 import { NO_LEASE } from "../kv/lease-id.ts";
 import { isReadOnly, type Store } from "../kv/store.ts";
@@ -32,7 +39,11 @@ import type { LeaderResponse, MemberRequest } from "./protocol.ts";
 import type { ReadReady } from "./reads.ts";
 
 const SNAPSHOT_CHUNK_BYTES = 32_768;
-const NEEDS_GRPC: StatusError = { kind: "error", code: "UNIMPLEMENTED", message: "only gRPC has such a request" };
+const NEEDS_GRPC: StatusError = {
+  kind: "error",
+  code: "UNIMPLEMENTED",
+  message: "only gRPC has such a request",
+};
 
 export type Answer = KvResponses[KvRequest["kind"]];
 /** Called once. `revision` is the store's, right after the request took effect. */
@@ -340,7 +351,9 @@ function memberRequestOf(request: ClusterRequest): MemberRequest {
 /** There is one version. */
 function downgradeRefusal({ action, version }: DowngradeRequest): StatusError {
   if (action === "cancel") return ErrNoInflightDowngrade;
-  return /^\d+\.\d+(\.\d+)?$/.test(version) ? ErrInvalidDowngradeTargetVersion : ErrWrongDowngradeVersionFormat;
+  return /^\d+\.\d+(\.\d+)?$/.test(version)
+    ? ErrInvalidDowngradeTargetVersion
+    : ErrWrongDowngradeVersionFormat;
 }
 
 /** Of the first `chunks` of a snapshot. */

@@ -14,5 +14,9 @@ function failures(bug: string) {
 
 it("reads a snapshot back as soon as the state has a new part", () => {
   expect(failures("")).toEqual([undefined, undefined, undefined]);
-  expect(failures("snapshot-omits-leases")).toEqual([undefined, undefined, expect.stringMatching(/snapshot/)]);
+  expect(failures("snapshot-omits-leases")).toEqual([
+    undefined,
+    undefined,
+    expect.stringMatching(/snapshot/),
+  ]);
 });

@@ -166,7 +166,11 @@ describe("a configuration", () => {
     [{ "auto-compaction-mode": "sometimes" }, "has to be one of periodic, revision"],
     [{ "auth-token-ttl": "5m" }, "has to be an integer"],
     [
-      { "auto-compaction-mode": "revision", "auto-compaction-retention": "9", "auto-compaction-interval": "0s" },
+      {
+        "auto-compaction-mode": "revision",
+        "auto-compaction-retention": "9",
+        "auto-compaction-interval": "0s",
+      },
       "has to be from 100ms to 24h",
     ],
     [{ "auto-compaction-retention": "soon" }, "has to be a time such as 30m or 1h"],

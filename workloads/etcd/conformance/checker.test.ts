@@ -315,7 +315,8 @@ it("reports an alarm that no client activated once", () => {
 
 it("takes a watch id once on a stream", () => {
   const watches = [1, 1].map((watchId) => ({ key: "a", watchId }));
-  const opened = (...output: (string | null)[]) => anomalies({ f: "open-watches", input: { watches }, output });
+  const opened = (...output: (string | null)[]) =>
+    anomalies({ f: "open-watches", input: { watches }, output });
   expect(opened(null, error.DUPLICATE_WATCH)).toEqual([]);
   expect(opened(null, null)).toEqual(["invalid watch accepted"]);
   expect(opened(error.DUPLICATE_WATCH, null)).toEqual(["valid watch canceled"]);

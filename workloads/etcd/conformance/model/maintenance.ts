@@ -1,5 +1,11 @@
 /** Alarms, compaction, and what administrators ask of a member. */
-import type { Alarm, AlarmRequest, ClusterRequest, DowngradeRequest, UnknownEnumRequest } from "../../request.ts";
+import type {
+  Alarm,
+  AlarmRequest,
+  ClusterRequest,
+  DowngradeRequest,
+  UnknownEnumRequest,
+} from "../../request.ts";
 import { type ApiRequest, mayWrite, type Served, serviceOf } from "../signature.ts";
 import * as error from "./errors.ts";
 import { partsOf } from "./keys.ts";
