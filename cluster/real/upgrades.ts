@@ -1,6 +1,6 @@
 /** Upgrades: a node is stopped, and started on its old data as another version. */
 import type { Upgrades } from "../../core/cluster.ts";
-import type { Nodes } from "./nodes.ts";
+import { type Nodes, SPARED } from "./nodes.ts";
 import type { Probes } from "./probes.ts";
 import { type Change, changesOf } from "./versions.ts";
 
@@ -14,9 +14,11 @@ export function upgradesOf(nodes: Nodes, probes: Probes): Upgrades {
     async replace(node, version) {
       const own = nodes.get(node);
       if (own.leaving || own.vacant) throw new Error(`${node} is being removed from the cluster`);
+      if (nodes.core.has(node)) throw new Error(`${node} was ${SPARED}`);
       const { from, to } = changes.find((change) => change.node === node) as Change;
-      await nodes.inject(node, "stop", (member) => member.stop());
+      // Before the stop: another fault may start the node meanwhile, and must not start the version that it had.
       own.spec = { ...own.spec, upgraded: version === "new" };
+      await nodes.inject(node, "stop", (member) => member.stop());
       await nodes.start(node);
       return version === "new" ? { from, to } : { from: to, to: from };
     },

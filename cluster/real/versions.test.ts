@@ -9,6 +9,7 @@ import { resolve } from "../../src/run/resolve.ts";
 import { defineSystem, type SystemDefinition } from "../../systems/define.ts";
 import { layoutOf } from "../docker/layout.ts";
 import { launchOf } from "./launch.ts";
+import { upgradesOf } from "./upgrades.ts";
 
 const store = defineSystem({
   name: "store",
@@ -78,4 +79,18 @@ describe("a version", () => {
       expect(() => new Admission(project, [kind], []).admit("run", plan)).toThrow("could name a program");
     },
   );
+});
+
+it("a node that another fault starts during its upgrade comes up as the new version", async () => {
+  const started = [];
+  const own = { spec: {}, member: { stop: () => nodes.start() } };
+  const nodes = {
+    ...{ system: store, backend: "processes", names: ["n1"], core: new Set() },
+    plan: completePlan({ nodes: 1, upgrade: { to: "echo" } }, store),
+    get: () => own,
+    inject: (_node, _what, fault) => fault(own.member),
+    start: async () => started.push(own.spec.upgraded),
+  };
+  await upgradesOf(nodes, undefined).replace("n1", "new");
+  expect(started).toEqual([true, true]);
 });

@@ -1,6 +1,5 @@
 /** `faultline compat OLD NEW`: what two versions of etcd answer differently, and how fast. */
-import { accessSync, constants, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { writeFileSync } from "node:fs";
 import { stderr, stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
@@ -20,6 +19,7 @@ import {
 } from "../differential/page.ts";
 import { sidesOf } from "../differential/sides.ts";
 import { seconds } from "../settings/spellings.ts";
+import { requireWritable } from "./file-errors.ts";
 import { addJsonOption, printJson } from "./output.ts";
 import { natural, planInput } from "./plan-options.ts";
 import { printable } from "./terminal.ts";
@@ -75,7 +75,7 @@ async function compat(old: string, next: string, flags: CompatFlags): Promise<vo
     seconds: seconds("--duration", flags.duration),
   };
   const sides = sidesOf([old, next], { ...settingsOf(flags), place: flags.place });
-  if (flags.page !== undefined) accessSync(dirname(flags.page), constants.W_OK);
+  if (flags.page !== undefined) requireWritable("--page", flags.page);
   const comparison = await compareVersions(sides, effort, (phase) => {
     if (stderr.isTTY) stderr.write(pc.dim(`comparing ${phase}…\n`));
   });

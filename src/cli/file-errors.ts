@@ -1,4 +1,7 @@
 /** Errors of the machine's files that a user can fix, and that need no stack trace. */
+import fs from "node:fs";
+import { dirname } from "node:path";
+import { UsageError } from "../../core/plan.ts";
 
 const REASONS: { readonly [code: string]: string } = {
   ENOSPC: "the disk is full; free some space, or write to another disk",
@@ -21,4 +24,18 @@ export function fileProblem(error: unknown): string | undefined {
   if (isOfFile && Object.hasOwn(REASONS, code))
     return `${path ?? `cannot ${syscall}`}: ${REASONS[code]} (${code})`;
   return fileProblem(error.cause);
+}
+
+/** For a file that is written at the end of a long command. Throws UsageError that names the `flag`. */
+export function requireWritable(flag: string, path: string): void {
+  const exists = fs.existsSync(path);
+  if (path === "" || (exists && fs.statSync(path).isDirectory()))
+    throw new UsageError(`${flag}: ${path || "."} is a directory; name a file`);
+  try {
+    // The slash fails for a parent that is a file.
+    fs.accessSync(exists ? path : `${dirname(path)}/`, fs.constants.W_OK);
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    throw new UsageError(`${flag}: ${path} cannot be written (${code}); name a file in a writable directory`);
+  }
 }

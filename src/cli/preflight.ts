@@ -1,12 +1,11 @@
 /** `faultline preflight`: is a running etcd cluster set up well? */
 import fs from "node:fs";
-import { dirname } from "node:path";
 import { stderr, stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
-import { UsageError } from "../../core/plan.ts";
 import { renderPreflight } from "../preflight/page.ts";
 import { type CheckResult, label, type PreflightResult } from "../preflight/result.ts";
+import { requireWritable } from "./file-errors.ts";
 import { addJsonOption, printJson } from "./output.ts";
 import { addPreflightOptions, type PreflightFlags, preflightOptions } from "./preflight-flags.ts";
 import { printable, warn } from "./terminal.ts";
@@ -29,7 +28,7 @@ export function preflightCommand(): Command {
     .addHelpText("after", EXAMPLES)
     .action(async (flags: PreflightFlags) => {
       const report = flags.report as string | undefined;
-      if (report !== undefined) requireWritable(report);
+      if (report !== undefined) requireWritable("--report", report);
       const result = await examine(flags);
       if (result.leftBehind !== undefined) warn(result.leftBehind);
       stdout.write(`\n${COLOURS[result.status](pc.bold(label(result.status)))}  ${result.summary}\n`);
@@ -40,16 +39,6 @@ export function preflightCommand(): Command {
       }
       process.exitCode = EXIT_CODES[result.status];
     });
-}
-
-function requireWritable(path: string): void {
-  try {
-    fs.accessSync(fs.existsSync(path) ? path : dirname(path), fs.constants.W_OK);
-  } catch (error) {
-    throw new UsageError(`--report: ${path} cannot be written (${(error as NodeJS.ErrnoException).code})`);
-  }
-  if (fs.statSync(path, { throwIfNoEntry: false })?.isDirectory() === true)
-    throw new UsageError(`--report: ${path} is a directory; name a file`);
 }
 
 /** The first signal cleans up and exits; the second does not wait. */

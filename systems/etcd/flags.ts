@@ -15,7 +15,7 @@ export function hasOption(version: string | undefined, option: keyof typeof SINC
   return isAtLeast(version, SINCE[option]);
 }
 
-function isAtLeast(version: string | undefined, first: string): boolean {
+export function isAtLeast(version: string | undefined, first: string): boolean {
   return version !== undefined && version.localeCompare(first, "en", { numeric: true }) >= 0;
 }
 

@@ -1,4 +1,4 @@
-/** What the lines of etcd's log mean, from 3.4 to 3.6 with `--logger zap`. */
+/** What the lines of etcd's log mean, from 3.4 to 3.7 with `--logger zap`. */
 import type { LogPatterns } from "../../cluster/real/definition.ts";
 
 /** An entry of zap's at a level from which etcd does not come back. */
@@ -50,7 +50,7 @@ export const logs: LogPatterns = {
     "log-truncated": /found conflict at index/,
     "config-applied": /"msg":"(?:added|removed|promote|updated) member"/,
     "snapshot-begun": /"msg":"triggering snapshot"/,
-    "snapshot-saved": /"msg":"saved snapshot"/,
+    "snapshot-saved": /"msg":"saved snapshot(?: to disk)?"/,
     "snapshot-sent": /"msg":"sending merged snapshot"/,
     "snapshot-received": /"msg":"received and saved database snapshot"/,
     "snapshot-restored": /"msg":"(?:applying snapshot|restoring mvcc store)"/,
@@ -59,6 +59,7 @@ export const logs: LogPatterns = {
     "compaction-finished": /"msg":"finished scheduled compaction"/,
     "defragmentation-begun": /"msg":"defragmenting"/,
     "defragmentation-finished": /"msg":"(?:defragmented|finished defragmenting directory)"/,
+    // From 3.6 on, etcd logs no line for it.
     "alarm-raised": /"msg":"alarm raised"/,
     "auth-changed":
       /"msg":"(?:(?:en|dis)abled authentication|(?:added|created|deleted|granted|revoked)\S* a )/,

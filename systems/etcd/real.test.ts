@@ -1,10 +1,11 @@
 import fs from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, expect, it } from "vitest";
+import { dirname, join } from "node:path";
+import { afterAll, expect, it, onTestFinished, vi } from "vitest";
 import { launchOf } from "../../cluster/real/launch.ts";
 import { NodeLog } from "../../cluster/real/node-log.ts";
 import { completePlan } from "../../core/system.ts";
+import { backup, checkBackup } from "./backup.ts";
 import { flagsOf, requireOptions } from "./flags.ts";
 import { logs } from "./logs.ts";
 import { EtcdOptions } from "./options.ts";
@@ -43,6 +44,9 @@ it("an event is heard once, when its line is complete", () => {
   expect(log.newEvents()).toEqual(["become-leader"]);
   fs.appendFileSync(log.file, 'shot"}\n');
   expect([log.newEvents(), log.newEvents()]).toEqual([["snapshot-saved"], []]);
+  // As 3.6 and 3.7 put it.
+  fs.appendFileSync(log.file, '{"msg":"saved snapshot to disk"}\n');
+  expect(log.newEvents()).toEqual(["snapshot-saved"]);
 });
 
 it("3.7 gets no experimental flag, and feature gates for switches", () => {
@@ -86,4 +90,19 @@ it("flags follow the version", () => {
   expect(flagsOf(options, "3.4.23")).not.toContain(stored);
   expect(() => requireOptions(options, "3.5.9")).toThrow("etcd.catchUpEntries needs etcd 3.5.14 or later");
   expect(() => requireOptions(options, "3.6.0")).not.toThrow();
+});
+
+it("a snapshot is restored by the tool beside the binary, which from 3.6 on has to be etcdutl", () => {
+  const install = (directory: string, name: string) => {
+    fs.mkdirSync(join(home, directory), { recursive: true });
+    fs.writeFileSync(join(home, directory, name), "#!/bin/sh\necho etcd Version: 3.6.1\n", { mode: 0o755 });
+    return join(home, directory, name);
+  };
+  vi.stubEnv("PATH", dirname(install("path", "etcdctl")));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const options = EtcdOptions.parse({ binary: install("release", "etcd") });
+  expect(() => checkBackup(options)).toThrow("etcd 3.6.1 needs its etcdutl");
+  install("path", "etcdutl");
+  const own = install("release", "etcdutl");
+  expect(backup.restore({ options, nodes: [] }, "file")[0]).toBe(own);
 });

@@ -1,14 +1,15 @@
 /** etcd itself, 3.4 to 3.7: the program on the PATH, or the one that the plan names. */
 
 import type { ContainerSystem } from "../../cluster/docker/definition.ts";
-import { lacksCommands, onPath } from "../../cluster/installation.ts";
+import { onPath } from "../../cluster/installation.ts";
 import { type Plan, UsageError } from "../../core/plan.ts";
 import { ETCD_COMPACTION_SECONDS, lapseOptions } from "../../workloads/etcd/lapse.ts";
 import { admin, defragment, leads, quota, ready } from "./admin.ts";
+import { backup, checkBackup } from "./backup.ts";
 import { clientEvents } from "./client/reporting.ts";
 import { flagsOf, requireOptions } from "./flags.ts";
 import { logs } from "./logs.ts";
-import { clientUrl, founderFlags, lapseFlags, memberFlags, PORTS, rootFlags } from "./members.ts";
+import { lapseFlags, memberFlags, PORTS } from "./members.ts";
 import type { EtcdOptions } from "./options.ts";
 import { expectedVersion, versionIn, versionOf, versions } from "./versions.ts";
 
@@ -22,8 +23,7 @@ export function check({ place, bug, faults, workload, workloadOptions }: Plan, o
   const { binary, image } = options;
   if (bug !== "") throw new UsageError(`bug ${bug} is planted in raftkv; etcd has only bugs of its own`);
   if (workload === "lapse") checkLapse(lapseOptions(workloadOptions), options);
-  const missing = faults.includes("restore") ? lacksCommands("etcdctl") : undefined;
-  if (missing !== undefined) throw new UsageError(`fault restore: ${missing}`);
+  if (faults.includes("restore")) checkBackup(options);
   if (place === "docker" && image !== undefined) return;
   if (image !== undefined)
     throw new UsageError(`etcd.image: backend ${place} has no containers; add --place docker`);
@@ -80,22 +80,7 @@ export const real: Omit<ContainerSystem<EtcdOptions>, "name"> = {
     defragment,
     quota,
     keptEntries: ({ snapshotCount, catchUpEntries = CATCH_UP_ENTRIES }) => snapshotCount + catchUpEntries,
-    backup: {
-      save: ({ address, plan }, file) => [
-        "etcdctl",
-        "--endpoints",
-        clientUrl(address),
-        "snapshot",
-        "save",
-        ...rootFlags(plan),
-        file,
-      ],
-      // Since etcd 3.5 there is a program of its own for it, and in 3.6 no other has it.
-      restore: (node, file) => [
-        onPath("etcdutl") ?? "etcdctl",
-        ...["snapshot", "restore", file, ...founderFlags({ ...node, cluster: node.nodes })],
-      ],
-    },
+    backup,
   },
   versions,
   logs,

@@ -10,6 +10,7 @@ import {
   type Special,
   type UnaryCall,
 } from "../../../systems/etcd/client/calls.ts";
+import { CHANNEL_OPTIONS } from "../../../systems/etcd/client/client.ts";
 import { toHeader } from "../../../systems/etcd/client/convert.ts";
 import { failureOf } from "../../../systems/etcd/client/failure.ts";
 import { WatchStream } from "../../../systems/etcd/client/watch.ts";
@@ -33,15 +34,6 @@ const STALE_TOKEN = /invalid auth token|revision of auth store is old/;
 /** For requests that read the whole database. */
 const LONG_MS = 60_000;
 
-/** No proxy, no DNS records but the address, no hidden retries. */
-const OPTIONS: grpc.ClientOptions = {
-  "grpc.use_local_subchannel_pool": 1,
-  "grpc.enable_retries": 0,
-  "grpc.enable_http_proxy": 0,
-  "grpc.service_config_disable_resolution": 1,
-  "grpc.max_receive_message_length": -1,
-};
-
 const bytesOf = (bytes: Buffer): Buffer => bytes;
 
 /** Methods reject with ApiError. Timeouts are milliseconds. */
@@ -60,7 +52,7 @@ export class Connection {
     // An IP address may not be sent as the server's name, and gRPC's library always sends one.
     const named = secure && net.isIP(host) !== 0 ? { "grpc.ssl_target_name_override": "etcd" } : {};
     const target = `dns:${url.slice(url.indexOf("//") + 2)}`;
-    this.#client = new grpc.Client(target, credentialsOf(endpoint, access), { ...OPTIONS, ...named });
+    this.#client = new grpc.Client(target, credentialsOf(endpoint, access), { ...CHANNEL_OPTIONS, ...named });
   }
 
   /** A timeout for requests that read the whole database. */

@@ -13,7 +13,7 @@ import { fetchText } from "./metrics.ts";
 /** Ids are hexadecimal, as etcdctl prints them. */
 export interface Member {
   readonly id: string;
-  /** Its id, if it has never started. */
+  /** Unique: its id if it has never started, and with its id if another has the same. */
   readonly name: string;
   readonly started: boolean;
   readonly learner: boolean;
@@ -111,22 +111,27 @@ async function contact(
   if ("problem" in shaken) return { url, ...shaken };
   const connection = new Connection(endpoint, access);
   opened(connection);
-  try {
-    await connection.logIn();
-  } catch (error) {
-    // A learner, or a member without a quorum, logs nobody in, and may still report its status.
-    if (/authentication failed|no password user/.test((error as Error).message))
-      throw new UsageError(`${url} refuses the user or the password; check --user and --password`);
-  }
+  // A learner, or a member without a quorum, logs nobody in, and may still report its status.
+  const noLogin = await connection.logIn().catch((error: Error) => error);
+  if (noLogin && /authentication failed|no password user/.test(noLogin.message))
+    throw new UsageError(`${url} refuses the user or the password; check --user and --password`);
   try {
     return { connection, tls: shaken.tls, status: await statusOf(connection) };
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
-    const remedy = isDenied(error)
-      ? remedyFor(error)
-      : "check that this is etcd's client port, and the member's log";
-    return { url, problem: `it does not report its status (${error.message})`, remedy, certificate: false };
+    return { url, ...withoutStatus(error, noLogin || undefined), certificate: false };
   }
+}
+
+/** Newer releases of etcd report their status only to a user, some only to root. */
+function withoutStatus(error: Error, noLogin: Error | undefined): Pick<Silent, "problem" | "remedy"> {
+  const problem = `it does not report its status (${error.message})`;
+  if (!isDenied(error)) return { problem, remedy: "check that this is etcd's client port, and the member's log" };
+  if (noLogin === undefined) return { problem, remedy: "give a --user with the role root" };
+  return {
+    problem: `it reports its status only to a user, and the login failed (${noLogin.message})`,
+    remedy: "check that it is a voter and reaches a majority of the members",
+  };
 }
 
 export async function statusOf(connection: Connection): Promise<NodeStatus> {
@@ -165,7 +170,7 @@ async function listMembers(contacts: readonly Contact[]): Promise<Member[]> {
       return members
         .map(({ ID, name, isLearner, peerURLs, clientURLs }) => ({
           id: hex(ID),
-          name: name || hex(ID),
+          name: uniqueName(name, hex(ID), members),
           started: name !== "",
           learner: isLearner,
           peerUrls: peerURLs,
@@ -178,6 +183,12 @@ async function listMembers(contacts: readonly Contact[]): Promise<Member[]> {
     }
   }
   throw new UsageError(problem);
+}
+
+/** etcd allows equal names, and checks tell members apart by them. */
+function uniqueName(name: string, id: string, all: readonly { readonly name: string }[]): string {
+  if (name === "") return id;
+  return all.filter((other) => other.name === name).length > 1 ? `${name} (${id})` : name;
 }
 
 /** Tries a member's client URLs until one responds. */

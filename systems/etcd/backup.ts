@@ -1,0 +1,50 @@
+/** The commands that save and restore a snapshot of etcd. They run on this machine, also for containers. */
+import { existsSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import { lacksCommands, onPath } from "../../cluster/installation.ts";
+import type { BackupCommands } from "../../cluster/real/definition.ts";
+import { UsageError } from "../../core/plan.ts";
+import { isAtLeast } from "./flags.ts";
+import { clientUrl, founderFlags, rootFlags } from "./members.ts";
+import type { EtcdOptions } from "./options.ts";
+import { expectedVersion } from "./versions.ts";
+
+/** From this version on, etcdctl no longer restores, and an older one does not know the database's schema. */
+const ONLY_ETCDUTL = "3.6.0";
+
+export const backup: BackupCommands<EtcdOptions> = {
+  save: ({ address, plan, options }, file) => [
+    ...[saver(options), "--endpoints", clientUrl(address)],
+    ...["snapshot", "save", ...rootFlags(plan), file],
+  ],
+  restore: (node, file) => [
+    ...[restorer(node.options), "snapshot", "restore", file],
+    ...founderFlags({ ...node, cluster: node.nodes }),
+  ],
+};
+
+/** Throws UsageError if a program is missing. */
+export function checkBackup(options: EtcdOptions): void {
+  saver(options);
+  restorer(options);
+}
+
+function saver(options: EtcdOptions): string {
+  const found = find(options, ["etcdctl"]);
+  if (found !== undefined) return found;
+  throw new UsageError(`fault restore: ${lacksCommands("etcdctl")}`);
+}
+
+function restorer(options: EtcdOptions): string {
+  const version = expectedVersion(options);
+  const found = find(options, isAtLeast(version, ONLY_ETCDUTL) ? ["etcdutl"] : ["etcdutl", "etcdctl"]);
+  if (found !== undefined) return found;
+  throw new UsageError(`fault restore: etcd ${version} needs its etcdutl; put it beside etcd.binary, or on the PATH`);
+}
+
+/** One beside the binary comes first: it is of the same release. */
+function find({ binary, image }: EtcdOptions, names: readonly string[]): string | undefined {
+  const server = image !== undefined ? undefined : binary.includes("/") ? binary : onPath(binary);
+  const beside = server === undefined ? [] : names.map((name) => resolve(dirname(server), name));
+  return [...beside, ...names.flatMap((name) => onPath(name) ?? [])].find((path) => existsSync(path));
+}
