@@ -76,8 +76,11 @@ export class DockerMachines implements Machines {
     for (const [ability, why] of Object.entries(cannot))
       if (needs.has(ability as Ability) || (ability === "links" && needs.has("power")))
         throw new UsageError(`backend docker: ${why}`);
-    if (cannot.links === undefined)
-      this.links = this.clients = this.outage = new FirewallLinks(this.#network);
+    if (cannot.links === undefined) {
+      const links = new FirewallLinks(this.#network);
+      this.links = this.clients = links;
+      if (needs.has("power")) this.outage = links;
+    }
     for (const service of services)
       this.#casings.set(service.name, this.#casing(docker, service, this.#images.get(service) as Inspected));
     fs.mkdirSync(logs, { recursive: true });

@@ -62,7 +62,7 @@ export async function machinesFor(
     storage: (node) => (disks === undefined ? inDirectory(directory(node)) : onDisk(disks, node)),
     ...(fabric.links !== undefined && { links: fabric.links }),
     ...(fabric.clients !== undefined && { clients: fabric.clients }),
-    ...(fabric.outage !== undefined && { outage: fabric.outage }),
+    ...(needs.has("power") && fabric.outage !== undefined && { outage: fabric.outage }),
     disks,
     member(node, options) {
       const index = nodes.indexOf(node);

@@ -44,7 +44,10 @@ export interface Machines {
   readonly scratch: string;
   readonly links?: Links;
   readonly clients?: Clients;
-  /** Undefined where nothing can keep others from hearing of a process that dies. */
+  /**
+   * Keeps others from hearing of a process that dies. Undefined unless a fault of the run needs `power`: with it, faults
+   * that kill also cut the power, which a system need not survive because it survives a slow disk.
+   */
   readonly outage?: Outage;
   /** Disks that take faults, one for each member under its name; undefined if the run needs none. */
   readonly disks: ServedDisks | undefined;

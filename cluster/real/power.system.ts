@@ -59,6 +59,14 @@ async function loses(bug: string, fault: DiskFault): Promise<boolean> {
   }
 }
 
+it.skipIf(missing !== undefined)("a run that needs only faulty disks cannot lose power", async () => {
+  const plan = parsePlan({ place: "processes", nodes: 1 });
+  const stage = await place.boot(plan, { messages: false, remains: home }, new Set(["disks"]));
+  const { disks, power } = stage.cluster.can;
+  await stage.close(false);
+  expect([disks, power]).toEqual([expect.anything(), undefined]);
+});
+
 it.skipIf(missing !== undefined).each<[string, DiskFault, boolean]>([
   ["", slow, false],
   ["ack-before-fsync", slow, true],

@@ -28,7 +28,7 @@ function cutOff(pairs: typeof cutBetween): Blow {
 export const isolate = cutOff(cutBetween);
 export const mute = cutOff(cutTowards);
 
-/** Every other time by a loss of power, where the run has disks that can lose it. */
+/** Every other time by a loss of power, where the run can lose it. */
 export const crash: Blow = async (cluster, node, hold, random, runtime) => {
   // By the end of this instant, what it has just said is on its way, and its disk may not know of it yet.
   await sleep(runtime, 0);
