@@ -4,6 +4,9 @@ import { dirname, join } from "node:path";
 import type { Launch } from "../real/launch.ts";
 import type { User } from "./user.ts";
 
+/** A new database may have a thousand files, and each sync waits. As many as Node has threads for files. */
+const SYNCS_AT_ONCE = 4;
+
 /** Makes it anew, with nothing but the `files`. */
 export async function createDirectory(directory: string, files: Launch["files"]): Promise<void> {
   await fs.rm(directory, { recursive: true, force: true });
@@ -22,10 +25,14 @@ export async function handOver(directory: string, { uid, gid }: User): Promise<v
 
 /** Makes it survive a loss of power, as an installation that was done long ago would. */
 export async function syncDirectory(directory: string): Promise<void> {
-  for (const path of [...(await treeOf(directory)), dirname(directory)]) {
-    const handle = await fs.open(path);
-    await handle.sync().finally(() => handle.close());
-  }
+  const paths = [...(await treeOf(directory)), dirname(directory)].values();
+  const syncNext = async (): Promise<void> => {
+    for (const path of paths) {
+      const handle = await fs.open(path);
+      await handle.sync().finally(() => handle.close());
+    }
+  };
+  await Promise.all(Array.from({ length: SYNCS_AT_ONCE }, syncNext));
 }
 
 /** The innermost first. */
