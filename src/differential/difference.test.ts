@@ -27,7 +27,7 @@ describe("a difference", () => {
     [{ a: 1 }, denied, "errors", "OK", "PERMISSION_DENIED: etcdserver: permission denied"],
     [CRASH, { a: 1 }, "errors", CRASH, "OK"],
   ])("between %j and %j shows what differs", (one, other, area, old, next) => {
-    expect(differenceOf("r", [one, other])).toEqual({ area, request: "r", old, new: next });
+    expect(differenceOf("r", [one, other])).toMatchObject({ area, request: "r", old, new: next });
   });
 
   it("is none if only ids, terms and tokens differ", () => {

@@ -14,6 +14,8 @@ export interface Difference {
   readonly request: string;
   readonly old: string;
   readonly new: string;
+  /** The paths at which two responses differ; undefined if one side has failed. */
+  readonly fields?: readonly string[];
   /** Of a random request: how often one differed in this way, and the first time. */
   readonly random?: { readonly times: number; readonly seed: number; readonly example: string };
 }
@@ -25,23 +27,22 @@ export function differenceOf(
   area?: Area,
 ): Difference | undefined {
   if (isDeepStrictEqual(...outcomes)) return undefined;
-  const failed = outcomes.some((each) => isRefusal(each) || each === CRASH);
-  const [old, next] = failed ? outcomes.map(summaryOf) : textsOf(contrast(...outcomes, []));
+  if (outcomes.some((each) => isRefusal(each) || each === CRASH))
+    return { area: area ?? "errors", request, old: summaryOf(outcomes[0]), new: summaryOf(outcomes[1]) };
+  const fields = contrast(...outcomes, []);
   return {
-    area: area ?? (failed ? "errors" : "responses"),
+    area: area ?? "responses",
     request,
-    old: old as string,
-    new: next as string,
+    old: textOf(fields, 1),
+    new: textOf(fields, 2),
+    fields: fields.map(([path]) => path),
   };
 }
 
 /** What random requests have in common that differ for one cause: their errors, or the fields that differ. */
-export function signatureOf({ area, request, old, new: next }: Difference): string {
-  const shape = (text: string): string =>
-    /^[A-Z]/.test(text)
-      ? text
-      : [...new Set(text.replace(/\d+/g, "").match(/(?<=^|; )[\w.$-]*(?=: )/g))].join();
-  return JSON.stringify([area, request, shape(old), shape(next)]);
+export function signatureOf({ area, request, old, new: next, fields }: Difference): string {
+  const withoutIndexes = fields && [...new Set(fields.map((path) => path.replace(/\b\d+\b/g, "#")))];
+  return JSON.stringify([area, request, withoutIndexes ?? [old, next]]);
 }
 
 /** The error, or that there was none. */
@@ -54,10 +55,8 @@ export function summaryOf(outcome: unknown): string {
 /** A field that differs, and what each side has there. */
 type Field = readonly [path: string, one: string, other: string];
 
-function textsOf(fields: readonly Field[]): string[] {
-  return ([1, 2] as const).map((side) =>
-    fields.map((field) => (field[0] === "" ? field[side] : `${field[0]}: ${field[side]}`)).join("; "),
-  );
+function textOf(fields: readonly Field[], side: 1 | 2): string {
+  return fields.map((field) => (field[0] === "" ? field[side] : `${field[0]}: ${field[side]}`)).join("; ");
 }
 
 function contrast(one: unknown, other: unknown, path: readonly string[]): Field[] {

@@ -73,7 +73,10 @@ async function start(sides: Both<Side>): Promise<Both<Server>> {
   if (failed < 0) return servers as [Server, Server];
   await Promise.all(servers.map((server) => server.stop()));
   const { reason } = started[failed] as PromiseRejectedResult;
-  reason.message = `${sides[failed]?.name}: ${reason.message}`;
+  // The user has given no such option.
+  const { name } = sides[failed] as Side;
+  const message = String(reason.message).replace(/^etcd\.(binary|image): /, "");
+  reason.message = message.startsWith(name) ? message : `${name}: ${message}`;
   throw reason;
 }
 

@@ -25,7 +25,7 @@ function askVersion(binary: string): string {
   const { error, stdout } = spawnSync(binary, ["--version"], { encoding: "utf8", timeout: LIMIT_MS });
   if (error !== undefined)
     throw new UsageError(
-      `etcd.binary: ${binary} cannot be run (${(error as NodeJS.ErrnoException).code}); install it (apt-get install etcd-server), or name one by --set etcd.binary=PATH`,
+      `etcd.binary: ${binary} cannot be run (${(error as NodeJS.ErrnoException).code}); install it (apt-get install etcd-server), or give the path of an etcd binary`,
     );
   return versionIn(stdout, `etcd.binary: ${binary}`);
 }
