@@ -18,6 +18,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runNotebook } from "../examples/notebook.ts";
+import { etcd35 } from "../systems/etcd/testing/second-version.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const main = join(root, "dist/src/cli/main.js");
@@ -29,6 +30,9 @@ const pages = [
     .filter((name) => name.endsWith(".md"))
     .map((name) => `docs/${name}`),
 ];
+
+/** Where the pages have a second version of etcd. */
+const ETCD_35 = "/opt/etcd-3.5/etcd";
 
 interface Example {
   readonly line: string;
@@ -78,7 +82,8 @@ describe.each(ours)("%s", (page) => {
     rmSync(home, { recursive: true });
   });
 
-  it.each(examples(page))("$line", ({ line, exit }) => {
+  it.for(examples(page))("$line", ({ line, exit }, { skip }) => {
+    skip(etcd35 === undefined && line.includes(ETCD_35));
     // Installing is what already happened for this test to run.
     const command = line.replace(/^npm ci && /, "");
     const script = /^npm (?:run )?([\w:]+)$/.exec(command);
@@ -87,7 +92,7 @@ describe.each(ours)("%s", (page) => {
       expect(Object.keys(scripts)).toContain(script[1]);
       return;
     }
-    const words = command.split(/\s+/);
+    const words = command.split(/\s+/).map((word) => word.replace(ETCD_35, etcd35 ?? ""));
     const isProgram = words[0] === "node";
     if (!isProgram) expect(words.slice(0, 2)).toEqual(["npx", "faultline"]);
     const { status, stdout, stderr } = isProgram
@@ -100,7 +105,8 @@ describe.each(ours)("%s", (page) => {
     // A usage error is one line, not a stack.
     if (exit === 254) expect(stderr).not.toMatch(/\n {4}at /);
     const isCheck = isProgram || words[2] === "check";
-    if (exit === 1) expect(stdout).toMatch(isCheck ? /^invalid/im : /npx faultline run /);
+    const failure = words[2] === "compat" ? /^DIFFERENT/ : isCheck ? /^invalid/im : /npx faultline run /;
+    if (exit === 1) expect(stdout).toMatch(failure);
   });
 });
 

@@ -39,7 +39,9 @@ function restorer(options: EtcdOptions): string {
   const version = expectedVersion(options);
   const found = find(options, isAtLeast(version, ONLY_ETCDUTL) ? ["etcdutl"] : ["etcdutl", "etcdctl"]);
   if (found !== undefined) return found;
-  throw new UsageError(`fault restore: etcd ${version} needs its etcdutl; put it beside etcd.binary, or on the PATH`);
+  throw new UsageError(
+    `fault restore: etcd ${version} needs its etcdutl; put it beside etcd.binary, or on the PATH`,
+  );
 }
 
 /** One beside the binary comes first: it is of the same release. */

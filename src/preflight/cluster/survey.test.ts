@@ -42,7 +42,9 @@ it("says why a member that wants a user reports no status", async () => {
     status: refuse("etcdserver: user name is empty"),
     authenticate: refuse("etcdserver: request timed out"),
   };
-  await expect(surveyOf(withoutQuorum, { user })).rejects.toThrow(/the login failed \(.*timed out\); .*majority/);
+  await expect(surveyOf(withoutQuorum, { user })).rejects.toThrow(
+    /the login failed \(.*timed out\); .*majority/,
+  );
   const onlyForRoot = {
     status: refuse("etcdserver: permission denied"),
     authenticate: respond(message(pb.AuthenticateResponse, { token: "token" })),

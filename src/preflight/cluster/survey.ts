@@ -126,7 +126,8 @@ async function contact(
 /** Newer releases of etcd report their status only to a user, some only to root. */
 function withoutStatus(error: Error, noLogin: Error | undefined): Pick<Silent, "problem" | "remedy"> {
   const problem = `it does not report its status (${error.message})`;
-  if (!isDenied(error)) return { problem, remedy: "check that this is etcd's client port, and the member's log" };
+  if (!isDenied(error))
+    return { problem, remedy: "check that this is etcd's client port, and the member's log" };
   if (noLogin === undefined) return { problem, remedy: "give a --user with the role root" };
   return {
     problem: `it reports its status only to a user, and the login failed (${noLogin.message})`,
