@@ -19,10 +19,10 @@ interface PairInjection {
 
 /** What the simulator can do to any system, and what this system adds. */
 export function abilitiesOf(machines: Machines): Abilities {
-  return new Injection(machines).abilities();
+  return new Injector(machines).abilities();
 }
 
-class Injection {
+class Injector {
   readonly #machines: Machines;
   readonly #injections = new Set<PairInjection>();
   /** Nodes that no fault may touch: those that have to recover. */
