@@ -49,7 +49,11 @@ async function measure(shape: Shape, dist: string): Promise<string> {
     "core/history/columns",
     "src/history/columns",
   );
-  const { Budget, History }: typeof import("../checkers/index.ts") = await import(`${dist}checkers/index.js`);
+  const { History }: typeof import("../core/history/history.ts") = await load(
+    "core/history/history",
+    "checkers/index",
+  );
+  const { Budget }: typeof import("../core/checker.ts") = await load("core/checker", "checkers/index");
   const builder = new ColumnsBuilder();
   for (const event of lossyEvents(shape)) builder.add(event);
   const history = new History(builder.build());

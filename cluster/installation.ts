@@ -1,11 +1,20 @@
 /** What there is to run: the compiled code of this installation, and the programs of this machine. */
 import { existsSync, readFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { delimiter, extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { UsageError } from "../core/plan.ts";
 
-/** Where the compiled code is: beside this file, or, run from source, what was built of it. */
-const built = new URL(import.meta.url.endsWith(".ts") ? "../dist/" : "../", import.meta.url);
+/**
+ * The tree of the code that runs, source or compiled. Only this file may ask where it is: bundling moves a module, and
+ * dist/bundle/ is as deep as this folder.
+ */
+export const code = {
+  root: new URL("../", import.meta.url),
+  extension: extname(import.meta.url),
+} as const;
+
+/** Where the compiled code is; run from source, what was built of it. */
+export const built = code.extension === ".ts" ? new URL("dist/", code.root) : code.root;
 
 /** A file that a process can be started with, by its path in the source tree without ".ts". Throws UsageError. */
 export function program(path: string): string {

@@ -1,12 +1,14 @@
 /** Stacks as a finding shows them: the program's own frames, with paths from the working directory. */
-import { dirname, sep } from "node:path";
+import { sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { inspect, types } from "node:util";
+import { code } from "../installation.ts";
 import { ProgramCrash } from "../simulated/program-crash.ts";
 
 /** The folders of the simulator. */
-const HOME = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
-const OWN = ["cluster/guest/", "cluster/simulated/", "core/runtime/"].map((folder) => `${HOME}/${folder}`);
+const OWN = ["cluster/guest/", "cluster/simulated/", "core/runtime/", "bundle/"].map((folder) =>
+  fileURLToPath(new URL(folder, code.root)),
+);
 const MOST_FRAMES = 12;
 
 /** Each frame is "function (file:line:column)" or "file:line:column". */

@@ -1,6 +1,6 @@
 /** Shares the work of checkers that decide objects separately among threads. */
-import { fileURLToPath } from "node:url";
 import Tinypool from "tinypool";
+import { program } from "../../cluster/installation.ts";
 import { type Checker, type Divisible, isDivisible, type Judgement } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import { type CheckerSource, checkersOf } from "./check-source.ts";
@@ -55,7 +55,7 @@ async function settle(judgement: Judgement, { source, position, share, jobs }: S
   const { open, size } = judgement;
   const threads = Math.min(jobs, open.length);
   const pool = new Tinypool({
-    filename: fileURLToPath(new URL("./check-worker.js", import.meta.url)),
+    filename: program("src/cli/check-worker"),
     minThreads: threads,
     maxThreads: threads,
   });

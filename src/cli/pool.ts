@@ -1,6 +1,6 @@
 /** Worker threads of a command. */
-import { fileURLToPath } from "node:url";
 import Tinypool from "tinypool";
+import { program } from "../../cluster/installation.ts";
 
 const pools: Tinypool[] = [];
 
@@ -16,7 +16,7 @@ process.on("worker", (thread) => {
 /** `worker` is the name of a file of this folder. */
 export function workerPool(worker: string, jobs: number): Tinypool {
   const pool = new Tinypool({
-    filename: fileURLToPath(new URL(`./${worker}.js`, import.meta.url)),
+    filename: program(`src/cli/${worker}`),
     minThreads: jobs,
     maxThreads: jobs,
     resourceLimits: { maxYoungGenerationSizeMb: 64 },

@@ -8,13 +8,11 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { execPath, stderr, stdout } from "node:process";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { serve } from "@hono/node-server";
 import { Command } from "commander";
+import { program } from "../../cluster/installation.ts";
 import { UsageError } from "../../core/plan.ts";
 import { repeatLine } from "../run/repeat-line.ts";
-import { serveApp } from "../serve/app.ts";
 import { Replays } from "../serve/replays.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { onInterrupt } from "./interrupt.ts";
@@ -27,7 +25,6 @@ interface ServeFlags {
   readonly store: string;
 }
 
-const MAIN = fileURLToPath(new URL("./main.js", import.meta.url));
 const LOOPBACK = ["localhost", "127.0.0.1", "::1"];
 
 export function serveCommand(): Command {
@@ -38,8 +35,10 @@ export function serveCommand(): Command {
     .addOption(systemOption())
     .addOption(storeOption())
     .action(async ({ host, port, store }: ServeFlags) => {
+      // Loaded here, since they would slow down the start of every other command.
+      const [{ serve }, { serveApp }] = await Promise.all([import("@hono/node-server"), import("../serve/app.ts")]);
       const files = Object.values(project().systemFiles ?? {});
-      const replays = new Replays([execPath, MAIN, "replay", ...files.flatMap((file) => ["--system", file])]);
+      const replays = new Replays([execPath, program("src/cli/main"), "replay", ...files.flatMap((file) => ["--system", file])]);
       const app = serveApp({
         store,
         names: [host],
@@ -78,7 +77,7 @@ async function compare(a: string, b: string): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), "faultline-compare-"));
   try {
     const page = join(folder, "comparison.html");
-    await run(execPath, [MAIN, "compare", a, b, "--page", page]).catch(
+    await run(execPath, [program("src/cli/main"), "compare", a, b, "--page", page]).catch(
       (error: { readonly code?: unknown }) => {
         // Which says that the second is worse.
         if (error.code !== 1) throw error;

@@ -2,10 +2,10 @@
 
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { stdout } from "node:process";
-import { fileURLToPath } from "node:url";
 import { Command } from "commander";
 import pc from "picocolors";
 import Tinypool from "tinypool";
+import { program } from "../../cluster/installation.ts";
 import { UsageError } from "../../core/plan.ts";
 import { hashLabel } from "../../core/runtime/random.ts";
 import { equivalentMutants, type PlantedBug, plantedBugs } from "../../systems/raftkv/bugs/catalogue.ts";
@@ -150,7 +150,7 @@ async function hunts(
 ): Promise<Matrix> {
   const { blind, seed, starts, limit, shrinkBudget, jobs } = settings;
   const pool = new Tinypool({
-    filename: fileURLToPath(new URL("./zoo-worker.js", import.meta.url)),
+    filename: program("src/cli/zoo-worker"),
     runtime: "child_process",
     minThreads: jobs,
     maxThreads: jobs,

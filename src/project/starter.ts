@@ -1,13 +1,11 @@
 /** The files of a new project: a starter of examples/, and what every project has around its system. */
 import { readdirSync, readFileSync } from "node:fs";
+import { built } from "../../cluster/installation.ts";
 
 export const starters = ["simulated", "guest", "process", "docker", "maelstrom"] as const;
 export type Starter = (typeof starters)[number];
 
-const EXAMPLES = new URL(
-  import.meta.url.endsWith(".ts") ? "../../examples/" : "../../../examples/",
-  import.meta.url,
-);
+const EXAMPLES = new URL("../examples/", built);
 
 const CONFIG = `import { defineConfig } from "faultline";
 import system from "./system.ts";

@@ -1,9 +1,10 @@
 /** Which build of Faultline this is. A seed gives the same run only in the same build. */
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
-import { extname, join } from "node:path";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { z } from "zod";
+import { code } from "../../cluster/installation.ts";
 import { version } from "../../core/version.ts";
 
 export const Build = z.object({
@@ -15,23 +16,24 @@ export type Build = z.infer<typeof Build>;
 
 /** A change to reports or to the command line changes no run. */
 const DECISIVE = ["core", "checkers", "nemesis", "workloads", "cluster", "systems"];
-const NOT_SHIPPED = /\.(d|test|system)\.ts$|\b(testing|testdata)[\\/]/;
+/** What is not shipped, and the list of exports, which names the bundle's files. */
+const IGNORED = /\.(d|test|system)\.ts$|\b(testing|testdata)[\\/]|^index\./;
 
-const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+const ROOT = fileURLToPath(code.root);
 
 let current: Build | undefined;
 
 export function thisBuild(): Build {
   current ??= {
     version,
-    hash: hashOfCode(ROOT, extname(import.meta.url)),
+    hash: hashOfCode(ROOT, code.extension),
   };
   return current;
 }
 
 /** Version and hash of all the code: tasks and results of trials have no version of their own. */
 export function wholeBuild(): string {
-  return `${version} (${hashOfCode(ROOT, extname(import.meta.url), [...DECISIVE, "reports", "src"])})`;
+  return `${version} (${hashOfCode(ROOT, code.extension, [...DECISIVE, "reports", "src"])})`;
 }
 
 /** Of the files with that extension in the tree at `root`; where the tree lies does not matter. */
@@ -39,7 +41,7 @@ export function hashOfCode(root: string, extension: string, folders = DECISIVE):
   const hash = createHash("sha256");
   for (const folder of folders)
     for (const path of readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).sort())
-      if (path.endsWith(extension) && !NOT_SHIPPED.test(path))
+      if (path.endsWith(extension) && !IGNORED.test(path))
         hash.update(readFileSync(join(root, folder, path)));
   return hash.digest("hex").slice(0, 12);
 }

@@ -1,0 +1,41 @@
+/** What follows the compiler: `jiti bundle.ts package` for the entry points of dist/, `jiti bundle.ts kv` for the server. */
+import { rmSync } from "node:fs";
+import { argv } from "node:process";
+import { type BuildOptions, buildSync } from "esbuild";
+import manifest from "./package.json" with { type: "json" };
+
+const common = { platform: "node", target: "node20", logLevel: "warning" } satisfies BuildOptions;
+const bundled = {
+  ...common,
+  bundle: true,
+  format: "esm",
+  // CommonJS libraries require Node's modules.
+  banner: { js: 'import { createRequire as requireAt } from "node:module"; const require = requireAt(import.meta.url);' },
+} satisfies BuildOptions;
+
+/** Libraries of many small modules that most commands load. */
+const INLINED = ["@bufbuild/protobuf", "csv-parse", "vega", "vega-lite", "yaml", "zod"];
+
+/** Node takes longer to find and link a thousand modules than a short run lasts. The entry points share chunks, and so state. */
+function bundlePackage(): void {
+  rmSync("dist/bundle", { recursive: true, force: true });
+  const libraries = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
+  buildSync({
+    ...bundled,
+    entryPoints: ["src/index.ts", "src/arbitrary.ts", "checkers/index.ts", "src/cli/*main.ts", "src/cli/*-worker.ts"],
+    external: libraries.filter((name) => !INLINED.includes(name)),
+    splitting: true,
+    outbase: ".",
+    outdir: "dist",
+    chunkNames: "bundle/[name]-[hash]",
+  });
+  buildSync({ ...common, entryPoints: ["cluster/real/assert.ts"], format: "cjs", outfile: "dist/assert.cjs" });
+}
+
+function bundleServer(): void {
+  const entryPoints = ["src/cli/kv-main.ts"];
+  buildSync({ ...bundled, entryPoints, minifySyntax: true, legalComments: "none", outfile: "dist/faultline-kv.mjs" });
+}
+
+if (argv[2] === "kv") bundleServer();
+else bundlePackage();
