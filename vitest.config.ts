@@ -4,15 +4,11 @@ import { defineConfig } from "vitest/config";
 const file = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
 const ALL = "{src,systems,reports,cluster,workloads,nemesis,checkers,core}/**/*.test.ts";
-/** Tests with sockets, timers or child processes, which must end with their file. */
-const WITH_IO = [
-  "cluster/{docker,fuse,guest,processes,real}",
-  "systems/!(raftkv)",
-  "systems/raftkv/{api,live,server}",
-  "src/{cli,serve}",
-].map((folders) => `${folders}/**/*.test.ts`);
-/** Tests that replace modules, which others in their process may have imported before. */
-const MOCKING = ["src/docs.test.ts", "workloads/documented-options.test.ts"];
+/** Tests that patch Node or replace modules, and so cannot share a process. */
+const PATCHING = ["cluster/guest/**/*.test.ts", "src/docs.test.ts", "workloads/documented-options.test.ts"];
+
+/** Simulations make much short-lived garbage; the worker threads of the command line get the same room. */
+export const execArgv = ["--max-semi-space-size=64"];
 
 export default defineConfig({
   // The examples import the package as its users do.
@@ -27,15 +23,13 @@ export default defineConfig({
     testTimeout: 60_000,
     // One more than the default on two cores, which keeps one for whoever waits.
     maxWorkers: "100%",
+    execArgv,
     restoreMocks: true,
     unstubEnvs: true,
     projects: [
       // These share their processes: importing everything anew for each file takes longer than most of them.
-      {
-        extends: true,
-        test: { name: "pure", include: [ALL], exclude: [...WITH_IO, ...MOCKING], isolate: false },
-      },
-      { extends: true, test: { name: "isolated", include: [...WITH_IO, ...MOCKING] } },
+      { extends: true, test: { name: "shared", include: [ALL], exclude: PATCHING, isolate: false } },
+      { extends: true, test: { name: "isolated", include: PATCHING } },
     ],
   },
 });

@@ -6,6 +6,7 @@
  * at will. No test may rebuild dist/, which the other project is running.
  */
 import { defineConfig } from "vitest/config";
+import { execArgv } from "./vitest.config.ts";
 
 /** No real cluster, server or browser, and no deadline in real time. A file that is not named here counts as real. */
 const SIMULATED = [
@@ -28,6 +29,7 @@ export default defineConfig({
   test: {
     testTimeout: 600_000,
     hookTimeout: 120_000,
+    execArgv,
     projects: [
       {
         extends: true,

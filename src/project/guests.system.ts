@@ -32,7 +32,8 @@ describe("the Raft libraries from npm", () => {
   const { home, cli } = folder();
   beforeAll(() => {
     cpSync(join(root, "examples/npm-raft"), home, { recursive: true });
-    execFileSync("npm", ["install", "--ignore-scripts", "--no-audit", "--no-fund"], { cwd: home });
+    const env = { NODE_EXTRA_CA_CERTS: process.env.INSTALL_CA_CERTS, ...process.env };
+    execFileSync("npm", ["install", "--ignore-scripts", "--no-audit", "--no-fund"], { cwd: home, env });
     symlinkSync(root, join(home, "node_modules/faultline"));
   }, 600_000);
 

@@ -230,10 +230,6 @@ describe("a snapshot", () => {
 });
 
 describe("one server", () => {
-  beforeAll(() => {
-    execFileSync("npm", ["run", "--silent", "build:kv"], { cwd: root });
-  });
-
   it("runs from one file, with nothing beside it", async () => {
     cluster = new ServerCluster([]);
     const alone = join(cluster.home, "faultline-kv.mjs");
