@@ -10,7 +10,9 @@ const bundled = {
   bundle: true,
   format: "esm",
   // CommonJS libraries require Node's modules.
-  banner: { js: 'import { createRequire as requireAt } from "node:module"; const require = requireAt(import.meta.url);' },
+  banner: {
+    js: 'import { createRequire as requireAt } from "node:module"; const require = requireAt(import.meta.url);',
+  },
 } satisfies BuildOptions;
 
 /** Libraries of many small modules that most commands load. */
@@ -22,19 +24,36 @@ function bundlePackage(): void {
   const libraries = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
   buildSync({
     ...bundled,
-    entryPoints: ["src/index.ts", "src/arbitrary.ts", "checkers/index.ts", "src/cli/*main.ts", "src/cli/*-worker.ts"],
+    entryPoints: [
+      "src/index.ts",
+      "src/arbitrary.ts",
+      "checkers/index.ts",
+      "src/cli/*main.ts",
+      "src/cli/*-worker.ts",
+    ],
     external: libraries.filter((name) => !INLINED.includes(name)),
     splitting: true,
     outbase: ".",
     outdir: "dist",
     chunkNames: "bundle/[name]-[hash]",
   });
-  buildSync({ ...common, entryPoints: ["cluster/real/assert.ts"], format: "cjs", outfile: "dist/assert.cjs" });
+  buildSync({
+    ...common,
+    entryPoints: ["cluster/real/assert.ts"],
+    format: "cjs",
+    outfile: "dist/assert.cjs",
+  });
 }
 
 function bundleServer(): void {
   const entryPoints = ["src/cli/kv-main.ts"];
-  buildSync({ ...bundled, entryPoints, minifySyntax: true, legalComments: "none", outfile: "dist/faultline-kv.mjs" });
+  buildSync({
+    ...bundled,
+    entryPoints,
+    minifySyntax: true,
+    legalComments: "none",
+    outfile: "dist/faultline-kv.mjs",
+  });
 }
 
 if (argv[2] === "kv") bundleServer();

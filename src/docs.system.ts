@@ -44,6 +44,8 @@ function examples(page: string): Example[] {
     (body as string)
       .trim()
       .split("\n")
+      // The demo takes a CPU-minute, and has a test of its own in src/cli/commands.system.ts.
+      .filter((line) => !line.endsWith("npx faultline demo"))
       .map((line) => ({ line, exit: Number(exit ?? 0) })),
   );
 }

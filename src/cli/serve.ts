@@ -36,9 +36,17 @@ export function serveCommand(): Command {
     .addOption(storeOption())
     .action(async ({ host, port, store }: ServeFlags) => {
       // Loaded here, since they would slow down the start of every other command.
-      const [{ serve }, { serveApp }] = await Promise.all([import("@hono/node-server"), import("../serve/app.ts")]);
+      const [{ serve }, { serveApp }] = await Promise.all([
+        import("@hono/node-server"),
+        import("../serve/app.ts"),
+      ]);
       const files = Object.values(project().systemFiles ?? {});
-      const replays = new Replays([execPath, program("src/cli/main"), "replay", ...files.flatMap((file) => ["--system", file])]);
+      const replays = new Replays([
+        execPath,
+        program("src/cli/main"),
+        "replay",
+        ...files.flatMap((file) => ["--system", file]),
+      ]);
       const app = serveApp({
         store,
         names: [host],

@@ -4,7 +4,7 @@ import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterEach, beforeAll, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it } from "vitest";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { freePort } from "../live/testing/ports.ts";
 import { killStorm } from "./testing/kill-storm.ts";
