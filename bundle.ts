@@ -15,8 +15,19 @@ const bundled = {
   },
 } satisfies BuildOptions;
 
-/** Libraries of many small modules that most commands load. */
-const INLINED = ["@bufbuild/protobuf", "csv-parse", "vega", "vega-lite", "yaml", "zod"];
+/** Libraries of many small modules that most commands or the server load. */
+const INLINED = [
+  "@bufbuild/protobuf",
+  "@grpc/grpc-js",
+  "csv-parse",
+  "jose",
+  "pino",
+  "prom-client",
+  "vega",
+  "vega-lite",
+  "yaml",
+  "zod",
+];
 
 /** Node takes longer to find and link a thousand modules than a short run lasts. The entry points share chunks, and so state. */
 function bundlePackage(): void {

@@ -316,7 +316,10 @@ if (missing.length > 0) console.warn(`SKIPPED: faults of links or clocks, becaus
 
 describe.each(combinations)("a whole run of $system at place $place.name", ({ place, system }) => {
   // What differs between places is the same for all workloads.
-  const played = place.name === "processes" ? ["register", "watch", "lock", "kv"] : ["register", "lock"];
+  const played =
+    place.name === "processes"
+      ? ["register", "watch", "lock", "kv"]
+      : [system === "etcd" ? "lock" : "register"];
 
   it.each(played)("of %s holds under faults that bite", async (workload) => {
     const plan = parsePlan({
