@@ -47,8 +47,12 @@ export class RecoveryCore {
   start(): NodeId[] {
     for (let attempt = 1; ; attempt++) {
       const core = new Set(this.#choose());
-      if (this.#mayFallBack(core))
-        for (const machine of this.#voters().filter((each) => this.#fit(each))) core.add(machine);
+      if (this.#mayFallBack(core)) {
+        const voters = this.#voters();
+        // An earlier configuration may need the vote of a member that can be removed at any moment.
+        if (voters.some(({ leaving }) => leaving) && voters.some(({ join }) => join)) return [];
+        for (const machine of voters.filter((each) => this.#fit(each))) core.add(machine);
+      }
       for (const machine of core) {
         this.#simulation.start(machine.name);
         // A member that has not applied the newest change yet may be the one that has to lead: let it be electable.
