@@ -91,9 +91,15 @@ function declared({ name, options, defaults, swarm }: SystemDefinition): readonl
 /** A function cannot be asked what it may give, so it is tried. */
 function drawn(swarm: SystemDefinition["swarm"]): readonly unknown[] {
   const frame = { given: {}, faults: swarm?.faults ?? [], network: NetworkOptions.parse({}), input: {} };
-  return Array.from({ length: DRAWS }, (_, seed) =>
-    swarm?.draw?.({ ...frame, pick: (label, values) => seededRandom(seed).fork(label).pick(values) }),
-  );
+  try {
+    return Array.from({ length: DRAWS }, (_, seed) =>
+      swarm?.draw?.({ ...frame, pick: (label, values) => seededRandom(seed).fork(label).pick(values) }),
+    );
+  } catch (error) {
+    // A draw may ask a server for its version. One that is not installed must not keep the worker from other systems.
+    if (error instanceof UsageError) return [];
+    throw error;
+  }
 }
 
 /** The values and field names that a JSON schema spells out. */

@@ -3,6 +3,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { defineSystem } from "../../../systems/define.ts";
+import { expectedVersion } from "../../../systems/etcd/versions.ts";
 import { builtins } from "../../registry.ts";
 import { parseMoved } from "../moved-run.ts";
 import { planInTask } from "../plan-input.ts";
@@ -56,6 +57,13 @@ describe("a worker", () => {
   const project = { ...builtins, systems: [...builtins.systems, own] };
   const admission = new Admission(project, [kind], [["own.bin", "/opt/server"]]);
   const admit = (plan) => admission.admit("one", plan);
+
+  it("works on a machine that lacks the server of one of its systems", () => {
+    const draw = () => expectedVersion({ binary: "/no/such/etcd" });
+    const systems = [own, { ...own, name: "missing", swarm: { draw } }];
+    const plan = { system: "own", own: { mode: "fast" } };
+    expect(new Admission({ ...builtins, systems }, [kind], []).admit("one", plan)).toEqual(plan);
+  });
 
   it.each([{ mode: "fast", size: 9 }, { bin: "server" }, { bin: "server-2" }])(
     "accepts what its system declares: %o",
