@@ -2,6 +2,7 @@
 import { expect, it } from "vitest";
 import { workloadOf } from "../../src/registry.ts";
 import { resolvePlan } from "../../systems/plan.ts";
+import { DEFAULT_LIMITS } from "../../systems/raftkv/node/options.ts";
 import type { PlanInput } from "../plan.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { failureOf } from "./failure.ts";
@@ -27,6 +28,7 @@ it("finds with few clients what takes a second operation of one of them", async 
     workload: "rights",
     bug,
     faults: ["snapshot"],
+    raftkv: DEFAULT_LIMITS,
     swarm: true,
     seed: 31_600_001,
   });

@@ -3,7 +3,7 @@ import { longestRoundTripMs } from "../../core/regions.ts";
 import type { ShrinkingHints, SwarmDraw, SwarmHints } from "../../core/search/hints.ts";
 import { datagramFaults } from "./check.ts";
 import { sites } from "./coverage-points.ts";
-import type { Limits } from "./node/options.ts";
+import { type Limits, limitsOf } from "./node/options.ts";
 import { RaftKvOptions } from "./options.ts";
 
 export const swarm: SwarmHints<RaftKvOptions> = {
@@ -36,12 +36,14 @@ function draw({ pick, given, faults, network, input }: SwarmDraw<RaftKvOptions>)
   // A snapshot in small pieces takes seconds on such a link. Whether every member then recovers within the bound,
   // with so short a log, is not known: runs must not fail for their settings alone.
   const isSlow = loss > 0 || latencyMs > 1;
-  const limits = pick("limits", ["usual", "usual", "tight"]) === "tight" ? drawLimits(pick) : {};
-  const hasty = isSlow && ((snapshotEvery === 20 && catchUpEntries < 200) || "catchUpBytes" in limits);
-  const perMessage = "maxBytesPerMessage" in limits ? 1 : maxEntriesPerMessage;
+  const isTight = pick("limits", ["usual", "usual", "tight"]) === "tight";
+  const limits = limitsOf({ ...(isTight && drawLimits(pick)), ...given });
+  const hasty =
+    isSlow && ((snapshotEvery === 20 && catchUpEntries < 200) || limits.catchUpBytes <= TIGHT.catchUpBytes);
+  const perMessage = limits.maxBytesPerMessage <= TIGHT.maxBytesPerMessage ? 1 : maxEntriesPerMessage;
   const needsDatagrams = faults.some((fault) => datagramFaults.includes(fault));
   return {
-    ...limits,
+    ...(isTight && limits),
     tickMs,
     electionTicks: pick("election", [8, 10, 20]),
     preVote: pick("pre-vote", [true, true, false]),
