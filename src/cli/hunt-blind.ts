@@ -89,7 +89,6 @@ function limitsOf(flags: BlindFlags): Pick<HuntSettings, "budget" | "trials"> {
 
 /** Throws UsageError before anything is written. */
 function prepare({ input }: HuntSettings, flags: BlindFlags): Space {
-  budgetOf(flags);
   const space = spaceOf(input, project());
   jobsOf(flags);
   RunDirectory.requireWritable(flags.store);

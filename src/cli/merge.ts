@@ -10,7 +10,7 @@ import { warnIfGiven } from "./idle-flags.ts";
 import { addVerboseOption } from "./output.ts";
 import { storeOption } from "./plan-options.ts";
 import { project, systemOption } from "./project.ts";
-import { budgetOf, shrinkOption } from "./shrink.ts";
+import { shrinkOption } from "./shrink.ts";
 import { mergeSuite } from "./suite-merge.ts";
 import { mergeSweep } from "./sweep.ts";
 import { requireWritable } from "./zoo.ts";
@@ -38,7 +38,6 @@ export function mergeCommand(): Command {
       const shards = findShards(paths, fingerprintOf(project()));
       RunDirectory.requireWritable(flags.store);
       const { command } = shards[0].campaign;
-      budgetOf(flags);
       if (command === "hunt") requireWritable("json", flags.json);
       else warnIfGiven({ "--json": flags.json }, `these are shards of a ${command}`);
       await mergers[command](shards, flags);

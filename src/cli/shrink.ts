@@ -36,7 +36,11 @@ export function shrinkOption(): Option {
   return new Option(
     "--shrink-budget <seconds>",
     `CPU-seconds for shrinking a failing run; 0 to skip (default: ${BUDGET.usual}; ${BUDGET.guests} for Node programs)`,
-  );
+  ).argParser((shrinkBudget) => {
+    // Refused before the run, not when it has failed.
+    budgetOf({ shrinkBudget });
+    return shrinkBudget;
+  });
 }
 
 export function shrinkCommand(): Command {
@@ -93,7 +97,7 @@ export async function shrinkAndKeep(
 }
 
 /** Throws UsageError. */
-export function budgetOf({ shrinkBudget }: ShrinkFlags, costly = false): number {
+export function budgetOf({ shrinkBudget }: Pick<ShrinkFlags, "shrinkBudget">, costly = false): number {
   const budget = number("--shrink-budget", shrinkBudget) ?? (costly ? BUDGET.guests : BUDGET.usual);
   if (budget < 0)
     throw new UsageError(`--shrink-budget: ${shrinkBudget} is less than 0; give 0 to skip shrinking`);

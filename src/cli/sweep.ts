@@ -28,7 +28,7 @@ import { addJsonOption, addVerboseOption, printJson } from "./output.ts";
 import { addPlanOptions, natural, type PlanFlags, planInput, storeOption } from "./plan-options.ts";
 import { project } from "./project.ts";
 import { withRunsIn } from "./shard-runs.ts";
-import { budgetOf, type ShrinkFlags, shrinkOption } from "./shrink.ts";
+import { type ShrinkFlags, shrinkOption } from "./shrink.ts";
 import { Status } from "./status.ts";
 import { concludeSweep, NO_SEEDS, type SweepSummary } from "./sweep-conclusion.ts";
 import { planPairs, RUNS_PER_PAIR } from "./sweep-pairs.ts";
@@ -142,7 +142,6 @@ export async function sweepAndConclude(
   const asked = { input, ...range };
   const pairs = pairsOf(asked);
   const settings = { ...asked, count: pairs?.length ?? asked.count };
-  budgetOf(flags);
   const directory = await beginCampaign("sweep", settings, flags);
   return runSweep(new Sweep(settings, pairs, directory), directory, jobs, flags);
 }
