@@ -35,7 +35,9 @@ export function recoveryOf(nodes: Nodes, { members, quotas }: AdminAbilities): R
     async healCore() {
       revivals = new Map();
       await quotas?.restore();
-      const core = await chooseCore(nodes, members);
+      const chosen = await chooseCore(nodes, members);
+      // A removal that was asked for may commit at any moment: then only the healing of all has a bound.
+      const core = chosen.some((node) => nodes.get(node).leaving) ? [] : chosen;
       for (const node of core) nodes.core.add(node);
       for (const fault of nodes.linkFaults) await fault.heal();
       for (const node of core) {

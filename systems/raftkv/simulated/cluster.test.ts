@@ -41,6 +41,14 @@ async function coreAfter(nodes: number, seed: number, work: (can: Able) => Promi
   return found;
 }
 
+it("demands no recovery of a quorum that needs a member whose removal may still commit", async () => {
+  const core = await coreAfter(3, 1, async ({ members, processes }) => {
+    for (const node of ["n1", "n2"]) await processes.kill(node);
+    for (const node of ["n2", "n3"]) await members.remove(node).catch(() => {});
+  });
+  expect(core).toEqual([]);
+});
+
 describe("a member that was removed and wiped", () => {
   it.each(SEEDS)(
     "is not revived under its old identity, and its node serves a new one (seed %i)",

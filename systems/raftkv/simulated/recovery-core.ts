@@ -42,11 +42,12 @@ export class RecoveryCore {
 
   /**
    * A core all of whose members are up: whoever refuses to start is not asked again. It is empty if every quorum needs
-   * a member that has given up and is being replaced, which only the healing of all completes.
+   * a member that is being replaced: its removal may commit at any moment, and only the healing of all completes that.
    */
   start(): NodeId[] {
     for (let attempt = 1; ; attempt++) {
       const core = new Set(this.#choose());
+      if ([...core].some(({ leaving }) => leaving)) return [];
       if (this.#mayFallBack(core)) {
         const voters = this.#voters();
         // An earlier configuration may need the vote of a member that can be removed at any moment.
@@ -59,9 +60,8 @@ export class RecoveryCore {
         for (const other of this.#missing(machine, core)) core.add(other);
       }
       const names = [...core].map((machine) => machine.name);
-      const down = [...core].filter(({ name }) => this.#simulation.hasExited(name));
-      if (down.length === 0) return names;
-      if (attempt > this.#simulation.nodes.length) return down.some(({ leaving }) => leaving) ? [] : names;
+      const isUp = names.every((name) => !this.#simulation.hasExited(name));
+      if (isUp || attempt > this.#simulation.nodes.length) return names;
     }
   }
 
