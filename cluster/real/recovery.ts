@@ -36,8 +36,10 @@ export function recoveryOf(nodes: Nodes, { members, quotas }: AdminAbilities): R
       revivals = new Map();
       await quotas?.restore();
       const chosen = await chooseCore(nodes, members);
-      // A removal that was asked for may commit at any moment: then only the healing of all has a bound.
-      const core = chosen.some((node) => nodes.get(node).leaving) ? [] : chosen;
+      // A removal that was asked for may commit at any moment, and a damaged node may refuse to start.
+      const isUnsure = (node: NodeId): boolean =>
+        nodes.get(node).leaving || nodes.get(node).disk === "corrupt";
+      const core = chosen.some(isUnsure) ? [] : chosen;
       for (const node of core) nodes.core.add(node);
       for (const fault of nodes.linkFaults) await fault.heal();
       for (const node of core) {

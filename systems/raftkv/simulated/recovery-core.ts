@@ -41,28 +41,30 @@ export class RecoveryCore {
   }
 
   /**
-   * A core all of whose members are up: whoever refuses to start is not asked again. It is empty if every quorum needs
-   * a member that is being replaced: its removal may commit at any moment, and only the healing of all completes that.
+   * A core all of whose members are up: whoever refuses to start is not asked again. It is empty, and only the healing of
+   * all has a bound, if no set of members is sure to be a quorum: one that it needs may be removed at any moment, or
+   * has ended itself.
    */
   start(): NodeId[] {
-    for (let attempt = 1; ; attempt++) {
+    for (let attempt = 0; attempt <= this.#simulation.nodes.length; attempt++) {
       const core = new Set(this.#choose());
       if ([...core].some(({ leaving }) => leaving)) return [];
       if (this.#mayFallBack(core)) {
         const voters = this.#voters();
-        // An earlier configuration may need the vote of a member that can be removed at any moment.
-        if (voters.some(({ leaving }) => leaving) && voters.some(({ join }) => join)) return [];
+        if (voters.some((each) => !this.#fit(each)) && voters.some(({ join }) => join)) return [];
         for (const machine of voters.filter((each) => this.#fit(each))) core.add(machine);
       }
       for (const machine of core) {
         this.#simulation.start(machine.name);
         // A member that has not applied the newest change yet may be the one that has to lead: let it be electable.
-        for (const other of this.#missing(machine, core)) core.add(other);
+        const missing = this.#missing(machine, core);
+        if (missing === undefined) return [];
+        for (const other of missing) core.add(other);
       }
       const names = [...core].map((machine) => machine.name);
-      const isUp = names.every((name) => !this.#simulation.hasExited(name));
-      if (isUp || attempt > this.#simulation.nodes.length) return names;
+      if (!names.some((name) => this.#simulation.hasExited(name))) return names;
     }
+    return [];
   }
 
   /**
@@ -74,8 +76,11 @@ export class RecoveryCore {
     return hasChanged && [...core].some(({ name }) => this.#simulation.state(name) === "dead");
   }
 
-  /** Who must be added to the core for it to be a quorum by the configuration that one of its members has applied. */
-  #missing({ node }: Machine, core: ReadonlySet<Machine>): Machine[] {
+  /**
+   * Who must be added to the core for it to be a quorum by the configuration that one of its members has applied.
+   * Undefined if too few are fit.
+   */
+  #missing({ node }: Machine, core: ReadonlySet<Machine>): Machine[] | undefined {
     if (node === undefined) return [];
     const added: Machine[] = [];
     const { voters, votersOutgoing } = node.raft.configuration;
@@ -84,6 +89,7 @@ export class RecoveryCore {
       const inside = voting.filter((machine) => core.has(machine) || added.includes(machine));
       const outside = voting.filter((machine) => !inside.includes(machine) && this.#fit(machine));
       const wanted = half.length === 0 ? 0 : Math.floor(half.length / 2) + 1 - inside.length;
+      if (outside.length < wanted) return undefined;
       added.push(...outside.slice(0, Math.max(0, wanted)));
     }
     return added;
