@@ -1,5 +1,5 @@
 /** What follows the compiler: `jiti bundle.ts package` for the entry points of dist/, `jiti bundle.ts kv` for the server. */
-import { rmSync } from "node:fs";
+import { chmodSync, rmSync } from "node:fs";
 import { argv } from "node:process";
 import { type BuildOptions, buildSync } from "esbuild";
 import manifest from "./package.json" with { type: "json" };
@@ -48,6 +48,7 @@ function bundlePackage(): void {
     outdir: "dist",
     chunkNames: "bundle/[name]-[hash]",
   });
+  chmodSync("dist/src/cli/main.js", 0o755);
   buildSync({
     ...common,
     entryPoints: ["cluster/real/assert.ts"],
