@@ -78,5 +78,7 @@ export function script(): Html {
     ...view,
   };
   const sources = Object.values({ ...parts, ...main }).map(String);
-  return new Html(`{\n${sources.join("\n")}\nstart(window, { ${Object.keys(parts).join(", ")} });\n}`);
+  // The bundler renames a function whose name is taken.
+  const named = Object.entries(parts).map(([key, { name }]) => `${key}: ${name}`);
+  return new Html(`{\n${sources.join("\n")}\n${main.start.name}(window, { ${named.join(", ")} });\n}`);
 }
