@@ -5,6 +5,7 @@
 
 import { z } from "zod";
 import type { Json } from "./history/op.ts";
+import { inert } from "./inert.ts";
 import { RegionOptions } from "./regions.ts";
 
 /** A mistake of the user: what is wrong, and what would be right. The command line turns it into exit code 254. */
@@ -21,7 +22,7 @@ export const NetworkOptions = z.strictObject({
   loss: probability.default(0),
   duplicate: probability.default(0),
   /** Send every message through its wire format. */
-  codec: z.boolean().default(false),
+  codec: inert(z.boolean()).default(false),
   /** Messages on the wire per connection and direction; more count as buffered at the sender. */
   window: z.number().int().min(1).default(64),
   /** That a guest's write to a socket arrives in two pieces; 0.01 if left out. */
@@ -73,7 +74,7 @@ export type Version = z.infer<typeof Version>;
 export const UpgradeOptions = z.strictObject({
   to: Version,
   /** Nodes go back to their first version afterwards. */
-  rollback: z.boolean().default(false),
+  rollback: inert(z.boolean()).default(false),
 });
 
 /** One invocation of a scripted run. */
@@ -91,17 +92,17 @@ export type ScriptedCall = z.infer<typeof ScriptedCall>;
 /** What every plan has. The options of its system stand beside these fields, under the name of that system. */
 export const PlanFields = z.strictObject({
   version: z.literal(1).default(1),
-  system: z.string(),
-  place: z.string().default("simulated"),
-  workload: z.string().default("register"),
+  system: inert(z.string()),
+  place: inert(z.string()).default("simulated"),
+  workload: inert(z.string()).default("register"),
   /** Which of the system's clients the workload uses; the first that fits if left out. */
-  client: z.string().optional(),
+  client: inert(z.string()).optional(),
   workloadOptions: z.record(z.string(), json).default({}),
-  faults: z.array(z.string()).default(["partition", "kill", "pause", "clock"]),
+  faults: inert(z.array(z.string())).default(["partition", "kill", "pause", "clock"]),
   /** Mean seconds between the starts of two faults. */
   faultInterval: z.number().positive().max(86_400).default(10),
   /** Restricts the victims of every fault. */
-  target: z.string().optional(),
+  target: inert(z.string()).optional(),
   /** Most systems allow fewer: see `parsePlan`. */
   nodes: z.number().int().min(1).max(500).default(5),
   concurrency: z.number().int().min(1).max(10_000).default(10),
@@ -113,13 +114,13 @@ export const PlanFields = z.strictObject({
   timeout: z.number().positive().max(3_600).default(5),
   seed: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).default(0),
   /** A planted bug to switch on; "" for none. */
-  bug: z.string().default(""),
+  bug: inert(z.string()).default(""),
   /** Steps each checker may take. */
   budget: z.number().int().positive().max(Number.MAX_SAFE_INTEGER).default(20_000_000),
   /** End the load soon after a guarantee is violated, and skip recovery and final reads. */
-  failFast: z.boolean().default(false),
+  failFast: inert(z.boolean()).default(false),
   /** Draw sizes, settings, network, disk and fault classes from the seed; what is set stays. */
-  swarm: z.boolean().default(false),
+  swarm: inert(z.boolean()).default(false),
   /** From this moment on, in seconds, all randomness is drawn from another seed; until then the run is that of `seed`. */
   future: z
     .strictObject({
@@ -128,14 +129,14 @@ export const PlanFields = z.strictObject({
     })
     .optional(),
   /** Exactly these invocations, instead of what the workload and the faults would draw, and nothing after them. */
-  script: z.array(ScriptedCall).optional(),
+  script: inert(z.array(ScriptedCall)).optional(),
   /** For guests: by the name of a module, the file or package that is loaded in its place. */
   modules: z.record(z.string(), z.string().min(1)).optional(),
   /** By node, the version that it starts with, where that is not what the system's options say. */
   nodeVersions: z.record(z.string(), Version).optional(),
   upgrade: UpgradeOptions.optional(),
   /** Where nodes and clients are, and the round trips in between. */
-  regions: RegionOptions.optional(),
+  regions: inert(RegionOptions).optional(),
   retry: RetryOptions.prefault({}),
   availability: AvailabilityOptions.prefault({}),
   docker: DockerOptions.prefault({}),

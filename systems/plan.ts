@@ -11,7 +11,7 @@ import { swarm } from "./raftkv/search.ts";
 import { simulated } from "./raftkv/simulated/place.ts";
 
 export const Plan = PlanFields.extend({
-  system: z.string().default("raftkv"),
+  system: PlanFields.shape.system.default("raftkv"),
   nodes: z.number().int().min(1).max(9).default(5),
   raftkv: RaftKvOptions.prefault({}),
   etcd: EtcdOptions.prefault({}),

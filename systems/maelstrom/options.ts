@@ -1,6 +1,7 @@
 /** The settings of a plan for a Maelstrom node. The mean latency is the plan's `network.latencyMs`. */
 import { z } from "zod";
 import type { NodeId } from "../../core/history/op.ts";
+import { inert } from "../../core/inert.ts";
 import type { Plan } from "../../core/plan.ts";
 import { optionsOf } from "../../core/system.ts";
 import { SERVICES } from "./services.ts";
@@ -20,10 +21,10 @@ const nodeName = z
 
 export const MaelstromOptions = z.strictObject({
   /** The command that was tested. Only a record: what runs is what a flag or the project's config names. */
-  program: z.string().default(""),
+  program: inert(z.string()).default(""),
   /** n0, n1, … if left out. */
   names: z
-    .array(nodeName)
+    .array(inert(nodeName))
     .refine((names) => new Set(names).size === names.length, "a name is there twice")
     .optional(),
   latencyDist: z.enum(DISTRIBUTIONS).default("constant"),

@@ -2,6 +2,7 @@
 
 import { split } from "shlex";
 import { z } from "zod";
+import { inert } from "../../core/inert.ts";
 import { type PlanInput, UsageError } from "../../core/plan.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { defineSystem, type SystemDefinition } from "../define.ts";
@@ -23,10 +24,7 @@ export function maelstrom(given: MaelstromProgram & { readonly defaults?: PlanIn
     name: NAME,
     summary: `nodes that speak Maelstrom's protocol: ${text}`,
     options: MaelstromOptions.extend({
-      program: z
-        .string()
-        .overwrite(() => text)
-        .default(text),
+      program: inert(z.string().overwrite(() => text)).default(text),
     }),
     defaults: {
       place: program.isNode ? "simulated" : "processes",
