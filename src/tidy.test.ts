@@ -89,6 +89,7 @@ const real = [
   "workloads/program-client/",
   "cluster/fuse/",
   "cluster/guest/",
+  "cluster/lockstep/",
   "cluster/real/",
   "cluster/processes/",
   "cluster/docker/",

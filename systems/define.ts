@@ -1,6 +1,7 @@
 /** The seam between Faultline and what it tests: one value, of which each part of the framework reads its own fields. */
 
 import type { ContainerSystem } from "../cluster/docker/definition.ts";
+import type { LockstepSystem } from "../cluster/lockstep/definition.ts";
 import type { SimulatedSystem } from "../cluster/simulated/definition.ts";
 import type { Place } from "../core/place.ts";
 import type { SearchableSystem } from "../core/search/hints.ts";
@@ -12,6 +13,7 @@ export interface SystemDefinition<Options = unknown>
   extends SimulatedSystem<Options>,
     SearchableSystem<Options>,
     ContainerSystem<Options>,
+    LockstepSystem<Options>,
     ExplainedSystem {
   /** What workloads speak to it with. Each client gets the system the workloads that ask for it. */
   readonly clients: Clients<Options>;
