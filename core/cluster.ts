@@ -25,6 +25,8 @@ export interface Abilities {
   readonly links?: Links;
   /** Links that do more than lose what they carry: delay, double, reorder, alter it. */
   readonly packets?: true;
+  /** Links that tell connections apart: they refuse them, and aim at their requests and replies. */
+  readonly connections?: true;
   /** Only if the plan has regions. `links` then also take `CLIENTS` as one end of a pair. */
   readonly regions?: Regions;
   readonly clients?: Clients;
@@ -76,6 +78,24 @@ export interface LinkFault {
   readonly rate?: number;
   /** Probability that a message arrives altered; a stream then breaks. */
   readonly corrupt?: number;
+  /** Streams: new connections are refused. Needs the ability `connections`. */
+  readonly refuse?: boolean;
+  /** Streams: single requests or replies are lost or late. Needs the ability `connections`. */
+  readonly aim?: Aim;
+}
+
+/**
+ * A turn is the first write to a connection after the writer has received something, in any protocol: a request if the
+ * writer opened the connection, and otherwise a reply.
+ */
+export type Turn = "request" | "reply";
+
+export interface Aim {
+  readonly at: Turn;
+  /** Which ones, counted from 1 over all links of the fault; every one if left out. */
+  readonly nth?: readonly number[] | undefined;
+  /** How late it arrives, unless the fault is healed first. If left out, it is lost and both ends see a reset. */
+  readonly delay?: Nanos | undefined;
 }
 
 export interface Links {

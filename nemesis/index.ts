@@ -9,7 +9,8 @@ import { depose } from "./consensus/stale-leader.ts";
 import { triggeredFaults } from "./consensus/triggered.ts";
 import { quota } from "./disk/quota.ts";
 import { diskFaults, rotFaults } from "./disk/storage.ts";
-import { packetFaults, reset } from "./network/packet.ts";
+import { connectionFaults, reset } from "./network/connection.ts";
+import { packetFaults } from "./network/packet.ts";
 import { flapping, oneWay, outrun, partition } from "./network/partition.ts";
 import { regionFaults } from "./network/region.ts";
 import { compactKill, kill, pause, power, restart, rollingRestart, stop } from "./process/lifecycle.ts";
@@ -31,6 +32,7 @@ export const faults: readonly Fault[] = [
   ...regionFaults,
   ...packetFaults,
   reset,
+  ...connectionFaults,
   ...diskFaults,
   ...rotFaults,
   membership,

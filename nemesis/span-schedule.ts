@@ -21,6 +21,8 @@ export interface Spans {
   readonly stretch?: number;
   /** What to do, in terms that do not depend on the run: "isolate a leader". */
   draw(random: Random, options: FaultOptions): { readonly [field: string]: Json };
+  /** What is added to the usual length of a span that starts with this value. */
+  leastLength?(value: { readonly [field: string]: Json }, random: Random, options: FaultOptions): Nanos;
 }
 
 export function spanSchedule(spans: Spans, options: FaultOptions): OpGenerator {
@@ -46,8 +48,10 @@ function startOf(spans: Spans, options: FaultOptions, round: number, since: Nano
   return { round, due: Math.round(since + (MILLISECOND + gap)), call: { f: `start-${spans.name}`, value } };
 }
 
-function healOf(spans: Spans, options: FaultOptions, round: number, since: Nanos): Turn {
-  const length = options.random.fork(round).fork("length").exponential(meanLength(spans, options));
+function healOf(spans: Spans, options: FaultOptions, { round, call }: Turn, since: Nanos): Turn {
+  const random = options.random.fork(round);
+  const least = spans.leastLength?.(fields(call.value), random.fork("least"), options) ?? 0;
+  const length = least + random.fork("length").exponential(meanLength(spans, options));
   const due = Math.round(since + MILLISECOND + length);
   return { round, due, call: { f: `heal-${spans.name}`, value: null } };
 }
@@ -75,7 +79,7 @@ class SpanSchedule implements OpGenerator {
     const after =
       call.value === null
         ? startOf(this.#spans, this.#options, round + 1, time)
-        : healOf(this.#spans, this.#options, round, time);
+        : healOf(this.#spans, this.#options, this.#turn, time);
     return { kind: "op", at: time, thread: NEMESIS, call, rest: this.#with(after) };
   }
 

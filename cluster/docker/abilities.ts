@@ -13,7 +13,15 @@ import { RunNetwork } from "./network/network.ts";
 
 export const REAPER = "cluster/docker/reaper";
 /** Those that depend on the daemon or the machine. */
-export const MACHINE: readonly Ability[] = ["links", "clients", "packets", "clocks", "disks", "power"];
+export const MACHINE: readonly Ability[] = [
+  "links",
+  "clients",
+  "packets",
+  "connections",
+  "clocks",
+  "disks",
+  "power",
+];
 
 /** Asking takes a process, and every plan of a suite would ask. */
 let known: { readonly host: string | undefined; readonly survey: Survey } | undefined;
@@ -46,6 +54,7 @@ export function lacks(ability: Ability, daemon: Survey): string | undefined {
   if (!MACHINE.includes(ability)) return undefined;
   if ("lacks" in daemon) return daemon.lacks;
   if (ability === "clients") return daemon.cannot?.links;
+  if (ability === "connections") return daemon.cannot?.packets;
   if (ability === "links" || ability === "packets") return daemon.cannot?.[ability];
   if (daemon.apart !== undefined) return daemon.apart;
   if (ability === "disks") return lacksFuse();

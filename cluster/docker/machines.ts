@@ -72,10 +72,12 @@ export class DockerMachines implements Machines {
     this.disks = await disksFor(plan, system, needs, custody);
     this.#network = new RunNetwork(docker, custody.mark, helper.Id, services);
     await this.#network.open([...new Set([...(system.ports ?? []), ...layout.ports])]);
-    const cannot = await this.#network.prepareFaults(needs.has("packets"));
-    for (const [ability, why] of Object.entries(cannot))
-      if (needs.has(ability as Ability) || (ability === "links" && needs.has("power")))
-        throw new UsageError(`backend docker: ${why}`);
+    const cannot = await this.#network.prepareFaults(needs.has("packets") || needs.has("connections"));
+    const wanted = (...abilities: Ability[]): boolean => abilities.some((ability) => needs.has(ability));
+    const why =
+      (wanted("links", "power") ? cannot.links : undefined) ??
+      (wanted("packets", "connections") ? cannot.packets : undefined);
+    if (why !== undefined) throw new UsageError(`backend docker: ${why}`);
     if (cannot.links === undefined) {
       const links = new FirewallLinks(this.#network);
       this.links = this.clients = links;

@@ -25,7 +25,15 @@ import { checkLaunch } from "./programs.ts";
 
 const REAPER = "cluster/processes/reaper";
 /** What depends on the machine. */
-const MACHINE: readonly Ability[] = ["links", "clients", "packets", "clocks", "disks", "power"];
+const MACHINE: readonly Ability[] = [
+  "links",
+  "clients",
+  "packets",
+  "connections",
+  "clocks",
+  "disks",
+  "power",
+];
 /** Stand in for what is only drawn at boot. */
 const SAMPLE = { directory: "/node", network: "127.0.0", listen: "127.255.255.254" };
 
@@ -45,7 +53,7 @@ export const processBackend: Backend<RealSystem> = {
       abilities(plan) {
         system.check?.(plan, optionsOf(system, plan));
         const proxied = check(system, plan);
-        const machine = MACHINE.filter((one) => lacks(one) === undefined || (one === "links" && proxied));
+        const machine = MACHINE.filter((one) => lacks(one) === undefined || (proxied && byProxies(one)));
         return withRegions(plan, [...abilitiesOf(system, plan), ...machine]);
       },
       lacks,
@@ -67,12 +75,17 @@ export const processBackend: Backend<RealSystem> = {
 export function lacks(ability: Ability): string | undefined {
   if (ability === "upgrades") return NO_UPGRADE;
   if (ability === "links" || ability === "clients") return lacksNamespaces();
-  if (ability === "packets") return lacksNamespaces() ?? lacksDetour();
+  if (ability === "packets" || ability === "connections") return lacksNamespaces() ?? lacksDetour();
   if (ability === "clocks") return lacksClocks();
   if (ability === "disks") return lacksFuse();
   // Peers of a machine without power must not hear from it.
   if (ability === "power") return lacksFuse() ?? lacksNamespaces();
   return undefined;
+}
+
+/** Proxies stand in only where nodes can have no networks of their own. */
+function byProxies(ability: Ability): boolean {
+  return (ability === "links" || ability === "connections") && lacksNamespaces() !== undefined;
 }
 
 /** Throws UsageError if the plan cannot run. Returns whether nodes can stand behind proxies: they bind `listen`. */

@@ -5,8 +5,12 @@ import fs from "node:fs";
 import net from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import type { Links } from "../../core/cluster.ts";
+import { CLIENTS } from "../../core/regions.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
 import { program } from "../installation.ts";
 import { isKept, MARK } from "../real/mark.ts";
 import { ProcessSet } from "../real/process-set.ts";
@@ -21,9 +25,9 @@ if (missing !== undefined) console.warn(`SKIPPED: networks of namespaces, becaus
 
 const NODES = ["n1", "n2", "n3"];
 const PORT = 7_000;
-/** Answers each line with itself. */
+/** Answers each line with itself, and prints it or the error. */
 const echo = (address: string): string =>
-  `require("node:net").createServer((s) => { s.pipe(s); s.on("error", () => {}); }).listen(${PORT}, "${address}", () => console.log("up"))`;
+  `require("node:net").createServer((s) => { s.pipe(s); s.on("data", (d) => console.log(String(d))); s.on("error", (e) => console.log(e.code)); }).listen(${PORT}, "${address}", () => console.log("up"))`;
 /** Says a word to an address, and ends with 0 if it comes back in time. */
 const ask = (address: string, patience: number): string =>
   `const s = require("node:net").connect(${PORT}, "${address}"); s.write("hello"); s.on("data", () => process.exit(0)); s.on("error", () => process.exit(2)); setTimeout(() => process.exit(1), ${patience})`;
@@ -43,6 +47,8 @@ for (const { name, missing: lacking, create } of fabrics)
     let fabric: Fabric;
     let links: Links;
     const servers: ChildProcess[] = [];
+    /** What n3 has printed. */
+    const heard: string[] = [];
 
     beforeAll(async () => {
       custody = new Custody("cluster/processes/reaper");
@@ -53,6 +59,7 @@ for (const { name, missing: lacking, create } of fabrics)
         servers.push(server);
         await once(server.stdout as NodeJS.ReadableStream, "data");
       }
+      createInterface(servers.at(-1)?.stdout as NodeJS.ReadableStream).on("line", (line) => heard.push(line));
     });
     afterAll(async () => {
       await fabric.close();
@@ -103,6 +110,54 @@ for (const { name, missing: lacking, create } of fabrics)
       const { dropped } = await handle.heal();
       expect(dropped).toBeGreaterThan(0);
       expect(await handle.heal()).toEqual({ dropped });
+      expect(await reaches("n1", "n2")).toBe(true);
+    });
+
+    /** A connection of the tester to n3 that has been used. `say` resolves to the echo, or to the error's code. */
+    async function session(): Promise<(word: string) => Promise<string>> {
+      const socket = net.connect(PORT, fabric.address("n3"));
+      onTestFinished(() => void socket.destroy());
+      const say = (word: string): Promise<string> => {
+        socket.write(word);
+        return once(socket, "data").then(String, (error) => error.code);
+      };
+      expect(await say("hello")).toBe("hello");
+      return say;
+    }
+
+    it.each([
+      ["request", [CLIENTS, "n3"], ["hello", "a"]],
+      ["reply", ["n3", CLIENTS], ["hello", "a", "b"]],
+    ] as const)("resets both ends in place of the second %s", async (at, pair, arrived) => {
+      heard.length = 0;
+      const say = await session();
+      const handle = await links.spoil([pair], { aim: { at, nth: [2] } });
+      expect([await say("a"), await say("b")]).toEqual(["a", "ECONNRESET"]);
+      await expect.poll(() => heard, { timeout: 30_000 }).toContain("ECONNRESET");
+      expect(heard.filter((word) => word !== "ECONNRESET")).toEqual(arrived);
+      expect(await handle.heal()).toEqual({ dropped: 0, resets: 1 });
+    });
+
+    it("delays a reply until it is due, or until the fault is healed", async () => {
+      const say = await session();
+      const short = await links.spoil([["n3", CLIENTS]], { aim: { at: "reply", delay: 0.5 * SECOND } });
+      const begun = performance.now();
+      expect(await say("a")).toBe("a");
+      expect(performance.now() - begun).toBeGreaterThan(490);
+      expect(await short.heal()).toEqual({ dropped: 0, delayed: 1 });
+      const long = await links.spoil([["n3", CLIENTS]], { aim: { at: "reply", delay: 3_600 * SECOND } });
+      const reply = say("b");
+      expect(await Promise.race([reply, sleep(500, "nothing")])).toBe("nothing");
+      await long.heal();
+      expect(await reply).toBe("b");
+    });
+
+    it("refuses the connections of some callers", async () => {
+      const handle = await links.spoil([["n1", "n2"]], { refuse: true });
+      expect(await once(start("n1", ask(fabric.address("n2"), 30_000)), "close")).toEqual([2, null]);
+      expect(await reaches("n3", "n2")).toBe(true);
+      expect(await reaches("n2", "n1")).toBe(true);
+      expect(await handle.heal()).toEqual({ dropped: 0, refused: 1 });
       expect(await reaches("n1", "n2")).toBe(true);
     });
 

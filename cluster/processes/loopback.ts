@@ -6,6 +6,7 @@ import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import type { LinkFault, LinkHandle, Links } from "../../core/cluster.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
+import { CLIENTS } from "../../core/regions.ts";
 import { program } from "../installation.ts";
 import { freeNetwork } from "../real/addresses.ts";
 import { reapAbandoned } from "../real/reap.ts";
@@ -16,9 +17,6 @@ const PROBED = [2379, 2380];
 /** The last byte of addresses: those that members are known by, and those behind the proxies. */
 const FIRST = 1;
 const BEHIND = 101;
-
-/** Whoever is no member. */
-export const TESTER = "tester";
 
 export interface Fronts {
   /** Of the run whose processes the members are. */
@@ -31,6 +29,9 @@ export interface Fronts {
     readonly listen: string;
   }[];
 }
+
+/** The answer to an order: what it did, in counts. */
+export type Effects = { readonly [effect: string]: number };
 
 export type Order =
   | {
@@ -92,32 +93,32 @@ class ProxiedLinks implements Links {
   ): Promise<LinkHandle> {
     const id = this.#next++;
     await this.#ask({ kind: "inject", id, pairs, fault });
-    let dropped: Promise<number> | undefined;
+    let effects: Promise<Effects> | undefined;
     return {
-      heal: async () => {
-        dropped ??= this.#ask({ kind: "heal", id });
-        return { dropped: await dropped };
+      heal: () => {
+        effects ??= this.#ask({ kind: "heal", id });
+        return effects;
       },
     };
   }
 
-  async reset(a: NodeId, b: NodeId): Promise<Json> {
-    return { sockets: await this.#ask({ kind: "reset", between: [a, b] }) };
+  reset(a: NodeId, b: NodeId): Promise<Json> {
+    return this.#ask({ kind: "reset", between: [a, b] });
   }
 
   resetClients(node: NodeId): Promise<Json> {
-    return this.reset(node, TESTER);
+    return this.reset(node, CLIENTS);
   }
 
   async close(): Promise<void> {
     await this.#proxies.terminate();
   }
 
-  #ask(order: Order): Promise<number> {
+  #ask(order: Order): Promise<Effects> {
     const answer = this.#turn.then(async () => {
       this.#proxies.postMessage(order);
-      const [count] = await once(this.#proxies, "message");
-      return count as number;
+      const [effects] = await once(this.#proxies, "message");
+      return effects as Effects;
     });
     this.#turn = answer.catch(() => undefined);
     return answer;

@@ -8,28 +8,31 @@
 import fs from "node:fs";
 import net from "node:net";
 import { parentPort, workerData } from "node:worker_threads";
-import type { LinkFault } from "../../core/cluster.ts";
+import type { LinkFault, Turn } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
+import { ActiveFault, aimAt, isDelaying, refuses } from "../../core/link-faults.ts";
+import { CLIENTS } from "../../core/regions.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { readProc } from "../real/proc.ts";
 import { tagged } from "../real/process-set.ts";
-import { type Fronts, type Order, TESTER } from "./loopback.ts";
+import type { Effects, Fronts, Order } from "./loopback.ts";
 
 /** How long TCP waits at least until it sends again what was lost. */
 const RETRANSMISSION_MS = 200;
 /** Pieces under way in one direction until its sender has to wait. */
 const MOST = 64;
 
-interface Active {
-  readonly links: ReadonlySet<string>;
-  readonly fault: LinkFault;
-  /** Pieces that it has made late. */
-  dropped: number;
+interface Piece {
+  readonly at: number;
+  /** If it is a late request or reply: when it arrives, unless that fault is healed first. */
+  readonly lateUntil: number;
+  /** Returns whether the sink has room for more. */
+  readonly pass: () => boolean;
 }
 
 const linkOf = (from: NodeId, to: NodeId): string => `${from}>${to}`;
-const faults = new Map<number, Active>();
+const faults = new Map<number, { readonly links: ReadonlySet<string>; readonly active: ActiveFault }>();
 const streams = new Set<Stream>();
 const random = seededRandom(0);
 
@@ -37,15 +40,28 @@ const random = seededRandom(0);
 class Stream {
   readonly link: string;
   readonly source: net.Socket;
-  readonly #queue: { readonly at: number; readonly pass: () => boolean }[] = [];
+  /** Its source has received something since it last sent: what it sends next is a request or a reply. */
+  hasTurn = true;
+  /** The other direction. */
+  back: Stream | undefined;
+  readonly #queue: Piece[] = [];
   #last = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(from: NodeId, to: NodeId, source: net.Socket, sink: net.Socket) {
+  constructor(from: NodeId, to: NodeId, turn: Turn, source: net.Socket, sink: net.Socket) {
     this.link = linkOf(from, to);
     this.source = source;
     let ended = false;
-    source.on("data", (bytes) => this.#send(() => sink.write(bytes)));
+    source.on("data", (bytes) => {
+      const delay = this.hasTurn ? aimAt(faultsOn(this.link), turn) : 0;
+      this.hasTurn = false;
+      // The sink gets its reset when the source has closed.
+      if (delay === "lost") return void source.resetAndDestroy();
+      this.#send(() => {
+        if (this.back !== undefined) this.back.hasTurn = true;
+        return sink.write(bytes);
+      }, delay);
+    });
     source.on("end", () => {
       ended = true;
       this.#send(() => {
@@ -69,8 +85,9 @@ class Stream {
     streams.add(this);
   }
 
-  #send(pass: () => boolean): void {
-    this.#queue.push({ at: this.#arrival(performance.now()), pass });
+  #send(pass: () => boolean, delay = 0): void {
+    const at = this.#arrival(performance.now());
+    this.#queue.push({ at, lateUntil: at + delay / MILLISECOND, pass });
     if (this.#queue.length >= MOST) this.source.pause();
     this.advance();
   }
@@ -78,31 +95,28 @@ class Stream {
   /** When what is sent now arrives: never before what was sent earlier. */
   #arrival(now: number): number {
     let at = Math.max(now, this.#last);
-    for (const active of this.#faults()) {
+    for (const active of faultsOn(this.link)) {
       const { delay = 0, jitter = 0, loss = 0, rate = Number.POSITIVE_INFINITY } = active.fault;
       at += (delay + random.exponential(jitter)) / MILLISECOND;
       const free = this.#last + 1_000 / rate;
       if (free > at) {
         at = free;
-        active.dropped++;
+        active.count("dropped");
       }
-      if (isCut(active.fault)) active.dropped++;
-      else for (; random.chance(loss); active.dropped++) at += RETRANSMISSION_MS;
+      if (isCut(active.fault)) active.count("dropped");
+      else for (; random.chance(loss); active.count("dropped")) at += RETRANSMISSION_MS;
     }
     this.#last = at;
     return at;
   }
 
-  #faults(): Active[] {
-    return [...faults.values()].filter(({ links }) => links.has(this.link));
-  }
-
   /** Passes on what is due. */
   advance(): void {
     clearTimeout(this.#timer);
-    if (this.#faults().some(({ fault }) => isCut(fault))) return;
+    const inForce = faultsOn(this.link);
+    if (inForce.some(({ fault }) => isCut(fault))) return;
     for (let next = this.#queue[0]; next !== undefined; next = this.#queue[0]) {
-      const wait = next.at - performance.now();
+      const wait = (isDelaying(inForce) ? next.lateUntil : next.at) - performance.now();
       if (wait > 0) {
         this.#timer = setTimeout(() => this.advance(), wait);
         return;
@@ -113,6 +127,10 @@ class Stream {
     }
     this.source.resume();
   }
+}
+
+function faultsOn(link: string): ActiveFault[] {
+  return [...faults.values()].flatMap(({ links, active }) => (links.has(link) ? active : []));
 }
 
 function isCut({ cut, hold, loss = 0 }: LinkFault): boolean {
@@ -126,9 +144,9 @@ function dialerOf({ remotePort = 0, localPort = 0 }: net.Socket): NodeId {
   for (const table of ["tcp", "tcp6"]) {
     const inode = ends.exec(readProc(process.pid, `net/${table}`))?.[1];
     if (inode === undefined) continue;
-    for (const [pid, index] of tagged(mark)) if (hasOpen(pid, inode)) return members[index]?.node ?? TESTER;
+    for (const [pid, index] of tagged(mark)) if (hasOpen(pid, inode)) return members[index]?.node ?? CLIENTS;
   }
-  return TESTER;
+  return CLIENTS;
 }
 
 function hasOpen(pid: number, inode: string): boolean {
@@ -150,22 +168,22 @@ function targetOf(descriptor: string): string | undefined {
   }
 }
 
-function obey(order: Order): number {
+function obey(order: Order): Effects {
   if (order.kind === "inject") {
     const links = new Set(order.pairs.map(([from, to]) => linkOf(from, to)));
-    faults.set(order.id, { links, fault: order.fault, dropped: 0 });
-    return 0;
+    faults.set(order.id, { links, active: new ActiveFault(order.fault) });
+    return {};
   }
   if (order.kind === "heal") {
-    const dropped = faults.get(order.id)?.dropped ?? 0;
+    const effects = { dropped: 0, ...faults.get(order.id)?.active.effects };
     faults.delete(order.id);
     for (const stream of streams) stream.advance();
-    return dropped;
+    return effects;
   }
   const [a, b] = order.between;
   const broken = [...streams].filter(({ link }) => link === linkOf(a, b) || link === linkOf(b, a));
   for (const { source } of broken) source.resetAndDestroy();
-  return broken.length / 2;
+  return { sockets: broken.length / 2 };
 }
 
 const { mark, ports, members } = workerData as Fronts;
@@ -174,9 +192,13 @@ await Promise.all(
     ports.map((port) => {
       const server = net.createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
         const from = dialerOf(near);
+        // The kernel has accepted it already, so the caller sees a reset, as it does when the node is dead.
+        if (refuses(faultsOn(linkOf(from, node)))) return void near.resetAndDestroy();
         const far = net.connect({ port, host: listen, allowHalfOpen: true, noDelay: true });
-        new Stream(from, node, near, far);
-        new Stream(node, from, far, near);
+        const requests = new Stream(from, node, "request", near, far);
+        const replies = new Stream(node, from, "reply", far, near);
+        requests.back = replies;
+        replies.back = requests;
       });
       return new Promise<void>((resolve, reject) => {
         server.once("error", reject);

@@ -16,6 +16,8 @@ export function unable(fault: LinkFault): string | undefined {
   const missing = Object.entries({ delay, jitter, duplicate, reorder, corrupt })
     .filter(([, amount]) => amount !== undefined && amount > 0)
     .map(([name]) => name);
+  if (fault.refuse === true) missing.push("refuse");
+  if (fault.aim !== undefined) missing.push("aim");
   return missing.length === 0 ? undefined : missing.join(", ");
 }
 

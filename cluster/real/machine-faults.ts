@@ -25,6 +25,9 @@ export function machineAbilities(nodes: Nodes, lacks: (ability: Ability) => stri
     ...(links !== undefined && { links: linksOf(nodes, links) }),
     ...(clients !== undefined && { clients: clientsOf(nodes, clients) }),
     ...(lacks("packets") === undefined && { packets: true }),
+    // Links that the machine itself lacks are those of proxies, which see every connection.
+    ...(links !== undefined &&
+      (lacks("connections") === undefined || lacks("links") !== undefined) && { connections: true }),
     ...(nodes.regions !== undefined && { regions: nodes.regions }),
     ...(lacks("clocks") === undefined && { clocks: clocksOf(nodes) }),
     ...(disks !== undefined && { disks: disksOf(nodes, disks) }),

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vites
 import type { Ability, Clocks, DiskFault, Disks, Links, Power, Processes } from "../../core/cluster.ts";
 import type { Place, Stage } from "../../core/place.ts";
 import { type PlanInput, UsageError } from "../../core/plan.ts";
+import { CLIENTS } from "../../core/regions.ts";
 import { run } from "../../core/runner/run.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { places as builtIn } from "../../src/places.ts";
@@ -181,6 +182,16 @@ describe.each(combinations)("$system at place $place.name", { timeout: 120_000 }
     expect(delayed).toBeGreaterThan(0);
     expect([duplicated, reordered]).toEqual([delayed, delayed]);
     await put(leader, "slow", "agreed on");
+  });
+
+  it.skipIf(packets !== undefined)("has applied a write whose reply is lost", async () => {
+    const api = stage.cluster.api("n1");
+    onTestFinished(() => api.close());
+    await api.request({ kind: "put", key: "unanswered", value: "no" });
+    const lost = await inject([["n1", CLIENTS]], { aim: { at: "reply" } });
+    await expect(api.request({ kind: "put", key: "unanswered", value: "yes" })).rejects.toThrow();
+    expect((await lost.heal()).resets).toBeGreaterThan(0);
+    while ((await read("n1", "unanswered")) !== "yes") await timer(100 * MILLISECOND);
   });
 
   it.skipIf(packets !== undefined)("passes on over slow links what is too large for one packet", async () => {

@@ -7,8 +7,9 @@ import { createSocket } from "node:dgram";
 import { argv, stdin, stdout } from "node:process";
 import { createInterface } from "node:readline";
 import type { LinkFault } from "../../core/cluster.ts";
+import { ConnectionFaults } from "./connections.ts";
 import type { AddressPairs } from "./firewall.ts";
-import { addressesOf, finishChecksum, packetOf } from "./frame.ts";
+import { addressesOf, finishChecksum, packetOf, resetsFor, segmentOf } from "./frame.ts";
 import { PacketFaults } from "./packets.ts";
 
 /** IANA's port of VXLAN, where the kernel listens. */
@@ -20,25 +21,53 @@ export type Order =
   | { readonly id: number; readonly pairs: AddressPairs; readonly fault: LinkFault }
   | { readonly id: number; readonly over: true };
 
+interface Waiting {
+  readonly at: number;
+  /** When it arrives unless it is part of a late request or reply. */
+  readonly usual: number;
+  readonly addresses: readonly [from: string, to: string];
+  readonly frame: Buffer;
+}
+
 const [, , own, tunnel] = argv as [string, string, string, string];
 const faults = new PacketFaults();
+const connections = new ConnectionFaults();
 /** Frames under way, in the order of their arrival. */
-const waiting: { readonly at: number; readonly frame: Buffer }[] = [];
+const waiting: Waiting[] = [];
 let timer: NodeJS.Timeout | undefined;
 
 const socket = createSocket({ type: "udp4", recvBufferSize: BUFFER, sendBufferSize: BUFFER });
 socket.on("message", (frame) => {
   const packet = packetOf(frame);
   if (packet === undefined) return;
-  const { at, copies, altered } = faults.fate(...addressesOf(packet), performance.now());
+  const now = performance.now();
+  const addresses = addressesOf(packet);
+  const { at, copies, altered } = faults.fate(...addresses, now);
+  const segment = segmentOf(packet);
+  const until = segment === undefined ? now : connections.fate(...addresses, segment, now);
   finishChecksum(packet);
   // The last byte is payload, if there is any. The checksum is of before, so the receiver throws the packet away.
   if (altered) packet.writeUInt8(packet.readUInt8(packet.length - 1) ^ 0x55, packet.length - 1);
-  let place = waiting.length;
-  while (place > 0 && (waiting[place - 1] as { readonly at: number }).at > at) place--;
-  waiting.splice(place, 0, ...Array.from({ length: copies }, () => ({ at, frame })));
+  if (until !== "reset")
+    for (let copy = 0; copy < copies; copy++)
+      enqueue({ at: Math.max(at, until), frame, usual: at, addresses });
+  else if (segment !== undefined)
+    for (const reset of resetsFor(frame, segment)) enqueue({ at, frame: reset, usual: at, addresses });
   deliver();
 });
+
+function enqueue(frame: Waiting): void {
+  waiting.splice(waiting.findLastIndex(({ at }) => at <= frame.at) + 1, 0, frame);
+}
+
+/** Gives what the fault did. The late requests and replies of links that no fault aims at any more are released. */
+function heal(id: number): { readonly [effect: string]: number } {
+  const effects = { ...faults.remove(id), ...connections.remove(id) };
+  for (const frame of waiting.splice(0))
+    enqueue(connections.isDelaying(...frame.addresses) ? frame : { ...frame, at: frame.usual });
+  deliver();
+  return effects;
+}
 
 /** Sends what is due, and comes back for the next. */
 function deliver(): void {
@@ -56,8 +85,9 @@ socket.bind(0, own, () => {
   createInterface(stdin)
     .on("line", (line) => {
       const order = JSON.parse(line) as Order;
-      if ("fault" in order) faults.add(order.id, order.pairs, order.fault);
-      stdout.write(`${JSON.stringify("over" in order ? faults.remove(order.id) : {})}\n`);
+      if ("fault" in order)
+        for (const each of [faults, connections]) each.add(order.id, order.pairs, order.fault);
+      stdout.write(`${JSON.stringify("over" in order ? heal(order.id) : {})}\n`);
     })
     .on("close", () => socket.close());
 });

@@ -10,13 +10,6 @@ import { CLIENTS, type Injection } from "./network.ts";
 const SPARED = "spared: it belongs to the core that has to recover";
 const RECOVERY_BOUND: Nanos = 60 * SECOND;
 
-/** A fault on one directed pair, so that a part of a larger fault can be healed. */
-interface PairInjection {
-  readonly from: NodeId;
-  readonly to: NodeId;
-  readonly injection: Injection;
-}
-
 /** What the simulator can do to any system, and what this system adds. */
 export function abilitiesOf(machines: Machines): Abilities {
   return new Injector(machines).abilities();
@@ -24,7 +17,7 @@ export function abilitiesOf(machines: Machines): Abilities {
 
 class Injector {
   readonly #machines: Machines;
-  readonly #injections = new Set<PairInjection>();
+  readonly #injections = new Set<Injection>();
   /** Nodes that no fault may touch: those that have to recover. */
   readonly #core = new Set<NodeId>();
   /** Isolates the core from the others. */
@@ -88,6 +81,7 @@ class Injector {
         off: async (node) => this.#strike(node, (host) => this.#powerOff(host)),
       },
       packets: true,
+      connections: true,
       links: {
         spoil: async (pairs, fault) => this.#inject(pairs, fault),
         reset: async (a, b) => {
@@ -163,22 +157,14 @@ class Injector {
   #inject(pairs: readonly (readonly [NodeId, NodeId])[], fault: LinkFault): LinkHandle {
     const spared = (node: NodeId) => this.#core.has(node) || node === CLIENTS;
     const hit = this.#core.size === 0 ? pairs : pairs.filter(([from, to]) => !(spared(from) && spared(to)));
-    const injections = hit.map(([from, to]) => ({
-      from,
-      to,
-      injection: this.#machines.links.inject([[from, to]], fault),
-    }));
-    for (const each of injections) this.#injections.add(each);
+    const injection = this.#machines.links.inject(hit, fault);
+    this.#injections.add(injection);
     this.#machines.calm.disturb();
     return {
       heal: async () => {
         this.#machines.calm.disturb();
-        let effects: { readonly [effect: string]: number } = {};
-        for (const each of injections) {
-          this.#injections.delete(each);
-          effects = sum(effects, each.injection.heal());
-        }
-        return effects;
+        this.#injections.delete(injection);
+        return injection.heal();
       },
     };
   }
@@ -196,8 +182,7 @@ class Injector {
           this.#core.add(node);
         }
         const inside = new Set<string>([...core, CLIENTS]);
-        for (const each of this.#injections)
-          if (inside.has(each.from) && inside.has(each.to)) each.injection.heal();
+        for (const injection of this.#injections) injection.heal(inside);
         const outside = machines.nodes.filter((node) => !inside.has(node));
         const moat = core.flatMap((a) => outside.flatMap((b) => [[a, b] as const, [b, a] as const]));
         this.#moat = machines.links.inject(moat, { cut: true });
@@ -226,13 +211,4 @@ function startQuorum(machines: Machines): readonly NodeId[] {
     machines.start(node);
   }
   return core;
-}
-
-function sum(
-  a: { readonly [effect: string]: number },
-  b: { readonly [effect: string]: number },
-): { readonly [effect: string]: number } {
-  const total: { [effect: string]: number } = { ...a };
-  for (const [effect, count] of Object.entries(b)) total[effect] = (total[effect] ?? 0) + count;
-  return total;
 }

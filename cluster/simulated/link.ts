@@ -4,8 +4,9 @@
  * Each link draws from streams of its own, one for normal traffic and one for faults, so that the traffic of one link
  * does not shift another's, and a fault does not shift the normal latencies.
  */
-import type { LinkFault } from "../../core/cluster.ts";
+
 import type { Nanos } from "../../core/history/op.ts";
+import type { ActiveFault } from "../../core/link-faults.ts";
 import type { EventHandler, Lane } from "../../core/runtime/agenda.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
@@ -43,29 +44,6 @@ export interface Weather {
 }
 
 export type LinkSite = "segment-sent-again" | "datagram-lost" | "datagram-duplicated";
-
-export type LinkEffect =
-  | "dropped"
-  | "delayed"
-  | "duplicated"
-  | "reordered"
-  | "held"
-  | "corrupted"
-  | "limited";
-
-/** One fault in force on some links, and what it has done on them. */
-export class ActiveFault {
-  readonly fault: LinkFault;
-  readonly effects: { [effect in LinkEffect]?: number } = {};
-
-  constructor(fault: LinkFault) {
-    this.fault = fault;
-  }
-
-  count(effect: LinkEffect, times = 1): void {
-    if (times > 0) this.effects[effect] = (this.effects[effect] ?? 0) + times;
-  }
-}
 
 /** A queue of messages on a link. */
 export interface Queue {
@@ -106,6 +84,10 @@ export class Link<Q extends Queue = Queue> {
 
   get faulty(): boolean {
     return this.#faults.length > 0;
+  }
+
+  get faults(): readonly ActiveFault[] {
+    return this.#faults;
   }
 
   add(fault: ActiveFault): void {

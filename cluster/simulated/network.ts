@@ -4,6 +4,7 @@
  */
 import type { LinkFault } from "../../core/cluster.ts";
 import type { Nanos } from "../../core/history/op.ts";
+import { ActiveFault } from "../../core/link-faults.ts";
 import type { Lane } from "../../core/runtime/agenda.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import {
@@ -16,7 +17,7 @@ import {
   SECOND,
 } from "../../core/runtime/runtime.ts";
 import type { Actor, World } from "../../core/runtime/world.ts";
-import { ActiveFault, type LatencyProfile, Link, type LinkSite, LOCAL_AREA } from "./link.ts";
+import { type LatencyProfile, Link, type LinkSite, LOCAL_AREA } from "./link.ts";
 import { type End, openStream, type Pipe } from "./stream.ts";
 
 /** The host that all clients live on. */
@@ -72,8 +73,8 @@ export interface Passage {
 
 /** A fault in force on some links. */
 export interface Injection {
-  /** Undoes it; returns how many messages it hit, by effect. Further calls return the same. */
-  heal(): { readonly [effect: string]: number };
+  /** Undoes it, on all links or on those between `hosts`. Returns how many messages it has hit, by effect. */
+  heal(hosts?: ReadonlySet<string>): { readonly [effect: string]: number };
   /** What it has done so far. */
   effects(): { readonly [effect: string]: number };
 }
@@ -179,19 +180,19 @@ export class SimulatedNetwork {
   /** Adds a fault to each directed pair of hosts. Several on one link combine. */
   inject(pairs: readonly (readonly [from: string, to: string])[], fault: LinkFault): Injection {
     const active = new ActiveFault(fault);
-    const links = [...new Set(pairs.map(([from, to]) => this.link(this.endpoint(from), this.endpoint(to))))];
+    const links = new Set(pairs.map(([from, to]) => this.link(this.endpoint(from), this.endpoint(to))));
     for (const link of links) {
       const waited = link.blocked;
       link.add(active);
       if (link.blocked && !waited) for (const pipe of link.pipes) active.count("held", pipe.length);
       review(link);
     }
-    let healed = false;
     return {
-      heal: () => {
-        if (!healed) {
-          healed = true;
-          for (const link of links) this.#heal(link, active);
+      heal: (hosts) => {
+        for (const link of links) {
+          if (hosts !== undefined && !(hosts.has(link.from) && hosts.has(link.to))) continue;
+          links.delete(link);
+          this.#heal(link, active);
         }
         return { ...active.effects };
       },

@@ -7,6 +7,7 @@
  * nothing until it sends, or until its own patience ends: the connection is half-open.
  */
 import type { Nanos } from "../../core/history/op.ts";
+import { aimAt, refuses } from "../../core/link-faults.ts";
 import { type EventHandle, NO_EVENT } from "../../core/runtime/agenda.ts";
 import type { Connection, ConnectionHandlers, Protocol } from "../../core/runtime/runtime.ts";
 import type { Actor } from "../../core/runtime/world.ts";
@@ -54,6 +55,8 @@ export class End implements Connection<unknown> {
   #state: EndState = "fresh";
   #dialled = false;
   #vanished = false;
+  /** It has received something since it last sent: what it sends next is a request or a reply. */
+  #hasTurn = true;
   /** The owner has closed it and wants to hear nothing, not even what a pause has kept back. */
   #forsaken = false;
   /** Gives up on a dial, or on a peer that is out of reach. */
@@ -123,7 +126,9 @@ export class End implements Connection<unknown> {
 
   send(message: unknown): void {
     if (this.#state === "closed" || this.#actor?.alive !== true) return;
-    this.#out.push(this.#network.options.codec ? this.#protocol.encode(message) : message);
+    const isTurn = this.#hasTurn && this.#protocol.isSignal?.(message) !== true;
+    this.#hasTurn = false;
+    this.#out.push(this.#network.options.codec ? this.#protocol.encode(message) : message, isTurn);
   }
 
   close(): void {
@@ -175,6 +180,7 @@ export class End implements Connection<unknown> {
   /** A message has arrived. */
   receive(message: unknown): void {
     const actor = this.#actor as Actor;
+    this.#hasTurn = true;
     if (!this.#network.options.codec) {
       if (this.#handlers !== undefined) actor.deliver(this.#handlers, message);
       return;
@@ -263,6 +269,8 @@ interface Segment {
   sentAt: Nanos;
   /** Infinity before the handshake is done. Need not grow along the queue: a segment waits for those before it. */
   arrivesAt: Nanos;
+  /** "turn": a request or a reply. "lost": one in whose place a fault resets the connection. */
+  mark: "turn" | "lost" | undefined;
   next: Segment | undefined;
 }
 
@@ -298,15 +306,14 @@ export class Pipe {
     return Math.max(0, this.#length - window);
   }
 
-  push(message: unknown): void {
+  push(message: unknown, isTurn = false): void {
     if (!this.#registered) {
       this.#registered = true;
       this.link.pipes.add(this);
     }
     const now = this.#network.world.now;
-    const ready = typeof message === "symbol" || this.source.open;
-    const arrivesAt = ready ? this.link.segmentArrival(now) : Infinity;
-    const segment = this.#segment(message, now, arrivesAt);
+    const segment = this.#segment(message, now, isTurn ? "turn" : undefined);
+    if (typeof message === "symbol" || this.source.open) this.#depart(segment, now);
     if (this.#tail === undefined) this.#head = segment;
     else this.#tail.next = segment;
     this.#tail = segment;
@@ -319,8 +326,17 @@ export class Pipe {
   start(): void {
     const now = this.#network.world.now;
     for (let segment = this.#head; segment !== undefined; segment = segment.next)
-      if (segment.arrivesAt === Infinity) segment.arrivesAt = this.link.segmentArrival(now);
+      if (segment.arrivesAt === Infinity) this.#depart(segment, now);
     this.resume();
+  }
+
+  #depart(segment: Segment, now: Nanos): void {
+    const { link, source } = this;
+    segment.arrivesAt = link.segmentArrival(now);
+    if (segment.mark !== "turn" || !link.faulty) return;
+    const delay = aimAt(link.faults, source.dialler === source ? "request" : "reply");
+    if (delay === "lost") segment.mark = "lost";
+    else segment.arrivesAt += delay;
   }
 
   /** Goes on, unless it is going. To be called when the receiver was paused and reads again, or has ended. */
@@ -385,7 +401,7 @@ export class Pipe {
     else if (message === SYN) {
       this.#shift(segment);
       const listener = endpoint.listeners.get(target.port);
-      if (listener?.actor.alive === true) target.accept(listener);
+      if (listener?.actor.alive === true && !refuses(this.link.faults)) target.accept(listener);
       else this.#network.sendReset(this.source, "refused");
     } else if (!target.inUse) {
       this.keep(0);
@@ -396,13 +412,14 @@ export class Pipe {
     } else if (message === OPEN) {
       this.#shift(segment);
       target.opened();
+    } else if (segment.mark === "lost") {
+      this.#network.options.reached("connection-reset");
+      this.#break("reset");
     } else if (target.paused) {
       // A process that does not run does not read: the window closes behind what has arrived.
       return;
     } else if (this.link.corrupts()) {
-      this.keep(0);
-      this.#network.sendReset(this.source, "corrupted");
-      target.break("corrupted");
+      this.#break("corrupted");
     } else {
       this.#shift(segment);
       this.#tap(message, sentAt, true);
@@ -411,19 +428,27 @@ export class Pipe {
     this.resume();
   }
 
+  /** The head does not arrive, and both ends see a reset. */
+  #break(reason: string): void {
+    this.keep(0);
+    this.#network.sendReset(this.source, reason);
+    this.source.other.break(reason);
+  }
+
   /** There is no kernel to answer. A SYN is tried again until the dialler has had enough. */
   #intoTheVoid(segment: Segment): void {
     if (segment.message === SYN) segment.arrivesAt = this.#network.world.now + this.link.retransmission();
     else this.keep(0);
   }
 
-  #segment(message: unknown, sentAt: Nanos, arrivesAt: Nanos): Segment {
+  #segment(message: unknown, sentAt: Nanos, mark: Segment["mark"]): Segment {
     const segment = this.#spare;
-    if (segment === undefined) return { message, sentAt, arrivesAt, next: undefined };
+    if (segment === undefined) return { message, sentAt, arrivesAt: Infinity, mark, next: undefined };
     this.#spare = undefined;
     segment.message = message;
     segment.sentAt = sentAt;
-    segment.arrivesAt = arrivesAt;
+    segment.arrivesAt = Infinity;
+    segment.mark = mark;
     return segment;
   }
 

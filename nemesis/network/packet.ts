@@ -1,11 +1,10 @@
-/** Faults of packets between members: late, lost, doubled, out of order, few, garbled, held back, connections reset. */
+/** Faults of packets between members: late, lost, doubled, out of order, few, garbled, held back. */
 import type { Ability, LinkFault } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
-import { sleep } from "../process/lifecycle.ts";
-import { goOn, spanFault, total } from "../spans.ts";
+import { spanFault, total } from "../spans.ts";
 import { drawTarget, resolveTarget } from "../targets.ts";
 import { linksOf } from "./partition.ts";
 
@@ -118,33 +117,3 @@ export const packetFaults: readonly Fault[] = [
     ["links"],
   ),
 ];
-
-/** Connections die with a reset, between members and towards clients: streams must be resumed. */
-export const reset: Fault = spanFault({
-  name: "reset",
-  summary: "resets open connections of nodes and clients",
-  needs: ["links"],
-  colour: "#d35400",
-  stretch: 0.5,
-  draw: (random) => ({ everyMs: random.between(20, 2_000), clients: random.chance(0.7) }),
-  async begin(cluster, value, random, runtime) {
-    const links = linksOf(cluster);
-    let resets = 0;
-    const end = goOn(async (over) => {
-      while (!over()) {
-        const [a, b] = random.shuffle(cluster.nodes);
-        if (value.clients === true && random.chance(0.5)) await links.resetClients(a as NodeId);
-        else if (b !== undefined) await links.reset(a as NodeId, b);
-        resets++;
-        await sleep(runtime, Number(value.everyMs) * MILLISECOND);
-      }
-    });
-    return {
-      evidence: value,
-      async heal() {
-        await end();
-        return { evidence: { resets }, bites: resets };
-      },
-    };
-  },
-});

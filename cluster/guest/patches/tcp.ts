@@ -19,7 +19,7 @@ export function byReference<Message>(name: string): Protocol<Message> {
   return { name, encode: (message) => message as Uint8Array, decode: (bytes) => bytes as Message };
 }
 
-const TCP = byReference<Segment>("tcp");
+const TCP: Protocol<Segment> = { ...byReference("tcp"), isSignal: ({ data }) => typeof data === "string" };
 /** Bytes that the kernels of both ends hold together before a writer has to wait. */
 const KERNEL_BUFFERS = 2 * 1024 * 1024;
 /** Node reads at most so much at a time. */

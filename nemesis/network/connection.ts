@@ -1,0 +1,200 @@
+/**
+ * Faults of connections, whatever their protocol: a request or its reply is lost or late, a server is slow or
+ * unavailable, connections are reset. The moment is found by counting requests or replies, since a time would hardly
+ * ever fall between the two.
+ */
+import type { Cluster, LinkFault, Turn } from "../../core/cluster.ts";
+import type { Fault } from "../../core/fault.ts";
+import type { Fields } from "../../core/history/fault-spans.ts";
+import type { NodeId } from "../../core/history/op.ts";
+import { CLIENTS } from "../../core/regions.ts";
+import type { Random } from "../../core/runtime/random.ts";
+import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
+import { sleep } from "../process/lifecycle.ts";
+import { type Damage, goOn, type SpanFault, spanFault, total } from "../spans.ts";
+import { drawEnds, type Ends, isAimed, resolveEnds } from "./ends.ts";
+import { linksOf } from "./partition.ts";
+
+/** How many turns one span hits. Many are needed to exhaust a pool, or a budget of retries. */
+const HITS = [1, 1, 1, 2, 3, 8, 30];
+/** The most turns from one hit to the next: within a transaction or a retry, or some operations later. */
+const GAPS = [3, 6, 12];
+/** For a script that names none. */
+const DELAY_MS = 5_000;
+
+function drawNth(random: Random): number[] {
+  const gap = random.pick(GAPS);
+  let nth = 0;
+  return Array.from({ length: random.pick(HITS) }, () => {
+    nth += 1 + random.below(gap);
+    return nth;
+  });
+}
+
+/** As often between `least` and twice that as between `most` and half of it. */
+function logUniform(random: Random, least: number, most: number): number {
+  return Math.round(least * (most / least) ** random.next());
+}
+
+/** A script may give one number, or none for the first. */
+function nthOf({ nth = 1 }: Fields): number[] {
+  const all = [nth].flat();
+  if (all.every((each) => Number.isInteger(each) && Number(each) > 0)) return all.map(Number);
+  throw new Error(`nth is ${JSON.stringify(nth)}; give a number from 1, or a list of them`);
+}
+
+function delayOf({ delayMs = DELAY_MS }: Fields): number {
+  if (typeof delayMs === "number" && delayMs >= 0) return Math.round(delayMs * MILLISECOND);
+  throw new Error(`delayMs is ${JSON.stringify(delayMs)}; give a number of milliseconds`);
+}
+
+/** Injects `fault` into the links that carry the requests, or the replies, between `ends`. */
+async function inject(
+  cluster: Cluster<unknown>,
+  value: Fields,
+  ends: Ends,
+  fault: LinkFault,
+): Promise<Damage> {
+  const { aim } = fault;
+  const pairs = aim?.at === "reply" ? ends.pairs.map(([from, to]) => [to, from] as const) : ends.pairs;
+  const handle = await linksOf(cluster).spoil(pairs, fault);
+  return {
+    evidence: { ...value, ...(aim?.nth && { nth: aim.nth.join(" ") }), nodes: ends.victims },
+    async heal() {
+      const effects = await handle.heal();
+      return { evidence: effects, bites: total(effects) };
+    },
+  };
+}
+
+function connectionFault(spec: Omit<SpanFault, "needs">): Fault {
+  return spanFault({ ...spec, needs: ["links", "connections"] });
+}
+
+function lost(at: Turn, summary: string, colour: string): Fault {
+  return connectionFault({
+    name: `lost-${at}`,
+    summary,
+    colour,
+    draw: (random, options) => ({ ...drawEnds(random, options, "either"), nth: drawNth(random) }),
+    begin: async (cluster, value, random) =>
+      inject(cluster, value, await resolveEnds(cluster, value, random, "either"), {
+        aim: { at, nth: nthOf(value) },
+      }),
+  });
+}
+
+const lateReply = connectionFault({
+  name: "late-reply",
+  summary: "delays single replies, by 20 ms to 40 s: often beyond the caller's timeout",
+  colour: "#2e86c1",
+  draw: (random, options) => ({
+    ...drawEnds(random, options, "either"),
+    nth: drawNth(random),
+    delayMs: logUniform(random, 20, 40_000),
+  }),
+  // Healing releases the reply.
+  leastLength: delayOf,
+  begin: async (cluster, value, random) =>
+    inject(cluster, value, await resolveEnds(cluster, value, random, "either"), {
+      aim: { at: "reply", nth: nthOf(value), delay: delayOf(value) },
+    }),
+});
+
+const slowdown = connectionFault({
+  name: "slowdown",
+  summary: "delays every reply of a node or a service, by 20 ms to 5 s",
+  colour: "#85a9c7",
+  draw: (random, options) => ({
+    ...drawEnds(random, options, "server"),
+    delayMs: logUniform(random, 20, 5_000),
+  }),
+  leastLength: delayOf,
+  begin: async (cluster, value, random) =>
+    inject(cluster, value, await resolveEnds(cluster, value, random, "server"), {
+      aim: { at: "reply", delay: delayOf(value) },
+    }),
+});
+
+/** The servers keep their data, so a correct system survives it whatever they store durably. */
+const outage = connectionFault({
+  name: "outage",
+  summary: "resets the connections to a node or a service, and refuses new ones for 1 to 40 s",
+  colour: "#5b2c4f",
+  stretch: 0,
+  draw: (random, options) => drawEnds(random, options, "server"),
+  // Some load has to remain, to show whether the callers recover.
+  leastLength: (_, random, { load }) =>
+    Math.min(logUniform(random, SECOND, 40 * SECOND), load ? 0.75 * (load.until - load.from) : Infinity),
+  async begin(cluster, value, random) {
+    const ends = await resolveEnds(cluster, value, random, "server");
+    const { evidence, heal } = await inject(cluster, value, ends, { refuse: true });
+    let resets = 0;
+    // A reset that fails must not leave the refusal without its heal.
+    for (const pair of ends.pairs) resets += await resetBetween(cluster, pair).catch(() => 0);
+    return {
+      evidence,
+      async heal() {
+        const healed = await heal();
+        return { evidence: { ...healed.evidence, resets }, bites: healed.bites + resets };
+      },
+    };
+  },
+});
+
+/** Resolves to the number of connections that it broke. */
+async function resetBetween(
+  cluster: Cluster<unknown>,
+  [from, to]: readonly [NodeId, NodeId],
+): Promise<number> {
+  const links = linksOf(cluster);
+  const done = await (from === CLIENTS ? links.resetClients(to) : links.reset(from, to));
+  const count = typeof done === "number" ? done : Object(done).sockets;
+  return typeof count === "number" ? count : 0;
+}
+
+/** Connections die with a reset, between members and towards clients: streams must be resumed. */
+export const reset: Fault = spanFault({
+  name: "reset",
+  summary: "resets open connections of nodes and clients",
+  needs: ["links"],
+  colour: "#d35400",
+  stretch: 0.5,
+  draw: (random, options) => ({
+    everyMs: random.between(20, 2_000),
+    clients: random.chance(0.7),
+    ...(isAimed(options) && drawEnds(random, options, "either")),
+  }),
+  async begin(cluster, value, random, runtime) {
+    const ends = value.target === undefined ? undefined : await resolveEnds(cluster, value, random, "either");
+    const next = (): readonly [NodeId, NodeId] | undefined => {
+      if (ends !== undefined) return random.pick(ends.pairs);
+      const [a, b] = random.shuffle(cluster.nodes) as [NodeId, NodeId?];
+      return value.clients === true && random.chance(0.5) ? [CLIENTS, a] : b === undefined ? b : [a, b];
+    };
+    let resets = 0;
+    const end = goOn(async (over) => {
+      while (!over()) {
+        const pair = next();
+        if (pair !== undefined) await resetBetween(cluster, pair);
+        resets++;
+        await sleep(runtime, Number(value.everyMs) * MILLISECOND);
+      }
+    });
+    return {
+      evidence: { ...value, ...(ends && { nodes: ends.victims }) },
+      async heal() {
+        await end();
+        return { evidence: { resets }, bites: resets };
+      },
+    };
+  },
+});
+
+export const connectionFaults: readonly Fault[] = [
+  lost("request", "resets a connection in place of a request, which never arrives", "#e59866"),
+  lost("reply", "resets a connection in place of a reply: the request was applied", "#ba4a00"),
+  lateReply,
+  slowdown,
+  outage,
+];
