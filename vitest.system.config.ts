@@ -15,7 +15,7 @@ const SIMULATED = [
   "core/shrink/shrink.system.ts",
   "src/project/guests.system.ts",
   "src/cli/{bad-input,check-jobs,commands,hunt,merge,replay,suite}.system.ts",
-  "src/compatibility/{store,surface}.system.ts",
+  "src/compatibility/{package,store,surface}.system.ts",
   "src/cli/maelstrom.system.ts",
   "src/determinism.system.ts",
   "systems/etcd/api-table.system.ts",

@@ -1,26 +1,33 @@
 /** Plans for properties of fast-check. They shrink as by `faultline shrink`, one thing less at a time. */
-import { Arbitrary, integer, type Random, type Stream, stream, Value } from "fast-check";
+import * as fc from "fast-check";
 import { type Plan, type PlanInput, UsageError } from "../core/plan.ts";
 import { type Move, shortenings, simplifications } from "../core/shrink/descend.ts";
 import { PlanSpace } from "../core/shrink/plan-space.ts";
 import type { SystemDefinition } from "../systems/define.ts";
+import { requireVersion } from "../systems/driver.ts";
 import { builtins, type Registry, systemOf } from "./registry.ts";
 import { assemble } from "./run/assemble.ts";
 import { resolve } from "./run/resolve.ts";
 
+// These modules add their fields to `Plan`, so the declarations of every entry point must reach them.
+export type { EtcdOptions } from "../systems/etcd/options.ts";
+export type { RaftKvOptions } from "../systems/raftkv/options.ts";
+
+requireVersion("fast-check", fc.__version, "3", "fast-check@4");
+
 /** Seeds tried for each simplification: without one fault, the next election ends differently. */
 const SEEDS = 15;
-const seeds = integer({ min: 0 });
+const seeds = fc.integer({ min: 0 });
 
 /**
  * Draws plans as a sweep does: what `frame` sets stays, the rest comes from a seed. They shrink below the frame. They
  * are for the built-in store, unless a `system` is given.
  */
-export function arbitraryPlan(frame: PlanInput = {}, system?: SystemDefinition): Arbitrary<Plan> {
+export function arbitraryPlan(frame: PlanInput = {}, system?: SystemDefinition): fc.Arbitrary<Plan> {
   return new PlanArbitrary(frame, system === undefined ? builtins : { ...builtins, systems: [system] });
 }
 
-class PlanArbitrary extends Arbitrary<Plan> {
+class PlanArbitrary extends fc.Arbitrary<Plan> {
   readonly #frame: PlanInput;
   readonly #registry: Registry;
 
@@ -30,9 +37,9 @@ class PlanArbitrary extends Arbitrary<Plan> {
     this.#frame = frame;
   }
 
-  generate(random: Random): Value<Plan> {
+  generate(random: fc.Random): fc.Value<Plan> {
     const seed = seeds.generate(random, undefined).value;
-    return new Value(resolve({ swarm: true, ...this.#frame, seed }, this.#registry), undefined);
+    return new fc.Value(resolve({ swarm: true, ...this.#frame, seed }, this.#registry), undefined);
   }
 
   canShrinkWithoutContext(_: unknown): _ is Plan {
@@ -40,21 +47,21 @@ class PlanArbitrary extends Arbitrary<Plan> {
   }
 
   /** `moves` are the simplifications that were not tried on the way to this plan; all if undefined. */
-  shrink(plan: Plan, moves: unknown): Stream<Value<Plan>> {
+  shrink(plan: Plan, moves: unknown): fc.Stream<fc.Value<Plan>> {
     const untried = (moves as readonly Move[] | undefined) ?? [
       ...shortenings,
       ...simplifications(plan, true, new PlanSpace(plan, systemOf(plan, this.#registry))),
     ];
-    return stream(simpler(plan, untried, this.#registry));
+    return fc.stream(simpler(plan, untried, this.#registry));
   }
 }
 
-function* simpler(plan: Plan, moves: readonly Move[], registry: Registry): Generator<Value<Plan>> {
+function* simpler(plan: Plan, moves: readonly Move[], registry: Registry): Generator<fc.Value<Plan>> {
   for (const [i, move] of moves.entries()) {
     const candidate = move(plan);
     if (candidate === undefined || !canRun(candidate, registry)) continue;
     for (let seed = plan.seed; seed < plan.seed + SEEDS; seed++)
-      yield new Value({ ...candidate, seed }, moves.slice(i + 1));
+      yield new fc.Value({ ...candidate, seed }, moves.slice(i + 1));
   }
 }
 

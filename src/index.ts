@@ -117,13 +117,15 @@ export type { Explainer, Explanation } from "../reports/explain/explainer.ts";
 export type { Violation } from "../reports/explain/violation.ts";
 export { defineSystem, type SystemDefinition } from "../systems/define.ts";
 export { type Driver, optionalDriver } from "../systems/driver.ts";
+export type { EtcdOptions } from "../systems/etcd/options.ts";
 export type { MaelstromProgram } from "../systems/maelstrom/real/program.ts";
 export { maelstrom } from "../systems/maelstrom/system.ts";
 export { parsePlan, resolvePlan } from "../systems/plan.ts";
+export type { RaftKvOptions } from "../systems/raftkv/options.ts";
 export { simulated } from "../systems/raftkv/simulated/place.ts";
 export type {
   BankClient,
-  Clients,
+  Clients as ClientFactories,
   CounterClient,
   ListAppendClient,
   ListAppendOp,
@@ -142,6 +144,7 @@ export { workloads } from "../workloads/index.ts";
 export { parseOptions } from "../workloads/options.ts";
 export { type ClientProgram, programClient } from "../workloads/program-client/client.ts";
 export { stateful } from "../workloads/stateful.ts";
+export type { Clients } from "./compatibility/clients.ts";
 export { type HuntOptions, hunt } from "./hunt/from-code.ts";
 export type { Finding } from "./hunt/ledger.ts";
 export type { HuntCoverage, HuntSummary } from "./hunt/summary.ts";

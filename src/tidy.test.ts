@@ -80,6 +80,7 @@ function mayImport(path: string, target: string): boolean {
 
 /** Code of real clusters. */
 const real = [
+  "systems/driver.ts",
   "systems/etcd/",
   ...["redis", "zookeeper", "postgres", "mariadb", "sql"].map((folder) => `systems/${folder}/`),
   "systems/raftkv/live/",
@@ -191,7 +192,12 @@ describe("the tree", () => {
       "cluster/docker/probe.ts",
     ];
     const used = new Set(sources.flatMap((source) => source.imports));
-    const dead = own.map(({ path }) => path).filter((path) => !used.has(path) && !entries.includes(path));
+    const dead = own
+      .map(({ path }) => path)
+      .filter(
+        (path) =>
+          !used.has(path) && !entries.includes(path) && !path.startsWith("src/compatibility/testdata/"),
+      );
     expect(dead).toEqual([]);
   });
 

@@ -26,3 +26,29 @@ it("says how to install a missing one, and finds it in the working directory onc
   writeFileSync(join(home, "node_modules/some-driver/index.js"), "exports.answer = 42;");
   expect((await driver.load()).answer).toBe(42);
 });
+
+it.each([
+  ["7.18.2", false],
+  ["8.9.0", false],
+  ["8.11.0", true],
+  ["10.0.0-beta.1", true],
+])("checks version %s against the oldest that works", (version, works) => {
+  const home = mkdtempSync(join(tmpdir(), "faultline-driver-"));
+  vi.spyOn(process, "cwd").mockReturnValue(home);
+  onTestFinished(() => rmSync(home, { recursive: true }));
+  const folder = join(home, "node_modules/some-driver");
+  mkdirSync(join(folder, "lib"), { recursive: true });
+  writeFileSync(
+    join(folder, "package.json"),
+    JSON.stringify({ name: "some-driver", version, exports: "./lib/a.js" }),
+  );
+  writeFileSync(join(folder, "lib/package.json"), '{ "type": "module" }');
+  writeFileSync(join(folder, "lib/a.js"), "");
+  const { check } = optionalDriver("some-driver", "8", "8.11");
+  if (works) expect(check).not.toThrow();
+  else
+    expect(check).toThrow(
+      `${version} is installed, but Faultline needs 8.11 or newer; run npm install some-driver@8`,
+    );
+  expect(optionalDriver("some-driver", "8").check).not.toThrow();
+});

@@ -1,31 +1,33 @@
-/** A client library that only those who test one system install: found without being loaded, and loaded on first use. */
-import { join } from "node:path";
-import { pathToFileURL } from "node:url";
+/**
+ * A library that only some users install: found without being loaded, and loaded on first use. The package accepts any
+ * version as a peer, so that it never blocks an install; the version is checked here.
+ */
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { resolve } from "import-meta-resolve";
 import { UsageError } from "../core/plan.ts";
 
 export interface Driver<Module> {
-  /** Throws UsageError with the command that installs it, if it is missing. Call it in the system's `check`. */
+  /** Throws UsageError with the command that installs it, if it is missing or too old. Call it in the system's `check`. */
   check(): void;
   load(): Promise<Module>;
 }
 
 /**
  * The npm package `name`, as installed beside Faultline or else in the working directory. `version` is the range that
- * the advice names. `Module` is its type: `optionalDriver<typeof import("pg")>("pg", "8")`.
+ * the advice names, and `oldest` the first version that works. `Module` is its type:
+ * `optionalDriver<typeof import("pg")>("pg", "8", "8.11")`.
  */
-export function optionalDriver<Module>(name: string, version?: string): Driver<Module> {
+export function optionalDriver<Module>(name: string, version?: string, oldest?: string): Driver<Module> {
+  const wanted = version === undefined ? name : `${name}@${version}`;
   let loaded: Promise<Module> | undefined;
   const locate = (): string => {
-    for (const from of [import.meta.url, pathToFileURL(join(process.cwd(), "package.json")).href]) {
-      try {
-        return resolve(name, from);
-      } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== "ERR_MODULE_NOT_FOUND") throw error;
-      }
-    }
-    const wanted = version === undefined ? name : `${name}@${version}`;
-    throw new UsageError(`the driver ${name} is not installed; run npm install ${wanted}`);
+    const url = entryPoint(name);
+    if (url === undefined)
+      throw new UsageError(`the driver ${name} is not installed; run npm install ${wanted}`);
+    if (oldest !== undefined) requireVersion(name, installedVersion(name), oldest, wanted);
+    return url;
   };
   return {
     check: () => void locate(),
@@ -34,4 +36,41 @@ export function optionalDriver<Module>(name: string, version?: string): Driver<M
       return loaded;
     },
   };
+}
+
+/** Throws UsageError, which advises to install `wanted`, if `found` is older than `oldest`. An unknown version passes. */
+export function requireVersion(
+  name: string,
+  found: string | undefined,
+  oldest: string,
+  wanted: string,
+): void {
+  if (found !== undefined && found.localeCompare(oldest, "en", { numeric: true }) < 0)
+    throw new UsageError(
+      `${name} ${found} is installed, but Faultline needs ${oldest} or newer; run npm install ${wanted}`,
+    );
+}
+
+function entryPoint(name: string): string | undefined {
+  for (const from of [import.meta.url, pathToFileURL(join(process.cwd(), "package.json")).href]) {
+    try {
+      return resolve(name, from);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "ERR_MODULE_NOT_FOUND") throw error;
+    }
+  }
+  return undefined;
+}
+
+/** Undefined if the package is missing. The search starts at its entry point, since package.json need not be exported. */
+export function installedVersion(name: string): string | undefined {
+  const url = entryPoint(name);
+  if (url === undefined) return undefined;
+  for (let path = fileURLToPath(url); path !== dirname(path); path = dirname(path)) {
+    const file = join(dirname(path), "package.json");
+    if (!existsSync(file)) continue;
+    const manifest: { name?: string; version?: string } = JSON.parse(readFileSync(file, "utf8"));
+    if (manifest.name === name) return manifest.version;
+  }
+  return undefined;
 }

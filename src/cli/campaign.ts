@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { stderr, stdout } from "node:process";
 import type { Command } from "commander";
 import { UsageError } from "../../core/plan.ts";
-import { difference, fingerprintOf } from "../project/fingerprint.ts";
+import { difference, fingerprintOf, projectDifference } from "../project/fingerprint.ts";
 import { quote } from "../run/repeat-line.ts";
 import { parseShard, shardName } from "../settings/shard.ts";
 import { type Campaign, CampaignDirectory } from "../store/campaign-directory.ts";
@@ -83,12 +83,15 @@ export async function resumeCampaign(
   const { command: its, shard, fingerprint } = directory.campaign;
   if (its !== command.name())
     throw new UsageError(`${path} belongs to a ${its}; run npx faultline ${its} --resume ${quote(path)}`);
-  const other = difference([`the ${its}`, fingerprint], ["this command", fingerprintOf(project())]);
-  if (other !== undefined) {
-    // A merge takes the shard's word for what made its results.
-    if (shard !== undefined) throw new UsageError(`${path} was started with ${other}`);
-    warn(`${path} was started with ${other}`);
-  }
+  const sides = [
+    [`the ${its}`, fingerprint],
+    ["this command", fingerprintOf(project())],
+  ] as const;
+  // A merge takes the shard's word for the project that its results are about.
+  const refusal = shard === undefined ? undefined : projectDifference(...sides);
+  if (refusal !== undefined) throw new UsageError(`${path} was started with ${refusal}`);
+  const other = difference(...sides);
+  if (other !== undefined) warn(`${path} was started with ${other}`);
   if (!given.some(({ long }) => long === "--store")) command.setOptionValue("store", directory.store);
   await requireQueue(command.opts());
   return directory;

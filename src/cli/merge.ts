@@ -13,6 +13,7 @@ import { project, systemOption } from "./project.ts";
 import { shrinkOption } from "./shrink.ts";
 import { mergeSuite } from "./suite-merge.ts";
 import { mergeSweep } from "./sweep.ts";
+import { warn } from "./terminal.ts";
 import { requireWritable } from "./zoo.ts";
 
 const EXAMPLES = `
@@ -35,9 +36,14 @@ export function mergeCommand(): Command {
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
     .action(async (paths: readonly string[], flags: OutputFlags & { readonly json?: string }) => {
-      const shards = findShards(paths, fingerprintOf(project()));
+      const here = fingerprintOf(project());
+      const shards = findShards(paths, here);
       RunDirectory.requireWritable(flags.store);
-      const { command } = shards[0].campaign;
+      const { command, fingerprint } = shards[0].campaign;
+      if (fingerprint.build !== here.build)
+        warn(
+          `the shards were made by another build, ${fingerprint.build}; their seeds may give other runs here`,
+        );
       if (command === "hunt") requireWritable("json", flags.json);
       else warnIfGiven({ "--json": flags.json }, `these are shards of a ${command}`);
       await mergers[command](shards, flags);

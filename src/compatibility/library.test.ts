@@ -1,4 +1,4 @@
-/** Programs written against release 0.1.0 keep working. Only the public entry points are used here. */
+/** Programs written against a release keep working with the sources; package.system.ts checks the packed package. */
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import * as faultline from "faultline";
@@ -9,9 +9,7 @@ import { judge, judgeHighWater } from "./testdata/0.1.0/programs/judge.ts";
 import { builtIn, input, isRefused, runAssembled, typedFields } from "./testdata/0.1.0/programs/plans.ts";
 import { bankHolds } from "./testdata/0.1.0/programs/property.ts";
 import { runTally } from "./testdata/0.1.0/programs/run-tally.ts";
-import "./testdata/0.1.0/programs/types-of-checkers.ts";
-import "./testdata/0.1.0/programs/types-of-faultline.ts";
-import { surface } from "./testing/surface.ts";
+import { surfaces } from "./testing/surface.ts";
 
 const json = (path: string) => JSON.parse(readFileSync(new URL(path, import.meta.url), "utf8"));
 
@@ -22,14 +20,20 @@ describe("exports", () => {
     ["faultline/fast-check", arbitraries],
   ])("of %s are all there", (entry, exported) => {
     const kinds = Object.fromEntries(Object.entries(exported).map(([name, value]) => [name, typeof value]));
-    expect(kinds).toMatchObject(surface.exports[entry]!);
+    for (const { exports } of surfaces) expect(kinds).toMatchObject(exports[entry]!);
     expect(json("../../package.json").exports).toHaveProperty([entry.replace("faultline", ".")]);
   });
 });
 
+it("no version of a user's library blocks the install", () => {
+  const { peerDependencies, peerDependenciesMeta } = json("../../package.json");
+  for (const [name, range] of Object.entries(peerDependencies))
+    expect([name, range, peerDependenciesMeta[name]]).toEqual([name, "*", { optional: true }]);
+});
+
 describe("plans", () => {
   it("keep their defaults", () => {
-    expect(faultline.parsePlan({})).toMatchObject(surface.defaults);
+    for (const { defaults } of surfaces) expect(faultline.parsePlan({})).toMatchObject(defaults);
   });
 
   it("keep every field", () => {

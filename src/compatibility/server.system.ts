@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, it, vi } from "vitest";
 import { copyOf, faultline, started } from "./testing/command-line.ts";
-import { surface } from "./testing/surface.ts";
+import { ever } from "./testing/surface.ts";
 
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 
@@ -62,9 +62,10 @@ it("a server starts on the data directory, and serves the same routes", async ()
     Promise.all(paths.map(async (path) => [path, (await fetch(url + path)).status]));
   const monitors = ["/health", "/livez", "/readyz", "/version", "/metrics"];
   expect(await statuses(monitors)).toEqual(monitors.map((path) => [path, 200]));
+  const routes = ever((surface) => surface.routes);
   // A route that exists refuses the method; any other is not found.
-  expect(await statuses([...surface.routes, "/v3/nothing"])).toEqual([
-    ...surface.routes.map((path) => [path, 405]),
+  expect(await statuses([...routes, "/v3/nothing"])).toEqual([
+    ...routes.map((path) => [path, 405]),
     ["/v3/nothing", 404],
   ]);
 });

@@ -1,7 +1,8 @@
-/** Runs, suites and tunings that release 0.1.0 read and wrote open whole. Only the command line is used here. */
+/** Runs, suites, tunings, hunts and reports of earlier releases open whole. Only the command line is used here. */
 import { once } from "node:events";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { beforeEach, describe, expect, it } from "vitest";
 import { copyOf, faultline, started } from "./testing/command-line.ts";
 
@@ -82,6 +83,47 @@ describe("a suite directory", () => {
       findings,
       cells: cells.map(({ id, state }: { id: string; state: string }) => ({ id, state })),
     });
+  });
+});
+
+describe("what a hunt left", () => {
+  const RUN = "store/kv/2026-12-26-154708-seed409821006";
+  const SHARD = "store/campaigns/hunt-2026-12-26-154707-1of2";
+  beforeEach(() => {
+    home = copyOf("0.1.0-e5c02b10");
+    writeFileSync(join(home, RUN, "report.html"), gunzipSync(readFileSync(join(home, "report.html.gz"))));
+  });
+
+  it("is merged, with its finding", async () => {
+    const merged = await call("merge store --store merged --shrink-budget 0 --json all.json");
+    expect(merged).toMatchObject({ status: 1, stderr: expect.stringContaining("another build") });
+    expect(json("all.json")).toMatchObject({
+      trials: { invalid: 3 },
+      findings: [{ signature: `etcd: ${ANOMALY}`, trials: 3 }],
+    });
+  });
+
+  it("is resumed, and keeps the trials that were over", async () => {
+    const lines = text(`${SHARD}/trials.jsonl`).split(/(?<=\n)/);
+    const over = lines.slice(0, -1).join("");
+    writeFileSync(join(home, SHARD, "trials.jsonl"), over);
+    rmSync(join(home, SHARD, "finished"));
+    const resumed = await call(`hunt --resume ${SHARD} --jobs 1 --shrink-budget 0`);
+    expect(resumed).toMatchObject({ status: 1, stdout: expect.stringMatching(/^2 trials: /m) });
+    expect(text(`${SHARD}/trials.jsonl`).slice(0, over.length)).toBe(over);
+  });
+
+  it("is the corpus of the next hunt", async () => {
+    const { stdout, stderr } = await call("hunt -w kv -d 1s --trials 1 --jobs 1 -s 1");
+    expect(stdout).toContain("2 plans in the corpus");
+    expect(stderr).not.toContain("damaged");
+  });
+
+  it("has a report that is replayed, and whose plan runs again", async () => {
+    expect((await call(`replay ${RUN}/report.html`)).stdout).toMatch(/^(IDENTICAL|DIFFERENT) /);
+    const again = await call(`run -c ${RUN}/report.html --shrink-budget 0`);
+    expect(again).toMatchObject({ status: 1, stdout: expect.stringContaining(ANOMALY) });
+    expect(json("store/latest/plan.json")).toMatchObject(json(`${RUN}/plan.json`));
   });
 });
 

@@ -69,6 +69,11 @@ type Side = readonly [name: string, fingerprint: Fingerprint];
 export function difference([one, a]: Side, [other, b]: Side): string | undefined {
   if (a.build !== b.build)
     return `another build of Faultline: ${one} has ${a.build}, ${other} ${b.build}; install the same on both`;
+  return projectDifference([one, a], [other, b]);
+}
+
+/** The same, whatever their builds: a later release opens what an earlier one wrote. */
+export function projectDifference([one, a]: Side, [other, b]: Side): string | undefined {
   const file = Object.keys({ ...a.files, ...b.files }).find((name) => a.files[name] !== b.files[name]);
   if (file === undefined) return undefined;
   const how =

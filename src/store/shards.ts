@@ -2,7 +2,7 @@
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { UsageError } from "../../core/plan.ts";
-import { difference, type Fingerprint } from "../project/fingerprint.ts";
+import { difference, type Fingerprint, projectDifference } from "../project/fingerprint.ts";
 import { quote } from "../run/repeat-line.ts";
 import { shardName, WHOLE } from "../settings/shard.ts";
 import { CampaignDirectory } from "./campaign-directory.ts";
@@ -12,7 +12,7 @@ export type Shards = readonly [CampaignDirectory, ...CampaignDirectory[]];
 /** Missing shards that a message names. */
 const NAMED = 20;
 
-/** The shards at or below `paths`, in their order. `here` is the merging build and project. Throws UsageError. */
+/** The shards at or below `paths`, in their order. `here` is the merging project. Throws UsageError. */
 export function findShards(paths: readonly string[], here: Fingerprint): Shards {
   const byPath = new Map(paths.flatMap(shardsBelow).map((each) => [realpathSync(each.path), each]));
   const shards = [...byPath.values()].sort((a, b) => shardOf(a).index - shardOf(b).index);
@@ -41,7 +41,10 @@ export function findShards(paths: readonly string[], here: Fingerprint): Shards 
       throw new UsageError(
         `shard ${shardName(shardOf(each))} did not finish; complete it with npx faultline ${command} --resume ${quote(each.path)}`,
       );
-    const other = difference([`shard ${shardName(shardOf(each))}`, fingerprint], ["this merge", here]);
+    const side = [`shard ${shardName(shardOf(each))}`, fingerprint] as const;
+    const other =
+      projectDifference(side, ["this merge", here]) ??
+      difference(side, [`shard ${shardName(shardOf(first))}`, first.campaign.fingerprint]);
     if (other !== undefined) throw new UsageError(`${each.path} was made with ${other}`);
   }
   return [first, ...rest];

@@ -3,7 +3,7 @@ import { connect as dial } from "node:net";
 import { optionalDriver } from "../driver.ts";
 import type { Connection } from "../sql/database.ts";
 
-export const driver = optionalDriver<typeof import("mariadb")>("mariadb", "3");
+export const driver = optionalDriver<typeof import("mariadb")>("mariadb", "3", "3.4");
 
 /** Not the usual one, which a server of the machine may hold on all addresses. */
 export const PORT = 13306;

@@ -4,7 +4,7 @@ import { optionalDriver } from "../driver.ts";
 import type { Connection } from "../sql/database.ts";
 import { PORT, USER } from "./server.ts";
 
-export const driver = optionalDriver<{ readonly default: typeof import("pg") }>("pg", "8");
+export const driver = optionalDriver<{ readonly default: typeof import("pg") }>("pg", "8", "8.11");
 
 /**
  * By SQLSTATE, the errors after which the manual says to run the whole transaction again (Serialization Failure

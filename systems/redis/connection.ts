@@ -4,7 +4,7 @@ import { DefiniteError } from "../../core/client.ts";
 import { optionalDriver } from "../driver.ts";
 import { classify } from "./errors.ts";
 
-export const ioredis = optionalDriver<typeof import("ioredis")>("ioredis", "6");
+export const ioredis = optionalDriver<typeof import("ioredis")>("ioredis", "6", "5.4");
 
 export type Words = readonly [command: string, ...(string | number)[]];
 

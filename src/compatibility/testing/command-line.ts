@@ -17,9 +17,9 @@ export interface Ended {
   readonly stderr: string;
 }
 
-export function faultline(words: readonly string[], cwd?: string): Promise<Ended> {
+export function faultline(words: readonly string[], cwd?: string, main = MAIN): Promise<Ended> {
   return new Promise((resolve) =>
-    execFile(process.execPath, [MAIN, ...words], { cwd, env }, (error, stdout, stderr) =>
+    execFile(process.execPath, [main, ...words], { cwd, env }, (error, stdout, stderr) =>
       resolve({ status: error === null ? 0 : Number(error.code ?? -1), stdout, stderr }),
     ),
   );

@@ -1,10 +1,12 @@
 import { readFileSync } from "node:fs";
 
+type Lists = Record<string, string[]>;
+
 export interface Surface {
   /** By entry point and name, what `typeof` says. */
   readonly exports: Record<string, Record<string, string>>;
-  readonly commands: Record<string, string[]>;
-  readonly names: Record<string, string[]>;
+  readonly commands: Lists;
+  readonly names: Lists;
   readonly suites: string[];
   readonly studies: string[];
   readonly defaults: object;
@@ -12,9 +14,25 @@ export interface Surface {
   readonly routes: string[];
 }
 
-export const surface: Surface = JSON.parse(
-  readFileSync(new URL("../testdata/0.1.0/surface.json", import.meta.url), "utf8"),
+/** The folders of testdata/. */
+export const releases = ["0.1.0", "0.1.0-e5c02b10"];
+
+export const surfaces: readonly Surface[] = releases.map((release) =>
+  JSON.parse(readFileSync(new URL(`../testdata/${release}/surface.json`, import.meta.url), "utf8")),
 );
+
+/** What any release had in a list. */
+export function ever(list: (surface: Surface) => readonly string[] | undefined): string[] {
+  return [...new Set(surfaces.flatMap((surface) => list(surface) ?? []))];
+}
+
+/** Each command with the flags that it ever had, or each kind of name with its names. */
+export function everIn(table: "commands" | "names"): [string, string[]][] {
+  return ever((surface) => Object.keys(surface[table])).map((key) => [
+    key,
+    ever((surface) => surface[table][key]),
+  ]);
+}
 
 /** What of `then` is not in `now`. */
 export function missing(then: readonly string[], now: readonly string[]): string[] {

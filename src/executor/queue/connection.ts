@@ -1,6 +1,7 @@
 /** The connection to a Redis or Valkey server. Its password stays in this file: no message and no error has it. */
 import type { Redis } from "ioredis";
 import { UsageError } from "../../../core/plan.ts";
+import { installedVersion, requireVersion } from "../../../systems/driver.ts";
 import { ExecutorError } from "../executor.ts";
 
 export interface QueueAddress {
@@ -93,11 +94,14 @@ function remedy(reason: string, tls: boolean): string {
 }
 
 async function libraries(): Promise<[typeof import("bullmq"), { readonly Redis: typeof Redis }]> {
+  const wanted = "bullmq@6 ioredis@6";
+  requireVersion("bullmq", installedVersion("bullmq"), "6", wanted);
+  requireVersion("ioredis", installedVersion("ioredis"), "5.4", wanted);
   try {
     return await Promise.all([import("bullmq"), import("ioredis")]);
   } catch (error) {
     if (!/MODULE_NOT_FOUND/.test(String((error as NodeJS.ErrnoException).code))) throw error;
-    throw new UsageError("--queue needs two optional packages; run npm install bullmq@6 ioredis@6");
+    throw new UsageError(`--queue needs two optional packages; run npm install ${wanted}`);
   }
 }
 

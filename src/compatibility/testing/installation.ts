@@ -1,0 +1,31 @@
+/** The package as users get it. */
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+
+const root = fileURLToPath(new URL("../../..", import.meta.url));
+
+export const TSC = join(root, "node_modules/.bin/tsc");
+
+/**
+ * Unpacks `npm pack`'s tarball into the project at `home`, and returns the path of its command. The package's
+ * dependencies and `others` are linked from this repository; its other development dependencies cannot be reached.
+ */
+export function install(home: string, others: readonly string[]): string {
+  const pack = ["pack", "--ignore-scripts", "--silent", "--pack-destination", home];
+  const tarball = execFileSync("npm", pack, { cwd: root, encoding: "utf8" }).trim();
+  const target = join(home, "node_modules/faultline");
+  mkdirSync(target, { recursive: true });
+  execFileSync("tar", ["-xzf", join(home, tarball), "-C", target, "--strip-components=1"]);
+  const { dependencies, optionalDependencies, bin } = JSON.parse(
+    readFileSync(join(target, "package.json"), "utf8"),
+  );
+  for (const name of [...Object.keys({ ...dependencies, ...optionalDependencies }), ...others]) {
+    const link = join(home, "node_modules", name);
+    mkdirSync(dirname(link), { recursive: true });
+    symlinkSync(join(root, "node_modules", name), link);
+  }
+  writeFileSync(join(home, "package.json"), '{ "type": "module" }');
+  return join(target, bin.faultline);
+}
