@@ -21,6 +21,7 @@ const SIMULATED = [
   "systems/etcd/api-table.system.ts",
   "systems/raftkv/bugs/progress.system.ts",
   "src/project/project.system.ts",
+  "workloads/defined/define.system.ts",
 ];
 /** Has examples of both kinds, and runs those of its project. */
 const DOCS = "src/docs.system.ts";

@@ -3,6 +3,7 @@
 import { Budget, type Checker, type Validity, type Verdict } from "./checker.ts";
 import type { History } from "./history/history.ts";
 import type { Json, Signature } from "./history/op.ts";
+import { UsageError } from "./plan.ts";
 
 /** Thrown by a checker for a history that it cannot read: the message is the reason of its `unknown`. */
 export class Uncheckable extends Error {}
@@ -18,7 +19,7 @@ export function worst(validities: readonly Validity[]): Validity {
 
 /**
  * Runs each checker on its own share of what is left of the budget. A checker that throws says `unknown` with
- * the error: its failure proves nothing about the history.
+ * the error: its failure proves nothing about the history. A UsageError, a mistake in the user's own check, is passed on.
  */
 export function checkAll<S extends Signature>(
   checkers: readonly Checker<S>[],
@@ -60,6 +61,7 @@ function guarded<S extends Signature>(checker: Checker<S>, history: History<S>, 
   try {
     return checker.check(history, budget);
   } catch (error) {
+    if (error instanceof UsageError) throw error;
     return {
       checker: checker.name,
       validity: "unknown",

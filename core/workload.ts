@@ -7,6 +7,7 @@ import type { Call, Json, Nanos, NodeId, Process, Signature } from "./history/op
 import type { ScriptedCall } from "./plan.ts";
 import type { Random } from "./runtime/random.ts";
 import type { Runtime } from "./runtime/runtime.ts";
+import type { ClientContext } from "./system.ts";
 
 export interface WorkloadOptions {
   readonly nodes: readonly NodeId[];
@@ -54,6 +55,8 @@ export interface WorkloadFactory<Api> extends ShrinkHints {
    * name: a system gets the first whose client it has.
    */
   readonly client?: string;
+  /** Of a workload that opens its own client: makes what `open` and `setup` get, whatever `clients` the system has. */
+  connect?(context: ClientContext): unknown;
   /** An operation that leaves no trace: the readiness probe of a system that has none of its own. It closes `api`. */
   probe?(api: Api): Promise<unknown>;
   readonly swarm?: WorkloadSwarm;

@@ -3,6 +3,8 @@
 export { z } from "zod";
 export * from "../checkers/index.ts";
 export type { Phenomenon } from "../checkers/isolation/phenomena.ts";
+export type { Holds } from "../checkers/properties/property.ts";
+export type { Outcomes } from "../checkers/properties/retries.ts";
 export type { Compose, ContainerSystem, Image } from "../cluster/docker/definition.ts";
 export { dockerPlace } from "../cluster/docker/place.ts";
 export { processPlace } from "../cluster/processes/place.ts";
@@ -138,8 +140,14 @@ export type {
   TransactionClient,
   UniqueIdsClient,
 } from "../workloads/clients.ts";
+export type { HttpContext } from "../workloads/connection.ts";
+export { type ArbitraryOf, type Arguments, type Drawn, uniqueId } from "../workloads/defined/arguments.ts";
+export { defineWorkload } from "../workloads/defined/define.ts";
+export type * from "../workloads/defined/definition.ts";
 export type { KvApi } from "../workloads/etcd/api.ts";
 export { attemptRead, attemptWrite, ok } from "../workloads/etcd/outcome.ts";
+export { httpClient } from "../workloads/http/client.ts";
+export { type Http, HttpError, type HttpOptions, type HttpResponse } from "../workloads/http/protocol.ts";
 export { workloads } from "../workloads/index.ts";
 export { parseOptions } from "../workloads/options.ts";
 export { type ClientProgram, programClient } from "../workloads/program-client/client.ts";

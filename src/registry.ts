@@ -17,7 +17,7 @@ import { raftkv } from "../systems/raftkv/system.ts";
 import { redis } from "../systems/redis/system.ts";
 import { zookeeper } from "../systems/zookeeper/system.ts";
 import { zookeeperWorkloads } from "../systems/zookeeper/workloads/index.ts";
-import { connector } from "../workloads/clients.ts";
+import { connector, OWN_CLIENT } from "../workloads/clients.ts";
 import { genericWorkloads, serverWorkloads, workloadAliases, workloads } from "../workloads/index.ts";
 import { maelstromWorkloads } from "../workloads/maelstrom/index.ts";
 import { backends } from "./backends.ts";
@@ -108,9 +108,34 @@ export function clientOf({ client }: { readonly client?: string | undefined }): 
   return client ?? "etcd";
 }
 
-/** The workloads that a system has a client for, one of each name. */
+/** How a workload gets its client of a system; undefined if the system has none for it. */
+export function connectorOf(
+  system: SystemDefinition,
+  workload: WorkloadFactory<unknown>,
+): ReturnType<typeof connector> {
+  return workload.connect ?? connector(system.clients, clientOf(workload));
+}
+
+/** Those that a plan of this system can name: its own first, and none that only another system has. */
+function workloadsKnown(
+  system: SystemDefinition | undefined,
+  registry: Registry,
+): WorkloadFactory<unknown>[] {
+  const others = system === undefined ? [] : registry.systems.flatMap(({ workloads = [] }) => workloads);
+  return [
+    ...(system?.workloads ?? []),
+    ...registry.workloads.filter((workload) => !others.includes(workload)),
+  ];
+}
+
+/**
+ * The workloads that a system has a client for, one of each name. A built-in system runs one that brings its own client
+ * only if a plan names it: it was hardly written for that system.
+ */
 export function workloadsFor(system: SystemDefinition, registry = builtins): WorkloadFactory<unknown>[] {
-  const able = registry.workloads.filter((workload) => connector(system.clients, clientOf(workload)));
+  const able = workloadsKnown(system, registry).filter((workload) =>
+    workload.connect === undefined ? connectorOf(system, workload) : !builtins.systems.includes(system),
+  );
   return able.filter((workload) => able.find(({ name }) => name === workload.name) === workload);
 }
 
@@ -125,8 +150,18 @@ export function workloadOf(
   plan: Pick<Plan, "system" | "workload" | "client">,
   registry = builtins,
 ): WorkloadFactory<unknown> {
-  const { name } = lookUp("workload", workloadName(plan.workload, registry), registry.workloads);
-  const variants = registry.workloads.filter((workload) => workload.name === name);
+  const loaded = registry.systems.find(({ name }) => name === plan.system);
+  const known = workloadsKnown(loaded, registry);
+  if (
+    loaded === undefined &&
+    plan.client === OWN_CLIENT &&
+    !known.some((each) => each.name === plan.workload && each.connect)
+  )
+    throw new UsageError(
+      `workload ${plan.workload} and its checks are defined with system ${plan.system}; name its file: --system ./FILE`,
+    );
+  const { name } = lookUp("workload", workloadName(plan.workload, registry), known);
+  const variants = known.filter((workload) => workload.name === name);
   const wanted = [...new Set(variants.map(clientOf))].join(" or ");
   if (plan.client !== undefined) {
     const named = variants.find((workload) => clientOf(workload) === plan.client);
@@ -135,7 +170,7 @@ export function workloadOf(
   }
   const system = systemOf(plan, registry);
   const able = workloadsFor(system, registry);
-  const found = able.find((workload) => workload.name === name);
+  const found = variants.find((workload) => connectorOf(system, workload));
   if (found !== undefined) return found;
   throw new UsageError(
     `workload ${name} needs the client ${wanted}, which system ${system.name} lacks; add it to its clients, or choose among ${able.map((workload) => workload.name).join(", ")}`,

@@ -87,6 +87,7 @@ const real = [
   "systems/raftkv/server/",
   "systems/raftkv/api/",
   "systems/maelstrom/real/",
+  "workloads/http/client.ts",
   "workloads/program-client/",
   "cluster/fuse/",
   "cluster/guest/",

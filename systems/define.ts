@@ -6,6 +6,7 @@ import type { SimulatedSystem } from "../cluster/simulated/definition.ts";
 import type { Place } from "../core/place.ts";
 import type { SearchableSystem } from "../core/search/hints.ts";
 import type { ClientContext } from "../core/system.ts";
+import type { WorkloadFactory } from "../core/workload.ts";
 import type { ExplainedSystem } from "../reports/explain/explainer.ts";
 import type { Clients } from "../workloads/clients.ts";
 
@@ -17,6 +18,8 @@ export interface SystemDefinition<Options = unknown>
     ExplainedSystem {
   /** What workloads speak to it with. Each client gets the system the workloads that ask for it. */
   readonly clients: Clients<Options>;
+  /** Workloads of its own, as `defineWorkload` makes them. The first is its default. */
+  readonly workloads?: readonly WorkloadFactory<unknown>[];
   /** For a system that runs its nodes itself: by the name of a backend, what stands in for its `place`. */
   readonly places?: {
     readonly [backend: string]: <Api>(connect: (context: ClientContext) => Api) => Place<Api>;
@@ -25,7 +28,7 @@ export interface SystemDefinition<Options = unknown>
 
 /** Describes a system under test. The type of its `options` reaches every function of it. */
 export function defineSystem<Options = Record<never, never>>(
-  system: SystemDefinition<Options>,
+  system: Omit<SystemDefinition<Options>, "clients"> & { readonly clients?: Clients<Options> },
 ): SystemDefinition<Options> {
-  return system;
+  return { ...system, clients: system.clients ?? {} };
 }

@@ -3,8 +3,9 @@
  * retries. A method that throws or times out has an unknown outcome, unless it only reads or throws `DefiniteError`.
  */
 import type { ClientContext } from "../core/system.ts";
-import { connection } from "./connection.ts";
+import { connection, type HttpContext } from "./connection.ts";
 import type { KvApi } from "./etcd/api.ts";
+import { httpClient } from "./http/client.ts";
 
 type Result<T> = T | PromiseLike<T>;
 
@@ -107,7 +108,7 @@ export interface LockClient extends BaseClient {
 /** Opens a client. If it throws, the operation fails definitely, and the next one calls it again. */
 export type ClientFactory<Client, Options = unknown> = {
   // A method, so that a system with options is a system with unknown ones.
-  open(context: ClientContext<Options>): Result<Client>;
+  open(context: HttpContext<Options>): Result<Client>;
 }["open"];
 
 /** By kind; a workload of a user's own may ask for any other. */
@@ -125,6 +126,9 @@ export interface Clients<Options = unknown> {
   etcd?(context: ClientContext<Options>): KvApi;
   readonly [kind: string]: ClientFactory<unknown, Options> | undefined;
 }
+
+/** The kind of client that a plan names if its workload opens the client itself. */
+export const OWN_CLIENT = "own";
 
 /** The methods that a client of each built-in kind must have. */
 export const requiredMethods: { readonly [kind: string]: readonly string[] } = {
@@ -148,7 +152,8 @@ export function connector(clients: Clients, kind: string): ((context: ClientCont
   if (kind === "none") return () => undefined;
   const factory = Object.hasOwn(clients, kind) ? clients[kind] : undefined;
   const methods = Object.hasOwn(requiredMethods, kind) ? requiredMethods[kind] : undefined;
-  if (factory === undefined || methods === undefined) return factory;
+  if (factory === undefined) return undefined;
+  if (methods === undefined) return (context) => factory({ ...context, http: httpClient(context) });
   const source = { kind, methods, factory, setUp: false };
   return (context) => connection(source, context);
 }

@@ -5,6 +5,14 @@ import { UsageError } from "../core/plan.ts";
 import { MILLISECOND, SECOND } from "../core/runtime/runtime.ts";
 import type { ClientContext } from "../core/system.ts";
 import { ClientError, describeFailure, isDefect } from "./client-errors.ts";
+import { HttpSession } from "./http/client.ts";
+import { type Http, HttpError } from "./http/protocol.ts";
+
+/** What a client is opened with. */
+export interface HttpContext<Options = unknown> extends ClientContext<Options> {
+  /** Sends requests to the client's node. */
+  readonly http: Http;
+}
 
 export type Request<Client, Out> = (client: Client) => Out | PromiseLike<Out>;
 
@@ -29,7 +37,7 @@ export interface SystemConnection<Client> extends Connection<Client> {
 export interface ClientSource {
   readonly kind: string;
   readonly methods: readonly string[];
-  factory(context: ClientContext): unknown;
+  factory(context: HttpContext): unknown;
   /** The workload's setup has run. */
   setUp: boolean;
 }
@@ -50,6 +58,7 @@ type Attempt<Out> = { readonly value: Out } | { readonly error: unknown; readonl
 class Reconnecting<Client> implements SystemConnection<Client> {
   readonly #source: ClientSource;
   readonly #context: ClientContext;
+  readonly #http: HttpSession;
   #client: Client | undefined;
   /** Counts how often a client was given up: one that opens too late is closed unused. */
   #generation = 0;
@@ -58,6 +67,7 @@ class Reconnecting<Client> implements SystemConnection<Client> {
   constructor(source: ClientSource, context: ClientContext) {
     this.#source = source;
     this.#context = context;
+    this.#http = new HttpSession(context);
   }
 
   read<Out extends Json>(request: Request<Client, Out>): Promise<Outcome<Out>> {
@@ -91,11 +101,13 @@ class Reconnecting<Client> implements SystemConnection<Client> {
 
   close(): void {
     this.#generation++;
+    this.#http.close();
     if (this.#client !== undefined) dispose(this.#client);
     this.#client = undefined;
   }
 
   async #outcome<Out extends Json>(request: Request<Client, Out>, writes: boolean): Promise<Outcome<Out>> {
+    this.#http.beginOperation();
     const attempt = await this.#attempt(request);
     if ("value" in attempt) {
       this.#pause = 0;
@@ -103,8 +115,10 @@ class Reconnecting<Client> implements SystemConnection<Client> {
     }
     const error = describeFailure(attempt.error);
     const mayHaveWritten = writes && attempt.sent;
+    // That one request was refused does not undo the operation's other requests.
+    const isPartial = attempt.error instanceof HttpError && this.#http.mayHaveWritten;
     // A refused write, such as a conflict, is an answer: the client still works.
-    if (mayHaveWritten && isDefinite(attempt.error)) return { type: "fail", error };
+    if (mayHaveWritten && !isPartial && isDefinite(attempt.error)) return { type: "fail", error };
     this.close();
     this.#pause = Math.min(Math.max(2 * this.#pause, FIRST_PAUSE), LONGEST_PAUSE, this.#context.timeout / 2);
     return { type: mayHaveWritten ? "info" : "fail", error };
@@ -140,7 +154,7 @@ class Reconnecting<Client> implements SystemConnection<Client> {
     if (this.#pause > 0)
       await new Promise<void>((resolve) => this.#context.runtime.timer(Math.round(this.#pause), resolve));
     if (generation !== this.#generation) throw new Error("closed while connecting");
-    const client = await factory(this.#context);
+    const client = await factory({ ...this.#context, http: this.#http.client() });
     const missing = methods.filter((name) => typeof (Object(client) as Methods)[name] !== "function");
     if (missing.length === 0 && generation === this.#generation) {
       this.#client = client as Client;

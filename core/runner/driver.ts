@@ -139,7 +139,7 @@ export class Driver {
     worker.prepare(process);
     const { node } = worker;
     this.#record(this.#event(process, node, call, "invoke", call.value));
-    worker.invoke(call, (outcome) => this.#complete(process, call, outcome, node));
+    worker.invoke(call, (outcome) => this.#complete(process, call, outcome, node), this.#abandon);
   }
 
   #complete(process: Process, call: Call, outcome: Outcome, node?: NodeId): void {
@@ -147,9 +147,19 @@ export class Driver {
     const value = outcome.type === "ok" ? outcome.value : call.value;
     const event = this.#event(process, node, call, outcome.type, value);
     if (outcome.type !== "ok") event.error = outcome.error;
-    this.#record(event);
+    try {
+      this.#record(event);
+    } catch (error) {
+      this.#abandon(error);
+    }
     this.#advance();
   }
+
+  /** Rejects the phase, and records nothing more. */
+  readonly #abandon = (error: unknown): void => {
+    this.close();
+    this.#fail?.(error);
+  };
 
   #event(process: Process, node: NodeId | undefined, call: Call, type: Op["type"], value: Json): Event {
     const { f, key } = call;

@@ -44,8 +44,11 @@ export class Worker {
     this.#abort = new AbortController();
   }
 
-  /** Calls `done` exactly once. After `info` the client is closed, so a late reply finds nobody at home. */
-  invoke(call: Call, done: (outcome: Outcome) => void): void {
+  /**
+   * Calls `done` once, or `misused` if the handler rejects with a UsageError. After `info` the client is closed, so a
+   * late reply finds nobody at home.
+   */
+  invoke(call: Call, done: (outcome: Outcome) => void, misused: (error: UsageError) => void): void {
     const client = this.#client;
     const abort = this.#abort;
     if (client === undefined || abort === undefined)
@@ -68,7 +71,7 @@ export class Worker {
         `script: the workload has no function ${call.f}; ${suggestion(call.f, Object.keys(client.invoke))}`,
       );
     handler(call.value, { key: call.key, signal: abort.signal }).then(settle, (error: unknown) =>
-      settle({ type: "info", error: describeError(error) }),
+      error instanceof UsageError ? misused(error) : settle({ type: "info", error: describeError(error) }),
     );
   }
 

@@ -45,6 +45,16 @@ const EVENT = "the event of[ {key} at] revision {revision}";
 
 /** By the checkers' names, from severe to mild. A title alone takes its clause from the checker's explanation. */
 const ANOMALIES: { readonly [name: string]: Wording } = {
+  "invariant violation": [
+    "Invariant violated",
+    "{property} does not hold for {f}: {error}",
+    "{property} does not hold for {f}, which returned {value}",
+  ],
+  "wrong final state": [
+    "Wrong final state",
+    "{property} does not hold: {error}",
+    "{property} does not hold for {value}",
+  ],
   "two holders at once": HOLDERS,
   "two holders at once, or a token that went back": [
     "Fenced lock violated",

@@ -47,10 +47,12 @@ export function projectOf(config: Config, source: string): Project {
     const own = systems.filter((system) => !builtins.systems.includes(system));
     const shadowed = (system: SystemDefinition): boolean =>
       !isNative(system) && own.some(({ name }) => name === system.name);
+    const shared = [...new Set([...builtins.workloads, ...workloads])];
+    for (const system of own) requireOwnWorkloads(system);
     const registry = {
       ...builtins,
       systems: [...new Set([...systems, ...builtins.systems.filter((system) => !shadowed(system))])],
-      workloads: [...builtins.workloads, ...workloads],
+      workloads: [...new Set([...shared, ...own.flatMap((system) => system.workloads ?? [])])],
       faults: [...builtins.faults, ...faults],
       checkers,
     };
@@ -68,7 +70,7 @@ export function projectOf(config: Config, source: string): Project {
     );
     requireUnique(
       "workload",
-      registry.workloads.map((each) => `${each.name} (client ${clientOf(each)})`),
+      shared.map((each) => `${each.name} (client ${clientOf(each)})`),
     );
     for (const system of own) requireSystem(system, registry);
     for (const checker of checkers) requireWorkloads(checker, registry);
@@ -90,7 +92,7 @@ function requireShape(config: Config): void {
         throw new UsageError(`${kind}[${i}] needs a name of letters, digits and dashes`);
       if (method !== undefined && typeof fields[method] !== "function")
         throw new UsageError(
-          `${kind}[${i}], ${fields.name}, lacks the function ${method} (see docs/extending.md)`,
+          `${kind}[${i}], ${fields.name}, ${"operations" in fields ? "must be made with defineWorkload(…)" : `lacks the function ${method} (see docs/extending.md)`}`,
         );
     }
   }
@@ -99,6 +101,19 @@ function requireShape(config: Config): void {
 function requireUnique(kind: string, names: readonly string[]): void {
   const twice = names.find((name, i) => names.indexOf(name) !== i);
   if (twice !== undefined) throw new UsageError(`there is a ${kind} ${twice} already; choose another name`);
+}
+
+/** They may have the names of other systems' workloads and of built-in ones, whose place they take. */
+function requireOwnWorkloads({ name, workloads = [] }: SystemDefinition): void {
+  try {
+    requireShape({ workloads });
+    requireUnique(
+      "workload",
+      workloads.map((workload) => workload.name),
+    );
+  } catch (error) {
+    throw error instanceof UsageError ? new UsageError(`system ${name}: ${error.message}`) : error;
+  }
 }
 
 function requireSystem(system: SystemDefinition, registry: Registry): void {
@@ -114,9 +129,11 @@ function requireSystem(system: SystemDefinition, registry: Registry): void {
     clients === null ||
     workloadsFor(system, registry).every((each) => each.name === "none")
   ) {
-    const kinds = new Set(registry.workloads.filter((each) => each.name !== "none").map(clientOf));
+    const kinds = new Set(
+      registry.workloads.filter((each) => each.name !== "none" && !each.connect).map(clientOf),
+    );
     throw new UsageError(
-      `system ${name} has no client that a workload asks for; give its clients one of ${[...kinds].join(", ")}`,
+      `system ${name} has no client that a workload asks for; give its clients one of ${[...kinds].join(", ")}, or give it workloads: [defineWorkload(…)]`,
     );
   }
   if (options !== undefined && typeof options.safeParse !== "function")

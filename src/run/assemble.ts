@@ -15,9 +15,8 @@ import { type ClientContext, optionsOf } from "../../core/system.ts";
 import type { Workload, WorkloadFactory } from "../../core/workload.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { retrying } from "../../systems/etcd/retrying.ts";
-import { connector } from "../../workloads/clients.ts";
 import type { KvApi } from "../../workloads/etcd/api.ts";
-import { builtins, clientOf, lookUp, type Registry, systemOf, workloadOf } from "../registry.ts";
+import { builtins, clientOf, connectorOf, lookUp, type Registry, systemOf, workloadOf } from "../registry.ts";
 import { canInject, nodeNames, requireEvents, requireFaults, requireVersions } from "./guards.ts";
 import { NO_REGIONS } from "./region-guards.ts";
 
@@ -52,11 +51,12 @@ export function placeOf(plan: Plan, registry: Registry): Place<unknown> {
     );
   }
   const factory = workloadOf(plan, registry);
-  const connect = connector(system.clients, clientOf(factory));
-  if (connect === undefined)
+  const open = connectorOf(system, factory);
+  if (open === undefined)
     throw new UsageError(
       `client: system ${system.name} has no client ${clientOf(factory)}; add it to its clients`,
     );
+  const connect = (context: ClientContext) => open(Object.assign({ port: system.ports?.[0] }, context));
   return backend.place(withProbe(system, factory, connect), connect);
 }
 

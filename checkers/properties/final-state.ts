@@ -1,0 +1,73 @@
+/** A user's check of the end state: it holds once the system has had time to settle. */
+import type { Checker } from "../../core/checker.ts";
+import type { Json, Nanos } from "../../core/history/op.ts";
+import { Findings } from "../findings.ts";
+import { type Property, shown, violation } from "./property.ts";
+import { type Outcomes, outcomesOf } from "./retries.ts";
+import { lastRead, seconds, tooEarly } from "./settling.ts";
+
+export type FinalProperty = Property<[state: Json, operations: { readonly [f: string]: Outcomes }]>;
+
+export interface Functions {
+  readonly all: readonly string[];
+  readonly writes: readonly string[];
+  readonly retried: readonly string[];
+}
+
+/** Which writes a user's check is about is not known. Up to so many, all are shown. */
+const SHOWN_WRITES = 6;
+
+export function finalStateChecker(property: FinalProperty, functions: Functions, within: Nanos): Checker {
+  const title = property.name ?? "final check";
+  const guarantee = property.name === undefined ? "the final check" : `"${title}"`;
+  return {
+    name: title,
+    check(history) {
+      const findings = new Findings();
+      const verdict = (checked: number, doubt?: string) => {
+        const found = findings.verdict(title, checked, "final states", { doubt });
+        return doubt === undefined ? found : { ...found, reason: doubt };
+      };
+      const last = lastRead(history);
+      if (typeof last === "string") return verdict(0, last);
+      const { read, quiet } = last;
+      const outcomes = outcomesOf(history.client, functions.all, functions.retried);
+      const message = violation(property, read.output, outcomes);
+      const writes = history.client.filter(({ f }) => functions.writes.includes(f));
+      if (message === undefined) {
+        const isUntested = functions.writes.length > 0 && !writes.some(({ type }) => type === "ok");
+        return verdict(
+          1,
+          isUntested ? "no write was acknowledged, so the final state proves nothing" : undefined,
+        );
+      }
+      if (quiet < within) return verdict(0, tooEarly(last, within));
+      const counts = functions.writes.map((f) => tally(f, outcomes[f] as Outcomes)).join("; ");
+      const witness = [...(writes.length > SHOWN_WRITES ? [] : writes), read];
+      findings.add(
+        "wrong final state",
+        guarantee,
+        witness.flatMap(({ invokeIndex, completeIndex }) => [invokeIndex, completeIndex]),
+        () =>
+          `${message && `${message}; `}after ${seconds(quiet)} without operations or faults, the state is ${shown(read.output)}${counts && ` (${counts})`}.`,
+        {
+          against: undefined,
+          property: guarantee,
+          value: shown(read.output),
+          error: message || undefined,
+          quietNs: quiet,
+        },
+      );
+      return verdict(1);
+    },
+  };
+}
+
+/** "add: 3 acknowledged, 1 unknown" */
+function tally(f: string, { acknowledged, unknown, failed }: Outcomes): string {
+  const others = Object.entries({ unknown, failed }).filter(([, { length }]) => length > 0);
+  return [
+    `${f}: ${acknowledged.length} acknowledged`,
+    ...others.map(([name, { length }]) => `${length} ${name}`),
+  ].join(", ");
+}

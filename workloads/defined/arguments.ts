@@ -1,0 +1,165 @@
+/** Where the arguments of operations come from, and how they get simpler. */
+import { mistake, recordable } from "../../checkers/properties/property.ts";
+import { fields } from "../../core/history/fault-spans.ts";
+import type { Json } from "../../core/history/op.ts";
+import { UsageError } from "../../core/plan.ts";
+import { type Random, seededRandom } from "../../core/runtime/random.ts";
+
+/** An arbitrary of fast-check, by its shape: that package need not be installed. */
+export interface ArbitraryOf<Value> {
+  generate(random: never, biasFactor: number | undefined): { readonly value: Value };
+}
+
+/**
+ * Describes arguments:
+ *
+ * - a list: one of its values;
+ * - a function of a seeded {@link Random} and of `serial`, which is different for each operation of a run;
+ * - an arbitrary of fast-check;
+ * - an object of these;
+ * - any other value: itself.
+ *
+ * @example
+ * args: { id: uniqueId, account: ["a", "b"], amount: (random) => random.between(1, 5), note: fc.string() }
+ */
+export type Arguments =
+  | readonly unknown[]
+  | ((random: Random, serial: number) => unknown)
+  | ArbitraryOf<unknown>
+  | { readonly [field: string]: Arguments }
+  | string
+  | number
+  | boolean
+  | null;
+
+/** The type of the values that {@link Arguments} describe. */
+export type Drawn<A> = A extends readonly (infer Value)[]
+  ? Value
+  : A extends (random: Random, serial: number) => infer Value
+    ? Value
+    : A extends ArbitraryOf<infer Value>
+      ? Value
+      : A extends object
+        ? { -readonly [Field in keyof A]: Drawn<A[Field]> }
+        : A;
+
+/**
+ * An argument that no other operation of the run has: "id-1", "id-2", … For another form, write a function of the
+ * serial number: `(_, serial) => serial`.
+ */
+export function uniqueId(_: Random, serial: number): string {
+  return `id-${serial}`;
+}
+
+export interface ArgumentSource {
+  /** Throws UsageError. */
+  draw(random: Random, serial: number): Json;
+  /** Other values that it can draw, each with one part simpler. */
+  simpler(value: Json): Json[];
+}
+
+/** One in so many values of an arbitrary is small or extreme, about as in fast-check's own runs. */
+const BIAS = 4;
+const SAMPLES = 200;
+/** Simpler values that are tried for one argument. */
+const TRIED = 2;
+
+/** Throws UsageError. */
+export function argumentSource(where: string, described: unknown): ArgumentSource {
+  if (Array.isArray(described)) {
+    if (described.length === 0)
+      throw new UsageError(`${where} is an empty list; give it values to choose from`);
+    const values = recordable(where, described) as readonly Json[];
+    return { draw: (random) => random.pick(values), simpler: (value) => before(value, values) };
+  }
+  if (typeof described === "function") return sampled(where, described as Draw);
+  if (typeof Object(described).generate === "function")
+    return sampled(
+      where,
+      (random) => (described as ArbitraryOf<unknown>).generate(adapted(random) as never, BIAS).value,
+    );
+  if (described === undefined)
+    throw new UsageError(`${where} is undefined; give it a list, a function or a value`);
+  const constant = typeof described !== "object" || described === null;
+  if (constant || Object.keys(described).length === 0) return argumentSource(where, [described]);
+  const parts = Object.entries(described).map(
+    ([name, part]) => [name, argumentSource(`${where}.${name}`, part)] as const,
+  );
+  return {
+    draw: (random, serial) =>
+      Object.fromEntries(parts.map(([name, part]) => [name, part.draw(random.fork(name), serial)])),
+    simpler: (value) =>
+      parts.flatMap(([name, part]) =>
+        part.simpler(fields(value)[name] ?? null).map((one) => ({ ...fields(value), [name]: one })),
+      ),
+  };
+}
+
+/** Whether the values depend on the serial number. */
+export function isUnique(source: ArgumentSource): boolean {
+  const [one, other] = [1, 2].map((serial) => JSON.stringify(source.draw(seededRandom(0), serial)));
+  return one !== other;
+}
+
+type Draw = (random: Random, serial: number) => unknown;
+
+/**
+ * The simpler values of a function are the shortest of a sample. If no value of the sample repeats, they may serve as
+ * identifiers, and stay as they are: a correct system could fail with two equal ones.
+ */
+function sampled(where: string, drawn: Draw): ArgumentSource {
+  const draw = (random: Random, serial: number): Json => {
+    let value: unknown;
+    try {
+      value = drawn(random, serial);
+    } catch (error) {
+      throw mistake(where, error);
+    }
+    if (value === undefined) throw new UsageError(`${where} returned undefined; return a value`);
+    return recordable(where, value);
+  };
+  const sample = (): Json[] => {
+    const texts = Array.from({ length: SAMPLES }, (_, i) => JSON.stringify(draw(seededRandom(i), i + 1)));
+    const distinct = [...new Set(texts)].sort((a, b) => (isShorter(a, b) ? -1 : 1));
+    return distinct.length === SAMPLES
+      ? []
+      : distinct.slice(0, TRIED).map((text) => JSON.parse(text) as Json);
+  };
+  let shortest: Json[] | undefined;
+  return {
+    draw,
+    simpler(value) {
+      shortest ??= sample();
+      return shortest.filter((other) => isShorter(JSON.stringify(other), JSON.stringify(value)));
+    },
+  };
+}
+
+function isShorter(a: string, b: string): boolean {
+  return a.length === b.length ? a < b : a.length < b.length;
+}
+
+/** The first values of a list, as far as they come before `value`. */
+function before(value: Json, values: readonly Json[]): Json[] {
+  const position = values.findIndex((other) => JSON.stringify(other) === JSON.stringify(value));
+  return values.slice(0, Math.min(Math.max(0, position), TRIED));
+}
+
+/** The methods of fast-check's `Random`. */
+function adapted(random: Random): object {
+  const word = (): bigint => BigInt(random.below(0x1_0000_0000));
+  const nextBigInt = (min: bigint, max: bigint): bigint => {
+    // One word more than the range has makes the bias of the remainder negligible.
+    let value = word();
+    for (let range = max - min; range > 0n; range >>= 32n) value = (value << 32n) | word();
+    return min + (value % (max - min + 1n));
+  };
+  return {
+    nextBigInt,
+    nextInt: (min = -0x8000_0000, max = 0x7fff_ffff) => Number(nextBigInt(BigInt(min), BigInt(max))),
+    next: (bits: number) => Number(word() >> BigInt(32 - bits)),
+    nextBoolean: () => random.chance(0.5),
+    nextDouble: () => random.next(),
+    clone: () => adapted(random.fork(random.below(0x1_0000_0000))),
+  };
+}

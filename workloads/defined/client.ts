@@ -1,0 +1,98 @@
+/** Runs the functions of a workload's definition for one process. A defect in them ends the run as a usage error. */
+import { mistake, recordable } from "../../checkers/properties/property.ts";
+import { FINAL } from "../../checkers/properties/settling.ts";
+import type { Handlers } from "../../core/client.ts";
+import type { Json, Outcome, Signature } from "../../core/history/op.ts";
+import { UsageError } from "../../core/plan.ts";
+import type { ClientContext } from "../../core/system.ts";
+import { isDefect } from "../client-errors.ts";
+import { connection, type HttpContext, type SystemConnection } from "../connection.ts";
+import { HttpError } from "../http/protocol.ts";
+import type { OperationContext } from "./definition.ts";
+import type { ParsedWorkload } from "./parse.ts";
+
+/** Called with each invocation; what it returns, with the outcome. */
+type Observer = (f: string, input: Json) => (outcome: Outcome) => void;
+
+interface Opened {
+  readonly context: OperationContext<unknown>;
+  close(): unknown;
+}
+
+export class DefinedClient {
+  readonly #workload: ParsedWorkload;
+  readonly #connection: SystemConnection<Opened>;
+  #defect: UsageError | undefined;
+
+  constructor(workload: ParsedWorkload, context: ClientContext) {
+    this.#workload = workload;
+    const factory = (given: HttpContext) => this.#open(given);
+    this.#connection = connection({ kind: workload.name, methods: [], factory, setUp: false }, context);
+  }
+
+  async setUp(): Promise<void> {
+    const { setup } = this.#workload;
+    if (setup === undefined) return;
+    // A request that the server refuses would be refused again.
+    const isHopeless = (error: unknown) =>
+      error instanceof HttpError && error.definite && error.response?.status !== undefined;
+    try {
+      await this.#connection.setUp(({ context }) => this.#guarded("setup", () => setup(context), isHopeless));
+    } catch (error) {
+      throw this.#defect ?? error;
+    }
+  }
+
+  handlers(observe: Observer): Handlers<Signature> {
+    const { operations, final } = this.#workload;
+    const all = [
+      ...operations.map((operation) => ({ ...operation, where: `operations.${operation.f}.run` })),
+      ...(final === undefined ? [] : [{ f: FINAL, writes: false, run: final.read, where: "final.read" }]),
+    ];
+    const handlers = all.map(({ f, writes, run, where }) => {
+      const handler = async (input: Json): Promise<Outcome> => {
+        const completed = observe(f, input);
+        const outcome = await this.#connection[writes ? "write" : "read"](({ context }) =>
+          this.#guarded(where, async () =>
+            recordable("its result", await run(context, recordable("args", input))),
+          ),
+        );
+        if (this.#defect !== undefined) throw this.#defect;
+        completed(outcome);
+        return outcome;
+      };
+      return [f, handler] as const;
+    });
+    return Object.fromEntries(handlers);
+  }
+
+  close(): void {
+    this.#connection.close();
+  }
+
+  async #open(given: HttpContext): Promise<Opened> {
+    const client = await this.#guarded("connect", () => this.#workload.connect?.(given));
+    const methods = Object(client) as {
+      close?(): unknown;
+      end?(): unknown;
+      on?(event: string, listener: () => void): unknown;
+    };
+    // Drivers also emit the error of a broken connection, which would end this process if nobody listened.
+    if (typeof methods.on === "function") methods.on("error", () => {});
+    return { context: { ...given, client }, close: () => (methods.close ?? methods.end)?.call(client) };
+  }
+
+  async #guarded<Result>(
+    where: string,
+    call: () => Result,
+    isHopeless?: (error: unknown) => boolean,
+  ): Promise<Awaited<Result>> {
+    try {
+      return await call();
+    } catch (error) {
+      if (isDefect(error) || error instanceof UsageError || isHopeless?.(error) === true)
+        this.#defect ??= mistake(`workload ${this.#workload.name}: ${where}`, error);
+      throw error;
+    }
+  }
+}

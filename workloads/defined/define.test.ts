@@ -1,0 +1,241 @@
+import fc from "fast-check";
+import { describe, expect, expectTypeOf, it } from "vitest";
+import { Budget } from "../../core/checker.ts";
+import { checkAll } from "../../core/compose.ts";
+import { simulate } from "../../core/generator/simulate.ts";
+import { parseHistory } from "../../core/history/notation.ts";
+import { UsageError } from "../../core/plan.ts";
+import { seededRandom } from "../../core/runtime/random.ts";
+import type { WorkloadFactory } from "../../core/workload.ts";
+import { projectOf } from "../../src/project/config.ts";
+import { systemOf, workloadOf, workloadsFor } from "../../src/registry.ts";
+import { resolve } from "../../src/run/resolve.ts";
+import { defineSystem } from "../../systems/define.ts";
+import { uniqueId } from "./arguments.ts";
+import { defineWorkload } from "./define.ts";
+import accounts, { deposits } from "./testdata/system.ts";
+
+const run = () => null;
+const create = (factory: WorkloadFactory<unknown>, options = {}) =>
+  factory.create({ nodes: ["n1"], concurrency: 3, timeout: 5e9, random: seededRandom(0), options });
+const verdictsOf = (factory: WorkloadFactory<unknown>, text: string) =>
+  checkAll(create(factory).checkers, parseHistory(text), new Budget(100_000));
+const validityOf = (factory: WorkloadFactory<unknown>, text: string) =>
+  verdictsOf(factory, text)[0]?.validity;
+/** As JavaScript may call it. */
+const define = defineWorkload as (definition: object) => WorkloadFactory<unknown>;
+
+describe("a definition", () => {
+  const get = { run, invariant: () => true };
+  const model = { init: 0, step: {} };
+
+  it.each([
+    [{ name: "a b" }, "name must consist of letters"],
+    [{ finall: {} }, "has no field finall; did you mean final?"],
+    [{ operations: { get } }, "operations must be a function"],
+    [{ operations: () => ({ get }) }, "operations.get must be made with read"],
+    [{ operations: ({ read }) => ({ get: read({ run }) }) }, "checks nothing"],
+    [
+      { operations: ({ read }) => ({ get: read({ invariant: run }) }) },
+      "operations.get.run must be a function",
+    ],
+    [{ operations: ({ read }) => ({ get: read({ ...get, invariants: run }) }) }, "did you mean invariant?"],
+    [{ operations: ({ read }) => ({ final: read(get) }) }, "that name is taken"],
+    [
+      { operations: ({ read }) => ({ get: read({ ...get, weight: -1 }) }) },
+      "weight must be a number of at least 0",
+    ],
+    [{ operations: ({ read }) => ({ get: read({ ...get, args: { a: [] } }) }) }, "args.a is an empty list"],
+    [{ operations: ({ read }) => ({ get: read({ ...get, args: fc.bigInt() }) }) }, "args has a BigInt"],
+    [{ operations: ({ read }) => ({ get: read({ ...get, args: (r) => r.int() }) }) }, "define.test.ts:"],
+    [{ operations: ({ write }) => ({ put: write({ ...get, retries: 1 }) }) }, "add id: uniqueId"],
+    [{ operations: ({ write }) => ({ put: write(get) }), model }, "model.step lacks the write put"],
+    [{ model: { ...model, step: { got: run } } }, "did you mean get?"],
+    [{ final: { read: run } }, "final.check must be a function"],
+  ])("is refused: %#", (fields, message) => {
+    const attempt = () => define({ name: "w", operations: ({ read }) => ({ get: read(get) }), ...fields });
+    expect(attempt).toThrow(UsageError);
+    expect(attempt).toThrow(message);
+  });
+});
+
+describe("arguments", () => {
+  const workload = defineWorkload({
+    name: "w",
+    operations: ({ read, write }) => ({
+      put: write({
+        args: {
+          id: uniqueId,
+          key: ["a", "b", "c"],
+          n: (random) => random.between(1, 20),
+          s: fc.string(),
+          u: fc.uuid(),
+          c: 7,
+        },
+        weight: 3,
+        run: (_, args) => expectTypeOf(args.n).toBeNumber(),
+      }),
+      get: read({ run, invariant: () => true }),
+    }),
+  });
+  const calls = (options = {}) =>
+    simulate(create(workload, options).generator, { events: 400 }).filter(({ type }) => type === "invoke");
+
+  it("come from their sources, by weight, and repeat", () => {
+    const puts = calls().flatMap(({ f, value }) => (f === "put" ? [Object(value)] : []));
+    const distinct = (field: string) => new Set(puts.map((args) => args[field])).size;
+    expect(puts.length).toBeGreaterThan(130);
+    expect(["id", "u", "key", "n", "c"].map(distinct)).toEqual([puts.length, puts.length, 3, 20, 1]);
+    expect(distinct("s")).toBeGreaterThan(50);
+    expect(calls()).toEqual(calls());
+    expect(calls({ put: 0 }).every(({ f }) => f === "get")).toBe(true);
+  });
+
+  it("get simpler one at a time, except for what may be an identifier", () => {
+    const value = { id: "id-99", key: "b", n: 17, s: "", u: "ffffffff-ffff-4fff-bfff-ffffffffffff", c: 7 };
+    expect(workload.simpler?.({ f: "put", value }).map((each) => each.value)).toEqual([
+      { ...value, key: "a" },
+      { ...value, n: 1 },
+      { ...value, n: 2 },
+    ]);
+  });
+});
+
+describe("an invariant", () => {
+  const having = (invariant: unknown) =>
+    define({ name: "w", operations: ({ read }) => ({ get: read({ run, invariant }) }) });
+  const history = "0 invoke get\n0 ok get 3";
+
+  it("holds, fails with a message, or was never checked", () => {
+    expect(
+      validityOf(
+        having((n) => n === 3),
+        history,
+      ),
+    ).toBe("valid");
+    expect(
+      validityOf(
+        having(() => true),
+        "0 invoke get\n0 fail get ! refused",
+      ),
+    ).toBe("unknown");
+    expect(
+      validityOf(
+        having((n) => expect(n).toBe(4)),
+        history,
+      ),
+    ).toBe("invalid");
+    expect(verdictsOf(having({ even: (n) => n % 2 === 0 || "it is odd" }), history)).toMatchObject([
+      {
+        checker: "even",
+        anomalies: [{ explanation: "get() of process 0 returned 3: it is odd.", witness: [0, 1] }],
+      },
+    ]);
+  });
+
+  it.each([
+    [(n) => n.a.b, "given 3, threw TypeError"],
+    [(n) => n.ok, "returned undefined"],
+    [async () => false, "a check is synchronous"],
+  ])("with a mistake is a usage error: %#", (invariant, message) => {
+    expect(() => verdictsOf(having(invariant), history)).toThrow(UsageError);
+    expect(() => verdictsOf(having(invariant), history)).toThrow(message);
+  });
+});
+
+describe("the final check", () => {
+  const workload = defineWorkload({
+    name: "w",
+    operations: ({ write }) => ({ add: write({ args: uniqueId, retries: 1, run }) }),
+    final: {
+      read: () => 0,
+      check: (n, { add }) => n >= add.acknowledged.length && n <= add.possible.length,
+      withinMs: 1_000,
+    },
+  });
+  const adds = `0 invoke add "a"\n0 info add "a" ! reset\n1 invoke add "a"\n1 ok add
+    1 invoke add "b"\n1 info add "b" ! reset\n2 invoke add "b"\n2 fail add "b" ! refused
+    2 invoke add "c"\n2 fail add "c" ! refused\n`;
+  const final = (time: string, n: number) => `${time} 3 invoke final\n${time} 3 ok final ${n}\n`;
+  const kill = "nemesis invoke start-kill\nnemesis ok start-kill\n";
+  const heal = '1s nemesis invoke heal-all\n2s nemesis ok heal-all {"recovered":1}\n';
+
+  it.each([
+    ["counts a retried write once", adds + final("2s", 3), "invalid"],
+    ["allows a write whose retry failed", adds + final("2s", 2), "valid"],
+    ["demands an acknowledged write", adds + final("2s", 0), "invalid"],
+    ["goes by the last read", adds + final("2s", 0) + final("3s", 1), "valid"],
+    ["gives the system its time", adds + final("900ms", 0), "unknown"],
+    ["counts that time from the recovery", adds + kill + heal + final("2500ms", 0), "unknown"],
+    ["fails after the recovery", adds + kill + heal + final("3s", 0), "invalid"],
+    ["needs the faults to be healed", adds + kill + final("9s", 0), "unknown"],
+    ["needs a read after the last write", final("0s", 0) + adds, "unknown"],
+    ["needs an acknowledged write", final("2s", 0), "unknown"],
+  ])("%s", (_, history, validity) => expect(validityOf(workload, history)).toBe(validity));
+});
+
+describe("a model", () => {
+  const having = (step: object) =>
+    define({
+      name: "w",
+      operations: ({ read, write }) => ({
+        push: write({ args: { id: uniqueId }, retries: 1, run }),
+        size: read({ run }),
+      }),
+      model: {
+        key: "list",
+        init: [],
+        step: {
+          push: (ids, { id }) => ({ state: [...ids, id] }),
+          size: (ids) => ({ result: ids.length }),
+          ...step,
+        },
+      },
+    });
+  const push = '{"list":"a","id":1}';
+  const lost = `0 invoke push ${push}\n0 info push ${push} ! reset\n`;
+  const retry = `1 invoke push ${push}\n1 ok push\n`;
+  const size = (n: number, list = "a") => `2 invoke size {"list":"${list}"}\n2 ok size ${n}\n`;
+
+  it.each([
+    ["lets the first attempt take effect", lost + size(1) + retry + size(1), "valid"],
+    ["lets the retry take effect", lost + size(0) + retry + size(1), "valid"],
+    ["does not let both", lost + retry + size(2), "invalid"],
+    ["demands one of them", lost + retry + size(0), "invalid"],
+    ["keeps keys apart", retry + size(0, "b") + size(1), "valid"],
+  ])("%s", (_, history, validity) => expect(validityOf(having({}), history)).toBe(validity));
+
+  it("may change its state in place", () => {
+    const inPlace = having({ push: (ids, { id }) => ids.push(id) && { result: null } });
+    expect(validityOf(inPlace, retry + size(1))).toBe("valid");
+  });
+
+  it.each([
+    [{ push: (ids) => ids }, "return { state }"],
+    [{ push: () => ({ state: new Set() }) }, "has a Set"],
+    [{ size: () => ({ state: [] }) }, "size is a read"],
+    [{ size: (ids) => ids.size() }, "model.step.size threw TypeError"],
+  ])("with a mistake is a usage error: %#", (step, message) => {
+    expect(() => verdictsOf(having(step), retry + size(1))).toThrow(message);
+  });
+});
+
+describe("the workloads of a system", () => {
+  const other = defineSystem({ ...accounts, name: "other", workloads: [{ ...deposits, name: "counter" }] });
+  const shared = { ...deposits, name: "shared" };
+  const project = projectOf({ systems: [accounts, other], workloads: [shared] }, "config");
+  const names = (system: string) =>
+    workloadsFor(systemOf({ system }, project), project).map(({ name }) => name);
+
+  it("are its own, then the project's", () => {
+    expect(names("accounts")).toEqual(["deposits", "none", "shared"]);
+    expect(names("other")).toEqual(["counter", "none", "shared"]);
+    expect(resolve({ system: "other" }, project)).toMatchObject({ workload: "counter", client: "own" });
+    expect(() => workloadOf({ system: "other", workload: "deposits" }, project)).toThrow("is unknown");
+  });
+
+  it("are the project's only if they are named, for a built-in system", () => {
+    expect(names("redis")).not.toContain("shared");
+    expect(workloadOf({ system: "redis", workload: "shared" }, project)).toBe(shared);
+  });
+});

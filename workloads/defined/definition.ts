@@ -1,0 +1,140 @@
+/** What a user writes for `defineWorkload`. */
+import type { Holds } from "../../checkers/properties/property.ts";
+import type { Outcomes } from "../../checkers/properties/retries.ts";
+import type { HttpContext } from "../connection.ts";
+import type { Arguments, Drawn } from "./arguments.ts";
+
+/** What an operation works with: `http` for its node, the addresses of all `services`, and the result of `connect`. */
+export interface OperationContext<Client = undefined> extends HttpContext {
+  readonly client: Client;
+}
+
+/** One check, or several by the names under which they are reported. Checks are pure and synchronous. */
+export type Checks<Subject extends readonly unknown[]> =
+  | ((...subject: Subject) => Holds)
+  | { readonly [name: string]: (...subject: Subject) => Holds };
+
+/** A result as the history holds it. */
+type Recorded<Result> = undefined extends Result
+  ? Exclude<Result, undefined | ReturnType<() => void>> | null
+  : Result;
+
+export interface ReadDefinition<Client, A, Result> {
+  /** How the arguments are drawn; without it they are null. */
+  readonly args?: A;
+  /** How often it is chosen, relative to the other operations; 1 by default. */
+  readonly weight?: number;
+  /** Makes one attempt, and returns plain data. A `TypeError` or `ReferenceError` ends the run as a usage error. */
+  readonly run: (context: OperationContext<Client>, args: Drawn<A>) => Result | PromiseLike<Result>;
+  /** Must hold for every successful response. */
+  readonly invariant?: Checks<[result: Recorded<Result>, args: Drawn<A>]>;
+}
+
+export interface WriteDefinition<Client, A, Result> extends ReadDefinition<Client, A, Result> {
+  /**
+   * How often the operation is sent again, after a pause, with the same arguments and to any node, while its outcome is unknown. The
+   * history shows each attempt; checks count them as one operation. It needs a unique argument, such as `uniqueId`.
+   */
+  readonly retries?: number;
+}
+
+/** What `read` and `write` return. */
+export interface DefinedOperation<Args = unknown, Result = unknown> {
+  readonly kind: "read" | "write";
+  readonly definition: unknown;
+  /** Only for the compiler: it is never set. */
+  readonly types?: { readonly args: Args; readonly result: Result };
+}
+
+export interface OperationBuilders<Client> {
+  /** An operation that changes nothing: any error is `fail`. */
+  read<const A extends Arguments = null, Result = unknown>(
+    definition: ReadDefinition<Client, A, Result>,
+  ): DefinedOperation<Drawn<A>, Recorded<Result>>;
+  /** An operation that may change something: after an error its outcome is unknown, unless the error is definite. */
+  write<const A extends Arguments = null, Result = unknown>(
+    definition: WriteDefinition<Client, A, Result>,
+  ): DefinedOperation<Drawn<A>, Recorded<Result>>;
+}
+
+export type DefinedOperations = { readonly [name: string]: DefinedOperation };
+
+type ArgsOf<O extends DefinedOperation> = NonNullable<O["types"]>["args"];
+type ResultOf<O extends DefinedOperation> = NonNullable<O["types"]>["result"];
+
+/** What became of the operations of a run, by name. */
+export type OutcomesByName<Operations extends DefinedOperations> = {
+  readonly [Name in keyof Operations]: Outcomes<ArgsOf<Operations[Name]>, ResultOf<Operations[Name]>>;
+};
+
+/**
+ * A check of the state in which the system settles, after the last operation and with all faults healed.
+ *
+ * @example
+ * final: {
+ *   read: ({ http }) => http.get<number>("/count"),
+ *   check: (count, { add }) => count >= add.acknowledged.length && count <= add.possible.length,
+ * }
+ */
+export interface FinalDefinition<Client, Operations extends DefinedOperations, State> {
+  /** Called again and again, until the checks hold or `withinMs` has passed. */
+  readonly read: (context: OperationContext<Client>) => State | PromiseLike<State>;
+  readonly check: Checks<[state: State, operations: OutcomesByName<Operations>]>;
+  /** How long the system may take to settle; 30,000 by default. */
+  readonly withinMs?: number;
+  /** How long the checks must go on holding, so that a late duplicate is seen; 1,000 by default. */
+  readonly stableMs?: number;
+}
+
+/**
+ * What the operations would do one at a time. The history must be linearizable with respect to it.
+ *
+ * @example
+ * model: {
+ *   key: "account",
+ *   init: 0,
+ *   step: {
+ *     deposit: (balance, { amount }) => ({ state: balance + amount }),
+ *     balance: (balance) => ({ result: balance }),
+ *   },
+ * }
+ */
+export interface ModelDefinition<Operations extends DefinedOperations, State> {
+  /** The state at the start, as plain data. */
+  readonly init: State;
+  /** The argument that names an object. Each object then has a state of its own, and is checked on its own. */
+  readonly key?: string;
+  /**
+   * For every write, and for the reads to be checked: the next `state`, if it changes, and the `result` that the
+   * operation must return, if that is to be compared.
+   */
+  readonly step: {
+    readonly [Name in keyof Operations]?: (
+      state: NoInfer<State>,
+      args: ArgsOf<Operations[Name]>,
+    ) => { readonly state?: NoInfer<State>; readonly result?: ResultOf<Operations[Name]> };
+  };
+}
+
+export interface WorkloadDefinition<
+  Client = undefined,
+  Operations extends DefinedOperations = DefinedOperations,
+  FinalState = unknown,
+  ModelState = unknown,
+> {
+  /** For `--workload`: letters, digits and dashes. */
+  readonly name: string;
+  /** One sentence for `faultline list workloads`. */
+  readonly summary?: string;
+  /**
+   * Opens a client other than `http`, which operations get as `client`. It is closed, by its `close()` or `end()`,
+   * after an unknown outcome and at the end. Turn off its retries.
+   */
+  readonly connect?: (context: HttpContext) => Client | PromiseLike<Client>;
+  /** Runs once before the first operation, and again if it fails. */
+  readonly setup?: (context: OperationContext<Client>) => unknown;
+  /** The operations by name, each made with `read` or `write`. */
+  readonly operations: (builders: OperationBuilders<Client>) => Operations;
+  readonly final?: FinalDefinition<Client, NoInfer<Operations>, FinalState>;
+  readonly model?: ModelDefinition<NoInfer<Operations>, ModelState>;
+}

@@ -1,0 +1,197 @@
+/** Checks a workload's definition, which no compiler may have seen, and brings it into one form. */
+import { z } from "zod";
+import type { FinalProperty, Functions } from "../../checkers/properties/final-state.ts";
+import type { Invariant } from "../../checkers/properties/invariant.ts";
+import { mistake, type Property } from "../../checkers/properties/property.ts";
+import type { SequentialModel } from "../../checkers/properties/sequential-model.ts";
+import { FINAL } from "../../checkers/properties/settling.ts";
+import type { Json } from "../../core/history/op.ts";
+import { suggestion, UsageError } from "../../core/plan.ts";
+import { type ArgumentSource, argumentSource, isUnique } from "./arguments.ts";
+import type { DefinedOperation } from "./definition.ts";
+
+type Callback = (...args: unknown[]) => unknown;
+
+export interface ParsedOperation {
+  readonly f: string;
+  readonly writes: boolean;
+  readonly args: ArgumentSource;
+  readonly weight: number;
+  readonly retries: number;
+  readonly run: Callback;
+  readonly invariants: readonly Invariant[];
+}
+
+export interface ParsedWorkload {
+  readonly name: string;
+  readonly summary: string | undefined;
+  readonly connect: Callback | undefined;
+  readonly setup: Callback | undefined;
+  readonly operations: readonly ParsedOperation[];
+  readonly functions: Functions;
+  readonly final:
+    | {
+        readonly read: Callback;
+        readonly properties: readonly FinalProperty[];
+        readonly withinMs: number;
+        readonly stableMs: number;
+      }
+    | undefined;
+  readonly model: SequentialModel | undefined;
+}
+
+const NAME = /^[A-Za-z0-9][\w-]*$/;
+const OPERATIONS = "({ read, write }) => ({ add: write({ args, run }) })";
+/** The history's function of the final read, and the plan's options beside the weights. */
+const RESERVED: readonly string[] = [FINAL, "withinMs", "stableMs"];
+/** The runner gives up on a run 15 minutes after its load. */
+const LONGEST_WAIT_MS = 300_000;
+
+const isFunction = (value: unknown): boolean => typeof value === "function";
+const callback = (form = "a function") => z.custom<Callback>(isFunction, `must be ${form}`);
+const ChecksField = z.custom<Callback | { readonly [name: string]: Callback }>(
+  (value) =>
+    isFunction(value) ||
+    (Object.keys(Object(value)).length > 0 && Object.values(Object(value)).every(isFunction)),
+  "must be a function, or an object of functions by the names of their properties",
+);
+export const Wait = z.number(`must be a number from 0 to ${LONGEST_WAIT_MS}`).min(0).max(LONGEST_WAIT_MS);
+export const Weight = z.number("must be a number of at least 0").min(0);
+
+const WorkloadFields = z.object({
+  name: z.string("must consist of letters, digits and dashes").regex(NAME),
+  summary: z.string("must be a string").optional(),
+  connect: callback().optional(),
+  setup: callback().optional(),
+  operations: callback(`a function: ${OPERATIONS}`),
+  final: z.unknown().optional(),
+  model: z.unknown().optional(),
+});
+const ReadFields = z.object({
+  args: z.unknown().optional(),
+  weight: Weight.default(1),
+  run: callback(),
+  invariant: ChecksField.optional(),
+});
+const WriteFields = ReadFields.extend({
+  retries: z.int("must be a whole number of at least 0").min(0).default(0),
+});
+const FinalFields = z.object({
+  read: callback(),
+  check: ChecksField,
+  withinMs: Wait.default(30_000),
+  stableMs: Wait.default(1_000),
+});
+const ModelFields = z.object({
+  init: z.custom<unknown>((value) => value !== undefined, "must be the state at the start"),
+  key: z.string("must be the name of an argument").optional(),
+  step: z.record(z.string(), callback(), "must be an object of functions by the names of operations"),
+});
+
+/** Throws UsageError. */
+export function parseWorkload(definition: unknown): ParsedWorkload {
+  const title = `workload ${Object(definition).name ?? "without a name"}`;
+  const { name, summary, connect, setup, ...given } = fieldsOf(WorkloadFields, definition, title, ": ");
+  const operations = operationsOf(given.operations, `${title}: operations`);
+  const namesOf = (some: readonly ParsedOperation[]): string[] => some.map(({ f }) => f);
+  const functions = {
+    all: namesOf(operations),
+    writes: namesOf(operations.filter(({ writes }) => writes)),
+    retried: namesOf(operations.filter(({ retries }) => retries > 0)),
+  };
+  const final = given.final === undefined ? undefined : finalOf(given.final, `${title}: final`);
+  const model = given.model === undefined ? undefined : modelOf(given.model, `${title}: model`, functions);
+  if (
+    final === undefined &&
+    model === undefined &&
+    operations.every(({ invariants }) => invariants.length === 0)
+  )
+    throw new UsageError(`${title} checks nothing; add an operation's invariant, a final check or a model`);
+  return { name, summary, connect, setup, operations, functions, final, model };
+}
+
+function operationsOf(build: Callback, where: string): ParsedOperation[] {
+  const builder = (kind: DefinedOperation["kind"]) => (definition: unknown) => ({ kind, definition });
+  let built: unknown;
+  try {
+    built = build({ read: builder("read"), write: builder("write") });
+  } catch (error) {
+    throw mistake(where, error);
+  }
+  const operations = Object.entries(Object(built)).map(([f, each]) => operationOf(f, each, `${where}.${f}`));
+  if (operations.length === 0) throw new UsageError(`${where} returned no operation; write ${OPERATIONS}`);
+  return operations;
+}
+
+function operationOf(f: string, built: unknown, where: string): ParsedOperation {
+  if (RESERVED.includes(f) || f in Object.prototype)
+    throw new UsageError(`${where}: that name is taken; choose another`);
+  const { kind, definition } = Object(built) as Partial<DefinedOperation>;
+  if (kind !== "read" && kind !== "write")
+    throw new UsageError(`${where} must be made with read({ run }) or write({ run })`);
+  const parsed =
+    kind === "write"
+      ? fieldsOf(WriteFields, definition, where)
+      : { ...fieldsOf(ReadFields, definition, where), retries: 0 };
+  const { weight, retries, run, invariant = {} } = parsed;
+  const args = argumentSource(`${where}.args`, parsed.args ?? null);
+  if (!isUnique(args) && retries > 0)
+    throw new UsageError(
+      `${where} has retries, but no argument tells a retry from another call; add id: uniqueId to its args`,
+    );
+  const invariants = propertiesOf<[Json, Json]>(invariant, `${where}.invariant`).map((each) => ({
+    ...each,
+    f,
+  }));
+  return { f, writes: kind === "write", args, weight, retries, run, invariants };
+}
+
+function finalOf(given: unknown, where: string): ParsedWorkload["final"] {
+  const { check, ...rest } = fieldsOf(FinalFields, given, where);
+  return { ...rest, properties: propertiesOf(check, `${where}.check`) };
+}
+
+function modelOf(given: unknown, where: string, { all, writes }: Functions): SequentialModel {
+  const { init, key, step } = fieldsOf(ModelFields, given, where);
+  const stray = Object.keys(step).find((f) => !all.includes(f));
+  if (stray !== undefined)
+    throw new UsageError(`${where}.step.${stray} is no operation; ${suggestion(stray, all)}`);
+  const missing = writes.find((f) => !Object.hasOwn(step, f));
+  if (missing !== undefined)
+    throw new UsageError(
+      `${where}.step lacks the write ${missing}; if it does not change the model, add ${missing}: (state) => ({ state })`,
+    );
+  return { where, init, key, step };
+}
+
+function propertiesOf<Subject extends unknown[]>(
+  checks: z.infer<typeof ChecksField>,
+  where: string,
+): Property<Subject>[] {
+  if (typeof checks === "function") return [{ name: undefined, where, check: checks }];
+  return Object.entries(checks).map(([name, check]) => ({
+    name,
+    where: `${where}[${JSON.stringify(name)}]`,
+    check,
+  }));
+}
+
+/** A misspelt field must not pass for one that was left out. */
+function fieldsOf<Schema extends z.ZodObject>(
+  schema: Schema,
+  given: unknown,
+  where: string,
+  separator = ".",
+): z.infer<Schema> {
+  const known = Object.keys(schema.shape);
+  if (typeof given !== "object" || given === null)
+    throw new UsageError(`${where} must be an object: { ${known.join(", ")} }`);
+  const stray = Object.keys(given).find((field) => !known.includes(field));
+  if (stray !== undefined)
+    throw new UsageError(`${where} has no field ${stray}; ${suggestion(stray, known)}`);
+  const { data, error } = schema.safeParse(given);
+  const [issue] = error?.issues ?? [];
+  if (issue !== undefined)
+    throw new UsageError(`${where}${separator}${issue.path.join(".")} ${issue.message}`);
+  return data as z.infer<Schema>;
+}

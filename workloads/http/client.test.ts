@@ -1,0 +1,124 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { UsageError } from "../../core/plan.ts";
+import type { ServiceContext } from "../../core/system.ts";
+import { connection, type HttpContext } from "../connection.ts";
+import { httpClient } from "./client.ts";
+import type { Http } from "./protocol.ts";
+
+/** Deadlines pass when a request for /hang arrives. */
+const timers = new Set<() => void>();
+const timer = (_: number, body: () => void) => timers.add(body) && { cancel: () => timers.delete(body) };
+const seen: string[] = [];
+
+const server = createServer(async (request, response) => {
+  const { method, url = "", headers } = request;
+  const body = await text(request);
+  seen.push(url);
+  if (url === "/hang") for (const expire of [...timers]) expire();
+  else if (url === "/reset") request.socket.destroy();
+  else if (url === "/torn")
+    response.writeHead(200, { "content-length": 9 }).write("1", () => request.socket.destroy());
+  else if (url === "/text") response.end("not json");
+  else if (url.startsWith("/echo"))
+    response.end(JSON.stringify({ method, url, body, type: headers["content-type"], key: headers.key }));
+  else response.writeHead(Number(url.slice(1)), { location: "/200" }).end();
+});
+
+let context: ServiceContext;
+let closedPort: number;
+
+beforeAll(async () => {
+  const ports: number[] = [];
+  const closed = createServer();
+  for (const each of [server, closed]) {
+    await once(each.listen(0, "127.0.0.1"), "listening");
+    ports.push((each.address() as AddressInfo).port);
+  }
+  await once(closed.close(), "close");
+  closedPort = ports[1] as number;
+  context = {
+    address: "127.0.0.1",
+    port: ports[0],
+    timeout: 5e9,
+    runtime: { timer },
+  } as unknown as ServiceContext;
+});
+beforeEach(() => void seen.splice(0));
+afterAll(() => void server.close());
+
+function write(request: (http: Http) => Promise<unknown>) {
+  const source = { kind: "test", methods: [], factory: (given: HttpContext) => given.http, setUp: true };
+  return connection<Http>(source, context).write(request as (http: Http) => Promise<null>);
+}
+
+describe("the outcome of a write over HTTP", () => {
+  it.each([
+    ["/200", "ok"],
+    ["/204", "ok"],
+    ["/303", "info"],
+    ["/400", "fail"],
+    ["/408", "info"],
+    ["/429", "fail"],
+    ["/500", "info"],
+    ["/503", "info"],
+    ["/reset", "info"],
+    ["/torn", "info"],
+    ["/hang", "info"],
+  ])("to %s is %s, after one request", async (path, type) => {
+    expect(await write((http) => http.post(path))).toMatchObject({ type });
+    expect(seen).toEqual([path]);
+  });
+
+  it("is fail without a connection", async () => {
+    expect(await write((http) => http.post("/200", 1, { port: closedPort }))).toEqual({
+      type: "fail",
+      error: "POST /200: no connection: ECONNREFUSED",
+    });
+  });
+
+  it("follows the options", async () => {
+    expect(await write((http) => http.post("/503", 1, { fail: [503] }))).toMatchObject({ type: "fail" });
+    expect(await write((http) => http.post("/409", 1, { unknown: [409] }))).toMatchObject({ type: "info" });
+    expect(await write((http) => http.with({ results: { 409: false } }).put("/409"))).toEqual({
+      type: "ok",
+      value: false,
+    });
+  });
+
+  it("is unknown if one request is refused after another has written", async () => {
+    const refused = (http: Http) => () => http.post("/400");
+    expect(await write((http) => http.post("/200").then(refused(http)))).toMatchObject({ type: "info" });
+    expect(await write((http) => http.get("/200").then(refused(http)))).toMatchObject({ type: "fail" });
+  });
+});
+
+describe("httpClient", () => {
+  it("encodes requests and decodes responses", async () => {
+    const http = httpClient(context, { headers: { key: "k" } });
+    expect(await http.patch("/echo", { a: 1 }, { query: { q: "a&b" } })).toEqual({
+      method: "PATCH",
+      url: "/echo?q=a%26b",
+      body: '{"a":1}',
+      type: "application/json",
+      key: "k",
+    });
+    expect(await http.post("/echo", new URLSearchParams({ a: "1" }))).toMatchObject({ body: "a=1" });
+    expect(await http.get(`http://127.0.0.1:${context.port}/text`)).toBe("not json");
+    expect(await http.request("get", "/503")).toMatchObject({
+      status: 503,
+      body: null,
+      headers: { location: "/200" },
+    });
+  });
+
+  it("refuses what it cannot send", async () => {
+    await expect(httpClient(context).get("200")).rejects.toThrow(UsageError);
+    await expect(httpClient({ ...context, port: 0 }).get("/200")).rejects.toThrow("has no port");
+    await expect(httpClient({ ...context, network: {} as never }).get("/200")).rejects.toThrow("no sockets");
+    expect(seen).toEqual([]);
+  });
+});

@@ -1,0 +1,108 @@
+/** What users see of HTTP: the methods, how bodies are encoded, and which outcome a status stands for. */
+import type { Json } from "../../core/history/op.ts";
+import { shortened } from "../client-errors.ts";
+
+/**
+ * Sends requests to one node, each exactly once: no retry, no redirect. A path goes to the first port of the node's
+ * service, and a URL wherever it says. A method resolves to the body of a 2xx response, parsed if it is JSON, and
+ * otherwise rejects with an {@link HttpError}.
+ *
+ * | What happens | A write is |
+ * |---|---|
+ * | 2xx | `ok` |
+ * | no connection; 4xx except 408 | `fail` |
+ * | reset, timeout, 408, 3xx, 5xx | `info`: it may take effect at any time |
+ *
+ * @example
+ * counter: ({ http }) => ({
+ *   add: (amount) => http.post("/add", { amount }),
+ *   read: () => http.get("/total", { results: { 404: 0 } }),
+ * })
+ */
+export interface Http {
+  get<Result = Json>(path: string, options?: HttpOptions): Promise<Result>;
+  delete<Result = Json>(path: string, options?: HttpOptions): Promise<Result>;
+  /** `body` is sent as JSON, except for bytes and `URLSearchParams`. */
+  post<Result = Json>(path: string, body?: unknown, options?: HttpOptions): Promise<Result>;
+  put<Result = Json>(path: string, body?: unknown, options?: HttpOptions): Promise<Result>;
+  patch<Result = Json>(path: string, body?: unknown, options?: HttpOptions): Promise<Result>;
+  /** Resolves to the whole response, whatever its status. */
+  request<Body = Json>(
+    method: string,
+    path: string,
+    body?: unknown,
+    options?: HttpOptions,
+  ): Promise<HttpResponse<Body>>;
+  /** The same client with options for all of its requests. */
+  with(options: HttpOptions): Http;
+}
+
+export interface HttpOptions {
+  readonly headers?: { readonly [name: string]: string };
+  readonly query?: { readonly [name: string]: string | number | boolean };
+  /** In place of the service's first port. */
+  readonly port?: number | undefined;
+  /** Statuses that are `ok`, each with its result in place of the body: `{ 404: null }`, `{ 200: true, 409: false }`. */
+  readonly results?: { readonly [status: number]: Json };
+  /** Statuses which prove that the request had no effect: `[503]`. */
+  readonly fail?: readonly number[];
+  /** Statuses after which the request may still take effect: `[409]`, if that means "in progress". */
+  readonly unknown?: readonly number[];
+}
+
+export interface HttpResponse<Body = Json> {
+  readonly status: number;
+  /** Names are in lower case. */
+  readonly headers: { readonly [name: string]: string | readonly string[] | undefined };
+  /** Parsed if it is JSON, null if it is empty, else the text. */
+  readonly body: Body;
+}
+
+/** A request that did not succeed. Left uncaught, it decides the outcome of its operation. */
+export class HttpError extends Error {
+  override readonly name = "HttpError";
+  /** The request did not and will not take effect. */
+  readonly definite: boolean;
+  /** Undefined if no response arrived. */
+  readonly response: HttpResponse | undefined;
+
+  constructor(message: string, about: { readonly definite: boolean; readonly response?: HttpResponse }) {
+    super(message);
+    this.definite = about.definite;
+    this.response = about.response;
+  }
+}
+
+/** Servers also send it when a handler takes too long, which goes on running. */
+const REQUEST_TIMEOUT = 408;
+
+/** Throws HttpError. */
+export function resultOf(request: string, response: HttpResponse, options: HttpOptions): Json {
+  const { status, body } = response;
+  const { results = {}, fail = [], unknown = [] } = options;
+  if (Object.hasOwn(results, status)) return results[status] ?? null;
+  const isListed = fail.includes(status) || unknown.includes(status);
+  if (!isListed && status >= 200 && status < 300) return body;
+  const isRefusal = status >= 400 && status < 500 && status !== REQUEST_TIMEOUT;
+  const definite = !unknown.includes(status) && (isRefusal || fail.includes(status));
+  const text = body === null ? "" : typeof body === "string" ? body : JSON.stringify(body);
+  const message = `${request}: ${status} ${shortened(text.replace(/\s+/g, " "))}`.trimEnd();
+  throw new HttpError(message, { definite, response });
+}
+
+export function encoded(body: unknown): { readonly content?: string | Uint8Array; readonly type?: string } {
+  if (body === undefined) return {};
+  if (body instanceof Uint8Array) return { content: body, type: "application/octet-stream" };
+  if (body instanceof URLSearchParams)
+    return { content: String(body), type: "application/x-www-form-urlencoded" };
+  return { content: JSON.stringify(body), type: "application/json" };
+}
+
+/** The content type is ignored: many small servers send none, or a guessed one. */
+export function bodyOf(text: string): Json {
+  try {
+    return text === "" ? null : (JSON.parse(text) as Json);
+  } catch {
+    return text;
+  }
+}
