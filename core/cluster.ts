@@ -2,9 +2,14 @@
 
 import type { Json, Nanos, NodeId, Process } from "./history/op.ts";
 import type { Regions } from "./regions.ts";
+import type { ServiceNodes } from "./services.ts";
 
 export interface Cluster<Api> {
   readonly nodes: readonly NodeId[];
+  /** Left out for a system that names no services. */
+  readonly services?: readonly ServiceNodes[] | undefined;
+  /** The nodes that clients connect to; all if left out. */
+  readonly entry?: readonly NodeId[];
   /**
    * Opens a connection of its own to exactly one node: no failover, no retry. `process` says whose it is, for places
    * that can follow what becomes of a request.

@@ -9,6 +9,7 @@ import type { OpGenerator } from "./generator/generator.ts";
 import type { Json, Nanos, NodeId, Signature } from "./history/op.ts";
 import type { Random } from "./runtime/random.ts";
 import type { Runtime } from "./runtime/runtime.ts";
+import type { ServiceNodes } from "./services.ts";
 
 /** `in` says what to do in terms that do not depend on the run ("isolate the leader"), `out` what was done to whom. */
 export type FaultSignature = Signature;
@@ -34,6 +35,8 @@ export interface Calls extends Events {
 
 export interface FaultOptions {
   readonly nodes: readonly NodeId[];
+  /** Each is a target. Left out for a system that names no services. */
+  readonly services?: readonly ServiceNodes[] | undefined;
   /** The regions that have nodes, if the plan has any: each is a target. */
   readonly regions?: readonly string[] | undefined;
   /** Mean time between the starts of two such faults. */

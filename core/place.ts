@@ -7,6 +7,7 @@ import type { Plan } from "./plan.ts";
 import type { MessageRecord, NodeEnd } from "./result.ts";
 import type { AssertionLog } from "./runtime/assertions.ts";
 import type { Runtime } from "./runtime/runtime.ts";
+import type { ServiceNodes } from "./services.ts";
 
 export interface Place<Api> {
   readonly name: string;
@@ -18,6 +19,8 @@ export interface Place<Api> {
   abilities(plan: Plan): ReadonlySet<Ability>;
   /** Why something cannot be done there which can be done on other machines, and what would help. */
   lacks?(ability: Ability): string | undefined;
+  /** Its services, if there is more to say of them than the system does. */
+  services?(plan: Plan): readonly ServiceNodes[];
   /** The kinds of events that nodes report there. Left out, faults may wait for any. */
   readonly events?: readonly string[];
   /** `needs` is what the run's faults will ask for: a backend may leave out other costly abilities. None by default. */

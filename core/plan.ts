@@ -105,6 +105,10 @@ export const PlanFields = z.strictObject({
   target: inert(z.string()).optional(),
   /** Most systems allow fewer: see `parsePlan`. */
   nodes: z.number().int().min(1).max(500).default(5),
+  /** For a system of services, by name: the number of its `replicas`, and its own options. `nodes` is their sum. */
+  services: z
+    .record(z.string(), z.object({ replicas: z.number().int().min(1).max(64).optional() }).catchall(json))
+    .optional(),
   concurrency: z.number().int().min(1).max(10_000).default(10),
   /** Operations per second of all clients together; 0 for as fast as answers come. */
   rate: z.number().min(0).max(1_000_000).default(50),

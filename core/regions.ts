@@ -127,13 +127,12 @@ export function sizesFor(plan: MaybeRegional, sizes: readonly number[]): readonl
   return fitting.length > 0 ? fitting : [least];
 }
 
-/** The plan with at most `count` nodes, or as few as it takes to keep all its regions. */
-export function withFewerNodes<Plan extends MaybeRegional & { readonly nodes: number }>(
-  plan: Plan,
-  count: number,
-): Plan {
+/** The plan with at most `count` nodes, or as few as it takes to keep all its regions. Services keep their replicas. */
+export function withFewerNodes<
+  Plan extends MaybeRegional & { readonly nodes: number; readonly services?: unknown },
+>(plan: Plan, count: number): Plan {
   const { regions } = plan;
-  if (plan.nodes <= count) return plan;
+  if (plan.nodes <= count || plan.services !== undefined) return plan;
   if (regions === undefined || leastNodes(plan) <= count) return { ...plan, nodes: count };
   const once = {
     ...regions,

@@ -6,6 +6,7 @@ import { z } from "zod";
 import type { Nanos, NodeId, Process } from "./history/op.ts";
 import { type Plan, PlanFields, type PlanInput, parse } from "./plan.ts";
 import type { Network, Runtime } from "./runtime/runtime.ts";
+import type { ServiceAddresses } from "./services.ts";
 
 /** What a client needs to reach exactly one node. */
 export interface ClientContext<Options = unknown> {
@@ -27,6 +28,16 @@ export interface ClientContext<Options = unknown> {
   readonly network: Network | undefined;
   /** On real backends: reports one of the system's `clientEvents`, as an event of this node or of the leader. */
   report?(event: string, at?: "leader"): void;
+}
+
+/** The same, and where the services of the system are. `nodes` are those of the node's service. */
+export interface ServiceContext<Options = unknown, Name extends string = string>
+  extends ClientContext<Options> {
+  /** The name of the node's service; of the system, if it has no services. */
+  readonly service: string;
+  /** The first port of that service; 0 if it has none. */
+  readonly port: number;
+  readonly services: ServiceAddresses<Name>;
 }
 
 /** A planted bug, which `--bug` switches on: `plan.bug` is then its name. */
@@ -61,10 +72,12 @@ export interface SystemBase<Options = unknown> {
 export function optionsOf<Options>(system: SystemBase<Options>, plan: PlanInput, source = "plan"): Options {
   const { name, options = z.strictObject({}) } = system;
   const given = (plan as { readonly [field: string]: unknown })[name] ?? {};
-  // A misspelt option must not pass for its default.
-  const strict =
-    options instanceof z.ZodObject && options.def.catchall === undefined ? options.strict() : options;
-  return parse(z.object({ [name]: strict }), { [name]: given }, source)[name] as Options;
+  return parse(z.object({ [name]: strictly(options) }), { [name]: given }, source)[name] as Options;
+}
+
+/** A schema that refuses unknown fields: a misspelt option must not pass for its default. */
+export function strictly(options: z.ZodType): z.ZodType {
+  return options instanceof z.ZodObject && options.def.catchall === undefined ? options.strict() : options;
 }
 
 /** An input that was checked before, with every default filled in. Throws UsageError. */

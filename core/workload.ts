@@ -57,6 +57,8 @@ export interface WorkloadFactory<Api> extends ShrinkHints {
   readonly client?: string;
   /** Of a workload that opens its own client: makes what `open` and `setup` get, whatever `clients` the system has. */
   connect?(context: ClientContext): unknown;
+  /** In a system of services, the one that its clients connect to; by default the system's `entry`. */
+  readonly service?: string | undefined;
   /** An operation that leaves no trace: the readiness probe of a system that has none of its own. It closes `api`. */
   probe?(api: Api): Promise<unknown>;
   readonly swarm?: WorkloadSwarm;

@@ -4,6 +4,7 @@ import type { FaultOptions } from "../core/fault.ts";
 import type { NodeId } from "../core/history/op.ts";
 import { UsageError } from "../core/plan.ts";
 import type { Random } from "../core/runtime/random.ts";
+import type { ServiceNodes } from "../core/services.ts";
 import { isCut } from "./network/partition.ts";
 
 export const targets = [
@@ -17,23 +18,38 @@ export const targets = [
 ] as const;
 export type Target = (typeof targets)[number];
 
-/** The plan's target, which may also name a node or a region, or one of `usual`. */
+/**
+ * The plan's target, which may also name a node, a region or a service, or one of `usual`. In a system of services,
+ * what is drawn stays within one of them: "api:one", "etcd:leaders", "db".
+ */
 export function drawTarget(random: Random, options: FaultOptions, usual: readonly Target[]): string {
-  const wanted = options.target;
-  if (wanted === undefined || isCut(wanted)) return random.pick(usual);
-  if ([...targets, ...options.nodes, ...(options.regions ?? [])].includes(wanted)) return wanted;
+  const { target: wanted, nodes, regions = [], services = [] } = options;
+  const within = ({ name, nodes }: ServiceNodes): string =>
+    nodes.length === 1 ? name : `${name}:${random.pick(usual)}`;
+  if (wanted === undefined || isCut(wanted))
+    return services.length === 0 ? random.pick(usual) : within(random.pick(services));
+  const service = services.find(({ name }) => name === wanted);
+  if (service !== undefined) return within(service);
+  if ([...targets, ...nodes, ...regions, ...serviceTargets(services)].includes(wanted)) return wanted;
   throw new UsageError(
-    `target ${wanted} is unknown; use ${targets.join(", ")}, or one of ${options.nodes.join(", ")}`,
+    `target ${wanted} is unknown; use ${targets.join(", ")}, or one of ${nodes.join(", ")}`,
   );
 }
 
-/** At least one member, in the cluster's order. */
+/** Each service, and each of the general targets within it. */
+export function serviceTargets(services: readonly Pick<ServiceNodes, "name">[]): string[] {
+  return services.flatMap(({ name }) => [name, ...targets.map((target) => `${name}:${target}`)]);
+}
+
+/** At least one node, in the cluster's order. */
 export async function resolveTarget(
-  target: string,
+  wanted: string,
   cluster: Cluster<unknown>,
   random: Random,
 ): Promise<readonly NodeId[]> {
-  const { nodes } = cluster;
+  const [name, part = "all"] = wanted.split(":");
+  const service = cluster.services?.find((each) => each.name === name);
+  const [target, { nodes }] = service === undefined ? [wanted, cluster] : [part, service];
   const some = (count: number): readonly NodeId[] => {
     const chosen = new Set(random.shuffle(nodes).slice(0, Math.max(1, count)));
     return nodes.filter((node) => chosen.has(node));
@@ -49,7 +65,7 @@ export async function resolveTarget(
     case "majority":
       return some(Math.floor(n / 2) + 1);
     case "leaders": {
-      const leaders = await cluster.leaders();
+      const leaders = (await cluster.leaders()).filter((node) => nodes.includes(node));
       return leaders.length > 0 ? leaders : some(1);
     }
     case "followers": {
@@ -62,5 +78,5 @@ export async function resolveTarget(
   }
   if (nodes.includes(target)) return [target];
   if (cluster.can.regions?.names.includes(target)) return cluster.can.regions.nodesIn(target);
-  throw new Error(`no member and no target is called ${target}`);
+  throw new Error(`no node and no target is called ${target}`);
 }

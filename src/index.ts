@@ -15,6 +15,7 @@ export type {
   NodeContext as ProgramContext,
   Program,
   RealSystem,
+  ServiceNodeContext,
   Versions,
 } from "../cluster/real/definition.ts";
 export type { Control, Invocation, MemberSpec, Membership, Peer, System } from "../cluster/real/system.ts";
@@ -96,9 +97,10 @@ export {
 } from "../core/runtime/runtime.ts";
 export { wait } from "../core/runtime/wait.ts";
 export type { ShrinkingHints, SwarmDraw, SwarmHints } from "../core/search/hints.ts";
+export { nodeNames, type ServiceAddress, type ServiceNodes } from "../core/services.ts";
 export type { Failure } from "../core/shrink/failure.ts";
 export { type ShrinkOptions, type Shrunk, shrink } from "../core/shrink/shrink.ts";
-export type { Bug, ClientContext, SystemBase } from "../core/system.ts";
+export type { Bug, ClientContext, ServiceContext, SystemBase } from "../core/system.ts";
 export { version } from "../core/version.ts";
 export {
   type Experiment,
@@ -117,14 +119,27 @@ export { spanFault } from "../nemesis/spans.ts";
 export { drawTarget, resolveTarget, targets } from "../nemesis/targets.ts";
 export type { Explainer, Explanation } from "../reports/explain/explainer.ts";
 export type { Violation } from "../reports/explain/violation.ts";
-export { defineSystem, type SystemDefinition } from "../systems/define.ts";
+export {
+  defineService,
+  defineSystem,
+  type ServiceDefinition,
+  type SharedService,
+  type SystemDefinition,
+  type SystemDescription,
+} from "../systems/define.ts";
 export { type Driver, optionalDriver } from "../systems/driver.ts";
 export type { EtcdOptions } from "../systems/etcd/options.ts";
+export { etcd } from "../systems/etcd/service.ts";
 export type { MaelstromProgram } from "../systems/maelstrom/real/program.ts";
 export { maelstrom } from "../systems/maelstrom/system.ts";
+export { mariadb } from "../systems/mariadb/service.ts";
 export { parsePlan, resolvePlan } from "../systems/plan.ts";
+export { postgres } from "../systems/postgres/service.ts";
 export type { RaftKvOptions } from "../systems/raftkv/options.ts";
 export { simulated } from "../systems/raftkv/simulated/place.ts";
+export { redis } from "../systems/redis/service.ts";
+export type { ServiceOptions } from "../systems/service.ts";
+export { zookeeper } from "../systems/zookeeper/service.ts";
 export type {
   BankClient,
   Clients as ClientFactories,
@@ -161,7 +176,6 @@ export { type Config, defineConfig } from "./project/config.ts";
 export type { ProjectChecker } from "./registry.ts";
 export { assemble } from "./run/assemble.ts";
 export { run } from "./run/guarded-run.ts";
-export { nodeNames } from "./run/guards.ts";
 export {
   type AssertOptions,
   assertValid,

@@ -55,7 +55,7 @@ const narrower: { readonly [part: string]: readonly string[] } = {
   "core/history/": [],
   "core/generator/": ["core/history/", "core/runtime/random.ts"],
   "core/runtime/": ["core/history/", "core/cluster.ts"],
-  "systems/etcd/": ["core/", "cluster/", "workloads/", "reports/", "systems/define.ts"],
+  "systems/etcd/": ["core/", "cluster/", "workloads/", "reports/", "systems/define.ts", "systems/service.ts"],
   "systems/raftkv/raft/": [],
   "systems/raftkv/kv/": ["workloads/etcd/request.ts"],
   "systems/raftkv/node/": [
@@ -93,6 +93,7 @@ const real = [
   "cluster/guest/",
   "cluster/lockstep/",
   "cluster/real/",
+  "cluster/services/probes.ts",
   "cluster/processes/",
   "cluster/docker/",
   "cluster/installation.ts",

@@ -25,17 +25,40 @@ const anyOptions = z.record(z.string(), z.json()).optional();
  * are, so that a stored plan opens without that system's code; they are checked when the plan is run.
  */
 export function parsePlan(value: unknown, source = "plan"): Plan {
-  const { system, script } = Object(value) as { readonly system?: unknown; readonly script?: unknown };
+  const { system, script, services } = Object(value) as { readonly [field: string]: unknown };
   // The first wrong call says enough; a complaint about each of a million would fill the heap.
   const wrong = Array.isArray(script)
     ? script.findIndex((call) => !ScriptedCall.safeParse(call).success)
     : -1;
   if (wrong >= 0)
     parse(PlanFields.pick({ script: true }), { script: (script as unknown[]).slice(0, wrong + 1) }, source);
-  if (typeof system !== "string" || system in Plan.shape) return parse(Plan, value, source);
-  // Maelstrom's nodes need no addresses, and its tests have dozens of them.
-  const { nodes } = system === "maelstrom" ? PlanFields.shape : Plan.shape;
-  return parse(Plan.extend({ nodes, [system]: anyOptions }), value, source) as unknown as Plan;
+  const name = typeof system === "string" ? system : "raftkv";
+  // Maelstrom's nodes need no addresses, and its tests have dozens of them. Services have a limit of their own.
+  const { nodes } = name === "maelstrom" || services !== undefined ? PlanFields.shape : Plan.shape;
+  const isUsual = nodes === Plan.shape.nodes && name in Plan.shape;
+  const schema = isUsual
+    ? Plan
+    : Plan.extend({ nodes, ...(!(name in Plan.shape) && { [name]: anyOptions }) });
+  const plan = parse(schema as z.ZodType, value, source) as Plan;
+  for (const other of BUILTIN_OPTIONS)
+    if (other !== name && { ...Object(value) }[other] === undefined) hide(plan, other, plan[other]);
+  return plan;
+}
+
+const BUILTIN_OPTIONS = ["raftkv", "etcd"] as const;
+
+/**
+ * A plan has the options of its own system only. Released programs may still read those of raftkv and etcd in any plan,
+ * so their defaults stay as fields that no copy or stored file has.
+ */
+export function withBuiltinOptions(plan: Plan): Plan {
+  for (const name of BUILTIN_OPTIONS)
+    if (!(name in plan)) hide(plan, name, Plan.shape[name].parse(undefined));
+  return plan;
+}
+
+function hide(plan: Plan, name: string, value: unknown): void {
+  Object.defineProperty(plan, name, { value, enumerable: false, writable: true, configurable: true });
 }
 
 /** The whole plan of an input for the built-in store: what is set stays, the rest is drawn from the seed if `swarm` is on. */

@@ -106,25 +106,25 @@ export interface LockClient extends BaseClient {
 }
 
 /** Opens a client. If it throws, the operation fails definitely, and the next one calls it again. */
-export type ClientFactory<Client, Options = unknown> = {
+export type ClientFactory<Client, Options = unknown, Context = ClientContext<Options>> = {
   // A method, so that a system with options is a system with unknown ones.
-  open(context: HttpContext<Options>): Result<Client>;
+  open(context: Context): Result<Client>;
 }["open"];
 
 /** By kind; a workload of a user's own may ask for any other. */
-export interface Clients<Options = unknown> {
-  readonly register?: ClientFactory<RegisterClient, Options>;
-  readonly set?: ClientFactory<SetClient, Options>;
-  readonly counter?: ClientFactory<CounterClient, Options>;
-  readonly "unique-ids"?: ClientFactory<UniqueIdsClient, Options>;
-  readonly queue?: ClientFactory<QueueClient, Options>;
-  readonly bank?: ClientFactory<BankClient, Options>;
-  readonly "list-append"?: ClientFactory<ListAppendClient, Options>;
-  readonly "rw-register"?: ClientFactory<RwRegisterClient, Options>;
-  readonly transaction?: ClientFactory<TransactionClient, Options>;
-  readonly lock?: ClientFactory<LockClient, Options>;
-  etcd?(context: ClientContext<Options>): KvApi;
-  readonly [kind: string]: ClientFactory<unknown, Options> | undefined;
+export interface Clients<Options = unknown, Context = ClientContext<Options>> {
+  readonly register?: ClientFactory<RegisterClient, Options, Context>;
+  readonly set?: ClientFactory<SetClient, Options, Context>;
+  readonly counter?: ClientFactory<CounterClient, Options, Context>;
+  readonly "unique-ids"?: ClientFactory<UniqueIdsClient, Options, Context>;
+  readonly queue?: ClientFactory<QueueClient, Options, Context>;
+  readonly bank?: ClientFactory<BankClient, Options, Context>;
+  readonly "list-append"?: ClientFactory<ListAppendClient, Options, Context>;
+  readonly "rw-register"?: ClientFactory<RwRegisterClient, Options, Context>;
+  readonly transaction?: ClientFactory<TransactionClient, Options, Context>;
+  readonly lock?: ClientFactory<LockClient, Options, Context>;
+  etcd?(context: Context): KvApi;
+  readonly [kind: string]: ClientFactory<unknown, Options, Context> | undefined;
 }
 
 /** The kind of client that a plan names if its workload opens the client itself. */
@@ -153,7 +153,8 @@ export function connector(clients: Clients, kind: string): ((context: ClientCont
   const factory = Object.hasOwn(clients, kind) ? clients[kind] : undefined;
   const methods = Object.hasOwn(requiredMethods, kind) ? requiredMethods[kind] : undefined;
   if (factory === undefined) return undefined;
-  if (methods === undefined) return (context) => factory({ ...context, http: httpClient(context) });
+  if (methods === undefined)
+    return (context) => factory({ ...context, http: httpClient(context) } as HttpContext);
   const source = { kind, methods, factory, setUp: false };
   return (context) => connection(source, context);
 }

@@ -3,13 +3,14 @@ import { isDefinite } from "../core/client.ts";
 import type { Json, Nanos, Outcome } from "../core/history/op.ts";
 import { UsageError } from "../core/plan.ts";
 import { MILLISECOND, SECOND } from "../core/runtime/runtime.ts";
-import type { ClientContext } from "../core/system.ts";
+import type { ClientContext, ServiceContext } from "../core/system.ts";
 import { ClientError, describeFailure, isDefect } from "./client-errors.ts";
 import { HttpSession } from "./http/client.ts";
 import { type Http, HttpError } from "./http/protocol.ts";
 
 /** What a client is opened with. */
-export interface HttpContext<Options = unknown> extends ClientContext<Options> {
+export interface HttpContext<Options = unknown, Name extends string = string>
+  extends ServiceContext<Options, Name> {
   /** Sends requests to the client's node. */
   readonly http: Http;
 }
@@ -154,7 +155,7 @@ class Reconnecting<Client> implements SystemConnection<Client> {
     if (this.#pause > 0)
       await new Promise<void>((resolve) => this.#context.runtime.timer(Math.round(this.#pause), resolve));
     if (generation !== this.#generation) throw new Error("closed while connecting");
-    const client = await factory({ ...this.#context, http: this.#http.client() });
+    const client = await factory({ ...this.#context, http: this.#http.client() } as HttpContext);
     const missing = methods.filter((name) => typeof (Object(client) as Methods)[name] !== "function");
     if (missing.length === 0 && generation === this.#generation) {
       this.#client = client as Client;

@@ -6,14 +6,15 @@ import type { Ability } from "../../core/cluster.ts";
 import type { Place, Stage, Watching } from "../../core/place.ts";
 import { type Plan, UsageError } from "../../core/plan.ts";
 import { withRegions } from "../../core/regions.ts";
+import { nodesOf } from "../../core/services.ts";
 import { type ClientContext, optionsOf } from "../../core/system.ts";
 import { abilitiesOf } from "../real/admin.ts";
 import { eventsOf } from "../real/events.ts";
-import { type Launch, launchOf } from "../real/launch.ts";
-import { nodesOf } from "../real/nodes.ts";
+import { launchOf } from "../real/launch.ts";
 import { Custody } from "../real/resources.ts";
 import { bootCluster, requireReal } from "../real/stage.ts";
 import { checkVersions, NO_UPGRADE } from "../real/versions.ts";
+import { definitionsOf } from "../services/services.ts";
 import { lacks, MACHINE, REAPER, requireDaemon, surveyNow } from "./abilities.ts";
 import { reasonOf, statusOf } from "./daemon/engine.ts";
 import { survey } from "./daemon/survey.ts";
@@ -35,7 +36,11 @@ export const dockerBackend: Backend<ContainerSystem> = {
   name: general.name,
   summary: general.summary,
   deterministic: false,
-  runs: ({ image, compose }) => image !== undefined || compose !== undefined,
+  // A service without an image runs its program in one that has Node.
+  runs: (system) =>
+    definitionsOf(system).every(({ image, compose, program }) =>
+      [image, compose, system.services && program].some((given) => given !== undefined),
+    ),
   place: <Api>(system: ContainerSystem, connect: (context: ClientContext) => Api): Place<Api> => ({
     ...general,
     systems: [system.name],
@@ -55,7 +60,7 @@ export const dockerBackend: Backend<ContainerSystem> = {
 };
 
 /** Throws UsageError for whatever is wrong before the daemon is asked. */
-function examine(system: ContainerSystem, plan: Plan): { layout: Layout; sample: Launch } {
+function examine(system: ContainerSystem, plan: Plan): Layout {
   const layout = layoutOf(system, plan);
   const { length } = layout.nodes;
   if (length !== plan.nodes)
@@ -66,7 +71,8 @@ function examine(system: ContainerSystem, plan: Plan): { layout: Layout; sample:
     const { commands, env } = launchOf(system, plan, "docker", { ...sampleSpec(plan, name), upgraded });
     return { commands, env, service: serviceOf(layout, name, upgraded) };
   });
-  return { layout, sample: launchOf(system, plan, "docker", sampleSpec(plan, "n1")) };
+  for (const node of nodesOf(plan)) launchOf(system, plan, "docker", sampleSpec(plan, node));
+  return layout;
 }
 
 async function boot<Api>(
@@ -76,11 +82,11 @@ async function boot<Api>(
   watching: Watching,
   needs: ReadonlySet<Ability>,
 ): Promise<Stage<Api>> {
-  const examined = examine(system, plan);
+  const layout = examine(system, plan);
   const daemon = requireDaemon(await survey());
   const custody = new Custody(REAPER);
   const remains = watching.remains ?? join(custody.directory, "remains");
-  const machines = new DockerMachines({ ...examined, plan, system, daemon, needs, custody, logs: remains });
+  const machines = new DockerMachines({ layout, plan, system, daemon, needs, custody, logs: remains });
   try {
     await machines.open().catch(async (error) => {
       await machines.close();

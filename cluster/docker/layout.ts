@@ -1,17 +1,22 @@
 /** From a system's `image` or `compose` to its services. Nothing is asked of the daemon. */
 import fs from "node:fs";
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { z } from "zod";
 import type { NodeId } from "../../core/history/op.ts";
 import { type Plan, parse, UsageError } from "../../core/plan.ts";
+import { hostNames, nodesOf } from "../../core/services.ts";
 import { optionsOf } from "../../core/system.ts";
 import type { MemberSpec } from "../real/machines.ts";
-import { nodesOf } from "../real/nodes.ts";
 import { planOfNode } from "../real/versions.ts";
+import { servicesOf } from "../services/services.ts";
 import { composeLayout } from "./compose/services.ts";
-import type { Configured, ContainerSystem } from "./definition.ts";
+import type { Configured, ContainerSystem, Image } from "./definition.ts";
+import type { Host } from "./network/network.ts";
 import type { Layout, Service } from "./service.ts";
+
+/** What a container does not need of a project. */
+const LEFT_OUT = [".git", "store"];
 
 const Existing = z
   .union([z.string(), z.instanceof(URL)], "expected a path or a URL")
@@ -37,6 +42,7 @@ const ComposeFields = z.strictObject({
 
 /** Each node is the service that it would be if all ran its version. Throws UsageError. */
 export function layoutOf(system: ContainerSystem, plan: Plan): Layout {
+  if (system.services !== undefined) return layoutOfServices(system, plan);
   const uniform = uniformLayout(system, plan);
   const nodes = (upgraded: boolean): Service[] =>
     uniform.nodes.map((service, i) => {
@@ -56,6 +62,24 @@ export function sampleSpec(plan: Plan, name: NodeId): MemberSpec {
   return { name, address: "10.214.0.11", directory: "/data", cluster, founding: true };
 }
 
+function layoutOfServices(system: ContainerSystem, plan: Plan): Layout {
+  const nodes = servicesOf(system, plan).flatMap(({ label, definition, plan: own, nodes: names }) => {
+    const container = containerOf(configured(definition.image, definition, own) ?? projectImage(), label);
+    return names.map((name) => ({ ...container, name, hostname: name, aliases: hostNames(name) }));
+  });
+  return { nodes, helpers: [], ports: [] };
+}
+
+/** An image with Node, and with the project at the path that it has on this machine. */
+function projectImage(): Image {
+  const here = process.cwd();
+  const entries = fs.readdirSync(here).filter((name) => !LEFT_OUT.includes(name));
+  return {
+    copy: Object.fromEntries(entries.map((name) => [join(here, name), join(here, name)])),
+    entrypoint: [],
+  };
+}
+
 function uniformLayout(system: ContainerSystem, plan: Plan): Layout {
   const [image, compose] = [system.image, system.compose].map((given) => configured(given, system, plan));
   if (image !== undefined && compose !== undefined)
@@ -70,13 +94,18 @@ function configured(given: Configured<unknown, unknown>, system: ContainerSystem
 }
 
 function imageLayout(system: ContainerSystem, plan: Plan, image: unknown): Layout {
+  const container = containerOf(image, `system ${system.name}`);
+  const nodes = nodesOf(plan).map((node) => ({ ...container, name: node, hostname: node, aliases: [] }));
+  return { nodes, helpers: [], ports: [] };
+}
+
+function containerOf(image: unknown, label: string): Omit<Service, keyof Host> {
   const given = typeof image === "string" ? { name: image } : image;
-  const fields = parse(ImageFields, given, `image of system ${system.name}`);
+  const fields = parse(ImageFields, given, `image of ${label}`);
   const { name, build, copy, entrypoint, dataDirectory, workdir, versionCommand } = fields;
   if (name !== undefined && build !== undefined)
-    throw new UsageError(`image of system ${system.name} has both name and build: keep one`);
-  const common = {
-    aliases: [],
+    throw new UsageError(`image of ${label} has both name and build: keep one`);
+  return {
     image: {
       name,
       versionCommand,
@@ -85,10 +114,5 @@ function imageLayout(system: ContainerSystem, plan: Plan, image: unknown): Layou
     copy,
     volumes: dataDirectory === undefined ? [] : [{ path: dataDirectory }],
     settings: { Entrypoint: entrypoint, WorkingDir: workdir },
-  };
-  return {
-    nodes: nodesOf(plan).map((node) => ({ ...common, name: node, hostname: node })),
-    helpers: [],
-    ports: [],
   };
 }

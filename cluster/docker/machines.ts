@@ -11,6 +11,7 @@ import { type Launch, launchOf } from "../real/launch.ts";
 import type { Machines, Member, MemberOptions, MemberSpec, Storage } from "../real/machines.ts";
 import type { Custody } from "../real/resources.ts";
 import { disksFor } from "../real/storage.ts";
+import { portsOf, servicesOf } from "../services/services.ts";
 import { Casing } from "./containers/casing.ts";
 import { ContainerMember } from "./containers/member.ts";
 import { Startup } from "./containers/startup.ts";
@@ -30,8 +31,6 @@ export interface Order {
   readonly plan: Plan;
   readonly system: ContainerSystem;
   readonly layout: Layout;
-  /** That of a node, with addresses and a directory that stand in for the real ones. */
-  readonly sample: Launch;
   readonly daemon: Daemon;
   readonly needs: ReadonlySet<Ability>;
   readonly custody: Custody;
@@ -71,7 +70,7 @@ export class DockerMachines implements Machines {
     for (const { name } of layout.upgraded ?? []) this.#launch({ ...sampleSpec(plan, name), upgraded: true });
     this.disks = await disksFor(plan, system, needs, custody);
     this.#network = new RunNetwork(docker, custody.mark, helper.Id, services);
-    await this.#network.open([...new Set([...(system.ports ?? []), ...layout.ports])]);
+    await this.#network.open([...new Set([...portsOf(servicesOf(system, plan)), ...layout.ports])]);
     const cannot = await this.#network.prepareFaults(needs.has("packets") || needs.has("connections"));
     const wanted = (...abilities: Ability[]): boolean => abilities.some((ability) => needs.has(ability));
     const why =
@@ -202,10 +201,11 @@ export class DockerMachines implements Machines {
   }
 
   #casing(docker: Docker, service: Service, image: Inspected): Casing {
-    const { system, layout, sample, daemon } = this.#order;
+    const { system, layout, plan, daemon } = this.#order;
     const { name } = service;
     const isNode = layout.nodes.includes(service);
-    const nested = isNode && !sample.createDirectory;
+    const sample = isNode ? launchOf(system, plan, "docker", sampleSpec(plan, name)) : undefined;
+    const nested = sample?.createDirectory === false;
     const root = isNode ? this.disks?.path(name) : undefined;
     const disk = root === undefined ? undefined : { root, data: nested ? root : join(root, name) };
     const others = [...layout.nodes, ...layout.helpers].filter((other) => other !== service);
@@ -214,7 +214,7 @@ export class DockerMachines implements Machines {
     const declared = service.volumes.length + Object.keys(image.Config.Volumes ?? {}).length > 0;
     if (
       root !== undefined &&
-      (mounts.every(({ shared }) => shared) || (!declared && sample.commands.length === 0))
+      (mounts.every(({ shared }) => shared) || (!declared && sample?.commands.length === 0))
     )
       throw new UsageError(
         `faults of disks and power need to know where ${service.hostname} keeps its data: ${system.compose === undefined ? "set image.dataDirectory" : "give the service a volume of its own"}`,

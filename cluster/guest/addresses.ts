@@ -1,5 +1,6 @@
 /** IP addresses, names, ports and directories of a simulated cluster. */
 import { isIP } from "node:net";
+import { hostNames } from "../../core/services.ts";
 import { CLIENTS, type SimulatedNetwork } from "../simulated/network.ts";
 
 /** TEST-NET-3 of RFC 5737: no real host has such an address. */
@@ -28,6 +29,7 @@ export function isLocal(address: string): boolean {
 export class Addresses {
   readonly #network: SimulatedNetwork;
   readonly #ofHosts = new Map<string, string>();
+  readonly #ofNames = new Map<string, string>();
   readonly #hosts = new Map<string, string>();
   /** The hosts that have ever listened on each port. */
   readonly #owners = new Map<string, Set<string>>();
@@ -38,6 +40,9 @@ export class Addresses {
     for (const [i, node] of nodes.entries()) this.#ofHosts.set(node, addressAt(i));
     this.#ofHosts.set(CLIENTS, `${SUBNET}.${CLIENTS_NUMBER}`);
     for (const [host, address] of this.#ofHosts) this.#hosts.set(address, host);
+    for (const node of nodes)
+      for (const name of hostNames(node)) this.#ofNames.set(name.toLowerCase(), this.of(node));
+    this.#ofNames.set(CLIENTS, this.of(CLIENTS));
   }
 
   of(host: string): string {
@@ -48,7 +53,7 @@ export class Addresses {
   lookUp(name: string): string | undefined {
     if (isIP(name) !== 0) return name;
     const plain = name.toLowerCase().replace(/\.$/, "");
-    return plain === "localhost" ? LOOPBACK : this.#ofHosts.get(plain);
+    return plain === "localhost" ? LOOPBACK : this.#ofNames.get(plain);
   }
 
   hostAt(address: string): string | undefined {

@@ -1,18 +1,17 @@
-/** The simulator for both kinds of systems: those written for it, and Node programs, which run in it as guests. */
+/** The simulator for all kinds of services: those written for it, Node programs as guests, and servers in lock-step. */
 import type { Backend } from "../../core/backend.ts";
 import type { Place } from "../../core/place.ts";
-import type { ClientContext } from "../../core/system.ts";
-import type { RealSystem } from "../real/definition.ts";
-import { simulatedBackend } from "../simulated/backend.ts";
-import type { SimulatedSystem } from "../simulated/definition.ts";
-import { isNodeSystem, launchesOf } from "./launch.ts";
-
-type System = SimulatedSystem & RealSystem;
+import { type ClientContext, optionsOf } from "../../core/system.ts";
+import { checkLockstep, LOCKSTEP_LACKS } from "../lockstep/system.ts";
+import { type Service, servicesOf } from "../services/services.ts";
+import { simulatedBackend, simulatedPlace } from "../simulated/backend.ts";
+import { canSimulate, kindOf, launchesOf, type System } from "./launch.ts";
 
 export const simulatorWithGuests: Backend<System> = {
   ...simulatedBackend,
-  runs: (system) => simulatedBackend.runs(system) || isNodeSystem(system),
-  isOptional: (system) => !simulatedBackend.runs(system),
+  runs: (system) => simulatedBackend.runs(system) || canSimulate(system),
+  // A single program ran as a process before it could be simulated, and its plans must keep their meaning.
+  isOptional: (system) => system.services === undefined && !simulatedBackend.runs(system),
   place: (system, connect) =>
     simulatedBackend.runs(system) ? simulatedBackend.place(system, connect) : guestPlace(system, connect),
 };
@@ -20,23 +19,38 @@ export const simulatorWithGuests: Backend<System> = {
 function guestPlace<Api>(system: System, connect: (context: ClientContext) => Api): Place<Api> {
   // What faults can do does not depend on what the nodes run.
   const quorum = system.quorum === "majority" ? { quorum: (size: number) => size } : {};
-  const idle = simulatedBackend.place(
-    { ...system, node() {}, simulation: { ...system.simulation, ...quorum } },
+  const idle = simulatedPlace(
+    { ...system, simulation: { ...system.simulation, ...quorum } },
     connect,
+    (plan) =>
+      servicesOf(system, plan).map((service) => ({
+        ...service,
+        definition: { name: system.name, node() {} },
+        plan,
+      })),
   );
+  const isLockstep = system.services === undefined && kindOf(system) === "lockstep";
+  const lacking = isLockstep ? LOCKSTEP_LACKS : {};
   return {
     ...idle,
-    lacks: (ability) => (ability === "recovery" ? 'the system has to say quorum: "majority"' : undefined),
+    lacks: (ability) =>
+      ability === "recovery" ? 'the system has to say quorum: "majority"' : lacking[ability],
+    services: (plan) => servicesOf(system, plan).map(withLimits),
     abilities(plan) {
       launchesOf(system, plan);
-      return idle.abilities(plan);
+      for (const { definition, plan: own } of servicesOf(system, plan))
+        if (kindOf(definition) === "lockstep") checkLockstep(definition, optionsOf(definition, own), own);
+      return new Set([...idle.abilities(plan)].filter((ability) => !(ability in lacking)));
     },
     async boot(plan, watching, needs) {
       // Loaded late: most runs have no guests.
       const { guestSystem } = await import("./system.ts");
-      const guests = guestSystem(system, watching);
-      const place = simulatedBackend.place(guests.system, (context) => connect(guests.contextOf(context)));
-      return place.boot(plan, watching, needs);
+      const { host, services } = await guestSystem(system, plan, watching);
+      return simulatedPlace(host, connect, () => services.map(withLimits)).boot(plan, watching, needs);
     },
   };
+}
+
+function withLimits(service: Service<System>): Service<System> {
+  return service.definition.lockstep === undefined ? service : { ...service, lacks: LOCKSTEP_LACKS };
 }

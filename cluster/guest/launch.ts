@@ -1,44 +1,60 @@
-/** What the nodes of a system run in the simulator: the programs that they run as processes. */
+/** How each service runs in the simulator. A Node program runs there what it runs as a process. */
+import type { NodeId } from "../../core/history/op.ts";
 import { type Plan, UsageError } from "../../core/plan.ts";
+import { nodesOf } from "../../core/services.ts";
 import { completePlan } from "../../core/system.ts";
+import type { LockstepSystem } from "../lockstep/definition.ts";
 import type { RealSystem } from "../real/definition.ts";
 import { type Launch, launchOf } from "../real/launch.ts";
+import { type Service, servicesOf } from "../services/services.ts";
+import { withServices } from "../services/settings.ts";
+import type { SimulatedSystem } from "../simulated/definition.ts";
 import { addressAt, directoryOf } from "./addresses.ts";
 import { isNodeCommand, parseCommand } from "./command.ts";
 
-/** By the position of the node. Throws UsageError if a command cannot be a guest. */
-export function launchesOf(system: RealSystem, plan: Plan): Launch[] {
-  const launches = unchecked(system, plan);
-  for (const { commands, init, setup, ready } of launches) {
-    if (commands.length === 0) throw new UsageError(`program of system ${system.name}: it has no command`);
-    for (const command of [...commands, ...init, ...setup, ...(ready ? [ready] : [])]) parseCommand(command);
-  }
+export type System = SimulatedSystem & RealSystem & LockstepSystem;
+
+/** Nodes that are written for the simulator, a real server in lock-step, or Node programs. */
+export function kindOf({ node, simulation, lockstep }: System): "native" | "lockstep" | "guest" {
+  if (node !== undefined || simulation?.attach !== undefined) return "native";
+  return lockstep === undefined ? "guest" : "lockstep";
+}
+
+/** Of the nodes that are guests. Throws UsageError if a command cannot be one. */
+export function launchesOf(system: System, plan: Plan): ReadonlyMap<NodeId, Launch> {
+  const launches = new Map<NodeId, Launch>();
+  for (const service of guestsOf(system, plan))
+    for (const node of service.nodes) {
+      const launch = unchecked(system, plan, node);
+      const { commands, init, setup, ready } = launch;
+      if (commands.length === 0) throw new UsageError(`program of ${service.label}: it has no command`);
+      for (const command of [...commands, ...init, ...setup, ...(ready ? [ready] : [])])
+        parseCommand(command);
+      launches.set(node, launch);
+    }
   return launches;
 }
 
-/** Whether the nodes of a system are Node programs, as far as its defaults tell. */
-export function isNodeSystem(system: RealSystem): boolean {
-  if (system.program === undefined) return false;
+/** Whether the simulator can run every service, as far as the system's defaults tell. */
+export function canSimulate(system: System): boolean {
   try {
-    const plan = completePlan(system.defaults ?? {}, system);
-    return unchecked(system, plan).some(({ commands }) => commands.some(isNodeCommand));
+    const plan = completePlan(withServices({ ...system.defaults, place: "simulated" }, system), system);
+    return guestsOf(system, plan).every(({ nodes }) =>
+      nodes.some((node) => unchecked(system, plan, node).commands.some(isNodeCommand)),
+    );
   } catch {
     // The backend for processes says what is wrong with it.
     return false;
   }
 }
 
-function unchecked(system: RealSystem, plan: Plan): Launch[] {
-  const cluster = Array.from({ length: plan.nodes }, (_, i) => ({
-    name: `n${i + 1}`,
-    address: addressAt(i),
-  }));
-  return cluster.map((peer) =>
-    launchOf(system, plan, "processes", {
-      ...peer,
-      directory: directoryOf(peer.name),
-      cluster,
-      founding: true,
-    }),
-  );
+function guestsOf(system: System, plan: Plan): readonly Service<System>[] {
+  return servicesOf(system, plan).filter(({ definition }) => kindOf(definition) === "guest");
+}
+
+function unchecked(system: System, plan: Plan, name: NodeId): Launch {
+  const cluster = nodesOf(plan).map((node, i) => ({ name: node, address: addressAt(i) }));
+  const address = addressAt(cluster.findIndex((peer) => peer.name === name));
+  const spec = { name, address, directory: directoryOf(name), cluster, founding: true };
+  return launchOf(system, plan, "processes", spec);
 }

@@ -31,15 +31,19 @@ export interface Life {
 
 export class NodeLogs {
   readonly #machines: Machines;
-  readonly #patterns: LogPatterns;
+  readonly #patterns: ReadonlyMap<NodeId, LogPatterns>;
   readonly #lives = new Map<NodeId, Life[]>();
   readonly #kept = new Map<NodeId, ClusterEvent[]>();
 
-  constructor(machines: Machines, patterns: LogPatterns = {}) {
+  /** Keeps the logs of the nodes that have `patterns`. */
+  constructor(
+    machines: Machines,
+    patterns: ReadonlyMap<NodeId, LogPatterns> = new Map(machines.nodes.map((node) => [node, {}])),
+  ) {
     this.#machines = machines;
     this.#patterns = patterns;
     machines.frequent.add(LOG);
-    for (const node of machines.nodes) {
+    for (const node of patterns.keys()) {
       this.#lives.set(node, []);
       this.#kept.set(node, []);
     }
@@ -67,14 +71,15 @@ export class NodeLogs {
     if (line === "") return;
     life.lines++;
     if (life.tail.push(line.slice(0, QUOTED)) > SHOWN) life.tail.shift();
-    life.expectsExit ||= match(this.#patterns.expectedExit, line) !== undefined;
-    const fatal = match(this.#patterns.fatal, line);
+    const patterns = this.#patterns.get(node);
+    life.expectsExit ||= match(patterns?.expectedExit, line) !== undefined;
+    const fatal = match(patterns?.fatal, line);
     if (fatal !== undefined) life.fatal.push(fatal);
   }
 
   /** Without a pattern, logs are not checked. */
   verdicts(): Verdict[] {
-    if (this.#patterns.fatal === undefined) return [];
+    if ([...this.#patterns.values()].every(({ fatal }) => fatal === undefined)) return [];
     const logs = [...this.#lives].flatMap(([node, lives]) =>
       lives.filter(({ excused }) => !excused).map((life) => ({ node, ...life })),
     );

@@ -2,17 +2,19 @@
 import { dirname, normalize } from "node:path";
 import type { DiskFault } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
+import type { UsageError } from "../../core/plan.ts";
 import { type NodeRuntime, SECOND } from "../../core/runtime/runtime.ts";
-import type { RealSystem } from "../real/definition.ts";
 import type { Launch } from "../real/launch.ts";
+import { bootFailure } from "../services/boot.ts";
+import { serviceAt, servicesOf } from "../services/services.ts";
+import { isRestarted, RESTART_DELAY } from "../services/supervisor.ts";
 import type { Simulation, SimulationHooks } from "../simulated/definition.ts";
 import type { Machines } from "../simulated/machines.ts";
 import { ProgramCrash } from "../simulated/program-crash.ts";
 import { directoryOf } from "./addresses.ts";
 import type { Guest, GuestEnd } from "./guest.ts";
 import { describeEnd, Guests } from "./guests.ts";
-import { launchesOf } from "./launch.ts";
+import { launchesOf, type System } from "./launch.ts";
 import { type Life, NodeLogs } from "./node-log.ts";
 
 /** How long a node may take to shut down before it is killed. */
@@ -20,6 +22,8 @@ const SHUTDOWN: Nanos = 10 * SECOND;
 
 interface GuestNode {
   readonly launch: Launch;
+  /** When its newest incarnation started, unless that was at boot or after the recovery. */
+  restartedAt: Nanos | undefined;
   /** Its files are written and its `init` has run. */
   initialised: boolean;
   /** The guests of its newest incarnation. */
@@ -33,21 +37,32 @@ interface GuestNode {
 export class GuestNodes {
   readonly guests: Guests;
   readonly logs: NodeLogs;
+  /** For each service of guests. */
   readonly hooks: SimulationHooks;
-  readonly #system: RealSystem;
+  readonly #system: System;
   readonly #machines: Machines;
   readonly #nodes = new Map<NodeId, GuestNode>();
   /** The load has begun. */
   #isUp = false;
+  /** All faults are healed, and all nodes have served since. */
+  #hasRecovered = false;
 
-  constructor(simulation: Simulation, system: RealSystem) {
-    this.guests = new Guests(simulation, system);
+  constructor(simulation: Simulation, system: System) {
+    const services = servicesOf(system, simulation.plan);
+    const launches = launchesOf(system, simulation.plan);
+    const patterns = [...launches.keys()].map(
+      (node) => [node, serviceAt(services, node).definition.logs ?? {}] as const,
+    );
+    this.guests = new Guests(simulation, {
+      syncsDirectories: services.some(({ definition }) => definition.syncsDirectories),
+    });
     this.#machines = this.guests.machines;
     this.#system = system;
-    this.logs = new NodeLogs(this.#machines, system.logs);
-    for (const [i, launch] of launchesOf(system, simulation.plan).entries())
-      this.#nodes.set(`n${i + 1}`, {
+    this.logs = new NodeLogs(this.#machines, new Map(patterns));
+    for (const [node, launch] of launches)
+      this.#nodes.set(node, {
         launch,
+        restartedAt: undefined,
         initialised: false,
         guests: [],
         stopped: undefined,
@@ -55,14 +70,13 @@ export class GuestNodes {
       });
     simulation.onEvent(({ node, kind }) => {
       this.#isUp ||= kind === "phase-load";
+      this.#hasRecovered ||= kind === "phase-final";
       if (kind === "process-ended" || kind === "power-lost") this.#nodes.get(node)?.stopped?.();
     });
     this.hooks = {
-      ...this.guests.hooks,
       node: (runtime) => this.#start(runtime),
       stop: (node) => this.#stop(node),
       onDiskFault: (node, fault) => this.#onDiskFault(node, fault),
-      verdicts: () => this.logs.verdicts(),
     };
   }
 
@@ -78,6 +92,7 @@ export class GuestNodes {
     const { node } = runtime;
     const own = this.#node(node);
     const { launch } = own;
+    own.restartedAt = this.#isUp && !this.#hasRecovered ? this.#machines.world.now : undefined;
     const life = this.logs.begin(node, own.disk !== "sound");
     const log = (line: string): void => this.logs.add(node, life, line);
     const cwd = launch.createDirectory ? directoryOf(node) : process.cwd();
@@ -104,24 +119,39 @@ export class GuestNodes {
     const { node } = runtime;
     const own = this.#node(node);
     const host = this.#machines.host(node);
+    if (!this.#isUp) return void this.guests.abort(this.#bootFailure(node, life, end));
     life.excused ||= life.expectsExit;
+    if (own.stopped === undefined && this.#supervise(node)) life.excused = true;
     if (end.crash !== undefined && !life.excused) return void host.crash(end.crash);
     if (own.stopped !== undefined) {
       if (!own.guests.some(({ alive }) => alive)) host.kill();
       return;
     }
-    if (!this.#isUp) return void this.guests.abort(this.#bootFailure(node, life, end));
     const words = end.crash?.message ?? life.fatal.at(-1) ?? life.tail.at(-1) ?? "it logged nothing";
     if (end.code === 0 || life.excused) runtime.exit(`ended by itself (${describeEnd(end)}): ${words}`);
     else host.crash(new ProgramCrash(`ended by itself (${describeEnd(end)})`, words, []));
   }
 
+  /** Whether a node that has ended by itself is going to be started again. */
+  #supervise(node: NodeId): boolean {
+    const machines = this.#machines;
+    const { restartedAt } = this.#node(node);
+    const life = {
+      startedAmidFaults: restartedAt !== undefined,
+      age: machines.world.now - (restartedAt ?? 0),
+    };
+    if (!isRestarted(machines.service(node), life)) return false;
+    machines.runtime.timer(RESTART_DELAY, () => machines.start(node));
+    return true;
+  }
+
   #bootFailure(node: NodeId, { tail }: Life, end: GuestEnd): UsageError {
     const advice = end.code === 0 ? "; its processes must stay in the foreground" : "";
-    const log =
-      tail.length === 0 ? ["It logged nothing."] : ["Its log ends:", ...tail.map((line) => `  ${line}`)];
-    const what = `node ${node} of system ${this.#system.name} ended at boot (${describeEnd(end)})${advice}`;
-    return new UsageError([what, ...log].join("\n"));
+    const how =
+      end.crash === undefined
+        ? `(${describeEnd(end)})${advice}`
+        : `with ${end.crash.name}: ${end.crash.message}`;
+    return bootFailure(this.#system.name, node, `ended at boot ${how}`, tail);
   }
 
   #stop(node: NodeId): Promise<void> {

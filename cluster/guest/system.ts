@@ -1,93 +1,110 @@
-/** A system of Node programs as the simulator runs it. */
+/** A system with Node programs or servers in lock-step, as the simulator runs it. Its clients have simulated sockets. */
 
-import { connect as dial } from "node:net";
 import type { ContextWithGuests, StartChild } from "../../core/child.ts";
 import type { Watching } from "../../core/place.ts";
+import type { Plan } from "../../core/plan.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
-import type { ClientContext } from "../../core/system.ts";
-import type { RealSystem } from "../real/definition.ts";
+import { nodesOf } from "../../core/services.ts";
+import { optionsOf, type ServiceContext } from "../../core/system.ts";
+import { lockstepSystem, prepareLockstep } from "../lockstep/system.ts";
+import { accepts } from "../services/probes.ts";
+import { type Service, servicesOf } from "../services/services.ts";
 import type { SimulatedSystem } from "../simulated/definition.ts";
 import { addressAt } from "./addresses.ts";
 import { describeBytes } from "./describe.ts";
+import { kindOf, type System } from "./launch.ts";
 import { GuestNodes } from "./nodes.ts";
 import { runTool, startTool } from "./tools.ts";
 
 const SETUP_TIMEOUT = 30 * SECOND;
 
-/** The system for one run, and what its clients are to get in place of the simulator's context. */
+/** For one run. */
 export interface GuestSystem {
-  readonly system: SimulatedSystem;
-  contextOf(context: ClientContext): ClientContext;
+  /** What all services share: the scheduler of guests, and the addresses. */
+  readonly host: SimulatedSystem;
+  readonly services: readonly Service<System>[];
 }
 
-export function guestSystem(system: RealSystem & SimulatedSystem, { remains }: Watching): GuestSystem {
-  let nodes: GuestNodes;
-  const contexts = new WeakMap<ClientContext, ContextWithGuests>();
-  const startChild: StartChild = (settings, handlers) => startTool(nodes.guests, settings, handlers);
-  const contextOf = (context: ClientContext): ClientContext => {
-    const addressOf = (node: string): string => addressAt(context.nodes.indexOf(node));
-    if (!contexts.has(context))
-      contexts.set(context, { ...context, address: addressOf(context.node), addressOf, startChild });
-    return contexts.get(context) as ClientContext;
-  };
-  const listens = async (context: ClientContext): Promise<void> => {
-    // The runner makes its first probes before the simulation runs, when sockets are still real.
-    await wait(context.runtime, 0);
-    const [port] = system.ports ?? [];
-    if (port !== undefined) await opens(contextOf(context).address, port);
-  };
-  const exec = (node: string, command: readonly string[], timeout: number): Promise<void> =>
-    runTool(nodes.guests, { command, cwd: undefined, env: nodes.launch(node).env }, timeout);
-  const done = new Set<readonly string[]>();
-  const simulated: SimulatedSystem = {
+/** Rejects with UsageError. */
+export async function guestSystem(system: System, plan: Plan, watching: Watching): Promise<GuestSystem> {
+  let guests: GuestNodes;
+  const names = nodesOf(plan);
+  const addressOf = (node: string): string => addressAt(names.indexOf(node));
+  const startChild: StartChild = (settings, handlers) => startTool(guests.guests, settings, handlers);
+  const host: SimulatedSystem = {
     name: system.name,
     ...(system.options && { options: system.options }),
-    ...(system.leads && { leads: async (context) => system.leads?.(contextOf(context)) }),
-    async setup(context) {
-      for (const node of context.nodes) await listens({ ...context, node });
-      for (const node of context.nodes)
-        for (const command of nodes.launch(node).setup.filter((each) => !done.has(each))) {
-          await exec(node, command, SETUP_TIMEOUT);
-          done.add(command);
-        }
-      await system.setup?.(contextOf(context));
-    },
-    async ready(context) {
-      await listens(context);
-      const { ready } = nodes.launch(context.node);
-      if (ready !== undefined) await exec(context.node, ready, context.timeout);
-      await system.ready?.(contextOf(context));
-    },
     simulation: {
       ...system.simulation,
       ...(system.quorum === "majority" && { quorum: (size) => Math.floor(size / 2) + 1 }),
       describe: (message, protocol) => describeBytes(message, protocol, system.simulation?.describe),
       attach(simulation) {
-        nodes = new GuestNodes(simulation, system);
+        guests = new GuestNodes(simulation, system);
         return {
-          ...nodes.hooks,
+          context: (context): ContextWithGuests => ({
+            ...context,
+            address: addressOf(context.node),
+            addressOf,
+            startChild,
+          }),
+          bootLog: (node) => guests.logs.latest(node)?.tail,
+          verdicts: () => guests.logs.verdicts(),
           async run(isDone, limit) {
-            const verdict = await nodes.guests.hooks.run(isDone, limit);
-            if (!nodes.isUp) nodes.guests.requireAddons();
+            const verdict = await guests.guests.hooks.run(isDone, limit);
+            if (!guests.isUp) guests.guests.requireAddons();
             return verdict;
           },
           async close() {
-            await nodes.guests.hooks.close();
-            if (remains !== undefined) nodes.logs.write(remains);
+            await guests.guests.hooks.close();
+            if (watching.remains !== undefined) guests.logs.write(watching.remains);
           },
         };
       },
     },
   };
-  return { system: simulated, contextOf };
+  const services: Service<System>[] = [];
+  for (const service of servicesOf(system, plan)) {
+    const { definition } = service;
+    const kind = kindOf(definition);
+    if (kind === "lockstep") await prepareLockstep(definition, optionsOf(definition, service.plan));
+    const simulated = {
+      native: () => definition,
+      lockstep: () => lockstepSystem(definition, watching),
+      guest: () => programOf(definition, () => guests),
+    }[kind]();
+    services.push({ ...service, definition: { ...definition, ...simulated } });
+  }
+  return { host, services };
 }
 
-function opens(host: string, port: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const socket = dial({ host, port }, () => {
-      socket.destroy();
-      resolve();
-    }).on("error", reject);
-  });
+function programOf(definition: System, guests: () => GuestNodes): Partial<SimulatedSystem> {
+  const listens = async ({ runtime, addressOf, port }: ServiceContext, node: string): Promise<void> => {
+    // The runner makes its first probes before the simulation runs, when sockets are still real.
+    await wait(runtime, 0);
+    if (port !== 0) await accepts(addressOf(node), port);
+  };
+  const exec = (node: string, command: readonly string[], timeout: number): Promise<void> =>
+    runTool(guests().guests, { command, cwd: undefined, env: guests().launch(node).env }, timeout);
+  const done = new Set<readonly string[]>();
+  return {
+    async setup(context: ServiceContext) {
+      for (const node of context.nodes) await listens(context, node);
+      for (const node of context.nodes)
+        for (const command of guests()
+          .launch(node)
+          .setup.filter((each) => !done.has(each))) {
+          await exec(node, command, SETUP_TIMEOUT);
+          done.add(command);
+        }
+      await definition.setup?.(context);
+    },
+    async ready(context: ServiceContext) {
+      await listens(context, context.node);
+      const { ready } = guests().launch(context.node);
+      if (ready !== undefined) await exec(context.node, ready, context.timeout);
+      await definition.ready?.(context);
+    },
+    simulation: { attach: () => guests().hooks },
+  };
 }

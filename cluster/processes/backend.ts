@@ -7,6 +7,7 @@ import type { NodeId } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
 import { type Plan, UsageError } from "../../core/plan.ts";
 import { withRegions } from "../../core/regions.ts";
+import { nodesOf } from "../../core/services.ts";
 import { type ClientContext, optionsOf } from "../../core/system.ts";
 import { lacksFuse } from "../fuse/mounts.ts";
 import { abilitiesOf } from "../real/admin.ts";
@@ -14,11 +15,11 @@ import { lacksClocks } from "../real/clocks.ts";
 import type { Peer, RealSystem } from "../real/definition.ts";
 import { eventsOf } from "../real/events.ts";
 import { type Launch, launchOf } from "../real/launch.ts";
-import { nodesOf } from "../real/nodes.ts";
 import { lacksDetour } from "../real/packet-tunnel.ts";
 import { Custody } from "../real/resources.ts";
 import { bootCluster, requireReal } from "../real/stage.ts";
 import { checkVersions, NO_UPGRADE } from "../real/versions.ts";
+import { definitionsOf, portsOf, serviceAt, servicesOf } from "../services/services.ts";
 import { machinesFor } from "./machines.ts";
 import { lacksNamespaces } from "./namespaces.ts";
 import { checkLaunch } from "./programs.ts";
@@ -43,7 +44,7 @@ export const processBackend: Backend<RealSystem> = {
   summary:
     "a process per node on this machine, in real time: real crashes, real disks, nothing repeats exactly",
   deterministic: false,
-  runs: (system) => system.program !== undefined,
+  runs: (system) => definitionsOf(system).every(({ program }) => program !== undefined),
   place<Api>(system: RealSystem, connect: (context: ClientContext) => Api): Place<Api> {
     return {
       name: processBackend.name,
@@ -96,18 +97,23 @@ function check(system: RealSystem, plan: Plan): boolean {
     );
   requireReal(plan);
   const { directory, network, listen } = SAMPLE;
+  const services = servicesOf(system, plan);
   const cluster = nodesOf(plan).map((name, i) => ({ name, address: `${network}.${i + 1}` }));
   const checked = (node: NodeId, upgraded = false): Launch => {
     const peer = cluster.find(({ name }) => name === node) as Peer;
     const spec = { ...peer, listen, directory, cluster, founding: true, upgraded };
     const launch = launchOf(system, plan, "processes", spec);
-    checkLaunch(system, launch, directory);
+    checkLaunch(serviceAt(services, node), launch, directory);
     return launch;
   };
   checkVersions(system, plan, "processes", nodesOf(plan), (node, upgraded) => {
     const { commands, env } = checked(node, upgraded);
     return { commands, env };
   });
-  const launches = nodesOf(plan).map((node) => checked(node));
-  return system.ports !== undefined && launches.every((launch) => JSON.stringify(launch).includes(listen));
+  const bindsListen = nodesOf(plan).map(
+    (node) =>
+      JSON.stringify(checked(node)).includes(listen) ||
+      (system.services !== undefined && serviceAt(services, node).definition.ports === undefined),
+  );
+  return portsOf(services).length > 0 && bindsListen.every(Boolean);
 }

@@ -8,13 +8,15 @@ const SHM = "/dev/shm";
 
 /**
  * Makes the namespaces, which a process of the run holds. Resolves to the words before a command that enter them;
- * undefined where the tester may not. Mounts that the nodes need have to be there.
+ * undefined where the tester may not. Mounts that the nodes need have to be there. `hosts` becomes the node's /etc/hosts.
  */
-export async function ipcNamespace(mark: string): Promise<readonly string[] | undefined> {
+export async function ipcNamespace(mark: string, hosts?: string): Promise<readonly string[] | undefined> {
   if ((lacksCapabilities() ?? lacksCommands("unshare", "nsenter", "mount")) !== undefined) return undefined;
   const hidden = [directoryOf(mark), process.cwd()].some((path) => `${path}/`.startsWith(`${SHM}/`));
   const mount = hidden ? "true" : `mount -n -t tmpfs -o mode=1777 shm ${SHM}`;
-  const words = ["--ipc", "--mount", "--propagation", "slave", "/bin/sh", "-c", `${mount} && echo && read _`];
+  const names = hosts === undefined ? "true" : 'mount -n --bind "$0" /etc/hosts';
+  const script = `${mount} && ${names} && echo && read _`;
+  const words = ["--ipc", "--mount", "--propagation", "slave", "/bin/sh", "-c", script, hosts ?? "sh"];
   const holder = spawn("unshare", words, {
     detached: true,
     stdio: ["pipe", "pipe", "ignore"],

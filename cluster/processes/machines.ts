@@ -4,14 +4,15 @@ import { join } from "node:path";
 import type { Ability } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
+import { hostNames, nodesOf } from "../../core/services.ts";
 import type { RealSystem } from "../real/definition.ts";
 import { type Launch, launchOf } from "../real/launch.ts";
 import type { Machines, MemberSpec } from "../real/machines.ts";
-import { nodesOf } from "../real/nodes.ts";
 import { ProcessSet } from "../real/process-set.ts";
 import type { Custody } from "../real/resources.ts";
 import { trackSharedMemory } from "../real/shared-memory.ts";
 import { disksFor, inDirectory, onDisk } from "../real/storage.ts";
+import { portsOf, servicesOf } from "../services/services.ts";
 import type { Fabric } from "./fabric.ts";
 import { ipcNamespace } from "./ipc.ts";
 import { loopback } from "./loopback.ts";
@@ -36,10 +37,12 @@ export async function machinesFor(
   const nodes = nodesOf(plan);
   const disks = await disksFor(plan, system, needs, custody);
   const sharesNetwork = lacksNamespaces() !== undefined;
+  const ports = portsOf(servicesOf(system, plan));
   const fabric: Fabric = sharesNetwork
-    ? await loopback(nodes, mark, system.ports, proxied)
+    ? await loopback(nodes, mark, ports.length > 0 ? ports : undefined, proxied)
     : await Namespaces.create(nodes, mark);
-  const ipc = await Promise.all(nodes.map(() => ipcNamespace(mark)));
+  const hosts = plan.services && writeHosts(custody.directory, nodes, fabric);
+  const ipc = await Promise.all(nodes.map(() => ipcNamespace(mark, hosts)));
   if (ipc.includes(undefined)) trackSharedMemory(custody.directory);
   const directory = (node: NodeId): string => join(disks?.path(node) ?? custody.directory, node);
 
@@ -78,4 +81,12 @@ export async function machinesFor(
       await custody.close();
     },
   };
+}
+
+/** Writes the machine's /etc/hosts with the names of nodes and services before its own. Returns the file. */
+function writeHosts(directory: string, nodes: readonly NodeId[], fabric: Fabric): string {
+  const file = join(directory, "hosts");
+  const lines = nodes.map((node) => `${fabric.address(node)} ${hostNames(node).join(" ")}\n`);
+  fs.writeFileSync(file, lines.join("") + fs.readFileSync("/etc/hosts", "utf8"), { mode: 0o644 });
+  return file;
 }

@@ -180,9 +180,10 @@ export class Namespaces implements Fabric, Switch {
         "link set bridge up",
         `addr add ${this.#host(BRIDGE)}/24 dev bridge`,
         "link set tester master bridge up",
-        ...this.#nodes.flatMap((node) => [
-          `link add ${node} type veth peer name eth0 netns ${this.#namespace(node)}`,
-          `link set ${node} master bridge up`,
+        // The name of a node may be too long for an interface.
+        ...this.#nodes.flatMap((node, i) => [
+          `link add n${i + 1} type veth peer name eth0 netns ${this.#namespace(node)}`,
+          `link set n${i + 1} master bridge up`,
         ]),
       ]),
       ...this.#nodes.flatMap((node) => [

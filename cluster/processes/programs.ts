@@ -4,6 +4,7 @@ import { delimiter, isAbsolute, resolve } from "node:path";
 import { UsageError } from "../../core/plan.ts";
 import type { RealSystem } from "../real/definition.ts";
 import type { Launch } from "../real/launch.ts";
+import type { Service } from "../services/services.ts";
 import { userOf } from "./user.ts";
 
 /** The absolute path of a program: a name is looked for on the PATH, a relative path in the tester's directory. */
@@ -22,16 +23,20 @@ function isProgram(path: string): boolean {
 }
 
 /** Throws UsageError if the node could not be started on this machine. */
-export function checkLaunch({ name, install }: RealSystem, launch: Launch, directory: string): void {
+export function checkLaunch(
+  { label, definition }: Service<RealSystem>,
+  launch: Launch,
+  directory: string,
+): void {
   const { commands, init, setup, ready = [], user } = launch;
   if (commands.length === 0)
-    throw new UsageError(`program of system ${name}: "command" is required, or "commands" for several`);
+    throw new UsageError(`program of ${label}: "command" is required, or "commands" for several`);
   for (const [program] of [...init, ...commands, ...setup, ready]) {
     if (program === undefined || locate(program, launch) !== undefined) continue;
     // The init may yet put it into the node's directory.
     const own = isAbsolute(program) ? program.startsWith(`${directory}/`) : program.includes("/");
     if (own && init.length > 0) continue;
-    throw new UsageError(`system ${name} runs ${program}, which ${complaint(program, install)}`);
+    throw new UsageError(`${label} runs ${program}, which ${complaint(program, definition.install)}`);
   }
   userOf(user);
 }

@@ -1,10 +1,13 @@
 /**
  * From nothing to a cluster that serves: start the nodes, wait for their port, run the setup, wait until all are ready.
- * The setup comes first because a probe may need it: a schema, or the command that forms the cluster.
+ * Each service goes through that once those that it depends on have. The setup comes first because a probe may need it: a schema, or the command that forms the cluster.
  */
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { UsageError } from "../../core/plan.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { bootFailure, inOrder } from "../services/boot.ts";
+import type { Service } from "../services/services.ts";
+import type { RealSystem } from "./definition.ts";
 import type { Nodes } from "./nodes.ts";
 import { PROBE_PAUSE, type Probes } from "./probes.ts";
 
@@ -16,8 +19,11 @@ const SHOWN = 15;
 
 /** Throws UsageError, with the end of the node's log, as soon as a node ends, or if it takes too long. */
 export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
-  const { system, names, runtime } = nodes;
-  const limitMs = system.bootTimeoutMs ?? BOOT_MS;
+  const { system, services, runtime } = nodes;
+  const limits = [system, ...services.map(({ definition }) => definition)].flatMap(
+    (each) => each.bootTimeoutMs ?? [],
+  );
+  const limitMs = limits.length > 0 ? Math.max(...limits) : BOOT_MS;
   /** What each node has yet to do, and why it has not. */
   const waiting = new Map<NodeId, string>();
 
@@ -37,7 +43,7 @@ export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
     }
   }
 
-  async function steps(): Promise<void> {
+  async function steps({ nodes: names, definition }: Service<RealSystem>): Promise<void> {
     await Promise.all(
       names.map(async (node) => {
         waiting.set(node, "has not finished its init");
@@ -48,8 +54,8 @@ export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
     for (const node of names)
       for (const command of nodes.launch(node).setup)
         await until(node, "fails its setup", () => probes.exec(node, command, SETUP_TIMEOUT));
-    const [first = "n1"] = names;
-    const setup = system.setup?.bind(system);
+    const first = names[0] as NodeId;
+    const setup = definition.setup?.bind(definition);
     if (setup !== undefined)
       await until(first, "fails its setup", () => probes.send(first, setup, SETUP_TIMEOUT));
     await Promise.all(names.map((node) => until(node, "is not ready", () => probes.serves(node))));
@@ -58,14 +64,14 @@ export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
   let cancel = (): void => {};
   const failed = new Promise<never>((_, reject) => {
     const timer = runtime.timer((limitMs / 1_000) * SECOND, () => {
-      const [[node, why] = ["n1", "is not ready"]] = waiting;
+      const [[node, why] = [nodes.names[0] as NodeId, "is not ready"]] = waiting;
       reject(failure(nodes, node, `${why} (waited ${limitMs / 1_000} s, the system's bootTimeoutMs)`));
     });
     cancel = () => timer.cancel();
     void nodes.firstEnd.then(({ node, how }) => reject(failure(nodes, node, endOf(how))));
   });
   try {
-    await Promise.race([steps(), failed]);
+    await Promise.race([inOrder(services, steps), failed]);
   } finally {
     cancel();
   }
@@ -78,10 +84,6 @@ function endOf(how: number | string): string {
 
 function failure(nodes: Nodes, node: NodeId, what: string): UsageError {
   const lines = nodes.get(node).log.tail(SHOWN);
-  const log =
-    lines.length === 0 ? ["It logged nothing."] : ["Its log ends:", ...lines.map((line) => `  ${line}`)];
-  const advice = nodes.machines.advice?.(nodes.launch(node), lines) ?? [];
-  return new UsageError(
-    [`node ${node} of system ${nodes.system.name} ${what}`, ...log, ...advice].join("\n"),
-  );
+  const advice = nodes.machines.advice?.(nodes.launch(node), lines);
+  return bootFailure(nodes.system.name, node, what, lines, advice);
 }

@@ -4,7 +4,9 @@ import type { Verdict } from "../../core/checker.ts";
 import type { Abilities, Ability, Cluster } from "../../core/cluster.ts";
 import type { NodeId, Process } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import type { ServiceNodes } from "../../core/services.ts";
 import type { ClientContext } from "../../core/system.ts";
+import { entryOf } from "../services/services.ts";
 import { adminAbilities } from "./admin.ts";
 import { boot } from "./boot.ts";
 import { compareStates } from "./final-state.ts";
@@ -16,6 +18,8 @@ import { delayLinks } from "./regions.ts";
 
 export class RealCluster<Api> implements Cluster<Api> {
   readonly nodes: readonly NodeId[];
+  readonly services: readonly ServiceNodes[] | undefined;
+  readonly entry: readonly NodeId[];
   readonly can: Abilities;
   readonly #nodes: Nodes;
   readonly #probes: Probes;
@@ -29,6 +33,8 @@ export class RealCluster<Api> implements Cluster<Api> {
     lacks: (ability: Ability) => string | undefined,
   ) {
     this.nodes = nodes.names;
+    this.services = nodes.plan.services && nodes.services;
+    this.entry = entryOf(nodes.services).nodes;
     this.#nodes = nodes;
     this.#probes = new Probes(nodes);
     this.#connect = connect;
@@ -44,7 +50,10 @@ export class RealCluster<Api> implements Cluster<Api> {
   }
 
   api(node: NodeId, process?: Process): Api {
-    return this.#connect(this.#probes.context(node, Math.round(this.#nodes.plan.timeout * SECOND), process));
+    const { plan, options } = this.#nodes;
+    const context = this.#probes.context(node, Math.round(plan.timeout * SECOND), process);
+    // Clients belong to the system, whichever service they talk to.
+    return this.#connect(this.services === undefined ? context : { ...context, plan, options });
   }
 
   leaders(): Promise<readonly NodeId[]> {

@@ -1,9 +1,11 @@
 /** What a system says to run on real machines, as processes or in containers. */
 import type { Json, NodeId } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
-import type { ClientContext, SystemBase } from "../../core/system.ts";
+import type { ServiceAddresses } from "../../core/services.ts";
+import type { ClientContext } from "../../core/system.ts";
+import type { SystemOfServices } from "../services/definition.ts";
 
-export interface RealSystem<Options = unknown> extends SystemBase<Options> {
+export interface RealSystem<Options = unknown> extends SystemOfServices<Options> {
   /** What one node runs. Called for every start, and before the run to check it: it must have no side effects. */
   program?(node: NodeContext<Options>): Program;
   /** The command that installs its programs, "apt-get install redis-server": the advice if one of them is missing. */
@@ -63,7 +65,7 @@ export interface Peer {
 }
 
 export interface NumberedPeer extends Peer {
-  /** 1 for n1. */
+  /** 1 for n1, and for api-1. */
   readonly id: number;
 }
 
@@ -72,7 +74,7 @@ export interface NodeContext<Options = unknown> extends NumberedPeer {
   readonly listen: string;
   /** Where the node keeps its data: an absolute path. */
   readonly directory: string;
-  /** All nodes of the cluster, this one included. */
+  /** All nodes of its service, this one included. */
   readonly nodes: readonly [NumberedPeer, ...NumberedPeer[]];
   /** False if it joins a running cluster, after a membership change. */
   readonly founding: boolean;
@@ -82,6 +84,13 @@ export interface NodeContext<Options = unknown> extends NumberedPeer {
   /** Those of this node's version. */
   readonly options: Options;
   readonly plan: Plan;
+}
+
+/** The same, and where the services of the system are. */
+export interface ServiceNodeContext<Options = unknown, Name extends string = string>
+  extends NodeContext<Options> {
+  /** By name. A service starts after those whose address it reads. */
+  readonly services: ServiceAddresses<Name>;
 }
 
 /** For nodes that run different versions. A version is a set of the system's options. */

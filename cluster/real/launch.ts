@@ -1,11 +1,14 @@
 /** From what a system says of a node to what a backend starts: checked, with every default filled in. */
 
+import { existsSync, statSync } from "node:fs";
 import { constants } from "node:os";
-import { isAbsolute, normalize } from "node:path";
+import { isAbsolute, normalize, resolve } from "node:path";
 import { z } from "zod";
 import { type Plan, parse, UsageError } from "../../core/plan.ts";
+import { replicaNumber } from "../../core/services.ts";
 import { optionsOf } from "../../core/system.ts";
-import type { NodeContext, NumberedPeer, Peer, RealSystem } from "./definition.ts";
+import { addressesOf, serviceAt, servicesOf } from "../services/services.ts";
+import type { NodeContext, NumberedPeer, Peer, RealSystem, ServiceNodeContext } from "./definition.ts";
 import type { MemberSpec } from "./machines.ts";
 import { planOfNode } from "./versions.ts";
 
@@ -46,20 +49,24 @@ export function nodeContext(
     upgraded,
     imageVersion,
   }: MemberSpec,
-): NodeContext {
-  const own = planOfNode(system, plan, backend, name, upgraded);
-  const numbered = (peer: Peer): NumberedPeer => ({ ...peer, id: Number(peer.name.slice(1)) });
+): ServiceNodeContext {
+  const services = servicesOf(system, plan);
+  const service = serviceAt(services, name);
+  const own = planOfNode(service.definition, service.plan, backend, name, upgraded);
+  const usual = optionsOf(service.definition, own);
+  const numbered = (peer: Peer): NumberedPeer => ({ ...peer, id: replicaNumber(peer.name) });
+  const replicas = cluster.filter((peer) => serviceAt(services, peer.name) === service);
   return {
     ...numbered({ name, address }),
     listen,
     directory,
-    nodes: cluster.map(numbered) as [NumberedPeer, ...NumberedPeer[]],
+    nodes: replicas.map(numbered) as [NumberedPeer, ...NumberedPeer[]],
     founding,
     backend,
     imageVersion,
-    options:
-      options === undefined ? optionsOf(system, own) : { ...Object(optionsOf(system, own)), ...options },
+    options: options === undefined ? usual : { ...Object(usual), ...options },
     plan: own,
+    services: addressesOf(services, (node) => cluster.find((peer) => peer.name === node)?.address ?? node),
   };
 }
 
@@ -70,10 +77,43 @@ export function launchOf(
   backend: NodeContext["backend"],
   spec: MemberSpec,
 ): Launch {
-  const what = `program of system ${system.name}`;
-  const program = system.program?.(nodeContext(system, plan, backend, spec)) ?? {};
+  const { label, definition } = serviceAt(servicesOf(system, plan), spec.name);
+  const what = `program of ${label}`;
+  const program = definition.program?.(nodeContext(system, plan, backend, spec)) ?? {};
   const { command, commands, ...rest } = parse(ProgramFields, program, what);
   if (!rest.createDirectory && rest.init.length + Object.keys(rest.files).length > 0)
     throw new UsageError(`${what}: files and init need the node's directory; leave out createDirectory`);
-  return { ...rest, commands: command === undefined ? commands : [command, ...commands] };
+  const launch = { ...rest, commands: command === undefined ? commands : [command, ...commands] };
+  // A container of an image of its own does not see the tester's files.
+  const isForeign = backend === "docker" && ("image" in definition || "compose" in definition);
+  return system.services === undefined || isForeign ? launch : withProjectPaths(launch);
+}
+
+/** Commands run in the node's directory, so files of the project get absolute paths. */
+function withProjectPaths(launch: Launch): Launch {
+  const own = Object.keys(launch.files);
+  const located = (command: string[]): string[] => withPaths(command, process.cwd(), own);
+  const { commands, init, setup, ready } = launch;
+  return {
+    ...launch,
+    commands: commands.map(located),
+    init: init.map(located),
+    setup: setup.map(located),
+    ready: ready && located(ready),
+  };
+}
+
+/**
+ * `command` with absolute paths for the files of the folder `here` that it names: by a word that begins with ./ or ../,
+ * or as the program or its script (the first two words that are no options) with a dot or a slash. `own` are the
+ * node's own files.
+ */
+export function withPaths(command: readonly string[], here: string, own: readonly string[]): string[] {
+  const leading = command.filter((word) => !word.startsWith("-")).slice(0, 2);
+  return command.map((word) => {
+    const path = resolve(here, word);
+    const named = /^\.\.?\//.test(word) || (leading.includes(word) && /[./]/.test(word));
+    const isOwn = own.some((file) => resolve(here, file) === path);
+    return named && !isOwn && existsSync(path) && statSync(path).isFile() ? path : word;
+  });
 }

@@ -9,7 +9,10 @@ import { type Regions, regionsOf } from "../../core/regions.ts";
 import type { NodeEnd } from "../../core/result.ts";
 import { AssertionLog } from "../../core/runtime/assertions.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
+import { nodesOf } from "../../core/services.ts";
 import { optionsOf } from "../../core/system.ts";
+import { type Service, serviceAt, servicesOf } from "../services/services.ts";
+import { isRestarted, RESTART_DELAY } from "../services/supervisor.ts";
 import { ProcessClocks } from "./clocks.ts";
 import type { NodeContext, Peer, RealSystem } from "./definition.ts";
 import { NodeEvents } from "./events.ts";
@@ -25,9 +28,12 @@ export const SPARED = "spared: it belongs to the core that has to recover";
 const FAILOVER_MS = 2_000;
 
 export interface RealNode {
+  readonly service: Service<RealSystem>;
   readonly member: Member;
   readonly log: NodeLog;
   spec: MemberSpec;
+  /** When its newest incarnation started, unless that was at boot or after the recovery. */
+  restartedAt?: Nanos | undefined;
   /** Its removal was asked for, and may happen or have happened. */
   leaving: boolean;
   /** Added without a vote, and not known to have got one. */
@@ -52,15 +58,11 @@ export interface NodesOptions {
   readonly logs: string;
 }
 
-/** The names of a plan's nodes. */
-export function nodesOf({ nodes }: Plan): NodeId[] {
-  return Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
-}
-
 export class Nodes {
   readonly names: readonly NodeId[];
   readonly plan: Plan;
   readonly system: RealSystem;
+  readonly services: readonly Service<RealSystem>[];
   /** The system's own. */
   readonly options: unknown;
   readonly backend: NodeContext["backend"];
@@ -94,7 +96,11 @@ export class Nodes {
     this.machines = machines;
     this.regions = regionsOf(plan, this.names);
     this.runtime = runtime;
-    this.failover = (system.failoverMs?.(this.options, plan) ?? FAILOVER_MS) * MILLISECOND;
+    this.services = servicesOf(system, plan);
+    const failovers = this.services.map(
+      ({ definition, plan: own }) => definition.failoverMs?.(optionsOf(definition, own), own) ?? FAILOVER_MS,
+    );
+    this.failover = Math.max(...failovers) * MILLISECOND;
     this.clocks = new ProcessClocks(runtime, (node) => this.#pids(node));
     this.events = new NodeEvents(system, runtime);
     let announce: (end: Awaited<Nodes["firstEnd"]>) => void;
@@ -103,10 +109,13 @@ export class Nodes {
     });
     const cluster = this.peers(this.names);
     for (const { name, address } of cluster) {
-      const log = new NodeLog(join(logs, `${name}.log`), system.logs);
-      if (system.logs?.events !== undefined || system.logs?.role !== undefined) this.events.follow(name, log);
+      const service = serviceAt(this.services, name);
+      const patterns = service.definition.logs;
+      const log = new NodeLog(join(logs, `${name}.log`), patterns);
+      if (patterns?.events !== undefined || patterns?.role !== undefined) this.events.follow(name, log);
       const ended = (how: number | string): void => {
         const reason = `ended by itself (${how}): ${log.lastWords()}`;
+        if (this.#supervise(name)) log.excuse();
         const kind = log.end() || how === 0 ? "exit" : "crash";
         const signature = log.signature() ?? `ended by itself (${how})`;
         this.ends.push({
@@ -120,6 +129,7 @@ export class Nodes {
       };
       const listen = machines.listen?.(name) ?? address;
       this.#nodes.set(name, {
+        service,
         member: machines.member(name, { log: log.file, ended }),
         log,
         spec: { name, address, listen, directory: machines.directory(name), cluster, founding: true },
@@ -148,11 +158,11 @@ export class Nodes {
     return launchOf(this.system, this.plan, this.backend, { ...spec, imageVersion });
   }
 
-  /** The system's options for the version that a node runs now. */
+  /** The options of a node's service, for the version that it runs now. */
   optionsOf(node: NodeId): unknown {
-    const { system, plan, backend } = this;
-    const own = planOfNode(system, plan, backend, node, this.get(node).spec.upgraded);
-    return own === plan ? this.options : optionsOf(system, own);
+    const { service, spec } = this.get(node);
+    const own = planOfNode(service.definition, service.plan, this.backend, node, spec.upgraded);
+    return own === this.plan ? this.options : optionsOf(service.definition, own);
   }
 
   running(): NodeId[] {
@@ -170,7 +180,10 @@ export class Nodes {
     if (own.member.state === "dead") await this.collectAssertions(node);
     if (this.#stopped) throw new Error("the cluster has been stopped");
     this.runtime.tell(node, "start", {});
-    if (own.member.state === "dead") own.log.begin(own.disk !== "sound" || own.leaving);
+    if (own.member.state === "dead") {
+      own.log.begin(own.disk !== "sound" || own.leaving);
+      own.restartedAt = this.hasReached("load") && !this.hasReached("final") ? this.now() : undefined;
+    }
     const started = await own.member.start(own.spec);
     await this.clocks.started(node);
     return started;
@@ -214,6 +227,22 @@ export class Nodes {
     return new Promise((resolve) => {
       this.runtime.timer(delay, resolve);
     });
+  }
+
+  hasReached(phase: string): boolean {
+    return this.runtime.events.some(({ kind }) => kind === `phase-${phase}`);
+  }
+
+  /** Whether a node that has ended by itself is going to be started again. */
+  #supervise(node: NodeId): boolean {
+    const { service, restartedAt } = this.get(node);
+    const life = { startedAmidFaults: restartedAt !== undefined, age: this.now() - (restartedAt ?? 0) };
+    if (!this.hasReached("load") || !isRestarted(service, life)) return false;
+    this.runtime.timer(RESTART_DELAY, () => {
+      // If it does not start, it does not serve either, which the recovery reports.
+      if (this.get(node).member.state === "dead") this.start(node).catch(() => undefined);
+    });
+    return true;
   }
 
   #pids(node: NodeId): readonly number[] {

@@ -3,7 +3,9 @@ import net from "node:net";
 import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
 import { UsageError } from "../../core/plan.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
-import type { ClientContext } from "../../core/system.ts";
+import type { ServiceAddresses } from "../../core/services.ts";
+import type { ServiceContext } from "../../core/system.ts";
+import { addressesOf, contextIn } from "../services/services.ts";
 import type { Nodes } from "./nodes.ts";
 
 export const PROBE_PAUSE: Nanos = 100 * MILLISECOND;
@@ -17,32 +19,35 @@ const ROUND_TRIPS = 6;
 /** A tunnel accepts every connection, and closes it if nobody listens behind it. */
 const STAYS_OPEN_MS = 50;
 
-export type Request<T> = (context: ClientContext) => Promise<T>;
+export type Request<T> = (context: ServiceContext) => Promise<T>;
 
 export class Probes {
   readonly #nodes: Nodes;
+  #addresses: ServiceAddresses | undefined;
 
   constructor(nodes: Nodes) {
     this.#nodes = nodes;
   }
 
-  context(node: NodeId, timeout: Nanos = TIMEOUT, process?: Process): ClientContext {
-    const { names, machines, plan, runtime } = this.#nodes;
+  context(node: NodeId, timeout: Nanos = TIMEOUT, process?: Process): ServiceContext {
+    const { services, machines, runtime } = this.#nodes;
+    const { service } = this.#nodes.get(node);
     const addressOf = (name: NodeId): string => machines.reach?.(name) ?? machines.address(name);
-    return {
+    this.#addresses ??= addressesOf(services, addressOf);
+    return contextIn(service, this.#addresses, {
       node,
-      nodes: names,
+      nodes: service.nodes,
       address: addressOf(node),
       addressOf,
       timeout,
       timeoutMs: Math.ceil(timeout / MILLISECOND),
       options: this.#nodes.optionsOf(node),
-      plan,
+      plan: service.plan,
       process,
       runtime,
       network: undefined,
       report: (event, at) => this.#nodes.events.report(node, event, at),
-    };
+    });
   }
 
   /** Rejects in the end, also if the system's code ignores its timeout. */
@@ -90,9 +95,9 @@ export class Probes {
     return timeout + ROUND_TRIPS * (this.#nodes.regions?.longestRoundTrip ?? 0);
   }
 
-  /** Rejects unless the system's first port, if it has any, accepts a connection. */
+  /** Rejects unless the service's first port, if it has any, accepts a connection. */
   async listens(node: NodeId): Promise<void> {
-    const [port] = this.#nodes.system.ports ?? [];
+    const [port] = this.#nodes.get(node).service.definition.ports ?? [];
     if (port !== undefined)
       await accepts(
         this.#nodes.machines.listen?.(node) ?? this.context(node).address,
@@ -103,12 +108,12 @@ export class Probes {
 
   /** Rejects with the reason why the node does not serve. */
   async serves(node: NodeId): Promise<void> {
-    const { system } = this.#nodes;
-    const { state } = this.#nodes.get(node).member;
+    const { member, service } = this.#nodes.get(node);
+    const [{ state }, { definition }] = [member, service];
     if (state !== "running") throw new Error(`it is ${state}`);
     const { ready } = this.#nodes.launch(node);
     if (ready !== undefined) await this.exec(node, ready, TIMEOUTS_PER_PROBE * TIMEOUT);
-    if (system.ready !== undefined) await this.send(node, system.ready.bind(system));
+    if (definition.ready !== undefined) await this.send(node, definition.ready.bind(definition));
     else if (ready === undefined) await this.listens(node);
   }
 
@@ -127,7 +132,7 @@ export class Probes {
   /** Busy nodes answer late, and an election takes its time: faults that look for a leader shall find one. */
   async leaders(): Promise<readonly NodeId[]> {
     const nodes = this.#nodes;
-    if (nodes.system.leads === undefined) return [];
+    if (nodes.services.every(({ definition }) => definition.leads === undefined)) return [];
     const deadline = nodes.now() + nodes.failover;
     for (;;) {
       const leading = await this.#leading();
@@ -145,7 +150,8 @@ export class Probes {
 
   /** The term that a node believes to lead in, 0 in a system without terms; undefined if it does not lead. */
   async term(node: NodeId, timeout?: Nanos): Promise<number | undefined> {
-    const leads = await this.send(node, async (context) => this.#nodes.system.leads?.(context), timeout);
+    const { definition } = this.#nodes.get(node).service;
+    const leads = await this.send(node, async (context) => definition.leads?.(context), timeout);
     const term = typeof leads === "number" ? leads : leads === true ? 0 : undefined;
     if (term !== undefined) this.#nodes.runtime.tell(node, "seen-leading", { term });
     return term;

@@ -15,8 +15,6 @@ import { RealRuntime } from "./runtime.ts";
 import { noteStarvation } from "./starvation.ts";
 import { verdictsOf } from "./verdicts.ts";
 
-export { nodesOf } from "./nodes.ts";
-
 /** Throws UsageError if a plan asks for what only the simulator can guarantee. */
 export function requireReal(plan: Plan): void {
   const simulated = PlanFields.parse({ system: plan.system });
@@ -77,8 +75,7 @@ class RealStage<Api> implements Stage<Api> {
   async drive(work: Promise<void>, limit: Nanos): Promise<string | undefined> {
     const stuck = await this.#within(work, limit);
     // A run that ended before its final reads may have left nodes broken.
-    if (this.runtime.events.some(({ kind }) => kind === "phase-final"))
-      this.#states = await this.cluster.compareStates();
+    if (this.#nodes.hasReached("final")) this.#states = await this.cluster.compareStates();
     await Promise.all(this.#nodes.names.map((node) => this.#nodes.collectAssertions(node)));
     return stuck;
   }

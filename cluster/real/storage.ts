@@ -7,11 +7,12 @@ import type { Ability } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
+import { nodesOf } from "../../core/services.ts";
 import { ServedDisks } from "../fuse/disks.ts";
+import { servicesOf } from "../services/services.ts";
 import type { RealSystem } from "./definition.ts";
 import type { Storage } from "./machines.ts";
 import { MARK } from "./mark.ts";
-import { nodesOf } from "./nodes.ts";
 import type { Custody } from "./resources.ts";
 
 const execute = promisify(execFile);
@@ -21,7 +22,7 @@ const COPY_DURABLY =
 /** Mounts a disk for each member, if the run needs any. The reaper unmounts them. */
 export async function disksFor(
   plan: Plan,
-  { syncsDirectories = false }: Pick<RealSystem, "syncsDirectories">,
+  system: RealSystem,
   needs: ReadonlySet<Ability>,
   custody: Custody,
 ): Promise<ServedDisks | undefined> {
@@ -31,7 +32,7 @@ export async function disksFor(
     disks: nodesOf(plan),
     seed: plan.seed,
     syncLatency: plan.disk.syncMs * MILLISECOND,
-    journal: !syncsDirectories,
+    journal: !servicesOf(system, plan).every(({ definition }) => definition.syncsDirectories),
   };
   return ServedDisks.mount(service, { [MARK]: custody.mark });
 }

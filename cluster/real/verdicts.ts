@@ -5,6 +5,6 @@ import type { Nodes } from "./nodes.ts";
 
 /** Without a pattern, logs are not checked, and there is no verdict on them. */
 export function verdictsOf(nodes: Nodes): Verdict[] {
-  if (nodes.system.logs?.fatal === undefined) return [];
+  if (nodes.services.every(({ definition }) => definition.logs?.fatal === undefined)) return [];
   return [logsVerdict(nodes.names.map((node) => ({ node, ...nodes.get(node).log.check() })))];
 }

@@ -55,15 +55,16 @@ class Injector {
         kill: async (node) => this.#strike(node, (host) => this.#kill(host)),
         // Unless the node has a goodbye of its own, its kernel closes its connections either way.
         stop: async (node) => {
-          if (machines.hooks.stop === undefined || this.#core.has(node))
+          const { hooks } = machines.service(node);
+          if (hooks.stop === undefined || this.#core.has(node))
             return this.#strike(node, (host) => this.#kill(host));
-          await machines.hooks.stop(node);
+          await hooks.stop(node);
           return { incarnation: machines.host(node).incarnations };
         },
         start: async (node) => {
           machines.host(node).resume();
           machines.start(node);
-          if (machines.hooks.isRemoved?.(node) === true) return "removed";
+          if (machines.service(node).hooks.isRemoved?.(node) === true) return "removed";
           return { incarnation: machines.host(node).incarnations };
         },
         pause: async (node) =>
@@ -78,7 +79,11 @@ class Injector {
         state: (node) => machines.host(node).state,
       },
       power: {
-        off: async (node) => this.#strike(node, (host) => this.#powerOff(host)),
+        // Faults that choose between a kill and a power loss meet nodes that can only be killed.
+        off: async (node) =>
+          this.#strike(node, (host) =>
+            machines.service(node).lacks?.power === undefined ? this.#powerOff(host) : this.#kill(host),
+          ),
       },
       packets: true,
       connections: true,
@@ -115,11 +120,11 @@ class Injector {
       disks: {
         spoil: async (node, fault) =>
           this.#strike(node, (host) => {
-            machines.hooks.onDiskFault?.(node, fault);
+            machines.service(node).hooks.onDiskFault?.(node, fault);
             return host.disk.inject(fault);
           }),
         heal: async (node) => {
-          machines.hooks.onDiskFault?.(node, undefined);
+          machines.service(node).hooks.onDiskFault?.(node, undefined);
           machines.calm.disturb();
           return machines.host(node).disk.heal();
         },

@@ -6,8 +6,10 @@ import type { Plan } from "../../core/plan.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { World } from "../../core/runtime/world.ts";
 import type { ClientContext } from "../../core/system.ts";
+import { type Service, servicesOf } from "../services/services.ts";
 import type { SimulatedSystem } from "./definition.ts";
 import type { WorldWatching } from "./divergence.ts";
+import { Machines } from "./machines.ts";
 import { SimulatedStage } from "./stage.ts";
 
 const NAME = "simulated";
@@ -29,27 +31,36 @@ export const simulatedBackend: Backend<SimulatedSystem> = {
   summary: SUMMARY,
   deterministic: true,
   runs: (system) => system.node !== undefined || system.simulation?.attach !== undefined,
-  place<Api>(system: SimulatedSystem, connect: (context: ClientContext) => Api): Place<Api> {
-    return {
-      name: NAME,
-      summary: SUMMARY,
-      systems: [system.name],
-      abilities(plan) {
-        const { can } = new SimulatedStage(worldOf(plan, system), system, connect, plan, false).cluster;
-        return new Set((Object.keys(can) as Ability[]).filter((ability) => can[ability] !== undefined));
-      },
-      lacks: (ability) => SOURCES[ability] && `the system has to ${SOURCES[ability]}`,
-      async boot(plan, watching: WorldWatching) {
-        const world = worldOf(plan, system);
-        watching.world?.(world);
-        if (plan.future !== undefined) world.reseedAt(Math.round(plan.future.at * SECOND), plan.future.seed);
-        const stage = new SimulatedStage(world, system, connect, plan, watching.messages);
-        stage.boot();
-        return stage;
-      },
-    };
-  },
+  place: (system, connect) => simulatedPlace(system, connect, (plan) => servicesOf(system, plan)),
 };
+
+/** `system` has what all nodes share, and `services` say how they run. */
+export function simulatedPlace<Api>(
+  system: SimulatedSystem,
+  connect: (context: ClientContext) => Api,
+  services: (plan: Plan) => readonly Service<SimulatedSystem>[],
+): Place<Api> {
+  const stageOf = (world: World, plan: Plan, keepMessages: boolean): SimulatedStage<Api> =>
+    new SimulatedStage(new Machines(world, system, plan, keepMessages, services(plan)), connect);
+  return {
+    name: NAME,
+    summary: SUMMARY,
+    systems: [system.name],
+    abilities(plan) {
+      const { can } = stageOf(worldOf(plan, system), plan, false).cluster;
+      return new Set((Object.keys(can) as Ability[]).filter((ability) => can[ability] !== undefined));
+    },
+    lacks: (ability) => SOURCES[ability] && `the system has to ${SOURCES[ability]}`,
+    async boot(plan, watching: WorldWatching) {
+      const world = worldOf(plan, system);
+      watching.world?.(world);
+      if (plan.future !== undefined) world.reseedAt(Math.round(plan.future.at * SECOND), plan.future.seed);
+      const stage = stageOf(world, plan, watching.messages);
+      stage.boot();
+      return stage;
+    },
+  };
+}
 
 /**
  * What is no storm: an operation takes some tens of events and an idle cluster some hundreds per second; a node that

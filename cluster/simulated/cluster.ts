@@ -1,12 +1,17 @@
 /** A simulated cluster as the runner and the faults see it: its clients, its leaders, and when it is ready. */
 import type { Abilities, Cluster } from "../../core/cluster.ts";
 import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
+import type { UsageError } from "../../core/plan.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
-import type { ClientContext } from "../../core/system.ts";
+import type { ServiceAddresses, ServiceNodes } from "../../core/services.ts";
+import type { ClientContext, ServiceContext } from "../../core/system.ts";
+import { bootFailure, inOrder } from "../services/boot.ts";
+import { addressesOf, contextIn, entryOf } from "../services/services.ts";
 import { abilitiesOf } from "./abilities.ts";
 import type { NodeHandle } from "./definition.ts";
 import type { Machines } from "./machines.ts";
+import type { SimulatedService } from "./services.ts";
 
 /** Between two attempts of a probe. */
 const PAUSE: Nanos = 100 * MILLISECOND;
@@ -15,13 +20,16 @@ const BOOT_LIMIT: Nanos = 120 * SECOND;
 
 export class SimulatedCluster<Api> implements Cluster<Api> {
   readonly nodes: readonly NodeId[];
+  readonly services: readonly ServiceNodes[] | undefined;
+  readonly entry: readonly NodeId[];
   readonly can: Abilities;
   readonly #machines: Machines;
   readonly #connect: (context: ClientContext) => Api;
   /** One context a node for all its probes, so that they can share a connection. */
-  readonly #probeContexts = new Map<NodeId, ClientContext>();
-  /** What is being tried again and again, with its last error. */
-  readonly #failing = new Map<string, string>();
+  readonly #probeContexts = new Map<NodeId, ServiceContext>();
+  /** By node, what is being tried again and again, with its last error. */
+  readonly #failing = new Map<NodeId, string>();
+  #addresses: ServiceAddresses | undefined;
   #setup: Promise<void> | undefined;
   #wasReady = false;
 
@@ -29,23 +37,26 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
     this.#machines = machines;
     this.#connect = connect;
     this.nodes = machines.nodes;
+    this.services = machines.plan.services && machines.services;
+    this.entry = entryOf(machines.services).nodes;
     this.can = abilitiesOf(machines);
   }
 
+  /** Clients belong to the system, whichever service they talk to. */
   api(node: NodeId, process?: Process): Api {
-    return this.#connect(this.#context(node, process));
+    return this.#connect(this.#context(node, process, this.#machines));
   }
 
   /** A node's handle knows even while the node is paused or cut off; `leads` has to ask it over the network. */
   async leaders(): Promise<readonly NodeId[]> {
     const machines = this.#machines;
-    const { system } = machines;
     const live = this.nodes.filter((node) => machines.state(node) !== "dead");
     const handles = live.map((node) => machines.handle(node) as NodeHandle | null | undefined);
     const ask = (node: NodeId) =>
-      this.#attempt(node, (context) => system.leads?.(context)).catch(() => false);
+      this.#attempt(node, (context) => machines.service(node).definition.leads?.(context)).catch(() => false);
     const claims =
-      system.leads === undefined || handles.some((handle) => handle?.leads !== undefined)
+      machines.services.every(({ definition }) => definition.leads === undefined) ||
+      handles.some((handle) => handle?.leads !== undefined)
         ? handles.map((handle) => handle?.leads?.())
         : await Promise.all(live.map(ask));
     return live
@@ -56,13 +67,10 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
   }
 
   async ready(nodes: readonly NodeId[]): Promise<void> {
-    const { system, hooks } = this.#machines;
-    if (system.setup !== undefined) {
-      const first = this.nodes[0] as NodeId;
-      this.#setup ??= this.#retry("setup", first, (context) => system.setup?.(context));
-      await this.#setup;
-    }
-    await Promise.all(nodes.map((node) => hooks.ready?.(node) ?? this.#probe(node)));
+    const { services } = this.#machines;
+    this.#setup ??= inOrder(services, (service) => this.#setUp(service));
+    await this.#setup;
+    await this.#serve(nodes);
     this.#wasReady = true;
   }
 
@@ -70,45 +78,67 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
     this.#machines.world.stop();
   }
 
-  /** Why the first wait for the cluster is to be given up, if it is. */
-  abandonBoot(): string | undefined {
+  /** Why the first wait for the cluster is to be given up, if it is: a finding in words, or a mistake in the set-up. */
+  abandonBoot(): string | UsageError | undefined {
     const { hooks, world } = this.#machines;
     if (hooks.abandonBoot !== undefined) return hooks.abandonBoot();
     if (this.#wasReady) return undefined;
-    const crashed = world.crashes[0]?.node;
-    if (crashed !== undefined) return `${crashed} had crashed, and the cluster was not ready`;
+    const [crash] = world.crashes;
+    if (crash !== undefined) return this.#bootFailure(crash.node, `crashed at boot: ${String(crash.error)}`);
     if (world.now < BOOT_LIMIT) return undefined;
-    const errors = [...this.#failing].sort().map(([what, error]) => `${what}: ${error}`);
-    return `the cluster was not ready${errors.length > 0 ? ` (${errors.join("; ")})` : ""}`;
+    const [[node, why] = [this.nodes[0] as NodeId, "is not ready"]] = this.#failing;
+    return this.#bootFailure(node, `${why} (waited ${BOOT_LIMIT / SECOND} virtual seconds)`);
+  }
+
+  #bootFailure(node: NodeId, what: string): UsageError {
+    const { system, allHooks } = this.#machines;
+    const log = allHooks.map((hooks) => hooks.bootLog?.(node)).find((lines) => lines !== undefined);
+    return bootFailure(system.name, node, what, log);
+  }
+
+  /** A service that others depend on has to serve before they start. */
+  async #setUp({ name, nodes, dependsOn, definition }: SimulatedService): Promise<void> {
+    const machines = this.#machines;
+    if (dependsOn.length > 0) for (const node of nodes) machines.start(node);
+    if (definition.setup !== undefined)
+      await this.#retry("fails its setup", nodes[0] as NodeId, (context) => definition.setup?.(context));
+    if (machines.services.some((other) => other.dependsOn.includes(name))) await this.#serve(nodes);
+  }
+
+  async #serve(nodes: readonly NodeId[]): Promise<void> {
+    await Promise.all(
+      nodes.map((node) => this.#machines.service(node).hooks.ready?.(node) ?? this.#probe(node)),
+    );
   }
 
   /** Without a probe, all that can be seen is that the node runs. */
   #probe(node: NodeId): Promise<void> {
     const machines = this.#machines;
-    return this.#retry(`probe of ${node}`, node, (context) => {
+    return this.#retry("is not ready", node, (context) => {
       const state = machines.state(node);
-      if (state === "running") return machines.system.ready?.(context);
+      if (state === "running") return machines.service(node).definition.ready?.(context);
       const exit = machines.hasExited(node) && machines.world.exits.findLast((each) => each.node === node);
       throw new Error(exit ? `it exited: ${exit.reason}` : `it is ${state}`);
     });
   }
 
-  async #retry(what: string, node: NodeId, action: (context: ClientContext) => unknown): Promise<void> {
+  async #retry(what: string, node: NodeId, action: (context: ServiceContext) => unknown): Promise<void> {
     for (;;) {
       try {
         await this.#attempt(node, action);
-        this.#failing.delete(what);
+        this.#failing.delete(node);
         return;
       } catch (error) {
-        this.#failing.set(what, error instanceof Error ? error.message : String(error));
+        this.#failing.set(node, `${what}: ${error instanceof Error ? error.message : String(error)}`);
         await wait(this.#machines.runtime, PAUSE);
       }
     }
   }
 
   /** Rejects if `action` has not settled well after the timeout of a request. */
-  #attempt<Result>(node: NodeId, action: (context: ClientContext) => Result): Promise<Awaited<Result>> {
-    const context = this.#probeContexts.get(node) ?? this.#context(node, undefined);
+  #attempt<Result>(node: NodeId, action: (context: ServiceContext) => Result): Promise<Awaited<Result>> {
+    const context =
+      this.#probeContexts.get(node) ?? this.#context(node, undefined, this.#machines.service(node));
     this.#probeContexts.set(node, context);
     return new Promise((resolve, reject) => {
       const result = Promise.resolve(action(context));
@@ -117,13 +147,18 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
     });
   }
 
-  #context(node: NodeId, process: Process | undefined): ClientContext {
-    const { network, messages, options, plan, runtime } = this.#machines;
+  #context(
+    node: NodeId,
+    process: Process | undefined,
+    { options, plan }: Pick<ClientContext, "options" | "plan">,
+  ): ServiceContext {
+    const { network, messages, runtime, hooks, services } = this.#machines;
+    const service = this.#machines.service(node);
     const timeout = Math.round(plan.timeout * SECOND);
     const tracked = process === undefined ? undefined : messages?.requests.dialledFor(process, network);
-    return {
+    const plain: ClientContext = {
       node,
-      nodes: this.nodes,
+      nodes: service.nodes,
       address: node,
       addressOf: (other) => other,
       timeout,
@@ -134,5 +169,8 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
       runtime,
       network: tracked ?? network,
     };
+    const context = hooks.context?.(plain) ?? plain;
+    this.#addresses ??= addressesOf(services, context.addressOf);
+    return contextIn(service, this.#addresses, context);
   }
 }

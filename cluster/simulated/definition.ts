@@ -7,19 +7,18 @@ import type { Plan } from "../../core/plan.ts";
 import type { MessageFields, MessageRecord } from "../../core/result.ts";
 import type { Network, NodeRuntime, Runtime } from "../../core/runtime/runtime.ts";
 import type { RunVerdict } from "../../core/runtime/world.ts";
-import type { SystemBase } from "../../core/system.ts";
+import type { ClientContext } from "../../core/system.ts";
+import type { SystemOfServices } from "../services/definition.ts";
 import type { Calm } from "./calm.ts";
 import type { SimulatedDisk } from "./disk.ts";
 
-export interface SimulatedSystem<Options = unknown> extends SystemBase<Options> {
+export interface SimulatedSystem<Options = unknown> extends SystemOfServices<Options> {
   /**
    * One incarnation of a node: called at boot, and again after every kill. Only `runtime.disk` survives between two.
    * It may return a `NodeHandle`.
    */
   node?(runtime: NodeRuntime, context: NodeContext<Options>): unknown;
   readonly simulation?: SimulationSettings<Options>;
-  /** For a system with `places` of its own whose nodes are not called n1, n2, … */
-  nodeNames?(plan: Plan): readonly NodeId[];
 }
 
 export interface NodeContext<Options = unknown> {
@@ -134,6 +133,10 @@ export interface SimulationHooks
   onDiskFault?(node: NodeId, fault: DiskFault | undefined): void;
   /** For guests: lets time pass in place of the world's own loop. "stuck": a node's callback never returned. */
   run?(done: () => boolean, limit: Nanos): Promise<RunVerdict | "stuck">;
+  /** For guests: what clients and probes get in place of the simulator's context. */
+  context?(context: ClientContext): ClientContext;
+  /** The last lines that a node has logged, for the error if it does not boot; undefined if it has no log. */
+  bootLog?(node: NodeId): readonly string[] | undefined;
   /** The run is over. */
   close?(): Promise<void>;
 }

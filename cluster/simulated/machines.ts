@@ -3,19 +3,21 @@
 import type { Anomaly, Verdict } from "../../core/checker.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import { type Plan, UsageError } from "../../core/plan.ts";
+import type { Plan } from "../../core/plan.ts";
 import { type Regions, regionsOf } from "../../core/regions.ts";
 import type { MessageRecord } from "../../core/result.ts";
-import { MILLISECOND, type Network, type NodeRuntime, type Runtime } from "../../core/runtime/runtime.ts";
+import { MILLISECOND, type Network, type Runtime } from "../../core/runtime/runtime.ts";
 import type { World } from "../../core/runtime/world.ts";
 import { optionsOf } from "../../core/system.ts";
+import { type Service, serviceAt, servicesOf } from "../services/services.ts";
 import { crash } from "./async-nodes.ts";
 import { CalmTracker } from "./calm.ts";
-import type { NodeContext, SimulatedSystem, Simulation, SimulationHooks } from "./definition.ts";
+import type { SimulatedSystem, Simulation, SimulationHooks } from "./definition.ts";
 import type { SimulatedDisk } from "./disk.ts";
 import { Host } from "./host.ts";
 import { MessageLog } from "./message-log.ts";
 import { CLIENTS, SimulatedNetwork } from "./network.ts";
+import { attachService, type SimulatedService } from "./services.ts";
 
 /** The simulator's own events that change what a node can do. */
 const DISTURBANCES: ReadonlySet<string> = new Set([
@@ -47,21 +49,28 @@ export class Machines implements Simulation {
   readonly trace: ClusterEvent[] = [];
   /** Kinds of events that are counted and hashed, but left out of `trace`. */
   readonly frequent: Set<string>;
+  /** The system's, which are also those of its service if it has only one. */
   readonly hooks: SimulationHooks;
+  readonly services: readonly SimulatedService[];
   readonly calm: CalmTracker;
   readonly #machines = new Map<NodeId, Machine>();
   readonly #reached = new Map<string, number>();
   readonly #violations = new Map<string, Anomaly>();
-  readonly #node: (runtime: NodeRuntime, context: NodeContext) => unknown;
 
-  constructor(world: World, system: SimulatedSystem, plan: Plan, keepMessages: boolean) {
+  constructor(
+    world: World,
+    system: SimulatedSystem,
+    plan: Plan,
+    keepMessages: boolean,
+    services: readonly Service<SimulatedSystem>[] = servicesOf(system, plan),
+  ) {
     const settings = system.simulation ?? {};
     this.world = world;
     this.system = system;
     this.plan = plan;
     this.options = optionsOf(system, plan);
     this.runtime = world.tester;
-    this.nodes = system.nodeNames?.(plan) ?? Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`);
+    this.nodes = services.flatMap(({ nodes }) => nodes);
     this.regions = regionsOf(plan, this.nodes);
     const late = (delay: Nanos): void => this.calm.late(delay);
     const mean = plan.network.latencyMs * MILLISECOND;
@@ -84,7 +93,10 @@ export class Machines implements Simulation {
       this.#machines.set(name, { host, startedAt: 0, handle: undefined });
     }
     this.calm = this.#trackCalm();
-    this.frequent = new Set(settings.events?.filter((kind) => kind.frequent).map(({ name }) => name));
+    const kinds = [system, ...services.map(({ definition }) => definition)].flatMap(
+      ({ simulation }) => simulation?.events ?? [],
+    );
+    this.frequent = new Set(kinds.filter((kind) => kind.frequent).map(({ name }) => name));
     world.onTrace((event) => {
       this.reach(event.kind);
       if (DISTURBANCES.has(event.kind)) this.calm.disturb();
@@ -92,10 +104,18 @@ export class Machines implements Simulation {
     });
     this.messages = keepMessages ? new MessageLog(this.links, settings) : undefined;
     this.hooks = settings.attach?.(this) ?? {};
-    const node = this.hooks.node?.bind(this.hooks) ?? system.node?.bind(system);
-    if (node === undefined)
-      throw new UsageError(`system ${system.name} cannot be simulated: give it node(runtime, context)`);
-    this.#node = node;
+    this.services = services.map((service) =>
+      attachService(service, this, service.definition === system ? this.hooks : undefined),
+    );
+  }
+
+  /** Those of the system and of each service. */
+  get allHooks(): readonly SimulationHooks[] {
+    return [...new Set([this.hooks, ...this.services.map(({ hooks }) => hooks)])];
+  }
+
+  service(node: NodeId): SimulatedService {
+    return serviceAt(this.services, node);
   }
 
   get network(): Network {
@@ -145,12 +165,11 @@ export class Machines implements Simulation {
 
   start(node: NodeId): void {
     const machine = this.#machine(node);
-    if (machine.host.state !== "dead" || this.hooks.isRemoved?.(node) === true) return;
+    const service = this.service(node);
+    if (machine.host.state !== "dead" || service.hooks.isRemoved?.(node) === true) return;
     machine.startedAt = this.world.now;
-    const { nodes, options, plan } = this;
-    const context = { nodes, peers: nodes.filter((other) => other !== node), options, plan };
     machine.host.start((runtime) => {
-      machine.handle = this.#node(runtime, context);
+      machine.handle = service.start(runtime, node);
       if (!(machine.handle instanceof Promise)) return;
       machine.handle.then(
         (handle: unknown) => {
@@ -188,7 +207,7 @@ export class Machines implements Simulation {
   }
 
   verdicts(): readonly Verdict[] {
-    const own = this.hooks.verdicts?.() ?? [];
+    const own = this.allHooks.flatMap((hooks) => hooks.verdicts?.() ?? []);
     const anomalies = [...this.#violations.values()];
     if (anomalies[0] === undefined) return own;
     const reason = `${anomalies[0].name}: ${anomalies[0].explanation}`;

@@ -2,15 +2,14 @@
 
 import type { Nanos } from "../../core/history/op.ts";
 import type { Observed, Stage } from "../../core/place.ts";
-import type { Plan } from "../../core/plan.ts";
+import { UsageError } from "../../core/plan.ts";
 import type { NodeEnd } from "../../core/result.ts";
 import type { Runtime } from "../../core/runtime/runtime.ts";
 import type { World } from "../../core/runtime/world.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { awaitNodes } from "./async-nodes.ts";
 import { SimulatedCluster } from "./cluster.ts";
-import type { SimulatedSystem } from "./definition.ts";
-import { Machines } from "./machines.ts";
+import type { Machines } from "./machines.ts";
 import { ProgramCrash } from "./program-crash.ts";
 
 export class SimulatedStage<Api> implements Stage<Api> {
@@ -21,28 +20,24 @@ export class SimulatedStage<Api> implements Stage<Api> {
   #isUp = false;
   #stopAwaiting: (() => void) | undefined;
 
-  constructor(
-    world: World,
-    system: SimulatedSystem,
-    connect: (context: ClientContext) => Api,
-    plan: Plan,
-    keepMessages: boolean,
-  ) {
+  constructor(machines: Machines, connect: (context: ClientContext) => Api) {
+    const { world } = machines;
     this.#world = world;
     this.runtime = world.tester;
-    this.#machines = new Machines(world, system, plan, keepMessages);
+    this.#machines = machines;
     this.cluster = new SimulatedCluster(this.#machines, connect);
     world.onTrace(({ kind }) => {
       this.#isUp ||= kind === "phase-load";
     });
   }
 
-  /** Starts every node. */
+  /** Starts the services that depend on no other. The cluster starts the rest when it is first waited for. */
   boot(): void {
     const machines = this.#machines;
     if (machines.system.simulation?.synchronous !== true && machines.hooks.run === undefined)
       this.#stopAwaiting = awaitNodes(this.#world, (node, error) => machines.host(node).crash(error));
-    for (const node of machines.nodes) machines.start(node);
+    for (const { nodes, dependsOn } of machines.services)
+      if (dependsOn.length === 0) for (const node of nodes) machines.start(node);
   }
 
   async drive(work: Promise<void>, limit: Nanos): Promise<string | undefined> {
@@ -58,14 +53,17 @@ export class SimulatedStage<Api> implements Stage<Api> {
         failure = { error };
       },
     );
-    const hopeless = (): string | undefined => (this.#isUp ? undefined : this.cluster.abandonBoot());
+    const hopeless = (): string | UsageError | undefined =>
+      this.#isUp ? undefined : this.cluster.abandonBoot();
     const run = this.#machines.hooks.run ?? world.run.bind(world);
     const verdict = await run(() => settled || hopeless() !== undefined, world.now + limit);
     if (failure !== undefined) throw failure.error;
+    const reason = verdict === "done" && !settled ? hopeless() : undefined;
+    if (reason instanceof UsageError) throw reason;
     const at = `after ${(world.now / 1e9).toFixed(1)} virtual seconds`;
     switch (verdict) {
       case "done":
-        return settled ? undefined : `${hopeless()} ${at}`;
+        return settled ? undefined : `${reason} ${at}`;
       case "storm":
         return `the nodes kept each other busy without end (an event storm) ${at}`;
       case "limit":
@@ -111,7 +109,7 @@ export class SimulatedStage<Api> implements Stage<Api> {
 
   async close(): Promise<void> {
     this.#stopAwaiting?.();
-    await this.#machines.hooks.close?.();
+    for (const hooks of this.#machines.allHooks) await hooks.close?.();
     this.#world.stop();
   }
 }

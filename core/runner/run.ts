@@ -35,6 +35,7 @@ import { type Plan, type ScriptedCall, UsageError } from "../plan.ts";
 import { cameToItsEnd, type FaultSummary, type RunResult, withSignature } from "../result.ts";
 import { AssertionLog } from "../runtime/assertions.ts";
 import { SECOND } from "../runtime/runtime.ts";
+import { servicesFor } from "../services.ts";
 import type { Workload } from "../workload.ts";
 import { CallEvents } from "./calls.ts";
 import { Driver } from "./driver.ts";
@@ -162,7 +163,7 @@ class Recording<Api> {
     this.#test = test;
     this.#stage = stage;
     const { plan, workload } = test;
-    const nodes = stage.cluster.nodes;
+    const nodes = stage.cluster.entry ?? stage.cluster.nodes;
     const calls = new CallEvents();
     for (const fault of test.faults) {
       const injector = fault.open(stage.cluster, stage.runtime, calls);
@@ -204,7 +205,7 @@ class Recording<Api> {
     const { plan, workload, faults } = this.#test;
     const { cluster } = this.#stage;
     await cluster.ready(cluster.nodes);
-    const first = cluster.nodes[0] as NodeId;
+    const first = (cluster.entry ?? cluster.nodes)[0] as NodeId;
     if (workload.setup !== undefined) await this.#setUp(workload.setup.bind(workload, cluster.api(first)));
     this.#enter("load");
     if (plan.script !== undefined) {
@@ -221,6 +222,7 @@ class Recording<Api> {
     const schedules = faults.map((fault) => {
       return fault.schedule({
         nodes: cluster.nodes,
+        services: servicesFor(fault.needs, cluster.services),
         regions: cluster.can.regions?.names,
         // Each kind starts so rarely that all together start as often as the plan says.
         interval: Math.round(plan.faultInterval * faults.length * SECOND),

@@ -19,6 +19,8 @@ export interface SwarmHints<Options = unknown> {
   readonly workloads?: readonly string[];
   /** Sizes of the cluster that a hunt draws, in place of `defaults.nodes`. */
   readonly nodes?: readonly number[];
+  /** The same for a system of services: by service, its numbers of replicas. */
+  readonly replicas?: { readonly [service: string]: readonly number[] };
   /** Coverage points that a hunt lists if it never reached them; by default `simulation.events`. */
   readonly points?: readonly { readonly name: string; readonly workloads?: readonly string[] }[];
   /** Faults that can take effect only under some workloads, with those. */

@@ -24,7 +24,23 @@ export const USUAL: readonly string[] = [
   "loss",
   "hold",
 ];
-/** The same for a plan with regions. */
+/** The same for a system of services: what happens to a deployment and to the connections to its dependencies. */
+export const OF_SERVICES: readonly string[] = [
+  "partition",
+  "kill",
+  "stop",
+  "pause",
+  "rolling-restart",
+  "reset",
+  "lost-request",
+  "lost-reply",
+  "late-reply",
+  "slowdown",
+  "outage",
+  "clock",
+  "power",
+];
+/** What a plan with regions adds. */
 export const REGIONAL: readonly string[] = ["region-outage", "region-partition"];
 /** What is left for a cluster too small to lose the company of a node. */
 const LOCAL: readonly string[] = [
@@ -71,8 +87,9 @@ export function drawSwarm(
   const known = (isOpen ? (injectable?.({ ...framed, faults: [] }) ?? []) : []).filter(
     ({ leastNodes }) => leastNodes <= (fixed.nodes ?? 3),
   );
-  const usual = framed.regions === undefined ? USUAL : [...USUAL, ...REGIONAL];
-  const allowed = fixed.faults ?? survived(survivedFaults(system, known, usual), fixed.nodes);
+  const usual = [...(framed.services ? OF_SERVICES : USUAL), ...(framed.regions ? REGIONAL : [])];
+  const size = framed.services ? undefined : fixed.nodes;
+  const allowed = fixed.faults ?? survived(survivedFaults(system, known, usual), size);
   const apt = allowed.filter((fault) => suits(hints, fault, framed.workload));
   // Which of the allowed classes take part is drawn even if the list was given.
   const drawn =

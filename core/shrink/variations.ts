@@ -3,6 +3,7 @@
 import type { Plan } from "../plan.ts";
 import { withFewerNodes } from "../regions.ts";
 import { settingsOf } from "../search/hints.ts";
+import { withReplicas } from "../services.ts";
 import type { ShrinkHints } from "../workload.ts";
 import type { PlanSpace } from "./plan-space.ts";
 
@@ -18,7 +19,7 @@ export interface Variation {
 const TIMING: readonly string[] = ["network.latencyMs", "disk.syncMs"];
 
 /**
- * Three nodes, each setting of network and disk and each of `options` back at its default, then each call simpler in
+ * Three nodes, one replica of each service, each setting of network and disk and each of `options` back at its default, then each call simpler in
  * each way. No plan is a variation of its variations.
  */
 export function variations(
@@ -51,7 +52,12 @@ export function variations(
   );
   const few = withFewerNodes(plan, 3);
   const smaller = few === plan ? [] : [{ plan: few, change: `${few.nodes} nodes instead of ${plan.nodes}` }];
-  return [...smaller, ...settings, ...calls];
+  const single = Object.entries(plan.services ?? {}).flatMap(([service, { replicas = 1 }]) =>
+    replicas > 1
+      ? { plan: withReplicas(plan, service, 1), change: `1 replica of ${service} instead of ${replicas}` }
+      : [],
+  );
+  return [...smaller, ...single, ...settings, ...calls];
 }
 
 function shown(value: unknown): string {

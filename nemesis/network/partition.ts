@@ -8,6 +8,7 @@ import type { NodeId } from "../../core/history/op.ts";
 import { UsageError } from "../../core/plan.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, type Runtime, SECOND, type Timer } from "../../core/runtime/runtime.ts";
+import type { ServiceNodes } from "../../core/services.ts";
 import { type Damage, spanFault, total } from "../spans.ts";
 
 export type Grudge = readonly (readonly [from: NodeId, to: NodeId])[];
@@ -103,14 +104,22 @@ function split(nodes: readonly NodeId[], at: number = Math.floor(nodes.length / 
   return cutBetween(nodes.slice(0, cut), nodes.slice(cut));
 }
 
-/** A grudge in words: "n1,n2|n3" cuts the groups off from each other, members that are not named from nobody. */
-export function parseGrudge(text: string, nodes: readonly NodeId[]): Grudge {
-  const groups = text.split("|").map((group) => group.split(",").map((name) => name.trim()));
+/**
+ * A grudge in words: "n1,n2|n3" cuts the groups off from each other, nodes that are not named from nobody. A service
+ * stands for its nodes: "api|db".
+ */
+export function parseGrudge(
+  text: string,
+  nodes: readonly NodeId[],
+  services: readonly ServiceNodes[] = [],
+): Grudge {
+  const expand = (name: string) => services.find((service) => service.name === name)?.nodes ?? [name];
+  const groups = text.split("|").map((group) => group.split(",").flatMap((name) => expand(name.trim())));
   const named = groups.flat();
   const stranger = named.find((name) => !nodes.includes(name));
   if (stranger !== undefined || groups.length < 2 || new Set(named).size < named.length) {
     throw new UsageError(
-      `target ${text} is not a partition; write groups of nodes such as n1,n2|n3 with each of ${nodes.join(", ")} at most once`,
+      `target ${text} is not a partition; write groups of nodes such as ${services.length > 0 ? `${nodes[0]}|${nodes.at(-1)}` : "n1,n2|n3"} with each of ${nodes.join(", ")} at most once`,
     );
   }
   return groups.flatMap((group, i) => groups.slice(i + 1).flatMap((other) => cutBetween(group, other)));
@@ -122,20 +131,51 @@ export function isCut(target: string): boolean {
 }
 
 /** The shape a plan's target asks for, or one of `usual`. */
-function drawShape(random: Random, { target }: FaultOptions, usual: readonly Shape[]): string {
-  return target !== undefined && isCut(target) ? target : random.pick(usual);
+function drawShape(random: Random, { target, services }: FaultOptions, usual: readonly Shape[]): string {
+  if (target !== undefined && isCut(target)) return target;
+  const cuts = services === undefined ? [] : serviceCuts(services, target, random, usual);
+  return random.pick(cuts.length > 0 ? cuts : usual);
+}
+
+/**
+ * Where traffic flows: between a service, or one of its nodes, and what it depends on; and within a cluster that others
+ * depend on. With a `target` that names a service or a node, only those that concern it.
+ */
+function serviceCuts(
+  services: readonly ServiceNodes[],
+  target: string | undefined,
+  random: Random,
+  usual: readonly Shape[],
+): string[] {
+  const [named = ""] = target?.split(":") ?? [];
+  const aim = services.find(({ name, nodes }) => name === named || nodes.includes(named));
+  const side = (service: ServiceNodes): string => {
+    if (service.nodes.includes(named)) return named;
+    return service.nodes.length > 1 && random.chance(0.5) ? random.pick(service.nodes) : service.name;
+  };
+  return services.flatMap((service) => {
+    const needed = services.filter(({ name }) => service.dependsOn.includes(name));
+    const edges = needed.filter((other) => aim === undefined || aim === service || aim === other);
+    const isCluster = service.nodes.length > 1 && needed.length === 0 && (aim ?? service) === service;
+    return [
+      ...edges.map((other) => `${side(service)}|${side(other)}`),
+      ...(isCluster ? [`${service.name}:${random.pick(usual)}`] : []),
+    ];
+  });
 }
 
 async function cutPairs(shape: string, cluster: Cluster<unknown>, random: Random): Promise<Grudge> {
-  if (shape.includes("|")) return parseGrudge(shape, cluster.nodes);
-  const pairs = grudge(shape as Shape, cluster.nodes, random, await anyLeader(cluster, random));
+  if (shape.includes("|")) return parseGrudge(shape, cluster.nodes, cluster.services);
+  const [name, within = name] = shape.split(":");
+  const { nodes } = cluster.services?.find((service) => service.name === name) ?? cluster;
+  const pairs = grudge(within as Shape, nodes, random, await anyLeader(cluster, random, nodes));
   // Two nodes have no bridge and no ring.
-  return pairs.length > 0 ? pairs : split(cluster.nodes);
+  return pairs.length > 0 ? pairs : split(nodes);
 }
 
-async function anyLeader(cluster: Cluster<unknown>, random: Random): Promise<NodeId> {
+async function anyLeader(cluster: Cluster<unknown>, random: Random, nodes = cluster.nodes): Promise<NodeId> {
   const leaders = await cluster.leaders();
-  return leaders[0] ?? random.pick(cluster.nodes);
+  return leaders.find((node) => nodes.includes(node)) ?? random.pick(nodes);
 }
 
 export const partition: Fault = spanFault({

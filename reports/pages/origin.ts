@@ -1,6 +1,7 @@
 /** Where a history comes from and how to get it again, as every first screen says it. */
 import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Json } from "../../core/history/op.ts";
+import type { Plan } from "../../core/plan.ts";
 import { counted } from "../html/format.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 
@@ -36,7 +37,7 @@ export function verdictLine(
     source === undefined
       ? [
           `${plan.system} (${plan.place})`,
-          ...(isTerse ? [] : [`${plan.workload} workload`, counted(plan.nodes, "node"), `seed ${plan.seed}`]),
+          ...(isTerse ? [] : [`${plan.workload} workload`, extentOf(plan), `seed ${plan.seed}`]),
           ...(plan.bug === "" ? [] : [`planted bug: ${plan.bug}`]),
         ]
       : [source.name, ...(isTerse ? [] : [counted(history.client.length, "operation")])];
@@ -52,4 +53,12 @@ export function repeatBox({ repeat, replay }: Origin, isTerse = false): Html {
 
 export function commandLine(id: string, command: string, label?: string): Html {
   return html`<div class="repeat">${label === undefined ? undefined : html`<span class="muted">${label}</span>`}<code id="${id}">${command}</code><button type="button" data-copy="${id}">Copy</button></div>`;
+}
+
+/** "3 nodes", or "db, api ×2". */
+export function extentOf({ nodes, services }: Plan): string {
+  if (services === undefined) return counted(nodes, "node");
+  return Object.entries(services)
+    .map(([name, { replicas = 1 }]) => (replicas > 1 ? `${name} ×${replicas}` : name))
+    .join(", ");
 }

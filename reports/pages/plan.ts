@@ -1,9 +1,10 @@
 /** The section "Plan": all that decided the run. */
+
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { at, counted } from "../html/format.ts";
 import { type Html, html } from "../html/html.ts";
 import { section } from "../html/section.ts";
-import { commandLine, type Origin } from "./origin.ts";
+import { commandLine, extentOf, type Origin } from "./origin.ts";
 import { hasRecoveryPartition } from "./summary.ts";
 
 export function planSection(run: FinishedRun, { repeat, replay }: Origin): Html {
@@ -31,5 +32,5 @@ function inALine(run: FinishedRun): string {
   const all = [...plan.faults, ...(hasRecoveryPartition(run) ? ["a partition to test recovery"] : [])];
   const faults = all.length === 0 ? "no faults" : `faults: ${all.join(", ")}`;
   const bug = plan.bug === "" ? "" : `; planted bug: ${plan.bug}`;
-  return `${plan.workload} on ${counted(plan.nodes, "node")} of ${plan.system} (${plan.place}), ${load}; ${faults}; seed ${plan.seed}${bug}.`;
+  return `${plan.workload} on ${extentOf(plan)} of ${plan.system} (${plan.place}), ${load}; ${faults}; seed ${plan.seed}${bug}.`;
 }

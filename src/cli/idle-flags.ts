@@ -1,5 +1,6 @@
 /** Flags that change nothing in the run that they describe. They get a warning: the user expected something of them. */
 import type { Command } from "commander";
+import { servicesOf } from "../../cluster/services/services.ts";
 import type { Fault } from "../../core/fault.ts";
 import { limit } from "../../core/generator/combinators.ts";
 import { simulate } from "../../core/generator/simulate.ts";
@@ -7,9 +8,9 @@ import { nemesis } from "../../core/generator/threads.ts";
 import { type Plan, PlanFields, type PlanInput } from "../../core/plan.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import type { ServiceNodes } from "../../core/services.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { isDeterministic, type Registry, systemOf } from "../registry.ts";
-import { nodeNames } from "../run/guards.ts";
 import { withDefaults } from "../run/resolve.ts";
 import { AliasOption } from "./alias-option.ts";
 import { warn } from "./terminal.ts";
@@ -69,8 +70,8 @@ function whyIdle(path: string, plan: Plan, input: PlanInput, registry: Registry)
   // Without a list, a sweep draws from more faults than the default ones.
   if (field === "target" && input.faults !== undefined) {
     const faults = registry.faults.filter(({ name }) => plan.faults.includes(name));
-    const nodes = systemOf(plan, registry).nodeNames?.(plan) ?? nodeNames(plan.nodes);
-    if (faults.length > 0 && !faults.some((fault) => heedsTarget(fault, nodes, plan)))
+    const services = servicesOf(systemOf(plan, registry), plan);
+    if (faults.length > 0 && !faults.some((fault) => heedsTarget(fault, services, plan)))
       return `${plan.target} does not apply to ${plan.faults.join(", ")} (see docs/faults.md)`;
   }
   if (field === "docker" && plan.place !== "docker") return `the backend is ${plan.place}`;
@@ -85,10 +86,12 @@ function whyIdle(path: string, plan: Plan, input: PlanInput, registry: Registry)
 const DRAWS = 8;
 
 /** Found by trying, so that it holds for a user's faults too. */
-function heedsTarget(fault: Fault, nodes: readonly string[], { target, regions }: Plan): boolean {
+function heedsTarget(fault: Fault, services: readonly ServiceNodes[], plan: Plan): boolean {
+  const { target, regions } = plan;
   const firstCall = (seed: number, aim: { readonly target?: string }): string => {
     const options = {
-      nodes,
+      nodes: services.flatMap(({ nodes }) => nodes),
+      services: plan.services && services,
       regions: regions?.nodes,
       interval: SECOND,
       span: SECOND / 2,

@@ -1,8 +1,8 @@
 /** Plans from the command line: flags over a YAML file over defaults. */
 import { type Command, Option } from "commander";
 import { z } from "zod";
-import { type PlanInput, UsageError } from "../../core/plan.ts";
-import type { SystemBase } from "../../core/system.ts";
+import type { SystemOfServices } from "../../cluster/services/definition.ts";
+import { PlanFields, type PlanInput, UsageError } from "../../core/plan.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { systemOf } from "../registry.ts";
 import { withDefaults } from "../run/resolve.ts";
@@ -148,16 +148,18 @@ export function natural(flag: string, text: string, least: number): number {
   return value;
 }
 
-/** The path and value of a `--set`. An option of the system may be named without the system: `bug=true` for `kv.bug=true`. */
-function assignment(setting: string, system: SystemBase | undefined): readonly [string, unknown] {
+/** The path and value of a `--set`. An option of the system may be named without the system, `bug=true` for
+ * `kv.bug=true`, and a setting of a service without `services`: `api.replicas=3`. */
+function assignment(setting: string, system: SystemOfServices | undefined): readonly [string, unknown] {
   const at = setting.indexOf("=");
   if (at <= 0)
     throw new UsageError(`--set: ${setting} has no value; write path=value, such as raftkv.preVote=false`);
   const [given, text] = [setting.slice(0, at), setting.slice(at + 1)];
-  const isOption =
-    system?.options instanceof z.ZodObject &&
-    Object.hasOwn(system.options.shape, given.split(".")[0] as string);
-  const path = isOption ? `${system.name}.${given}` : given;
+  const first = given.split(".")[0] as string;
+  const isOption = system?.options instanceof z.ZodObject && Object.hasOwn(system.options.shape, first);
+  const isOfService = Object.hasOwn(system?.services ?? {}, first) && !(first in PlanFields.shape);
+  const group = isOption ? system.name : isOfService && "services";
+  const path = group === false ? given : `${group}.${given}`;
   return [path, parseSettings(text, `--set ${path}`, `${text} is not a value`)];
 }
 

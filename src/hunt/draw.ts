@@ -4,6 +4,7 @@ import { NetworkOptions, type PlanInput } from "../../core/plan.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { settingsOf } from "../../core/search/hints.ts";
 import { drawNetwork, drawOptions, drawTimeout, timeoutForRegions } from "../../core/search/swarm.ts";
+import { withReplicas } from "../../core/services.ts";
 import type { Space, WorkloadChoice } from "./space.ts";
 
 export interface Chooser {
@@ -28,9 +29,13 @@ const RATES = {
 const MOST_OPERATIONS = 10_000;
 
 export function drawPlan(space: Space, workload: WorkloadChoice, seed: number, chooser: Chooser): PlanInput {
-  const { system, fixed, deterministic } = space;
+  const { system, deterministic } = space;
   const { pick } = chooser;
-  const nodes = pick("nodes", space.nodes);
+  const fixed = Object.entries(space.replicas ?? {}).reduce(
+    (plan, [service, sizes]) => withReplicas(plan, service, pick(`replicas of ${service}`, sizes)),
+    space.fixed,
+  );
+  const nodes = (fixed.services && fixed.nodes) ?? pick("nodes", space.nodes);
   const faults = chooser.faults(nodes).map(({ name }) => name);
   const rates = RATES[deterministic ? "simulated" : "real"];
   const rate = fixed.rate ?? pick("rate", rates.values, rates.weights);

@@ -7,7 +7,8 @@ import { sizesFor } from "../../core/regions.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { suits } from "../../core/search/hints.ts";
-import { REGIONAL, survivedFaults, USUAL } from "../../core/search/swarm.ts";
+import { OF_SERVICES, REGIONAL, survivedFaults, USUAL } from "../../core/search/swarm.ts";
+import { nodeNames } from "../../core/services.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { parsePlan } from "../../systems/plan.ts";
@@ -21,7 +22,6 @@ import {
   workloadsFor,
 } from "../registry.ts";
 import { assemble, faultsFor } from "../run/assemble.ts";
-import { nodeNames } from "../run/guards.ts";
 import { resolve, withDefaults } from "../run/resolve.ts";
 import { drawPlan, plainChooser } from "./draw.ts";
 
@@ -41,6 +41,8 @@ export interface Space {
   readonly namedFaults: boolean;
   /** Sizes of the cluster. */
   readonly nodes: readonly number[];
+  /** By service, the numbers of replicas to draw from. */
+  readonly replicas?: { readonly [service: string]: readonly number[] };
   readonly leftOut: readonly LeftOut[];
 }
 
@@ -88,6 +90,11 @@ export function spaceOf(input: PlanInput, registry: Registry): Space {
       nodes === undefined
         ? sizesFor(whole, system.swarm?.nodes ?? SIZES[deterministic ? "simulated" : "real"])
         : [nodes],
+    replicas: Object.fromEntries(
+      Object.entries(system.swarm?.replicas ?? {}).filter(
+        ([name]) => input.services?.[name]?.replicas === undefined,
+      ),
+    ),
     leftOut: [],
   };
   return withFaults(withRunnableWorkloads(open), input.faults);
@@ -165,7 +172,8 @@ function withFaults(space: Space, named: readonly string[] | undefined): Space {
     }
     return { ...space, faults };
   }
-  const usual = [...(deterministic ? USUAL : parsePlan({}).faults), ...REGIONAL, ...AIMED_AT_CALLS];
+  const plain = system.services ? OF_SERVICES : deterministic ? USUAL : parsePlan({}).faults;
+  const usual = [...plain, ...REGIONAL, ...AIMED_AT_CALLS];
   const survived = survivedFaults(system, registry.faults, usual);
   for (const name of survived) lookUp("fault", name, registry.faults);
   const sample = {

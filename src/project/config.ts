@@ -1,4 +1,5 @@
 /** What a project adds to Faultline, and the registry that follows. JavaScript has no compiler to check it, so this does. */
+import { withServices } from "../../cluster/services/settings.ts";
 import type { Fault } from "../../core/fault.ts";
 import { PlanFields, suggestion, UsageError } from "../../core/plan.ts";
 import { optionsOf } from "../../core/system.ts";
@@ -13,6 +14,7 @@ import {
   type Registry,
   workloadsFor,
 } from "../registry.ts";
+import { requireServices } from "./services.ts";
 
 /** The default export of faultline.config.ts. */
 export interface Config {
@@ -120,6 +122,7 @@ function requireSystem(system: SystemDefinition, registry: Registry): void {
   const { name, clients, options, defaults } = system;
   if (name in PlanFields.shape)
     throw new UsageError(`system ${name}: plans have a field of that name; choose another`);
+  requireServices(system);
   if (!registry.backends.some((backend) => backend.runs(system)))
     throw new UsageError(
       `system ${name} does not say how a node runs; give it node, program, image or compose (see docs/systems.md)`,
@@ -140,7 +143,8 @@ function requireSystem(system: SystemDefinition, registry: Registry): void {
     throw new UsageError(
       `system ${name}: options is not a schema; write options: z.object({ size: z.number().default(1) })`,
     );
-  optionsOf(system, parsePlan({ ...defaults, system: name }, `defaults of system ${name}`));
+  const source = `defaults of system ${name}`;
+  optionsOf(system, parsePlan({ ...withServices(defaults ?? {}, system), system: name }, source));
 }
 
 /** A checker for a misspelt workload would never run. */

@@ -1,12 +1,12 @@
 /** The `clients` of a YAML system: programs that run on the tester, in the folder of the file. */
 import { z } from "zod";
 import { type Plan, parse, suggestion, UsageError } from "../../core/plan.ts";
+import { nodeNames } from "../../core/services.ts";
 import type { ClientContext } from "../../core/system.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { ClientError, show } from "../../workloads/client-errors.ts";
 import { requiredMethods } from "../../workloads/clients.ts";
 import { type ClientProgram, openProgram } from "../../workloads/program-client/client.ts";
-import { nodeNames } from "../run/guards.ts";
 import { compile, nodeVariables } from "./yaml-templates.ts";
 
 const Word = z

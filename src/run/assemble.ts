@@ -3,6 +3,7 @@
 import { availability } from "../../checkers/progress/availability.ts";
 import { liveness } from "../../checkers/progress/liveness.ts";
 import { stats } from "../../checkers/progress/stats.ts";
+import { entryOf, servicesOf } from "../../cluster/services/services.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Signature } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
@@ -11,13 +12,14 @@ import { longestRoundTripMs } from "../../core/regions.ts";
 import type { Test } from "../../core/runner/run.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
+import { nodeNames } from "../../core/services.ts";
 import { type ClientContext, optionsOf } from "../../core/system.ts";
 import type { Workload, WorkloadFactory } from "../../core/workload.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { retrying } from "../../systems/etcd/retrying.ts";
 import type { KvApi } from "../../workloads/etcd/api.ts";
 import { builtins, clientOf, connectorOf, lookUp, type Registry, systemOf, workloadOf } from "../registry.ts";
-import { canInject, nodeNames, requireEvents, requireFaults, requireVersions } from "./guards.ts";
+import { canInject, requireEvents, requireFaults, requireVersions } from "./guards.ts";
 import { NO_REGIONS } from "./region-guards.ts";
 
 /** What checks every run, whatever its workload. */
@@ -31,11 +33,14 @@ export function assemble(plan: Plan, registry = builtins): Test<unknown> {
   const system = systemOf(plan, registry);
   const faults = plan.faults.map((name) => lookUp("fault", name, registry.faults));
   requireVersions(plan, system);
-  requireFaults(faults, plan, place, registry.faults, system.nodeNames?.(plan));
+  const services = servicesOf(withEntry(system, workloadOf(plan, registry)), plan);
+  requireFaults(faults, plan, place, registry.faults, services);
   requireEvents(plan, system, place);
   requireBug(plan, system);
   system.check?.(plan, optionsOf(system, plan));
-  const workload = createWorkload(workloadOf(plan, registry), plan);
+  if (system.services !== undefined)
+    for (const { definition, plan: own } of services) definition.check?.(own, optionsOf(definition, own));
+  const workload = createWorkload(workloadOf(plan, registry), plan, entryOf(services).nodes.length);
   return { plan, place, workload, faults, checkers: checkersFor(plan, registry) };
 }
 
@@ -51,13 +56,16 @@ export function placeOf(plan: Plan, registry: Registry): Place<unknown> {
     );
   }
   const factory = workloadOf(plan, registry);
-  const open = connectorOf(system, factory);
-  if (open === undefined)
+  const connect = connectorOf(system, factory);
+  if (connect === undefined)
     throw new UsageError(
       `client: system ${system.name} has no client ${clientOf(factory)}; add it to its clients`,
     );
-  const connect = (context: ClientContext) => open(Object.assign({ port: system.ports?.[0] }, context));
-  return backend.place(withProbe(system, factory, connect), connect);
+  return backend.place(withProbe(withEntry(system, factory), factory, connect), connect);
+}
+
+function withEntry(system: SystemDefinition, { service }: WorkloadFactory<unknown>): SystemDefinition {
+  return service === undefined || system.services === undefined ? system : { ...system, entry: service };
 }
 
 /** A system without a readiness probe is ready when the workload's client gets an answer. */
@@ -129,10 +137,15 @@ export function checkersFor(plan: Plan, registry: Registry): readonly Checker[] 
   return [...(healed ? [liveness] : []), ...asked, ...added];
 }
 
-function createWorkload(factory: WorkloadFactory<unknown>, plan: Plan): Workload<Signature, unknown> {
+/** `nodes` counts those that clients connect to. */
+function createWorkload(
+  factory: WorkloadFactory<unknown>,
+  plan: Plan,
+  nodes = plan.nodes,
+): Workload<Signature, unknown> {
   const timeout = Math.round(plan.timeout * SECOND);
   const workload = factory.create({
-    nodes: nodeNames(plan.nodes),
+    nodes: nodeNames(nodes),
     concurrency: plan.concurrency,
     timeout,
     roundTrip: Math.round(longestRoundTripMs(plan) * MILLISECOND),

@@ -6,16 +6,12 @@ import { faultCall } from "../../core/history/fault-call.ts";
 import { IDLE, type Json, type NodeId } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
 import { type Plan, type ScriptedCall, suggestion, UsageError } from "../../core/plan.ts";
+import { nodesOf, type ServiceNodes, servicesFor } from "../../core/services.ts";
 import { parseGrudge, partitionShapes } from "../../nemesis/network/partition.ts";
-import { targets } from "../../nemesis/targets.ts";
+import { serviceTargets, targets } from "../../nemesis/targets.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { lookUp } from "../registry.ts";
 import { requireRegions } from "./region-guards.ts";
-
-/** Names the members of a cluster: n1, n2, … */
-export function nodeNames(count: number): NodeId[] {
-  return Array.from({ length: count }, (_, i) => `n${i + 1}`);
-}
 
 /** `events` are those of the place. */
 export function canInject(fault: Fault, able: ReadonlySet<Ability>, events?: readonly string[]): boolean {
@@ -32,9 +28,11 @@ export function requireFaults(
   plan: Plan,
   place: Place<unknown>,
   known: readonly Fault[],
-  nodes: readonly NodeId[] = nodeNames(plan.nodes),
+  all: readonly ServiceNodes[] = [{ name: plan.system, nodes: nodesOf(plan), dependsOn: [] }],
 ): void {
   const able = place.abilities(plan);
+  const nodes = all.flatMap((service) => service.nodes);
+  const services = plan.services === undefined ? [] : (place.services?.(plan) ?? all);
   requireRegions(plan, place, able, nodes);
   for (const [i, fault] of chosen.entries()) {
     const { name, needs, leastNodes } = fault;
@@ -59,17 +57,22 @@ export function requireFaults(
     }
     if (plan.nodes < leastNodes)
       throw new UsageError(`fault ${name} needs at least ${leastNodes} nodes, the plan has ${plan.nodes}`);
+    requireVictims(fault, plan, services);
   }
-  requireTarget(plan, nodes);
+  requireTarget(plan, nodes, services);
   if (plan.script !== undefined)
     requireScript(plan.script, { ...plan, faults: chosen.map(({ name }) => name) });
 }
 
 /** Throws UsageError if the plan names versions where nodes have none, or asks for an upgrade without one. */
-export function requireVersions(plan: Plan, { name, places }: SystemDefinition): void {
+export function requireVersions(plan: Plan, { name, places, services }: SystemDefinition): void {
   const field = (["upgrade", "nodeVersions"] as const).find((each) => plan[each] !== undefined);
   if (field !== undefined && places !== undefined)
     throw new UsageError(`${field}: system ${name} starts its nodes itself, all alike; leave it out`);
+  if (field !== undefined && services !== undefined)
+    throw new UsageError(
+      `${field}: the replicas of a service all run one version; leave it out, or test that service as a system of its own`,
+    );
   if (field !== undefined && plan.place === "simulated")
     throw new UsageError(
       `${field}: simulated nodes all run one version; add --place processes or --place docker`,
@@ -78,12 +81,28 @@ export function requireVersions(plan: Plan, { name, places }: SystemDefinition):
     throw new UsageError("fault upgrade needs the new version: add --upgrade-to BINARY, or an image");
 }
 
-function requireTarget({ target, regions }: Plan, nodes: readonly NodeId[]): void {
-  if (target === undefined) return;
-  const names = [...targets, ...partitionShapes, ...nodes, ...(regions?.nodes ?? [])].map((name) => ({
-    name,
-  }));
-  if (target.includes("|")) parseGrudge(target, nodes);
+/** Throws UsageError if the fault could hit a service into which it cannot be injected. */
+function requireVictims({ name, needs }: Fault, { target }: Plan, services: readonly ServiceNodes[]): void {
+  const able = servicesFor(needs, services) ?? [];
+  const [named = ""] = target?.split(":") ?? [];
+  const isGeneral = (targets as readonly string[]).includes(named);
+  const victim = services
+    .filter((service) => !able.includes(service))
+    .find((service) => able.length === 0 || isGeneral || [service.name, ...service.nodes].includes(named));
+  if (victim === undefined) return;
+  const [why] = needs.flatMap((ability) => victim.lacks?.[ability] ?? []);
+  throw new UsageError(`fault ${name} cannot hit service ${victim.name}: ${why}`);
+}
+
+function requireTarget(
+  { target, regions }: Plan,
+  nodes: readonly NodeId[],
+  services: readonly ServiceNodes[],
+): void {
+  if (target === undefined || serviceTargets(services).includes(target)) return;
+  const own = [...services.map(({ name }) => name), ...nodes, ...(regions?.nodes ?? [])];
+  const names = [...targets, ...partitionShapes, ...own].map((name) => ({ name }));
+  if (target.includes("|")) parseGrudge(target, nodes, services);
   else lookUp("target", target, names);
 }
 

@@ -1,5 +1,6 @@
 /** The command line that repeats a run. */
 
+import { withServices } from "../../cluster/services/settings.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import type { Project } from "../project/config.ts";
@@ -15,7 +16,11 @@ export function repeatLine(input: PlanInput, directory: { readonly path: string 
   const system = project.systems.find((each) => each.name === name);
   const { system: _, ...rest } = input;
   const place = system && !isNative(system) ? defaultPlace(system, project) : undefined;
-  const flags = planFlags(rest, { place, ...system?.defaults, system: name });
+  const flags = planFlags(rest, {
+    place,
+    ...(system && withServices(system.defaults ?? {}, system)),
+    system: name,
+  });
   const isImplied = name === parsePlan({}).system && project.configFile === undefined;
   return ["npx faultline run", ...(isImplied ? [] : ["--system", quote(file ?? name)]), flags]
     .join(" ")
@@ -44,7 +49,7 @@ export function planFlags(given: PlanInput, defaults: PlanInput = {}): string {
     "budget",
     "seed",
   ] as const) {
-    const value = rest[name];
+    const value = name === "nodes" && defaults.services !== undefined ? undefined : rest[name];
     if (value !== undefined && value !== "") words.push(`--${name}`, quote(String(value)));
   }
   if (rest.client !== undefined) words.push("--set", quote(`client=${rest.client}`));
@@ -52,11 +57,25 @@ export function planFlags(given: PlanInput, defaults: PlanInput = {}): string {
   if (swarm === true) words.push("--swarm");
   for (const [group, settings] of Object.entries(rest)) {
     if (typeof settings !== "object" || Array.isArray(settings)) continue;
-    for (const [name, value] of Object.entries(settings)) {
-      if (value !== undefined) words.push("--set", quote(`${group}.${name}=${JSON.stringify(value)}`));
-    }
+    for (const [path, value] of settingsIn(group, settings, defaults))
+      if (value !== undefined) words.push("--set", quote(`${path}=${JSON.stringify(value)}`));
   }
   return words.join(" ");
+}
+
+/** By path. A swarm draws nothing of services, so what they have by default goes without saying. */
+function settingsIn(
+  group: string,
+  settings: object,
+  { services }: PlanInput,
+): (readonly [string, unknown])[] {
+  if (group !== "services")
+    return Object.entries(settings).map(([name, value]) => [`${group}.${name}`, value]);
+  return Object.entries(settings).flatMap(([service, own]) =>
+    Object.entries(own)
+      .filter(([name, value]) => JSON.stringify(value) !== JSON.stringify(services?.[service]?.[name]))
+      .map(([name, value]) => [`services.${service}.${name}`, value] as const),
+  );
 }
 
 function withoutDefaults(input: PlanInput, changed: PlanInput): PlanInput {

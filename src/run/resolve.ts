@@ -1,11 +1,12 @@
 /** From what a user asks for to the whole plan of a run. */
 
+import { withServices } from "../../cluster/services/settings.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import { drawSwarm, type SwarmOptions } from "../../core/search/swarm.ts";
 import { optionsOf } from "../../core/system.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
-import { parsePlan } from "../../systems/plan.ts";
+import { parsePlan, withBuiltinOptions } from "../../systems/plan.ts";
 import {
   builtins,
   clientOf,
@@ -17,19 +18,25 @@ import {
 } from "../registry.ts";
 import { faultsFor } from "./assemble.ts";
 
+/** Services recover in a second or two, and each of their operations costs more than one of a store. */
+const SERVICE_DEFAULTS: PlanInput = { duration: 20, faultInterval: 2 };
+const SERVICE_FAULTS: readonly string[] = ["kill", "pause", "partition", "lost-reply", "slowdown"];
+
 /**
  * `input`, and for a system that is not native what it leaves open: the system's defaults, else the first backend that runs it, a
  * workload that it has a client for, and those of the usual faults that can be injected there. Throws UsageError.
  */
 export function withDefaults(input: PlanInput, registry: Registry): PlanInput {
   const system = systemOf(input, registry);
-  if (isNative(system)) return input;
-  const asked: PlanInput = {
+  if (isNative(system)) return withServices(input, system);
+  const given: PlanInput = {
+    ...(system.services && SERVICE_DEFAULTS),
     place: defaultPlace(system, registry),
     workload: workloadsFor(system, registry).find(({ name }) => name !== "none")?.name,
     ...merged(system.defaults ?? {}, input),
     system: system.name,
   };
+  const asked = withServices(given, system);
   // What a system says a swarm draws from counts for more than the faults of its usual run.
   const declared = system.swarm?.faults ?? system.swarm?.allFaultsExcept;
   if (asked.swarm === true && declared !== undefined) return { ...asked, faults: input.faults };
@@ -39,10 +46,8 @@ export function withDefaults(input: PlanInput, registry: Registry): PlanInput {
   const fitting = registry.faults.filter(
     ({ name, leastNodes }) => can.includes(name) && leastNodes <= plan.nodes,
   );
-  return {
-    ...asked,
-    faults: parsePlan({}).faults.filter((name) => fitting.some((fault) => fault.name === name)),
-  };
+  const usual = system.services === undefined ? parsePlan({}).faults : SERVICE_FAULTS;
+  return { ...asked, faults: usual.filter((name) => fitting.some((fault) => fault.name === name)) };
 }
 
 /** The first backend that runs a system without being asked to. */
@@ -64,7 +69,7 @@ export function resolve(input: PlanInput, registry = builtins, drawing: SwarmOpt
   const [workload, options] = [workloadOf(plan, registry), optionsOf(system, plan)];
   const workloadOptions = { ...system.workloadDefaults?.(workload.name, options), ...plan.workloadOptions };
   // With these and the client's kind, the run can be checked where the system's code is missing.
-  return { ...plan, workloadOptions, client: clientOf(workload), [system.name]: options };
+  return withBuiltinOptions({ ...plan, workloadOptions, client: clientOf(workload), [system.name]: options });
 }
 
 /** Groups of settings are merged field by field; the workload's options go with the workload they were written for. */
@@ -76,6 +81,8 @@ function merged(defaults: PlanInput, input: PlanInput): PlanInput {
     const before = all[field];
     if (value !== undefined) all[field] = isGroup(before) && isGroup(value) ? { ...before, ...value } : value;
   }
+  for (const [name, settings] of Object.entries(input.services ?? {}))
+    all.services = { ...Object(all.services), [name]: { ...defaults.services?.[name], ...settings } };
   return all;
 }
 

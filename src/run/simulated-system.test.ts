@@ -132,8 +132,11 @@ describe("a simulated system of a user's", () => {
     const refuse = () => {
       throw new DefiniteError("not primary");
     };
-    const { result } = await tester({ node: (runtime) => serve(runtime, { read: refuse }) }).test();
-    expect(result.verdicts.find(({ checker }) => checker === "progress")?.reason).toContain("not primary");
+    const run = tester({ node: (runtime) => serve(runtime, { read: refuse }) }).test();
+    await expect(run).rejects.toMatchObject({
+      name: "UsageError",
+      message: expect.stringMatching(/node n1 .* is not ready: not primary/),
+    });
   });
 
   it("is invalid if its observer says so", async () => {

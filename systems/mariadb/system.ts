@@ -18,7 +18,7 @@ import {
 } from "../sql/levels.ts";
 import { connect, DATABASE, definite, driver, PORT } from "./connection.ts";
 
-const Options = z.object({
+const MariadbOptions = z.object({
   ...sqlOptions,
   /** innodb_snapshot_isolation, whose default depends on the version. */
   snapshotIsolation: z.boolean().default(false),
@@ -26,7 +26,7 @@ const Options = z.object({
   binary: z.string().min(1).optional(),
   image: z.string().min(1).default("mariadb:10.11"),
 });
-type Options = z.output<typeof Options>;
+export type MariadbOptions = z.output<typeof MariadbOptions>;
 
 /** It is not on the PATH of ordinary users. */
 const DEBIAN = "/usr/sbin/mariadbd";
@@ -37,7 +37,7 @@ const SNAPSHOT_READS: Guarantee = {
   allow: ["lost update", ...SNAPSHOT_ISOLATION.allow],
 };
 
-const database: Database<Options> = {
+const database: Database<MariadbOptions> = {
   connect: ({ address, timeoutMs }) => connect(address, timeoutMs),
   // From the manual's page SET TRANSACTION.
   guarantee: ({ isolation, snapshotIsolation }) =>
@@ -52,7 +52,7 @@ const database: Database<Options> = {
   definite,
 };
 
-function program({ listen, directory, backend, options, plan }: NodeContext<Options>): Program {
+function program({ listen, directory, backend, options, plan }: NodeContext<MariadbOptions>): Program {
   const installed = options.binary ?? (existsSync(DEBIAN) ? DEBIAN : "mariadbd");
   return {
     user: "nobody",
@@ -75,7 +75,7 @@ function program({ listen, directory, backend, options, plan }: NodeContext<Opti
 export const mariadb = defineSystem({
   name: "mariadb",
   summary: "MariaDB with InnoDB at any isolation level",
-  options: Options,
+  options: MariadbOptions,
   defaults: { nodes: 1, workload: "append", faultInterval: 5, duration: 20 },
   workloadDefaults: (workload, options) => checking(workload, database.guarantee(options)),
   check({ nodes }) {

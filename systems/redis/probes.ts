@@ -26,9 +26,10 @@ export async function ready(context: Context): Promise<void> {
 
 export async function leads(context: Context): Promise<boolean> {
   const [role] = await roleOf(context);
-  // Of independent nodes, n1 has the data.
+  // Of independent nodes, the first has the data.
   return (
-    role === "master" && (topologyOf(context.plan, context.options) === "sentinel" || context.node === "n1")
+    role === "master" &&
+    (topologyOf(context.plan, context.options) === "sentinel" || context.node === context.nodes[0])
   );
 }
 

@@ -1,0 +1,37 @@
+/** What every backend does alike when it boots: the order of start, and the error if a node does not come up. */
+import type { NodeId } from "../../core/history/op.ts";
+import { UsageError } from "../../core/plan.ts";
+import type { ServiceNodes } from "../../core/services.ts";
+
+/** Calls `start` for each service once it has resolved for all that the service depends on. */
+export async function inOrder<Each extends ServiceNodes>(
+  services: readonly Each[],
+  start: (service: Each) => Promise<void>,
+): Promise<void> {
+  const started = new Map<Each, Promise<void>>();
+  const once = (service: Each): Promise<void> => {
+    const needed = services.filter(({ name }) => service.dependsOn.includes(name));
+    if (!started.has(service))
+      started.set(
+        service,
+        needed.length === 0 ? start(service) : Promise.all(needed.map(once)).then(() => start(service)),
+      );
+    return started.get(service) as Promise<void>;
+  };
+  await Promise.all(services.map(once));
+}
+
+/** A node that never served proves nothing of the system: its set-up is wrong. `log` is the end of the node's. */
+export function bootFailure(
+  system: string,
+  node: NodeId,
+  what: string,
+  log?: readonly string[],
+  advice: readonly string[] = [],
+): UsageError {
+  const quoted =
+    log?.length === 0 ? ["It logged nothing."] : log && ["Its log ends:", ...log.map((line) => `  ${line}`)];
+  return new UsageError(
+    [`node ${node} of system ${system} ${what}`, ...(quoted ?? []), ...advice].join("\n"),
+  );
+}

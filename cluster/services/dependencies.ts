@@ -1,0 +1,71 @@
+/** Which service depends on which: as each declares, or else as its program shows by the addresses that it reads. */
+import { suggestion, UsageError } from "../../core/plan.ts";
+import type { ServiceAddresses } from "../../core/services.ts";
+import { optionsOf } from "../../core/system.ts";
+import type { NumberedPeer, ServiceNodeContext } from "../real/definition.ts";
+import type { SystemOfServices } from "./definition.ts";
+import type { Service } from "./services.ts";
+
+type Graph = Map<string, string[]>;
+
+/** By service, and without a cycle. Throws UsageError. */
+export function dependenciesOf(
+  services: readonly Service[],
+  system: SystemOfServices,
+  addresses: ServiceAddresses,
+): ReadonlyMap<string, readonly string[]> {
+  const names = services.map(({ name }) => name);
+  const graph: Graph = new Map(names.map((name) => [name, []]));
+  const declared = (name: string) => system.services?.[name]?.dependsOn;
+  for (const name of names)
+    for (const other of declared(name) ?? []) {
+      if (!names.includes(other))
+        throw new UsageError(
+          `service ${name} depends on ${other}, which is unknown; ${suggestion(other, names)}`,
+        );
+      if (reaches(graph, other, name))
+        throw new UsageError(`services ${name} and ${other} depend on each other; remove one dependsOn`);
+      graph.get(name)?.push(other);
+    }
+  // Of two services that read each other's address, the one that is declared first starts first.
+  for (const service of services.toReversed())
+    if (declared(service.name) === undefined)
+      for (const other of addressesRead(service, addresses))
+        if (!reaches(graph, other, service.name)) graph.get(service.name)?.push(other);
+  return graph;
+}
+
+function reaches(graph: Graph, from: string, to: string): boolean {
+  return from === to || (graph.get(from) ?? []).some((next) => reaches(graph, next, to));
+}
+
+function addressesRead(
+  { definition, nodes: names, plan }: Service,
+  addresses: ServiceAddresses,
+): Set<string> {
+  const read = new Set<string>();
+  const services = new Proxy(addresses, {
+    get(target, name: string) {
+      if (Object.hasOwn(target, name)) read.add(name);
+      return target[name];
+    },
+  });
+  const nodes = names.map((name, i) => ({ name, id: i + 1, address: name })) as [NumberedPeer];
+  const [node] = nodes;
+  try {
+    (definition as { program?(node: ServiceNodeContext): unknown }).program?.({
+      ...node,
+      listen: node.address,
+      directory: "/node",
+      nodes,
+      founding: true,
+      backend: plan.place === "docker" ? "docker" : "processes",
+      options: optionsOf(definition, plan),
+      plan,
+      services,
+    });
+  } catch {
+    // The backend calls the program again, and reports what is wrong with it.
+  }
+  return read;
+}

@@ -1,0 +1,53 @@
+/** Readiness probes that need no driver. In the simulator, their sockets are simulated. */
+import { get } from "node:http";
+import { connect } from "node:net";
+import type { ServiceContext } from "../../core/system.ts";
+
+export type Probe = (context: ServiceContext) => Promise<void>;
+
+/** Resolves if a GET of `path` has a status of 2xx. */
+export function respondsAt(path: string): Probe {
+  return ({ address: host, port, timeoutMs: timeout }) =>
+    new Promise((resolve, reject) => {
+      const request = get({ host, port, path, timeout, agent: false }, ({ statusCode = 0 }) => {
+        request.destroy();
+        if (statusCode >= 200 && statusCode < 300) resolve();
+        else reject(new Error(`GET ${path} has the status ${statusCode}`));
+      });
+      request.on("error", reject).on("timeout", () => request.destroy(new Error(`GET ${path} timed out`)));
+    });
+}
+
+/** Resolves if the first bytes of the reply to `request` match `expected`. */
+export function replies(request: Uint8Array | string, expected: RegExp): Probe {
+  return ({ address: host, port, timeoutMs: timeout }) => {
+    const socket = connect({ host, port, timeout }, () => socket.write(request));
+    return new Promise<void>((resolve, reject) => {
+      socket.on("error", reject).once("timeout", () => reject(new Error("it did not reply")));
+      socket.once("close", () => reject(new Error("it closed the connection")));
+      socket.once("data", (bytes) => {
+        const reply = bytes.toString("latin1");
+        if (expected.test(reply)) resolve();
+        else
+          reject(
+            new Error(
+              `it replied ${reply
+                .replace(/[^ -~]+/g, " ")
+                .trim()
+                .slice(0, 200)}`,
+            ),
+          );
+      });
+    }).finally(() => socket.destroy());
+  };
+}
+
+/** Resolves if the port accepts a connection. */
+export function accepts(host: string, port: number): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const socket = connect({ host, port }, () => {
+      socket.destroy();
+      resolve();
+    }).on("error", reject);
+  });
+}

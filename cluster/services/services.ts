@@ -1,0 +1,159 @@
+/**
+ * The services of one run. Every backend runs services, and a system that names none is its own only one. Each service
+ * sees the plan as if it were the whole system, so what was written for a system serves as a service unchanged.
+ */
+import type { NodeId } from "../../core/history/op.ts";
+import { type Plan, suggestion, UsageError } from "../../core/plan.ts";
+import { nodesOf, replicaNames, type ServiceAddresses, type ServiceNodes } from "../../core/services.ts";
+import { type ClientContext, optionsOf, type ServiceContext } from "../../core/system.ts";
+import type { ServiceBase, ServiceSettings, SystemOfServices } from "./definition.ts";
+import { dependenciesOf } from "./dependencies.ts";
+import { respondsAt } from "./probes.ts";
+
+export interface Service<System = SystemOfServices> extends ServiceNodes {
+  /** For messages: "service api", or "system etcd" if it is the only one. */
+  readonly label: string;
+  readonly definition: System & Pick<ServiceBase, "ports" | "url" | "restart">;
+  /** The plan with the service's replicas as `nodes`, and its options under the name of its definition. */
+  readonly plan: Plan;
+  /** Clients connect to it. */
+  readonly isEntry: boolean;
+}
+
+const known = new WeakMap<Plan, WeakMap<object, readonly Service[]>>();
+
+/** In the order of their nodes. `plan` is complete: see `withServices`. Throws UsageError. */
+export function servicesOf<System extends SystemOfServices>(
+  system: System,
+  plan: Plan,
+): readonly Service<System>[] {
+  const { name, services: declared } = system;
+  if (declared === undefined) {
+    const label = `system ${name}`;
+    const nodes = system.nodeNames?.(plan) ?? nodesOf(plan);
+    return [{ name, label, definition: system, plan, nodes, dependsOn: [], isEntry: true }];
+  }
+  const ofPlan = known.get(plan) ?? new WeakMap();
+  known.set(plan, ofPlan);
+  if (!ofPlan.has(system)) ofPlan.set(system, namedServices(system, plan));
+  return ofPlan.get(system) as readonly Service<System>[];
+}
+
+export function serviceAt<Each extends ServiceNodes>(services: readonly Each[], node: NodeId): Each {
+  const found = services.length === 1 ? services[0] : services.find(({ nodes }) => nodes.includes(node));
+  if (found === undefined) throw new Error(`no node is called ${node}`);
+  return found;
+}
+
+export function entryOf<System>(services: readonly Service<System>[]): Service<System> {
+  return services.find(({ isEntry }) => isEntry) as Service<System>;
+}
+
+export function portsOf(services: readonly Service[]): number[] {
+  return [...new Set(services.flatMap(({ definition }) => definition.ports ?? []))];
+}
+
+/** The definitions of a system's services as a backend finds them, or the system itself. */
+export function definitionsOf<System extends SystemOfServices>(
+  system: System,
+): readonly (Omit<System, "name"> & Pick<ServiceSettings, "simulatedAs">)[] {
+  return system.services === undefined ? [system] : (Object.values(system.services) as unknown as System[]);
+}
+
+export function addressesOf(
+  services: readonly Service[],
+  addressOf: (node: NodeId) => string,
+): ServiceAddresses {
+  const entries = services.map(({ name, nodes: names, definition, plan }) => {
+    const [port = 0] = definition.ports ?? [];
+    const nodes = names.map((node) => ({ name: node, address: addressOf(node) }));
+    const urls = nodes.map(
+      ({ address }) =>
+        definition.url?.({ address, port, options: optionsOf(definition, plan) }) ??
+        `http://${address}:${port}`,
+    );
+    return [name, { address: nodes[0]?.address, port, url: urls[0], urls, nodes }];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** What the clients and probes of one of the service's nodes get. */
+export function contextIn(
+  { name, definition }: Service,
+  services: ServiceAddresses,
+  context: ClientContext,
+): ServiceContext {
+  return { ...context, service: name, port: definition.ports?.[0] ?? 0, services };
+}
+
+function namedServices(system: SystemOfServices, plan: Plan): readonly Service[] {
+  const plain = Object.entries(system.services ?? {}).map(([name, service]) =>
+    serviceOf(name, service, system, plan),
+  );
+  const dependencies = dependenciesOf(
+    plain,
+    system,
+    addressesOf(plain, (node) => node),
+  );
+  const linked = plain.map((service) => ({ ...service, dependsOn: dependencies.get(service.name) ?? [] }));
+  const entry = chooseEntry(linked, system);
+  return linked.map((service) => (service === entry ? asEntry(service, system, plan) : service));
+}
+
+function serviceOf(name: string, given: ServiceBase, system: SystemOfServices, whole: Plan): Service {
+  const { replicas = 1, ...settings } = whole.services?.[name] ?? {};
+  const standIn = whole.place === "simulated" ? given.simulatedAs?.(settings) : undefined;
+  const { ready, ...service } =
+    standIn === undefined ? given : { ...(given.url && { url: given.url }), ...standIn };
+  // A service without options of its own has the system's.
+  const hasOwn = service.options !== undefined;
+  const identity = hasOwn
+    ? { name: service.name ?? name }
+    : { name: system.name, ...(system.options && { options: system.options }) };
+  const options = hasOwn && { [identity.name]: standIn === undefined ? settings : (standIn.settings ?? {}) };
+  const probe = typeof ready === "string" ? respondsAt(ready) : ready;
+  return {
+    name,
+    label: `service ${name}`,
+    definition: { ...service, ...identity, ...(probe && { ready: probe }) },
+    plan: { ...whole, nodes: replicas, ...options },
+    nodes: replicaNames(name, replicas),
+    dependsOn: [],
+    isEntry: false,
+  };
+}
+
+function chooseEntry(services: readonly Service[], { name, entry }: SystemOfServices): Service {
+  if (entry !== undefined) {
+    const names = services.map((service) => service.name);
+    if (names.includes(entry)) return services[names.indexOf(entry)] as Service;
+    throw new UsageError(
+      `system ${name} has no service ${entry} for its clients; ${suggestion(entry, names)}`,
+    );
+  }
+  const listening = services.filter(({ definition }) => definition.ports?.[0] !== undefined);
+  const outermost = listening.filter(
+    (each) => !services.some(({ dependsOn }) => dependsOn.includes(each.name)),
+  );
+  // A database that nothing seems to use is still no likelier an entry than the user's own program.
+  const own = (some: readonly Service[]) => some.findLast(({ definition }) => definition.url === undefined);
+  return (own(outermost) ?? own(listening) ?? listening.at(-1) ?? services.at(-1)) as Service;
+}
+
+/** The system's own `setup` and `ready` speak to the service that its clients do. */
+function asEntry(service: Service, system: SystemOfServices, plan: Plan): Service {
+  const own = service.definition;
+  const ofSystem = (context: ServiceContext): ServiceContext => ({
+    ...context,
+    plan,
+    options: optionsOf(system, plan),
+  });
+  const inTurn = (hook: "setup" | "ready") =>
+    system[hook] && {
+      async [hook](context: ServiceContext): Promise<void> {
+        await own[hook]?.(context);
+        await system[hook]?.(ofSystem(context));
+      },
+    };
+  return { ...service, isEntry: true, definition: { ...own, ...inTurn("setup"), ...inTurn("ready") } };
+}

@@ -1,0 +1,22 @@
+/** When a node that has ended by itself is started again, as Kubernetes or systemd would, and not reported as a crash. */
+import type { Nanos } from "../../core/history/op.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
+import type { Service } from "./services.ts";
+
+export const RESTART_DELAY: Nanos = SECOND;
+/** A program that ends within this time has failed to start. */
+const STARTING: Nanos = 10 * SECOND;
+
+export interface Incarnation {
+  /** It started after the boot, and before the last fault was healed and all nodes served. */
+  readonly startedAmidFaults: boolean;
+  readonly age: Nanos;
+}
+
+/** Most programs exit if their database is down when they start, and rely on a supervisor for that. */
+export function isRestarted(
+  { definition, dependsOn }: Service,
+  { startedAmidFaults, age }: Incarnation,
+): boolean {
+  return definition.restart ?? (dependsOn.length > 0 && startedAmidFaults && age < STARTING);
+}

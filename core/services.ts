@@ -1,0 +1,70 @@
+/** The services of a plan, and the names of their nodes. A plan alone tells them, so a stored run needs no code. */
+import type { NodeId } from "./history/op.ts";
+import type { PlanInput } from "./plan.ts";
+
+/** A service as faults see it. */
+export interface ServiceNodes {
+  readonly name: string;
+  readonly nodes: readonly NodeId[];
+  /** The services that it connects to. They are ready before it first starts. */
+  readonly dependsOn: readonly string[];
+  /** What the backend can do to other services but not to this one, and why. */
+  readonly lacks?: { readonly [ability: string]: string | undefined };
+}
+
+/** Where the nodes of a service are. */
+export interface ServiceAddress {
+  /** Of the first node, as are `port` and `url`. */
+  readonly address: string;
+  /** The first of the service's `ports`; 0 if it has none. */
+  readonly port: number;
+  /** What a driver connects to, such as `postgres://…`; by default `http://ADDRESS:PORT`. */
+  readonly url: string;
+  /** One for each node. */
+  readonly urls: readonly string[];
+  readonly nodes: readonly { readonly name: NodeId; readonly address: string }[];
+}
+
+export type ServiceAddresses<Name extends string = string> = { readonly [name in Name]: ServiceAddress };
+
+type Sized = Pick<PlanInput, "services">;
+
+/** The nodes of a system without services: n1, n2, … */
+export function nodeNames(count: number): NodeId[] {
+  return Array.from({ length: count }, (_, i) => `n${i + 1}`);
+}
+
+/** api-1, api-2, … */
+export function replicaNames(service: string, replicas = 1): NodeId[] {
+  return Array.from({ length: replicas }, (_, i) => `${service}-${i + 1}`);
+}
+
+/** All nodes of a plan, service by service. */
+export function nodesOf({ nodes, services }: Sized & { readonly nodes: number }): NodeId[] {
+  if (services === undefined) return nodeNames(nodes);
+  return Object.entries(services).flatMap(([name, { replicas }]) => replicaNames(name, replicas));
+}
+
+/** The names that resolve to a node: its own, and for the first replica that of its service. */
+export function hostNames(node: NodeId): string[] {
+  return node.endsWith("-1") ? [node, node.slice(0, -2)] : [node];
+}
+
+/** The number that a node's name ends with: 2 for n2 and for api-2. */
+export function replicaNumber(node: NodeId): number {
+  return Number(/\d+$/.exec(node)?.[0]);
+}
+
+/** The services into which a fault that has these `needs` can be injected. */
+export function servicesFor(
+  needs: readonly string[],
+  services: readonly ServiceNodes[] | undefined,
+): readonly ServiceNodes[] | undefined {
+  return services?.filter(({ lacks }) => needs.every((ability) => lacks?.[ability] === undefined));
+}
+
+/** `plan` with another number of replicas of one service. */
+export function withReplicas<Given extends Sized>(plan: Given, service: string, replicas: number): Given {
+  const services = { ...plan.services, [service]: { ...plan.services?.[service], replicas } };
+  return { ...plan, services, nodes: nodesOf({ nodes: 0, services }).length };
+}

@@ -1,0 +1,27 @@
+/** Redis as a service of a system. */
+import { replies } from "../../cluster/services/probes.ts";
+import { UsageError } from "../../core/plan.ts";
+import { defineService, type SharedService } from "../define.ts";
+import { type ServiceOptions, serviceOf } from "../service.ts";
+import type { RedisOptions } from "./options.ts";
+import { redis as system } from "./system.ts";
+
+/**
+ * A Redis or Valkey server. Several `replicas` are independent servers, as Redlock needs, each with an entry in `urls`.
+ *
+ * @example
+ * services: { cache: redis({ persistence: "none" }) }
+ */
+export function redis(options: ServiceOptions<RedisOptions> = {}): SharedService {
+  const { leads: _, ...service } = serviceOf<RedisOptions>(system, { topology: "independent", ...options });
+  return defineService({
+    ...service,
+    url: ({ address, port }) => `redis://${address}:${port}`,
+    // A server that still loads its data accepts the connection, and replies with an error.
+    ready: replies("PING\r\n", /^\+PONG/),
+    check({ nodes }, { topology }) {
+      if (topology === "sentinel" && nodes < 3)
+        throw new UsageError("redis() needs at least 3 replicas for the topology sentinel");
+    },
+  });
+}

@@ -1,0 +1,10 @@
+/** ZooKeeper as a service of a system. */
+import { defineService, type SharedService } from "../define.ts";
+import { type ServiceOptions, serviceOf } from "../service.ts";
+import type { ZooKeeperOptions } from "./options.ts";
+import { zookeeper as system } from "./system.ts";
+
+/** A ZooKeeper server or ensemble. Its `urls`, joined by commas, are a connection string. */
+export function zookeeper(options: ServiceOptions<ZooKeeperOptions> = {}): SharedService {
+  return defineService({ ...serviceOf(system, options), url: ({ address, port }) => `${address}:${port}` });
+}
