@@ -38,8 +38,10 @@ const SOURCES = {
   mount: "mount",
   nft: "nftables",
   nsenter: "util-linux",
+  setarch: "util-linux",
   setpriv: "util-linux",
   ss: "iproute2",
+  tar: "tar",
   unshare: "util-linux",
 };
 

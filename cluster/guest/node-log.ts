@@ -3,7 +3,7 @@ import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Verdict } from "../../core/checker.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
-import type { NodeId } from "../../core/history/op.ts";
+import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { WALL_EPOCH } from "../../core/runtime/world.ts";
 import type { LogPatterns } from "../real/definition.ts";
@@ -13,9 +13,9 @@ import type { Machines } from "../simulated/machines.ts";
 /** The trace of a line. */
 const LOG = "log";
 /** Lines of a node that are written to its file; the last ones stay. */
-const KEPT = 100_000;
+export const KEPT = 100_000;
 /** Lines of a log that an error shows, and characters of each. */
-const SHOWN = 15;
+export const SHOWN = 15;
 const QUOTED = 300;
 
 /** The log of one incarnation. */
@@ -90,17 +90,21 @@ export class NodeLogs {
   write(directory: string): void {
     mkdirSync(directory, { recursive: true });
     for (const [node, events] of this.#kept) {
-      const lines = events.map(({ time, kind, detail }) => {
-        const stamp = new Date(WALL_EPOCH / MILLISECOND + time / MILLISECOND).toISOString();
-        return `${stamp} ${kind === LOG ? detail.line : `-- ${MARKS[kind]}`}\n`;
-      });
+      const lines = events.map(({ time, kind, detail }) =>
+        logLine(time, kind === LOG ? String(detail.line) : `-- ${MARKS[kind]}`),
+      );
       appendFileSync(join(directory, `${node}.log`), lines.join(""));
     }
   }
 }
 
+/** A line of NODE.log. */
+export function logLine(time: Nanos, text: string): string {
+  return `${new Date(WALL_EPOCH / MILLISECOND + time / MILLISECOND).toISOString()} ${text}\n`;
+}
+
 /** The simulator's events that a log shows between the lines. */
-const MARKS: { readonly [kind: string]: string } = {
+export const MARKS: { readonly [kind: string]: string } = {
   "process-started": "started",
   "process-ended": "ended",
   "process-paused": "paused",

@@ -18,7 +18,7 @@ import { launchesOf, type System } from "./launch.ts";
 import { type Life, NodeLogs } from "./node-log.ts";
 
 /** How long a node may take to shut down before it is killed. */
-const SHUTDOWN: Nanos = 10 * SECOND;
+export const SHUTDOWN: Nanos = 10 * SECOND;
 
 interface GuestNode {
   readonly launch: Launch;

@@ -1,25 +1,26 @@
 /** What a system says to run its real server inside the simulator, in lock-step. */
+import type { Plan } from "../../core/plan.ts";
 import type { SystemBase } from "../../core/system.ts";
 import type { Command, RealSystem } from "../real/definition.ts";
 
 export interface LockstepSystem<Options = unknown>
   extends SystemBase<Options>,
-    Pick<RealSystem<Options>, "install" | "logs"> {
-  readonly lockstep?: Lockstep<Options>;
-}
-
-export interface Lockstep<Options = unknown> {
-  /** The TCP port of the node on the simulated network. */
-  readonly port: number;
-  /** Called for every run, and before it as a check: it must have no side effects. Throws UsageError. */
-  server(options: Options): Server;
+    Pick<RealSystem<Options>, "install" | "logs" | "ports"> {
+  /**
+   * The server that a node runs. The node listens at the first of `ports`, and cannot reach other nodes. Called for every run, and before it as a
+   * check: it must have no side effects. Throws UsageError.
+   */
+  lockstep?(options: Options, nodes: number): Server;
+  /** Imports what its clients would import on first use: a simulated run cannot wait for a real file. */
+  loadDrivers?(): Promise<unknown>;
 }
 
 /** An installed program that is linked with glibc. It runs in the node's directory, which survives a kill. */
 export interface Server {
-  /** Stays in the foreground. */
-  readonly command: Command;
-  /** The Unix socket that the command listens on, by its path in the node's directory. */
+  /** A path, or a name on the PATH. It has to stay in the foreground. */
+  readonly program: string;
+  args(plan: Plan): Command;
+  /** The Unix socket that it listens on, by its path in the node's directory. */
   readonly socket: string;
   /** Whether it forks a process for each connection. */
   readonly forks?: boolean;
@@ -34,13 +35,16 @@ export interface Server {
 /** A directory that is built once and cached. */
 export interface Template {
   /** Everything that the content depends on, besides the server's program. */
-  readonly key: readonly string[];
+  key(): readonly string[];
   /** Rejects with UsageError. */
   build(builder: TemplateBuilder): Promise<void>;
 }
 
 /** Runs programs in the template's directory, in real time, but with a fixed wall clock and seeded randomness. */
 export interface TemplateBuilder {
+  /** The server's file, and the template's directory as these programs see it. */
+  readonly program: string;
+  readonly directory: string;
   /** Rejects with UsageError, which quotes the output, unless the command exits with 0. `what` names it there. */
   run(what: string, command: Command, input?: string): Promise<void>;
   /** Makes the server's socket reachable for this user at a TCP port of 127.0.0.1, until `use` has settled. */

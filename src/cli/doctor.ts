@@ -7,6 +7,7 @@ import pc from "picocolors";
 import { tryDocker } from "../../cluster/docker/abilities.ts";
 import { lacksFuse } from "../../cluster/fuse/mounts.ts";
 import { lacksCommands, serverBundle } from "../../cluster/installation.ts";
+import { lacksSandbox } from "../../cluster/lockstep/sandbox.ts";
 import { lacksNamespaces } from "../../cluster/processes/namespaces.ts";
 import { lacksClocks } from "../../cluster/real/clocks.ts";
 import { lacksDetour } from "../../cluster/real/packet-tunnel.ts";
@@ -75,6 +76,7 @@ async function examine(): Promise<{ readonly [name: string]: Finding }> {
     "packet faults": unless(lacksDetour()),
     "clock faults": unless(lacksClocks()),
     "disk faults": unless(lacksFuse()),
+    "real servers in the simulator": unless(lacksSandbox()),
     Docker:
       "lacks" in daemon
         ? daemon

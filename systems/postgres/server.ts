@@ -1,12 +1,25 @@
 /** What a node of PostgreSQL runs: n1 is the primary, n2 its standby. */
 import { existsSync, readdirSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import type { Command, NodeContext, Program } from "../../cluster/real/definition.ts";
+import { quoted } from "../../cluster/shell.ts";
+import type { Plan } from "../../core/plan.ts";
+import { scriptsOf } from "./migrations.ts";
 import type { PostgresOptions } from "./options.ts";
 
 /** Not the usual one, which a server of the machine may hold on all addresses. */
 export const PORT = 15432;
 export const USER = "faultline";
+export const DATABASE = "postgres";
+/** SIGTERM would wait for all clients to leave. */
+export const STOP_SIGNAL = "SIGINT";
+
+type Settings = { readonly [name: string]: string | number };
+
+const CLUSTER = [`--username=${USER}`, "--pgdata=data"];
+/** Arguments: pg_ctl, the server's flags, and the command to run while the server is up. */
+const WITH_SERVER = `"$0" -D data -s -w -l early.log -o "$1" start || { cat early.log; exit 1; }
+shift; "$@" >/dev/null; status=$?; "$0" -D data -s -w stop; exit $status`;
 
 /** Debian keeps the server's programs off the PATH, in a directory for each version. */
 const DEBIAN = "/usr/lib/postgresql";
@@ -16,41 +29,75 @@ const UNTIL_IT_WORKS = ["sh", "-c", 'until "$@"; do sleep 0.3; done', "sh"];
 
 export function program(node: NodeContext<PostgresOptions>): Program {
   const { id, listen, directory, nodes, backend, options } = node;
-  const bin = backend === "docker" ? "" : (options.bin ?? newestOfDebian());
-  // Syncing thousands of new files would take longer than a short run.
+  const bin = backend === "docker" ? "" : binOf(options);
   const init: Command =
     id === 1
-      ? [join(bin, "initdb"), "--no-sync", "--no-locale", "--wal-segsize=1", "--auth=trust"]
+      ? initdb(bin)
       : [
           ...[...UNTIL_IT_WORKS, join(bin, "pg_basebackup"), "--no-sync", "--checkpoint=fast"],
-          ...["--write-recovery-conf", `--host=${nodes[0].address}`, `--port=${PORT}`],
+          ...["--write-recovery-conf", `--host=${nodes[0].address}`, `--port=${PORT}`, ...CLUSTER],
         ];
   const settings = {
     listen_addresses: listen,
     port: PORT,
     unix_socket_directories: "",
     hba_file: `${directory}/hba.conf`,
-    shared_buffers: "16MB",
-    // A commit that waits for the standby keeps its connection when the client has given up.
-    max_connections: 100 + 2 * node.plan.concurrency,
-    deadlock_timeout: "20ms",
-    log_min_error_statement: "fatal",
+    ...settingsOf(node.plan),
     ...(nodes.length > 1 && replication(node)),
   };
+  const scripts = (id === 1 ? scriptsOf(options) : []).map(
+    ({ name, sql }, i) => [`sql/${i + 1}-${basename(name)}`, sql] as const,
+  );
+  // At a port of its own, which no client knows.
+  const early = { ...settings, port: PORT + 1, synchronous_standby_names: "" };
+  const apply = [
+    ...["sh", "-c", WITH_SERVER, join(bin, "pg_ctl"), quoted(flagsOf(early))],
+    ...[...psql(bin), `--host=${listen}`, `--port=${early.port}`],
+    ...scripts.map(([file]) => `--file=${file}`),
+  ];
   return {
     user: "nobody",
-    files: { "hba.conf": "host all all all trust\nhost replication all all trust\n" },
-    init: [[...init, `--username=${USER}`, "--pgdata=data"]],
-    command: [
-      ...[join(bin, "postgres"), "-D", "data"],
-      ...Object.entries(settings).map(([name, value]) => `--${name}=${value}`),
-    ],
-    // SIGTERM would wait for all clients to leave.
-    stopSignal: "SIGINT",
+    files: {
+      "hba.conf": "host all all all trust\nhost replication all all trust\n",
+      ...Object.fromEntries(scripts),
+    },
+    init: scripts.length > 0 ? [init, apply] : [init],
+    command: [join(bin, "postgres"), "-D", "data", ...flagsOf(settings)],
+    stopSignal: STOP_SIGNAL,
   };
 }
 
-function replication({ id, options }: NodeContext<PostgresOptions>): Record<string, string | number> {
+/** Empty for the PATH. */
+export function binOf({ bin }: PostgresOptions): string {
+  return bin ?? newestOfDebian();
+}
+
+/** Syncing thousands of new files would take longer than a short run. */
+export function initdb(bin: string): Command {
+  return [join(bin, "initdb"), "--no-sync", "--no-locale", "--wal-segsize=1", "--auth=trust", ...CLUSTER];
+}
+
+export function psql(bin: string): Command {
+  const session = [`--username=${USER}`, `--dbname=${DATABASE}`];
+  return [join(bin, "psql"), "--no-psqlrc", "--quiet", "--set=ON_ERROR_STOP=1", ...session];
+}
+
+/** Those of every backend. */
+export function settingsOf({ concurrency }: Plan): Settings {
+  return {
+    shared_buffers: "16MB",
+    // A commit that waits for the standby keeps its connection when the client has given up.
+    max_connections: 100 + 2 * concurrency,
+    deadlock_timeout: "20ms",
+    log_min_error_statement: "fatal",
+  };
+}
+
+export function flagsOf(settings: Settings): string[] {
+  return Object.entries(settings).map(([name, value]) => `--${name}=${value}`);
+}
+
+function replication({ id, options }: NodeContext<PostgresOptions>): Settings {
   if (id === 1) return { wal_keep_size: "1GB", synchronous_standby_names: options.synchronous ? "*" : "" };
   // The other half of the time is counted in failover.ts.
   return { wal_receiver_timeout: Math.round(options.failoverMs / 2), wal_retrieve_retry_interval: 50 };

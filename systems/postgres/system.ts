@@ -6,6 +6,7 @@ import type { Database } from "../sql/database.ts";
 import { checking, LEVELS, READ_COMMITTED, SERIALIZABLE, SNAPSHOT_ISOLATION } from "../sql/levels.ts";
 import { definite, driver } from "./connection.ts";
 import { failoverOf } from "./failover.ts";
+import { lockstep } from "./lockstep.ts";
 import { PostgresOptions } from "./options.ts";
 import { PORT, program } from "./server.ts";
 
@@ -38,6 +39,8 @@ export const postgres = defineSystem({
   },
   install: "apt-get install postgresql",
   program,
+  lockstep,
+  loadDrivers: driver.load,
   image: ({ image }) => ({ name: image, entrypoint: [] }),
   versions: { options: (word, backend) => (backend === "docker" ? { image: word } : { bin: word }) },
   ports: [PORT],

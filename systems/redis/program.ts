@@ -8,7 +8,7 @@ export const SENTINEL_PORT = 26380;
 /** What Sentinels call the primary and its replicas. */
 export const GROUP = "faultline";
 
-const PERSISTENCE: { readonly [name in RedisOptions["persistence"]]: readonly string[] } = {
+export const PERSISTENCE: { readonly [name in RedisOptions["persistence"]]: readonly string[] } = {
   "aof-always": ['save ""', "appendonly yes", "appendfsync always"],
   "aof-everysec": ['save ""', "appendonly yes", "appendfsync everysec"],
   rdb: ["save 1 1"],

@@ -4,6 +4,7 @@ import { register, set } from "./clients.ts";
 import { ioredis } from "./connection.ts";
 import { lockedCounter } from "./locked-counter.ts";
 import { lock } from "./locks.ts";
+import { lockstep } from "./lockstep.ts";
 import { checkOptions, RedisOptions } from "./options.ts";
 import { leads, ready } from "./probes.ts";
 import { logs, PORT, program, SENTINEL_PORT } from "./program.ts";
@@ -19,6 +20,8 @@ export const redis = defineSystem({
   },
   install: "apt-get install redis-server",
   program,
+  lockstep,
+  loadDrivers: ioredis.load,
   image: ({ image }) => ({ name: image, entrypoint: [] }),
   ports: [PORT, SENTINEL_PORT],
   logs,

@@ -1,0 +1,130 @@
+/** PostgreSQL in the simulator. */
+import { readFileSync, realpathSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { Filter, Server, TemplateBuilder } from "../../cluster/lockstep/definition.ts";
+import { UsageError } from "../../core/plan.ts";
+import { digestOfInputs, migrate } from "./migrate.ts";
+import { type Script, scriptsOf } from "./migrations.ts";
+import type { PostgresOptions } from "./options.ts";
+import { binOf, flagsOf, initdb, PORT, psql, STOP_SIGNAL, settingsOf } from "./server.ts";
+
+const SETTINGS = {
+  listen_addresses: "",
+  port: PORT,
+  // Relative to the data directory.
+  unix_socket_directories: ".",
+  // Only kills are simulated, and those keep the page cache.
+  fsync: "off",
+  // Unlike files in /dev/shm, these end with the server's namespace.
+  dynamic_shared_memory_type: "sysv",
+  // A backend's crash then ends the node, which is a finding.
+  restart_after_crash: "off",
+  jit: "off",
+};
+
+/** Nothing may happen that depends on how long the build takes. */
+const WHILE_BUILDING = {
+  ...SETTINGS,
+  autovacuum: "off",
+  wal_level: "minimal",
+  max_wal_senders: 0,
+  max_logical_replication_workers: 0,
+  max_parallel_workers: 0,
+  bgwriter_lru_maxpages: 0,
+  checkpoint_timeout: "1d",
+};
+
+export function lockstep(options: PostgresOptions, nodes: number): Server {
+  if (nodes > 1)
+    throw new UsageError("a standby of PostgreSQL cannot be simulated; use --nodes 1, or --place processes");
+  const scripts = scriptsOf(options);
+  return {
+    program: join(binOf(options), "postgres"),
+    args: (plan) => ["-D", "data", ...flagsOf({ ...settingsOf(plan), ...SETTINGS })],
+    socket: `data/.s.PGSQL.${PORT}`,
+    forks: true,
+    stopSignal: STOP_SIGNAL,
+    template: {
+      key: () => [
+        JSON.stringify([initdb(""), WHILE_BUILDING, options.migrate]),
+        ...scripts.map(({ sql }) => sql),
+        options.migrate === undefined ? "" : digestOfInputs(options),
+      ],
+      build: (builder) => build(builder, scripts, options),
+    },
+    filter,
+  };
+}
+
+async function build(
+  builder: TemplateBuilder,
+  scripts: readonly Script[],
+  options: PostgresOptions,
+): Promise<void> {
+  const { program, directory } = builder;
+  if (!readFileSync(program).includes("RAND_bytes"))
+    throw new UsageError(
+      `${program} was built without OpenSSL, so its randomness cannot be seeded; use another build`,
+    );
+  const bin = dirname(realpathSync(program));
+  await builder.run("initdb", initdb(bin));
+  const command = options.migrate;
+  if (scripts.length === 0 && command === undefined) return;
+  const control = [join(bin, "pg_ctl"), "-D", "data", "--wait"];
+  await builder.run("the start of PostgreSQL", [
+    ...control,
+    "-o",
+    flagsOf(WHILE_BUILDING).join(" "),
+    "start",
+  ]);
+  const client = [
+    ...psql(bin),
+    `--host=${directory}/data`,
+    `--port=${PORT}`,
+    "--output=/dev/null",
+    "--file=-",
+  ];
+  for (const { name, sql } of scripts) await builder.run(name, client, sql);
+  if (command !== undefined) await builder.forward((port) => migrate(command, "127.0.0.1", port));
+  await builder.run("the stop of PostgreSQL", [...control, "stop"]);
+}
+
+/** Calls of functions that show the machine's files, or their real times. */
+const REFUSED = /\b(pg_stat_file|pg_ls_\w*dir|pg_read_(?:binary_)?file)\s*\(/i;
+/** A literal or a comment may name them. */
+const NOT_CODE = /'[^']*'|--.*|\/\*[\s\S]*?\*\/|(\$\w*\$)[\s\S]*?\1/g;
+/** Requests for encryption, after which the client sends its startup message. */
+const NEGOTIATIONS = [80_877_103, 80_877_104];
+
+/** Reads the SQL in Query and Parse messages. */
+export function filter(): Filter {
+  let pending: Buffer[] = [];
+  let length = 0;
+  let needed = 0;
+  let hasStarted = false;
+  return {
+    request(bytes) {
+      pending.push(bytes);
+      length += bytes.length;
+      if (length < needed) return undefined;
+      let rest = pending.length === 1 ? bytes : Buffer.concat(pending);
+      for (;;) {
+        // Only the messages of a session that has started begin with a type.
+        const header = hasStarted ? 5 : 8;
+        const at = hasStarted ? 1 : 0;
+        needed = rest.length < header ? header : Math.max(header, at + rest.readUInt32BE(at));
+        if (rest.length < needed) break;
+        if (!hasStarted) hasStarted = !NEGOTIATIONS.includes(rest.readUInt32BE(4));
+        else if ("QP".includes(rest.toString("latin1", 0, 1))) {
+          const sql = rest.toString("latin1", header, needed);
+          const name = REFUSED.test(sql) ? REFUSED.exec(sql.replace(NOT_CODE, ""))?.[1] : undefined;
+          if (name !== undefined) return `the function ${name}`;
+        }
+        rest = rest.subarray(needed);
+      }
+      pending = rest.length === 0 ? [] : [rest];
+      length = rest.length;
+      return undefined;
+    },
+  };
+}
