@@ -82,7 +82,7 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
   abandonBoot(): string | UsageError | undefined {
     const { hooks, world } = this.#machines;
     if (hooks.abandonBoot !== undefined) return hooks.abandonBoot();
-    if (this.#wasReady) return undefined;
+    if (this.#setup === undefined || this.#wasReady) return undefined;
     const [crash] = world.crashes;
     if (crash !== undefined) return this.#bootFailure(crash.node, `crashed at boot: ${String(crash.error)}`);
     if (world.now < BOOT_LIMIT) return undefined;
