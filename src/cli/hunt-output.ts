@@ -3,6 +3,7 @@ import pc from "picocolors";
 import { counted } from "../../reports/html/format.ts";
 import type { Hunter } from "../hunt/hunter.ts";
 import type { BrokenTrials, Finding } from "../hunt/ledger.ts";
+import { UNDECLARED } from "../hunt/space.ts";
 import type { Covered, HuntCoverage, HuntSummary } from "../hunt/summary.ts";
 import type { Project } from "../project/config.ts";
 import { isDeterministic } from "../registry.ts";
@@ -36,6 +37,7 @@ export function summaryText(summary: HuntSummary, cpuSeconds: number, project: P
     `${counted(operations, "operation")} in ${Math.round(seconds)} ${unit}, ${cpuSeconds.toFixed(1)} CPU-seconds`,
     // If too little was checked, the gaps are the news.
     ...coverageLines(coverage, total, isVerbose() || summary.validity === "unknown"),
+    ...untriedLines(coverage),
     ...broken.flatMap((each) => brokenLines(each, project)),
     ...findings.flatMap((finding, i) => findingLines(finding, i + 1, isDeterministic(summary))),
   ]);
@@ -87,7 +89,7 @@ function coverageLines(coverage: HuntCoverage, trials: number, inDetail: boolean
     ...listed("functions that never succeeded", functions.missed),
     ...listed("coverage points never reached", points.missed),
     ...assertions.unmet.map((sentence) => `  ${brief(sentence)}`),
-    ...leftOutLines(leftOut),
+    ...leftOutLines(leftOut.filter(({ reason }) => reason !== UNDECLARED)),
   ];
   const growth = `${counted(features, "feature")}, the last new one in trial ${lastGrowth} of ${trials}`;
   const line = `${pc.bold("covered:")} ${covered.join(", ")}`;
@@ -97,6 +99,17 @@ function coverageLines(coverage: HuntCoverage, trials: number, inDetail: boolean
     line,
     ...(features > 0 ? [`  ${growth}`] : []),
     ...(missed.length > 0 ? [pc.bold("not covered:"), ...missed] : []),
+  ];
+}
+
+/** Always shown: "8 of 8 faults" would read as all that there are. */
+function untriedLines({ faults, leftOut }: HuntCoverage): string[] {
+  const untried = leftOut.filter(({ reason }) => reason === UNDECLARED).map(({ name }) => printable(name));
+  if (untried.length === 0) return [];
+  const example = printable([...faults.covered, ...faults.missed, untried[0]].join(","));
+  return [
+    `${pc.bold("not tried:")} ${counted(untried.length, "fault")} that the system does not declare: ${untried.join(", ")}`,
+    `  to add those that it should survive, list them in its swarm.faults, or name all to try: --faults ${example}`,
   ];
 }
 

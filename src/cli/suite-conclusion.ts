@@ -8,14 +8,14 @@ import { CampaignDirectory } from "../store/campaign-directory.ts";
 import type { SuiteDirectory } from "../store/suite-directory.ts";
 import { renderJUnit, renderMarkdown } from "../suite/ci-output.ts";
 import { isolationLines, type Measured } from "../suite/isolation-table.ts";
-import { evidence, renderSuite, sinceWords, suiteSentence } from "../suite/page.ts";
+import { evidence, renderSuite, sinceWords, suiteSentence, whyInconclusive } from "../suite/page.ts";
 import type { Cell } from "../suite/suite.ts";
 import { type SuiteSummary, suiteExitCode, summarize } from "../suite/summary.ts";
 import type { Trial } from "../suite/trial.ts";
 import { resumeLine } from "./campaign.ts";
 import type { QueueFlags } from "./executor.ts";
 import { printJson } from "./output.ts";
-import { printable } from "./terminal.ts";
+import { printable, warn } from "./terminal.ts";
 
 export function concludeSuite(
   directory: SuiteDirectory,
@@ -33,12 +33,27 @@ export function concludeSuite(
   directory.write("junit.xml", renderJUnit(summary));
   const markdown = renderMarkdown(summary);
   directory.write("summary.md", markdown);
-  if (env.GITHUB_STEP_SUMMARY !== undefined) appendFileSync(env.GITHUB_STEP_SUMMARY, markdown);
+  appendStepSummary(markdown);
   printJson({ ...summary, page });
   if (cells.length === 0) return void stdout.write("this shard has no trials\n");
   print(summary, page, resumeLine("suite", directory.path, flags));
   process.exitCode = suiteExitCode(summary);
 }
+
+/** The page of a GitHub job is a courtesy: failing to write it must not cost the verdict. */
+function appendStepSummary(markdown: string): void {
+  const file = env.GITHUB_STEP_SUMMARY;
+  if (file === undefined || file === "") return;
+  try {
+    appendFileSync(file, markdown);
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    warn(`GITHUB_STEP_SUMMARY: ${file} cannot be written: ${code}; the summary is in the suite's summary.md`);
+  }
+}
+
+/** Cells that were not run and are named on the terminal; the page has all. */
+const NAMED = 10;
 
 const colours = { valid: pc.green, invalid: pc.red, unknown: pc.yellow, broken: pc.red } as const;
 
@@ -63,11 +78,15 @@ function print(summary: SuiteSummary, page: string, resume: string): void {
   }
   for (const { cell, seed, summary: reason } of broken)
     stdout.write(`  ${pc.red("broken ")} ${cell}, seed ${seed}: ${printable(reason)}\n`);
-  for (const { id, state: cellState, toothless, impossible } of cells) {
-    if (cellState === "vacuous") stdout.write(`  vacuous ${id}: ${toothless.join(", ")} never took effect\n`);
-    if (cellState === "unknown") stdout.write(`  unknown ${id}\n`);
-    if (impossible !== undefined) stdout.write(`  ${pc.yellow("left out")} ${id}: ${impossible}\n`);
+  for (const cell of cells) {
+    if (cell.state === "vacuous" || cell.state === "unknown")
+      stdout.write(`  ${cell.state} ${cell.id}: ${whyInconclusive(cell)}\n`);
+    if (cell.impossible !== undefined)
+      stdout.write(`  ${pc.yellow("left out")} ${cell.id}: ${cell.impossible}\n`);
   }
+  const untried = cells.filter((cell) => cell.state === "not run");
+  for (const { id } of untried.slice(0, NAMED)) stdout.write(`  not run ${id}\n`);
+  if (untried.length > NAMED) stdout.write(`  not run: ${untried.length - NAMED} more cells\n`);
   if (summary.done < summary.planned || broken.length > 0) stdout.write(`  resume: ${resume}\n`);
   stdout.write(`  page: ${page}\n`);
 }

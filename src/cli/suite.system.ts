@@ -120,12 +120,23 @@ describe("a suite", () => {
     expect([...seeds].sort()).toEqual([700, 701, 702]);
   });
 
+  it.each(["", "missing/summary.md"])("keeps its verdict if GITHUB_STEP_SUMMARY is %j", (file) => {
+    writeFileSync(
+      join(home, "one.yaml"),
+      "name: mine\nmatrices: [{ name: m, base: { duration: 2, faults: [] } }]\n",
+    );
+    const { status, stdout, stderr } = suite(["one.yaml", "--jobs", "1"], { GITHUB_STEP_SUMMARY: file });
+    expect([status, stdout]).toEqual([0, expect.stringMatching(/^VALID/)]);
+    expect(stderr.includes("cannot be written")).toBe(file !== "");
+  });
+
   it("out of budget says what was not run", () => {
     writeFileSync(join(home, "mine.yaml"), SUITE);
     const { status, stdout } = suite(["mine.yaml", "--budget", "1ms"]);
     expect(status).toBe(2);
     expect(stdout).toContain("nothing was run");
     expect(stdout).toContain("16 not run");
+    expect(stdout).toContain("  not run planted");
     expect(stdout).toContain("resume: npx faultline suite --resume store/suites/mine/");
   });
 

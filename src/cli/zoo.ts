@@ -12,7 +12,7 @@ import { equivalentMutants, type PlantedBug, plantedBugs } from "../../systems/r
 import { lookUp } from "../registry.ts";
 import { planFlags } from "../run/repeat-line.ts";
 import type { Quarry } from "../zoo/hunt.ts";
-import { type Control, control, type Row, row, type Score, score } from "../zoo/matrix.ts";
+import { type Control, control, type Row, row, type Score, score, validRuns } from "../zoo/matrix.ts";
 import { renderZoo } from "../zoo/page.ts";
 import { natural } from "./plan-options.ts";
 import { Status } from "./status.ts";
@@ -108,7 +108,8 @@ export function zooCommand(): Command {
       const alarms = controls.filter(({ alarm }) => alarm !== undefined).length;
       if (controls.length > 0) stdout.write(`${controlSummary(controls)}\n`);
       if (!enough) stdout.write(`${pc.red("too few")}: ${required} % were required\n`);
-      process.exitCode = enough && alarms + falseAlarms === 0 ? 0 : 1;
+      const isUnchecked = controls.length > 0 && controls.every(({ valid }) => valid === 0);
+      process.exitCode = !enough || alarms + falseAlarms > 0 ? 1 : isUnchecked ? 2 : 0;
     });
 }
 
@@ -240,7 +241,7 @@ function withoutBugs(bugs: readonly PlantedBug[]): readonly Quarry[] {
   return [...new Map(plans.map((quarry) => [JSON.stringify(quarry), quarry])).values()];
 }
 
-function controlLine({ name, workload, seeds, cpuSeconds, alarm }: Control): string {
+function controlLine({ name, workload, seeds, valid, cpuSeconds, alarm }: Control): string {
   return line(
     `${name}, ${workload}`,
     alarm === undefined ? "0" : "1",
@@ -248,14 +249,15 @@ function controlLine({ name, workload, seeds, cpuSeconds, alarm }: Control): str
     cpuSeconds.toFixed(1),
     `${alarm?.seed ?? ""}`,
     `${seeds} runs`,
-    alarm === undefined ? "all valid" : pc.red(`false alarm by ${alarm.checkers.join(", ")}`),
+    alarm === undefined ? validRuns({ seeds, valid }) : pc.red(`false alarm by ${alarm.checkers.join(", ")}`),
   );
 }
 
 function controlSummary(controls: readonly Control[]): string {
   const seeds = controls.reduce((sum, control) => sum + control.seeds, 0);
   const alarms = controls.filter(({ alarm }) => alarm !== undefined).length;
-  return `${seeds} runs of ${controls.length} plans without a bug: ${alarms === 0 ? "no false alarm" : pc.red(`${alarms} false alarms`)}`;
+  const valid = controls.reduce((sum, control) => sum + control.valid, 0);
+  return `${seeds} runs of ${controls.length} plans without a bug, ${valid} of them valid: ${alarms === 0 ? "no false alarm" : pc.red(`${alarms} false alarms`)}`;
 }
 
 function rowLine(

@@ -60,6 +60,9 @@ export interface LeftOut {
   readonly reason: string;
 }
 
+/** The reason for leaving out a fault that could be run. */
+export const UNDECLARED = "not declared in swarm.faults";
+
 const SIZES = { simulated: [3, 3, 3, 3, 5, 5, 4, 7], real: [3, 3, 3, 3, 5] };
 /** The usual faults at better moments: whatever survives those survives these. */
 const AIMED_AT_CALLS = ["call-hunt", "ack-hunt"];
@@ -187,11 +190,11 @@ function withFaults(space: Space, named: readonly string[] | undefined): Space {
     const { name, destructive } = fault;
     if (!can.includes(name))
       return [...cannot].find(([, names]) => names.includes(name))?.[0] || "not available on this backend";
-    if (!survived.includes(name))
-      return destructive === true ? "destructive" : "not declared in swarm.faults";
+    const isDeclared = survived.includes(name);
+    if (!isDeclared && destructive === true) return "destructive";
     if (fault.leastNodes > Math.max(...space.nodes)) return "too few nodes";
     if (!workloads.some((workload) => applies(space, fault, workload.name))) return "for other workloads";
-    return whyImpossible(space, workloads, [fault]);
+    return whyImpossible(space, workloads, [fault]) ?? (isDeclared ? undefined : UNDECLARED);
   };
   const faults: Fault[] = [];
   const leftOut = [...space.leftOut];

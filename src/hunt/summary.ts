@@ -75,9 +75,16 @@ export function huntExitCode({ validity }: Pick<HuntSummary, "validity">): numbe
   return { valid: 0, invalid: 1, unknown: 2, broken: 255 }[validity];
 }
 
+/** Some of the plans that a hunt draws are too short or too harsh to decide. If over three quarters are, it has shown little. */
+export function isMostlyUnknown(unknown: number, trials: number): boolean {
+  return 4 * unknown > 3 * trials;
+}
+
 function whyUnknown({ space, ledger }: Hunter, { faults, undecided }: HuntCoverage): string | undefined {
   if (ledger.total === 0) return "no trial was finished; raise --budget";
   if (ledger.trials.valid === 0) return `no trial could be decided: ${undecided[0]?.reason}`;
+  if (isMostlyUnknown(ledger.trials.unknown, ledger.total))
+    return `only ${ledger.trials.valid} of ${ledger.total} trials could be decided; name gentler --faults, or raise --duration`;
   if (faults.missed.length > 0 && (space.namedFaults || faults.covered.length === 0))
     return `${space.namedFaults ? `${faults.missed.join(", ")} never` : "no fault"} took effect; raise --budget`;
   return undefined;

@@ -2,12 +2,12 @@
 
 import { html, visible } from "../../reports/html/html.ts";
 import { isolationLegend, isolationMarkdown } from "./isolation-table.ts";
-import { evidence, sinceWords, suiteSentence } from "./page.ts";
-import { type CellSummary, grouped, type SuiteSummary } from "./summary.ts";
+import { evidence, sinceWords, suiteSentence, whyInconclusive } from "./page.ts";
+import { type CellSummary, grouped, INCONCLUSIVE, type SuiteSummary } from "./summary.ts";
 
 /**
- * A test suite per matrix and a test case per cell. Findings are failures, internal errors are errors, and what was
- * not run is skipped; known findings are skipped too, as servers have no word for them.
+ * A test suite per matrix and a test case per cell. Findings are failures. Internal errors and inconclusive cells are
+ * errors, since servers show a skipped test as a pass. Optional cells and known findings are skipped.
  */
 export function renderJUnit(summary: SuiteSummary): string {
   const matrices = grouped(summary.cells, ({ matrix }) => matrix);
@@ -16,7 +16,7 @@ ${[...matrices].map(
   ([
     matrix,
     cells,
-  ]) => html`<testsuite name="${matrix}" timestamp="${summary.started}" tests="${cells.length}" failures="${count(cells, "invalid")}" errors="${count(cells, "broken")}" skipped="${count(cells, "known", "unknown", "vacuous", "not run", "impossible")}">
+  ]) => html`<testsuite name="${matrix}" timestamp="${summary.started}" tests="${cells.length}" failures="${count(cells, "invalid")}" errors="${count(cells, "broken", ...INCONCLUSIVE)}" skipped="${count(cells, "known", "impossible")}">
 ${cells.map(
   (
     cell,
@@ -52,10 +52,8 @@ ${finding.example.repeat}</failure>`,
       return html`<skipped message="known: ${here.map(({ signature }) => signature).join("; ")}"/>`;
     case "impossible":
       return html`<skipped message="${cell.impossible}"/>`;
-    case "vacuous":
-      return html`<skipped message="vacuous: ${cell.toothless.join(", ")} never took effect"/>`;
     default:
-      return html`<skipped message="${cell.state}"/>`;
+      return html`<error type="${cell.state}" message="${cell.state}: ${whyInconclusive(cell)}"/>`;
   }
 }
 

@@ -57,7 +57,7 @@ const page = renderSuite({
 describe("the page of a suite", () => {
   it("says in a sentence what broke, and what of it is new", () => {
     expect(page).toContain(
-      "<h1>1 recurring finding, 1 internal error, 1 inconclusive cell and 1 finding no longer seen</h1>",
+      "<h1>1 recurring finding, 1 internal error, 1 inconclusive cell, 1 finding no longer seen and 1 cell never run</h1>",
     );
     expect(page).toContain("9 of 12 trials");
     for (const { id, state } of summary.cells) expect(page).toContain(`title="${id}: ${state}"`);
@@ -85,7 +85,12 @@ describe("the page of a suite", () => {
 
 it("is told to build servers: failures, errors and what was skipped", () => {
   const xml = renderJUnit(summary);
-  expect(xml).toContain('tests="6" failures="1" errors="1" skipped="3"');
+  expect(xml).toContain('tests="6" failures="1" errors="3" skipped="1"');
+  expect(xml).toContain('<error type="vacuous" message="vacuous: pause never took effect"/>');
+  expect(xml).toContain('<error type="not run"');
+  expect(renderJUnit({ ...summary, cells: [cell("thin", "unknown")] })).toMatch(
+    /errors="1".*<error type="unknown"/s,
+  );
   expect(xml).toContain('<failure type="linearizable: stale &lt;read&gt;"');
   expect(xml).toContain('<error message="seed 3: out of files"/>');
   expect(xml).toContain('<skipped message="there is no Docker"/>');

@@ -65,7 +65,16 @@ function outcome({ findings, broken, cells, done, gone }: SuiteSummary): string 
     length > 0 ? counted(length, noun) : [],
   );
   if (gone.length > 0) parts.push(`${counted(gone.length, "finding")} no longer seen`);
+  const untried = cells.filter(({ state }) => state === "not run").length;
+  if (done > 0 && untried > 0) parts.push(`${counted(untried, "cell")} never run`);
   return parts.length > 0 ? listed(parts) : done > 0 ? "no anomaly" : "nothing was run";
+}
+
+/** For a cell that is unknown, vacuous or not run. */
+export function whyInconclusive({ state, toothless, valid, invalid, unknown }: CellSummary): string {
+  if (state === "not run") return "the budget ended before its first trial";
+  if (state === "vacuous") return `${toothless.join(", ")} never took effect`;
+  return `${unknown} of ${counted(valid + invalid + unknown, "trial")} could not be decided`;
 }
 
 export function badge(state: CellSummary["state"]): "valid" | "invalid" | "unknown" {

@@ -63,11 +63,23 @@ describe("the state of a cell", () => {
     expect(suiteExitCode(without("broken"))).toBe(1);
     expect(suiteExitCode(without("broken", "invalid"))).toBe(2);
     expect(suiteExitCode(without("broken", "invalid", "unknown"))).toBe(2);
-    expect(suiteExitCode(without("broken", "invalid", "unknown", "vacuous"))).toBe(0);
+    expect(suiteExitCode(without("broken", "invalid", "unknown", "vacuous"))).toBe(2);
+    expect(suiteExitCode(without("broken", "invalid", "unknown", "vacuous", "not run"))).toBe(0);
   });
 
   it("is unknown if nothing was run", () => {
     expect(suiteExitCode(sum([cell("a"), cell("b", { impossible: "no" })], []))).toBe(2);
+  });
+
+  it("of a hunt is unknown if few trials were decided", () => {
+    const hunted = (unknown: number) =>
+      sum(
+        [cell("a", { hunt: true })],
+        Array.from({ length: 8 }, (_, seed) =>
+          trial("a", seed, { status: seed < unknown ? "unknown" : "valid" }),
+        ),
+      ).state;
+    expect([6, 7].map(hunted)).toEqual(["valid", "unknown"]);
   });
 
   it("is not made worse by what is known, and by nothing else", () => {

@@ -1,5 +1,6 @@
 /** What a suite came to: cell by cell, and finding by finding, beside what it came to before. */
 import { toothlessFaults } from "../../core/result.ts";
+import { isMostlyUnknown } from "../hunt/summary.ts";
 import { type IsolationRow, isolationTable } from "./isolation-table.ts";
 import { type Cell, isSimulated, type Suite } from "./suite.ts";
 import { failuresIn, kindsOf, latest, signatureOf, type Trial } from "./trial.ts";
@@ -14,6 +15,9 @@ export type CellState =
   | "valid"
   | "not run"
   | "impossible";
+
+/** A cell in one of these states makes its suite unknown. One that is impossible was declared optional, and does not. */
+export const INCONCLUSIVE: readonly CellState[] = ["unknown", "vacuous", "not run"];
 
 export interface CellSummary {
   readonly id: string;
@@ -162,7 +166,7 @@ function summaryOf(cell: Cell, trials: readonly Trial[]): CellSummary {
     if (trials.length === 0) return "not run";
     if (numbers.broken > 0) return "broken";
     if (trials.some((trial) => trial.status === "invalid" && !isKnown(trial))) return "invalid";
-    if (cell.hunt ? numbers.unknown === trials.length : numbers.unknown > 0) return "unknown";
+    if (cell.hunt ? isMostlyUnknown(numbers.unknown, trials.length) : numbers.unknown > 0) return "unknown";
     if (toothless.length > 0) return "vacuous";
     return numbers.invalid > 0 ? "known" : "valid";
   };
@@ -183,7 +187,7 @@ function stateOf(cells: readonly CellSummary[]): SuiteSummary["state"] {
   const has = (...states: readonly CellState[]) => cells.some(({ state }) => states.includes(state));
   if (has("broken")) return "broken";
   if (has("invalid")) return "invalid";
-  return has("unknown", "vacuous") || !has("valid", "known") ? "unknown" : "valid";
+  return has(...INCONCLUSIVE) || !has("valid", "known") ? "unknown" : "valid";
 }
 
 function findingsOf(

@@ -44,6 +44,16 @@ function judged(truths: { readonly [setting: string]: Truth }, seeds = 12, first
   return conclude(parseStudy(input, "s"), candidates);
 }
 
+it("does not recommend a setting of which no run could be checked", () => {
+  const samples = { outage: { value: 1 }, "false-elections": { value: 0, exposure: 100 } };
+  const standing = (...validities: Reading["validity"][]) => {
+    const readings = validities.map((validity, seed) => ({ seed, validity, summary: "", samples }));
+    const only = { network: "lan", setting: "any", plan: {}, weather: [], readings };
+    return conclude(parseStudy(input, "s"), [only]).rated[0]?.standing;
+  };
+  expect([standing("unknown", "unknown"), standing("unknown", "valid")]).toEqual(["doubtful", "best"]);
+});
+
 describe("a conclusion", () => {
   const conclusion = judged({
     quick: { outage: 1, elections: 0 },

@@ -25,7 +25,7 @@ export interface Reading {
 
 /**
  * `best` is within the limits and has the best goal. `as good` does not differ significantly from it, `worse` does. `bad`
- * exceeds a limit or had an invalid run, `doubtful` may exceed a limit. `measured` is for a study without a goal.
+ * exceeds a limit or had an invalid run, `doubtful` may exceed a limit or had no valid run. `measured` is for a study without a goal.
  */
 export type Standing = "best" | "as good" | "worse" | "doubtful" | "bad" | "measured";
 
@@ -155,7 +155,9 @@ function flaw({ limits, goal }: Study, candidate: Figured): Rating | undefined {
     return { standing: "bad", reason: `invalid with seed ${broken.seed}: ${broken.summary}` };
   if (goal !== undefined && candidate.figures[goal] === undefined)
     return { standing: "bad", reason: `no data for ${goal}` };
-  let doubt: Rating | undefined;
+  let doubt: Rating | undefined = candidate.readings.some(({ validity }) => validity === "valid")
+    ? undefined
+    : { standing: "doubtful", reason: `no run could be checked: ${candidate.readings[0]?.summary}` };
   for (const [metric, limit] of Object.entries(limits)) {
     const figure = candidate.figures[metric];
     if (figure === undefined) return { standing: "doubtful", reason: `no data for ${metric}` };

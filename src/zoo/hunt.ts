@@ -41,6 +41,8 @@ export interface Sighting {
 
 export interface Hunt {
   readonly seeds: number;
+  /** The runs that were valid; an unknown one clears no checker of false alarms. */
+  readonly valid: number;
   readonly cpuSeconds: number;
   /** The first failing run; undefined if there was none within the limit. */
   readonly found: Sighting | undefined;
@@ -66,8 +68,10 @@ export function aimedSearch(quarry: Quarry, first: number, run: (plan: Plan) => 
 export async function hunt(search: Search, { limit, patience, cpu }: HuntOptions): Promise<Hunt> {
   const start = cpu();
   let found: Sighting | undefined;
+  let valid = 0;
   for (let seeds = 1; ; seeds++) {
     const { plan, seed, result } = await search();
+    if (result?.validity === "valid") valid++;
     const checkers = result === undefined ? [] : failed(result);
     const cpuSeconds = cpu() - start;
     const sighting: Sighting | undefined =
@@ -75,7 +79,7 @@ export async function hunt(search: Search, { limit, patience, cpu }: HuntOptions
     found ??= sighting;
     const seen = sighting !== undefined && checkers.some((checker) => isSeen(checker));
     if (seen || cpuSeconds > (found === undefined ? limit : patience))
-      return { seeds, cpuSeconds, found, seen: seen ? sighting : undefined };
+      return { seeds, valid, cpuSeconds, found, seen: seen ? sighting : undefined };
   }
 }
 

@@ -3,7 +3,7 @@ import type { Plan } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { aimedSearch, type Hunt, hunt, type Sighting } from "./hunt.ts";
-import { control, row, score } from "./matrix.ts";
+import { control, row, score, validRuns } from "./matrix.ts";
 
 const sighting = (cpuSeconds: number, ...checkers: string[]): Sighting => ({
   seeds: 1,
@@ -14,6 +14,7 @@ const sighting = (cpuSeconds: number, ...checkers: string[]): Sighting => ({
 });
 const hunted = (cpuSeconds: number, found?: Sighting, seen?: Sighting): Hunt => ({
   seeds: 3,
+  valid: 3,
   cpuSeconds,
   found,
   seen,
@@ -37,6 +38,14 @@ it("a hunt goes on from a crash until clients could tell, if it has the patience
     patience: 0,
   });
   expect(impatient).toMatchObject({ seeds: 1, found: { seeds: 1 }, seen: undefined });
+});
+
+it("a control does not count unknown runs as valid", async () => {
+  const run = async ({ seed }: Plan) => ({ result: { validity: seed === 1 ? "valid" : "unknown" } }) as Run;
+  const quarry = { name: "", workload: "register" };
+  let used = 0;
+  const done = await hunt(aimedSearch(quarry, 1, run), { limit: 2, patience: 0, cpu: () => used++ });
+  expect(validRuns(control(quarry, done))).toBe("1 valid, 2 unknown");
 });
 
 describe("the matrix", () => {

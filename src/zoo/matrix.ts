@@ -35,6 +35,8 @@ export interface Control {
   readonly name: string;
   readonly workload: string;
   readonly seeds: number;
+  /** How many of these runs were valid. */
+  readonly valid: number;
   readonly cpuSeconds: number;
   /** A false alarm: the checkers that objected and the seed; undefined if all was well. */
   readonly alarm: { readonly seed: number; readonly checkers: readonly string[] } | undefined;
@@ -78,10 +80,15 @@ export function row(
   };
 }
 
-export function control(quarry: Quarry, { seeds, cpuSeconds, found }: Hunt): Control {
+export function control(quarry: Quarry, { seeds, valid, cpuSeconds, found }: Hunt): Control {
   const { name, workload } = quarry;
   const alarm = found && { seed: found.seed, checkers: found.checkers };
-  return { name: name === "" ? "no bug" : name, workload, seeds, cpuSeconds, alarm };
+  return { name: name === "" ? "no bug" : name, workload, seeds, valid, cpuSeconds, alarm };
+}
+
+/** For a control without an alarm. */
+export function validRuns({ seeds, valid }: Pick<Control, "seeds" | "valid">): string {
+  return valid === seeds ? "all valid" : `${valid} valid, ${seeds - valid} unknown`;
 }
 
 export function score(rows: readonly Row[]): Score {

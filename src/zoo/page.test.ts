@@ -27,6 +27,7 @@ const control = (alarm: Control["alarm"]): Control => ({
   name: "no bug",
   workload: "register",
   seeds: 70,
+  valid: 70,
   cpuSeconds: 20,
   alarm,
 });

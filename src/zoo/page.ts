@@ -3,7 +3,7 @@
 import { htmlDocument } from "../../reports/html/document.ts";
 import { type Html, html } from "../../reports/html/html.ts";
 import { styleSheet } from "../../reports/html/style.ts";
-import type { Control, Row, Score } from "./matrix.ts";
+import { type Control, type Row, type Score, validRuns } from "./matrix.ts";
 
 export interface Zoo {
   /** The hunts knew nothing of the bugs' table. */
@@ -101,12 +101,13 @@ ${controls.map(
     name,
     workload,
     seeds,
+    valid,
     cpuSeconds,
     alarm,
   }) => html`<tr><td>${name}</td><td>${workload}</td><td class="num">${seeds}</td><td class="num">${cpuSeconds.toFixed(1)}</td>
 <td>${
     alarm === undefined
-      ? html`<span class="badge valid">all valid</span>`
+      ? html`<span class="badge ${valid > 0 ? "valid" : "unknown"}">${validRuns({ seeds, valid })}</span>`
       : html`<span class="badge invalid">false alarm</span> seed ${alarm.seed}, by ${alarm.checkers.join(", ")}`
   }</td></tr>
 `,
