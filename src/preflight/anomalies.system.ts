@@ -23,7 +23,7 @@ async function found(bug = "", names = ["m1"]) {
   const published = ({ node }) => node.members().every(({ name }) => name !== undefined);
   await until("all have names", () => [...bed.live.members.values()].every(published));
   const options = optionsFor(names.map((name) => parseEndpoint(bed.address(name), false)));
-  const [scratch, connections] = [new Scratch(options), []];
+  const [scratch, connections] = [new Scratch(options, async () => undefined), []];
   const cluster = await survey(options, "key", (opened) => connections.push(opened));
   end = async () => {
     await scratch.close([]);

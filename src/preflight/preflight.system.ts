@@ -1,15 +1,17 @@
 /** Real clusters that are set up well, and one that is set up wrongly in every way. */
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import fs from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { program } from "../../cluster/installation.ts";
 import { UsageError } from "../../core/plan.ts";
+import { MaintenanceService } from "../../systems/etcd/protocol/generated/rpc.ts";
 import { isInstalled } from "../../systems/raftkv/api/testing/real-etcd.ts";
 import { freePort } from "../../systems/raftkv/live/testing/ports.ts";
 import { createAuthority } from "../../systems/raftkv/server/certificates.ts";
 import { until } from "../../systems/raftkv/server/testing/processes.ts";
+import { statusOf } from "./cluster/survey.ts";
 import { CHECK_NAMES, parseEndpoint } from "./options.ts";
 import { Preflight } from "./preflight.ts";
 import { PASSWORD, TestCluster } from "./testing/cluster.ts";
@@ -120,6 +122,7 @@ describe.skipIf(!isInstalled())("a well-configured cluster of etcd", () => {
       "auth roles not-checked",
       "auth members not-checked",
       "snapshot snapshot not-checked",
+      "latency puts not-checked",
       "latency members not-checked",
     ]);
     expect(result.cluster.members.map(({ endpoint }) => endpoint)).toEqual([first.url, undefined, undefined]);
@@ -215,11 +218,44 @@ it("passes a well-configured cluster of the built-in store", async () => {
   }
 });
 
+describe.skipIf(!isInstalled())("a member of etcd that is nearly full", () => {
+  const cluster = new TestCluster();
+  const QUOTA = 1_000_000;
+  const status = () => cluster.use(statusOf);
+  const put = (bytes) => cluster.use((c) => c.request({ kind: "put", key: "k", value: "v".repeat(bytes) }));
+  beforeAll(async () => {
+    await cluster.start({ command: ["etcd", `--quota-backend-bytes=${QUOTA}`], size: 1, secure: false });
+    await put(0.88 * QUOTA);
+    await until("the write is in the file", async () => (await status()).dbBytes > 0.88 * QUOTA);
+  });
+  afterAll(() => cluster.end());
+
+  it("is not written to, whatever quota is given", async () => {
+    const index = () => cluster.use(async (c) => (await c.ask(MaintenanceService.status, {})).raftIndex);
+    const before = await index();
+    const result = await examine(cluster, { checks: ["timing", "workload", "latency"], quotaBytes: 1e9 });
+    expect(objections(result)).toEqual(
+      expect.arrayContaining(["workload workload not-checked", "latency puts not-checked"]),
+    );
+    expect([await index(), (await status()).alarms]).toEqual([before, []]);
+  });
+
+  it("fails if an alarm is raised after its health was checked", async () => {
+    const alarm = ["--endpoints", cluster.endpoints[0].url, "put", "k"];
+    const fill = () => spawnSync("etcdctl", alarm, { input: "v".repeat(QUOTA / 2) });
+    const result = await new Preflight({ ...cluster.options, checks: ["health", "latency"] }).run(fill);
+    expect(result.status).toBe("fail");
+    expect(result.checks[0].findings.filter(({ subject }) => subject === "alarms")).toMatchObject([
+      { status: "fail", figure: expect.stringContaining("NOSPACE was raised") },
+    ]);
+  });
+});
+
 describe.skipIf(!isInstalled())("two distant members of etcd without TLS, users or room", () => {
   const cluster = new TestCluster();
   // A round trip takes more than a tenth of the election timeout.
   const setup = {
-    command: ["etcd", ...TIMEOUTS, "--quota-backend-bytes=500000"],
+    command: ["etcd", ...TIMEOUTS, "--quota-backend-bytes=5000000"],
     size: 2,
     secure: false,
     peerDelay: 105,
@@ -241,7 +277,7 @@ describe.skipIf(!isInstalled())("two distant members of etcd without TLS, users 
 
   it("fail the other six checks once they are full", async () => {
     const fill = (connection) =>
-      connection.request({ kind: "put", key: "large", value: "v".repeat(400_000) });
+      connection.request({ kind: "put", key: "large", value: "v".repeat(1_000_000) });
     const alarms = async (connection) => (await connection.request({ kind: "status" })).alarms.length;
     await until("it is full", () =>
       cluster.use(fill).then(
@@ -261,7 +297,7 @@ describe.skipIf(!isInstalled())("two distant members of etcd without TLS, users 
         "tls clients fail",
         "auth anonymous fail",
         "snapshot writes fail",
-        "workload writes fail",
+        "workload workload not-checked",
       ]),
     );
     expect(result.leftBehind).toBeUndefined();

@@ -2,7 +2,7 @@
 import { counted } from "../../reports/html/format.ts";
 import type { Check, Context } from "./check.ts";
 import { auth } from "./checks/auth.ts";
-import { health } from "./checks/health.ts";
+import { health, laterAlarms } from "./checks/health.ts";
 import { latency } from "./checks/latency.ts";
 import { snapshot } from "./checks/snapshot.ts";
 import { timing } from "./checks/timing.ts";
@@ -10,10 +10,11 @@ import { tls } from "./checks/tls.ts";
 import { topology } from "./checks/topology.ts";
 import { workload } from "./checks/workload.ts";
 import type { Connection } from "./cluster/connection.ts";
+import { findLackOfRoom } from "./cluster/room.ts";
 import { LEASE_SECONDS, Scratch } from "./cluster/scratch.ts";
 import { type Cluster, survey } from "./cluster/survey.ts";
 import { findTimeouts, type Timeouts } from "./cluster/timeouts.ts";
-import { isMissing, notChecked, orMissing, type Status, worst } from "./finding.ts";
+import { type Finding, isMissing, notChecked, orMissing, type Status, worst } from "./finding.ts";
 import { CHECK_NAMES, type CheckName, type PreflightOptions } from "./options.ts";
 import { Sandbox } from "./restore/sandbox.ts";
 import type { CheckResult, PreflightResult } from "./result.ts";
@@ -35,11 +36,11 @@ export class Preflight {
   readonly #sandbox = new Sandbox();
   readonly #connections: Connection[] = [];
   #cluster: Cluster | undefined;
-  #closed: Promise<string | undefined> | undefined;
+  #removed: Promise<string | undefined> | undefined;
 
   constructor(options: PreflightOptions) {
     this.#options = options;
-    this.#scratch = new Scratch(options);
+    this.#scratch = new Scratch(options, () => findLackOfRoom(this.#cluster as Cluster, options));
   }
 
   /** `checked` gets each result when it is known. Throws UsageError if the cluster cannot be reached. */
@@ -54,11 +55,18 @@ export class Preflight {
       let found: Promise<Timeouts> | undefined;
       const timeouts = () => (found ??= findTimeouts(options, cluster, scratch));
       const context = { options, cluster, scratch, sandbox: this.#sandbox, timeouts };
-      const checks: CheckResult[] = [];
+      let checks: CheckResult[] = [];
       for (const name of CHECK_NAMES.filter((each) => options.checks.includes(each))) {
         const result = await runCheck(name, context);
         checks.push(result);
         checked(result);
+      }
+      // Revoking the leases is a write too, so the alarms are read after it.
+      const leftBehind = await this.#removeOnce();
+      const findings = await laterAlarms(cluster);
+      if (findings.length > 0) {
+        checked({ name: "health", title: "Alarms at the end", status: worst(findings), findings, facts: {} });
+        checks = withAlarms(checks, findings);
       }
       return {
         status: worst(checks),
@@ -67,7 +75,7 @@ export class Preflight {
         checks,
         readOnly: options.readOnly,
         prefix: scratch.prefix,
-        leftBehind: await this.close(),
+        leftBehind,
         began: began.toISOString(),
         seconds: (Date.now() - began.getTime()) / 1000,
       };
@@ -77,15 +85,20 @@ export class Preflight {
   }
 
   /** Removes all that was written, also in the middle of a run. Says what may be left, if anything. */
-  close(): Promise<string | undefined> {
-    this.#closed ??= this.#cleanUp();
-    return this.#closed;
+  async close(): Promise<string | undefined> {
+    const left = await this.#removeOnce();
+    for (const connection of this.#connections.splice(0)) connection.close();
+    return left;
   }
 
-  async #cleanUp(): Promise<string | undefined> {
+  #removeOnce(): Promise<string | undefined> {
+    this.#removed ??= this.#remove();
+    return this.#removed;
+  }
+
+  async #remove(): Promise<string | undefined> {
     const members = this.#cluster?.nodes.map(({ connection }) => connection) ?? [];
     const [left] = await Promise.all([this.#scratch.close(members), this.#sandbox.close()]);
-    for (const connection of this.#connections) connection.close();
     if (left === 0) return undefined;
     return `${counted(left, "lease")} could not be revoked; keys under ${this.#scratch.prefix} expire ${LEASE_SECONDS} s after the cluster has a leader`;
   }
@@ -96,6 +109,24 @@ async function runCheck(name: CheckName, context: Context): Promise<CheckResult>
   const facts = await orMissing(name, () => gather(context));
   const findings = isMissing(facts) ? [notChecked(name, facts)] : evaluate(facts);
   return { name, title, status: worst(findings), findings, facts };
+}
+
+/** `alarms` take the place of the finding "no alarm" of `health`, which is added if it was not selected. */
+function withAlarms(checks: readonly CheckResult[], alarms: readonly Finding[]): CheckResult[] {
+  const earlier = checks.find(({ name }) => name === "health");
+  const kept = earlier?.findings.filter(({ subject, status }) => subject !== "alarms" || status !== "pass");
+  const findings = [...(kept ?? []), ...alarms];
+  const amended: CheckResult = {
+    name: "health",
+    title: health.title,
+    facts: {},
+    ...earlier,
+    status: worst(findings),
+    findings,
+  };
+  return earlier === undefined
+    ? [...checks, amended]
+    : checks.map((check) => (check === earlier ? amended : check));
 }
 
 function summarize(checks: readonly CheckResult[]): string {

@@ -2,7 +2,8 @@
 import { counted } from "../../../reports/html/format.ts";
 import type { Check } from "../check.ts";
 import { gauge } from "../cluster/metrics.ts";
-import { type Cluster, leftOut, type Node, serving } from "../cluster/survey.ts";
+import { QUOTA_WARN } from "../cluster/room.ts";
+import { type Cluster, leftOut, type Node, serving, statusOf } from "../cluster/survey.ts";
 import { distinct, size } from "../figures.ts";
 import {
   type Finding,
@@ -42,7 +43,6 @@ export interface Replicas {
   }[];
 }
 
-const QUOTA_WARN = 0.8;
 const QUOTA_FAIL = 0.95;
 const FRAGMENTED_BYTES = 100 << 20;
 /** A compaction between two members' hashes makes them incomparable. */
@@ -152,9 +152,28 @@ function reads(nodes: HealthFacts["nodes"]): Finding[] {
 function alarms(nodes: HealthFacts["nodes"]): Finding[] {
   const active = distinct(nodes.flatMap((node) => node.alarms));
   if (active.length === 0) return [pass("alarms", "no alarm")];
-  return active.map((alarm) =>
-    fail("alarms", `alarm ${alarm} is active`, ALARM_REMEDIES[alarm] ?? "etcdctl alarm list"),
-  );
+  return active.map((alarm) => alarmFinding(alarm, "is active"));
+}
+
+function alarmFinding(alarm: string, what: string): Finding {
+  return fail("alarms", `alarm ${alarm} ${what}`, ALARM_REMEDIES[alarm] ?? "etcdctl alarm list");
+}
+
+/** The alarms that were raised since the survey. Any member that responds knows those of the whole cluster. */
+export async function laterAlarms({ nodes }: Cluster): Promise<Finding[]> {
+  const asked = await Promise.allSettled(nodes.map(({ connection }) => statusOf(connection)));
+  const statuses = asked.flatMap((each) => (each.status === "fulfilled" ? each.value : []));
+  if (statuses.length === 0)
+    return [
+      notChecked("alarms", {
+        missing: "no member reported its alarms at the end",
+        remedy: "etcdctl alarm list",
+      }),
+    ];
+  const known = nodes.flatMap(({ status }) => status.alarms);
+  return distinct(statuses.flatMap((status) => status.alarms))
+    .filter((alarm) => !known.includes(alarm))
+    .map((alarm) => alarmFinding(alarm, "was raised while the preflight ran"));
 }
 
 function space(nodes: HealthFacts["nodes"]): Finding[] {

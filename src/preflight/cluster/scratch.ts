@@ -5,7 +5,7 @@
 import { randomBytes } from "node:crypto";
 import { fromText } from "../../../systems/etcd/protocol/bytes.ts";
 import type { Bytes, LeaseId } from "../../../workloads/etcd/request.ts";
-import { NotChecked } from "../finding.ts";
+import { type Missing, NotChecked } from "../finding.ts";
 import type { PreflightOptions } from "../options.ts";
 import type { Connection } from "./connection.ts";
 
@@ -15,13 +15,19 @@ const RENEW_MS = 3_000;
 export class Scratch {
   readonly prefix: string;
   readonly #readOnly: boolean;
+  readonly #lackOfRoom: () => Promise<Missing | undefined>;
   /** Leases that may exist, and where they were requested. */
   readonly #leases = new Map<LeaseId, Connection>();
   readonly #renewals = new Map<LeaseId, NodeJS.Timeout>();
   readonly #grants: Promise<unknown>[] = [];
   #closed = false;
 
-  constructor({ prefix, readOnly }: Pick<PreflightOptions, "prefix" | "readOnly">) {
+  /** `lackOfRoom` is asked before every lease, and so before every batch of writes. */
+  constructor(
+    { prefix, readOnly }: Pick<PreflightOptions, "prefix" | "readOnly">,
+    lackOfRoom: () => Promise<Missing | undefined>,
+  ) {
+    this.#lackOfRoom = lackOfRoom;
     this.prefix = `${prefix}${randomBytes(8).toString("hex")}/`;
     this.#readOnly = readOnly;
   }
@@ -30,9 +36,11 @@ export class Scratch {
     return fromText(this.prefix + name);
   }
 
-  /** A lease that is left to expire. `ttl` is in seconds, and may be longer than requested. Throws NotChecked if read-only. */
+  /** A lease that is left to expire. `ttl` is in seconds, and may be longer than requested. Throws NotChecked if read-only or short of room. */
   async grant(connection: Connection, ttl: number): Promise<{ readonly id: LeaseId; readonly ttl: number }> {
     if (this.#readOnly) throw new NotChecked("--read-only allows no writes", "run without --read-only");
+    const lack = await this.#lackOfRoom();
+    if (lack !== undefined) throw new NotChecked(lack.missing, lack.remedy);
     if (this.#closed) throw new NotChecked("interrupted", "run it again");
     // The id is chosen here, so that a lease whose response is lost can be revoked.
     const id = String((randomBytes(8).readBigUInt64BE() >> 1n) | 1n);
