@@ -92,3 +92,10 @@ it("of three members, none is damaged for good while another is removed", async 
   expect(history.nemesis.filter(({ f, type }) => f === "start-bit-flip" && type === "ok")).toEqual([]);
   expect(result.validity, result.summary).toBe("valid");
 });
+
+it("a restart loop that a script leaves running has taken effect, and leaks nothing", async () => {
+  const loop = { target: "all", downMs: 33, everyMs: 128, power: false };
+  const plan = { nodes: 1, disk: { syncMs: 30 }, raftkv: { snapshotEvery: 20 } };
+  const { result } = await play([[1, "start-restart", loop]], [10], plan);
+  expect(result, result.summary).toMatchObject({ validity: "valid", vacuous: false });
+});

@@ -13,6 +13,8 @@ import { type Spans, spanSchedule } from "./span-schedule.ts";
 export interface Damage {
   /** What was done to whom; becomes the value of the start's completion. */
   readonly evidence: { readonly [field: string]: Json };
+  /** Visible effects so far, where they are known before the heal: a script may end without one. */
+  bites?(): number;
   /** Undoes it. If it rejects it is called again later, until it has succeeded once. */
   heal(): Promise<Healed>;
 }
@@ -98,7 +100,7 @@ class SpanInjector implements Injector {
   }
 
   bites(): number {
-    return this.#bites;
+    return this.#bites + (this.#damage?.bites?.() ?? 0);
   }
 
   idle(): number {

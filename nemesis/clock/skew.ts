@@ -83,6 +83,7 @@ function withReset(
 ): Damage {
   return {
     evidence,
+    bites,
     async heal() {
       await before();
       const offsets: { [node: string]: number } = {};

@@ -33,6 +33,7 @@ async function outage(
   for (const node of hit) effects[node] = await down(ability, node);
   return {
     evidence: { nodes: hit, effects },
+    bites: () => hit.length,
     async heal() {
       const back: { [node: string]: Json } = {};
       for (const node of hit) back[node] = await up(ability, node);
@@ -175,6 +176,7 @@ export const restart: Fault = spanFault({
         everyMs: Number(value.everyMs),
         power: value.power === true && power !== undefined,
       },
+      bites: () => struck.length,
       async heal() {
         await end();
         return { evidence: { struck }, bites: struck.length };
@@ -207,6 +209,7 @@ export const rollingRestart: Fault = spanFault({
     });
     return {
       evidence: { downMs: Number(value.downMs) },
+      bites: () => restarted,
       async heal() {
         await end();
         return { evidence: { restarted }, bites: restarted };

@@ -49,6 +49,31 @@ it("counts what a member does", async () => {
     expect(await sum(name, ...labels), name).toBeGreaterThan(0);
 });
 
+// The figures are those of etcd 3.4 for the same requests.
+it("counts operations, keys and leases as etcd does", async () => {
+  const mvcc = ["range", "put", "delete", "txn"].map((name) => `etcd_mvcc_${name}_total`);
+  const names = [
+    ...mvcc,
+    ...["mvcc_keys", "lease_granted", "lease_revoked"].map((name) => `etcd_debugging_${name}_total`),
+  ];
+  const counts = () => Promise.all(names.map((name) => sum(name)));
+  const post = async (path: string, body: object) => {
+    const before = await counts();
+    await fetch(`http://${bed.address("m1")}/v3/${path}`, { method: "POST", body: JSON.stringify(body) });
+    return (await counts()).map((count, i) => count - before[i]!).join(" ");
+  };
+  const [a, b] = [{ key: btoa("a"), lease: "7" }, { key: btoa("b") }];
+  expect(await post("lease/grant", { ID: "7", TTL: "600" })).toBe("0 0 0 0 0 1 0");
+  expect(await post("kv/put", a)).toBe("0 1 0 0 1 0 0");
+  expect(await post("kv/range", b)).toBe("1 0 0 0 0 0 0");
+  expect(await post("kv/txn", { compare: [b], success: [{ request_put: a }, { request_put: b }] })).toBe(
+    "1 2 0 1 1 0 0",
+  );
+  expect(await post("kv/deleterange", b)).toBe("0 0 1 0 -1 0 0");
+  expect(await post("lease/revoke", { ID: "7" })).toBe("0 0 1 0 -1 0 1");
+  expect(await sum("etcd_server_id", `server_id="${bed.live.members.get("m1")?.id.toString(16)}"`)).toBe(1);
+});
+
 it("shows open streams as those begun and not ended", async () => {
   const labels = ['grpc_service="etcdserverpb.Watch"', 'grpc_type="bidi_stream"'];
   const open = async () =>

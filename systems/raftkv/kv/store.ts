@@ -40,6 +40,7 @@ import {
   withoutNested,
 } from "./command.ts";
 import { evaluateCompare } from "./compare.ts";
+import { OperationCounts } from "./counts.ts";
 import { ErrCompacted, ErrFutureRev, ErrKeyNotFound, ErrLeaseExist, ErrLeaseNotFound } from "./errors.ts";
 import { NO_LEASE } from "./lease-id.ts";
 import { LeaseTable } from "./lease-table.ts";
@@ -78,6 +79,8 @@ export interface StateDigests {
 }
 
 export class Store {
+  /** A store that replaces another takes these over. */
+  counts = new OperationCounts();
   readonly #bug: string;
   readonly #versions: Versions;
   readonly #leases: LeaseTable;
@@ -104,10 +107,15 @@ export class Store {
     return this.#versions.compactRevision;
   }
 
+  get liveKeys(): number {
+    return this.#versions.liveKeys;
+  }
+
   /** Never throws: what a command asks in vain is an error value, and has changed nothing. */
   apply(command: Command): Applied {
     const events: WatchEvent[] = [];
     const response = this.#execute(command, events);
+    this.counts.endRequest();
     if (events.length > 0) {
       // A list that has grown has room for seventeen, and this one is kept until a compaction.
       this.#versions.commit(events.length === 1 ? [events[0]!] : events);
@@ -136,13 +144,18 @@ export class Store {
   }
 
   range(request: RangeRequest): RangeResponse | StatusError {
-    return checkRequest(request, STORE_LIMITS) ?? this.#checkRevision(request) ?? this.#range(request);
+    const response =
+      checkRequest(request, STORE_LIMITS) ?? this.#checkRevision(request) ?? this.#range(request);
+    this.counts.endRequest();
+    return response;
   }
 
   /** Throws when an operation is not a range. */
   readTxn(request: TxnRequest): TxnResponse | StatusError {
     if (!isReadOnly(request)) throw new Error("a transaction that writes must go through apply");
-    return checkRequest(request, STORE_LIMITS) ?? this.#txn(request, []);
+    const response = checkRequest(request, STORE_LIMITS) ?? this.#txn(request, []);
+    this.counts.endRequest();
+    return response;
   }
 
   /**
@@ -279,6 +292,7 @@ export class Store {
 
   #holds(txn: TxnRequest): boolean {
     for (const compare of txn.compare) {
+      this.counts.ranges++;
       const found = this.#newest(compare.key, compare.rangeEnd);
       if (this.#bug === "txn-sees-own-puts") this.#overlay(found, compare, txn.success);
       const mistaken = this.#bug === "compare-mixes-revisions" && compare.target === "mod";
@@ -354,6 +368,7 @@ export class Store {
   }
 
   #range(request: RangeRequest): RangeResponse {
+    this.counts.ranges++;
     const { revision = 0 } = request;
     const asked = this.#misread(request);
     const newest = revision <= 0 || (this.#bug === "limit-forgets-revision" && (request.limit ?? 0) > 0);
@@ -384,6 +399,7 @@ export class Store {
   }
 
   #put(request: PutRequest, events: WatchEvent[]): PutResponse {
+    this.counts.puts++;
     const { key } = request;
     const previous = this.#versions.newest(key);
     const value = request.ignoreValue === true && previous !== undefined ? previous.value : request.value;
@@ -400,6 +416,7 @@ export class Store {
   }
 
   #deleteRange(request: DeleteRangeRequest, events: WatchEvent[]): DeleteRangeResponse {
+    this.counts.deletes++;
     const found: KeyValue[] = [];
     this.#versions.scan(request.key, request.rangeEnd, undefined, Number.POSITIVE_INFINITY, found);
     for (const kv of found) this.#delete(kv, events);
@@ -426,6 +443,7 @@ export class Store {
     if (this.#leases.has(id)) return ErrLeaseExist;
     const ttl = Math.max(1, request.ttl);
     this.#leases.grant(id, ttl, 0);
+    this.counts.grants++;
     return { kind: "lease-grant", id, ttl };
   }
 
@@ -437,6 +455,8 @@ export class Store {
       if (kv !== undefined) this.#delete(kv, events);
     }
     this.#leases.revoke(request.id);
+    this.counts.deletes += keys.length;
+    this.counts.revocations++;
     return { kind: "lease-revoke" };
   }
 

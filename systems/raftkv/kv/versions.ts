@@ -34,6 +34,7 @@ export class Versions {
   #compactRevision: Revision = 0;
   #digest = 0;
   #bytes = 0;
+  #liveKeys = 0;
 
   constructor(bug: string) {
     this.#bug = bug;
@@ -55,6 +56,10 @@ export class Versions {
 
   get bytes(): number {
     return this.#bytes;
+  }
+
+  get liveKeys(): number {
+    return this.#liveKeys;
   }
 
   /** The key's newest version, changes in progress included; undefined when there is none or it is deleted. */
@@ -239,6 +244,8 @@ export class Versions {
 
   #push(kv: KeyValue): void {
     const chain = this.#chains.get(kv.key);
+    if (kv.version > 0) this.#liveKeys++;
+    if (chain !== undefined && chain[chain.length - 1]!.version > 0) this.#liveKeys--;
     if (chain === undefined) {
       const created = [kv];
       this.#chains.set(kv.key, created);

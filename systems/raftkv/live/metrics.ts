@@ -26,6 +26,12 @@ const GAUGES: readonly Reading[] = [
     (node) => node.store.approximateBytes(),
   ],
   ["etcd_debugging_mvcc_current_revision", "The store's revision.", (node) => node.store.revision],
+  [
+    "etcd_debugging_mvcc_compact_revision",
+    "The revision of the last compaction.",
+    (node) => node.store.compactRevision || -1,
+  ],
+  ["etcd_debugging_mvcc_keys_total", "Keys in the store.", (node) => node.store.liveKeys],
   ["etcd_debugging_mvcc_watcher_total", "Open watches.", (node) => node.watches],
   [
     "faultline_heartbeat_interval_seconds",
@@ -42,6 +48,26 @@ const GAUGES: readonly Reading[] = [
 const COUNTERS: readonly Reading[] = [
   ["etcd_server_leader_changes_seen_total", "Leaders seen since the start.", (node) => node.leaderChanges],
   ["etcd_server_proposals_failed_total", "Proposals dropped or timed out.", (node) => node.proposals.failed],
+  ["etcd_mvcc_range_total", "Ranges read, also for comparisons.", (node) => node.store.counts.ranges],
+  ["etcd_mvcc_put_total", "Puts applied.", (node) => node.store.counts.puts],
+  ["etcd_mvcc_delete_total", "Deletes applied.", (node) => node.store.counts.deletes],
+  ["etcd_mvcc_txn_total", "Requests of more than one operation.", (node) => node.store.counts.txns],
+  ["etcd_debugging_lease_granted_total", "Leases granted.", (node) => node.store.counts.grants],
+  [
+    "etcd_debugging_lease_revoked_total",
+    "Leases revoked, also by expiry.",
+    (node) => node.store.counts.revocations,
+  ],
+  [
+    "etcd_debugging_lease_renewed_total",
+    "Leases renewed by this member as the leader.",
+    (node) => node.leases.renewed,
+  ],
+  [
+    "etcd_debugging_server_lease_expired_total",
+    "Leases found expired by this member as the leader.",
+    (node) => node.leases.expired,
+  ],
 ];
 
 export class MemberMetrics {
@@ -81,6 +107,16 @@ export class MemberMetrics {
           this.inc(value(read));
         },
       });
+    new Gauge({
+      name: "etcd_server_id",
+      help: "1 for the 'server_id' label with this member's id.",
+      labelNames: ["server_id"],
+      registers,
+      collect() {
+        const member = node()?.member;
+        if (member !== undefined) this.set({ server_id: hexId(member) }, 1);
+      },
+    });
     const syncs = (name: string, help: string) =>
       new Histogram({ name, help, buckets: exponentialBuckets(0.001, 2, 14), registers });
     this.#walSyncs = syncs("etcd_disk_wal_fsync_duration_seconds", "Time to sync the write-ahead log.");

@@ -53,6 +53,7 @@ export class Applier {
   restore({ meta: { index }, members, store }: DecodedSnapshot, watches: number): void {
     const state = this.#state;
     const { peers, leases, locks } = this.#host;
+    store.counts = state.store.counts;
     state.store = store;
     state.applied = index;
     state.appliedBytes = 0;

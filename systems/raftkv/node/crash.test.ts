@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import type { Connected } from "./client.ts";
+import type { NodeObserver } from "./observer.ts";
 import type { NodeOptions } from "./options.ts";
+import { SNAPSHOT_DIRECTORY } from "./snapshot-file.ts";
 import { Testbed } from "./testing/testbed.ts";
 
 const NAMES = ["n1", "n2", "n3"] as const;
@@ -104,4 +106,29 @@ describe("crashes", () => {
       await expectAllPresent(bed, all);
     },
   );
+});
+
+it("a node that is killed during every snapshot does not pile up their files", async () => {
+  const bed = new Testbed(1, 1);
+  const files = () => bed.host("n1").disk.list(SNAPSHOT_DIRECTORY);
+  for (let round = 0; round < 5; round++) {
+    await bed.elect();
+    const before = files();
+    expect(before).toHaveLength(1);
+    bed.node("n1").snapshotNow();
+    // In turn while it is written aside, and once it has its name but the log does not know it yet.
+    const ending = round % 2 === 0 ? ".tmp" : ".snap";
+    await bed.until(() => files().some((name) => name.endsWith(ending) && !before.includes(name)));
+    bed.host("n1").kill();
+    bed.start("n1");
+  }
+});
+
+it("a node reports each commit while it is made, not only with its next batch", async () => {
+  const calls: string[] = [];
+  const observer = new Proxy({} as NodeObserver, { get: (_, name: string) => () => calls.push(name) });
+  const bed = new Testbed(1, 1, { observer });
+  await bed.elect();
+  const order = calls.filter((name) => name === "commitAdvanced" || name === "ready" || name === "applied");
+  expect(order.slice(-3)).toEqual(["commitAdvanced", "ready", "applied"]);
 });

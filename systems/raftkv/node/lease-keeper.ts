@@ -43,6 +43,8 @@ type Reply<K extends keyof KvResponses> = (answer: KvResponses[K] | StatusError)
 const ignore: ProposalDone<Applied> = () => {};
 
 export class LeaseKeeper {
+  /** What this member has done as the leader. */
+  readonly counts = { renewed: 0, expired: 0 };
   readonly #clock: Clock;
   readonly #options: LeaseKeeperOptions;
   readonly #host: LeaseHost;
@@ -107,6 +109,7 @@ export class LeaseKeeper {
     if (!this.#primary) return;
     const now = this.#now();
     for (const id of this.#lessor.due(now)) {
+      this.counts.expired++;
       this.#host.trace("lease-expired", { lease: id });
       this.#propose({ kind: "lease-revoke", id }, ignore);
     }
@@ -132,7 +135,10 @@ export class LeaseKeeper {
       }
       const now = this.#now();
       const ttl = this.#lessor.renew(id, now);
-      if (ttl > 0) this.#host.renewed(id);
+      if (ttl > 0) {
+        this.counts.renewed++;
+        this.#host.renewed(id);
+      }
       if (ttl === 0 && this.#host.store.lease(id) !== undefined) {
         // It is due, but the next leader may yet let it live: only its revocation makes "gone" true.
         this.#host.trace("keepalive-undecided", { lease: id });

@@ -161,6 +161,10 @@ export class Node {
     return this.#host.proposals;
   }
 
+  get leases(): { readonly renewed: number; readonly expired: number } {
+    return this.#host.leases.counts;
+  }
+
   get learner(): boolean {
     return this.raft.configuration.learners.includes(this.member);
   }
@@ -227,6 +231,7 @@ export class Node {
       disableProposalForwarding: false,
       random: (bound) => random.below(bound),
       trace: (event) => {
+        if (event.kind === "commit-advanced") this.#observer?.commitAdvanced();
         // These happen with every request; who needs them looks at the core.
         if (event.kind !== "commit-advanced" && event.kind !== "read-confirmed")
           this.#runtime.trace(event.kind, event);

@@ -37,6 +37,8 @@ export interface NodeObserver {
   }): void;
   /** Right after `takeReady`, before anything in the batch is sent, written or applied. */
   ready(ready: Ready): void;
+  /** The core has just advanced its commit index, in the middle of a step. */
+  commitAdvanced(): void;
   /**
    * The bytes of an append were handed to the disk: it is durable once the first `end` bytes of `path` are.
    * Called in the order of the appends.

@@ -183,6 +183,12 @@ export class SnapshotFiles {
     }
   }
 
+  /** Removes every file but these snapshots. Only for a start, when nothing is being written. */
+  keepOnly(markers: readonly SnapshotMarker[]): void {
+    const kept = new Set(markers.map(snapshotFileName));
+    for (const name of this.#disk.list(SNAPSHOT_DIRECTORY)) if (!kept.has(name)) this.#remove(name);
+  }
+
   /** A removal that is lost, or fails, costs some space until the next one. */
   #remove(name: string): void {
     this.#disk.remove(`${SNAPSHOT_DIRECTORY}/${name}`, () => {});

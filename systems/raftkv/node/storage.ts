@@ -79,7 +79,14 @@ export class NodeStorage {
 
   /** Calls `opened` once what was recovered is durable. */
   open({ contents, snapshot, unsaved }: Recovered, opened: () => void): void {
-    const openLog = () => this.#wal.open(contents, opened);
+    const openLog = () =>
+      this.#wal.open(contents, () => {
+        // A node in a crash loop may never finish a snapshot, and each attempt would leave a copy of its state.
+        this.#snapshots.keepOnly(
+          contents.markers.filter(({ index }) => index >= (snapshot?.meta.index ?? 0)),
+        );
+        opened();
+      });
     if (snapshot === undefined || !unsaved) openLog();
     else {
       const chunks = snapshot.store.snapshot(this.#chunkBytes);

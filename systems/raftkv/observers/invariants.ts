@@ -124,6 +124,7 @@ export class InvariantWatch {
           this.#broken(error);
         }
       },
+      commitAdvanced: this.#guarded(() => invariants.commitAdvanced(member)),
       written: (append, path, end) => {
         this.#writing.get(member)?.push({ append, path, end });
         chronicle?.written(node, member, append, this.#durable.get(member)?.get(path) === end);

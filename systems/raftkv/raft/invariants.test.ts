@@ -729,3 +729,21 @@ describe("a violation", () => {
     );
   });
 });
+
+describe("a leader that commits, and steps down before its next batch", () => {
+  function stepDown(holders: number): void {
+    const { observer, n1, n2 } = committed();
+    for (const holder of [n1, n2].slice(0, holders)) holder.store([entry(3, 1)]);
+    n1.commit = 3;
+    observer.commitAdvanced(n1.id);
+    n1.follow(2);
+    n1.ready({});
+    expect(observer.commit).toBe(3);
+  }
+
+  it("has committed as a leader", () => stepDown(2));
+
+  it("still needs a quorum", () => {
+    expect(() => stepDown(1)).toThrow(/commits index 3 in term 1, which is durable on .* only/);
+  });
+});

@@ -97,6 +97,17 @@ export class RaftInvariants {
   }
 
   /**
+   * Call when a core advances its commit index, unless a batch is taken after every step. A leader's commit is checked
+   * at once, since it may have stepped down by its next batch. A follower's waits for the batch that has its entries.
+   */
+  commitAdvanced(member: MemberId): void {
+    const shadow = this.#shadow(member);
+    const { term, commit } = shadow.core;
+    if (shadow.isLeader && shadow.leading === term && commit <= shadow.log.last.index)
+      this.#advanceCommit(shadow);
+  }
+
+  /**
    * A batch has reached the member's disk and would survive a loss of power; earlier batches are taken to be
    * durable as well. To be told by the disk and not by the member's code, and before `append.afterSync` is sent.
    */
