@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
@@ -87,6 +87,50 @@ describe("time", () => {
       require("net").connect(80).on("data", (data) => console.log(String(data).slice(9, 12), process.uptime() | 0)).write("GET / HT");`);
     expect(lines).toEqual(["n1 408 2"]);
   });
+});
+
+describe("TLS", () => {
+  const pems = JSON.parse(readFileSync(new URL("testdata/certificates.json", import.meta.url), "utf8"));
+  /** Fetches from its own server at the start and 30 s later. The certificate "expiring" ends a minute into a run. */
+  const fetching = (name) => `
+    process.env.NODE_EXTRA_CA_CERTS = "root.pem";
+    require("https").createServer(${JSON.stringify({ key: pems.key, cert: pems[name] })}, (_, response) => response.end("trusted")).listen(443);
+    const ask = () => fetch("https://localhost").then((response) => response.text(), (error) => error.cause.code).then(console.log);
+    ask();
+    setTimeout(ask, 30000);`;
+
+  it.each([
+    ["expiring", 0, "trusted"],
+    ["expiring", 40, "CERT_HAS_EXPIRED"],
+    ["recent", -3_600, "trusted"],
+    ["recent", -100_000, "CERT_NOT_YET_VALID"],
+  ])("checks the certificate %s by a clock that jumps %i s: %s", async (name, jump, outcome) => {
+    const during = ({ can }) => can.clocks.jump("n1", jump * SECOND);
+    const { lines } = await play(fetching(name), { files: { "root.pem": pems.root }, during, seconds: 40 });
+    expect(lines).toEqual(["n1 trusted", `n1 ${outcome}`]);
+  });
+
+  it("is refused with a peer that speaks the real protocol", async () => {
+    const source = `require("net").createServer((socket) => socket.write(Buffer.of(21, 3, 3, 0, 2, 2, 50))).listen(443);
+      require("tls").connect(443);`;
+    await expect(play(source)).rejects.toThrow(/uses TLS with a peer that is no Node program/);
+  });
+});
+
+it("repeats the keys, signatures and ciphertexts of crypto.subtle for a seed", async () => {
+  const source = `const rsa = { modulusLength: 768, publicExponent: Uint8Array.of(1, 0, 1), hash: "SHA-1", saltLength: 20 };
+    for (const [use, algorithm] of [
+      ["sign", { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" }], ["sign", { name: "HMAC", hash: "SHA-256" }],
+      ["sign", { name: "RSA-PSS", ...rsa }], ["encrypt", { name: "RSA-OAEP", ...rsa }],
+      ["encrypt", { name: "AES-CBC", length: 128, iv: new Uint8Array(16) }],
+    ])
+      crypto.subtle.generateKey(algorithm, false, use === "sign" ? [use] : [use, "decrypt"])
+        .then((key) => crypto.subtle[use](algorithm, key[use === "sign" ? "privateKey" : "publicKey"] ?? key, new Uint8Array(1)))
+        .then((bytes) => console.log(Buffer.from(bytes).toString("hex")));`;
+  const runs = [];
+  for (const seed of [1, 1, 2]) runs.push((await play(source, { plan: { seed } })).lines);
+  expect(runs[1]).toEqual(runs[0]);
+  expect(new Set(runs.flat()).size).toBe(10);
 });
 
 describe("an incarnation", () => {
@@ -259,11 +303,9 @@ describe("what is not simulated", () => {
       /uses worker_threads\.Worker, .*main thread/,
     ],
     ['require("cluster").fork()', /uses cluster\.fork/],
-    ['require("https").get("https://n1")', /uses tls\.connect, .*switch TLS off/],
-    ['require("http2").createServer()', /uses http2\.createServer/],
+    ['require("tls").connect(443, "n1", { pskCallback() {} })', /uses the option pskCallback of tls, /],
     ['require("dns").resolveSrv("n1", () => {})', /uses dns\.resolveSrv/],
-    ['require("crypto").generateKeyPairSync("rsa")', /uses crypto\.generateKeyPair for rsa/],
-    ['crypto.subtle.generateKey("Ed25519")', /uses crypto\.subtle\.generateKey/],
+    ['require("crypto").generateKeyPairSync("dsa")', /uses crypto\.generateKeyPair for dsa/],
     ["new MessageChannel()", /uses worker_threads\.MessageChannel/],
     ['require("repl")', /uses the module node:repl/],
   ])("is refused although the program catches it: %s", async (source, message) => {

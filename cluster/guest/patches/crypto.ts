@@ -1,24 +1,18 @@
 /** Randomness comes from the stream of the current event loop, and work of the thread pool is done at once. */
-import crypto, { type KeyObject, type webcrypto } from "node:crypto";
+import crypto, { type KeyObject } from "node:crypto";
 import { MICROSECOND } from "../../../core/runtime/runtime.ts";
+import { FIXED_KEYS, privateKeyOf } from "../crypto/keys.ts";
 import { intercept, type Method } from "../current.ts";
 import type { EventLoop } from "../event-loop.ts";
 
 /** What a job of the thread pool takes. */
 export const POOL_TIME = 50 * MICROSECOND;
-const FIXED_KEYS = "pass a fixed key to the program";
-/** PKCS #8 up to the 32 random bytes that are the private key (RFC 8410). */
-const KEY_PREFIXES: { readonly [type: string]: string } = {
-  ed25519: "302e020100300506032b657004220420",
-  x25519: "302e020100300506032b656e04220420",
-};
 
-type Bytes = ArrayBufferView | ArrayBuffer;
+export type Bytes = ArrayBufferView | ArrayBuffer;
 
 export function patchCrypto(): void {
   patchRandomness();
   patchKeys();
-  patchSubtle();
   for (const name of ["pbkdf2", "scrypt", "hkdf", "checkPrime", "randomFill", "generateKey", "argon2"])
     pooled(name, `${name}Sync`);
   for (const name of ["randomBytes", "pseudoRandomBytes", "randomInt", "sign", "verify"]) pooled(name, name);
@@ -92,11 +86,9 @@ function patchKeys(): void {
 }
 
 function keyPair(loop: EventLoop, [type, options]: unknown[]): { publicKey: unknown; privateKey: unknown } {
-  const prefix = KEY_PREFIXES[String(type)];
-  if (prefix === undefined)
-    loop.refuse(`crypto.generateKeyPair for ${String(type)}`, `use ed25519 or x25519, or ${FIXED_KEYS}`);
-  const key = Buffer.concat([Buffer.from(prefix, "hex"), filled(loop, Buffer.alloc(32))]);
-  const privateKey = crypto.createPrivateKey({ key, format: "der", type: "pkcs8" });
+  const privateKey =
+    privateKeyOf(loop, String(type), Object(options)) ??
+    loop.refuse(`crypto.generateKeyPair for ${String(type)} with these options`, FIXED_KEYS);
   const publicKey = crypto.createPublicKey(privateKey);
   const { publicKeyEncoding, privateKeyEncoding } = Object(options);
   return loop.adopt({
@@ -105,52 +97,12 @@ function keyPair(loop: EventLoop, [type, options]: unknown[]): { publicKey: unkn
   });
 }
 
-/** Hashes and HMAC have synchronous twins. Importing a key needs no other thread. */
-function patchSubtle(): void {
-  const subtle = Object.getPrototypeOf(crypto.webcrypto.subtle) as object;
-  const refuse = (loop: EventLoop, what: string): never =>
-    loop.refuse(`crypto.subtle.${what}`, "use the synchronous functions of node:crypto");
-  const mac = (loop: EventLoop, method: string, key: unknown, data: unknown): Buffer => {
-    const { name, hash } = (key as webcrypto.CryptoKey).algorithm as webcrypto.HmacKeyAlgorithm;
-    if (name !== "HMAC") refuse(loop, `${method} with ${name}`);
-    const secret = crypto.KeyObject.from(key as webcrypto.CryptoKey);
-    return crypto
-      .createHmac(hash.name, secret)
-      .update(bytesOf(data as Bytes))
-      .digest();
-  };
-  const jobs: { readonly [method: string]: (loop: EventLoop, args: unknown[]) => Buffer | boolean } = {
-    digest: (_, [hash, data]) =>
-      crypto
-        .createHash(Object(hash).name ?? hash)
-        .update(bytesOf(data as Bytes))
-        .digest(),
-    sign: (loop, [, key, data]) => mac(loop, "sign", key, data),
-    verify: (loop, [, key, signature, data]) =>
-      mac(loop, "verify", key, data).equals(bytesOf(signature as Bytes)),
-  };
-  for (const method of Object.getOwnPropertyNames(subtle)) {
-    if (["constructor", "importKey"].includes(method)) continue;
-    intercept(subtle, method, function (loop, args, real) {
-      if (method === "exportKey" && Object(args[1]).type === "secret") return real.apply(this, args);
-      const job = jobs[method] ?? refuse(loop, method);
-      const promise = new Promise((resolve) => {
-        const result = job(loop, args);
-        loop.after(POOL_TIME, () =>
-          resolve(typeof result === "boolean" ? result : new Uint8Array(result).buffer),
-        );
-      });
-      return loop.adopt(promise);
-    });
-  }
-}
-
 function filled<Filled extends Bytes>(loop: EventLoop, buffer: Filled): Filled {
   loop.fill(bytesOf(buffer));
   return buffer;
 }
 
-function bytesOf(data: Bytes): Uint8Array {
+export function bytesOf(data: Bytes): Uint8Array {
   return ArrayBuffer.isView(data)
     ? new Uint8Array(data.buffer, data.byteOffset, data.byteLength)
     : new Uint8Array(data);

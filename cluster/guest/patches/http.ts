@@ -40,7 +40,7 @@ export function patchHttp(): void {
 
 let lastDate = { second: 0, text: "" };
 
-function httpDate(wallMs: number): string {
+export function httpDate(wallMs: number): string {
   const second = Math.floor(wallMs / 1_000);
   if (second !== lastDate.second) lastDate = { second, text: new Date(wallMs).toUTCString() };
   return lastDate.text;
@@ -74,20 +74,26 @@ function patchConnectionLists(): void {
   };
   server.close();
   const prototype = Object.getPrototypeOf(connections) as typeof connections;
-  const age = ({ socket }: Parser): number =>
-    socket?._handle instanceof TcpHandle ? socket._handle.serial : -1;
+  const age = (parser: Parser): number => connectionOf(parser)?.serial ?? -1;
   for (const name of ["all", "idle", "active"])
     intercept(prototype, name, function (_, args, real) {
       return (real.apply(this, args) as Parser[]).sort((a, b) => age(a) - age(b));
     });
   intercept(prototype, "expired", function (loop, timeouts) {
     const [headersMs, requestMs] = timeouts as [number, number];
-    return this.active().filter(({ socket, incoming }) => {
-      const since = socket?._handle instanceof TcpHandle ? socket._handle.unansweredSince : undefined;
+    return this.active().filter((parser) => {
+      const { incoming } = parser;
+      const since = connectionOf(parser)?.unansweredSince;
       if (since === undefined) return false;
       const ms = (loop.runtime.clock.monotonic() - since) / MILLISECOND;
       const lacksHeaders = incoming === null || incoming.complete;
       return (lacksHeaders && headersMs > 0 && ms > headersMs) || (requestMs > 0 && ms > requestMs);
     });
   });
+}
+
+/** Under TLS, the connection is the parent of the socket's handle. */
+function connectionOf({ socket }: Parser): TcpHandle | undefined {
+  const handle: unknown = Object(socket?._handle)._parent ?? socket?._handle;
+  return handle instanceof TcpHandle ? handle : undefined;
 }

@@ -7,10 +7,13 @@ import { patchCrypto } from "./crypto.ts";
 import { patchDgram } from "./dgram.ts";
 import { patchDns } from "./dns.ts";
 import { patchHttp } from "./http.ts";
+import { patchHttp2 } from "./http2.ts";
 import { patchNet } from "./net.ts";
 import { patchRefusals } from "./refusals.ts";
+import { patchSubtle } from "./subtle.ts";
 import { patchTicks } from "./ticks.ts";
 import { patchTimers } from "./timers.ts";
+import { patchTls } from "./tls.ts";
 
 let patched = false;
 
@@ -22,11 +25,14 @@ export function patchNode(): void {
   patchClocks();
   intercept(Math, "random", (loop) => loop.random());
   patchCrypto();
+  patchSubtle();
   patchCompute();
   patchDns();
   patchNet();
   patchDgram();
   patchHttp();
+  patchHttp2();
+  patchTls();
   patchRefusals();
   syncBuiltinESMExports();
 }

@@ -23,7 +23,6 @@ type Options = { readonly [option: string]: unknown };
 type Normalized = [options: Options, callback: unknown];
 
 const normalize = Reflect.get(net, "_normalizeArgs") as (args: unknown[]) => Normalized;
-export const NO_TLS = "switch TLS off in the program's settings, or use --place processes";
 
 export function patchNet(): void {
   const socket = net.Socket.prototype as NodeSocket;
@@ -39,11 +38,12 @@ export function patchNet(): void {
           return String(options.host).startsWith(`${SUBNET}.`)
             ? this.destroy(escaped())
             : real.apply(this, args);
-        if (this instanceof tls.TLSSocket) loop.refuse("TLS", NO_TLS);
         if (options.onread) loop.refuse("the option onread of net.connect", 'listen to "data"');
         if (this.destroyed) this._undestroy();
         this._sockname = this._peername = null;
-        this._handle = Object.assign(new TcpHandle(loop), { [OWNER]: this });
+        // The handle of a TLS socket connects a socket of its own.
+        if (!(this instanceof tls.TLSSocket))
+          this._handle = Object.assign(new TcpHandle(loop), { [OWNER]: this });
         // Trying several addresses would make real handles.
         normalized[0] = { ...options, autoSelectFamily: false };
         return real.call(this, normalized);
@@ -80,7 +80,6 @@ export function patchNet(): void {
 function patchListening(): void {
   intercept(net.Server.prototype as NodeServer, "_listen2", function (loop, args, real) {
     const [address, port, , , descriptor] = args as [string | null, number | null, number, number, unknown];
-    if (this instanceof tls.Server) loop.refuse("TLS", NO_TLS);
     if (typeof descriptor === "number") loop.refuse("a server on a file descriptor", "listen on a port");
     const handle = new ServerHandle(loop);
     const code = handle.open(address, port ?? 0);

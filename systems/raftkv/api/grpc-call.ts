@@ -1,8 +1,8 @@
 /** One call over gRPC: from the bytes of its requests to the status that it ends with. */
 
+import { encodeFields, type Field } from "../../../core/http2/hpack.ts";
 import { STATUS_NUMBERS } from "../../etcd/protocol/status.ts";
 import { ACCEPTED_ENCODINGS, frameMessage, type MessageReader } from "./grpc-messages.ts";
-import { encodeFields, type Field } from "./http2/hpack.ts";
 import type { Stream } from "./http2/stream.ts";
 import type { CallMeter } from "./metrics.ts";
 import { type Bound, type Call, RpcError, type StreamCall } from "./rpc.ts";

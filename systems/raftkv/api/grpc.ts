@@ -4,11 +4,11 @@
  */
 import type { Duplex } from "node:stream";
 import { TLSSocket } from "node:tls";
+import { ErrorCode } from "../../../core/http2/frames.ts";
+import { encodeFields, type Field } from "../../../core/http2/hpack.ts";
 import { type Client, StreamingCall, statusOnly, UnaryCall } from "./grpc-call.ts";
 import { Budget, MessageReader } from "./grpc-messages.ts";
 import { Connection } from "./http2/connection.ts";
-import { ErrorCode } from "./http2/frames.ts";
-import { encodeFields, type Field } from "./http2/hpack.ts";
 import type { Stream } from "./http2/stream.ts";
 import { STOPPED } from "./member.ts";
 import type { EdgeMetrics } from "./metrics.ts";

@@ -5,6 +5,7 @@
 import http from "node:http";
 import net from "node:net";
 import type tls from "node:tls";
+import { PREFACE } from "../../../core/http2/frames.ts";
 import { ElectionService } from "../../etcd/protocol/generated/election.ts";
 import { HealthService } from "../../etcd/protocol/generated/health.ts";
 import { LockService } from "../../etcd/protocol/generated/lock.ts";
@@ -25,7 +26,6 @@ import { type Exchange, http1Exchange, http2Exchange } from "./exchange.ts";
 import { gateway, notFound } from "./gateway.ts";
 import { GrpcCarrier } from "./grpc.ts";
 import { healthHandlers } from "./health.ts";
-import { PREFACE } from "./http2/frames.ts";
 import { kvHandlers } from "./kv.ts";
 import { requireLeader } from "./leader-required.ts";
 import { leaseHandlers } from "./lease.ts";

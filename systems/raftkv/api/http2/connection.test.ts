@@ -3,7 +3,6 @@ import http2 from "node:http2";
 import net from "node:net";
 import { Duplex } from "node:stream";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Connection } from "./connection.ts";
 import {
   ErrorCode,
   Flag,
@@ -13,8 +12,9 @@ import {
   MAX_WINDOW,
   PREFACE,
   Setting,
-} from "./frames.ts";
-import { encodeFields, type Field } from "./hpack.ts";
+} from "../../../../core/http2/frames.ts";
+import { encodeFields, type Field } from "../../../../core/http2/hpack.ts";
+import { Connection } from "./connection.ts";
 import type { Stream } from "./stream.ts";
 
 const OK = encodeFields([[":status", "200"]]);

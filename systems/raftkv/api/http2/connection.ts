@@ -6,6 +6,7 @@
 import type { Duplex } from "node:stream";
 import {
   ConnectionError,
+  checkLength,
   ErrorCode,
   Flag,
   FrameReader,
@@ -16,8 +17,9 @@ import {
   MAX_WINDOW,
   PREFACE,
   Setting,
-} from "./frames.ts";
-import { type Field, HeaderDecoder, TABLE_BYTES } from "./hpack.ts";
+  unpadded,
+} from "../../../../core/http2/frames.ts";
+import { type Field, HeaderDecoder, TABLE_BYTES } from "../../../../core/http2/hpack.ts";
 import { areTrailers, isRequest } from "./message.ts";
 import { Stream, type StreamHost } from "./stream.ts";
 
@@ -509,16 +511,4 @@ export class Connection implements StreamHost {
     for (const stream of [...this.#streams.values()]) stream.closed();
     this.#options.closed();
   }
-}
-
-function checkLength(what: string, payload: Buffer, length: number): void {
-  if (payload.length !== length)
-    throw new ConnectionError(ErrorCode.frameSize, `${what} of ${payload.length} bytes`);
-}
-
-/** Without the padding, of which the first byte says how long it is; it must leave at least `least` bytes. */
-function unpadded(payload: Buffer, least: number): Buffer {
-  const end = payload.length - (payload[0] ?? payload.length);
-  if (end < 1 + least) throw new ConnectionError(ErrorCode.protocol, "more padding than there is");
-  return payload.subarray(1, end);
 }

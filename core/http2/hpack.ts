@@ -33,14 +33,14 @@ const STATIC: readonly Field[] = [
   ].map((name): Field => [name, ""]),
 ];
 
-/** Bytes of a decoder's table, unless its owner says otherwise; ours do not. */
+/** Bytes of a decoder's table, unless its owner says otherwise. */
 export const TABLE_BYTES = 4096;
 /** What an entry of the table, or a field of a list, counts besides its name and value. */
 const FIELD_OVERHEAD = 32;
 /** No integer in a block of ours is larger. */
 const MAX_INTEGER = 1 << 24;
 
-const sizeOf = ([name, value]: Field): number => name.length + value.length + FIELD_OVERHEAD;
+export const sizeOf = ([name, value]: Field): number => name.length + value.length + FIELD_OVERHEAD;
 
 function broken(what: string): ConnectionError {
   return new ConnectionError(ErrorCode.compression, `header fields: ${what}`);
@@ -48,6 +48,8 @@ function broken(what: string): ConnectionError {
 
 /** The table that both ends keep, newest entry last, and what is read from blocks by it. */
 export class HeaderDecoder {
+  /** Bytes that the other end may give the table. */
+  maxTable = TABLE_BYTES;
   readonly #maxList: number;
   readonly #table: Field[] = [];
   #size = 0;
@@ -106,7 +108,7 @@ export class HeaderDecoder {
   }
 
   #resize(capacity: number): void {
-    if (capacity > TABLE_BYTES) throw broken(`a table of ${capacity} bytes`);
+    if (capacity > this.maxTable) throw broken(`a table of ${capacity} bytes`);
     this.#capacity = capacity;
     this.#evict();
   }

@@ -20,6 +20,8 @@ export const FrameType = {
   goAway: 7,
   windowUpdate: 8,
   continuation: 9,
+  altSvc: 10,
+  origin: 12,
 } as const;
 
 export const Flag = { endStream: 0x1, ack: 0x1, endHeaders: 0x4, padded: 0x8, priority: 0x20 } as const;
@@ -31,6 +33,7 @@ export const Setting = {
   initialWindowSize: 4,
   maxFrameSize: 5,
   maxHeaderListSize: 6,
+  enableConnectProtocol: 8,
 } as const;
 
 /** Why a stream or a connection ends before its time (section 7). */
@@ -63,6 +66,8 @@ export class ConnectionError extends Error {
 export type FrameHandler = (type: number, flags: number, stream: number, payload: Buffer) => void;
 
 export class FrameReader {
+  /** Bytes of a payload at most. */
+  maxFrame = MAX_FRAME;
   /** What has arrived of a frame that is not whole. */
   #parts: Buffer[] = [];
   #length = 0;
@@ -81,8 +86,8 @@ export class FrameReader {
       this.#needed = FRAME_HEADER;
       if (bytes.length - at < FRAME_HEADER) break;
       const length = bytes.readUIntBE(at, 3);
-      if (length > MAX_FRAME)
-        throw new ConnectionError(ErrorCode.frameSize, `a frame of ${length} bytes, above ${MAX_FRAME}`);
+      if (length > this.maxFrame)
+        throw new ConnectionError(ErrorCode.frameSize, `a frame of ${length} bytes, above ${this.maxFrame}`);
       const end = at + FRAME_HEADER + length;
       if (end > bytes.length) {
         this.#needed = FRAME_HEADER + length;
@@ -166,4 +171,16 @@ export class FrameWriter {
     this.#start = 0;
     this.#end = pending.length;
   }
+}
+
+export function checkLength(what: string, payload: Buffer, length: number): void {
+  if (payload.length !== length)
+    throw new ConnectionError(ErrorCode.frameSize, `${what} of ${payload.length} bytes`);
+}
+
+/** Without the padding, of which the first byte says how long it is; it must leave at least `least` bytes. */
+export function unpadded(payload: Buffer, least: number): Buffer {
+  const end = payload.length - (payload[0] ?? payload.length);
+  if (end < 1 + least) throw new ConnectionError(ErrorCode.protocol, "more padding than there is");
+  return payload.subarray(1, end);
 }

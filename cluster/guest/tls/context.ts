@@ -1,0 +1,98 @@
+/** What a native secure context was given and does not give back: its chain, its trust, and its cipher suites. */
+import { X509Certificate } from "node:crypto";
+import { wrap } from "../current.ts";
+import type { EventLoop } from "../event-loop.ts";
+import { internalBinding } from "../internals.ts";
+
+export interface NativeContext {
+  getCertificate(): Buffer | null;
+  getIssuer(): Buffer | null;
+  getMinProto(): number;
+  getMaxProto(): number;
+}
+
+export interface Credentials {
+  /** The own certificate first. */
+  readonly chain: readonly X509Certificate[];
+  readonly trusted: readonly X509Certificate[];
+  /** Whether the process's default authorities are trusted too. */
+  readonly trustsDefaults: boolean;
+  /** Whether a trusted certificate needs no root above it. */
+  readonly allowsPartialChain: boolean;
+  /** Of TLS 1.3, in order of preference. */
+  readonly suites: readonly string[];
+  readonly hasRevocations: boolean;
+}
+
+const PEM = /-----BEGIN (?:\w+ )?CERTIFICATE-----[^-]+-----END (?:\w+ )?CERTIFICATE-----/g;
+const SUITES = ["TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256"];
+const CACHED = 1_000;
+const recorded = new WeakMap<object, Credentials>();
+const parsed = new Map<string, X509Certificate>();
+
+/** Parsing costs more than the rest of a handshake. */
+export function certificateOf(pem: string): X509Certificate {
+  if (parsed.size > CACHED) parsed.clear();
+  if (!parsed.has(pem)) parsed.set(pem, new X509Certificate(pem));
+  return parsed.get(pem) as X509Certificate;
+}
+
+/** As OpenSSL does with authorities, this stops at the first that it cannot read. */
+export function certificatesIn(pem: unknown): X509Certificate[] {
+  const text = typeof pem === "string" ? pem : Buffer.from(pem as Uint8Array).toString();
+  const certificates: X509Certificate[] = [];
+  try {
+    for (const [one] of text.matchAll(PEM)) certificates.push(certificateOf(one));
+  } catch {}
+  return certificates;
+}
+
+export function credentialsOf(loop: EventLoop, context: NativeContext): Credentials {
+  const credentials = recorded.get(context);
+  if (credentials === undefined)
+    loop.refuse("a secure context that was made before the run", "make it where the client connects");
+  if (credentials.hasRevocations)
+    loop.refuse("the option crl of tls", "leave it out, or use --place processes");
+  return credentials;
+}
+
+export function recordContexts(): void {
+  const { prototype } = internalBinding<{ readonly SecureContext: { readonly prototype: NativeContext } }>(
+    "crypto",
+  ).SecureContext;
+  const after = (
+    name: string,
+    change: (own: Credentials, given: unknown, context: NativeContext) => Partial<Credentials>,
+  ): void =>
+    wrap(
+      prototype,
+      name,
+      (real) =>
+        function (...args) {
+          const result = real.apply(this, args);
+          const own = recorded.get(this) ?? {
+            chain: [],
+            trusted: [],
+            trustsDefaults: false,
+            allowsPartialChain: false,
+            suites: SUITES,
+            hasRevocations: false,
+          };
+          recorded.set(this, { ...own, ...change(own, args[0], this) });
+          return result;
+        },
+    );
+  after("init", () => ({}));
+  after("setCert", (_, pem) => ({ chain: certificatesIn(pem) }));
+  after("addCACert", ({ trusted }, pem) => ({ trusted: [...trusted, ...certificatesIn(pem)] }));
+  after("addRootCerts", () => ({ trustsDefaults: true }));
+  after("setAllowPartialTrustChain", () => ({ allowsPartialChain: true }));
+  after("setCipherSuites", (_, list) => (list ? { suites: String(list).split(":") } : {}));
+  after("addCRL", () => ({ hasRevocations: true }));
+  after("loadPKCS12", ({ trusted }, _, context) => {
+    const chain = [context.getCertificate(), context.getIssuer()].flatMap((der) =>
+      der ? [new X509Certificate(der)] : [],
+    );
+    return { chain, trusted: [...trusted, ...chain.slice(1)] };
+  });
+}
