@@ -99,12 +99,12 @@ export function drawSwarm(
     .filter(({ name }) => drawn.includes(name))
     .flatMap(({ provokedBy }) => provokedBy ?? []);
   const faults = [...new Set([...drawn, ...causes.filter((cause) => allowed.includes(cause))])];
-  const network = { ...drawNetwork(pick), codec: random.fork("codec").chance(0.1) };
+  const network = { ...drawNetwork(pick, fixed), codec: random.fork("codec").chance(0.1) };
   const given = settingsOf(fixed, name);
   return {
     nodes: pick("nodes", sizesFor(framed, [3, 3, 3, 5, 5, 4, 7])),
     concurrency: pick("concurrency", [3, 5, 10, 10, 20]),
-    rate: pick("rate", [20, 50, 50, 100]),
+    rate: pick("rate", framed.services ? [10, 20, 20, 50] : [20, 50, 50, 100]),
     faultInterval: pick("fault-interval", [3, 5, 10]),
     timeout: drawTimeout(pick, network) + timeoutForRegions(framed),
     ...fixed,
@@ -115,7 +115,14 @@ export function drawSwarm(
   };
 }
 
-export function drawNetwork(pick: SwarmDraw["pick"]): SwarmDraw["network"] {
+export function drawNetwork(pick: SwarmDraw["pick"], { services }: PlanInput = {}): SwarmDraw["network"] {
+  // A service is close to its database, and makes several round trips to it for one request.
+  if (services !== undefined)
+    return {
+      latencyMs: pick("latency", [0.2, 1, 1, 3, 10]),
+      loss: pick("loss", [0, 0, 0, 0.01]),
+      duplicate: 0,
+    };
   return {
     latencyMs: pick("latency", [0.5, 1, 1, 5, 20, 50]),
     loss: pick("loss", [0, 0, 0.01, 0.05]),

@@ -15,18 +15,42 @@ export interface Chooser {
   readonly longest: number;
 }
 
-/** Seconds of load, and how often each is drawn: all the longer ones together get about a third of the time. */
-const DURATIONS = {
-  simulated: { seconds: [5, 10, 20, 40, 100, 400, 1_500], weights: [1, 2, 1.5, 0.4, 0.08, 0.015, 0.003] },
-  real: { seconds: [8, 15, 30, 90], weights: [1, 1, 0.3, 0.04] },
+interface Weighted {
+  readonly values: readonly number[];
+  readonly weights: readonly number[];
+}
+
+/** What the load of a trial is drawn from. */
+interface Load {
+  /** Seconds. All the longer ones together get about a third of the time. */
+  readonly durations: Weighted;
+  /** Operations a second. */
+  readonly rates: Weighted;
+  /** A long run is for what takes time, such as a timer of minutes. */
+  readonly mostOperations: number;
+}
+
+const SIMULATED: Load = {
+  durations: { values: [5, 10, 20, 40, 100, 400, 1_500], weights: [1, 2, 1.5, 0.4, 0.08, 0.015, 0.003] },
+  rates: { values: [1, 3, 10, 20, 50, 100, 300, 1_000], weights: [0.7, 1, 1.5, 2.5, 2.5, 1, 0.5, 0.3] },
+  mostOperations: 10_000,
 };
-/** Operations a second. */
-const RATES = {
-  simulated: { values: [1, 3, 10, 20, 50, 100, 300, 1_000], weights: [0.7, 1, 1.5, 2.5, 2.5, 1, 0.5, 0.3] },
-  real: { values: [30, 100, 300, 500], weights: [1, 2, 1, 1] },
+/** An operation of a service costs a hundred times one of a simulated store, and its timeouts are tens of seconds. */
+const SIMULATED_SERVICES: Load = {
+  durations: { values: [5, 10, 20, 40, 100, 400], weights: [1, 1.5, 1.5, 0.8, 0.1, 0.01] },
+  rates: { values: [1, 3, 10, 20, 50, 300], weights: [0.7, 2, 2.5, 1.5, 0.7, 0.5] },
+  mostOperations: 400,
 };
-/** A long run is for what takes time, such as a timer of minutes. */
-const MOST_OPERATIONS = 10_000;
+const REAL: Load = {
+  durations: { values: [8, 15, 30, 90], weights: [1, 1, 0.3, 0.04] },
+  rates: { values: [30, 100, 300, 500], weights: [1, 2, 1, 1] },
+  mostOperations: 10_000,
+};
+
+function loadOf({ deterministic, system }: Space): Load {
+  if (!deterministic) return REAL;
+  return system.services === undefined ? SIMULATED : SIMULATED_SERVICES;
+}
 
 export function drawPlan(space: Space, workload: WorkloadChoice, seed: number, chooser: Chooser): PlanInput {
   const { system, deterministic } = space;
@@ -37,19 +61,19 @@ export function drawPlan(space: Space, workload: WorkloadChoice, seed: number, c
   );
   const nodes = (fixed.services && fixed.nodes) ?? pick("nodes", space.nodes);
   const faults = chooser.faults(nodes).map(({ name }) => name);
-  const rates = RATES[deterministic ? "simulated" : "real"];
+  const { rates, mostOperations } = loadOf(space);
   const rate = fixed.rate ?? pick("rate", rates.values, rates.weights);
   const stretch = deterministic ? stretchAt(rate) : 1;
   const duration = fixed.duration ?? stretch * drawDuration(space, chooser);
   const calm = { latencyMs: 0, loss: 0, duplicate: 0 };
-  const network = deterministic ? drawNetwork(pick) : calm;
+  const network = deterministic ? drawNetwork(pick, fixed) : calm;
   const options = Object.entries(workload.options)
     .filter(([name, values]) => values.length > 0 && !(name in workload.fixed))
     .map(([name, values]) => [name, pick(`${workload.name}.${name}`, values)]);
   const intervals = deterministic ? [0.5, 1, 1, 2, 2, 4, 8] : [1, 2, 3, 5];
   const plan: PlanInput = {
     concurrency: pick("concurrency", [3, 5, 10, 10, 20]),
-    rate: Math.min(rate, Math.ceil(MOST_OPERATIONS / duration)),
+    rate: Math.min(rate, Math.ceil(mostOperations / duration)),
     faultInterval: Math.min(
       stretch * pick("fault-interval", [...intervals, system.defaults?.faultInterval ?? 2]),
       duration / Math.max(2, faults.length),
@@ -89,8 +113,9 @@ function stretchAt(rate: number): number {
   return rate < 5 ? 3 : 1;
 }
 
-function drawDuration({ deterministic, system }: Space, { pick, longest }: Chooser): number {
-  const { seconds, weights } = DURATIONS[deterministic ? "simulated" : "real"];
+function drawDuration(space: Space, { pick, longest }: Chooser): number {
+  const { deterministic, system } = space;
+  const { values: seconds, weights } = loadOf(space).durations;
   // A real system knows best how long it takes to fail over.
   const usual = deterministic ? undefined : system.defaults?.duration;
   const values = usual === undefined ? seconds : [usual / 2, usual, 2 * usual, 6 * usual];
