@@ -1,8 +1,9 @@
 /** The `clients` of a YAML system: programs that run on the tester, in the folder of the file. */
 import { z } from "zod";
+import { addressesOf, entryOf, servicesOf } from "../../cluster/services/services.ts";
 import { type Plan, parse, suggestion, UsageError } from "../../core/plan.ts";
-import { nodeNames } from "../../core/services.ts";
-import type { ClientContext } from "../../core/system.ts";
+import { replicaNumber } from "../../core/services.ts";
+import type { ClientContext, ServiceContext } from "../../core/system.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { ClientError, show } from "../../workloads/client-errors.ts";
 import { requiredMethods } from "../../workloads/clients.ts";
@@ -21,7 +22,7 @@ const ClientFields = z.strictObject({
 });
 
 /** What templates need to know of a client's context. */
-type Target = Pick<ClientContext, "node" | "nodes" | "addressOf" | "options" | "plan">;
+type Target = Pick<ServiceContext, "node" | "nodes" | "addressOf" | "options" | "plan" | "services">;
 
 export function yamlClients(
   clients: { readonly [kind: string]: unknown },
@@ -35,15 +36,15 @@ export function yamlClients(
         `${where}: there is no such client; ${suggestion(kind, Object.keys(requiredMethods))}`,
       );
     const template = compile(Array.isArray(fields) ? { command: fields } : fields, where);
-    const programFor = ({ node, nodes, addressOf, options, plan }: Target): ClientProgram => {
-      const all = nodes.map((name) => ({ name, id: Number(name.slice(1)), address: addressOf(name) }));
-      const variables = nodeVariables({ name: node, nodes: all, options, plan }, here);
+    const programFor = ({ node, nodes, addressOf, options, plan, services }: Target): ClientProgram => {
+      const all = nodes.map((name) => ({ name, id: replicaNumber(name), address: addressOf(name) }));
+      const variables = nodeVariables({ name: node, nodes: all, options, plan, services }, here);
       return { ...parse(ClientFields, template(variables), where), cwd: here };
     };
     return {
       kind,
       programFor,
-      open: (context: ClientContext) => openProgram(kind, programFor(context), context),
+      open: (context: ClientContext) => openProgram(kind, programFor(context as ServiceContext), context),
       leads: [Object(fields).methods].flat().includes("leads"),
     };
   });
@@ -52,9 +53,11 @@ export function yamlClients(
     clients: Object.fromEntries(programs.map(({ kind, open }) => [kind, open])),
     // A mistake in a template shows before anything boots.
     check(plan: Plan, options: unknown): void {
-      const nodes = nodeNames(plan.nodes);
+      const all = servicesOf(this as SystemDefinition, plan);
+      const [{ nodes }, addressOf] = [entryOf(all), (name: string) => name];
+      const services = addressesOf(all, addressOf);
       for (const { programFor } of programs)
-        for (const node of nodes) programFor({ node, nodes, addressOf: (name) => name, options, plan });
+        for (const node of nodes) programFor({ node, nodes, addressOf, options, plan, services });
     },
     ...(leading !== undefined && { leads: async (context) => askWhoLeads(await leading.open(context)) }),
   };

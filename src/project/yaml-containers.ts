@@ -1,4 +1,4 @@
-/** The `image` and `compose` of a YAML system, with their paths made absolute. */
+/** The `image` and `compose` of a YAML system, with their paths made absolute. `prefix` comes before their names in an error. */
 import { resolve } from "node:path";
 import { z } from "zod";
 import { type Plan, parse } from "../../core/plan.ts";
@@ -6,8 +6,8 @@ import type { SystemDefinition } from "../../systems/define.ts";
 import { compile } from "./yaml-templates.ts";
 
 export function yamlContainers(
-  { image, compose }: { readonly image: unknown; readonly compose: unknown },
-  file: string,
+  { image, compose }: { readonly image?: unknown; readonly compose?: unknown },
+  prefix: string,
   here: string,
 ): Partial<SystemDefinition> {
   const Path = z.string().transform((path) => resolve(here, path));
@@ -28,7 +28,7 @@ export function yamlContainers(
   /** A string stands for the field `short`. */
   const configured = (name: string, value: unknown, short: string, schema: z.ZodType): object => {
     if (value === undefined) return {};
-    const where = `${file}: ${name}`;
+    const where = `${prefix}${name}`;
     const template = compile(typeof value === "string" ? { [short]: value } : value, where);
     return {
       [name]: (options: unknown, plan: Plan) =>

@@ -1,7 +1,7 @@
 /** Values of a YAML system whose strings are Liquid templates, and whose lists may have conditional and repeated items. */
 import { Liquid } from "liquidjs";
 import { z } from "zod";
-import type { NodeContext, NumberedPeer } from "../../cluster/real/definition.ts";
+import type { NumberedPeer, ServiceNodeContext } from "../../cluster/real/definition.ts";
 import { parse, suggestion, UsageError } from "../../core/plan.ts";
 
 export type Variables = { readonly [name: string]: unknown };
@@ -92,10 +92,13 @@ export function nodeVariables(
     nodes,
     options,
     plan,
-  }: Pick<NodeContext, "name" | "options" | "plan"> & { readonly nodes: readonly NumberedPeer[] },
+    services,
+  }: Pick<ServiceNodeContext, "name" | "options" | "plan" | "services"> & {
+    readonly nodes: readonly NumberedPeer[];
+  },
   here: string,
 ): Variables {
   const node = nodes.find((one) => one.name === name);
   const peers = nodes.filter((one) => one !== node);
-  return { ...node, nodes, peers, options, bug: plan.bug, plan, here };
+  return { ...node, nodes, peers, services, options, bug: plan.bug, plan, here };
 }

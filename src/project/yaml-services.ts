@@ -1,0 +1,95 @@
+/** How the nodes of a YAML system run: the fields of each of its services, or of the system if it has none. */
+import { z } from "zod";
+import type { Program, ServiceNodeContext } from "../../cluster/real/definition.ts";
+import { withPaths } from "../../cluster/real/launch.ts";
+import { parse, suggestion, UsageError } from "../../core/plan.ts";
+import { builtinServices } from "../../systems/builtin-services.ts";
+import type { ServiceDefinition } from "../../systems/define.ts";
+import { yamlContainers } from "./yaml-containers.ts";
+import { compile, nodeVariables } from "./yaml-templates.ts";
+
+const Fields = z.record(z.string(), z.unknown());
+const Pattern = z.string().transform((source, context) => {
+  try {
+    return new RegExp(source);
+  } catch (error) {
+    context.addIssue({ code: "custom", message: (error as Error).message });
+    return z.NEVER;
+  }
+});
+
+export const NodeFields = z.strictObject({
+  program: Fields.optional(),
+  image: z.unknown().optional(),
+  ports: z.array(z.number().int().min(1).max(65_535)).optional(),
+  logs: z
+    .strictObject({
+      fatal: Pattern.optional(),
+      expectedExit: Pattern.optional(),
+      events: z.record(z.string(), Pattern).optional(),
+    })
+    .optional(),
+  failoverMs: z.number().positive().optional(),
+  bootTimeoutMs: z.number().positive().optional(),
+  syncsDirectories: z.boolean().optional(),
+});
+
+const Deployment = z.object({
+  replicas: z.number().int().min(1).optional(),
+  dependsOn: z.array(z.string()).optional(),
+  restart: z.boolean().optional(),
+});
+const OwnService = NodeFields.extend({ ...Deployment.shape, ready: z.string().startsWith("/").optional() });
+/** Its other fields are options, which the service checks. */
+const BuiltinService = Deployment.extend({ use: z.string() }).loose();
+
+/** Throws UsageError that names the file and the field. */
+export function yamlServices(
+  given: { readonly [name: string]: unknown },
+  file: string,
+  here: string,
+): { readonly [name: string]: ServiceDefinition } {
+  const services = Object.entries(given).map(([name, value]) => {
+    const where = `${file}: services.${name}`;
+    const fields = typeof value === "string" ? { use: value } : value;
+    if (!Object.hasOwn(Object(fields), "use"))
+      return [name, nodeSettings(parse(OwnService, fields, where), `${where}.`, here)];
+    const { use, ...options } = parse(BuiltinService, fields, where);
+    if (!Object.hasOwn(builtinServices, use))
+      throw new UsageError(
+        `${where}: there is no built-in ${use}; ${suggestion(use, Object.keys(builtinServices))}`,
+      );
+    return [name, builtinServices[use]?.(options)];
+  });
+  return Object.fromEntries(services);
+}
+
+/** `fields` with functions in place of templates. `prefix` comes before a field's name in an error. */
+export function nodeSettings(fields: z.output<typeof NodeFields>, prefix: string, here: string): object {
+  const { program, image, failoverMs, ...plain } = fields;
+  return {
+    ...plain,
+    ...(failoverMs !== undefined && { failoverMs: () => failoverMs }),
+    ...(program !== undefined && { program: programOf(program, `${prefix}program`, here) }),
+    ...yamlContainers({ image }, prefix, here),
+  };
+}
+
+/** The backend checks the fields of what this gives. */
+function programOf(fields: unknown, where: string, here: string): (node: ServiceNodeContext) => Program {
+  const template = compile(fields, where);
+  return (node) => {
+    const { listen, directory, founding, backend, imageVersion = "" } = node;
+    const variables = { ...nodeVariables(node, here), listen, directory, founding, backend, imageVersion };
+    const program = template(variables) as Program;
+    // A container does not see the tester's files.
+    if (backend === "docker") return program;
+    const own = Object.keys(program.files ?? {});
+    const located = (value: unknown): unknown => {
+      if (!Array.isArray(value)) return value;
+      if (value.some((word) => typeof word === "object")) return value.map(located);
+      return withPaths(value.map(String), here, own);
+    };
+    return Object.fromEntries(Object.entries(program).map(([field, value]) => [field, located(value)]));
+  };
+}
