@@ -17,6 +17,16 @@ Next:
 Then put your own system into system.ts.
 `;
 
+const NEXT_WITH_SERVICE = `
+Next:
+  npm install pg ioredis              the service's drivers; faultline doctor looks for the servers
+  npx faultline run                   valid: no deposit is lost or booked twice under faults
+  npx faultline hunt --set bug=true   invalid: finds the planted mistake, and shrinks the run
+  npx faultline suite suite.yaml      many runs; the workflow does this every night
+
+Then put your own services into system.ts.
+`;
+
 const TEST =
   "npx faultline maelstrom test -w broadcast --bin ./broadcast.mjs --time-limit 20 --nemesis partition";
 const NEXT_WITH_MAELSTROM = `
@@ -50,6 +60,10 @@ export function initCommand(): Command {
         writeFileSync(path, text, { flag: "wx" });
         stdout.write(`${pc.green("wrote")} ${path}\n`);
       }
-      stdout.write(starter === "maelstrom" ? NEXT_WITH_MAELSTROM : NEXT);
+      const own: { [kind in Starter]?: string } = {
+        service: NEXT_WITH_SERVICE,
+        maelstrom: NEXT_WITH_MAELSTROM,
+      };
+      stdout.write(own[starter] ?? NEXT);
     });
 }

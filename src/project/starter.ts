@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { built } from "../../cluster/installation.ts";
 
-export const starters = ["simulated", "guest", "process", "docker", "maelstrom"] as const;
+export const starters = ["service", "simulated", "guest", "process", "docker", "maelstrom"] as const;
 export type Starter = (typeof starters)[number];
 
 const EXAMPLES = new URL("../examples/", built);
@@ -37,13 +37,8 @@ matrices:
     vary: { nodes: [3, 5], faults: [[partition], [kill, power]] }
     seeds: 3
 `,
-  guest: `# npx faultline suite suite.yaml
-name: nightly
-matrices:
-  - name: swarm # each seed draws its own faults and network conditions
-    base: { swarm: true }
-    seeds: 5
-`,
+  service: guestSuite(),
+  guest: guestSuite(),
   process: realSuite(),
   docker: realSuite(),
   maelstrom: `# npx faultline suite suite.yaml
@@ -55,6 +50,16 @@ matrices:
 `,
 };
 
+function guestSuite(): string {
+  return `# npx faultline suite suite.yaml
+name: nightly
+matrices:
+  - name: swarm # each seed draws its own faults and network conditions
+    base: { swarm: true }
+    seeds: 5
+`;
+}
+
 function realSuite(): string {
   return `# npx faultline suite suite.yaml
 name: nightly
@@ -65,7 +70,12 @@ matrices:
 `;
 }
 
-const WORKFLOW = `name: faultline
+/** Ubuntu's runners forbid the user namespaces that servers in the simulator need. */
+const SERVERS = `      - run: sudo apt-get update && sudo apt-get install -y postgresql redis-server
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+`;
+
+const workflow = (preparation: string): string => `name: faultline
 on:
   schedule: [{ cron: "0 2 * * *" }]
   workflow_dispatch:
@@ -76,7 +86,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with: { node-version: 22 }
-      - run: npm ci
+${preparation}      - run: npm ci
       # Results of earlier nights show when a finding first appeared.
       - uses: actions/cache/restore@v4
         with: { path: store/suites, key: "suites-\${{ github.run_id }}-\${{ github.run_attempt }}", restore-keys: suites- }
@@ -98,6 +108,6 @@ export function starterFiles(starter: Starter): ReadonlyMap<string, string> {
     ["faultline.config.ts", isMaelstrom ? MAELSTROM_CONFIG : CONFIG],
     ...names.map((name) => [name, readFileSync(new URL(name, folder), "utf8")] as const),
     ["suite.yaml", SUITES[starter]],
-    [".github/workflows/faultline.yml", WORKFLOW],
+    [".github/workflows/faultline.yml", workflow(starter === "service" ? SERVERS : "")],
   ]);
 }
