@@ -17,6 +17,8 @@ export interface FinishedRun {
   readonly logs?: readonly { readonly node: NodeId; readonly lines: Iterable<LogLine> }[];
   /** Undefined if the tester died before the verdict. */
   readonly result: RunResult | undefined;
+  /** Parts that are empty here because they were too large to read. */
+  readonly omitted?: readonly ("trace" | "messages")[];
 }
 
 export interface LogLine {

@@ -77,7 +77,13 @@ export interface RunResult {
   readonly reached: { readonly [site: string]: number };
   /** What the nodes asserted; missing if nothing. */
   readonly assertions?: readonly AssertionSummary[];
-  readonly counts: { readonly operations: number; readonly events: number; readonly virtualSeconds: number };
+  readonly counts: {
+    readonly operations: number;
+    /** The operations that are ok, and so had a result to check. Missing in runs of earlier releases. */
+    readonly succeeded?: number;
+    readonly events: number;
+    readonly virtualSeconds: number;
+  };
   /** Rolling hash over every simulated event; "" outside the simulator. */
   readonly traceHash: string;
   /** Where the time of the history stands when recovery began. */

@@ -1,12 +1,13 @@
 /** The messages of a run in a few words each, for the space-time diagram. */
 import type { MessageRecord } from "../../core/result.ts";
+import { heapLimit } from "../heap.ts";
 import type { SimulationSettings } from "./definition.ts";
 import type { SimulatedNetwork } from "./network.ts";
 import { RequestTracker } from "./request-tracking.ts";
 import { correlateRpc, describeRpc } from "./rpc.ts";
 
-/** A longer run keeps its last ones. */
-const KEPT = 400_000;
+/** A longer run keeps its last ones, in at most about a tenth of the heap. */
+const KEPT = Math.min(400_000, Math.floor(heapLimit / 5_000));
 /** Characters of a default description. */
 const LENGTH = 60;
 /** Fields that usually say what a message is. */

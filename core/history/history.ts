@@ -66,6 +66,11 @@ export class History<S extends Signature = Signature> {
     return beginning;
   }
 
+  /** How many of the clients' operations are ok. The others have no result to check. */
+  get succeeded(): number {
+    return this.rows.reduce((count, row) => count + Number(this.columns.type[row] === 0), 0);
+  }
+
   /** When the last event happened; 0 if none did. */
   get end(): Nanos {
     this.#end ??= this.#latest();

@@ -116,6 +116,7 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
       ...(summaries.length > 0 && { assertions: summaries }),
       counts: {
         operations: history.rows.length,
+        succeeded: history.succeeded,
         events: observed.events,
         virtualSeconds: Math.round(recorded.now() / 1e6) / 1e3,
       },

@@ -6,6 +6,7 @@
  * can turn up at any time, so a read of it counts as a write of it; from lists it is left out.
  */
 import type { Anomaly, Verdict } from "../../core/checker.ts";
+import { isObject } from "../../core/history/formats/fields.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import { type Evidence, inTime, type Named } from "./evidence.ts";
 import { evidenceOfLease, evidenceOfLock } from "./leases.ts";
@@ -109,41 +110,42 @@ function nameOf([, object, value]: Step): string {
   return JSON.stringify([object, value]);
 }
 
-/** What the register workload answers. */
-type Answer = { readonly value?: unknown; readonly swapped?: boolean };
-
 /** In the words of the register workload; undefined for any other. */
 function registerSteps({ f, key = "", input, output, type }: Operation): readonly Step[] | undefined {
-  const answer = (output ?? undefined) as Answer | undefined;
+  const answer = isObject(output) ? output : {};
   switch (f) {
     case "stale-read":
       return [];
     case "read":
-      return type === "ok" ? [["read", key, answer?.value]] : [];
+      return type === "ok" ? [["read", key, answer["value"]]] : [];
     case "write":
       return [["write", key, input]];
     case "cas": {
-      const [from, to] = input as unknown as readonly [unknown, unknown];
+      if (!Array.isArray(input)) return undefined;
       const swap: Step[] = [
-        ["read", key, from],
-        ["write", key, to],
+        ["read", key, input[0]],
+        ["write", key, input[1]],
       ];
-      return answer?.swapped === false ? [] : swap;
+      return output === false || answer["swapped"] === false ? [] : swap;
     }
     default:
       return undefined;
   }
 }
 
-function appendSteps({ input, output, type }: Operation): readonly Step[] {
-  const operations = (output ?? input) as unknown as readonly (readonly [string, unknown, unknown])[];
+function appendSteps({ input, output, type }: Operation): readonly Step[] | undefined {
+  const operations = output ?? input;
+  if (!Array.isArray(operations) || !operations.every(Array.isArray)) return undefined;
   return operations.flatMap(([f, key, value]): readonly Step[] => {
     if (f === "append") return [["append", String(key), value]];
-    return type === "ok" ? [["list", String(key), value ?? []]] : [];
+    return type === "ok" && f === "r" && Array.isArray(value ?? [])
+      ? [["list", String(key), value ?? []]]
+      : [];
   });
 }
 
-function setSteps({ f, input, output, type }: Operation): readonly Step[] {
-  if (f === "add") return [["append", "", input]];
-  return type === "ok" ? [["members", "", output]] : [];
+/** A read of nil proves nothing here: only the checker was told what it means. */
+function setSteps({ f, key = "", input, output }: Operation): readonly Step[] {
+  if (f !== "read") return [["append", key, input]];
+  return Array.isArray(output) ? [["members", key, output]] : [];
 }

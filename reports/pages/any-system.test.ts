@@ -45,7 +45,7 @@ it("is rendered without an explainer that throws", async () => {
   const violation = () => {
     throw new Error("oops");
   };
-  expect(await text({ explainer: { violation } })).toMatch(/explainer of mine failed.*oops[\s\S]*read null/);
+  expect(await text({ explainer: { violation } })).toMatch(/explainer of mine adds: oops[\s\S]*read null/);
 });
 
 it("says nothing of a plan or faults for a history that others recorded", async () => {

@@ -1,6 +1,7 @@
 /** The section "Checkers": every verdict with its reason, and every anomaly with its proof. */
 import type { Anomaly, Verdict } from "../../core/checker.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
+import { attempt } from "../attempt.ts";
 import { certify } from "../certificate/certificate.ts";
 import { counterexample } from "../certificate/counterexample.ts";
 import { witnessOf } from "../explain/violation.ts";
@@ -13,28 +14,47 @@ import { jump } from "./story.ts";
 
 const MOST_ANOMALIES = 20;
 
-/** `notes` say how a foreign history was read. */
-export function checkersSection(run: FinishedRun, notes: readonly string[] = []): Html {
-  const verdicts = run.result?.verdicts ?? [];
+/** `notes` say how a foreign history was read; `omit` gets a sentence for each proof that could not be made. */
+export function checkersSection(
+  run: FinishedRun,
+  notes: readonly string[] | undefined,
+  omit: (sentence: string) => void,
+): Html {
+  const evidence = (verdict: Verdict, anomaly: Anomaly): Content =>
+    attempt(
+      `the proof of ${anomaly.name}`,
+      () => [witnessLinks(run, anomaly), proofs(run, verdict, anomaly)],
+      omit,
+    );
+  return section("checkers", "Checkers", [
+    notes?.map((note) => html`<p>${shortened(note, 1_000)}</p>`),
+    verdictTable(run, evidence),
+  ]);
+}
+
+type EvidenceOf = (verdict: Verdict, anomaly: Anomaly) => Content;
+
+/** The verdicts and their anomalies, from the result alone. */
+export function verdictTable({ result }: FinishedRun, evidence?: EvidenceOf): Content {
+  const verdicts = result?.verdicts ?? [];
   const rows = verdicts.map(
     ({ validity, checker, reason, checked }) =>
       html`<tr><td><span class="badge ${validity === "valid" || validity === "invalid" ? validity : "unknown"}">${validity}</span></td><td>${checker}</td><td class="text">${shortened(reason, 1_000)}</td><td class="num">${checked}</td></tr>`,
   );
-  return section("checkers", "Checkers", [
-    notes.map((note) => html`<p>${shortened(note, 1_000)}</p>`),
+  return [
     rows.length === 0
       ? html`<p>No checker has run.</p>`
       : table(["Verdict", "Checker", "Reason", { numbers: "Checked" }], rows),
-    verdicts.map((verdict) => anomalyList(run, verdict)),
-  ]);
+    verdicts.map((verdict) => anomalyList(verdict, evidence)),
+  ];
 }
 
-function anomalyList(run: FinishedRun, verdict: Verdict): Html | undefined {
+function anomalyList(verdict: Verdict, evidence?: EvidenceOf): Html | undefined {
   const { checker, anomalies } = verdict;
   if (anomalies.length === 0) return undefined;
   const left = anomalies.length - MOST_ANOMALIES;
   return html`<details><summary>${checker}: ${counted(anomalies.length, "anomaly", "anomalies")}</summary><ol class="anomalies">
-${anomalies.slice(0, MOST_ANOMALIES).map((anomaly) => html`<li><b>${anomaly.name}</b> <span class="muted">(${anomaly.guarantee})</span><br>${shortened(anomaly.explanation, 2_000)}${witnessLinks(run, anomaly)}${proofs(run, verdict, anomaly)}</li>`)}</ol>${left > 0 ? html`<p class="muted">and ${left} more.</p>` : undefined}</details>`;
+${anomalies.slice(0, MOST_ANOMALIES).map((anomaly) => html`<li><b>${anomaly.name}</b> <span class="muted">(${anomaly.guarantee})</span><br>${shortened(anomaly.explanation, 2_000)}${evidence?.(verdict, anomaly)}</li>`)}</ol>${left > 0 ? html`<p class="muted">and ${left} more.</p>` : undefined}</details>`;
 }
 
 function witnessLinks(run: FinishedRun, anomaly: Anomaly): Content {

@@ -40,7 +40,7 @@ export function verdictLine(
           ...(isTerse ? [] : [`${plan.workload} workload`, extentOf(plan), `seed ${plan.seed}`]),
           ...(plan.bug === "" ? [] : [`planted bug: ${plan.bug}`]),
         ]
-      : [source.name, ...(isTerse ? [] : [counted(history.client.length, "operation")])];
+      : [source.name, ...(isTerse ? [] : [counted(history.rows.length, "operation")])];
   return html`<p class="origin"><span class="badge ${tone}">${word.toUpperCase()}</span> ${facts.map((fact) => html`<span>${shortened(fact, 80)}</span> `)}</p>`;
 }
 

@@ -2,13 +2,14 @@
 
 import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Nanos } from "../../core/history/op.ts";
+import { attempt } from "../attempt.ts";
 import { type ChartInput, charts, drawn } from "../charts/charts.ts";
 import { spacetimeSection } from "../charts/spacetime.ts";
 import type { Explainer } from "../explain/explainer.ts";
 import { type Scene, sceneOf } from "../explain/scene.ts";
 import { tellStory } from "../explain/story.ts";
 import { htmlDocument } from "../html/document.ts";
-import { embedded, Html, html, shortened } from "../html/html.ts";
+import { type Content, embedded, Html, html, shortened } from "../html/html.ts";
 import { section } from "../html/section.ts";
 import { type FaultColour, safeColour, styleSheet } from "../html/style.ts";
 import { hasTimes } from "../picture/diagram.ts";
@@ -17,7 +18,7 @@ import { PICTURE_STYLE } from "../picture/style.ts";
 import { timelineData } from "../timeline/data.ts";
 import { select } from "../timeline/selection.ts";
 import { script, timelineSection } from "../timeline/timeline.ts";
-import { checkersSection } from "./checkers.ts";
+import { checkersSection, verdictTable } from "./checkers.ts";
 import { coverageSection } from "./coverage-section.ts";
 import { faultsSection } from "./faults.ts";
 import { firstScreen } from "./first-screen.ts";
@@ -25,13 +26,19 @@ import { logSection } from "./log-section.ts";
 import type { Origin } from "./origin.ts";
 import { planSection } from "./plan.ts";
 import { storySection } from "./story.ts";
-import { summaryScreen } from "./summary.ts";
+import { summaryScreen, verdictScreen } from "./summary.ts";
 
 export interface ReportOptions extends Origin {
   /** The moment whose operations are wanted, if the run has more than the timeline holds. */
   readonly around?: Nanos;
   /** The `explain` of the run's system. Without it, the report says what holds for any system. */
   readonly explainer?: Explainer | undefined;
+  /** Sentences on what the caller had to leave out. */
+  readonly omissions?: readonly string[];
+  /** Only the verdicts and the plan, which take little memory however long the run is. */
+  readonly isBrief?: boolean;
+  /** Gets each sentence of the page on a part that is missing. */
+  readonly onOmission?: (sentence: string) => void;
 }
 
 /** The element that holds `Origin.replay.record`. */
@@ -40,55 +47,95 @@ export const RUN_RECORD = "run-record";
 /** Operations in the timeline: some twenty bytes of the file each. */
 const MOST_OPERATIONS = 120_000;
 
+/** A part that cannot be made is left out, and the page says so. If that is the frame of all parts, the page is brief. */
 export async function renderReport(run: FinishedRun, options: ReportOptions): Promise<string> {
-  if (options.explainer === undefined) return render(run, options);
-  try {
-    return await render(run, options);
-  } catch (error) {
-    // A mistake in a system's explainer must not cost the report of what the run found.
-    const warning = `The explainer of ${run.plan.system} failed, so this report is without it: ${String(error)}`;
-    return render(run, { ...options, explainer: undefined }, warning);
-  }
-}
-
-async function render(run: FinishedRun, options: ReportOptions, warning?: string): Promise<string> {
-  const { explainer, source, replay } = options;
-  const isOwn = source === undefined;
-  const scene = sceneOf(run, explainer?.leaders);
-  const story = tellStory(run, scene, explainer, { areFaultsKnown: isOwn });
-  const colours = coloursOf(run, scene, isOwn ? run.plan.faults : []);
-  const faults = colours.map(({ fault }) => fault);
-  const colourOf = (fault: string): string => `var(--fault${faults.indexOf(fault)})`;
-  const selection = select(run, scene, story, MOST_OPERATIONS, options.around);
-  const prefix = story?.anomaly.prefix && prefixFigure(story.anomaly.prefix, run.history);
-  // Without times, latencies and rates would be made up.
-  const hasCharts = run.history.client.length > 0 && (isOwn || hasTimes(run.history));
-  const charted = hasCharts
-    ? await chartsSection({ run, scene, colourOf, until: run.history.end }, faults, !story)
-    : undefined;
-  const timeline = timelineData(run, selection, scene, faults, story);
+  const omissions = new Set(options.omissions);
+  const omit = (sentence: string): void => void omissions.add(sentence);
+  const details = options.isBrief
+    ? undefined
+    : await attempt("the details", () => detailsOf(run, options, omit), omit);
+  const { source, replay } = options;
+  const plan = source === undefined ? attempt("the plan", () => planSection(run, options), omit) : undefined;
   const parts = [
-    story ? firstScreen(run, scene, story, options, colourOf) : summaryScreen(run, options, colourOf),
-    warning && html`<p role="alert">${shortened(warning, 600)}</p>`,
-    story ? storySection(run, story) : charted,
-    prefix && section("prefix", "Linearization", prefix),
-    timelineSection(timeline, { isOpen: !story && !hasCharts }),
-    spacetimeSection(run, scene, story, colourOf, explainer?.diagram),
-    logSection(run),
-    story && charted,
-    checkersSection(run, story && source?.notes),
-    isOwn
-      ? [faultsSection(run, scene, colourOf), coverageSection(run, scene), planSection(run, options)]
-      : undefined,
+    details?.firstScreen ?? verdictScreen(run, options),
+    [...omissions].map((sentence) => html`<p role="alert">${shortened(sentence, 600)}</p>`),
+    details?.sections ?? section("checkers", "Checkers", verdictTable(run), { isOpen: true }),
+    plan,
     replay && embedded(RUN_RECORD, replay.record),
   ];
-  const verdict = story?.finding.title ?? run.result?.validity ?? "unfinished";
+  for (const sentence of omissions) options.onOmission?.(sentence);
+  const verdict = details?.title ?? run.result?.validity ?? "unfinished";
   return htmlDocument({
     title: `${verdict}: ${source?.name ?? `${run.plan.system}, ${run.plan.workload}, seed ${run.plan.seed}`}`,
-    style: styleSheet(colours) + PICTURE_STYLE,
+    style: styleSheet(details?.colours ?? []) + PICTURE_STYLE,
     body: html`${parts}`,
     script: script(),
   });
+}
+
+interface Details {
+  /** The name of the violation. */
+  readonly title: string | undefined;
+  readonly colours: readonly FaultColour[];
+  readonly firstScreen: Html | undefined;
+  readonly sections: Content;
+}
+
+async function detailsOf(
+  run: FinishedRun,
+  options: ReportOptions,
+  omit: (sentence: string) => void,
+): Promise<Details> {
+  const { explainer, source } = options;
+  const isOwn = source === undefined;
+  const part = <T>(what: string, make: () => T): T | undefined => attempt(what, make, omit);
+  const told = (by?: Explainer) => {
+    const scene = sceneOf(run, by?.leaders);
+    return { scene, story: tellStory(run, scene, by, { areFaultsKnown: isOwn }) };
+  };
+  const { scene, story } = (explainer &&
+    part(`what the explainer of ${run.plan.system} adds`, () => told(explainer))) ??
+    part("the explanation", told) ?? { scene: sceneOf(run), story: undefined };
+  const colours = coloursOf(run, scene, isOwn ? run.plan.faults : []);
+  const faults = colours.map(({ fault }) => fault);
+  const colourOf = (fault: string): string => `var(--fault${faults.indexOf(fault)})`;
+  // Without times, latencies and rates would be made up.
+  const hasCharts = run.history.client.length > 0 && (isOwn || hasTimes(run.history));
+  const input = { run, scene, colourOf, until: run.history.end };
+  const charted = hasCharts
+    ? await part("the charts", () => chartsSection(input, faults, !story))
+    : undefined;
+  const prefix = story?.anomaly.prefix;
+  return {
+    title: story?.finding.title,
+    colours,
+    firstScreen: part("the first screen", () =>
+      story ? firstScreen(run, scene, story, options, colourOf) : summaryScreen(run, options, colourOf),
+    ),
+    sections: [
+      story ? part("the story", () => storySection(run, story)) : charted,
+      prefix &&
+        part("the linearization", () => {
+          const figure = prefixFigure(prefix, run.history);
+          return figure && section("prefix", "Linearization", figure);
+        }),
+      part("the timeline", () => {
+        const selection = select(run, scene, story, MOST_OPERATIONS, options.around);
+        const data = timelineData(run, selection, scene, faults, story);
+        return timelineSection(data, { isOpen: !story && !hasCharts });
+      }),
+      part("the space-time diagram", () => spacetimeSection(run, scene, story, colourOf, explainer?.diagram)),
+      part("the logs", () => logSection(run)),
+      story && charted,
+      checkersSection(run, story && source?.notes, omit),
+      isOwn
+        ? [
+            part("the table of faults", () => faultsSection(run, scene, colourOf)),
+            part("the coverage", () => coverageSection(run, scene)),
+          ]
+        : undefined,
+    ],
+  };
 }
 
 /** The faults of the plan, then others that the history names. */

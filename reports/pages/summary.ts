@@ -55,6 +55,16 @@ ${repeatBox(origin)}
 </header>`;
 }
 
+/** The verdict alone, for a page whose first screen could not be made. */
+export function verdictScreen(run: FinishedRun, origin: Origin): Html {
+  const [tone, word] = verdictOf(run.result);
+  return html`<header class="${tone} first" id="verdict">
+${verdictLine(tone, word, run, origin)}
+<h1>${headline(run, origin)}</h1>
+${repeatBox(origin)}
+</header>`;
+}
+
 /** Whether a majority was cut off from the other nodes, to see that it recovers alone. */
 export function hasRecoveryPartition({ history, plan }: FinishedRun): boolean {
   return (moatOf(history)?.core.length ?? plan.nodes) < plan.nodes;
@@ -72,7 +82,8 @@ function headline({ result, history, torn }: FinishedRun, { source }: Origin): C
   if (result === undefined)
     return said("No verdict", torn ? ": the tester died during this run" : ": this run did not finish");
   if (result.validity === "invalid") return said("Invalid", `: ${result.summary}`);
-  const operations = counted(history.client.length, "operation");
+  const { succeeded, rows } = history;
+  const operations = `${counted(succeeded, "operation")}${succeeded < rows.length ? ` that succeeded (of ${rows.length})` : ""}`;
   if (result.validity === "unknown") {
     const open = result.verdicts
       .filter(({ validity }) => validity === "unknown")

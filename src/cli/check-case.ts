@@ -16,7 +16,7 @@ import { History } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 import { type Plan, UsageError } from "../../core/plan.ts";
 import { parsePlan } from "../../systems/plan.ts";
-import { clientOf, lookUp, workloadOf } from "../registry.ts";
+import { clientOf, isDeterministic, lookUp, workloadOf } from "../registry.ts";
 import { checkersOfPlan } from "../run/assemble.ts";
 import type { HistoryFile } from "../store/history-file.ts";
 import type { RunDirectory } from "../store/run-directory.ts";
@@ -109,7 +109,8 @@ function hasHolds(history: History): boolean {
 
 function ownCase({ name, notes }: HistoryInput, directory: RunDirectory, flags: CheckFlags): Case {
   warnOfModelFlags(flags);
-  const run = directory.read();
+  // Only the trace of a real cluster bears on verdicts: it shows when the machine was starved.
+  const run = directory.read({ messages: [], ...(isDeterministic(directory.plan()) && { trace: [] }) });
   const { plan, history, torn, result } = run;
   const { workload, others } = checkersOfPlan(plan, project());
   return {

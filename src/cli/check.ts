@@ -3,16 +3,17 @@ import { stdout } from "node:process";
 import { Command } from "commander";
 import type { Verdict } from "../../core/checker.ts";
 import { exitCode } from "../../core/result.ts";
-import { findingOf, findingOfHistory } from "../../reports/explain/explain.ts";
-import type { Finding } from "../../reports/explain/finding.ts";
-import { explainerOf } from "../registry.ts";
+import { findingOfHistory } from "../../reports/explain/explain.ts";
+import { bestEffort } from "../run/best-effort.ts";
+import { storedHeadline } from "../run/run-report.ts";
 import { type Case, caseOf, requireFlags } from "./check-case.ts";
 import { checkCase } from "./check-verdicts.ts";
+import { guardingHeap, settle } from "./heap-guard.ts";
 import { type CheckFlags, withCheckFlags } from "./history-flags.ts";
-import { openHistory } from "./history-input.ts";
+import { type HistoryInput, openHistory } from "./history-input.ts";
 import { printHeadline, printVerdicts } from "./print.ts";
 import { project } from "./project.ts";
-import { historyPage, runPage, writePage } from "./report.ts";
+import { historyPage, requireOtherFile, runPage, writePage } from "./report.ts";
 import { printable } from "./terminal.ts";
 
 const EXAMPLES = `
@@ -38,42 +39,45 @@ export function checkCommand(): Command {
   return withCheckFlags(command)
     .option("--report <file>", "also write a page with the timeline and the witness")
     .option("--json", "print the verdicts as JSON")
-    .action(async (path: string, flags: Flags) => {
-      requireFlags(flags);
-      const input = openHistory(path, flags);
-      const given = caseOf(input, flags);
-      const print = (lines: readonly string[]): void => {
-        if (flags.json !== true) for (const line of lines) stdout.write(`${printable(line)}\n`);
-      };
-      print(given.about);
-      const checked = await checkCase(given, flags);
-      const { validity, verdicts, hints } = checked;
-      if (flags.json === true)
-        stdout.write(`${JSON.stringify({ validity, about: [...given.about, ...hints], verdicts })}\n`);
-      else printVerdicts(verdicts);
-      const finding = flags.json !== true && validity === "invalid" ? findingIn(given, verdicts) : undefined;
-      if (finding !== undefined) printHeadline(finding.headline);
-      print(hints);
-      if (flags.report !== undefined) {
-        const isOwn = input.run !== undefined && (flags.model ?? flags.workload) === undefined;
-        const page = isOwn
-          ? await runPage(input.run, flags.report)
-          : await historyPage(path, given, checked, flags);
-        writePage(flags.report, page, "--report", input.name);
-        print([`report: ${flags.report}`]);
-      }
-      process.exitCode = exitCode({ validity, vacuous: given.run?.result?.vacuous ?? false });
-    });
+    .action(guardingHeap(check));
+}
+
+async function check(path: string, flags: Flags): Promise<void> {
+  requireFlags(flags);
+  const input = openHistory(path, flags);
+  const { report } = flags;
+  if (report !== undefined) requireOtherFile(report, "--report", input.name);
+  const given = caseOf(input, flags);
+  const print = (lines: readonly string[]): void => {
+    if (flags.json !== true) for (const line of lines) stdout.write(`${printable(line)}\n`);
+  };
+  print(given.about);
+  const checked = await checkCase(given, flags);
+  const { validity, verdicts, hints } = checked;
+  if (flags.json === true)
+    stdout.write(`${JSON.stringify({ validity, about: [...given.about, ...hints], verdicts })}\n`);
+  else printVerdicts(verdicts);
+  settle(exitCode({ validity, vacuous: given.run?.result?.vacuous ?? false }));
+  const headline =
+    flags.json !== true && validity === "invalid" ? headlineOf(input, given, verdicts) : undefined;
+  if (headline !== undefined) printHeadline(headline);
+  print(hints);
+  if (report === undefined) return;
+  await bestEffort("the report", async () => {
+    const isOwn = input.run !== undefined && (flags.model ?? flags.workload) === undefined;
+    const page = isOwn ? await runPage(input.run, report) : await historyPage(path, given, checked, flags);
+    writePage(report, page, "--report", input.name);
+    print([`report: ${report}`]);
+  });
 }
 
 /** Of a run of ours with all that its report knows, such as who led. */
-function findingIn({ history, run }: Case, verdicts: readonly Verdict[]): Finding | undefined {
-  if (run?.result === undefined) return findingOfHistory(history, verdicts);
-  const checked = { ...run, result: { ...run.result, verdicts } };
-  try {
-    return findingOf(checked, explainerOf(run.plan, project()));
-  } catch {
-    // A mistake in a system's explainer must not change the exit code; the report says what it was.
-    return findingOf(checked);
-  }
+function headlineOf(
+  input: HistoryInput,
+  { history, run }: Case,
+  verdicts: readonly Verdict[],
+): string | undefined {
+  if (input.run !== undefined && run?.result !== undefined)
+    return storedHeadline(input.run.path, project(), { history }, verdicts);
+  return bestEffort("the headline", () => findingOfHistory(history, verdicts)?.headline);
 }

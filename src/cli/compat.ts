@@ -1,4 +1,5 @@
 /** `faultline compat OLD NEW`: what two versions of etcd answer differently, and how fast. */
+
 import { writeFileSync } from "node:fs";
 import { stderr, stdout } from "node:process";
 import { Command } from "commander";
@@ -18,6 +19,7 @@ import {
   verdictOf,
 } from "../differential/page.ts";
 import { sidesOf } from "../differential/sides.ts";
+import { bestEffort } from "../run/best-effort.ts";
 import { seconds } from "../settings/spellings.ts";
 import { requireWritable } from "./file-errors.ts";
 import { addJsonOption, printJson } from "./output.ts";
@@ -83,9 +85,12 @@ async function compat(old: string, next: string, flags: CompatFlags): Promise<vo
   print(comparison);
   printJson({ verdict, ...comparison });
   process.exitCode = EXIT_CODES[verdict];
-  if (flags.page === undefined) return;
-  writeFileSync(flags.page, renderPage(comparison));
-  stdout.write(`\npage: ${printable(flags.page)}\n`);
+  const { page } = flags;
+  if (page === undefined) return;
+  bestEffort("the page", () => {
+    writeFileSync(page, renderPage(comparison));
+    stdout.write(`\npage: ${printable(page)}\n`);
+  });
 }
 
 function settingsOf({ set = [] }: CompatFlags): PlanInput {

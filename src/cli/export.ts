@@ -8,6 +8,7 @@ import type { History } from "../../core/history/history.ts";
 import type { Json, Op } from "../../core/history/op.ts";
 import { UsageError } from "../../core/plan.ts";
 import type { RunDirectory } from "../store/run-directory.ts";
+import { guardingHeap } from "./heap-guard.ts";
 import { type ReadFlags, warnOfUnused, withReadFlags } from "./history-flags.ts";
 import { openHistory } from "./history-input.ts";
 import { warn } from "./terminal.ts";
@@ -44,24 +45,26 @@ export function exportCommand(): Command {
         .default("edn"),
     )
     .option("-o, --output <file>", "output file (default: stdout)");
-  return withReadFlags(command).action((path: string, flags: Flags) => {
-    const input = openHistory(path, flags);
-    for (const note of input.notes) warn(note);
-    if (input.run !== undefined) warnOfUnused(flags, ["nil"], "in a run, nil means empty");
-    const { history, origin, torn } = input.run === undefined ? input.read() : ownHistory(input.run);
-    if (torn) warn(`${input.name} ends in the middle of a line, which is left out`);
-    const print = (printers[flags.format] as (typeof printers)[string])(origin);
-    const { write, close } = target(flags.output);
-    let block = "";
-    for (const event of history.events) {
-      block += print(event);
-      if (block.length < BLOCK) continue;
-      write(block);
-      block = "";
-    }
+  return withReadFlags(command).action(guardingHeap(exportHistory));
+}
+
+function exportHistory(path: string, flags: Flags): void {
+  const input = openHistory(path, flags);
+  for (const note of input.notes) warn(note);
+  if (input.run !== undefined) warnOfUnused(flags, ["nil"], "in a run, nil means empty");
+  const { history, origin, torn } = input.run === undefined ? input.read() : ownHistory(input.run);
+  if (torn) warn(`${input.name} ends in the middle of a line, which is left out`);
+  const print = (printers[flags.format] as (typeof printers)[string])(origin);
+  const { write, close } = target(flags.output);
+  let block = "";
+  for (const event of history.events) {
+    block += print(event);
+    if (block.length < BLOCK) continue;
     write(block);
-    close();
-  });
+    block = "";
+  }
+  write(block);
+  close();
 }
 
 function ownHistory(run: RunDirectory): {
@@ -69,7 +72,7 @@ function ownHistory(run: RunDirectory): {
   readonly origin: Origin;
   readonly torn: boolean;
 } {
-  const { history, torn, plan: whole } = run.read();
+  const { history, torn, plan: whole } = run.read({ trace: [], messages: [] });
   const { workload, workloadOptions, client, nodes, concurrency, timeout, seed } = whole;
   const plan = {
     workload,

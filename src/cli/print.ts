@@ -5,11 +5,11 @@ import { stdout } from "node:process";
 import pc from "picocolors";
 import { commonestError } from "../../checkers/progress/stats.ts";
 import type { Verdict } from "../../core/checker.ts";
-import { findingOf } from "../../reports/explain/explain.ts";
 import { counted } from "../../reports/html/format.ts";
-import { explainerOf, isDeterministic } from "../registry.ts";
+import { isDeterministic } from "../registry.ts";
+import { storedHeadline } from "../run/run-report.ts";
 import type { StoredRun } from "../run/stored-run.ts";
-import { RunDirectory } from "../store/run-directory.ts";
+import type { RunParts } from "../store/run-directory.ts";
 import { isVerbose } from "./output.ts";
 import { project } from "./project.ts";
 import { printable } from "./terminal.ts";
@@ -27,14 +27,11 @@ export type RunSummary = Pick<StoredRun, "plan" | "result" | "report" | "repeat"
 const headlines = new WeakMap<RunSummary, string>();
 
 /** The finding in one line, as the report opens with it; the summary if nothing was found, or a node crashed. */
-export function headlineOf(run: RunSummary): string {
-  const { plan, result, report } = run;
+export function headlineOf(run: RunSummary & RunParts): string {
+  const { result, report } = run;
   if (result.validity !== "invalid" || result.nodeEnds.some(({ kind }) => kind === "crash"))
     return result.summary;
-  const headline =
-    headlines.get(run) ??
-    findingOf(RunDirectory.open(dirname(report)).read(), explainerOf(plan, project()))?.headline ??
-    result.summary;
+  const headline = headlines.get(run) ?? storedHeadline(dirname(report), project(), run) ?? result.summary;
   headlines.set(run, headline);
   return headline;
 }
@@ -53,7 +50,7 @@ export function printResult(run: RunSummary, headline = headlineOf(run)): void {
   const stack = result.nodeEnds.find(({ kind }) => kind === "crash")?.stack ?? [];
   const [common] = result.verdicts.flatMap((verdict) => commonestError(verdict) ?? []);
   const faults = result.faults.filter(({ starts }) => starts > 0);
-  const { operations, virtualSeconds } = result.counts;
+  const { operations, succeeded, virtualSeconds } = result.counts;
   const unit = isDeterministic(plan) ? "virtual seconds" : "seconds";
   const early = result.phases.recovery === undefined ? ", ended early" : "";
   const again = isDeterministic(plan) ? "repeat" : "rerun (not deterministic)";
@@ -63,7 +60,7 @@ export function printResult(run: RunSummary, headline = headlineOf(run)): void {
     ...(common ? [`commonest error, ${counted(common.count, "time")}: ${printable(common.error)}`] : []),
     ...(result.nondeterminism?.split("\n") ?? []).map((line) => pc.yellow(printable(line))),
     `faults: ${faults.map(({ fault, starts }) => `${fault} x${starts}`).join(", ") || "none"}`,
-    `seed ${plan.seed}: ${counted(operations, "operation")} in ${virtualSeconds} ${unit}${early}`,
+    `seed ${plan.seed}: ${counted(operations, "operation")} in ${virtualSeconds} ${unit}${early}${succeeded === undefined ? "" : `; ${succeeded} succeeded`}`,
     `report: ${report}`,
     ...(result.validity !== "valid" || result.vacuous ? [`${again}: ${pc.bold(repeat)}`] : []),
   ];

@@ -138,7 +138,7 @@ export async function replayRun(directory: RunDirectory): Promise<Replay> {
       `${directory.path}: only simulated runs repeat byte for byte; this one ran on ${plan.place}`,
     );
   // Also refuses what is no journal.
-  const { result, history } = directory.read();
+  const { result, history } = directory.read({ trace: [], messages: [] });
   const text = readFileSync(directory.file("history"), "utf8");
   const lines = text.slice(0, text.lastIndexOf("\n")).split("\n");
   const replay = await repeat({ input: plan, lines, traceHash: result?.traceHash });

@@ -15,11 +15,12 @@ import { runReport } from "../run/run-report.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { type Case, caseOf, requireFlags } from "./check-case.ts";
 import { type Checked, checkCase } from "./check-verdicts.ts";
+import { guardingHeap } from "./heap-guard.ts";
 import { type CheckFlags, warnOfUnused, withCheckFlags } from "./history-flags.ts";
 import { openHistory } from "./history-input.ts";
 import { seconds } from "./plan-options.ts";
 import { project } from "./project.ts";
-import { printable } from "./terminal.ts";
+import { printable, warn } from "./terminal.ts";
 
 interface Flags extends CheckFlags {
   readonly output?: string;
@@ -40,30 +41,32 @@ export function reportCommand(): Command {
     .argument("[run]", "run directory, or any history that check reads", "store/latest")
     .option("-o, --output <file>", "output file (default: in the run directory, or FILE.html)")
     .option("--around <time>", "for a run too long for one page, show the operations around this time: 95s");
-  return withCheckFlags(command).action(async (path: string, flags: Flags) => {
-    const moment = seconds("--around", flags.around);
-    const around = moment === undefined ? undefined : moment * 1e9;
-    requireFlags(flags);
-    const inRun = OF_RUN.test(basename(path)) && RunDirectory.find(dirname(path)) !== undefined;
-    const input = openHistory(inRun ? dirname(path) : path, flags);
-    const { run, name } = input;
-    const output = flags.output ?? run?.file("report") ?? pageBeside(name);
-    if (run !== undefined && (flags.model ?? flags.workload) === undefined) {
-      warnOfUnused(
-        flags,
-        ["init", "consistency", "nil", "budget", "jobs"],
-        "a run's report has its recorded verdicts",
-      );
-      writePage(output, await runPage(run, output, around), "--output", name);
-    } else {
-      if (run !== undefined && flags.output === undefined)
-        throw new UsageError("--output: name a file, so that the run keeps its own report");
-      const given = caseOf(input, flags);
-      const page = await historyPage(path, given, await checkCase(given, flags), flags, around);
-      writePage(output, page, "--output", name);
-    }
-    stdout.write(`${printable(output)}\n`);
-  });
+  return withCheckFlags(command).action(guardingHeap(report));
+}
+
+async function report(path: string, flags: Flags): Promise<void> {
+  const moment = seconds("--around", flags.around);
+  const around = moment === undefined ? undefined : moment * 1e9;
+  requireFlags(flags);
+  const inRun = OF_RUN.test(basename(path)) && RunDirectory.find(dirname(path)) !== undefined;
+  const input = openHistory(inRun ? dirname(path) : path, flags);
+  const { run, name } = input;
+  const output = flags.output ?? run?.file("report") ?? pageBeside(name);
+  if (run !== undefined && (flags.model ?? flags.workload) === undefined) {
+    warnOfUnused(
+      flags,
+      ["init", "consistency", "nil", "budget", "jobs"],
+      "a run's report has its recorded verdicts",
+    );
+    writePage(output, await runPage(run, output, around), "--output", name);
+  } else {
+    if (run !== undefined && flags.output === undefined)
+      throw new UsageError("--output: name a file, so that the run keeps its own report");
+    const given = caseOf(input, flags);
+    const page = await historyPage(path, given, await checkCase(given, flags), flags, around);
+    writePage(output, page, "--output", name);
+  }
+  stdout.write(`${printable(output)}\n`);
 }
 
 /** The page of a stored run, which is going to be written to `output`. */
@@ -109,15 +112,21 @@ export function historyPage(
     {
       repeat: ["npx faultline check", quote(basename(resolve(path))), ...given].join(" "),
       source: { name: basename(name), notes: notes.map(withoutDirectory) },
+      onOmission: warn,
       ...(around !== undefined && { around }),
     },
   );
 }
 
 /** Throws UsageError. */
-export function writePage(output: string, page: string, flag: string, history: string): void {
+export function requireOtherFile(output: string, flag: string, history: string): void {
   if (resolve(output) === resolve(history))
     throw new UsageError(`${flag}: ${output} is the history itself; name another file`);
+}
+
+/** Throws UsageError. */
+export function writePage(output: string, page: string, flag: string, history: string): void {
+  requireOtherFile(output, flag, history);
   try {
     writeFileSync(output, page);
   } catch (error) {

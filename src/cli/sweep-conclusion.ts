@@ -58,11 +58,12 @@ export async function concludeSweep(outcome: SweepOutcome, flags: ShrinkFlags): 
   const count = (validity: Validity): number => results.filter((each) => each.validity === validity).length;
   const seeds = { valid: count("valid"), invalid: count("invalid"), unknown: count("unknown") };
   const virtual = Math.round(results.reduce((sum, result) => sum + result.counts.virtualSeconds, 0));
+  const succeeded = results.reduce((sum, result) => sum + (result.counts.succeeded ?? 0), 0);
   const operations = results.reduce((sum, result) => sum + result.counts.operations, 0);
   const plan = resolve({ ...settings.input, swarm: false, faults: [] }, project());
   stdout.write(
     `${counted(results.length, "seed")}: ${seeds.valid} valid, ${seeds.invalid} invalid, ${seeds.unknown} unknown\n` +
-      `${counted(operations, "operation")} in ${virtual} ${isDeterministic(plan) ? "virtual " : ""}seconds, ${cpuSeconds.toFixed(1)} CPU-seconds\n`,
+      `${counted(operations, "operation")} in ${virtual} ${isDeterministic(plan) ? "virtual " : ""}seconds, ${succeeded} succeeded, ${cpuSeconds.toFixed(1)} CPU-seconds\n`,
   );
   const { shortfall, unreached, excused } = reportCoverage(results, plan, settings, pairs);
   const found = findings(results);

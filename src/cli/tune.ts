@@ -6,6 +6,7 @@ import { Argument, Command, Option } from "commander";
 import pc from "picocolors";
 import { type PlanInput, UsageError } from "../../core/plan.ts";
 import { builtins, isDeterministic, systemOf } from "../registry.ts";
+import { bestEffort } from "../run/best-effort.ts";
 import { seconds } from "../settings/spellings.ts";
 import { readSettings } from "../store/settings-file.ts";
 import { builtinStudies } from "../tune/builtin.ts";
@@ -93,7 +94,10 @@ export function tuneCommand(): Command {
       const conclusion = conclude(study, await run(study, candidates, { jobs, budget }));
       print(conclusion);
       if (flags.json !== undefined) writeFileSync(flags.json, `${JSON.stringify(conclusion, null, 2)}\n`);
-      if (flags.page !== undefined) writeFileSync(flags.page, renderTuning(conclusion));
+      bestEffort(
+        "the page",
+        () => flags.page !== undefined && writeFileSync(flags.page, renderTuning(conclusion)),
+      );
       if (flags.confirm !== undefined) await confirm(conclusion, flags.confirm);
       const unanswered =
         study.goal !== undefined && !conclusion.rated.some(({ standing }) => standing === "best");

@@ -10,6 +10,7 @@ import { UsageError } from "../../core/plan.ts";
 import { hashLabel } from "../../core/runtime/random.ts";
 import { equivalentMutants, type PlantedBug, plantedBugs } from "../../systems/raftkv/bugs/catalogue.ts";
 import { lookUp } from "../registry.ts";
+import { bestEffort } from "../run/best-effort.ts";
 import { planFlags } from "../run/repeat-line.ts";
 import type { Quarry } from "../zoo/hunt.ts";
 import { type Control, control, type Row, row, type Score, score, validRuns } from "../zoo/matrix.ts";
@@ -99,11 +100,8 @@ export function zooCommand(): Command {
           flags.json,
           `${JSON.stringify({ blind, limit: settings.limit, rows, controls, score: total }, null, 2)}\n`,
         );
-      if (flags.page !== undefined)
-        writeFileSync(
-          flags.page,
-          renderZoo({ blind, bugs, limit: settings.limit, rows, controls, score: total }),
-        );
+      const scores = { blind, bugs, limit: settings.limit, rows, controls, score: total };
+      bestEffort("the page", () => flags.page !== undefined && writeFileSync(flags.page, renderZoo(scores)));
       const enough = 100 * total.mostly >= required * total.bugs;
       const alarms = controls.filter(({ alarm }) => alarm !== undefined).length;
       if (controls.length > 0) stdout.write(`${controlSummary(controls)}\n`);

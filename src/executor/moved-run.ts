@@ -3,7 +3,7 @@ import { copyFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Project } from "../project/config.ts";
 import { workloadOf } from "../registry.ts";
-import { runReport } from "../run/run-report.ts";
+import { storeReport } from "../run/run-report.ts";
 import { makeDirectory, RunDirectory } from "../store/run-directory.ts";
 import { filesOf } from "../store/run-files.ts";
 
@@ -34,7 +34,7 @@ export async function adoptRun(
     copyFileSync(join(source, path), join(run.path, path));
   }
   const repeat = repeatOf(run);
-  run.writeReport(await runReport(run, project, { command: repeat }));
+  await storeReport(run, project, { command: repeat });
   return { from, to: { path: run.path, repeat } };
 }
 

@@ -1,13 +1,20 @@
 /** The report of a stored run, made to be sent: it holds the run's plan, and no path of this machine. */
+import { TOO_LARGE } from "../../cluster/heap.ts";
+import type { Verdict } from "../../core/checker.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
+import { attempt } from "../../reports/attempt.ts";
+import { findingOf } from "../../reports/explain/explain.ts";
+import type { Explainer } from "../../reports/explain/explainer.ts";
 import { renderReport } from "../../reports/pages/run.ts";
+import { warn } from "../cli/terminal.ts";
 import type { Project } from "../project/config.ts";
 import { explainerOf, isDeterministic } from "../registry.ts";
 import { readLines } from "../store/history-file.ts";
 import { localPaths } from "../store/local-paths.ts";
 import { digestOf, RECORD_VERSION, type RunRecord } from "../store/report-file.ts";
-import type { RunDirectory } from "../store/run-directory.ts";
+import { RunDirectory, type RunParts } from "../store/run-directory.ts";
+import { bestEffort } from "./best-effort.ts";
 import { quote, repeatLine } from "./repeat-line.ts";
 
 export interface RunReportOptions {
@@ -16,15 +23,19 @@ export interface RunReportOptions {
   /** The name of the report's file. */
   readonly file?: string;
   readonly around?: Nanos | undefined;
+  /** What of the run is still in memory. */
+  readonly known?: RunParts;
 }
 
 export function runReport(
   directory: RunDirectory,
   project: Project,
-  { command, file = "report.html", around }: RunReportOptions = {},
+  { command, file = "report.html", around, known }: RunReportOptions = {},
 ): Promise<string> {
   const relative = localPaths(directory.path);
-  const run = withPaths(directory.read(), relative);
+  const run = withPaths(directory.readWhatFits(known), relative);
+  const isBrief = !directory.hasRoomToRender();
+  const missing = isBrief ? ["history"] : (run.omitted ?? []);
   const { plan } = run;
   const system = project.systemFiles?.[plan.system];
   const fromFile = [
@@ -37,9 +48,52 @@ export function runReport(
     // A script is too long for a line.
     repeat: plan.script === undefined ? byFlags() : fromFile,
     replay: { command: fromFile, record: recordOf(directory, run) as unknown as Json },
-    explainer: explainerOf(plan, project),
+    explainer: explainerFor(run, project),
+    isBrief,
+    omissions: missing.map(
+      (part) => `The report is without the ${part}: ${part}.jsonl ${TOO_LARGE}, and run faultline report`,
+    ),
+    onOmission: warn,
     ...(around !== undefined && { around }),
   });
+}
+
+/** Writes the report into the run's directory, or warns that it could not. */
+export async function storeReport(
+  directory: RunDirectory,
+  project: Project,
+  options: RunReportOptions,
+): Promise<void> {
+  await bestEffort("the report", async () =>
+    directory.writeReport(await runReport(directory, project, options)),
+  );
+}
+
+/** The finding of a stored run in one line; with `verdicts`, of those. Undefined if there is none, or after a warning. */
+export function storedHeadline(
+  path: string,
+  project: Project,
+  known: RunParts,
+  verdicts?: readonly Verdict[],
+): string | undefined {
+  return bestEffort("the headline", () => {
+    const directory = RunDirectory.open(path);
+    if (!directory.hasRoomToRender()) return undefined;
+    const stored = directory.readWhatFits(known);
+    const run = verdicts && stored.result ? { ...stored, result: { ...stored.result, verdicts } } : stored;
+    // The report says why an explainer failed.
+    const own = attempt(
+      "",
+      () => findingOf(run, explainerFor(run, project)),
+      () => {},
+    );
+    return (own ?? findingOf(run))?.headline;
+  });
+}
+
+/** None for a run whose trace was not read: an explainer would take that for a run in which nothing happened. */
+function explainerFor({ plan, omitted }: FinishedRun, project: Project): Explainer | undefined {
+  return omitted?.includes("trace") ? undefined : explainerOf(plan, project);
 }
 
 function recordOf(directory: RunDirectory, { plan, result, torn }: FinishedRun): RunRecord {

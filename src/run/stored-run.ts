@@ -9,10 +9,11 @@ import type { Project } from "../project/config.ts";
 import { isDeterministic, type Registry, systemOf, workloadOf } from "../registry.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { assemble } from "./assemble.ts";
+import { bestEffort } from "./best-effort.ts";
 import { repeatLine } from "./repeat-line.ts";
 import { withRepeatability } from "./repeatability.ts";
 import { resolve } from "./resolve.ts";
-import { runReport } from "./run-report.ts";
+import { storeReport } from "./run-report.ts";
 
 export interface StoredRun extends Run {
   readonly plan: Plan;
@@ -101,9 +102,9 @@ async function runInto(
     const found =
       isDeterministic(plan) &&
       !hasEndlessLoop(finished.result) &&
-      (await contrasts(plan, finished, experiments));
+      (await bestEffort("the variations of the script", () => contrasts(plan, finished, experiments)));
     if (found) directory.writeResult({ ...finished.result, contrasts: found });
-    directory.writeReport(await runReport(directory, project, { command: repeat }));
+    await storeReport(directory, project, { command: repeat, known: first });
     return { ...finished, plan, directory, report: `${directory.path}/report.html`, repeat };
   } catch (error) {
     if (error instanceof UsageError) throw error;

@@ -1,8 +1,8 @@
 /** The bytes of a file or of standard input, a piece at a time: unpacked if they are gzip, and as UTF-8. */
 import { closeSync, openSync, readSync } from "node:fs";
 import { StringDecoder } from "node:string_decoder";
-import { getHeapStatistics } from "node:v8";
 import { gunzipSync } from "node:zlib";
+import { hasRoomFor, TOO_LARGE } from "../../cluster/heap.ts";
 import { FormatError } from "../../core/history/formats/text-source.ts";
 import { UsageError } from "../../core/plan.ts";
 
@@ -11,8 +11,6 @@ const PIECE = 1 << 16;
 const NEWLINE = 10;
 /** Node unpacks synchronously only as a whole. */
 const MAX_UNPACKED = 1 << 30;
-/** The share of the heap that reading may fill. */
-const HEAP_SHARE = 0.8;
 
 const GZIP = "1f8b";
 /** What other files begin with, and what to do about them. */
@@ -140,12 +138,7 @@ function accessing(path: string, access: () => number): number {
   }
 }
 
-/** The engine cannot report a full heap: it aborts. */
+/** Throws FormatError if the heap is nearly full. */
 export function requireHeap(): void {
-  const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-  if (used < HEAP_SHARE * limit) return;
-  const megabytes = Math.round(limit / (1 << 20));
-  throw new FormatError(
-    `does not fit in a heap of ${megabytes} MB; set NODE_OPTIONS=--max-old-space-size=${4 * megabytes}`,
-  );
+  if (!hasRoomFor(0)) throw new FormatError(TOO_LARGE);
 }

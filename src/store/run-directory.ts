@@ -24,6 +24,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
+import { hasRoomFor, MEGABYTE } from "../../cluster/heap.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { History } from "../../core/history/history.ts";
@@ -49,6 +50,14 @@ const FILES = {
   result: "result.json",
   report: "report.html",
 } as const;
+
+/** The large parts of a run. One that is given is not read: the caller has it in memory, or does not need it. */
+export type RunParts = Partial<Pick<FinishedRun, "history" | "trace" | "messages">>;
+
+/** Bytes of heap for a byte of JSON lines, with a margin. */
+const HEAP_PER_BYTE = 2;
+/** What rendering takes for a run of any length, mostly for the library of the charts. */
+const RENDERING = 32 * MEGABYTE;
 
 export class RunDirectory {
   readonly path: string;
@@ -161,8 +170,9 @@ export class RunDirectory {
     return readJournal(this.file("history"));
   }
 
-  read(): FinishedRun {
-    const { history, torn } = this.readJournal();
+  /** Throws UsageError, also if a part does not fit in the heap. */
+  read(known: RunParts = {}): FinishedRun {
+    const { history, torn } = known.history ? { history: known.history, torn: false } : this.readJournal();
     const optional = <T>(name: "trace" | "messages"): readonly T[] =>
       existsSync(this.file(name)) ? (readValues(this.file(name)) as readonly T[]) : [];
     const plan = this.plan();
@@ -171,11 +181,36 @@ export class RunDirectory {
       plan,
       history: cameToItsEnd(plan, result?.phases ?? {}) ? history : history.unfinished(),
       torn,
-      trace: optional<ClusterEvent>("trace"),
-      messages: optional<MessageRecord>("messages"),
+      trace: known.trace ?? optional<ClusterEvent>("trace"),
+      messages: known.messages ?? optional<MessageRecord>("messages"),
       ...(existsSync(this.file("members")) ? { logs: this.#logs() } : {}),
       result,
     };
+  }
+
+  /** The same without the messages, and then without the trace, if they would leave no room to explain the run. */
+  readWhatFits(known: RunParts = {}): FinishedRun {
+    let bytes = this.#heapToRender();
+    const omitted = (["trace", "messages"] as const).filter((part) => {
+      if (known[part] !== undefined || !existsSync(this.file(part))) return false;
+      bytes += this.#heapFor(part);
+      return !hasRoomFor(bytes);
+    });
+    const empty = Object.fromEntries(omitted.map((part) => [part, []]));
+    return { ...this.read({ ...known, ...empty }), ...(omitted.length > 0 && { omitted }) };
+  }
+
+  /** Whether the heap can hold the operations as objects, and the charts and the timeline of them. */
+  hasRoomToRender(): boolean {
+    return hasRoomFor(this.#heapToRender());
+  }
+
+  #heapToRender(): number {
+    return RENDERING + 2 * this.#heapFor("history");
+  }
+
+  #heapFor(part: keyof RunParts): number {
+    return HEAP_PER_BYTE * (statSync(this.file(part), { throwIfNoEntry: false })?.size ?? 0);
   }
 
   /** What all members logged, where they are programs. */
@@ -220,7 +255,7 @@ function unwritable(path: string, error: unknown): UsageError {
 }
 
 /** Values that are written at a time: all lines of a long run are more than one string can hold. */
-const BATCH = 100_000;
+const BATCH = 5_000;
 
 function writeLines(path: string, values: readonly unknown[]): void {
   writeFileSync(path, "");

@@ -1,0 +1,94 @@
+/**
+ * Commands that read a history run in a worker thread if it may fill the heap. A full heap aborts a process, but only
+ * ends a worker, so the command can still refuse in one line, or keep the verdict that it has.
+ */
+import { statSync } from "node:fs";
+import { join } from "node:path";
+import { argv, env, stderr, stdout } from "node:process";
+import { parentPort, Worker, workerData } from "node:worker_threads";
+import pc from "picocolors";
+import { heapLimit, MEGABYTE, TOO_LARGE } from "../../cluster/heap.ts";
+import { program } from "../../cluster/installation.ts";
+import { UsageError } from "../../core/plan.ts";
+import { isStandardInput } from "../store/file-pieces.ts";
+import { locateHistory } from "../store/history-location.ts";
+import { warn } from "./terminal.ts";
+
+const GUARDED = "faultline: guarded heap";
+/** In a smaller heap, the search of even a short history may not fit. */
+const SMALL_HEAP = 1_024 * MEGABYTE;
+/** Bytes of heap that a byte of a file may take, also if it is packed. */
+const HEAP_PER_BYTE = 200;
+
+const STREAMS = { stdout, stderr };
+
+type Message =
+  | { readonly stream: keyof typeof STREAMS; readonly text: string }
+  | { readonly exitCode: number };
+
+const guard = workerData === GUARDED ? parentPort : null;
+
+/** The action of a command whose first argument is a history. */
+export function guardingHeap<Flags>(
+  action: (path: string, flags: Flags) => void | Promise<void>,
+): (path: string, flags: Flags) => Promise<void> {
+  return async (path, flags) => {
+    if (guard !== null) forwardOutput();
+    else if (mayFillHeap(path)) return runInWorker(isStandardInput(path) ? "standard input" : path);
+    return action(path, flags);
+  };
+}
+
+/** Sets the exit code of a verdict. It holds even if what follows fills the heap. */
+export function settle(exitCode: number): void {
+  process.exitCode = exitCode;
+  guard?.postMessage({ exitCode } satisfies Message);
+}
+
+function mayFillHeap(path: string): boolean {
+  if (heapLimit < SMALL_HEAP || isStandardInput(path)) return true;
+  const located = locateHistory(path).path;
+  const file = statSync(located, { throwIfNoEntry: false });
+  const history = file?.isDirectory()
+    ? statSync(join(located, "history.jsonl"), { throwIfNoEntry: false })
+    : file;
+  return (history?.size ?? 0) * HEAP_PER_BYTE > heapLimit;
+}
+
+/** A worker's own streams hold text back until its event loop turns, which a check does not let it. */
+function forwardOutput(): void {
+  for (const stream of ["stdout", "stderr"] as const)
+    STREAMS[stream].write = (text: unknown): boolean => {
+      guard?.postMessage({ stream, text: String(text) } satisfies Message);
+      return true;
+    };
+}
+
+/** Runs the whole command line again. Throws UsageError if the heap is full before there is a verdict. */
+function runInWorker(name: string): Promise<void> {
+  const worker = new Worker(program("src/cli/main"), {
+    argv: argv.slice(2),
+    workerData: GUARDED,
+    env: { ...env, ...(pc.isColorSupported && { FORCE_COLOR: "1" }) },
+  });
+  let settled: number | undefined;
+  let failure: NodeJS.ErrnoException | undefined;
+  worker.on("message", (message: Message) => {
+    if ("exitCode" in message) settled = message.exitCode;
+    else STREAMS[message.stream].write(message.text);
+  });
+  worker.on("error", (error: Error) => {
+    failure = error;
+  });
+  return new Promise((resolve, reject) => {
+    worker.on("exit", (code) => {
+      const isFull = failure?.code === "ERR_WORKER_OUT_OF_MEMORY";
+      if (failure !== undefined && settled === undefined)
+        return reject(isFull ? new UsageError(`${name}: ${TOO_LARGE}`) : failure);
+      if (failure !== undefined)
+        warn(`Could not explain the verdict: ${isFull ? `${name} ${TOO_LARGE}` : failure.message}`);
+      process.exitCode = settled ?? code;
+      resolve();
+    });
+  });
+}
