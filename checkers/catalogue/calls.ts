@@ -10,6 +10,9 @@ const PARTS = "{version: number, token: number}[]";
 const BACKED_UP = "{key: string, value: any, modRevision: number}[]";
 const ACCOUNTS = "{[account]: {balance: number, revision: number, version: number}}";
 
+const POLL = '["poll"] | ["poll", null]';
+const POLLED = `${POLL} | ["poll", {[key]: [number | null, any][]}]`;
+
 const ETCD_ENTRY = "{key: string, modRevision: number}";
 const ETCD_COMPARE = "{key: string, target: string, operator: string, operand: number | string}";
 const ETCD_OPERATION =
@@ -30,6 +33,7 @@ export const versionedRegister = {
   write: "[null, any] -> [number | null, any]",
   cas: "[null, [any, any]] -> [number | null, any]",
 } satisfies Calls;
+export const causalRegister = { "read-init": register.read, ...register } satisfies Calls;
 export const casRegister = { ...register, cas: "[any, any] -> any" } satisfies Calls;
 export const keyedRegister = {
   get: register.read,
@@ -86,11 +90,12 @@ export const growingValue = {
 } satisfies Calls;
 export const kafka = {
   send: '["send", any, any][] -> ["send", any, any][]',
-  poll: '["poll"][] -> ["poll", {[key]: [number | null, any][]}][]',
-  txn: '(["poll"] | ["send", any, any])[] -> (["poll", {[key]: [number | null, any][]}] | ["send", any, any])[]',
-  assign: "any[] -> any",
-  subscribe: "any[] -> any",
+  poll: `(${POLL})[] -> (${POLLED})[]`,
+  txn: `(${POLL} | ["send", any, any])[] -> (${POLLED} | ["send", any, any])[]`,
+  assign: "any[] | null -> any",
+  subscribe: "any[] | null -> any",
   crash: "any -> any",
+  "debug-topic-partitions": "any -> any",
 } satisfies Calls;
 export const bank = {
   transfer: "{from: any, to: any, amount: number} -> any",

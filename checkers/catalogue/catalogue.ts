@@ -3,8 +3,8 @@
  * those that Jepsen's workloads use; an answer may also be wrapped as our own workloads do, `{ value, revision }`.
  */
 
-import type { Checker } from "../../core/checker.ts";
-import { compose } from "../../core/compose.ts";
+import type { Checker, Verdict } from "../../core/checker.ts";
+import { checkAll, compose, worst } from "../../core/compose.ts";
 import { canonical } from "../../core/history/canonical.ts";
 import { isObject } from "../../core/history/formats/fields.ts";
 import type { History } from "../../core/history/history.ts";
@@ -49,6 +49,16 @@ import { longFork } from "../transactions/long-fork.ts";
 import { weakIsolationChecker } from "../transactions/weak-isolation.ts";
 import { watchChecker } from "../watch/checker.ts";
 import * as calls from "./calls.ts";
+import {
+  asTransactions,
+  commonest,
+  readsCollections,
+  readsWholeKeys,
+  renamed,
+  translated,
+  withKeysOfParts,
+  withNamedBalances,
+} from "./dialects.ts";
 import { echo } from "./echo.ts";
 import { registersFrom, startingWith } from "./initial.ts";
 import {
@@ -73,7 +83,7 @@ export interface Conventions {
   readonly nilIsUnknown: boolean;
   /** What an object holds in the beginning. */
   readonly init: Json;
-  /** The consistency model of transactions; strict-serializable if not given. */
+  /** The consistency models of transactions, separated by commas; strict-serializable if not given. */
   readonly consistency?: string;
 }
 
@@ -89,6 +99,8 @@ export interface Specification {
   readonly heeds?: readonly ("nilIsUnknown" | "consistency")[];
   /** The model that asks the same of a system that only converges. */
   readonly converging?: string;
+  /** Rewrites another way to record its operations to that of `calls`; leaves any other history as it is. */
+  dialect?(history: History): History;
   /** Whether a history that makes such calls looks as if it were meant for it. */
   fits?(history: History): boolean;
   checker(conventions: Conventions): Checker;
@@ -132,13 +144,46 @@ function counterModel(checker: Checker): Pick<Specification, "calls" | "init" | 
 const registerModel: Pick<Specification, "init" | "heeds" | "fits" | "checker"> = {
   init: "any",
   heeds: NIL,
-  fits: isWritten,
+  fits: (history) => isWritten(history) && !readsCollections(history),
   checker: ({ init, nilIsUnknown }) => registerChecker(init, nilIsUnknown),
 };
 
 const broadcastModel = setModel(setChecker({ linearizable: false }));
 
-export const specifications: readonly Specification[] = [
+function transactionModel(make: typeof listAppendChecker): (conventions: Conventions) => Checker {
+  return ({ consistency = "strict-serializable" }) => {
+    const [first, ...more] = consistency.split(",").map((model) => perKey(make({ model }))) as [Checker];
+    if (more.length === 0) return first;
+    return {
+      name: first.name,
+      check(history, budget) {
+        const verdicts = checkAll([first, ...more], history, budget);
+        const validity = worst(verdicts.map((verdict) => verdict.validity));
+        return verdicts.find((verdict) => verdict.validity === validity) as Verdict;
+      },
+    };
+  };
+}
+
+function bankModel(overdrafts: boolean): Omit<Specification, "name" | "summary"> {
+  return {
+    calls: calls.bank,
+    dialect: withNamedBalances,
+    init: "{[account]: number} | number",
+    heeds: NIL,
+    checker: ({ init, nilIsUnknown }) =>
+      readingNil(
+        nilIsUnknown ? undefined : {},
+        perKey<BankSignature>({
+          name: "bank",
+          check: (history, budget) =>
+            bankChecker({ ...initialBank(history, init), overdrafts }).check(history, budget),
+        }),
+      ),
+  };
+}
+
+const entries: readonly Specification[] = [
   {
     name: "long-fork",
     summary: "transactions that write keys once, or read groups of them, and see the writes in one order",
@@ -168,6 +213,24 @@ export const specifications: readonly Specification[] = [
     summary: "linearizable: a value with read, write and compare-and-set [from, to]",
     calls: calls.casRegister,
     ...registerModel,
+  },
+  {
+    name: "causal-register",
+    summary:
+      "linearizable: a value that begins as 0, with read-init, read and write, as in Jepsen's causal test",
+    calls: calls.causalRegister,
+    fits: calling("read-init"),
+    checker: () => {
+      const { name, check } = registerChecker(0, true);
+      return {
+        name,
+        check: (history, budget) =>
+          check(
+            renamed(history, (f) => (f === "read-init" ? "read" : f)),
+            budget,
+          ),
+      };
+    },
   },
   {
     name: "mutex",
@@ -201,7 +264,8 @@ export const specifications: readonly Specification[] = [
     name: "causal-reverse",
     summary: "a set whose reads never show an element without one that was added before it",
     calls: calls.set,
-    fits: () => false,
+    dialect: (history) => renamed(history, (f) => (f === "write" ? "add" : f)),
+    fits: calling("write"),
     ...setModel(causalReverse),
   },
   {
@@ -258,6 +322,7 @@ export const specifications: readonly Specification[] = [
     name: "multi-register",
     summary: "linearizable: registers read and written together, as transactions of [f, register, value]",
     calls: calls.registers,
+    dialect: asTransactions,
     init: "{[register]: any}",
     heeds: NIL,
     // The same transactions are made to test isolation.
@@ -272,28 +337,31 @@ export const specifications: readonly Specification[] = [
     name: "list-append",
     summary: "transactions that append to lists and read them, checked for strict serializability",
     calls: calls.transactions,
+    dialect: asTransactions,
     heeds: ["consistency"],
     fits: (history) => transactsWith(history, "append"),
-    checker: ({ consistency: model }) => untyped(listAppendChecker(model === undefined ? {} : { model })),
+    checker: transactionModel(listAppendChecker),
   },
   {
     name: "rw-register",
     summary: "transactions that read and write registers, checked for strict serializability",
     calls: calls.transactions,
+    dialect: asTransactions,
     init: SCALAR,
     heeds: ["consistency"],
     fits: (history) => transactsWith(history, "w") && history.columns.untimed === undefined,
-    checker: ({ consistency: model, init }) =>
-      registersFrom(init, untyped(rwRegisterChecker(model === undefined ? {} : { model }))),
+    checker: (conventions) =>
+      registersFrom(conventions.init, transactionModel(rwRegisterChecker)(conventions)),
   },
   ...levels.map((level) => ({
     name: level === "causal" ? "causal-consistency" : level,
     summary: `transactions on registers, checked for ${LEVELS[level]}`,
     calls: calls.transactions,
+    dialect: asTransactions,
     // A weak level has to be named, except for formats without real time, where nothing stronger can be checked.
     fits: ({ columns }: History) => level === "causal" && columns.untimed === true,
     init: SCALAR,
-    checker: ({ init }: Conventions) => registersFrom(init, untyped(weakIsolationChecker({ level }))),
+    checker: ({ init }: Conventions) => registersFrom(init, perKey(weakIsolationChecker({ level }))),
   })),
   {
     name: "kv",
@@ -362,18 +430,13 @@ export const specifications: readonly Specification[] = [
   },
   {
     name: "bank",
-    summary: "accounts whose sum no transfer changes; accounts and sum are those of the first read",
-    calls: calls.bank,
-    init: "{[account]: number} | number",
-    heeds: NIL,
-    checker: ({ init, nilIsUnknown }) =>
-      readingNil(
-        nilIsUnknown ? undefined : {},
-        perKey<BankSignature>({
-          name: "bank",
-          check: (history, budget) => bankChecker(initialBank(history, init)).check(history, budget),
-        }),
-      ),
+    summary: "accounts whose sum no transfer changes, and whose balances are never negative",
+    ...bankModel(false),
+  },
+  {
+    name: "overdraft-bank",
+    summary: "accounts whose sum no transfer changes; balances may be negative",
+    ...bankModel(true),
   },
   {
     name: "g2",
@@ -392,7 +455,8 @@ export const specifications: readonly Specification[] = [
     name: "sequential",
     summary: "parts of a key, written in order and read from the last to the first",
     calls: calls.parts,
-    fits: () => false,
+    dialect: withKeysOfParts,
+    fits: readsWholeKeys,
     checker: () => untyped(sequential),
   },
   {
@@ -474,6 +538,15 @@ export const specifications: readonly Specification[] = [
   },
 ];
 
+/** Their checkers take what `mismatch` accepts, so they translate it too. */
+export const specifications: readonly Specification[] = entries.map((entry) => ({
+  ...entry,
+  checker(conventions) {
+    const checker = entry.checker(conventions);
+    return { ...checker, check: (history, budget) => checker.check(translated(entry, history), budget) };
+  },
+}));
+
 function listOf(init: Json): readonly Json[] {
   return Array.isArray(init) ? init : [];
 }
@@ -482,17 +555,28 @@ function hasItems(value: Json | undefined): boolean {
   return Array.isArray(value) && value.length > 0;
 }
 
-function bankOf(balances: { readonly [account: string]: Json }): BankCheckerOptions {
-  const total = Object.values(balances).reduce<number>((sum, balance) => sum + Number(balance), 0);
-  return { accounts: Object.keys(balances), total };
+function sumOf(balances: { readonly [account: string]: Json }): number {
+  return Object.values(balances).reduce<number>((sum, balance) => sum + Number(balance), 0);
 }
 
-/** `init` has the balances, or their sum; what it does not say is as in the first read. */
+/**
+ * `init` has the balances, or their sum; without it, the sum is that of most reads. An empty account may have no row,
+ * so the accounts are those of the first read with that sum, and all that are ever empty or named by a transfer.
+ */
 function initialBank(history: History<BankSignature>, init: Json): BankCheckerOptions {
-  if (isObject(init)) return bankOf(init);
-  const first = history.byFunction("read").find((read) => read.type === "ok");
-  const bank = bankOf(first === undefined ? {} : balancesIn(first.output));
-  return typeof init === "number" ? { ...bank, total: init } : bank;
+  const reads = history
+    .byFunction("read")
+    .flatMap((read) => (read.type === "ok" ? [balancesIn(read.output)] : []));
+  const usual = (): number => commonest(reads.filter((read) => Object.keys(read).length > 0).map(sumOf)) ?? 0;
+  const total = isObject(init) ? sumOf(init) : typeof init === "number" ? init : usual();
+  const first = isObject(init) ? init : (reads.find((read) => sumOf(read) === total) ?? reads[0] ?? {});
+  const accounts = Object.keys(first);
+  const others = new Set(
+    history.byFunction("transfer").flatMap(({ input }) => [`${input.from}`, `${input.to}`]),
+  );
+  for (const read of reads)
+    for (const [name, balance] of Object.entries(read)) if (balance === 0) others.add(name);
+  return { accounts, others: [...others].filter((name) => !accounts.includes(name)), total };
 }
 
 /** Whether one of these functions is called: others that a model has are those of more models. */

@@ -6,6 +6,7 @@ import type { Specification } from "./catalogue.ts";
 /** Models whose writes answer nothing that is checked. */
 const BLIND: readonly calls.Calls[] = [
   calls.register,
+  calls.causalRegister,
   calls.casRegister,
   calls.keyedRegister,
   calls.texts,

@@ -4,6 +4,7 @@ import { excerpt } from "../../core/history/formats/text-source.ts";
 import type { History } from "../../core/history/history.ts";
 import { type Calls, transactions } from "./calls.ts";
 import { type Specification, specifications } from "./catalogue.ts";
+import { translated } from "./dialects.ts";
 import { anything, shapeOf } from "./shape.ts";
 
 /** The first specification that a history seems to be meant for. */
@@ -15,8 +16,9 @@ export function guess(history: History): Specification | undefined {
 }
 
 /** What a specification cannot check in a history, in words; undefined if there is nothing. */
-export function mismatch({ name, calls }: Specification, history: History): string | undefined {
-  return mismatchOfCalls(`model ${name}`, calls, history);
+export function mismatch(specification: Specification, history: History): string | undefined {
+  const { name, calls } = specification;
+  return mismatchOfCalls(`model ${name}`, calls, translated(specification, history));
 }
 
 /** The same for any calls; `owner` is whose they are. */

@@ -21,7 +21,7 @@ function judge(text: string) {
       const name = f === "=" ? "assign" : "subscribe";
       return [event("invoke", name, ["x"]), event("ok", name, ["x"])];
     }
-    const entries = rest.split(",").map((entry) => entry.split(":").map(Number));
+    const entries = (rest === "" ? [] : rest.split(",")).map((entry) => entry.split(":").map(Number));
     if (f === "-")
       return [event("invoke", "poll", [["poll"]]), event("ok", "poll", [["poll", { x: entries }]])];
     const sent = ["send", "x", entries[0]?.[1] as number];
@@ -37,7 +37,7 @@ function judge(text: string) {
 
 describe("kafka", () => {
   it.each([
-    ["lost message", "0+0:1 0+1:2 1-1:2", "0+0:1 0+1:2 1-0:1"],
+    ["lost message", "0+0:1 0+1:2 1-1:2", "0+0:1 0+1:2 1-0:1,1:2"],
     ["duplicated message", "0+0:1 1-0:1 2-3:1", "0+0:1 1-0:1 2-0:1"],
     ["inconsistent offsets", "0+0:1 1+1:2 2-0:1,1:2 3-0:2", "0+0:1 1+1:2 2-0:1,1:2 3-0:1"],
     ["message out of order", "0+5:1 1+2:2 2-2:2,5:1", "0+2:1 1+5:2 2-2:1,5:2"],
@@ -61,6 +61,17 @@ describe("kafka", () => {
       kafka.check(parseHistory<KafkaSignature>(history), new Budget(0)).anomalies.map(({ name }) => name);
     expect(names(text(1, 2))).toContain("precommitted read");
     expect(names(text(0, 1))).toEqual([]);
+  });
+
+  it.each([
+    ["polls that stop early", "1= 1-0:1", "unknown"],
+    ["one empty poll", "1= 1-0:1 1-", "unknown"],
+    ["a consumer that may have been reassigned", "1~ 1-0:1 1- 1-", "unknown"],
+    ["a consumer whose position is not known", "2-0:1 1= 1- 1-", "unknown"],
+    ["final polls that end before it", "1= 1-0:1 1- 1-", "invalid"],
+    ["another consumer that gets it", "1= 1-0:1 1- 1- 2-0:1,1:2", "valid"],
+  ])("asks for the last acknowledged message, with %s", (_, polls, validity) => {
+    expect(judge(`0+0:1 0+1:2 ${polls}`).validity).toBe(validity);
   });
 
   it("does not guess which of two equal messages was polled", () => {

@@ -49,8 +49,17 @@ interface Log {
 
 export const kafka: Checker<KafkaSignature> = {
   name: "kafka",
-  check: (history) => new Judge(history).verdict(),
+  check: (history) => new Judge(history).verdict(true),
 };
+
+/** Without the question whether polls reached the end of each log, for a workload that asks it itself (offsets.ts). */
+export const kafkaWithoutEnds: Checker<KafkaSignature> = {
+  name: "kafka",
+  check: (history) => new Judge(history).verdict(false),
+};
+
+/** Empty polls in a row that show the end of a log. One may just have timed out. */
+const EMPTY_POLLS = 2;
 
 class Judge {
   readonly #history: History<KafkaSignature>;
@@ -64,7 +73,7 @@ class Judge {
     this.#history = history;
   }
 
-  verdict() {
+  verdict(checksEnds: boolean) {
     for (const act of this.#history.client) this.#noteSends(act);
     if (this.#doubt !== undefined)
       return new Findings().verdict("kafka", this.#logs.size, "keys", { doubt: this.#doubt });
@@ -74,6 +83,7 @@ class Judge {
       this.#judgeLosses(key, log);
     }
     this.#judgeContinuity();
+    if (checksEnds && !this.#history.columns.unfinished) this.#judgeEnds();
     let sent = 0;
     let unseen = 0;
     for (const { messages } of this.#logs.values())
@@ -82,8 +92,12 @@ class Judge {
         sent++;
         if (poller === undefined) unseen++;
       }
+    const unpolled =
+      checksEnds && unseen > 0
+        ? `${unseen} of ${sent} acknowledged messages were never polled, and may be lost`
+        : undefined;
     return this.#findings.verdict("kafka", this.#polled, "polled messages", {
-      doubt: sent === 0 ? "no message was sent for certain, so none could be lost" : undefined,
+      doubt: sent === 0 ? "no message was sent for certain, so none could be lost" : unpolled,
       evidence: { sent, unseen, keys: this.#logs.size },
     });
   }
@@ -242,6 +256,46 @@ class Judge {
         { key, element: text, offset },
       );
     }
+  }
+
+  /** A consumer that was assigned a key after the last send, read from it, and then got nothing more, saw its end. */
+  #judgeEnds(): void {
+    const { client } = this.#history;
+    const lastSend = client.reduce(
+      (last, { f, type, completeIndex }) =>
+        type === "ok" && (f === "send" || f === "txn") ? Math.max(last, completeIndex) : last,
+      -1,
+    );
+    const consumers = new Map<number, { readonly reached: Map<string, number>; empty: Act[] }>();
+    for (const act of client) {
+      const { process, f, type, invokeIndex } = act;
+      if (invokeIndex < lastSend) continue;
+      const consumer = consumers.get(process);
+      if (f === "assign" && type === "ok") consumers.set(process, { reached: new Map(), empty: [] });
+      else if (f === "assign" || f === "subscribe") consumers.delete(process);
+      if (f !== "poll" || type !== "ok" || consumer === undefined) continue;
+      const polled = [...polledBy(act)].filter(([, entries]) => entries.length > 0);
+      for (const [key, entries] of polled) consumer.reached.set(key, entries.at(-1)?.[0] ?? Number.NaN);
+      if (polled.length > 0) consumer.empty = [];
+      else consumer.empty.push(act);
+    }
+    const ends = new Map<string, { readonly offset: number; readonly poll: Act }>();
+    for (const { reached, empty } of consumers.values())
+      if (empty.length >= EMPTY_POLLS)
+        for (const [key, offset] of reached) ends.set(key, { offset, poll: empty.at(-1) as Act });
+    for (const [key, { offset: end, poll }] of ends)
+      for (const { text, offset, sender, poller } of this.#logs.get(key)?.messages.values() ?? []) {
+        if (sender?.type !== "ok" || poller !== undefined || offset === undefined || !(offset > end))
+          continue;
+        this.#findings.add(
+          "lost message",
+          "log: nothing acknowledged is lost",
+          [sender.completeIndex, poll.completeIndex],
+          () =>
+            `${who(sender)} had ${text} acknowledged in ${key} at offset ${offset}. Nobody ever polled it, and the final polls by ${who(poll)} end at offset ${end}.`,
+          { key, element: text, offset },
+        );
+      }
   }
 
   /** A process that polls again gets what follows. */

@@ -5,6 +5,7 @@
 import { type Anomaly, Budget } from "../../core/checker.ts";
 import type { Signature } from "../../core/history/op.ts";
 import { register } from "../models/register.ts";
+import { NEVER } from "./accesses.ts";
 import { components } from "./components.ts";
 import { crossCheck, type Decision, decideObject } from "./decision.ts";
 import { explain } from "./explanation.ts";
@@ -36,7 +37,7 @@ export type Answer = (
   | Violation
   | (Decided & { readonly kind: "exhausted" })
 ) & {
-  /** How many operations were looked at. */
+  /** How many operations with a result were looked at. */
   readonly checked: number;
 };
 
@@ -91,7 +92,7 @@ function questionOf(object: string, size: number, inquire: () => Inquiry): Quest
       return {
         ...decided,
         ...(decided.kind === "linearizable" ? { order: [] } : {}),
-        checked: inquiry.length,
+        checked: inquiry.completed,
       };
     },
     anomaly: (violation) => (violated ?? inquire()).anomaly(violation),
@@ -111,8 +112,8 @@ interface Subject<S extends Signature, State, In, Out> {
 
 /** A way to answer a question. */
 interface Inquiry {
-  /** How many operations there are. */
-  readonly length: number;
+  /** How many operations have a result. The others only may have taken effect. */
+  readonly completed: number;
   /** Throws `Disagreement`. */
   crossCheck(): void;
   decide(budget: Budget): Decided;
@@ -136,7 +137,7 @@ function inquiryOf<S extends Signature, State, In, Out>(
   const viewed = (position: number) => view.positions[position] as number;
   const inOriginal: Report = (witness, impossible, related) =>
     report([...new Set(witness.map(viewed))], viewed(impossible), related?.map(viewed));
-  const seen = { ...inquiry(register(view.init), view.operations, inOriginal), length: operations.length };
+  const seen = { ...inquiry(register(view.init), view.operations, inOriginal), completed: asked.completed };
   if (!view.relaxed) return seen;
   const either = eitherOf(seen, asked);
   return {
@@ -155,7 +156,7 @@ function isRight({ operations }: RegisterView): boolean {
 /** A violation of what is relaxed is one of what is asked; if there is none, nothing is known yet. */
 function eitherOf(relaxed: Inquiry, asked: Inquiry): Inquiry {
   return {
-    length: asked.length,
+    completed: asked.completed,
     crossCheck: relaxed.crossCheck,
     decide(budget) {
       const share = new Budget(Math.floor(budget.left / RELAXED));
@@ -188,7 +189,9 @@ function inquiry<State, In, Out>(
   report: Report,
 ): Inquiry {
   return {
-    length: operations.length,
+    completed: operations.intervals.completed
+      .subarray(0, operations.length)
+      .reduce((count, index) => count + Number(index !== NEVER), 0),
     crossCheck: () => crossCheck(model, operations),
     decide: (budget) => decideObject(model, operations, budget),
     anomaly({ impossible, witness, related }) {

@@ -76,7 +76,8 @@ describe("bank checker", () => {
     expect(told('{"revision":1,"accounts":{}}')).toEqual([
       "process 1 read all accounts at revision 1, and none of the 2 existed, though the transaction that opens them had completed before the first operation.",
     ]);
-    expect(told('{"a":20}')).toEqual(["process 1 read all accounts, and b was not among them."]);
+    expect(told('{"a":15}')).toEqual(["process 1 read all accounts, and b was not among them."]);
+    expect(told('{"a":20}')).toEqual([]);
   });
 
   it("misses nothing in a bank that has no accounts", () => {

@@ -7,6 +7,7 @@
  * after it, which is what makes it a snapshot.
  */
 import type { Checker } from "../../core/checker.ts";
+import { isObject } from "../../core/history/formats/fields.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import { Findings, who } from "../findings.ts";
 import { visitPrecedents } from "../precedence.ts";
@@ -38,6 +39,10 @@ export type BankSignature = {
 
 export interface BankCheckerOptions {
   readonly accounts: readonly string[];
+  /** Accounts that may exist besides, without a row until they get money. */
+  readonly others?: readonly string[];
+  /** Whether a balance may be negative. */
+  readonly overdrafts?: boolean;
   /** Sum of all balances. */
   readonly total: number;
 }
@@ -61,9 +66,10 @@ export function bankChecker(options: BankCheckerOptions): Checker<BankSignature>
       for (const read of reads) farthest = Math.max(farthest, judgeBalances(read, options, findings));
 
       const transfers = transferred.filter(
-        (transfer): transfer is Transfer => "revision" in (transfer.output ?? {}),
+        (transfer): transfer is Transfer =>
+          isObject(transfer.output) && "revision" in transfer.output && isObject(transfer.output.balances),
       );
-      const snapshots = reads.filter((read): read is Read => typeof read.output.accounts === "object");
+      const snapshots = reads.filter((read): read is Read => isObject(read.output.accounts));
       judgeAgreement(snapshots, findings);
       judgeTransfers(transfers, findings);
       judgeSnapshots(transfers, snapshots, findings);
@@ -83,10 +89,11 @@ export function bankChecker(options: BankCheckerOptions): Checker<BankSignature>
 }
 
 /** Gives by how much the total is wrong; 0 if an account has no balance. */
-function judgeBalances(read: AnyRead, { accounts, total }: BankCheckerOptions, findings: Findings): number {
+function judgeBalances(read: AnyRead, options: BankCheckerOptions, findings: Findings): number {
+  const { accounts, others = [], total, overdrafts } = options;
   const balances = balancesIn(read.output);
   const at = "revision" in read.output ? ` at revision ${read.output.revision}` : "";
-  const opened = new Set(accounts);
+  const opened = new Set([...accounts, ...others]);
   const unknown = Object.keys(balances).filter((name) => !opened.has(name));
   if (unknown.length > 0)
     findings.add(
@@ -96,7 +103,7 @@ function judgeBalances(read: AnyRead, { accounts, total }: BankCheckerOptions, f
       () => `${who(read)} read all accounts${at}, and found ${unknown.join(", ")}, which nobody opened.`,
       { accounts: unknown },
     );
-  if (accounts.length > 0 && accounts.every((name) => balances[name] === undefined)) {
+  if (accounts.length > 0 && Object.keys(balances).length === 0 && (total !== 0 || at !== "")) {
     findings.add(
       "missing account",
       "bank: accounts stay open",
@@ -107,10 +114,12 @@ function judgeBalances(read: AnyRead, { accounts, total }: BankCheckerOptions, f
     );
     return 0;
   }
-  let sum = 0;
+  const sum = Object.values(balances).reduce<number>((all, balance) => all + (balance ?? 0), 0);
   let missing = false;
-  for (const name of accounts) {
-    const balance = balances[name];
+  for (const name of opened) {
+    const balance = Object.hasOwn(balances, name) ? balances[name] : undefined;
+    // An empty account needs no row, except in a store with revisions, where none is ever deleted.
+    if (balance === undefined && ((sum === total && at === "") || others.includes(name))) continue;
     if (balance === undefined || balance === null) {
       missing = true;
       findings.add(
@@ -125,8 +134,7 @@ function judgeBalances(read: AnyRead, { accounts, total }: BankCheckerOptions, f
       );
       continue;
     }
-    sum += balance;
-    if (balance < 0)
+    if (balance < 0 && overdrafts !== true)
       findings.add(
         "negative balance",
         "bank: no overdraft",

@@ -3,13 +3,22 @@
  * answers tell who read and overwrote whose writes, and a cycle of such dependencies violates the guarantees of some
  * consistency models. Nothing is searched for: the time is nearly linear in the size of the history.
  */
-import type { Budget, Checker, Verdict } from "../../core/checker.ts";
+import { type Anomaly, Budget, type Checker, type Verdict } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 import { withRoles } from "../findings.ts";
 import { type Analysis, analyseLists, analyseRegisters } from "./analysis.ts";
-import { modelNamed, models, ruledOutBy, strongest, timed, weakest } from "./models.ts";
+import {
+  type BoundedModel,
+  boundedModels,
+  consistencyModels,
+  consistencyName,
+  type Visibility,
+} from "./bounded-models.ts";
+import { listVisibility } from "./list-visibility.ts";
+import { models, ruledOutBy, strongest, timed, weakest } from "./models.ts";
 import type { TransactionSignature } from "./transaction.ts";
+import { weakIsolationChecker } from "./weak-isolation.ts";
 
 export interface TransactionCheckerOptions {
   /** The consistency model that is guaranteed; `strict-serializable` if not given. */
@@ -18,28 +27,82 @@ export interface TransactionCheckerOptions {
 
 /** For lists that are appended to. */
 export function listAppendChecker(options: TransactionCheckerOptions = {}): Checker<TransactionSignature> {
-  return checker("list-append", analyseLists, options);
+  return checker("list-append", analyseLists, listVisibility, options);
 }
 
 /** For registers that are written. */
 export function rwRegisterChecker(options: TransactionCheckerOptions = {}): Checker<TransactionSignature> {
-  return checker("rw-register", analyseRegisters, options);
+  return checker("rw-register", analyseRegisters, registerVisibility, options);
+}
+
+function registerVisibility(history: History<TransactionSignature>, visibility: Visibility): Verdict {
+  const check = (sessions: boolean): Verdict =>
+    weakIsolationChecker({ ...visibility, sessions }).check(history, new Budget(0));
+  // What holds with sessions holds without, and takes much less memory to decide.
+  const withSessions = check(true);
+  return visibility.sessions || withSessions.validity === "valid" ? withSessions : check(false);
 }
 
 function checker(
   name: string,
   analyse: (history: History<TransactionSignature>, budget: Budget) => Analysis,
+  visible: (history: History<TransactionSignature>, visibility: Visibility) => Verdict,
   { model: promised = "strict-serializable" }: TransactionCheckerOptions,
 ): Checker<TransactionSignature> {
-  const model = modelNamed(promised)?.name;
-  if (model === undefined)
-    throw new RangeError(
-      `there is no consistency model ${promised}; there are ${models.map((m) => m.name).join(", ")}`,
-    );
+  const model = consistencyName(promised);
+  const names = consistencyModels.map((known) => known.name);
+  if (!names.includes(model))
+    throw new RangeError(`there is no consistency model ${promised}; there are ${names.join(", ")}`);
+  const bounded = boundedModels.find((known) => known.name === model);
   return {
     name,
-    check: (history, budget) =>
-      judge(name, model, analyse(history, budget), history.columns.untimed ?? false),
+    check(history, budget) {
+      const analysis = analyse(history, budget);
+      const against = (other: string): Verdict =>
+        judge(name, other, analysis, history.columns.untimed ?? false);
+      return bounded === undefined
+        ? against(model)
+        : betweenBounds(bounded, analysis, against, (visibility) => visible(history, visibility));
+    },
+  };
+}
+
+function betweenBounds(
+  { name: model, includes, impliedBy, visibility, isExact }: BoundedModel,
+  analysis: Analysis,
+  against: (model: string) => Verdict,
+  visible: (visibility: Visibility) => Verdict,
+): Verdict {
+  const lower = against(includes);
+  if (lower.validity === "invalid") return { ...lower, reason: `not ${model}, as it is ${lower.reason}` };
+  const seen = visibility && visible(visibility);
+  // From read atomic on, a transaction reads from one snapshot and its own writes.
+  const hasSnapshots = visibility !== undefined && visibility.level !== "read-committed";
+  const internal = hasSnapshots ? analysis.anomalies.filter(({ name }) => name === "internal") : [];
+  const anomalies = [
+    ...internal.map(anomalyOf),
+    ...(seen?.anomalies ?? []).filter(({ name }) => name !== "internal"),
+  ].map((anomaly) => ({ ...anomaly, guarantee: model }));
+  if (anomalies.length > 0) {
+    const found = [...new Set(anomalies.map(({ name }) => name))].join(", ");
+    const evidence = { ...Object(lower.evidence), cycles: [], ...Object(seen?.evidence) };
+    return { ...lower, validity: "invalid", reason: `not ${model}: found ${found}`, anomalies, evidence };
+  }
+  if (lower.validity === "unknown") return lower;
+  const upper = against(impliedBy);
+  if (upper.validity === "valid" || (isExact && seen?.validity === "valid"))
+    return { ...lower, reason: proved(lower.checker, lower.checked, model) };
+  const reason = `${model} is undecided: ${isExact ? seen?.reason : `the history is ${includes}, which is weaker, and not shown to be ${impliedBy}, which is stronger`}`;
+  return { ...lower, validity: "unknown", reason };
+}
+
+function anomalyOf({ name, witness, explanation, facts }: Analysis["anomalies"][number]): Anomaly {
+  return {
+    name,
+    guarantee: weakest(ruledOutBy(name)).join(", "),
+    explanation,
+    witness: [...new Set(witness)].sort((a, b) => a - b),
+    ...(facts && { facts: withRoles(facts, witness) }),
   };
 }
 
@@ -56,15 +119,7 @@ function judge(checkerName: string, model: string, analysis: Analysis, untimed: 
     (undecided(model)
       ? `${proved(checkerName, committed, best)}; the history has no real-time order, so it is unknown whether they are ${model}`
       : undefined);
-  const anomalies = analysis.anomalies
-    .filter(({ name }) => ruledOutBy(name).has(model))
-    .map(({ name, witness, explanation, facts }) => ({
-      name,
-      guarantee: weakest(ruledOutBy(name)).join(", "),
-      explanation,
-      witness: [...new Set(witness)].sort((a, b) => a - b),
-      ...(facts && { facts: withRoles(facts, witness) }),
-    }));
+  const anomalies = analysis.anomalies.filter(({ name }) => ruledOutBy(name).has(model)).map(anomalyOf);
   const evidence: { [field: string]: Json } = {
     committed,
     strongestModels: holds,

@@ -6,7 +6,7 @@
  * (Møldrup and Pavlogiannis, PLDI 2025).
  */
 import { lowerBound } from "../bisect.ts";
-import { components, type Digraph, digraph } from "./digraph.ts";
+import { components, type Digraph, digraph, sorted } from "./digraph.ts";
 import type { Registers } from "./registers.ts";
 import { FAIL, NONE, OK } from "./table.ts";
 
@@ -45,7 +45,8 @@ export class CommitOrder {
   readonly #position: Int32Array;
   #sessions = 0;
 
-  constructor(registers: Registers) {
+  /** Without `sessions`, each transaction is a session of its own. */
+  constructor(registers: Registers, sessions = true) {
     const { table } = registers;
     this.#registers = registers;
     this.initial = table.size;
@@ -54,7 +55,7 @@ export class CommitOrder {
     const reads: (readonly Read[])[] = [];
     for (let t = 0; t < table.size; t++) reads.push(table.outcome[t] === OK ? this.#readsOf(t) : []);
     this.#reads = reads;
-    this.#addSessions();
+    this.#addSessions(sessions);
     reads.forEach((list, t) => {
       for (const { key, writer } of list)
         this.#edges.push({ from: writer, to: t, why: "read", key, reader: t });
@@ -96,14 +97,14 @@ export class CommitOrder {
   }
 
   /** Those of unknown outcome take part if somebody read what they wrote. */
-  #addSessions(): void {
+  #addSessions(byProcess: boolean): void {
     const { table } = this.#registers;
     const seen = new Set<number>();
     for (const list of this.#reads) for (const { writer } of list) seen.add(writer);
     const sessions = new Map<number, { readonly number: number; last: number }>();
     for (let t = 0; t < table.size; t++) {
       if (table.outcome[t] !== OK && !seen.has(t)) continue;
-      const process = table.process[t] as number;
+      const process = byProcess ? (table.process[t] as number) : t;
       const session = sessions.get(process) ?? { number: sessions.size, last: this.initial };
       sessions.set(process, session);
       const { last } = session;
@@ -240,22 +241,4 @@ function shortestFrom(start: number, { offsets, targets }: Digraph, of: Int32Arr
       queue.push(next);
     }
   throw new Error("a component without a cycle");
-}
-
-/** All nodes, each after those that lead to it; there must be no cycle. */
-function sorted({ nodes, offsets, targets }: Digraph): Int32Array {
-  const waiting = new Int32Array(nodes);
-  for (const t of targets) waiting[t] = (waiting[t] as number) + 1;
-  const order = new Int32Array(nodes);
-  let length = 0;
-  for (let t = 0; t < nodes; t++) if (waiting[t] === 0) order[length++] = t;
-  for (let i = 0; i < length; i++) {
-    const t = order[i] as number;
-    for (let e = offsets[t] as number; e < (offsets[t + 1] as number); e++) {
-      const next = targets[e] as number;
-      waiting[next] = (waiting[next] as number) - 1;
-      if (waiting[next] === 0) order[length++] = next;
-    }
-  }
-  return order;
 }

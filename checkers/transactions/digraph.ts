@@ -112,3 +112,21 @@ export function components({ nodes, offsets, targets, codes }: Digraph, mask = -
   }
   return { of, sizes: sizes.slice(0, count) };
 }
+
+/** All nodes, each after those that lead to it; there must be no cycle. */
+export function sorted({ nodes, offsets, targets }: Digraph): Int32Array {
+  const waiting = new Int32Array(nodes);
+  for (const t of targets) waiting[t] = (waiting[t] as number) + 1;
+  const order = new Int32Array(nodes);
+  let length = 0;
+  for (let t = 0; t < nodes; t++) if (waiting[t] === 0) order[length++] = t;
+  for (let i = 0; i < length; i++) {
+    const t = order[i] as number;
+    for (let e = offsets[t] as number; e < (offsets[t + 1] as number); e++) {
+      const next = targets[e] as number;
+      waiting[next] = (waiting[next] as number) - 1;
+      if (waiting[next] === 0) order[length++] = next;
+    }
+  }
+  return order;
+}

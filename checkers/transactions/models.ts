@@ -144,9 +144,19 @@ export const models: readonly Model[] = [
 
 const byName = new Map(models.map((model) => [model.name, model]));
 
-/** By its name or that of its level: `serializable` is `PL-3`. */
+/** Elle's other names. */
+const ALIASES = new Map([
+  ["conflict-serializable", "serializable"],
+  ["strong-serializable", "strict-serializable"],
+  ["strong-session-PL-1", "strong-session-read-uncommitted"],
+  ["strong-session-PL-2", "strong-session-read-committed"],
+  ["strong-PL-1", "strong-read-uncommitted"],
+  ["strong-PL-2", "strong-read-committed"],
+]);
+
+/** By its name, an alias, or the name of its level: `serializable` is `PL-3`. */
 export function modelNamed(name: string): Model | undefined {
-  return byName.get(name) ?? models.find(({ level }) => level === name);
+  return byName.get(ALIASES.get(name) ?? name) ?? models.find(({ level }) => level === name);
 }
 
 /** `name` and all models that it includes. */

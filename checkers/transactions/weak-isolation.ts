@@ -14,7 +14,7 @@ import type { TransactionSignature } from "./transaction.ts";
 import { capitalised, eventOf, show, theTransaction, whoRan } from "./wording.ts";
 
 /** What a cycle is called that is there at this level, and not below. */
-const NAMES = {
+export const ANOMALY_OF_LEVEL = {
   "read-committed": "non-monotonic read",
   "read-atomic": "fractured read",
   causal: "causality violation",
@@ -25,8 +25,11 @@ const ALWAYS = ["G1a", "G1b", "garbage-read", "future-read"];
 /** `level` is the guarantee; causal consistency if not given. Throws RangeError if there is none of that name. */
 export function weakIsolationChecker({
   level = "causal",
+  sessions = true,
 }: {
   readonly level?: string;
+  /** Whether a transaction follows the earlier ones of its process; true if not given. */
+  readonly sessions?: boolean;
 } = {}): Checker<TransactionSignature> {
   const asked = (levels as readonly string[]).indexOf(level);
   if (asked < 0) throw new RangeError(`there is no level ${level}; there are ${levels.join(", ")}`);
@@ -41,7 +44,7 @@ export function weakIsolationChecker({
       for (const { name, witness, explanation, facts } of discoveries.told)
         if (ALWAYS.includes(name)) findings.add(name, "read-committed", witness, () => explanation, facts);
       addForgotten(registers, findings);
-      const order = new CommitOrder(registers);
+      const order = new CommitOrder(registers, sessions);
       const cycles: Json[] = [];
       const add = (name: string, guarantee: string, cycle: readonly Edge[]) => {
         const involved = new Set(cycle.flatMap(({ from, to, reader }) => [from, to, reader]));
@@ -71,7 +74,7 @@ export function weakIsolationChecker({
         }
         const cycle = order.broken(name);
         if (cycle === undefined) strongest = name;
-        else add(NAMES[name], name, cycle);
+        else add(ANOMALY_OF_LEVEL[name], name, cycle);
       }
       const committed = table.outcome.reduce((count, outcome) => count + (outcome === OK ? 1 : 0), 0);
       return findings.verdict("weak-isolation", committed, "committed transactions", {

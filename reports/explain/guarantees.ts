@@ -40,6 +40,8 @@ const GUARANTEES: { readonly [name: string]: string } = {
     "An acknowledged write is applied once as it was sent, a failed one never, an indefinite one at most once.",
   "read-uncommitted": "The writes of transactions have one order across all keys.",
   "read-committed": "A transaction sees only the final writes of committed transactions.",
+  "monotonic-atomic-view": "Once a transaction has seen a write of another, it sees all writes of that one.",
+  "read-atomic": "A transaction sees all writes of another, or none.",
   "cursor-stability": "No transaction changes a row between another's read and write of it.",
   "consistent-view": "A transaction sees all or nothing of each transaction that it depends on.",
   "repeatable-read": "Transactions appear to run one at a time, except for phantoms.",

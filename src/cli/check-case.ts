@@ -1,18 +1,19 @@
 /** What a history is checked against: its run's checkers, a workload's, or a model. */
 
 import { type Conventions, type Specification, specifications } from "../../checkers/catalogue/catalogue.ts";
+import { renamed, translated } from "../../checkers/catalogue/dialects.ts";
 import { nilReads } from "../../checkers/catalogue/observations.ts";
 import { guess, mismatch, mismatchOfCalls } from "../../checkers/catalogue/recognition.ts";
 import { shapeOf } from "../../checkers/catalogue/shape.ts";
 import { callsOf, holdCalls, workloadCalls } from "../../checkers/catalogue/workload-calls.ts";
-import { models as consistencyModels, modelNamed } from "../../checkers/transactions/models.ts";
+import { consistencyModels, consistencyName } from "../../checkers/transactions/bounded-models.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { TYPES } from "../../core/history/columns.ts";
 import { parseJsonValue } from "../../core/history/formats/json.ts";
 import type { Origin } from "../../core/history/formats/origin.ts";
 import type { FormatError } from "../../core/history/formats/text-source.ts";
-import { History } from "../../core/history/history.ts";
+import type { History } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 import { type Plan, UsageError } from "../../core/plan.ts";
 import { parsePlan } from "../../systems/plan.ts";
@@ -56,9 +57,14 @@ export function requireFlags(flags: CheckFlags): void {
     throw new UsageError("--model: the workload has its own checkers; give --model or --workload, not both");
   if (workload !== undefined) lookUp("workload", workload, project().workloads);
   if (model !== undefined) lookUp("model", model, specifications);
-  if (consistency !== undefined)
-    lookUp("consistency model", modelNamed(consistency)?.name ?? consistency, consistencyModels);
+  if (consistency !== undefined) consistencyOf(consistency);
   initOf(init);
+}
+
+/** The usual names of models that are separated by commas. Throws UsageError. */
+function consistencyOf(text: string): string {
+  const names = text.split(",").map((name) => consistencyName(name.trim()));
+  return names.map((name) => lookUp("consistency model", name, consistencyModels).name).join(",");
 }
 
 /** Throws UsageError. */
@@ -84,7 +90,8 @@ export function caseOf(input: HistoryInput, flags: CheckFlags): Case {
   }
   if (flags.model === undefined && file.origin.plan !== undefined && flags.init === undefined)
     return workloadCase(input, file, parsePlan({ ...file.origin.plan, faults: [] }, name), flags);
-  const history = withPlainFunctions(file.history);
+  // Models name their functions in lower case.
+  const history = renamed(file.history, (f) => f.toLowerCase());
   const chosen = modelFor(history, file.origin, flags);
   if (chosen !== undefined) return modelCase(input, { ...file, history }, chosen, flags);
   const [fitting] =
@@ -95,7 +102,7 @@ export function caseOf(input: HistoryInput, flags: CheckFlags): Case {
   const near = specifications.find(({ calls }) => functions.every((f) => Object.hasOwn(calls, f)));
   const why = (near && mismatch(near, history)) ?? `no model has the functions ${listed(functions)}`;
   throw new UsageError(
-    `${name}: ${why}; say what to check it against: --model or --workload (see: faultline list models)`,
+    `${name}: ${why}; say what to check it against: --model or --workload (see: faultline list models), or leave functions out with --ignore`,
   );
 }
 
@@ -180,10 +187,15 @@ function modelCase(
   { specification, why }: Choice,
   flags: CheckFlags,
 ): Case {
-  const { history, origin } = file;
+  const { origin } = file;
+  const history = translated(specification, file.history);
+  const others = file.history.columns.functions.filter((f) => !history.columns.functions.includes(f));
   const { name, heeds = [] } = specification;
   const wrong = mismatch(specification, history);
-  if (wrong !== undefined) throw new UsageError(`${input.name}: ${wrong}`);
+  if (wrong !== undefined) {
+    const isStrange = history.columns.functions.some((f) => !Object.hasOwn(specification.calls, f));
+    throw new UsageError(`${input.name}: ${wrong}${isStrange ? "; leave functions out with --ignore" : ""}`);
+  }
   const init = initOf(flags.init);
   if (init !== null && specification.init === undefined)
     throw new UsageError(`--init: model ${name} has no initial value; leave it out`);
@@ -196,12 +208,11 @@ function modelCase(
       ["consistency"],
       `it is for the transactions of list-append and rw-register, and the model is ${name}`,
     );
-  const consistency =
-    modelNamed(flags.consistency ?? origin.consistency ?? "")?.name ?? "strict-serializable";
+  const consistency = consistencyOf(flags.consistency ?? origin.consistency ?? "strict-serializable");
   const conventions = { nilIsUnknown: origin.nil === "unknown", init, consistency };
   const source = { model: name, conventions };
   const nils = origin.nil === "empty" ? 0 : nilReads(specification, history);
-  const isRecorded = flags.consistency === undefined && consistency === origin.consistency;
+  const isRecorded = flags.consistency === undefined && origin.consistency !== undefined;
   return {
     name: input.name,
     history,
@@ -210,6 +221,7 @@ function modelCase(
     budget: parsePlan({}).budget,
     about: [
       ...about(input, file, `model ${name}${why}`),
+      ...(others.length > 0 ? [`Functions that the model knows by other names: ${listed(others)}.`] : []),
       ...(isRecorded && heeds.includes("consistency") ? [`The test was run for ${consistency}.`] : []),
       ...(conventions.nilIsUnknown && nils > 0
         ? [`Reads of nil that are left out as unknown: ${nils}.`]
@@ -235,16 +247,6 @@ function about({ name, notes }: HistoryInput, file: HistoryFile, checkedBy: stri
     ...(origin.unordered ? ["Only completions are recorded, so all operations count as concurrent."] : []),
     ...(torn ? [TORN] : []),
   ];
-}
-
-/** Models name their functions in lower case. */
-function withPlainFunctions(history: History): History {
-  const { columns, nemesis } = history;
-  const plain = columns.functions.map((f) => f.toLowerCase());
-  if (plain.every((f, i) => f === columns.functions[i])) return history;
-  const functions = [...new Set(plain)];
-  const f = columns.f.map((code) => functions.indexOf(plain[code] as string));
-  return new History({ columns: { ...columns, functions, f }, nemesis });
 }
 
 function initOf(init: string | undefined): Json {

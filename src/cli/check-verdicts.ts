@@ -128,6 +128,8 @@ function hints(model: ModelCase, history: History): readonly string[] {
   const found: string[] = [];
   if (converging !== undefined && holds(sourceOf(model, {}, converging)))
     found.push(`If reads may lag behind, it is valid: --model ${converging}`);
+  if (model.specification.name === "bank" && holds(sourceOf(model, {}, "overdraft-bank")))
+    found.push("If balances may be negative, it is valid: --model overdraft-bank");
   if (shape === undefined || model.conventions.init !== null) return found;
   const first = history.client.find(({ f, type }) => type === "ok" && (f === "read" || f === "get"))?.output;
   const init = [...new Set([0, typeof first === "number" ? first : 0])].find(

@@ -1,6 +1,7 @@
 /** The flags that say how a history is read and checked, which `check`, `report` and `export` share. */
 import { type Command, Option } from "commander";
 import type { ReadOptions } from "../../core/history/formats/recorder.ts";
+import { AliasOption } from "./alias-option.ts";
 import { systemOption } from "./project.ts";
 import { warn } from "./terminal.ts";
 
@@ -37,7 +38,8 @@ export function withReadFlags(command: Command): Command {
         "pairs",
         "none",
       ]),
-    );
+    )
+    .option("--ignore <functions>", "leave out the operations of these functions, separated by commas");
 }
 
 export function withCheckFlags(command: Command): Command {
@@ -47,7 +49,8 @@ export function withCheckFlags(command: Command): Command {
       .option("-w, --workload <name>", "use this workload's checkers (default: the run's own)")
       .option("-m, --model <name>", "the model to check against (faultline list models; default: inferred)")
       .option("--init <json>", "initial value of each object (default: empty)")
-      .option("--consistency <model>", "consistency model of transactions (default: strict-serializable)"),
+      .option("--consistency <models>", "consistency models of transactions (default: strict-serializable)")
+      .addOption(new AliasOption("--consistency-models <models>", "--consistency")),
   )
     .option("--budget <steps>", "steps each checker may take")
     .option("--jobs <count>", "worker threads for long searches (default: one per core)");

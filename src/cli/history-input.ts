@@ -22,7 +22,8 @@ export function openHistory(path: string, flags: ReadFlags): HistoryInput {
   const run = directory === undefined ? undefined : RunDirectory.find(directory);
   const notes =
     others === 0 ? [] : [`Only the latest of the ${others + 1} tests in ${path} is read: ${directory}.`];
-  if (run !== undefined) warnOfUnused(flags, ["order", "keys"], "a run's journal has its order and its keys");
+  if (run !== undefined)
+    warnOfUnused(flags, ["order", "keys", "ignore"], "a run's journal is read as it was recorded");
   const read = (): HistoryFile => {
     const stored = run === undefined ? readHistory(file, flags) : journalOf(run);
     return flags.nil === undefined ? stored : { ...stored, origin: { ...stored.origin, nil: flags.nil } };

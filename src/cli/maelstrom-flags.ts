@@ -2,7 +2,7 @@
 
 import { type Command, Option } from "commander";
 import { join as shellWords } from "shlex";
-import { modelNamed, models } from "../../checkers/transactions/models.ts";
+import { consistencyModels, consistencyName } from "../../checkers/transactions/bounded-models.ts";
 import type { Json } from "../../core/history/op.ts";
 import { type PlanInput, UsageError } from "../../core/plan.ts";
 import { DISTRIBUTIONS, NAME } from "../../systems/maelstrom/options.ts";
@@ -207,8 +207,7 @@ function availabilityOf(text: string | undefined): number | undefined {
 }
 
 function modelOf(text: string): string {
-  const name = text === "strong-serializable" ? "strict-serializable" : text;
-  return lookUp("consistency model", modelNamed(name)?.name ?? name, models).name;
+  return lookUp("consistency model", consistencyName(text), consistencyModels).name;
 }
 
 function amount(flag: string, text: string): number;

@@ -28,7 +28,17 @@ interface Flags extends CheckFlags {
 }
 
 /** Flags that a verdict depends on. */
-const DECISIVE = ["workload", "model", "init", "consistency", "nil", "order", "keys", "budget"] as const;
+const DECISIVE = [
+  "workload",
+  "model",
+  "init",
+  "consistency",
+  "nil",
+  "order",
+  "keys",
+  "ignore",
+  "budget",
+] as const;
 
 /** Files that stand for the run whose directory they are in. */
 const OF_RUN = /^(?:(?:plan|result|build)\.json|(?:history|trace|messages)\.jsonl|report\.html)$/;

@@ -29,10 +29,15 @@ export function isStandardInput(path: string): boolean {
 /** A piece is valid until the next is asked for. Throws FormatError and UsageError. */
 export function* piecesOf(path: string): Generator<Uint8Array> {
   let count = 0;
-  for (const piece of decoded(rawPieces(path))) {
+  for (const piece of streamedPieces(path)) {
     if (++count % 16 === 0) requireHeap();
     yield piece;
   }
+}
+
+/** The same for a reader that keeps nothing, and so may go on in a heap that is nearly full. */
+export function streamedPieces(path: string): Generator<Uint8Array> {
+  return decoded(rawPieces(path));
 }
 
 export function* textOf(pieces: Iterable<Uint8Array>): Generator<string> {

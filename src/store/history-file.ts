@@ -9,7 +9,7 @@ import { type History, MalformedHistory } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 import { UsageError } from "../../core/plan.ts";
 import { CSV, CsvReader, findHeader } from "./csv-history.ts";
-import { peek, piecesOf, textOf, whole } from "./file-pieces.ts";
+import { peek, piecesOf, streamedPieces, textOf, whole } from "./file-pieces.ts";
 import { maelstromOrigin } from "./maelstrom-store.ts";
 import { isRobustnessReport, ROBUSTNESS_REPORT, readRobustnessReport } from "./robustness-report.ts";
 
@@ -89,7 +89,8 @@ export function readValues(path: string): readonly Json[] {
 
 /** The lines of a text, empty ones left out; one longer than a piece comes in parts. */
 export function* readLines(path: string): Generator<string, void> {
-  for (const text of textOf(piecesOf(path))) for (const line of text.split("\n")) if (line !== "") yield line;
+  for (const text of textOf(streamedPieces(path)))
+    for (const line of text.split("\n")) if (line !== "") yield line;
 }
 
 /** Throws UsageError that names the file, and the line if there is one, where what is read is wrong. */

@@ -25,6 +25,7 @@ export function maelstromOrigin(history: string): Origin {
   pieces.return(undefined);
   if (!/\bmaelstrom\./.test(text)) return {};
   const model = MODELS.get(/^.?:workload :([\w-]+)/m.exec(text)?.[1] ?? "");
-  const consistency = /^.?:consistency-models\s+[[(]:([\w-]+)[\])]/m.exec(text)?.[1];
+  const named = /^.?:consistency-models\s+#?[[({]([^\])}]*)/m.exec(text)?.[1];
+  const consistency = named?.match(/[\w.+-]+/g)?.join(",");
   return { ...(model && { model }), ...(consistency && { consistency }) };
 }

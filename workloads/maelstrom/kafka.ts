@@ -1,6 +1,6 @@
 /** Logs like Kafka's: clients send to keys, poll them from offsets of their own, commit those, and resume from there. */
 import { z } from "zod";
-import { kafka as kafkaChecker } from "../../checkers/collections/kafka.ts";
+import { kafkaWithoutEnds } from "../../checkers/collections/kafka.ts";
 import {
   type ConsumerSignature,
   type Messages,
@@ -51,7 +51,7 @@ export const kafka = maelstromWorkload(
     return {
       generator: sendsAndPolls(options.keys, options.writesPerKey),
       final: settled(options.settleMs, onEachNode(nodes, drainOf(used))),
-      checkers: [kafkaChecker as unknown as Checker, offsetsChecker(options.settleMs * MILLISECOND)],
+      checkers: [kafkaWithoutEnds as unknown as Checker, offsetsChecker(options.settleMs * MILLISECOND)],
       handlers: (client) => consumer(client, used),
     };
   },

@@ -1,7 +1,8 @@
 /** Transactions over lists and over registers with integer keys, checked against consistency models. */
 import { z } from "zod";
+import { consistencyModels } from "../../checkers/transactions/bounded-models.ts";
 import { listAppendChecker, rwRegisterChecker } from "../../checkers/transactions/checker.ts";
-import { models, strongest, timed } from "../../checkers/transactions/models.ts";
+import { strongest, timed } from "../../checkers/transactions/models.ts";
 import { replicationChecker } from "../../checkers/transactions/replication.ts";
 import type { MicroOp, TransactionSignature } from "../../checkers/transactions/transaction.ts";
 import { concat, map } from "../../core/generator/combinators.ts";
@@ -27,7 +28,7 @@ const txnOptions = {
   ...transactionOptions,
   writesPerKey: transactionOptions.writesPerKey.unwrap().default(16),
   consistency: z
-    .array(z.enum(models.map(({ name }) => name)))
+    .array(z.enum(consistencyModels.map(({ name }) => name)))
     .min(1)
     .default(["strict-serializable"]),
   /** Whether all nodes must hold the same in the end. */

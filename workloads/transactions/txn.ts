@@ -1,7 +1,7 @@
 /** Transactions over lists (`append`) and over registers (`wr`), checked by their dependencies as Elle does. */
 import { z } from "zod";
+import { consistencyModels } from "../../checkers/transactions/bounded-models.ts";
 import { listAppendChecker, rwRegisterChecker } from "../../checkers/transactions/checker.ts";
-import { models } from "../../checkers/transactions/models.ts";
 import type { MicroOp, TransactionSignature } from "../../checkers/transactions/transaction.ts";
 import type { Json } from "../../core/history/op.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
@@ -15,7 +15,7 @@ import { simplerTransactions, transactionOptions, transactions } from "./load.ts
 const Options = z.strictObject({
   ...transactionOptions,
   /** The consistency model that the system guarantees. */
-  consistency: z.enum(models.map(({ name }) => name)).default("strict-serializable"),
+  consistency: z.enum(consistencyModels.map(({ name }) => name)).default("strict-serializable"),
 });
 
 /** Either kind of client, whose results are not trusted. */

@@ -21,6 +21,15 @@ export function splitUnit(name: string): readonly [name: string, nanos: number |
 const DATE =
   /^(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d?):(\d\d):(\d\d)(?:[.,](\d+))? ?(?:Z|UTC|([+-])(\d\d):?(\d\d)?)?$/;
 
+/** The greatest values of the types that times are kept in. An integer beyond 2^53 is read as a string. */
+const NEVER = /^(?:\+?inf(?:inity)?|9999-12-31.*|9007199254740991)$/i;
+
+/** Whether a time stands for the end of an operation that never returned. No real time is near 2^63 nanoseconds. */
+export function isNever(time: Json | undefined): boolean {
+  if (typeof time === "number") return time >= 9e18 || time === Number.MAX_SAFE_INTEGER;
+  return typeof time === "string" && (NEVER.test(time) || Number(time) >= 9e18);
+}
+
 /** Turns the times of one history into ticks: numbers in the same order, small enough to be exact. */
 export class Clock {
   #origin: number | undefined;

@@ -1,8 +1,8 @@
 /**
  * Independent keys as Jepsen writes them: the value of every operation is a pair of the key and what would be the
  * value without it, `[12 [3 4]]`. That looks like any other pair, so the whole history decides: all clients invoke
- * with pairs, no answer names another key, and some pair makes sense only with a key: that of a read, `[12 nil]`, or
- * of a compare-and-set around another pair.
+ * with pairs, no answer names another key, and some pair makes sense only with a key: that of a read, `[12 nil]`, of a
+ * compare-and-set or an insert around another pair, or of a transaction around its steps.
  */
 import { type Built, type Columns, NONE } from "../columns.ts";
 import { excerpt, FormatError } from "./text-source.ts";
@@ -47,6 +47,7 @@ function areKeyed(columns: Columns): boolean {
   const nothing = values.encode(null);
   const reads = functions.map((f) => /^(?:read|get)$/i.test(f));
   const swaps = functions.map((f) => /^cas$/i.test(f));
+  const nests = functions.map((f) => /^(?:insert|txn)$/i.test(f));
   let proven = false;
   for (let row = 0; row < length; row++) {
     const pair = input[row] as number;
@@ -60,6 +61,7 @@ function areKeyed(columns: Columns): boolean {
     const f = columns.f[row] as number;
     if (swaps[f] === true && values.length(given) !== 2) return false;
     proven ||= given === nothing || reads[f] === true || swaps[f] === true;
+    proven ||= nests[f] === true && values.length(given) !== undefined;
   }
   return proven;
 }

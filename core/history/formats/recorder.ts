@@ -2,7 +2,7 @@
  * Makes a history of events that were recorded elsewhere. They stream into columns in the order of the file; what
  * needs all of them, their order in time and the keys in their values, is settled in the end.
  */
-import { type Built, ColumnsBuilder, NONE } from "../columns.ts";
+import { type Built, ColumnsBuilder, gathered, NONE } from "../columns.ts";
 import { History } from "../history.ts";
 import { type Json, NEMESIS, type Op } from "../op.ts";
 import type { Values } from "../values.ts";
@@ -36,6 +36,8 @@ export interface ReadOptions {
   /** Whether the lines or the times give the order of events. */
   readonly order?: "file" | "time" | undefined;
   readonly keys?: Keys | undefined;
+  /** Functions whose operations are left out, separated by commas. */
+  readonly ignore?: string | undefined;
 }
 
 export interface Recording {
@@ -147,6 +149,7 @@ export class Recorder {
     this.notes.push(...this.#processes.settle(built.columns.process));
     if (this.#isOrderedByTime(built)) built = inOrderOfTime(built, !this.#seen.anonymous);
     else if (this.#seen.renumbered) this.notes.push("Events are numbered from 0, not by their index fields.");
+    built = this.#withoutIgnored(built);
     const { columns, nemesis } = withKeysApart(inNanoseconds(built, this.clock.tick), this.#options.keys);
     if (columns.keys !== built.columns.keys)
       this.notes.push(`Values are taken as [key value] pairs, of ${columns.keys.length} keys.`);
@@ -156,6 +159,24 @@ export class Recorder {
       nemesis,
     });
     return { history, origin: this.origin, notes: this.notes };
+  }
+
+  /** Throws FormatError for a function that the history does not have. */
+  #withoutIgnored({ columns, nemesis }: Built): Built {
+    const ignored = this.#options.ignore?.split(",").map((f) => f.trim().replace(/^:/, ""));
+    if (ignored === undefined) return { columns, nemesis };
+    const absent = ignored.find((f) => !columns.functions.includes(f));
+    if (absent !== undefined)
+      throw new FormatError(`--ignore: has no function ${absent}; it has ${columns.functions.join(", ")}`);
+    const functions = columns.functions.filter((f) => !ignored.includes(f));
+    if (functions.length === 0) throw new FormatError("--ignore: leaves no operations");
+    const codes = columns.functions.map((f) => functions.indexOf(f));
+    const f = columns.f.map((code) => codes[code] as number);
+    const rows = Int32Array.from({ length: columns.length }, (_, row) => row).filter(
+      (row) => f[row] !== NONE,
+    );
+    this.notes.push(`Operations that are ignored: ${columns.length - rows.length} (${ignored.join(", ")}).`);
+    return { columns: gathered({ ...columns, functions, f }, rows), nemesis };
   }
 
   #place(index: number | undefined, time: number | undefined): void {

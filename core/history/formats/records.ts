@@ -3,6 +3,7 @@
  * each operation with its start and end, as Porcupine's users do.
  */
 import type { Json, Op } from "../op.ts";
+import { isNever } from "./clock.ts";
 import { FieldReader, type Fields, isObject } from "./fields.ts";
 import { parseOrigin } from "./origin.ts";
 import { isNemesis } from "./processes.ts";
@@ -40,6 +41,8 @@ export class RecordReader {
   readonly #fields = new FieldReader();
   /** Of a history that begins with a completion. */
   readonly #completions: RecordedEvent[] = [];
+  /** The time of the last event that had a real one. */
+  #latest: number | undefined;
 
   constructor(recorder: Recorder) {
     this.#recorder = recorder;
@@ -65,10 +68,11 @@ export class RecordReader {
     if (begins || recorder.pendingFunction(process) !== undefined) {
       const other = begins ? "start" : "end";
       const role = time === undefined ? other : "time";
-      const at = recorder.clock.read(fields[role], layout[role]?.unit);
+      const isOpen = !begins && isNever(fields[role]);
+      if (!isOpen) this.#latest = recorder.clock.read(fields[role], layout[role]?.unit);
       if (this.#completions.length > 0)
         throw new FormatError("the history begins with a completion whose invocation is missing");
-      recorder.add(this.#event(fields, type ?? "ok", at));
+      recorder.add(this.#event(fields, isOpen ? unanswered(type) : (type ?? "ok"), this.#latest));
     } else if (start !== undefined || (time !== undefined && (end ?? duration) !== undefined))
       this.#addOperation(fields, type);
     else if (type === undefined)
@@ -100,12 +104,16 @@ export class RecordReader {
         "has no start; give it one, or remove it if it is not an operation, such as a total",
       );
     const endRole = layout.end === undefined && role === "start" ? "time" : "end";
-    const end =
-      clock.read(fields[endRole], layout[endRole]?.unit) ??
-      (duration === undefined || duration === null
-        ? undefined
-        : start + clock.span(duration, layout.duration?.unit));
-    const type = told ?? (end === undefined || errorOf(fields) !== undefined ? "info" : "ok");
+    const isOpen = isNever(fields[endRole]) || isNever(duration);
+    const end = isOpen
+      ? undefined
+      : (clock.read(fields[endRole], layout[endRole]?.unit) ??
+        (duration === undefined || duration === null
+          ? undefined
+          : start + clock.span(duration, layout.duration?.unit)));
+    const type = isOpen
+      ? unanswered(told)
+      : (told ?? (end === undefined || errorOf(fields) !== undefined ? "info" : "ok"));
     if (type === "ok" && end === undefined) throw new FormatError("an operation that is ok has an end");
     if (type !== "info" && end !== undefined && end < start)
       throw new FormatError("an operation ends before it starts");
@@ -169,6 +177,7 @@ export class RecordReader {
         input: typeof name === "string" && READ.test(name) ? null : value,
         output: answer === undefined ? output : result,
         error: fields.error ?? answer?.error,
+        unknown: fields.unknown ?? answer?.unknown,
         from,
         to,
       };
@@ -179,6 +188,11 @@ export class RecordReader {
   }
 }
 
+/** An operation that never returned may take effect at any later time, or not at all. */
+function unanswered(told: Type | undefined): Type {
+  return told === "fail" ? "fail" : "info";
+}
+
 /** The operations in a record that only wraps them, such as `{"history": […]}`. */
 function listIn(record: { readonly [field: string]: Json }, { start }: Fields): readonly Json[] | undefined {
   const lists = Object.values(record).filter((value) => Array.isArray(value) && isObject(value[0]));
@@ -187,7 +201,8 @@ function listIn(record: { readonly [field: string]: Json }, { start }: Fields): 
 
 /** Undefined if the record does not say. */
 function typeOf(fields: Fields): Type | undefined {
-  const { type, success, value, output, f } = fields;
+  const { type, success, unknown, value, output, f } = fields;
+  if (unknown === true && typeNamed(type) !== "invoke") return "info";
   if (type !== undefined && type !== null) {
     const known = typeNamed(type);
     if (known !== undefined) return known;
