@@ -18,6 +18,7 @@ import { Host } from "./host.ts";
 import { MessageLog } from "./message-log.ts";
 import { CLIENTS, SimulatedNetwork } from "./network.ts";
 import { attachService, type SimulatedService } from "./services.ts";
+import { appendTo } from "./trace-limit.ts";
 
 /** The simulator's own events that change what a node can do. */
 const DISTURBANCES: ReadonlySet<string> = new Set([
@@ -100,7 +101,7 @@ export class Machines implements Simulation {
     world.onTrace((event) => {
       this.reach(event.kind);
       if (DISTURBANCES.has(event.kind)) this.calm.disturb();
-      if (!this.frequent.has(event.kind)) this.trace.push(event);
+      if (!this.frequent.has(event.kind)) appendTo(this.trace, event);
     });
     this.messages = keepMessages ? new MessageLog(this.links, settings) : undefined;
     this.hooks = settings.attach?.(this) ?? {};
@@ -197,7 +198,7 @@ export class Machines implements Simulation {
   }
 
   note(event: ClusterEvent): void {
-    this.trace.push(event);
+    appendTo(this.trace, event);
   }
 
   violation(invariant: string, explanation: string): void {

@@ -48,6 +48,25 @@ it("is rendered without an explainer that throws", async () => {
   expect(await text({ explainer: { violation } })).toMatch(/explainer of mine adds: oops[\s\S]*read null/);
 });
 
+it("names a part that cannot be made, and keeps the others", async () => {
+  const omitted: string[] = [];
+  const messages = [null] as unknown as FinishedRun["messages"];
+  const page = await renderReport(
+    { ...run, messages },
+    { repeat: "", onOmission: (what) => omitted.push(what) },
+  );
+  expect(omitted).toEqual([expect.stringContaining("Could not make the space-time diagram")]);
+  for (const part of ["Could not make the space-time diagram", "Stale read", 'id="timeline"'])
+    expect(page).toContain(part);
+});
+
+it("keeps the verdict and its anomalies if nothing else can be made", async () => {
+  const trace = [null] as unknown as FinishedRun["trace"];
+  const page = await renderReport({ ...run, trace }, { repeat: "" });
+  for (const part of ["Could not make the details", "INVALID", "it read null after 7"])
+    expect(page).toContain(part);
+});
+
 it("says nothing of a plan or faults for a history that others recorded", async () => {
   const said = await text({ source: { name: "history.edn", notes: [] } });
   expect(said).toContain("history.edn");

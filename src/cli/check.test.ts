@@ -146,10 +146,11 @@ describe("--init", () => {
     "causal-consistency": transactions,
     kv: ["a", ["append", "b"], ["get", null, "ab"]],
     bank: [{ a: 4, b: 4 }, ["transfer", { from: "a", to: "b", amount: 1 }], ["read", null, { a: 3, b: 4 }]],
+    "overdraft-bank": [8, ["transfer", { from: "a", to: "b", amount: 5 }], ["read", null, { a: -1, b: 8 }]],
     etcd: [7, ["put", { key: "a", value: "x" }, { revision: 8 }]],
   };
   /** Those that only the initial value shows to be wrong. */
-  const refuted = ["causal-reverse", "queue", "bank"];
+  const refuted = ["causal-reverse", "queue", "bank", "overdraft-bank"];
 
   it.each(specifications.flatMap(({ name, init }) => (init === undefined ? [] : [name])))(
     "decides the verdict of %s",

@@ -8,9 +8,10 @@ import { inspect } from "node:util";
 import { type Command, CommanderError } from "commander";
 import pc from "picocolors";
 import { UsageError } from "../../core/plan.ts";
+import { reportOmissionsTo } from "../run/best-effort.ts";
 import { fileProblem } from "./file-errors.ts";
 import { heedRepeats } from "./repeated-flags.ts";
-import { printable } from "./terminal.ts";
+import { printable, warn } from "./terminal.ts";
 
 const USAGE = 254;
 const BROKEN = 255;
@@ -38,6 +39,7 @@ function prepare(command: Command, path: string): void {
 /** Runs what the process was called with. */
 export async function runProgram(root: Command): Promise<void> {
   prepare(root, root.name());
+  reportOmissionsTo(warn);
   // A reader that has seen enough (`| head`) is no failure of ours: the work goes on, and its exit code holds.
   stdout.on("error", ignoreClosedPipe);
   // There is nowhere left to say so.

@@ -3,9 +3,9 @@
  * ends a worker, so the command can still refuse in one line, or keep the verdict that it has.
  */
 import { statSync } from "node:fs";
-import { join } from "node:path";
 import { argv, env, stderr, stdout } from "node:process";
 import { parentPort, Worker, workerData } from "node:worker_threads";
+import type { Command } from "commander";
 import pc from "picocolors";
 import { heapLimit, MEGABYTE, TOO_LARGE } from "../../cluster/heap.ts";
 import { program } from "../../cluster/installation.ts";
@@ -31,10 +31,12 @@ const guard = workerData === GUARDED ? parentPort : null;
 /** The action of a command whose first argument is a history. */
 export function guardingHeap<Flags>(
   action: (path: string, flags: Flags) => void | Promise<void>,
-): (path: string, flags: Flags) => Promise<void> {
-  return async (path, flags) => {
+): (path: string, flags: Flags, command: Command) => Promise<void> {
+  return async (path, flags, { parent }) => {
     if (guard !== null) forwardOutput();
-    else if (mayFillHeap(path)) return runInWorker(isStandardInput(path) ? "standard input" : path);
+    // A command without a parent was not started by the command line, which a worker would run again.
+    else if (parent !== null && mayFillHeap(path))
+      return runInWorker(isStandardInput(path) ? "standard input" : path);
     return action(path, flags);
   };
 }
@@ -47,12 +49,7 @@ export function settle(exitCode: number): void {
 
 function mayFillHeap(path: string): boolean {
   if (heapLimit < SMALL_HEAP || isStandardInput(path)) return true;
-  const located = locateHistory(path).path;
-  const file = statSync(located, { throwIfNoEntry: false });
-  const history = file?.isDirectory()
-    ? statSync(join(located, "history.jsonl"), { throwIfNoEntry: false })
-    : file;
-  return (history?.size ?? 0) * HEAP_PER_BYTE > heapLimit;
+  return statSync(locateHistory(path).path).size * HEAP_PER_BYTE > heapLimit;
 }
 
 /** A worker's own streams hold text back until its event loop turns, which a check does not let it. */

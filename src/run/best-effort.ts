@@ -1,10 +1,20 @@
 /** What follows a verdict only explains it, so its failure costs neither the verdict nor the exit code. */
 import { attempt } from "../../reports/attempt.ts";
-import { warn } from "../cli/terminal.ts";
+
+let warning = (sentence: string): void => process.emitWarning(sentence);
+
+/** Replaces Node's warnings as the place where omissions are reported. */
+export function reportOmissionsTo(warn: (sentence: string) => void): void {
+  warning = warn;
+}
+
+export function reportOmission(sentence: string): void {
+  warning(sentence);
+}
 
 /** The result of `make`; if that throws or rejects, undefined, after a warning that names `what`. */
 export function bestEffort<T>(what: string, make: () => Promise<T>): Promise<T | undefined>;
 export function bestEffort<T>(what: string, make: () => T): T | undefined;
 export function bestEffort(what: string, make: () => unknown): unknown {
-  return attempt(what, make, warn);
+  return attempt(what, make, reportOmission);
 }

@@ -7,14 +7,13 @@ import { attempt } from "../../reports/attempt.ts";
 import { findingOf } from "../../reports/explain/explain.ts";
 import type { Explainer } from "../../reports/explain/explainer.ts";
 import { renderReport } from "../../reports/pages/run.ts";
-import { warn } from "../cli/terminal.ts";
 import type { Project } from "../project/config.ts";
 import { explainerOf, isDeterministic } from "../registry.ts";
 import { readLines } from "../store/history-file.ts";
 import { localPaths } from "../store/local-paths.ts";
 import { digestOf, RECORD_VERSION, type RunRecord } from "../store/report-file.ts";
 import { RunDirectory, type RunParts } from "../store/run-directory.ts";
-import { bestEffort } from "./best-effort.ts";
+import { bestEffort, reportOmission } from "./best-effort.ts";
 import { quote, repeatLine } from "./repeat-line.ts";
 
 export interface RunReportOptions {
@@ -50,10 +49,8 @@ export function runReport(
     replay: { command: fromFile, record: recordOf(directory, run) as unknown as Json },
     explainer: explainerFor(run, project),
     isBrief,
-    omissions: missing.map(
-      (part) => `The report is without the ${part}: ${part}.jsonl ${TOO_LARGE}, and run faultline report`,
-    ),
-    onOmission: warn,
+    omissions: missing.map((part) => `The report is without the ${part}, which ${TOO_LARGE}`),
+    onOmission: reportOmission,
     ...(around !== undefined && { around }),
   });
 }

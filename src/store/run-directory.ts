@@ -25,6 +25,7 @@ import {
 } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { hasRoomFor, MEGABYTE } from "../../cluster/heap.ts";
+import { TRACE_DROPPED } from "../../cluster/simulated/trace-limit.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { History } from "../../core/history/history.ts";
@@ -197,7 +198,9 @@ export class RunDirectory {
       return !hasRoomFor(bytes);
     });
     const empty = Object.fromEntries(omitted.map((part) => [part, []]));
-    return { ...this.read({ ...known, ...empty }), ...(omitted.length > 0 && { omitted }) };
+    const run = this.read({ ...known, ...empty });
+    if (run.trace[0]?.kind === TRACE_DROPPED) omitted.unshift("trace");
+    return { ...run, ...(omitted.length > 0 && { omitted }) };
   }
 
   /** Whether the heap can hold the operations as objects, and the charts and the timeline of them. */

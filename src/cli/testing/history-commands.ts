@@ -5,9 +5,11 @@ import { dirname, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { onTestFinished, vi } from "vitest";
 import { UsageError } from "../../../core/plan.ts";
+import { reportOmissionsTo } from "../../run/best-effort.ts";
 import { checkCommand } from "../check.ts";
 import { exportCommand } from "../export.ts";
 import { reportCommand } from "../report.ts";
+import { warn } from "../terminal.ts";
 
 const commands = { check: checkCommand, export: exportCommand, report: reportCommand };
 
@@ -18,6 +20,7 @@ export interface Ended {
 }
 
 export async function faultline(name: keyof typeof commands, ...words: readonly string[]): Promise<Ended> {
+  reportOmissionsTo(warn);
   let text = "";
   const spies = [process.stdout, process.stderr].map((stream) =>
     vi.spyOn(stream, "write").mockImplementation((piece) => {
