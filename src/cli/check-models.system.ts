@@ -1,5 +1,5 @@
 /** Whatever a history holds, `check` ends with a verdict and a whole report, or with a refusal. */
-import { existsSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { type Calls, transactions } from "../../checkers/catalogue/calls.ts";
@@ -24,11 +24,26 @@ interface Event {
   readonly key?: string;
 }
 
+/** Shapes with literals, where those of the model would hardly ever give a violation. */
+const NARROWER: { readonly [model: string]: Calls } = {
+  "long-fork": { read: 'null -> [["r", 0, 1 | null], ["r", 1, 1 | null]]' },
+  "multi-register": { txn: '[["r" | "w", 0, number]] -> [["r", 0, number]]' },
+  sequential: { read: "null -> (1 | null)[]" },
+  snapshot: {
+    backup: '{id: 0} -> {revision: 2, entries: [{key: "a", value: number, modRevision: 2}]}',
+    restore: '{id: 0} -> {revision: 2, entries: [{key: "a", value: number}]}',
+  },
+};
+
+/** What a failure, or a value that is missing, leaves in a text. */
+const FLAW = /.{0,120}(?:Could not make|the checker failed|\bundefined\b|\bNaN\b|\[object ).{0,200}/;
+
 /** Operations of three processes that overlap, with any results of the right shapes. */
 function generated({ name, calls }: Specification, random: Random): Event[] {
   const events: Event[] = [];
   const pending = new Map<number, Event>();
   const isKeyed = random.chance(0.2);
+  const shapes = (random.chance(0.5) && NARROWER[name]) || calls;
   let written = 0;
   const steps = (): Json[][] =>
     Array.from({ length: random.between(1, 3) }, () =>
@@ -44,8 +59,8 @@ function generated({ name, calls }: Specification, random: Random): Event[] {
       events.push(completion as Event);
       continue;
     }
-    const f = random.pick(Object.keys(calls));
-    const [given, answered] = (calls[f] as string).split(" -> ") as [string, string];
+    const f = random.pick(Object.keys(shapes));
+    const [given, answered] = (shapes[f] as string).split(" -> ") as [string, string];
     const txn = calls === transactions ? steps() : undefined;
     const value = txn ?? drawerOf(given)(random);
     const type = random.pick(["ok", "ok", "ok", "ok", "ok", "fail", "info"]);
@@ -110,6 +125,7 @@ it.each(specifications)("$name", async (specification) => {
   const folder = folderWith();
   const run = await recorded(calls, name);
   const codes = new Set<number>();
+  const flaws: string[] = [];
   for (let i = 0; i < 3 * HISTORIES; i++) {
     const base = i % 3 === 2 && run.length > 0 ? run : generated(specification, random);
     const events = i % 3 === 0 ? base : damaged(base, random);
@@ -137,12 +153,11 @@ it.each(specifications)("$name", async (specification) => {
       `${file}.html`,
       ...flags,
     );
-    const context = `${flags.join(" ")}\n${text}`;
-    expect(ended.text, context).not.toMatch(
-      /Could not make|the checker failed|\bundefined\b|\bNaN\b|\[object /,
-    );
-    expect(existsSync(`${file}.html`), context).toBe(ended.code !== 254);
+    const page = ended.code === 254 ? "" : readFileSync(`${file}.html`, "utf8");
+    const flaw = FLAW.exec(`${ended.text}\n${page.replace(/<(script|style)[\s\S]*?<\/\1>/g, "")}`);
+    if (flaw !== null) flaws.push(`history ${i} ${flags.join(" ")}: ${flaw[0]}`);
     codes.add(ended.code);
   }
+  expect(flaws).toEqual([]);
   expect([...codes]).toContain(1);
 });

@@ -36,7 +36,7 @@ const SCALARS: { readonly [name: string]: Draw } = {
 };
 
 export function drawerOf(notation: string): Draw {
-  const tokens = notation.match(/[A-Za-z]+|"[^"]*"|\[\]|\S/g) ?? [];
+  const tokens = notation.match(/\w+|"[^"]*"|\[\]|\S/g) ?? [];
   const take = (token: string): boolean => tokens[0] === token && tokens.shift() !== undefined;
   const separated = <T>(separator: string, item: () => T): T[] => {
     const items = [item()];
@@ -77,7 +77,7 @@ export function drawerOf(notation: string): Draw {
       const items = closed(separated(",", union));
       return (random) => items.map((item) => item(random));
     }
-    if (token !== "{") return SCALARS[token] ?? (() => token.slice(1, -1));
+    if (token !== "{") return SCALARS[token] ?? (() => JSON.parse(token));
     const fields = closed(separated(",", field));
     return (random) => Object.fromEntries(fields.flatMap((each) => each(random)));
   };
