@@ -20,6 +20,7 @@ const SIMULATED = [
   "src/cli/small-heap.system.ts",
   "src/determinism.system.ts",
   "systems/etcd/api-table.system.ts",
+  "systems/{postgres,redis}/lockstep.system.ts",
   "systems/raftkv/bugs/progress.system.ts",
   "src/project/project.system.ts",
   "workloads/defined/define.system.ts",

@@ -1,15 +1,24 @@
 /** The processor time that runs cost: that of this process, and that of the servers which its simulations have run. */
+import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 
+const KEY = "faultline.serverCpu";
 /** Taken before it is patched. */
 const cpuUsage = process.cpuUsage.bind(process);
-let servers = 0;
+/** Microseconds. Worker threads inherit the memory, so that all count together, as in `cpuUsage`. */
+const servers =
+  (getEnvironmentData(KEY) as BigInt64Array | undefined) ?? new BigInt64Array(new SharedArrayBuffer(8));
+setEnvironmentData(KEY, servers);
 
-export function countCpu(seconds: number): void {
-  servers += seconds;
+export function countServerCpu(seconds: number): void {
+  Atomics.add(servers, 0, BigInt(Math.round(seconds * 1e6)));
 }
 
-/** Since the process began. Of the servers, only those of the calling thread count. */
-export function cpuSecondsUsed(): number {
-  const { user, system } = cpuUsage();
-  return (user + system) / 1e6 + servers;
+/** Gives the CPU-seconds that were used since this call. */
+export function cpuClock(): () => number {
+  const used = (): number => {
+    const { user, system } = cpuUsage();
+    return (user + system + Number(Atomics.load(servers, 0))) / 1e6;
+  };
+  const before = used();
+  return () => used() - before;
 }

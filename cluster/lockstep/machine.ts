@@ -4,7 +4,7 @@ import { StringDecoder } from "node:string_decoder";
 import { setTimeout } from "node:timers";
 import type { Random } from "../../core/runtime/random.ts";
 import type { Clock } from "../../core/runtime/runtime.ts";
-import { countCpu } from "../cpu-time.ts";
+import { countServerCpu } from "../cpu-time.ts";
 import type { Command } from "../real/definition.ts";
 import { signal } from "../real/proc.ts";
 import { quoted } from "../shell.ts";
@@ -118,7 +118,7 @@ export class Machine {
     if (instance === undefined) return;
     this.#instance = undefined;
     const processes = serverProcesses(this.#sandbox.pid);
-    countCpu(cpuSeconds(processes));
+    countServerCpu(cpuSeconds(processes));
     if (processes[0] !== undefined) signal(processes[0], "SIGKILL");
     if (!this.#isBusy) this.#sandbox.send("wait $! 2>/dev/null");
     instance.threads.close();

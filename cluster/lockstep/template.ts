@@ -77,8 +77,8 @@ async function build(server: Server, template: Template, program: string, file: 
 /** In the background, so that the shell goes on reading and notices Faultline's end. */
 async function run(sandbox: Sandbox, what: string, script: string, input = ""): Promise<void> {
   fs.writeFileSync(sandbox.path("input"), input);
-  fs.writeFileSync(sandbox.path("status"), "");
-  sandbox.send(`{ (cd node && ${script}) ${FD.clock}<clock <input >output 2>&1; echo $? >>status; } &`);
+  for (const file of ["output", "status"]) fs.writeFileSync(sandbox.path(file), "");
+  sandbox.send(`{ (cd node && ${script}) ${FD.clock}<clock <input >>output 2>&1; echo $? >>status; } &`);
   let status = "";
   for (; status === ""; status = fs.readFileSync(sandbox.path("status"), "utf8")) await delay(POLL_MS);
   if (Number(status) === 0) return;

@@ -20,7 +20,7 @@ const INTERRUPTED = -constants.errno.EINTR;
 const P_PID = 1;
 const WEXITED_WNOWAIT = 0x1000004;
 /** Virtual time stands still while the server computes, so no timeout of its own would end an endless statement. */
-const MOST_CPU_SECONDS = 10;
+const MOST_CPU_SECONDS = 5;
 /** Heartbeats for which the server may be blocked in a call that the library does not replace. */
 const MOST_IDLE_BEATS = 15;
 /** Older heartbeats may be queued; a look at /proc is worth its time only after so long. */

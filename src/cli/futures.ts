@@ -2,9 +2,10 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { cpuUsage, stdout } from "node:process";
+import { stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
+import { cpuClock } from "../../cluster/cpu-time.ts";
 import { UsageError } from "../../core/plan.ts";
 import { run } from "../../core/runner/run.ts";
 import { bounds, explore, type Futures, rate } from "../futures/futures.ts";
@@ -58,11 +59,7 @@ export function futuresCommand(): Command {
 
 async function explored(directory: RunDirectory, budget: number): Promise<Futures> {
   const status = new Status();
-  const before = cpuUsage();
-  const spent = (): number => {
-    const { user, system } = cpuUsage(before);
-    return (user + system) / 1e6;
-  };
+  const spent = cpuClock();
   try {
     return await explore(directory.plan(), {
       run: (plan) => run(assemble(plan, project()), { record: () => {}, messages: false }),

@@ -53,15 +53,6 @@ export interface Executor {
 /** No trial can be run any more. That says nothing of the trial that was waiting: it is still due. */
 export class ExecutorError extends UsageError {}
 
-/** Gives the CPU-seconds that this process has used since this call. */
-export function cpuClock(): () => number {
-  const before = process.cpuUsage();
-  return () => {
-    const { user, system } = process.cpuUsage(before);
-    return (user + system) / 1e6;
-  };
-}
-
 /** An error and what caused it, in a line. */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);

@@ -1,10 +1,11 @@
 /** Trials on worker threads of this process. */
 
 import type Tinypool from "tinypool";
+import { cpuClock } from "../../cluster/cpu-time.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import type { Project } from "../project/config.ts";
 import { runAndStore, runAndStoreIf } from "../run/stored-run.ts";
-import { cpuClock, type Executor, type TrialKind } from "./executor.ts";
+import type { Executor, TrialKind } from "./executor.ts";
 import type { RunNames } from "./moved-run.ts";
 
 /** What a thread is sent. */

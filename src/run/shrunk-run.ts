@@ -1,6 +1,6 @@
 /** A failing simulated run, made small, stored with its report, and put into words. */
 
-import { cpuUsage } from "node:process";
+import { cpuClock } from "../../cluster/cpu-time.ts";
 import { simulatedBackend } from "../../cluster/simulated/backend.ts";
 import { hasEndlessLoop } from "../../cluster/simulated/program-crash.ts";
 import type { Verdict } from "../../core/checker.ts";
@@ -57,11 +57,7 @@ export async function shrinkAndStore(
   { store, budget, ignored = [] }: Shrinking,
   progress?: (best: Plan, cpuSeconds: number) => void,
 ): Promise<ShrunkRun> {
-  const before = cpuUsage();
-  const spent = (): number => {
-    const { user, system } = cpuUsage(before);
-    return (user + system) / 1e6;
-  };
+  const spent = cpuClock();
   let best = plan;
   const {
     plan: small,

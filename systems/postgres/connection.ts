@@ -2,7 +2,7 @@
 import { Socket } from "node:net";
 import { optionalDriver } from "../driver.ts";
 import type { Connection } from "../sql/database.ts";
-import { PORT, USER } from "./server.ts";
+import { DATABASE, PORT, USER } from "./server.ts";
 
 export const driver = optionalDriver<{ readonly default: typeof import("pg") }>("pg", "8", "8.11");
 
@@ -28,7 +28,7 @@ export async function connect(host: string, timeoutMs: number): Promise<Connecti
     host,
     port: PORT,
     user: USER,
-    database: "postgres",
+    database: DATABASE,
     connectionTimeoutMillis: timeoutMs,
     stream: () => socket,
     // Or the tester's PGSSLMODE and PGOPTIONS would apply.

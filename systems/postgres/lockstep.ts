@@ -32,6 +32,8 @@ const WHILE_BUILDING = {
   max_parallel_workers: 0,
   bgwriter_lru_maxpages: 0,
   checkpoint_timeout: "1d",
+  // The client prints the errors.
+  log_min_messages: "fatal",
 };
 
 export function lockstep(options: PostgresOptions, nodes: number): Server {

@@ -9,6 +9,7 @@ import { failoverOf } from "./failover.ts";
 import { lockstep } from "./lockstep.ts";
 import { PostgresOptions } from "./options.ts";
 import { PORT, program } from "./server.ts";
+import { migrated } from "./setup.ts";
 
 /** From the manual's chapter Transaction Isolation. */
 const GUARANTEES = {
@@ -49,7 +50,10 @@ export const postgres = defineSystem({
     events: { "become-leader": /selected new timeline ID/ },
   },
   failoverMs: ({ failoverMs }) => failoverMs,
-  setup: async (context) => (context.nodes.length > 1 ? failoverOf(context).watch(context) : undefined),
+  async setup(context) {
+    await migrated(context);
+    if (context.nodes.length > 1) await failoverOf(context).watch(context);
+  },
   leads: async (context) => failoverOf(context).primary === context.node,
   clients: sqlClients(database),
   swarm: {

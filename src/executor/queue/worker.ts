@@ -2,10 +2,11 @@
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
+import { cpuClock } from "../../../cluster/cpu-time.ts";
 import { counted } from "../../../reports/html/format.ts";
 import type { Project } from "../../project/config.ts";
 import { difference, type Fingerprint, fingerprintOf } from "../../project/fingerprint.ts";
-import { cpuClock, type TrialKind } from "../executor.ts";
+import type { TrialKind } from "../executor.ts";
 import { Admission, type Allowance } from "./admission.ts";
 import { type Connection, within } from "./connection.ts";
 import {
