@@ -12,6 +12,7 @@ import { execArgv } from "./vitest.config.ts";
 const SIMULATED = [
   "checkers/library.system.ts",
   "cluster/guest/{conformance,guests}.system.ts",
+  "cluster/guest/fs/differential.system.ts",
   "core/shrink/shrink.system.ts",
   "src/project/guests.system.ts",
   "src/cli/{bad-input,check-jobs,check-models,commands,hunt,merge,replay,suite}.system.ts",

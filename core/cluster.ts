@@ -46,6 +46,7 @@ export interface Abilities {
   readonly logs?: Logs;
   readonly backups?: Backups;
   readonly events?: Events;
+  readonly systemCalls?: SystemCalls;
   readonly recovery?: Recovery;
 }
 export type Ability = keyof Abilities;
@@ -230,6 +231,20 @@ export interface Events {
   readonly kinds?: readonly string[];
   /** Calls `listener` for each event of these kinds from now on; the function returned ends it. */
   subscribe(kinds: readonly string[], listener: (event: ClusterEvent) => void): () => void;
+}
+
+/** A system call that has changed something outside its process: "write" of a file, "send" to a peer. */
+export interface SystemCall {
+  readonly node: NodeId;
+  readonly name: string;
+  readonly target: string;
+}
+export interface SystemCalls {
+  /**
+   * Calls `listener` right after each such call, while the program waits: a kill by the listener comes before the next
+   * one. The function returned ends it.
+   */
+  subscribe(listener: (call: SystemCall) => void): () => void;
 }
 
 /**

@@ -49,6 +49,8 @@ export interface FaultOptions {
   readonly random: Random;
   /** Restricts the victims: "one", "minority", "majority", "leaders", "all", … ; undefined draws. */
   readonly target?: string;
+  /** The backend reports the system calls of nodes, so a fault can wait for one. */
+  readonly hasSystemCalls?: boolean;
 }
 
 export interface Fault {

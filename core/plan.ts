@@ -136,6 +136,8 @@ export const PlanFields = z.strictObject({
   script: inert(z.array(ScriptedCall)).optional(),
   /** For guests: by the name of a module, the file or package that is loaded in its place. */
   modules: z.record(z.string(), z.string().min(1)).optional(),
+  /** For guests: the packages or files whose native addons only compute, and so may be loaded. */
+  addons: z.array(z.string().min(1)).optional(),
   /** By node, the version that it starts with, where that is not what the system's options say. */
   nodeVersions: z.record(z.string(), Version).optional(),
   upgrade: UpgradeOptions.optional(),

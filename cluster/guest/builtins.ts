@@ -87,7 +87,7 @@ const REPLACED: { readonly [name: string]: (guest: Guest) => unknown } = {
   console: (guest) => guest.globals.console,
   fs: (guest) => guest.local(createFs).fs,
   "fs/promises": (guest) => guest.local(createFs).promises,
-  module: (guest) => guest.loader.moduleClass(),
+  module: (guest) => guest.loader.Module,
   "path/posix": (guest) => guest.loader.builtin("path"),
   "path/win32": () => real("node:path/win32"),
   process: (guest) => guest.process,

@@ -4,6 +4,7 @@ import { type AsyncLocalStorage, AsyncResource } from "node:async_hooks";
 import { Agent } from "node:http";
 import type { Script } from "node:vm";
 import seedrandom from "seedrandom";
+import type { SystemCall } from "../../core/cluster.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { UsageError } from "../../core/plan.ts";
 import { type Random, reseedsOf } from "../../core/runtime/random.ts";
@@ -35,6 +36,8 @@ export interface Surroundings {
   readonly split: number;
   /** Puts what was sent into the trace hash. */
   sent(from: string, to: string, bytes: Uint8Array): void;
+  /** Faults that wait for a system call. */
+  readonly callListeners: Set<(call: SystemCall) => void>;
 }
 
 export interface LoopRuntime extends Runtime {
@@ -109,6 +112,13 @@ export class EventLoop {
     const error = new UsageError(`${this.culprit()} uses ${what}, which is not simulated; ${remedy}`);
     if (this.alive) this.surroundings.scheduler.abort(error);
     throw error;
+  }
+
+  /** A system call has had an effect outside the process. A fault may end the process here, before its next call. */
+  called(name: string, target: string): void {
+    const { callListeners } = this.surroundings;
+    if (callListeners.size === 0 || !this.alive) return;
+    for (const listener of callListeners) listener({ node: this.runtime.node, name, target });
   }
 
   protected culprit(): string {

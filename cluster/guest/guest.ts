@@ -71,13 +71,12 @@ export class Guest extends EventLoop {
   readonly console: Console;
   readonly loader: Loader;
   cwd: string;
+  umask = 0o022;
   /** May be used at any time: the program gets the data in a callback of its own. */
   readonly stdin = {
     write: (data: string | Uint8Array): void => this.#post(() => this.process.stdin.push(data)),
     end: (): void => this.#post(() => this.process.stdin.push(null)),
   };
-  /** A native addon that the program asked for and did not get. */
-  missedAddon: UsageError | undefined;
   readonly #handlers: GuestHandlers;
   readonly #outputs = [1, 2].map(() => ({ decoder: new StringDecoder(), partial: "" }));
   /** Callbacks that have to wait, in order. */
@@ -167,6 +166,8 @@ export class Guest extends EventLoop {
       fatal = second;
     }
     if (!this.alive) return;
+    const addon = this.loader.addons.causeOf(fatal);
+    if (addon !== undefined) this.surroundings.scheduler.abort(addon);
     const crash = crashOf(fatal);
     this.print(2, `${crash.stack}\n`);
     this.#exit(1, crash);
@@ -220,6 +221,7 @@ export class Guest extends EventLoop {
   #enter(body: () => void, fromBacklog = false): void {
     const { scheduler } = this.surroundings;
     scheduler.enter(this, body);
+    this.loader.settle();
     if (fromBacklog) this.#backlog.shift();
     const isDone = (): boolean => this.alive && this.#backlog.length === 0 && this.idle;
     if (isDone()) scheduler.enter(this, () => this.process.emit("beforeExit", this.process.exitCode ?? 0));
@@ -243,8 +245,8 @@ export class Guest extends EventLoop {
     if (!this.alive) return;
     for (const descriptor of [1, 2] as const)
       if (this.#outputs[descriptor - 1]?.partial !== "") this.print(descriptor, "\n");
-    if (this.missedAddon !== undefined && end.signal === null && end.code !== 0)
-      this.surroundings.scheduler.abort(this.missedAddon);
+    const addon = end.crash === undefined && end.code ? this.loader.addons.causeOfExit() : undefined;
+    if (addon !== undefined) this.surroundings.scheduler.abort(addon);
     this.end();
     this.#handlers.ended(end);
   }

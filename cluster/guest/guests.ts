@@ -34,9 +34,16 @@ const SENT = "sent";
 export class Guests {
   readonly machines: Machines;
   /** For `simulation.attach` to return. */
-  readonly hooks: Required<Pick<SimulationHooks, "run" | "close">> = {
+  readonly hooks: Required<Pick<SimulationHooks, "run" | "close" | "systemCalls">> = {
     run: (done, limit) => this.#run(done, limit),
     close: () => this.#close(),
+    systemCalls: {
+      subscribe: (listener) => {
+        const { callListeners } = this.#surroundings;
+        callListeners.add(listener);
+        return () => callListeners.delete(listener);
+      },
+    },
   };
   readonly #surroundings: Surroundings;
   readonly #sources: Sources;
@@ -53,12 +60,13 @@ export class Guests {
     patchNode();
     this.machines = simulation;
     this.#syncsDirectories = syncsDirectories;
-    this.#sources = new Sources(plan.modules ?? {});
+    this.#sources = new Sources(plan);
     simulation.frequent.add(SENT);
     this.#surroundings = {
       scheduler: new Scheduler(world, (loop, stack) => this.#endless(loop, stack)),
       addresses: new Addresses(links, nodes),
       split: plan.network.split ?? SPLIT,
+      callListeners: new Set(),
       sent(from, to, bytes) {
         // The modules of clients live as long as the tester, and may count their requests across runs.
         if (from !== CLIENTS && to !== CLIENTS)
@@ -104,9 +112,9 @@ export class Guests {
     guest.end();
   }
 
-  /** Throws UsageError if a living guest had to do without a native addon. */
+  /** Throws UsageError if a living guest lacks a native addon that no module of it does without. */
   requireAddons(): void {
-    for (const { missedAddon } of this.#living) if (missedAddon !== undefined) throw missedAddon;
+    for (const { loader } of this.#living) if (loader.addons.missed !== undefined) throw loader.addons.missed;
   }
 
   /** Makes the run reject. */

@@ -5,6 +5,9 @@ import { constants } from "node:os";
 import { resolve } from "node:path";
 import { Readable, Writable } from "node:stream";
 import { types } from "node:util";
+import { loadEnvFile } from "./environment.ts";
+import { modeOf } from "./fs/arguments.ts";
+import { directoryAt } from "./fs/system.ts";
 import type { Guest } from "./guest.ts";
 import { REPLACE } from "./patches/refusals.ts";
 
@@ -13,6 +16,7 @@ export interface GuestProcess extends EventEmitter {
   readonly stdout: Writable;
   readonly stderr: Writable;
   readonly argv: string[];
+  readonly env: { [name: string]: string | undefined };
   readonly pid: number;
   exitCode: number | string | undefined;
   mainModule?: unknown;
@@ -23,7 +27,7 @@ const SHARED = [
   ...["version", "versions", "platform", "arch", "release", "features", "config", "execPath"],
   ...["allowedNodeEnvironmentFlags", "hrtime", "uptime"],
 ];
-const REFUSED = ["dlopen", "execve", "loadEnvFile", "setUncaughtExceptionCaptureCallback"];
+const REFUSED = ["execve", "setUncaughtExceptionCaptureCallback"];
 const IGNORED_SIGNALS = ["SIGCHLD", "SIGCONT", "SIGPIPE", "SIGURG", "SIGWINCH", "SIGUSR1"];
 const MEMORY = { rss: 64e6, heapTotal: 32e6, heapUsed: 16e6, external: 2e6, arrayBuffers: 1e6 };
 export const USER = 1000;
@@ -38,7 +42,6 @@ export function createProcess(guest: Guest, env: { readonly [name: string]: stri
   const pid = 100 + runtime.random.fork("pid").below(30_000);
   const main = "file" in command.main ? [resolve(guest.cwd, command.main.file)] : [];
   const own = new EventEmitter();
-  let umask = 0o022;
   for (const name of SHARED) Reflect.set(own, name, Reflect.get(process, name));
   for (const name of REFUSED) Reflect.set(own, name, () => guest.refuse(`process.${name}`, REPLACE));
   for (const name of ["getuid", "geteuid", "getgid", "getegid"]) Reflect.set(own, name, () => USER);
@@ -58,11 +61,11 @@ export function createProcess(guest: Guest, env: { readonly [name: string]: stri
     nextTick: (...args: Parameters<typeof process.nextTick>) => process.nextTick(...args),
     cwd: () => guest.cwd,
     chdir(path: string) {
-      guest.cwd = resolve(guest.cwd, path);
+      guest.cwd = directoryAt(guest, path);
     },
-    umask(mask?: number) {
-      const before = umask;
-      umask = mask ?? umask;
+    umask(mask?: number | string) {
+      const before = guest.umask;
+      guest.umask = modeOf(mask, before) & 0o777;
       return before;
     },
     exit: (code?: number | string | null) => guest.exit(code ?? undefined),
@@ -80,7 +83,10 @@ export function createProcess(guest: Guest, env: { readonly [name: string]: stri
     getActiveResourcesInfo: () => guest.adopt([]),
     getBuiltinModule: (name: string) => guest.loader.builtin(name),
     hasUncaughtExceptionCaptureCallback: () => false,
-    setSourceMapsEnabled() {},
+    setSourceMapsEnabled: (enabled: boolean) => void (enabled && guest.loader.mapStacks()),
+    loadEnvFile: (file: unknown = ".env") => loadEnvFile(guest, file),
+    dlopen: (module: object, file: string) =>
+      void Object.assign(module, { exports: guest.loader.addons.load(file) }),
     binding: (name: string) => BINDINGS.get(name) ?? guest.refuse(`process.binding("${name}")`, REPLACE),
   });
 }
@@ -92,7 +98,10 @@ const BINDINGS: ReadonlyMap<string, object> = new Map<string, object>([
 ]);
 
 /** Whatever is assigned becomes a string. */
-function environment(guest: Guest, variables: { readonly [name: string]: string | number }): object {
+function environment(
+  guest: Guest,
+  variables: { readonly [name: string]: string | number },
+): GuestProcess["env"] {
   const strings = Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, String(value)]));
   return new Proxy(guest.adopt(strings), {
     set: (target, name, value) => Reflect.set(target, name, String(value)),
@@ -120,6 +129,7 @@ function output(guest: Guest, fd: 1 | 2): Writable {
     decodeStrings: false,
     write(data: string | Buffer, encoding, done) {
       guest.print(fd, typeof data === "string" && encoding !== "utf8" ? Buffer.from(data, encoding) : data);
+      guest.called("write", fd === 1 ? "stdout" : "stderr");
       done();
     },
   });

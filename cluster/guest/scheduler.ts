@@ -7,18 +7,25 @@ import { AsyncResource } from "node:async_hooks";
 import http from "node:http";
 import { setImmediate } from "node:timers";
 import { Script } from "node:vm";
+import { MessageChannel } from "node:worker_threads";
 import type { Nanos } from "../../core/history/op.ts";
+import { UsageError } from "../../core/plan.ts";
+import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { RunVerdict, World } from "../../core/runtime/world.ts";
 import { current, reinstatePatches } from "./current.ts";
 import type { EventLoop } from "./event-loop.ts";
 import { rejections } from "./patches/ticks.ts";
 import { detachTimers } from "./patches/timers.ts";
-import { Watchdog } from "./watchdog.ts";
+import { allowStartup, nextEvent, unwatch, watch } from "./watchdog.ts";
 
 const runMicrotasks = (process as unknown as { _tickCallback(): void })._tickCallback;
 /** Taken before the clock is patched. */
 const realNow = performance.now.bind(performance);
 const SLICE_MS = 200;
+/** Of real time, for a slice that waits for ever. */
+const TIMEOUT_MS = 600_000;
+/** For so long a process counts as starting. */
+const STARTUP: Nanos = 100 * MILLISECOND;
 const SLICE = Symbol.for("faultline.slice");
 const callSlice = new Script('globalThis[Symbol.for("faultline.slice")]()', { filename: "faultline:slice" });
 
@@ -34,6 +41,10 @@ export class Scheduler {
   #free = false;
   #aborted: { readonly error: unknown } | undefined;
   #cleanups: (() => void)[] = [];
+  /** Set when the watchdog has ended a callback of this slice. */
+  #interruption:
+    | { readonly loop: EventLoop; readonly stack: readonly string[]; isReported: boolean }
+    | undefined;
 
   constructor(world: World, stuck: Stuck) {
     this.#world = world;
@@ -61,6 +72,7 @@ export class Scheduler {
     // One event may concern both ends of a connection.
     this.#drain(clients);
     this.#switchTo(loop);
+    if (loop.runtime.clock.monotonic() - loop.startedAt < STARTUP) allowStartup();
     // A scope of its own keeps `enterWith` from outliving the callback.
     if (loop.storages.size === 0) loop.guarded(body);
     else new AsyncResource("Guest").runInAsyncScope(loop.guarded, loop, body);
@@ -81,22 +93,54 @@ export class Scheduler {
   /** Runs `body` in a turn of the real event loop, with `clients` current. Undefined if it had to be interrupted. */
   slice<Result>(clients: EventLoop, body: () => Result): Promise<Result | undefined> {
     this.#clients = clients;
-    // Promises cannot be drained from within a promise.
     return new Promise((resolve, reject) => {
-      setImmediate(() => {
-        try {
-          resolve(this.#watched(clients, body));
-        } catch (error) {
-          reject(error);
-        }
-      });
+      let end: () => void;
+      let outcome = (): void => resolve(undefined);
+      inTwoCallbacks(
+        () => {
+          end = this.#begin(clients);
+          try {
+            const result = this.#limited(clients, body);
+            outcome = () => resolve(result);
+          } catch (error) {
+            if (this.#interruption === undefined) outcome = () => reject(error);
+          }
+          end();
+        },
+        () => {
+          end();
+          outcome();
+        },
+      );
     });
   }
 
-  #watched<Result>(clients: EventLoop, body: () => Result): Result | undefined {
-    const watchdog = Watchdog.start();
+  /** Returns what ends the slice, once. */
+  #begin(clients: EventLoop): () => void {
+    this.#interruption = undefined;
+    watch((stack) => {
+      this.#interruption = { loop: current.loop ?? clients, stack, isReported: false };
+      current.loop = undefined;
+    });
     const restore = reinstatePatches();
     const realAgent = http.globalAgent;
+    let isOver = false;
+    return () => {
+      if (isOver) return;
+      isOver = true;
+      unwatch();
+      this.#reportInterruption();
+      restore();
+      this.#free = false;
+      current.loop = undefined;
+      http.globalAgent = realAgent;
+      Object.defineProperty(globalThis, SLICE, { value: undefined });
+      detachTimers();
+      for (const cleanup of this.#cleanups.splice(0)) cleanup();
+    };
+  }
+
+  #limited<Result>(clients: EventLoop, body: () => Result): Result {
     const value = (): Result => {
       this.#switchTo(clients);
       const result = body();
@@ -105,21 +149,23 @@ export class Scheduler {
     };
     Object.defineProperty(globalThis, SLICE, { value, configurable: true });
     try {
-      return callSlice.runInThisContext({ timeout: watchdog.timeoutMs, displayErrors: false }) as Result;
+      return callSlice.runInThisContext({ timeout: TIMEOUT_MS, displayErrors: false }) as Result;
     } catch (error) {
       if (Object(error).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
-      this.#stuck(current.loop ?? clients, watchdog.stack());
-      return undefined;
-    } finally {
-      watchdog.stop();
-      restore();
-      this.#free = false;
-      current.loop = undefined;
-      http.globalAgent = realAgent;
-      Object.defineProperty(globalThis, SLICE, { value: undefined });
-      detachTimers();
-      for (const cleanup of this.#cleanups.splice(0)) cleanup();
+      throw new UsageError(
+        `one event of the simulation did not end within ${TIMEOUT_MS / 60_000} minutes, but hardly used the processor; run again when the machine is less busy`,
+      );
     }
+  }
+
+  /** Whether there was one to report. */
+  #reportInterruption(): boolean {
+    const interruption = this.#interruption;
+    if (interruption === undefined || interruption.isReported) return false;
+    interruption.isReported = true;
+    current.loop = interruption.loop;
+    this.#stuck(interruption.loop, interruption.stack);
+    return true;
   }
 
   #steps(clients: EventLoop, done: () => boolean, limit: Nanos): RunVerdict | undefined {
@@ -128,7 +174,8 @@ export class Scheduler {
     let before = 0;
     const stepped = (): boolean => world.events !== before;
     this.#drain(clients);
-    while (this.#aborted === undefined && realNow() < until) {
+    while (this.#aborted === undefined && this.#interruption === undefined && realNow() < until) {
+      nextEvent();
       if (done()) return "done";
       before = world.events;
       this.#free = true;
@@ -156,13 +203,38 @@ export class Scheduler {
         for (const tick of ticks) if (loop.alive) loop.guarded(tick);
       }
       runMicrotasks();
+      if (this.#reportInterruption()) break;
       if (loop.ticks.length > 0 || rejections.size === 0) continue;
       for (const [promise, reason] of rejections) {
         rejections.delete(promise);
         loop.rejected(reason, promise);
       }
       runMicrotasks();
-    } while (loop.ticks.length > 0 || rejections.size > 0);
+    } while (!this.#reportInterruption() && (loop.ticks.length > 0 || rejections.size > 0));
     detachTimers();
   }
+}
+
+let channel: MessageChannel | undefined;
+const waiting: (() => void)[] = [];
+
+/**
+ * Runs `first` and then `second`, after a turn of the real event loop and outside all promises, within which promises
+ * cannot be drained. They are messages to this thread: unlike timers, a port survives a callback that is cut off.
+ */
+function inTwoCallbacks(first: () => void, second: () => void): void {
+  if (channel === undefined) {
+    channel = new MessageChannel();
+    channel.port1.on("message", () => {
+      if (waiting.length === 1) channel?.port1.unref();
+      waiting.shift()?.();
+    });
+  }
+  const { port1, port2 } = channel;
+  setImmediate(() => {
+    port1.ref();
+    waiting.push(first, second);
+    port2.postMessage(0);
+    port2.postMessage(0);
+  });
 }

@@ -4,6 +4,7 @@ import { fileURLToPath } from "node:url";
 import { inspect, types } from "node:util";
 import { code } from "../installation.ts";
 import { ProgramCrash } from "../simulated/program-crash.ts";
+import { mapFrame, mapped } from "./modules/source-maps.ts";
 
 /** The folders of the simulator. */
 const OWN = ["cluster/guest/", "cluster/simulated/", "core/runtime/", "bundle/"].map((folder) =>
@@ -12,13 +13,16 @@ const OWN = ["cluster/guest/", "cluster/simulated/", "core/runtime/", "bundle/"]
 const MOST_FRAMES = 12;
 
 /** Each frame is "function (file:line:column)" or "file:line:column". */
-export function programFrames(frames: readonly string[]): string[] {
+export function programFrames(frames: readonly string[], isMapped = false): string[] {
   const isOwn = (frame: string): boolean =>
     (OWN.some((folder) => frame.includes(folder)) && !frame.includes("/testdata/")) ||
-    /faultline:slice|node:vm:|node:internal\/(process|timers)|\(<anonymous>\)$/.test(frame);
+    /node:vm:|node:internal\/(process|timers)|\(<anonymous>\)$/.test(frame);
+  const slice = frames.findIndex((frame) => frame.includes("faultline:slice"));
   return frames
+    .slice(0, slice < 0 ? undefined : slice)
     .filter((frame) => !isOwn(frame))
     .slice(0, MOST_FRAMES)
+    .map((frame) => (isMapped ? frame : mapFrame(frame)))
     .map((frame) => frame.replace("file://", "").replace(process.cwd() + sep, ""));
 }
 
@@ -32,5 +36,9 @@ export function crashOf(thrown: unknown): ProgramCrash {
     return new ProgramCrash("Uncaught", inspect(thrown), []);
   const frames = [...String(thrown.stack).matchAll(/^ {4}at (.+)$/gm)].map(([, frame = ""]) => frame);
   const cause = thrown.cause instanceof Error ? `: ${thrown.cause.message}` : "";
-  return new ProgramCrash(String(thrown.name), `${thrown.message}${cause}`, programFrames(frames));
+  return new ProgramCrash(
+    String(thrown.name),
+    `${thrown.message}${cause}`,
+    programFrames(frames, mapped.has(thrown)),
+  );
 }

@@ -48,6 +48,7 @@ export async function guestSystem(system: System, plan: Plan, watching: Watching
             addressOf,
             startChild,
           }),
+          systemCalls: guests.guests.hooks.systemCalls,
           bootLog: (node) => guests.logs.latest(node)?.tail,
           verdicts: () => guests.logs.verdicts(),
           async run(isDone, limit) {

@@ -1,53 +1,62 @@
 /**
- * Finds out where an endless loop is. A timeout of `vm` ends the loop but leaves no stack, so another thread looks at
- * this one through the inspector while it is stuck.
+ * Ends an endless loop, and finds out where it is. Another thread samples this one's processor time, so neither a busy
+ * machine nor a blocking wait counts. Once a single event has used too much, it ends the event through the inspector.
  */
-import { availableParallelism, loadavg } from "node:os";
-import { MessageChannel, receiveMessageOnPort, threadId, Worker } from "node:worker_threads";
-import { UsageError } from "../../core/plan.ts";
+import { readlinkSync } from "node:fs";
+import { threadId, Worker } from "node:worker_threads";
 
-/** On an idle machine; on a busy one, up to `SLOWEST` times as long. */
-const TIMEOUT_MS = 6_000;
-const SLOWEST = 20;
-/** A callback that got less processor time than this until the timeout may well have been about to return. */
-const LEAST_CPU_MS = 2_000;
-/** Looking is costly, so it waits until a slice has taken this much processor time. */
-const LOOK_CPU_MS = 1_500;
-/** Taken before it is patched. */
-const cpuUsage = process.cpuUsage.bind(process);
+/** Milliseconds of processor time that one event may take. */
+const LIMIT_MS = 6_000;
+/** The same for a process that is starting, and may have to compile or initialize much. */
+const STARTUP_LIMIT_MS = 30_000;
+const SAMPLE_MS = 250;
+const INTERRUPT = "faultline.interrupt";
 
-/** Runs in the other thread. The counter is odd during a slice; a slice that lasts is paused once, for its stack. */
+/** The cells that both threads share. */
+const [EVENT, LIMIT, EXCUSED] = [0, 1, 2];
+const state = new Int32Array(new SharedArrayBuffer(12));
+
+/** Runs in the other thread. */
 const WATCHER = `
-const { workerData: { counter, port, threadId } } = require("node:worker_threads");
-let watched = { slice: 0 };
-setInterval(() => {
-  const slice = Atomics.load(counter, 0);
-  if (slice !== watched.slice) watched = { slice, usage: process.cpuUsage(), seen: false };
-  if (slice % 2 === 0 || watched.seen || process.cpuUsage(watched.usage).user < ${LOOK_CPU_MS} * 1000) return;
-  watched.seen = true;
-  look(slice);
-}, 500);
+const { workerData: { state, threadId, task } } = require("node:worker_threads");
+function usedMs() {
+  if (task === undefined) return process.cpuUsage().user / 1000;
+  const fields = require("node:fs").readFileSync(task + "/stat", "utf8").replace(/.*\\) /s, "").split(" ");
+  return (Number(fields[11]) + Number(fields[12])) * 10;
+}
 
-function look(slice) {
+let watched = {};
+setInterval(() => {
+  const event = Atomics.load(state, ${EVENT});
+  if (event !== watched.event || state[${LIMIT}] === 0) return void (watched = { event, spent: 0 });
+  const used = usedMs();
+  // After a late sample, it is unknown how much of the time was excused.
+  if (state[${EXCUSED}] === 0) watched.spent += Math.min(used - (watched.used ?? used), ${2 * SAMPLE_MS});
+  watched.used = used;
+  if (watched.spent < state[${LIMIT}] || watched.seen) return;
+  watched.seen = true;
+  interrupt(event);
+}, ${SAMPLE_MS});
+
+function interrupt(event) {
   const session = new (require("node:inspector").Session)();
   session.connectToMainThread();
   const urls = new Map();
-  const poll = setInterval(() => Atomics.load(counter, 0) === slice || leave(), 50);
-  const leave = () => {
+  const poll = setInterval(() => {
+    if (Atomics.load(state, ${EVENT}) === event) return;
     clearInterval(poll);
     session.disconnect();
-  };
-  let post = (method, params) => session.post(method, params);
-  const heard = ({ method, params }) => {
+  }, 50);
+  let post = (method, params) => session.post(method, params, (_, result) => heard({ result }));
+  const heard = ({ method, params, result }) => {
     if (method === "Debugger.scriptParsed") urls.set(params.scriptId, params.url);
+    if (result?.result) post("Debugger.resume", { terminateOnResume: result.result.value === true });
     if (method !== "Debugger.paused") return;
-    const frames = params.callFrames.map(({ functionName, location: { scriptId, lineNumber, columnNumber } }) => {
+    const frames = params.callFrames.slice(0, 100).map(({ functionName, location: { scriptId, lineNumber, columnNumber } }) => {
       const place = urls.get(scriptId) + ":" + (lineNumber + 1) + ":" + (columnNumber + 1);
       return functionName === "" ? place : functionName + " (" + place + ")";
     });
-    port.postMessage({ slice, frames });
-    post("Debugger.disable");
-    setImmediate(leave);
+    post("Runtime.evaluate", { expression: 'globalThis[Symbol.for("${INTERRUPT}")](...' + JSON.stringify([event, frames]) + ")" });
   };
   const pause = () => {
     post("Debugger.enable");
@@ -68,54 +77,70 @@ function look(slice) {
   session.post("NodeWorker.enable", { waitForDebuggerOnStart: false });
 }`;
 
-interface Sample {
-  readonly slice: number;
-  readonly frames: readonly string[];
+let watcher: Worker | undefined;
+
+/**
+ * Watches events until `unwatch`. `interrupted` gets the stack of one that does not end, innermost frame first. No code
+ * of that stack runs afterwards, not even `finally`, down to the promise or the callback of Node's that began it.
+ */
+export function watch(interrupted: (stack: readonly string[]) => void): void {
+  // Without the inspector, only the limit on real time is left.
+  watcher ??= new Worker(WATCHER, {
+    eval: true,
+    execArgv: [],
+    workerData: { state, threadId, task: ownTask() },
+  }).on("error", () => {});
+  watcher.unref();
+  const value = (event: number, stack: readonly string[]): boolean => {
+    if (state[EVENT] !== event) return false;
+    interrupted(stack);
+    clearAsyncStack();
+    return true;
+  };
+  Object.defineProperty(globalThis, Symbol.for(INTERRUPT), { value, configurable: true });
+  nextEvent();
 }
 
-export class Watchdog {
-  static #instance: Watchdog | undefined;
-  timeoutMs = TIMEOUT_MS;
-  readonly #counter = new Int32Array(new SharedArrayBuffer(4));
-  readonly #channel = new MessageChannel();
-  #usage = cpuUsage();
+export function nextEvent(): void {
+  Atomics.add(state, EVENT, 1);
+  state[LIMIT] = LIMIT_MS;
+}
 
-  private constructor() {
-    const port = this.#channel.port2;
-    const workerData = { counter: this.#counter, port, threadId };
-    const worker = new Worker(WATCHER, { eval: true, execArgv: [], workerData, transferList: [port] });
-    // Without the inspector, an endless loop is still found, only not its place.
-    worker.on("error", () => {}).unref();
-  }
+/** The present event runs a process that is starting. */
+export function allowStartup(): void {
+  state[LIMIT] = STARTUP_LIMIT_MS;
+}
 
-  /** A slice begins. */
-  static start(): Watchdog {
-    Watchdog.#instance ??= new Watchdog();
-    const watchdog = Watchdog.#instance;
-    Atomics.add(watchdog.#counter, 0, 1);
-    watchdog.#usage = cpuUsage();
-    const [load = 0] = loadavg();
-    watchdog.timeoutMs =
-      TIMEOUT_MS * Math.min(SLOWEST, Math.max(1, Math.round(load / availableParallelism())));
-    return watchdog;
-  }
+export function unwatch(): void {
+  nextEvent();
+  state[LIMIT] = state[EXCUSED] = 0;
+  Object.defineProperty(globalThis, Symbol.for(INTERRUPT), { value: () => false });
+}
 
-  stop(): void {
-    Atomics.add(this.#counter, 0, 1);
+/** Runs work of the simulator's own, whose time does not count. */
+export function unwatched<Result>(work: () => Result): Result {
+  const before = state[EXCUSED] as number;
+  state[EXCUSED] = 1;
+  try {
+    return work();
+  } finally {
+    state[EXCUSED] = before;
   }
+}
 
-  /** Of the slice that has timed out, innermost first. Throws UsageError if the machine was to blame. */
-  stack(): readonly string[] {
-    const { user, system } = cpuUsage(this.#usage);
-    if ((user + system) / 1_000 < LEAST_CPU_MS)
-      throw new UsageError(
-        `a callback did not return within ${this.timeoutMs / 1_000} s, but hardly had the processor; run again when the machine is less busy`,
-      );
-    let frames: readonly string[] = [];
-    for (;;) {
-      const sample = receiveMessageOnPort(this.#channel.port1)?.message as Sample | undefined;
-      if (sample === undefined) return frames;
-      if (sample.slice === Atomics.load(this.#counter, 0)) frames = sample.frames;
-    }
+/** Only Linux reports the time of a single thread. */
+function ownTask(): string | undefined {
+  try {
+    return `/proc/${readlinkSync("/proc/thread-self")}`;
+  } catch {
+    return undefined;
   }
+}
+
+/** Node aborts if a scope of AsyncResource is never left. It forgets all scopes after an uncaught exception that was handled. */
+function clearAsyncStack(): void {
+  const { emit } = process;
+  Object.assign(process, { emit: () => true });
+  Reflect.get(process, "_fatalException")(new Error("interrupted"));
+  Object.assign(process, { emit });
 }

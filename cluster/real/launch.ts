@@ -10,6 +10,7 @@ import { optionsOf } from "../../core/system.ts";
 import { addressesOf, serviceAt, servicesOf } from "../services/services.ts";
 import type { NodeContext, NumberedPeer, Peer, RealSystem, ServiceNodeContext } from "./definition.ts";
 import type { MemberSpec } from "./machines.ts";
+import { withNodePaths } from "./node-paths.ts";
 import { planOfNode } from "./versions.ts";
 
 const Word = z.union([z.string(), z.number()], "expected a string or a number").transform(String);
@@ -110,10 +111,12 @@ function withProjectPaths(launch: Launch): Launch {
  */
 export function withPaths(command: readonly string[], here: string, own: readonly string[]): string[] {
   const leading = command.filter((word) => !word.startsWith("-")).slice(0, 2);
-  return command.map((word) => {
+  const locate = (word: string): string => {
     const path = resolve(here, word);
-    const named = /^\.\.?\//.test(word) || (leading.includes(word) && /[./]/.test(word));
     const isOwn = own.some((file) => resolve(here, file) === path);
-    return named && !isOwn && existsSync(path) && statSync(path).isFile() ? path : word;
-  });
+    return !isOwn && existsSync(path) && statSync(path).isFile() ? path : word;
+  };
+  const isNamed = (word: string): boolean =>
+    /^\.\.?\//.test(word) || (leading.includes(word) && /[./]/.test(word));
+  return withNodePaths(command, here, locate).map((word) => (isNamed(word) ? locate(word) : word));
 }

@@ -29,7 +29,7 @@ class Injector {
 
   abilities(): Abilities {
     const { hooks, system, regions } = this.#machines;
-    const { members, admin, maintenance, snapshots, logs } = hooks;
+    const { members, admin, maintenance, snapshots, logs, systemCalls } = hooks;
     const hasCore = hooks.startCore !== undefined || system.simulation?.quorum !== undefined;
     return {
       ...this.#hardware(this.#machines),
@@ -39,6 +39,7 @@ class Injector {
       ...(maintenance && { maintenance }),
       ...(snapshots && { snapshots }),
       ...(logs && { logs }),
+      ...(systemCalls && { systemCalls }),
       ...(system.simulation?.events && {
         events: {
           kinds: system.simulation.events.map(({ name }) => name),

@@ -112,7 +112,7 @@ export interface Simulation<Options = unknown> {
 
 /** What a system does itself in one cluster. Each ability that it gives makes the faults that need it available. */
 export interface SimulationHooks
-  extends Pick<Abilities, "members" | "admin" | "maintenance" | "snapshots" | "logs"> {
+  extends Pick<Abilities, "members" | "admin" | "maintenance" | "snapshots" | "logs" | "systemCalls"> {
   /** In place of the system's `node`, for nodes that need the state of the run. */
   node?(runtime: NodeRuntime, context: NodeContext): unknown;
   /** Whether a node was removed from the cluster: it is then not started. */

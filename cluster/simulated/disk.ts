@@ -21,6 +21,7 @@ import { DiskFaults } from "../disk/faults.ts";
 import { drawSyncLatency, type SyncLatency, USUAL_STALLS } from "../disk/latency.ts";
 import type { DiskLoss } from "../disk/tree.ts";
 import { Inode, type PendingSync } from "./inode.ts";
+import { Names, parentOf } from "./names.ts";
 
 export interface DiskOptions extends Partial<SyncLatency> {
   /** Time of a change that only reaches the page cache. */
@@ -32,25 +33,13 @@ export interface DiskOptions extends Partial<SyncLatency> {
 /** In means. */
 export const USUAL_SYNC = 5;
 
-/** A change of names that is not durable yet. `inode` is the file that moved, appeared or went. */
-interface NameChange {
-  /** Name that ceases to exist, if any. */
-  readonly from: string | undefined;
-  /** Name that comes to stand for `inode`, if any. */
-  readonly to: string | undefined;
-  readonly inode: Inode;
-}
-
 export class SimulatedDisk {
+  names = new Names();
   readonly #world: World;
   readonly #lane: Lane;
   readonly #random: Random;
   readonly #chaos: Random;
   readonly #options: Required<DiskOptions>;
-  readonly #directories = new Set<string>([""]);
-  #names = new Map<string, Inode>();
-  readonly #durableNames = new Map<string, Inode>();
-  #changes: NameChange[] = [];
   readonly #faults: DiskFaults;
   #directoryReady: Nanos = 0;
   #listeners: readonly ((path: string, from: number, to: number) => void)[] = [];
@@ -77,10 +66,7 @@ export class SimulatedDisk {
 
   /** Bytes of a file that no loss of power can take or change; undefined if it may be gone altogether. Do not modify. */
   durable(path: string): Uint8Array | undefined {
-    const inode = this.#durableNames.get(path);
-    if (inode === undefined) return undefined;
-    for (const change of this.#changes) if (change.from === path || change.to === path) return undefined;
-    return inode.safe();
+    return this.names.durable(path)?.safe();
   }
 
   /** Calls `listener` when a sync has made bytes [from, to) of a file durable. Returns its end. */
@@ -115,38 +101,27 @@ export class SimulatedDisk {
 
   /** Removes every file, durably: a new disk. */
   wipe(): void {
-    this.#names = new Map();
-    this.#durableNames.clear();
-    this.#changes = [];
-    this.#directories.clear();
-    this.#directories.add("");
+    this.names = new Names();
   }
 
   /** The page cache stays; syncs in flight have not happened, which is the worst that can be. */
   processEnded(): void {
-    for (const inode of this.#names.values()) inode.abandonSyncs();
+    for (const inode of this.names.inodes()) inode.abandonSyncs();
   }
 
   /** `gone` are the files that have lost their names, and with them all that they held. */
   powerOff(): DiskLoss & { readonly gone: readonly string[] } {
     const random = this.#chaos;
-    let lostNames = 0;
-    for (const change of this.#changes) {
-      if (random.chance(0.5)) this.#applyDurably(change);
-      else lostNames++;
-    }
-    this.#changes = [];
+    const { names } = this;
+    const { lostNames, gone } = names.powerOff(random);
     let lostPages = 0;
     let tornPages = 0;
     const files: string[] = [];
-    const gone = [...this.#names.keys()].filter((path) => !this.#durableNames.has(path));
-    this.#names = new Map(this.#durableNames);
-    for (const [path, inode] of this.#names) {
+    for (const inode of names.inodes()) {
       const loss = inode.powerOff(random);
-      inode.path = path;
       lostPages += loss.lost;
       tornPages += loss.torn;
-      if (loss.lost + loss.torn > 0) files.push(path);
+      if (loss.lost + loss.torn > 0) files.push(names.pathOf(inode.path));
     }
     this.#faults.count("lostPages", lostPages);
     this.#faults.count("tornPages", tornPages);
@@ -155,46 +130,32 @@ export class SimulatedDisk {
   }
 
   list(directory: string): string[] {
-    const prefix = directory === "" ? "" : `${directory}/`;
-    const found = new Set<string>();
-    for (const paths of [this.#names.keys(), this.#directories])
-      for (const path of paths)
-        if (path !== "" && path.startsWith(prefix)) {
-          const rest = path.slice(prefix.length);
-          if (!rest.includes("/")) found.add(rest);
-        }
-    return [...found].sort();
+    return this.names.list(directory);
   }
 
   exists(path: string): boolean {
-    return this.#names.has(path) || this.#directories.has(path);
+    return this.names.get(path) !== undefined || this.names.hasDirectory(path);
   }
 
   read(path: string, from = 0, length = Number.POSITIVE_INFINITY): Uint8Array {
-    const inode = this.#names.get(path);
+    const inode = this.names.get(path);
     if (inode === undefined) throw new DiskError("ENOENT", path);
     if (this.#faults.fails()) throw new DiskError("EIO", path);
     return inode.contents(from, from + length);
   }
 
   makeDirectory(path: string): void {
-    let at = 0;
-    for (;;) {
-      const slash = path.indexOf("/", at);
-      this.#directories.add(slash < 0 ? path : path.slice(0, slash));
-      if (slash < 0) return;
-      at = slash + 1;
-    }
+    this.names.makeDirectories(path);
   }
 
   open(path: string): Inode {
-    const known = this.#names.get(path);
+    const known = this.names.get(path);
     if (this.#faults.fails()) throw new DiskError("EIO", path);
     if (known !== undefined) return known;
-    if (!this.#directories.has(parent(path))) throw new DiskError("ENOENT", parent(path));
+    if (!this.names.hasDirectory(parentOf(path))) throw new DiskError("ENOENT", parentOf(path));
     if (this.#faults.isFull()) throw new DiskError("ENOSPC", path);
     const inode = new Inode(path);
-    this.#change({ from: undefined, to: path, inode });
+    this.names.change({ from: undefined, to: path, inode });
     return inode;
   }
 
@@ -240,21 +201,21 @@ export class SimulatedDisk {
   }
 
   rename(from: string, to: string, actor: Actor, done: Done): void {
-    const inode = this.#names.get(from);
+    const inode = this.names.get(from);
     const error =
-      inode === undefined || !this.#directories.has(parent(to))
+      inode === undefined || !this.names.hasDirectory(parentOf(to))
         ? "ENOENT"
         : this.#faults.fails()
           ? "EIO"
           : undefined;
-    if (inode !== undefined && error === undefined) this.#change({ from, to, inode });
+    if (inode !== undefined && error === undefined) this.names.change({ from, to, inode });
     this.#complete(this.#directoryTime(this.#cacheTime()), actor, done, error, from);
   }
 
   remove(path: string, actor: Actor, done: Done): void {
-    const inode = this.#names.get(path);
+    const inode = this.names.get(path);
     const error = inode === undefined ? "ENOENT" : this.#faults.fails() ? "EIO" : undefined;
-    if (inode !== undefined && error === undefined) this.#change({ from: path, to: undefined, inode });
+    if (inode !== undefined && error === undefined) this.names.change({ from: path, to: undefined, inode });
     this.#complete(this.#directoryTime(this.#cacheTime()), actor, done, error, path);
   }
 
@@ -265,19 +226,15 @@ export class SimulatedDisk {
       this.#complete(time, actor, done, error, path);
       return;
     }
-    const covered = this.#changes.filter((change) => touches(change, path));
+    const covered = this.names.pending(path);
     this.#schedule(time, () => {
       if (!actor.alive) return;
-      this.#commit(covered);
+      this.names.commit(covered);
       actor.run(done);
     });
   }
 
   // What follows takes no time and throws DiskError: it serves programs that make blocking calls.
-
-  inodeOf(path: string): Inode | undefined {
-    return this.#names.get(path);
-  }
 
   /** How much longer than usual a request takes. */
   slowness(): Nanos {
@@ -287,27 +244,6 @@ export class SimulatedDisk {
   mayFail(request: "read" | "change" | "grow"): void {
     if (request === "grow" && this.#faults.isFull()) throw new DiskError("ENOSPC", request);
     if (this.#faults.fails()) throw new DiskError("EIO", request);
-  }
-
-  /** Renames a file, or without `to` removes it. */
-  moveNow(from: string, to: string | undefined): void {
-    const inode = this.#names.get(from);
-    if (inode === undefined) throw new DiskError("ENOENT", from);
-    this.mayFail("change");
-    this.#change({ from, to, inode });
-  }
-
-  /** Renames a directory, or without `to` removes an empty one. Directories are durable at once, so all names become so. */
-  moveDirectory(from: string, to: string | undefined): void {
-    this.mayFail("change");
-    const isInside = (path: string): boolean => `${path}/`.startsWith(`${from}/`);
-    for (const path of [...this.#directories].filter(isInside)) {
-      this.#directories.delete(path);
-      if (to !== undefined) this.#directories.add(to + path.slice(from.length));
-    }
-    for (const [path, inode] of [...this.#names].filter(([name]) => isInside(name)))
-      this.#change({ from: path, to: to && to + path.slice(from.length), inode });
-    this.#commit(this.#changes);
   }
 
   syncNow(inode: Inode): void {
@@ -324,29 +260,8 @@ export class SimulatedDisk {
 
   /** Makes the names of one directory durable, or those of all. */
   syncNamesNow(directory: string | undefined): void {
-    const covered = this.#changes.filter((change) => directory === undefined || touches(change, directory));
-    if (covered.length > 0 && !this.#faults.lies()) this.#commit(covered);
-  }
-
-  #commit(covered: readonly NameChange[]): void {
-    for (const change of covered) this.#applyDurably(change);
-    this.#changes = this.#changes.filter((change) => !covered.includes(change));
-  }
-
-  #change(change: NameChange): void {
-    if (change.from !== undefined) this.#names.delete(change.from);
-    if (change.to !== undefined) {
-      this.#names.set(change.to, change.inode);
-      change.inode.path = change.to;
-    }
-    this.#changes.push(change);
-  }
-
-  #applyDurably(change: NameChange): void {
-    // By inode, not by `from`: a file whose earlier renaming was lost must not end up with two names.
-    for (const [path, inode] of this.#durableNames)
-      if (inode === change.inode) this.#durableNames.delete(path);
-    if (change.to !== undefined) this.#durableNames.set(change.to, change.inode);
+    const covered = this.names.pending(directory);
+    if (covered.length > 0 && !this.#faults.lies()) this.names.commit(covered);
   }
 
   #completeOn(inode: Inode, time: Nanos, actor: Actor, done: Done, error: DiskErrorCode | undefined): void {
@@ -386,14 +301,8 @@ export class SimulatedDisk {
     return this.#world.now + latency;
   }
 
-  #matching(file: string): Inode[] {
-    const found: Inode[] = [];
-    for (const [path, inode] of this.#durableNames) if (path.includes(file)) found.push(inode);
-    return found;
-  }
-
   #flip(file: string, bits: number): number {
-    const targets = this.#matching(file).filter((inode) => inode.durableSize > 0);
+    const targets = this.names.matching(file).filter((inode) => inode.durableSize > 0);
     if (targets.length === 0) return 0;
     for (let i = 0; i < bits; i++) {
       const inode = this.#chaos.pick(targets);
@@ -405,20 +314,10 @@ export class SimulatedDisk {
 
   #cut(file: string, bytes: number): number {
     let cut = 0;
-    for (const inode of this.#matching(file)) cut += inode.shorten(bytes);
+    for (const inode of this.names.matching(file)) cut += inode.shorten(bytes);
     this.#faults.count("bytesTruncated", cut);
     return cut;
   }
-}
-
-function parent(path: string): string {
-  const slash = path.lastIndexOf("/");
-  return slash < 0 ? "" : path.slice(0, slash);
-}
-
-function touches(change: NameChange, directory: string): boolean {
-  if (change.from !== undefined && parent(change.from) === directory) return true;
-  return change.to !== undefined && parent(change.to) === directory;
 }
 
 /** The event at which a sync that does not fail is complete. */

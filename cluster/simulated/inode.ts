@@ -20,7 +20,12 @@ export interface PendingSync {
 }
 
 export class Inode {
+  /** Its latest name. */
   path: string;
+  /** How many names it has. */
+  links = 0;
+  /** Of a directory: what the names of its entries begin with. */
+  readonly key: string | undefined;
   /** True time at which the last request asked for will be completed. */
   ready: Nanos = 0;
   /** Error of a write that nobody waited for; the next sync tells. */
@@ -36,8 +41,9 @@ export class Inode {
   #dirtyFrom = 0;
   #pending: PendingSync[] = [];
 
-  constructor(path: string) {
+  constructor(path: string, key?: string) {
     this.path = path;
+    this.key = key;
   }
 
   get size(): number {

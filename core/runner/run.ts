@@ -230,6 +230,7 @@ class Recording<Api> {
         span: Math.round((plan.faultInterval / 2) * SECOND),
         load: { from, until: from + duration },
         random: this.#stage.runtime.random.fork(fault.name),
+        hasSystemCalls: cluster.can.systemCalls !== undefined,
         ...(plan.target === undefined ? {} : { target: plan.target }),
       });
     });

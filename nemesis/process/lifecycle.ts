@@ -1,10 +1,11 @@
 /** Faults of processes: killed, stopped, frozen, restarted, and machines that lose their power. */
 import type { Cluster, Processes } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
-import type { Json, NodeId } from "../../core/history/op.ts";
+import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import { MILLISECOND, type Runtime } from "../../core/runtime/runtime.ts";
+import { atSystemCall, drawAim } from "../aimed/system-calls.ts";
 import { compactionEvidence } from "../consensus/admin.ts";
-import { type Damage, goOn, spanFault } from "../spans.ts";
+import { type Damage, goOn, type SpanFault, spanFault } from "../spans.ts";
 import { drawTarget, resolveTarget, type Target } from "../targets.ts";
 
 function processes(cluster: Cluster<unknown>): Processes {
@@ -20,17 +21,21 @@ export function powerOff(cluster: Cluster<unknown>, node: NodeId): Promise<Json>
   return power.off(node);
 }
 
-/** Takes the victims down by `down`, brings them back by `up`; each victim that was up counts as an effect. */
+/**
+ * Takes the victims down by `down`, brings them back by `up`; each victim that was up counts as an effect. `done` are
+ * the effects on victims that have just been taken down.
+ */
 async function outage(
   cluster: Cluster<unknown>,
   victims: readonly NodeId[],
   down: (processes: Processes, node: NodeId) => Promise<Json>,
   up: (processes: Processes, node: NodeId) => Promise<Json>,
+  done: { readonly [node: string]: Json } = {},
 ): Promise<Damage> {
   const ability = processes(cluster);
-  const hit = victims.filter((node) => ability.state(node) === "running");
-  const effects: { [node: string]: Json } = {};
-  for (const node of hit) effects[node] = await down(ability, node);
+  const hit = victims.filter((node) => node in done || ability.state(node) === "running");
+  const effects = { ...done };
+  for (const node of hit) if (!(node in done)) effects[node] = await down(ability, node);
   return {
     evidence: { nodes: hit, effects },
     bites: () => hit.length,
@@ -54,15 +59,55 @@ export function killAll(cluster: Cluster<unknown>, victims: readonly NodeId[]): 
 
 const anyone: readonly Target[] = ["one", "one", "minority", "majority", "leaders", "leaders", "all"];
 
+/** How long a node stays down before the startup that is to be interrupted. */
+const REBOOT: Nanos = 10 * MILLISECOND;
+
+/**
+ * A fault that ends processes at once. Where system calls are reported, it may wait for one: by time alone it could
+ * not come between two synchronous calls, and would hardly ever come between others.
+ */
+function abrupt(
+  down: (cluster: Cluster<unknown>, node: NodeId) => Promise<Json>,
+): Pick<SpanFault, "draw" | "begin"> {
+  return {
+    draw: (random, options) => ({
+      target: drawTarget(random, options, anyone),
+      ...drawAim(random.fork("aim"), options),
+    }),
+    async begin(cluster, value, random, runtime) {
+      const victims = await resolveTarget(String(value.target), cluster, random);
+      const strike = (done = {}): Promise<Damage> =>
+        outage(
+          cluster,
+          victims,
+          (_, node) => down(cluster, node),
+          (ability, node) => ability.start(node),
+          done,
+        );
+      const { systemCalls } = cluster.can;
+      if (systemCalls === undefined || value.aimMs === undefined) return strike();
+      const since = runtime.clock.monotonic();
+      if (value.atStartup === true) {
+        const { heal } = await strike();
+        await sleep(runtime, REBOOT);
+        await heal();
+      }
+      const aim = { victims, patience: Number(value.aimMs) * MILLISECOND, random: random.fork("aim") };
+      const hit = await atSystemCall(systemCalls, aim, runtime, (node) => down(cluster, node));
+      const { evidence, heal } = await strike(hit && { [hit.call.node]: await hit.effect });
+      const waitedMs = Math.round((runtime.clock.monotonic() - since) / MILLISECOND);
+      return { evidence: { ...evidence, waitedMs, ...(hit && { afterSystemCall: { ...hit.call } }) }, heal };
+    },
+  };
+}
+
 export const kill: Fault = spanFault({
   name: "kill",
   summary: "kills processes (SIGKILL) and restarts them later; the page cache survives",
   needs: ["processes"],
   colour: "#c0392b",
   stretch: 0.5,
-  draw: (random, options) => ({ target: drawTarget(random, options, anyone) }),
-  begin: async (cluster, value, random) =>
-    killAll(cluster, await resolveTarget(String(value.target), cluster, random)),
+  ...abrupt((cluster, node) => processes(cluster).kill(node)),
 });
 
 /** A compaction is answered before it is applied. */
@@ -123,14 +168,7 @@ export const power: Fault = spanFault({
   needs: ["processes", "power"],
   colour: "#641e16",
   stretch: 0.5,
-  draw: (random, options) => ({ target: drawTarget(random, options, anyone) }),
-  begin: async (cluster, value, random) =>
-    outage(
-      cluster,
-      await resolveTarget(String(value.target), cluster, random),
-      (_ability, node) => powerOff(cluster, node),
-      (ability, node) => ability.start(node),
-    ),
+  ...abrupt(powerOff),
 });
 
 /**

@@ -1,12 +1,15 @@
 /** The many forms in which `node:fs` takes its arguments. */
 import { constants } from "node:fs";
-import { posix } from "node:path";
 import { fileURLToPath } from "node:url";
-import { invalid } from "./errors.ts";
+import { types } from "node:util";
+import { Errno, invalid } from "./errors.ts";
+import { OWNER } from "./stats.ts";
+import type { Attributes } from "./tree.ts";
 
 export interface Path {
   /** As the program wrote it, for errors. */
   readonly given: string;
+  /** With its dots, whose meaning depends on symbolic links. */
   readonly absolute: string;
 }
 
@@ -22,6 +25,11 @@ export interface Options {
   readonly errorOnExist?: boolean;
   readonly filter?: (from: string, to: string) => unknown;
   readonly withFileTypes?: boolean;
+  readonly dereference?: boolean;
+  readonly verbatimSymlinks?: boolean;
+  readonly preserveTimestamps?: boolean;
+  readonly persistent?: boolean;
+  readonly interval?: number;
   readonly bigint?: boolean;
   readonly throwIfNoEntry?: boolean;
 }
@@ -33,7 +41,7 @@ export function pathOf(value: unknown, cwd: string): Path {
   else if (typeof (value as URL | undefined)?.href === "string") given = fileURLToPath((value as URL).href);
   else throw invalid("path", "of type string or an instance of Buffer or URL");
   if (given.includes("\0")) throw invalid("path", "without null bytes", "ERR_INVALID_ARG_VALUE");
-  return { given, absolute: given === "" ? "" : posix.resolve(cwd, given) };
+  return { given, absolute: given === "" || given.startsWith("/") ? given : `${cwd}/${given}` };
 }
 
 export function optionsOf(value: unknown): Options {
@@ -72,17 +80,33 @@ export function flagsOf(value: unknown, otherwise: string): number {
   );
 }
 
-export function modeOf(value: unknown, otherwise: number): number {
-  return typeof value === "string"
-    ? Number.parseInt(value, 8)
-    : typeof value === "number"
-      ? value
-      : otherwise;
+export function modeOf(value: unknown, otherwise?: number): number {
+  const mode = value ?? otherwise;
+  if (typeof mode === "string") {
+    if (!/^[0-7]+$/.test(mode))
+      throw invalid("mode", "an integer or an octal string", "ERR_INVALID_ARG_VALUE");
+    return Number.parseInt(mode, 8);
+  }
+  if (typeof mode !== "number") throw invalid("mode", "of type number");
+  if (mode !== mode >>> 0) throw invalid("mode", "a 32-bit unsigned integer", "ERR_OUT_OF_RANGE");
+  return mode;
 }
 
-/** Milliseconds, from a date or from seconds. */
-export function timeOf(value: unknown): number {
-  return typeof value === "object" ? Number(value) : Number(value) * 1_000;
+/** Each is a date, or seconds. */
+export function timesOf(atime: unknown, mtime: unknown): Attributes {
+  const [atimeMs = 0, mtimeMs = 0] = [atime, mtime].map((time) => {
+    if (types.isDate(time)) return time.getTime();
+    if ((typeof time !== "number" && typeof time !== "string") || !Number.isFinite(Number(time)))
+      throw invalid("time", "an instance of Date or a time in seconds");
+    return typeof time === "number" && time < 0 ? Date.now() : Math.round(Number(time) * 1e6) / 1e3;
+  });
+  return { atimeMs, mtimeMs };
+}
+
+/** Only root can give a file away. */
+export function ownerOf(uid: unknown, gid: unknown): Attributes {
+  if ([uid, gid].some((id) => id !== OWNER && id !== -1)) throw new Errno("EPERM");
+  return {};
 }
 
 /** Undefined stands for the position of the descriptor. */

@@ -1,40 +1,52 @@
-/** The open files of one incarnation. */
+/** The open files of one process, and the system calls on them. */
 import { constants } from "node:fs";
-import type { SimulatedDisk } from "../../simulated/disk.ts";
-import type { Inode } from "../../simulated/inode.ts";
+import { type Inode, PAGE } from "../../simulated/inode.ts";
 import type { Transfer } from "./arguments.ts";
+import type { Device } from "./devices.ts";
 import { Errno, invalid } from "./errors.ts";
-import type { Kind, Metadata } from "./stats.ts";
-import type { Device, FileTree, Mounts } from "./tree.ts";
+import { existing, type Location, permit } from "./lookup.ts";
+import { type Caller, type FileTree, type Named, namedBy } from "./tree.ts";
+import type { Vnode } from "./volume.ts";
 
-export interface OpenFile {
-  readonly path: string;
-  readonly kind: Kind;
+export interface OpenFile extends Named {
+  readonly node: Vnode;
   readonly flags: number;
-  readonly metadata: Metadata;
-  readonly inode: Inode | undefined;
-  /** The inode is a copy of a file of this machine. */
-  readonly isReal: boolean;
+  /** Of a regular file. Not the node's inode if they are read from this machine. */
+  readonly contents: Inode | undefined;
   readonly device: Device | undefined;
   position: number;
 }
 
-const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_DIRECTORY } = constants;
+const {
+  O_RDONLY,
+  O_WRONLY,
+  O_RDWR,
+  O_CREAT,
+  O_EXCL,
+  O_TRUNC,
+  O_APPEND,
+  O_DIRECTORY,
+  O_NOFOLLOW,
+  R_OK,
+  W_OK,
+} = constants;
 /** Node has taken the descriptors before it. */
 const FIRST = 17;
+/** Files are kept in memory, holes included. */
+const LARGEST = 1 << 30;
 
 export const STANDARD_STREAMS = ["/dev/stdin", "/dev/stdout", "/dev/stderr"] as const;
 
 export class Descriptors {
   readonly #tree: FileTree;
-  readonly #disk: SimulatedDisk;
-  readonly #mounts: Mounts;
+  readonly #caller: Caller;
+  readonly #devices: ReadonlyMap<string, Device>;
   readonly #open = new Map<number, OpenFile>();
 
-  constructor(tree: FileTree, mounts: Mounts) {
+  constructor(tree: FileTree, caller: Caller, devices: ReadonlyMap<string, Device>) {
     this.#tree = tree;
-    this.#disk = mounts.disk;
-    this.#mounts = mounts;
+    this.#caller = caller;
+    this.#devices = devices;
     for (const [fd, path] of STANDARD_STREAMS.entries()) this.#open.set(fd, this.#opened(path, O_RDWR, 0));
   }
 
@@ -59,64 +71,107 @@ export class Descriptors {
   }
 
   read(file: OpenFile, { bytes, position }: Transfer): number {
+    const { node, contents, device } = file;
     if ((file.flags & O_WRONLY) !== 0) throw new Errno("EBADF");
-    if (file.device !== undefined) return file.device.read(bytes);
-    if (file.inode === undefined) throw new Errno("EISDIR");
+    if (device !== undefined) return device.read(bytes);
+    if (contents === undefined) throw new Errno("EISDIR");
     const from = position ?? file.position;
-    if (!file.isReal) this.#disk.mayFail("read");
-    const found = file.inode.contents(from, from + bytes.length);
+    if (node.origin === undefined) this.#caller.disk.mayFail("read");
+    const found = (node.origin === undefined ? node.inode : contents).contents(from, from + bytes.length);
     bytes.set(found);
     if (position === undefined) file.position += found.length;
+    this.#tree.accessed(node);
     return found.length;
   }
 
   write(file: OpenFile, { bytes, position }: Transfer): number {
     if (!writes(file.flags)) throw new Errno("EBADF");
     file.device?.write(bytes);
-    const { inode } = file;
+    const inode = file.contents;
     if (inode === undefined || bytes.length === 0) return bytes.length;
     const at = (file.flags & O_APPEND) !== 0 ? inode.size : (position ?? file.position);
-    this.#disk.mayFail(at + bytes.length > inode.size ? "grow" : "change");
-    if (at > inode.size) inode.truncate(at);
-    const within = Math.min(bytes.length, inode.size - at);
-    if (within > 0) inode.overwrite(at, bytes.subarray(0, within));
-    inode.append(bytes.subarray(within));
-    if (position === undefined) file.position = at + bytes.length;
-    file.metadata.mtimeMs = this.#mounts.nowMs();
+    const end = at + bytes.length;
+    this.#requireRoom(end);
+    this.#caller.disk.mayFail(end > inode.size ? "grow" : "change");
+    if (position === undefined) file.position = end;
+    this.#modified(file);
+    // Linux copies page by page, and gives up between two if the process is killed.
+    const cut = Math.max(0, end - 1 - ((end - 1) % PAGE) - at);
+    if (cut > 0) {
+      store(inode, at, bytes.subarray(0, cut));
+      this.#caller.called("partial write", file.path);
+      if (!this.#caller.alive) return cut;
+    }
+    store(inode, at + cut, bytes.subarray(cut));
+    this.#caller.called("write", file.path);
     return bytes.length;
   }
 
   truncate(file: OpenFile, size: number): void {
-    if (file.inode === undefined || !writes(file.flags)) throw new Errno("EINVAL");
-    this.#disk.mayFail("change");
-    file.inode.truncate(size);
-    file.metadata.mtimeMs = this.#mounts.nowMs();
+    if (file.contents === undefined || !writes(file.flags)) throw new Errno("EINVAL");
+    this.#resize(file, size);
+  }
+
+  #resize(file: OpenFile, size: number): void {
+    this.#requireRoom(size);
+    this.#caller.disk.mayFail("change");
+    file.node.inode.truncate(size);
+    this.#modified(file);
+    this.#caller.called("truncate", file.path);
+  }
+
+  #modified(file: OpenFile): void {
+    const { node } = file;
+    node.mtimeMs = node.ctimeMs = this.#tree.nowMs();
+    this.#tree.volume.notify("modify", file.dentry.name, node);
+  }
+
+  #requireRoom(size: number): void {
+    if (size > LARGEST)
+      this.#caller.refuse("a file of more than 1 GiB", "make it smaller, or use --place processes");
   }
 
   #opened(path: string, flags: number, mode: number): OpenFile {
     const tree = this.#tree;
-    const found = (flags & O_CREAT) !== 0 ? tree.find(path) : tree.get(path);
-    if (found !== undefined && (flags & O_CREAT) !== 0 && (flags & O_EXCL) !== 0) throw new Errno("EEXIST");
-    if (found?.kind === "directory" && writes(flags)) throw new Errno("EISDIR");
-    if (found?.kind !== "directory" && (flags & O_DIRECTORY) !== 0) throw new Errno("ENOTDIR");
-    const isNew = found === undefined || (found.real !== undefined && writes(flags));
-    const entry = isNew ? ({ kind: "file", inode: tree.create(path, mode) } as const) : found;
-    const isReal = entry.kind === "file" && entry.real !== undefined;
-    const file: OpenFile = {
-      path,
-      kind: entry.kind,
+    const has = (flag: number): boolean => (flags & flag) === flag;
+    const isExclusive = has(O_CREAT | O_EXCL);
+    const follow = has(O_NOFOLLOW) ? "before-slash" : "always";
+    const at = tree.locate(path, isExclusive || (has(O_CREAT) && path.endsWith("/")) ? "never" : follow);
+    if (has(O_CREAT) && at.isDirectory && !/^\.\.?$/.test(at.entry)) throw new Errno("EISDIR");
+    if (has(O_CREAT) && (at.node === undefined || isExclusive))
+      return this.#fileAt(at, tree.create("create", at, "file", mode & 0o7777), flags);
+    const node = existing(at);
+    const changes = writes(flags) || has(O_TRUNC);
+    if (node.kind !== "directory" && has(O_DIRECTORY)) throw new Errno("ENOTDIR");
+    if (node.kind === "directory" && (changes || has(O_CREAT))) throw new Errno("EISDIR");
+    if (node.kind === "symlink") throw new Errno("ELOOP");
+    permit(node, (has(O_WRONLY) ? 0 : R_OK) | (changes ? W_OK : 0));
+    if (node.kind === "socket") throw new Errno("ENXIO");
+    if (changes) tree.volume.copyUp(node);
+    const file = this.#fileAt(at, node, flags);
+    if (has(O_TRUNC) && node.kind === "file") this.#resize(file, 0);
+    return file;
+  }
+
+  #fileAt(at: Location, node: Vnode, flags: number): OpenFile {
+    return {
+      ...namedBy(at, node),
+      node,
       flags,
-      metadata: tree.metadataOf(path, entry),
-      inode: "inode" in entry ? entry.inode : isReal ? tree.load(path) : undefined,
-      isReal,
-      device: entry.kind === "device" ? entry.device : undefined,
+      contents: node.kind === "file" ? this.#tree.volume.contentsOf(node) : undefined,
+      device: node.kind === "device" ? this.#devices.get(node.target) : undefined,
       position: 0,
     };
-    if ((flags & O_TRUNC) !== 0 && writes(flags) && (file.inode?.size ?? 0) > 0) this.truncate(file, 0);
-    return file;
   }
 }
 
 function writes(flags: number): boolean {
   return (flags & (O_WRONLY | O_RDWR)) !== O_RDONLY;
+}
+
+function store(inode: Inode, at: number, bytes: Uint8Array): void {
+  if (at > inode.size) inode.truncate(at);
+  const within = Math.min(bytes.length, inode.size - at);
+  if (within > 0) inode.overwrite(at, bytes.subarray(0, within));
+  inode.append(bytes.subarray(within));
 }

@@ -3,7 +3,12 @@ import { StringDecoder } from "node:string_decoder";
 import { SDK_FILE } from "../../../core/assertions/antithesis.ts";
 import type { Random } from "../../../core/runtime/random.ts";
 import { STANDARD_STREAMS } from "./descriptors.ts";
-import type { Device } from "./tree.ts";
+
+export interface Device {
+  write(bytes: Uint8Array): void;
+  /** Fills `bytes`, and returns how many. */
+  read(bytes: Uint8Array): number;
+}
 
 /** For `sdkEnvironment`. */
 export const ASSERTION_DIRECTORY = "/dev/assertions";

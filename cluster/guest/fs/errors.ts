@@ -17,7 +17,12 @@ export function systemError(code: string, syscall: string, path?: string, dest?:
   const { errno, text } = known.get(code) ?? { errno: -1, text: "unknown error" };
   const paths = [path, dest].flatMap((each) => (each === undefined ? [] : [`'${each}'`])).join(" -> ");
   const error = new Error(`${code}: ${text}, ${syscall}${paths && ` ${paths}`}`);
-  return Object.assign(error, { errno, code, syscall }, path !== undefined && { path }, dest && { dest });
+  return Object.assign(
+    error,
+    { errno, code, syscall },
+    path !== undefined && { path },
+    dest !== undefined && { dest },
+  );
 }
 
 /** Runs `body` as the system call `syscall`. */

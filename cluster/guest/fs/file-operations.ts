@@ -7,29 +7,30 @@ import {
   modeOf,
   type Options,
   optionsOf,
+  ownerOf,
   type Path,
   positionOf,
   type Transfer,
-  timeOf,
+  timesOf,
   transferOf,
 } from "./arguments.ts";
 import type { Descriptors, OpenFile } from "./descriptors.ts";
 import { call, systemError } from "./errors.ts";
-import { statsOf } from "./stats.ts";
+import { sizeOf, statsOf } from "./stats.ts";
 import type { Barrier, Steps } from "./steps.ts";
-
-export const UMASK = 0o022;
+import type { Attributes, FileTree } from "./tree.ts";
 
 export interface FileContext {
+  readonly tree: FileTree;
   readonly descriptors: Descriptors;
   path(value: unknown): Path;
   /** Makes an open file or directory durable. */
-  barrier(file: OpenFile): Barrier | undefined;
+  barrier(file: OpenFile): Barrier;
 }
 
 export type Operations = { readonly [name: string]: (...given: unknown[]) => Steps<unknown> };
 
-export function fileOperations({ descriptors, path, barrier }: FileContext): Operations {
+export function fileOperations({ tree, descriptors, path, barrier }: FileContext): Operations {
   function* on<T>(syscall: string, fd: unknown, body: (file: OpenFile) => T): Steps<T> {
     yield;
     return call(syscall, [], () => body(descriptors.get(fd)));
@@ -38,13 +39,14 @@ export function fileOperations({ descriptors, path, barrier }: FileContext): Ope
   function* open(target: unknown, flags?: unknown, mode?: unknown): Steps<number> {
     const name = path(target);
     const how = flagsOf(flags, "r");
+    const permissions = modeOf(mode, 0o666);
     yield;
-    return call("open", [name], () => descriptors.open(name.absolute, how, modeOf(mode, 0o666) & ~UMASK));
+    return call("open", [name], () => descriptors.open(name.absolute, how, permissions));
   }
 
   function* fsync(fd: unknown, syscall = "fsync"): Steps {
     const file = yield* on(syscall, fd, (file) => file);
-    if (file.kind === "device") throw systemError("EINVAL", syscall);
+    if (file.node.kind === "device") throw systemError("EINVAL", syscall);
     try {
       yield barrier(file);
     } catch (error) {
@@ -56,7 +58,7 @@ export function fileOperations({ descriptors, path, barrier }: FileContext): Ope
     const file = yield* on("write", fd, (file) => file);
     const written = call("write", [], () => descriptors.write(file, transfer));
     // O_SYNC includes this bit.
-    if ((file.flags & constants.O_DSYNC) !== 0 && file.kind === "file") yield* fsync(fd, "write");
+    if ((file.flags & constants.O_DSYNC) !== 0 && file.node.kind === "file") yield* fsync(fd, "write");
     return written;
   }
 
@@ -87,7 +89,8 @@ export function fileOperations({ descriptors, path, barrier }: FileContext): Ope
         const chunk = ("then" in next ? yield Promise.resolve(next) : next) as IteratorResult<unknown>;
         if (chunk.done === true) break;
         abortBy(options);
-        yield* put(fd, { bytes: bytesOf(chunk.value, options.encoding), position: undefined });
+        const bytes = bytesOf(chunk.value, options.encoding);
+        if (bytes.length > 0) yield* put(fd, { bytes, position: undefined });
       }
       if (options.flush === true) yield* fsync(fd);
     });
@@ -97,7 +100,7 @@ export function fileOperations({ descriptors, path, barrier }: FileContext): Ope
     const options = optionsOf(given);
     return using(target, "r", options, (fd) =>
       on("read", fd, (file) => {
-        const room = Buffer.alloc(Math.max(0, (file.inode?.size ?? 0) - file.position));
+        const room = Buffer.alloc(Math.max(0, sizeOf(file.node) - file.position));
         const bytes = room.subarray(0, descriptors.read(file, { bytes: room, position: undefined }));
         return options.encoding && options.encoding !== "buffer" ? bytes.toString(options.encoding) : bytes;
       }),
@@ -106,6 +109,29 @@ export function fileOperations({ descriptors, path, barrier }: FileContext): Ope
 
   const ftruncate = (fd: unknown, size?: unknown): Steps =>
     on("ftruncate", fd, (file) => descriptors.truncate(file, Math.max(0, Number(size ?? 0))));
+
+  const change = (syscall: string, fd: unknown, attributes: () => Attributes): Steps =>
+    on(syscall, fd, (file) => tree.change(syscall, file.node, file, attributes()));
+
+  /** As libuv does it: the target is written in place, and removed after an error. */
+  function copyFile(from: Path, to: Path, isExclusive: boolean): Steps {
+    return using(from.absolute, "r", {}, function* (source) {
+      const { node } = descriptors.get(source);
+      const flag = constants.O_WRONLY | constants.O_CREAT | (isExclusive ? constants.O_EXCL : 0);
+      yield* using(to.absolute, "w", { flag, mode: node.mode }, function* (target) {
+        if (descriptors.get(target).node === node) return;
+        try {
+          yield* ftruncate(target, 0);
+          yield* change("fchmod", target, () => ({ mode: node.mode }));
+          yield* writeFile(target, yield* readFile(source), undefined, "w");
+        } catch (error) {
+          yield;
+          call("unlink", [], () => tree.unlink(to.absolute));
+          throw error;
+        }
+      });
+    });
+  }
 
   return {
     open,
@@ -145,23 +171,20 @@ export function fileOperations({ descriptors, path, barrier }: FileContext): Ope
         position: positionOf(at),
       }),
     fstat: (fd, options) =>
-      on("fstat", fd, ({ kind, inode, metadata }) =>
-        statsOf(kind, inode?.size ?? 0, metadata, optionsOf(options).bigint),
-      ),
-    fchmod: (fd, mode) =>
-      on("fchmod", fd, ({ metadata }) => {
-        metadata.mode = modeOf(mode, 0) & 0o7777;
-      }),
-    fchown: (fd) => on("fchown", fd, () => undefined),
-    futimes: (fd, atime, mtime) =>
-      on("futime", fd, ({ metadata }) => {
-        Object.assign(metadata, { atimeMs: timeOf(atime), mtimeMs: timeOf(mtime) });
-      }),
+      on("fstat", fd, ({ node }) => statsOf(tree.volume, node, optionsOf(options).bigint)),
+    fchmod(fd, given) {
+      const mode = modeOf(given) & 0o7777;
+      return change("fchmod", fd, () => ({ mode }));
+    },
+    fchown: (fd, uid, gid) => change("fchown", fd, () => ownerOf(uid, gid)),
+    futimes(fd, atime, mtime) {
+      const times = timesOf(atime, mtime);
+      return change("futime", fd, () => times);
+    },
     *copyFile(source, target, mode) {
       const [from, to] = [path(source), path(target)];
-      const flag = (Number(mode ?? 0) & constants.COPYFILE_EXCL) !== 0 ? "wx" : "w";
       try {
-        yield* writeFile(to.absolute, yield* readFile(from.absolute), undefined, flag);
+        yield* copyFile(from, to, (Number(mode ?? 0) & constants.COPYFILE_EXCL) !== 0);
       } catch (error) {
         const { code, syscall } = error as NodeJS.ErrnoException;
         throw syscall === undefined ? error : systemError(String(code), "copyfile", from.given, to.given);

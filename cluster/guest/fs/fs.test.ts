@@ -11,7 +11,11 @@ function machine(seed, syncsDirectories = false) {
   const world = new World(seed);
   const disk = new SimulatedDisk(world, world.lane(0, 0), world.random.fork("disk"));
   const asserted = [];
-  const { fs, promises } = createFs({
+  const guest = {
+    umask: 0o022,
+    ahead: 0,
+    local: (make) => make(guest),
+    called() {},
     runtime: world.tester,
     disk,
     directory: "/data",
@@ -26,7 +30,8 @@ function machine(seed, syncsDirectories = false) {
     refuse(what) {
       throw new Error(`refused: ${what}`);
     },
-  });
+  };
+  const { fs, promises } = createFs(guest);
   return { world, disk, fs, promises, asserted };
 }
 
@@ -115,8 +120,9 @@ it("changes no file of this machine, and refuses what it does not simulate", () 
     ["fresh", "old"],
     [],
   ]);
-  expect(() => fs.unlinkSync(old)).toThrow(/refused: removing/);
-  expect(() => fs.watch(".")).toThrow("refused: fs.watch");
+  fs.renameSync(old, "moved");
+  expect([fs.readdirSync(home), fs.statSync("moved").size]).toEqual([["fresh"], 18]);
+  expect(() => fs.openAsBlob(fresh)).toThrow("refused: fs.openAsBlob");
   expect([real.readFileSync(old, "utf8"), real.readdirSync(home)]).toEqual(["real", ["old"]]);
 });
 

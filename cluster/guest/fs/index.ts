@@ -1,6 +1,8 @@
 /** `node:fs` and `node:fs/promises` of a guest: each operation in its synchronous, callback and promise form. */
 import real from "node:fs";
+import { posix } from "node:path";
 import { promisify } from "node:util";
+import { pathOf } from "./arguments.ts";
 import { invalid } from "./errors.ts";
 import type { Operations } from "./file-operations.ts";
 import { Dir, fileHandle, type Perform, withBuffer } from "./handles.ts";
@@ -18,20 +20,16 @@ const TRANSFERS: { readonly [name: string]: readonly [count: string, data: strin
   write: ["bytesWritten", "buffer"],
   writev: ["bytesWritten", "buffers"],
 };
-/** What is not named here or simulated is refused all the same. */
-const REMEDIES: readonly (readonly [RegExp, string])[] = [
-  [/watch/i, "read the file on a timer"],
-  [/^(?:sym)?link/, "copy or rename the file; for a lock, open it with the flag wx"],
-  [/^glob/, "use readdir with recursive"],
-];
 
 export function createFs(guest: FsProcess): { readonly fs: Exports; readonly promises: Exports } {
-  const { operations, scheduler } = fileSystemOf(guest);
+  const { operations, scheduler, watchers } = guest.local(fileSystemOf);
+  const { changes, ...watching } = watchers;
   const { constants, Stats, Dirent } = real;
   const { F_OK, R_OK, W_OK, X_OK } = constants;
-  const promises: Exports = { ...refusals(guest, "fs.promises", real.promises), constants };
+  const promises: Exports = { ...refusals(guest, "fs.promises", real.promises), constants, watch: changes };
   const fs: Exports = {
     ...refusals(guest, "fs", real),
+    ...watching,
     constants,
     F_OK,
     R_OK,
@@ -53,10 +51,8 @@ export function createFs(guest: FsProcess): { readonly fs: Exports; readonly pro
     );
 
   function now(name: string, given: unknown[]): unknown {
-    // A guest may catch what `process.exit` throws.
-    if (!guest.alive) throw new Error("the process has ended");
     try {
-      return guest.adopt(runNow(stepsOf(name, given)));
+      return guest.adopt(runNow(stepsOf(name, given), scheduler));
     } catch (error) {
       throw guest.adopt(error);
     }
@@ -100,8 +96,13 @@ export function createFs(guest: FsProcess): { readonly fs: Exports; readonly pro
   const exists = (path: unknown, callback: (found: boolean) => void): void =>
     guest.after(scheduler.latency(), () => callback(existsSync(path)));
   promisifyAs(exists, (resolve, _, [path]) => exists(path, resolve));
-  for (const realpath of [fs.realpath, fs.realpathSync])
-    Object.assign(realpath as object, { native: realpath });
+  // Only the native forms leave ".." to the kernel.
+  for (const name of ["realpath", "realpathSync"]) {
+    const native = fs[name] as (...given: unknown[]) => unknown;
+    const lexical = (path: unknown, ...rest: unknown[]): unknown =>
+      native(posix.resolve(guest.cwd, pathOf(path, guest.cwd).given), ...rest);
+    fs[name] = Object.assign(lexical, { native });
+  }
   const { ReadStream: FileReadStream, WriteStream: FileWriteStream } = streams;
   return {
     fs: Object.assign(fs, streams, { exists, existsSync, FileReadStream, FileWriteStream }),
@@ -109,16 +110,17 @@ export function createFs(guest: FsProcess): { readonly fs: Exports; readonly pro
   };
 }
 
+/** For all functions and classes of a module. Those that are simulated take their places. */
 function refusals(guest: FsProcess, module: string, original: object): Exports {
   const functions = Object.entries(Object.getOwnPropertyDescriptors(original)).filter(
-    ([, { value }]) => typeof value === "function",
+    ([, { value, get }]) => typeof (value ?? get) === "function",
   );
-  return Object.fromEntries(
-    functions.map(([name]) => {
-      const remedy = REMEDIES.find(([pattern]) => pattern.test(name))?.[1] ?? "use another function of fs";
-      return [name, () => guest.refuse(`${module}.${name}`, remedy)];
-    }),
-  );
+  const refuser = (name: string) =>
+    function refused(): never {
+      const remedy = name.startsWith("glob") ? "use readdir with recursive" : "use another function of fs";
+      return guest.refuse(`${module}.${name}`, remedy);
+    };
+  return Object.fromEntries(functions.map(([name]) => [name, refuser(name)]));
 }
 
 function promisifyAs(

@@ -1,161 +1,142 @@
-/** The functions of `node:fs` on names and directories. */
-import { constants, readlinkSync } from "node:fs";
+/** The functions of `node:fs` on names and directories that take one system call. */
 import { posix } from "node:path";
 import type { Random } from "../../../core/runtime/random.ts";
-import { encoded, modeOf, type Options, optionsOf, type Path, timeOf } from "./arguments.ts";
-import { call, codeOf, Errno, systemError } from "./errors.ts";
-import { type Operations, UMASK } from "./file-operations.ts";
-import { direntOf, type Metadata, statsOf } from "./stats.ts";
+import { encoded, modeOf, type Options, optionsOf, ownerOf, type Path, timesOf } from "./arguments.ts";
+import { call, Errno } from "./errors.ts";
+import type { Operations } from "./file-operations.ts";
+import { Dir } from "./handles.ts";
+import { existing, type Follow, permit } from "./lookup.ts";
+import { direntOf, statsOf } from "./stats.ts";
 import type { Steps } from "./steps.ts";
-import type { FileTree } from "./tree.ts";
+import { type Attributes, type FileTree, namedBy } from "./tree.ts";
 
 export interface NameContext {
   readonly tree: FileTree;
   readonly random: Random;
   path(value: unknown): Path;
-  copyFile(from: string, to: string): Steps<unknown>;
 }
 
 const LETTERS = [..."abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"];
 const BLOCKS = 1 << 24;
 
-export function nameOperations({ tree, random, path, copyFile }: NameContext): Operations {
+export function nameOperations({ tree, random, path }: NameContext): Operations {
   function* at<T>(syscall: string, target: unknown, body: (absolute: string, given: string) => T): Steps<T> {
     const name = path(target);
     yield;
     return call(syscall, [name], () => body(name.absolute, name.given));
   }
 
-  const stat = (syscall: string) => (target: unknown, given?: unknown) =>
+  function* between(
+    syscall: string,
+    source: unknown,
+    target: unknown,
+    body: (from: Path, to: string) => void,
+  ): Steps {
+    const [from, to] = [path(source), path(target)];
+    yield;
+    call(syscall, [from, to], () => body(from, to.absolute));
+  }
+
+  const stat = (syscall: string, follow: Follow) => (target: unknown, given?: unknown) =>
     at(syscall, target, (name) => {
       const { bigint, throwIfNoEntry } = optionsOf(given);
-      const entry = throwIfNoEntry === false ? tree.find(name) : tree.get(name);
-      if (entry === undefined) return undefined;
-      const size = "inode" in entry ? entry.inode.size : entry.kind === "file" ? entry.real.size : 4096;
-      return statsOf(entry.kind, size, tree.metadataOf(name, entry), bigint);
+      try {
+        return statsOf(tree.volume, tree.get(name, follow), bigint);
+      } catch (error) {
+        if (throwIfNoEntry === false && error instanceof Errno && error.code === "ENOENT") return undefined;
+        throw error;
+      }
     });
 
-  const change = (syscall: string, target: unknown, fields: Partial<Metadata>): Steps =>
+  const change = (syscall: string, follow: Follow, target: unknown, attributes: () => Attributes): Steps =>
     at(syscall, target, (name) => {
-      Object.assign(tree.metadataOf(name, tree.get(name)), fields);
+      const location = tree.locate(name, follow);
+      const node = existing(location);
+      tree.change(syscall, node, namedBy(location, node), attributes());
     });
-  const utimes = (target: unknown, atime: unknown, mtime: unknown): Steps =>
-    change("utime", target, { atimeMs: timeOf(atime), mtimeMs: timeOf(mtime) });
 
-  /** Returns the first directory that it made. */
-  function makeAll(name: string, mode: number): string | undefined {
-    if (tree.find(name)?.kind === "directory") return undefined;
-    const parent = posix.dirname(name);
-    const first = name !== "" && tree.find(parent) === undefined ? makeAll(parent, mode) : undefined;
-    tree.makeDirectory(name, mode);
-    return first ?? name;
-  }
+  const utimes = (syscall: string, follow: Follow) => (target: unknown, atime: unknown, mtime: unknown) => {
+    const times = timesOf(atime, mtime);
+    return change(syscall, follow, target, () => times);
+  };
 
-  function* removeAll(name: string): Steps {
-    if (tree.find(name)?.kind !== "directory") return yield* at("unlink", name, (file) => tree.unlink(file));
-    for (const [child] of tree.list(name)) yield* removeAll(posix.join(name, child));
-    yield* at("rmdir", name, (directory) => tree.removeDirectory(directory));
-  }
-
-  function* rm(target: unknown, given: unknown): Steps {
-    const { force, recursive } = optionsOf(given);
-    const found = yield* at("lstat", target, (name) => ({
-      name,
-      entry: force ? tree.find(name) : tree.get(name),
-    }));
-    if (found.entry?.kind === "directory" && recursive !== true)
-      throw Object.assign(systemError("EISDIR", "rm", path(target).given), { code: "ERR_FS_EISDIR" });
-    try {
-      if (found.entry !== undefined) yield* removeAll(found.name);
-    } catch (error) {
-      if (codeOf(error) !== "ENOENT") throw error;
-    }
-  }
+  const makeDirectory = (syscall: string, target: unknown, mode: number): Steps =>
+    at(syscall, target, (name) => {
+      tree.create("mkdir", tree.locate(name, "never"), "directory", mode & 0o1777);
+    });
 
   function readdir(name: string, given: string, options: Options): unknown[] {
     const found: unknown[] = [];
     const directories = [""];
     for (const below of directories)
-      for (const [child, kind] of tree.list(posix.resolve(name, below))) {
-        if (options.recursive === true && kind === "directory") directories.push(posix.join(below, child));
-        found.push(
-          options.withFileTypes === true
-            ? direntOf(encoded(child, options), kind, below === "" ? given : posix.join(given, below))
-            : encoded(posix.join(below, child), options),
-        );
+      for (const [entry, { kind }] of tree.list(`${name}${below && `/${below}`}`)) {
+        const child = posix.join(below, entry);
+        if (options.withFileTypes === true)
+          found.push(
+            direntOf(encoded(entry, options), kind, below === "" ? given : posix.join(given, below)),
+          );
+        else found.push(encoded(child, options));
+        if (options.recursive !== true) continue;
+        // Node follows links unless it is asked for types.
+        const reached = options.withFileTypes === true ? kind : tree.find(`${name}/${child}`)?.kind;
+        if (reached === "directory") directories.push(child);
       }
     return found;
   }
 
-  function* cp(from: string, to: string, options: Options): Steps {
-    const wanted = options.filter?.(from, to) ?? true;
-    if (!(typeof wanted === "object" ? yield Promise.resolve(wanted) : wanted)) return;
-    const { kind } = yield* at("lstat", from, (name) => tree.get(name));
-    const { absolute } = path(to);
-    if (kind === "directory" && options.recursive !== true)
-      throw Object.assign(systemError("EISDIR", "cp", from), { code: "ERR_FS_EISDIR" });
-    yield* at("mkdir", kind === "directory" ? to : posix.dirname(to), (name) => makeAll(name, 0o755));
-    if (kind === "directory")
-      for (const [child] of tree.list(path(from).absolute))
-        yield* cp(posix.join(from, child), posix.join(to, child), options);
-    else if (options.force !== false || tree.find(absolute) === undefined) yield* copyFile(from, to);
-    else if (options.errorOnExist === true)
-      throw Object.assign(systemError("EEXIST", "cp", to), { code: "ERR_FS_CP_EEXIST" });
-  }
-
   return {
-    stat: stat("stat"),
-    lstat: stat("lstat"),
-    rm,
-    utimes,
-    lutimes: utimes,
-    chmod: (target, mode) => change("chmod", target, { mode: modeOf(mode, 0) & 0o7777 }),
-    chown: (target) => change("chown", target, {}),
-    lchown: (target) => change("lchown", target, {}),
-    unlink: (target) => at("unlink", target, (name) => tree.unlink(name)),
-    cp: (from, to, options) => cp(path(from).given, path(to).given, optionsOf(options)),
-    access: (target, mode) =>
-      at("access", target, (name) => {
-        const permitted = tree.metadataOf(name, tree.get(name)).mode;
-        if ((Number(mode ?? 0) & constants.X_OK) !== 0 && (permitted & 0o111) === 0)
-          throw new Errno("EACCES");
-      }),
-    *rename(source, target) {
-      const [from, to] = [path(source), path(target)];
-      yield;
-      call("rename", [from, to], () => tree.rename(from.absolute, to.absolute));
+    stat: stat("stat", "always"),
+    lstat: stat("lstat", "before-slash"),
+    utimes: utimes("utime", "always"),
+    lutimes: utimes("lutime", "before-slash"),
+    chmod(target, given) {
+      const mode = modeOf(given) & 0o7777;
+      return change("chmod", "always", target, () => ({ mode }));
     },
-    mkdir: (target, given) =>
-      at("mkdir", target, (name, relative) => {
-        const options: Options = typeof given === "object" ? (given ?? {}) : { mode: given as number };
-        const mode = modeOf(options.mode, 0o777) & ~UMASK;
-        if (options.recursive !== true) return tree.makeDirectory(name, mode);
-        const first = makeAll(name, mode);
-        return first && posix.join(relative, posix.relative(name, first));
+    chown: (target, uid, gid) => change("chown", "always", target, () => ownerOf(uid, gid)),
+    lchown: (target, uid, gid) => change("lchown", "before-slash", target, () => ownerOf(uid, gid)),
+    access: (target, mode) => at("access", target, (name) => permit(tree.get(name), Number(mode ?? 0))),
+    unlink: (target) => at("unlink", target, (name) => tree.unlink(name)),
+    rmdir: (target) => at("rmdir", target, (name) => tree.removeDirectory(name)),
+    rename: (source, target) =>
+      between("rename", source, target, (from, to) => tree.rename(from.absolute, to)),
+    link: (source, target) => between("link", source, target, (from, to) => tree.link(from.absolute, to)),
+    symlink: (source, target) =>
+      between("symlink", source, target, ({ given }, to) => {
+        if (given === "") throw new Errno("ENOENT");
+        tree.create("symlink", tree.locate(to, "never"), "symlink", 0o777, given);
       }),
+    mkdir: (target, mode) => makeDirectory("mkdir", target, modeOf(mode, 0o777)),
     *mkdtemp(prefix, options) {
       const name = `${path(prefix).given}${Array.from({ length: 6 }, () => random.pick(LETTERS)).join("")}`;
-      yield* at("mkdtemp", name, (absolute) => tree.makeDirectory(absolute, 0o700));
+      yield* makeDirectory("mkdtemp", name, 0o700);
       return encoded(name, optionsOf(options));
     },
-    rmdir: (target, options) =>
-      optionsOf(options).recursive === true
-        ? rm(target, options)
-        : at("rmdir", target, (name) => tree.removeDirectory(name)),
     readdir: (target, options) =>
       at("scandir", target, (name, given) => readdir(name, given, optionsOf(options))),
+    // Unlike `readdir`, it gives the entries in the order of a hash table.
+    opendir: (target, options) =>
+      at("opendir", target, (name, given) => {
+        const entries = readdir(name, given, { ...optionsOf(options), withFileTypes: true });
+        return new Dir(given, random.shuffle(entries) as ConstructorParameters<typeof Dir>[1]);
+      }),
     realpath: (target, options) =>
-      at("lstat", target, (name) => encoded(tree.realPath(name), optionsOf(options))),
+      at("realpath", target, (name) => {
+        const location = tree.locate(name);
+        existing(location);
+        return encoded(location.path, optionsOf(options));
+      }),
     readlink: (target, options) =>
       at("readlink", target, (name) => {
-        if (tree.get(name).real === undefined) throw new Errno("EINVAL");
-        return encoded(readlinkSync(name), optionsOf(options));
+        const node = tree.get(name, "before-slash");
+        if (node.kind !== "symlink") throw new Errno("EINVAL");
+        return encoded(node.target, optionsOf(options));
       }),
-    statfs: (target) =>
+    statfs: (target, options) =>
       at("statfs", target, (name) => {
         tree.get(name);
         const free = BLOCKS / 2;
-        return {
+        const numbers = {
           type: 0xef53,
           bsize: 4096,
           blocks: BLOCKS,
@@ -164,6 +145,8 @@ export function nameOperations({ tree, random, path, copyFile }: NameContext): O
           files: BLOCKS,
           ffree: free,
         };
+        const number = optionsOf(options).bigint === true ? BigInt : Number;
+        return Object.fromEntries(Object.entries(numbers).map(([field, value]) => [field, number(value)]));
       }),
   };
 }

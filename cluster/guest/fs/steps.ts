@@ -17,24 +17,31 @@ export interface Barrier {
 export type Steps<T = void> = Generator<Barrier | Promise<unknown> | undefined, T, unknown>;
 
 export interface Scheduler {
+  /** A fault may end the process within any step. */
+  alive(): boolean;
   /** How long the next system call takes. */
   latency(): Nanos;
   after(delay: Nanos, body: () => void): void;
 }
 
-export function runNow<T>(steps: Steps<T>): T {
-  let next = steps.next();
-  while (next.done !== true) {
-    try {
-      if (next.value instanceof Promise) throw invalid("data", "of type string or an instance of Buffer");
-      next.value?.now();
-    } catch (error) {
-      next = steps.throw(error);
+export function runNow<T>(steps: Steps<T>, { alive }: Scheduler): T {
+  let failure: unknown;
+  for (;;) {
+    // The program's stack is still there, and it may even catch this.
+    if (!alive()) throw new Error("the process has ended");
+    const next = failure === undefined ? steps.next() : steps.throw(failure);
+    if (next.done === true) {
+      if (alive()) return next.value;
       continue;
     }
-    next = steps.next();
+    failure = undefined;
+    try {
+      if (next.value instanceof Promise) throw invalid("data", "of type string or an instance of Buffer");
+      if (alive()) next.value?.now();
+    } catch (error) {
+      failure = error;
+    }
   }
-  return next.value;
 }
 
 /** What comes before the first step, the check of the arguments, runs at once and may throw. */
@@ -44,6 +51,7 @@ export function runLater<T>(
   done: (error: unknown, result?: T) => void,
 ): void {
   const resume = (error: unknown, value?: unknown): void => {
+    if (!scheduler.alive()) return;
     let next: ReturnType<Steps<T>["next"]>;
     try {
       next = error === undefined ? steps.next(value) : steps.throw(error);
@@ -51,6 +59,7 @@ export function runLater<T>(
       done(failure);
       return;
     }
+    if (!scheduler.alive()) return;
     if (next.done === true) done(null, next.value);
     else wait(next.value);
   };

@@ -1,85 +1,88 @@
 /** The file system of one incarnation: its operations, and what they cost and make durable. */
-import type { Dirent } from "node:fs";
 import type { Nanos } from "../../../core/history/op.ts";
 import { MICROSECOND, MILLISECOND, type Runtime } from "../../../core/runtime/runtime.ts";
 import type { Actor } from "../../../core/runtime/world.ts";
-import type { SimulatedDisk } from "../../simulated/disk.ts";
-import { optionsOf, type Path, pathOf } from "./arguments.ts";
+import { type Path, pathOf } from "./arguments.ts";
 import { Descriptors, type OpenFile } from "./descriptors.ts";
 import { devicesOf, type Outside } from "./devices.ts";
+import { call } from "./errors.ts";
 import { fileOperations, type Operations } from "./file-operations.ts";
-import { Dir } from "./handles.ts";
 import { nameOperations } from "./name-operations.ts";
-import type { Barrier, Scheduler, Steps } from "./steps.ts";
-import { FileTree, type Mounts } from "./tree.ts";
+import { recursiveOperations } from "./recursive-operations.ts";
+import { type SocketFiles, socketFiles } from "./sockets.ts";
+import type { Barrier, Scheduler } from "./steps.ts";
+import { type Caller, FileTree } from "./tree.ts";
+import { Volume } from "./volume.ts";
+import { type Watchers, type Watching, watchersOf } from "./watch.ts";
 
 /** What the file system needs of its process. */
-export interface FsProcess extends Outside {
+export interface FsProcess extends Outside, Caller, Watching {
   readonly runtime: Runtime;
-  readonly disk: SimulatedDisk;
   /** Where the disk is mounted. */
   readonly directory: string;
   readonly cwd: string;
-  readonly alive: boolean;
   /** Otherwise any fsync makes all names durable, as on ext4 and XFS. */
   readonly syncsDirectories: boolean;
   /** Keeps the process alive until the result is called, which runs `body` as the guest. */
   callback<Given extends unknown[]>(body: (...given: Given) => void): (...given: Given) => void;
   after(delay: Nanos, body: () => void): void;
-  /** Moves a value into the guest's realm. */
-  adopt<T>(value: T): T;
+  /** How long the process is still blocked. */
+  readonly ahead: Nanos;
+  /** The one value that `make` gives for this process. */
+  local<Value>(make: (guest: FsProcess) => Value): Value;
 }
 
 /** A call on Node's thread pool takes up to twice this, so calls that are not awaited can overtake each other. */
 const LATENCY: Nanos = 40 * MICROSECOND;
 
+/** The kernel stamps files with the time of its last tick, so two changes may get the same time. */
+const TICK_MS = 4;
+
 export interface FileSystem {
+  readonly tree: FileTree;
   readonly operations: Operations;
   readonly scheduler: Scheduler;
+  readonly watchers: Watchers;
+  readonly sockets: SocketFiles;
 }
 
+/** For `guest.local`. */
 export function fileSystemOf(guest: FsProcess): FileSystem {
   const { runtime, disk, directory } = guest;
   const random = runtime.random.fork("fs");
-  const mounts: Mounts = {
-    disk,
-    directory,
-    devices: devicesOf(guest, random.fork("devices")),
-    nowMs: () => runtime.clock.wall() / MILLISECOND,
-    refuse: (what, remedy) => guest.refuse(what, remedy),
-  };
-  const tree = new FileTree(mounts);
+  const devices = devicesOf(guest, random.fork("devices"));
+  const nowMs = (): number =>
+    Math.floor((runtime.clock.wall() + guest.ahead) / MILLISECOND / TICK_MS) * TICK_MS;
+  const tree = new FileTree(Volume.of(disk.names, directory, devices.keys()), guest, nowMs);
   const path = (value: unknown): Path => pathOf(value, guest.cwd);
-  const descriptors = new Descriptors(tree, mounts);
-  const files = fileOperations({ descriptors, path, barrier: (file) => barrierOf(guest, tree, file) });
-  const copyFile = files.copyFile as Operations[string];
-  const names = nameOperations({ tree, random: random.fork("names"), path, copyFile });
-  function* opendir(target: unknown, options: unknown): Steps<Dir> {
-    const entries = yield* (names.readdir as Operations[string])(target, {
-      ...optionsOf(options),
-      withFileTypes: true,
-    });
-    return new Dir(path(target).given, entries as Dirent[]);
-  }
+  const descriptors = new Descriptors(tree, guest, devices);
+  const simple = {
+    ...fileOperations({ tree, descriptors, path, barrier: (file) => barrierOf(guest, file) }),
+    ...nameOperations({ tree, random: random.fork("names"), path }),
+  };
   return {
-    operations: { ...files, ...names, opendir },
+    tree,
+    operations: { ...simple, ...recursiveOperations(simple, path) },
     scheduler: {
+      alive: () => guest.alive,
       latency: () => LATENCY + random.below(LATENCY) + disk.slowness(),
       after: (delay, body) => guest.after(delay, body),
     },
+    watchers: watchersOf(guest, tree, path),
+    sockets: socketFiles(tree, path),
   };
 }
 
-function barrierOf(guest: FsProcess, tree: FileTree, { inode, path, isReal }: OpenFile): Barrier | undefined {
-  if (isReal) return undefined;
+function barrierOf(guest: FsProcess, { node: { inode }, path }: OpenFile): Barrier {
   const { disk, runtime } = guest;
-  const name = tree.nameOf(path);
+  const { key } = inode;
   const commitNames = (): void => {
     if (!guest.syncsDirectories) disk.syncNamesNow(undefined);
-    else if (inode === undefined) disk.syncNamesNow(name);
+    else if (key !== undefined) disk.syncNamesNow(key);
+    guest.called("fsync", path);
   };
   const actor: Actor = {
-    name,
+    name: path,
     get alive() {
       return guest.alive;
     },
@@ -89,7 +92,7 @@ function barrierOf(guest: FsProcess, tree: FileTree, { inode, path, isReal }: Op
   };
   return {
     now() {
-      if (inode === undefined) disk.mayFail("change");
+      if (key !== undefined) disk.mayFail("change");
       else disk.syncNow(inode);
       commitNames();
     },
@@ -98,8 +101,22 @@ function barrierOf(guest: FsProcess, tree: FileTree, { inode, path, isReal }: Op
         if (error === undefined) commitNames();
         done(error);
       });
-      if (inode === undefined) disk.syncDirectory(name, actor, synced);
+      if (key !== undefined) disk.syncDirectory(key, actor, synced);
       else disk.sync(inode, actor, synced);
     },
   };
+}
+
+/** For `process.chdir`: the path without links. */
+export function directoryAt(guest: FsProcess, path: string): string {
+  const to = pathOf(path, guest.cwd);
+  try {
+    return call(
+      "chdir",
+      [{ given: guest.cwd }, to],
+      () => guest.local(fileSystemOf).tree.locate(to.absolute && `${to.absolute}/.`).path,
+    );
+  } catch (error) {
+    throw guest.adopt(error);
+  }
 }

@@ -1,187 +1,200 @@
-/**
- * The files that a guest sees: its simulated disk, over the files of this machine, which it can only read. Whatever it
- * writes, in its directory or anywhere else, goes to the disk; a file of this machine is copied there first.
- */
-import fs from "node:fs";
-import { posix } from "node:path";
+/** The system calls on names and attributes, with the errors of Linux in its order. Paths are absolute. */
+import { constants } from "node:fs";
 import type { SimulatedDisk } from "../../simulated/disk.ts";
-import { Inode } from "../../simulated/inode.ts";
 import { Errno } from "./errors.ts";
-import { type Kind, type Metadata, MetadataTable } from "./stats.ts";
+import { existing, type Follow, type Location, locate, permit } from "./lookup.ts";
+import { type Dentry, type Kind, nameIn, type Vnode, type Volume } from "./volume.ts";
 
-export interface Device {
-  write(bytes: Uint8Array): void;
-  /** Fills `bytes`, and returns how many. */
-  read(bytes: Uint8Array): number;
-}
-
-export type Entry =
-  | { readonly kind: "file"; readonly inode: Inode; readonly real?: undefined }
-  | { readonly kind: "file"; readonly real: fs.Stats }
-  | { readonly kind: "directory"; readonly real?: fs.Stats }
-  | { readonly kind: "device"; readonly device: Device; readonly real?: undefined };
-
-export interface Mounts {
+/** What system calls need of their process. */
+export interface Caller {
   readonly disk: SimulatedDisk;
-  /** Where the root of the disk is. */
-  readonly directory: string;
-  readonly devices: ReadonlyMap<string, Device>;
-  nowMs(): number;
+  readonly alive: boolean;
+  readonly umask: number;
+  /** The process may be dead afterwards. */
+  called(name: string, target: string): void;
   refuse(what: string, remedy: string): never;
 }
 
-/** The directory of the disk that holds what is written outside the node's own. */
-const ELSEWHERE = ".elsewhere";
-/** What is in these differs from run to run. */
-const HIDDEN = /^\/(?:proc|sys|dev)\//;
+export type Attributes = Partial<Pick<Vnode, "mode" | "atimeMs" | "mtimeMs">>;
+
+const { R_OK, W_OK } = constants;
 
 export class FileTree {
-  readonly #mounts: Mounts;
-  readonly #disk: SimulatedDisk;
-  readonly #metadata: MetadataTable;
+  readonly volume: Volume;
+  /** The time that files are stamped with. */
+  readonly nowMs: () => number;
+  readonly #caller: Caller;
 
-  constructor(mounts: Mounts) {
-    this.#mounts = mounts;
-    this.#disk = mounts.disk;
-    this.#metadata = MetadataTable.of(mounts.disk);
+  constructor(volume: Volume, caller: Caller, nowMs: () => number) {
+    this.volume = volume;
+    this.#caller = caller;
+    this.nowMs = nowMs;
   }
 
-  find(path: string): Entry | undefined {
-    const { devices, directory } = this.#mounts;
-    const device = devices.get(path);
-    if (device !== undefined) return { kind: "device", device };
-    if (path === "") return undefined;
-    const name = this.nameOf(path);
-    const inode = this.#disk.inodeOf(name);
-    if (inode !== undefined) return { kind: "file", inode };
-    const real = this.#real(path);
-    if (real?.isDirectory()) return { kind: "directory", real };
-    if (this.#disk.exists(name) || [directory, ...devices.keys()].some((each) => each.startsWith(`${path}/`)))
-      return { kind: "directory" };
-    return real?.isFile() ? { kind: "file", real } : undefined;
+  locate(path: string, follow: Follow = "always"): Location {
+    return locate(this.volume, path, follow);
   }
 
-  get(path: string): Entry {
-    const entry = this.find(path);
-    if (entry !== undefined) return entry;
-    if (path !== "") this.#requireDirectory(posix.dirname(path));
-    throw new Errno("ENOENT");
+  get(path: string, follow?: Follow): Vnode {
+    return existing(this.locate(path, follow));
   }
 
-  /** The path on the disk. */
-  nameOf(path: string): string {
-    const { directory } = this.#mounts;
-    return `${path}/`.startsWith(`${directory}/`)
-      ? path.slice(directory.length + 1)
-      : posix.join(ELSEWHERE, path).replace(/\/$/, "");
-  }
-
-  /** Files of this machine are as old as the epoch: their real times would make runs differ. */
-  metadataOf(path: string, entry: Entry): Metadata {
-    const key = "inode" in entry ? entry.inode : path;
-    const mode =
-      entry.real === undefined ? (entry.kind === "directory" ? 0o755 : 0o644) : entry.real.mode & 0o777;
-    return this.#metadata.get(key) ?? this.#metadata.create(key, mode, 0);
-  }
-
-  list(path: string): readonly (readonly [name: string, kind: Kind])[] {
-    const { real } = this.#requireDirectory(path);
-    const names = new Set([...this.#disk.list(this.nameOf(path)), ...(real ? fs.readdirSync(path) : [])]);
-    names.delete(ELSEWHERE);
-    return [...names].sort().flatMap((name) => {
-      const kind = this.find(posix.join(path, name))?.kind;
-      return kind === undefined ? [] : [[name, kind] as const];
-    });
-  }
-
-  /** A file of this machine, for reading: an inode that is on no disk. */
-  load(path: string): Inode {
-    const inode = new Inode(path);
+  /** Undefined instead of any error. */
+  find(path: string, follow?: Follow): Vnode | undefined {
     try {
-      inode.append(fs.readFileSync(path));
-    } catch {
-      throw new Errno("EACCES");
+      return this.get(path, follow);
+    } catch (error) {
+      if (error instanceof Errno) return undefined;
+      throw error;
     }
-    return inode;
   }
 
-  create(path: string, mode: number): Inode {
-    const copy = this.find(path)?.real === undefined ? undefined : this.load(path);
-    this.#prepareParent(path);
-    const inode = this.#disk.open(this.nameOf(path));
-    this.#metadata.create(inode, mode, this.#mounts.nowMs());
-    if (copy !== undefined) {
-      inode.append(copy.contents(0, copy.size));
-      inode.endSync(inode.beginSync());
-    }
-    return inode;
+  list(path: string): (readonly [entry: string, node: Vnode])[] {
+    const node = this.get(path);
+    if (node.kind !== "directory") throw new Errno("ENOTDIR");
+    permit(node, R_OK);
+    this.accessed(node);
+    return this.volume.entries(node);
   }
 
-  makeDirectory(path: string, mode: number): void {
-    if (this.find(path) !== undefined) throw new Errno("EEXIST");
-    this.#prepareParent(path);
-    this.#disk.makeDirectory(this.nameOf(path));
-    this.#metadata.create(path, mode, this.#mounts.nowMs());
+  /** As with the mount option relatime. */
+  accessed(node: Vnode): void {
+    if (node.atimeMs <= Math.max(node.mtimeMs, node.ctimeMs)) node.atimeMs = this.nowMs();
   }
 
-  removeDirectory(path: string): void {
-    if (this.list(path).length > 0) throw new Errno("ENOTEMPTY");
-    if (path === this.#mounts.directory) return;
-    this.#requireOwn(path);
-    this.#disk.moveDirectory(this.nameOf(path), undefined);
+  /** `target` is that of a symbolic link. */
+  create(syscall: string, at: Location, kind: Kind, mode: number, target = ""): Vnode {
+    this.#requireFree(at, kind);
+    this.#caller.disk.mayFail("grow");
+    const node = this.volume.create(
+      kind,
+      kind === "symlink" ? mode : mode & ~this.#caller.umask,
+      this.nowMs(),
+    );
+    node.target = target;
+    this.#move(undefined, at, node);
+    this.#caller.called(syscall, at.path);
+    return node;
+  }
+
+  link(source: string, path: string): void {
+    const node = this.get(source, "before-slash");
+    const at = this.locate(path, "never");
+    this.#requireFree(at, "file");
+    if (node.kind === "directory") throw new Errno("EPERM");
+    this.#caller.disk.mayFail("grow");
+    this.volume.notify("attrib", undefined, node);
+    this.#move(undefined, at, node);
+    this.#caller.called("link", at.path);
   }
 
   unlink(path: string): void {
-    if (this.get(path).kind === "directory") throw new Errno("EISDIR");
-    this.#requireOwn(path);
-    this.#disk.moveNow(this.nameOf(path), undefined);
+    const at = this.locate(path, "never");
+    const node = existing(at);
+    if (isDots(at) || at.isDirectory) throw new Errno("EISDIR");
+    permit(at.parent, W_OK);
+    if (node.kind === "directory") throw new Errno("EISDIR");
+    this.#remove("unlink", at, node);
   }
 
-  rename(from: string, to: string): void {
-    const isDirectory = this.get(from).kind === "directory";
-    const target = this.find(to);
-    if (from === to) return;
-    if (target !== undefined && isDirectory !== (target.kind === "directory"))
+  removeDirectory(path: string): void {
+    const at = this.locate(path, "never");
+    const { node } = at;
+    if (isDots(at)) throw new Errno(at.entry === "." ? "EINVAL" : "ENOTEMPTY");
+    if (node === undefined) throw new Errno("ENOENT");
+    permit(at.parent, W_OK);
+    if (node.kind !== "directory") throw new Errno("ENOTDIR");
+    this.#requireEmpty(node);
+    if (!isMountPoint(node)) this.#remove("rmdir", at, node);
+  }
+
+  rename(source: string, path: string): void {
+    const [from, to] = [this.locate(source, "never"), this.locate(path, "never")];
+    const [node, replaced] = [from.node, to.node];
+    if (isDots(from) || isDots(to) || isMountPoint(node) || isMountPoint(replaced)) throw new Errno("EBUSY");
+    if (node === undefined) throw new Errno("ENOENT");
+    const isDirectory = node.kind === "directory";
+    if (!isDirectory && (from.isDirectory || to.isDirectory)) throw new Errno("ENOTDIR");
+    if (to.path.startsWith(`${from.path}/`)) throw new Errno("EINVAL");
+    if (from.path.startsWith(`${to.path}/`)) throw new Errno("ENOTEMPTY");
+    if (node === replaced) return;
+    permit(from.parent, W_OK);
+    permit(to.parent, W_OK);
+    if (replaced !== undefined && isDirectory !== (replaced.kind === "directory"))
       throw new Errno(isDirectory ? "ENOTDIR" : "EISDIR");
-    if (isDirectory && to.startsWith(`${from}/`)) throw new Errno("EINVAL");
-    if (isDirectory && target !== undefined && this.list(to).length > 0) throw new Errno("ENOTEMPTY");
-    this.#requireOwn(from);
-    this.#prepareParent(to);
-    if (isDirectory) this.#disk.moveDirectory(this.nameOf(from), this.nameOf(to));
-    else this.#disk.moveNow(this.nameOf(from), this.nameOf(to));
+    if (isDirectory && from.parent !== to.parent) permit(node, W_OK);
+    if (isDirectory && replaced !== undefined) this.#requireEmpty(replaced);
+    this.#caller.disk.mayFail("change");
+    this.#move(from, to, node);
+    if (replaced !== undefined) this.#unlinked(replaced);
+    this.volume.notify("move-self", undefined, node);
+    this.#caller.called("rename", to.path);
   }
 
-  realPath(path: string): string {
-    return this.get(path).real === undefined ? path : fs.realpathSync(path);
+  change(syscall: string, node: Vnode, { dentry, path }: Named, attributes: Attributes): void {
+    this.#caller.disk.mayFail("change");
+    Object.assign(node, attributes, { ctimeMs: this.nowMs() });
+    this.volume.notify("attrib", dentry.name, node);
+    this.#caller.called(syscall, path);
   }
 
-  #real(path: string): fs.Stats | undefined {
-    if (HIDDEN.test(path) || !this.nameOf(path).startsWith(ELSEWHERE)) return undefined;
-    try {
-      return fs.statSync(path, { throwIfNoEntry: false });
-    } catch {
-      return undefined;
-    }
+  #remove(syscall: string, at: Location, node: Vnode): void {
+    this.#caller.disk.mayFail("change");
+    this.#move(at, undefined, node);
+    this.#unlinked(node);
+    this.#caller.called(syscall, at.path);
   }
 
-  #requireDirectory(path: string): Entry {
-    const entry = this.get(path);
-    if (entry.kind !== "directory") throw new Errno("ENOTDIR");
-    return entry;
+  #move(from: Location | undefined, to: Location | undefined, node: Vnode): void {
+    const { volume } = this;
+    const [source, target] = [from, to].map((at) => at && nameIn(at.parent, at.entry));
+    volume.names.changeInOrder(source, target, node.inode);
+    const dentry = source === undefined ? undefined : node.dentries?.get(source);
+    if (dentry !== undefined) node.dentries?.delete(dentry.name);
+    if (dentry !== undefined && target !== undefined)
+      node.dentries?.set(target, Object.assign(dentry, { name: target }));
+    node.ctimeMs = this.nowMs();
+    for (const at of [from, to]) if (at !== undefined) at.parent.mtimeMs = at.parent.ctimeMs = node.ctimeMs;
+    if (source !== undefined) volume.notify(target === undefined ? "delete" : "moved-from", source);
+    if (target !== undefined) volume.notify(source === undefined ? "create" : "moved-to", target);
   }
 
-  #prepareParent(path: string): void {
-    if (path === "") throw new Errno("ENOENT");
-    const parent = posix.dirname(path);
-    this.#requireDirectory(parent);
-    this.#disk.makeDirectory(this.nameOf(parent));
+  #unlinked(node: Vnode): void {
+    node.ctimeMs = this.nowMs();
+    if (node.kind !== "directory") this.volume.notify("attrib", undefined, node);
+    if (node.inode.links === 0) this.volume.notify("delete-self", undefined, node);
   }
 
-  #requireOwn(path: string): void {
-    if (this.#real(path) !== undefined || this.#mounts.devices.has(path))
-      this.#mounts.refuse(
-        `removing or renaming ${path}, a file of this machine,`,
-        "keep the node's data in its working directory, or delete that file before the run",
-      );
+  #requireFree({ parent, node, isDirectory }: Location, kind: Kind): void {
+    if (node !== undefined) throw new Errno("EEXIST");
+    if (isDirectory && kind !== "directory") throw new Errno("ENOENT");
+    permit(parent, W_OK);
   }
+
+  #requireEmpty(directory: Vnode): void {
+    if (this.volume.entries(directory).length > 0) throw new Errno("ENOTEMPTY");
+  }
+}
+
+/** How a file was reached. */
+export interface Named {
+  readonly dentry: Dentry;
+  readonly path: string;
+}
+
+export function namedBy(at: Location, node: Vnode): Named {
+  const name = isDots(at) ? node.inode.path : nameIn(at.parent, at.entry);
+  node.dentries ??= new Map();
+  const dentry = node.dentries.get(name) ?? { name };
+  node.dentries.set(name, dentry);
+  return { dentry, path: at.path };
+}
+
+function isDots({ entry }: Location): boolean {
+  return entry === "." || entry === "..";
+}
+
+/** The node's directory, which stays. */
+function isMountPoint(node: Vnode | undefined): boolean {
+  return node?.inode.key === "";
 }

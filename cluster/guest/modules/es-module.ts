@@ -1,7 +1,7 @@
 /** One ES module in one realm, or the view that ES modules have of any other. */
 import type { Method } from "../current.ts";
 import type { Link } from "./rewrite.ts";
-import type { Compiled } from "./sources.ts";
+import type { CompiledModule } from "./sources.ts";
 
 type Steps = Generator<void, void> | AsyncGenerator<void, void>;
 
@@ -19,6 +19,8 @@ export interface ModuleContext {
   readonly instantiate: Method;
   dependency(specifier: string): ImportedModule;
   dynamicImport(specifier: unknown): Promise<object>;
+  /** Runs the module's body, up to its first `await`. */
+  during(body: () => void): void;
 }
 
 /** CommonJS, JSON and Node's own modules: `default` is their exports, and each property of these has a name. */
@@ -44,14 +46,15 @@ export class ForeignModule implements ImportedModule {
 
 export class EsModule implements ImportedModule {
   readonly namespace = newNamespace();
-  readonly #code: Extract<Compiled, { format: "module" }>;
+  readonly #code: CompiledModule;
   #dependencies: readonly ImportedModule[] = [];
   #steps: Steps | undefined;
+  #during: ModuleContext["during"] | undefined;
   #started = false;
   #pending: Promise<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(code: Extract<Compiled, { format: "module" }>) {
+  constructor(code: CompiledModule) {
     this.#code = code;
   }
 
@@ -60,7 +63,8 @@ export class EsModule implements ImportedModule {
   }
 
   /** Loads what it imports and declares its exports. A cycle finds it before it is linked. */
-  link({ meta, instantiate, dependency, dynamicImport }: ModuleContext): void {
+  link({ meta, instantiate, dependency, dynamicImport, during }: ModuleContext): void {
+    this.#during = during;
     const { requests, names } = this.#code;
     this.#dependencies = requests.map(dependency);
     for (const [i, { isStatic, namespace }] of this.#dependencies.entries()) {
@@ -103,7 +107,10 @@ export class EsModule implements ImportedModule {
 
   #run(): Promise<void> | undefined {
     this.#exposeStars();
-    const step = this.#steps?.next();
+    let step: unknown;
+    this.#during?.(() => {
+      step = this.#steps?.next();
+    });
     return this.#code.awaits ? (step as Promise<unknown>).then(() => this.#settle()) : undefined;
   }
 

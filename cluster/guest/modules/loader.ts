@@ -1,64 +1,96 @@
 /** `require` and `import` for one incarnation. */
-import { builtinModules, createRequire, isBuiltin } from "node:module";
-import { dirname, join, relative, resolve } from "node:path";
+import { isBuiltin } from "node:module";
+import { dirname, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { UsageError } from "../../../core/plan.ts";
+import { runnerOf } from "../command.ts";
 import type { Method } from "../current.ts";
+import { startupCommand } from "../environment.ts";
+import { fileSystemOf } from "../fs/system.ts";
 import type { Guest } from "../guest.ts";
-import { REPLACE } from "../patches/refusals.ts";
+import { Addons } from "./addons.ts";
+import { createModuleClass, type ModuleClass } from "./commonjs.ts";
 import { EsModule, ForeignModule, type ImportedModule } from "./es-module.ts";
-import type { Compiled, Sources } from "./sources.ts";
+import { isolatePrototypes, notePrototypes } from "./prototypes.ts";
+import { IMPORT } from "./rewrite.ts";
+import { mappedStack } from "./source-maps.ts";
+import type { Compiled, CompiledModule, Sources } from "./sources.ts";
+import { type Dialect, isTypeScript } from "./typescript.ts";
 
-interface CommonJsModule {
-  readonly id: string;
-  readonly filename: string;
-  readonly path: string;
-  readonly paths: string[];
-  readonly parent: CommonJsModule | null;
-  readonly children: CommonJsModule[];
-  readonly require: Method;
-  exports: unknown;
-  loaded: boolean;
-}
+type How = "require" | "import";
 
-const HOOKS = ["register", "registerHooks", "_load", "_resolveFilename", "_findPath", "_nodeModulePaths"];
+/** Stands for the hooks of a runner, which the loader has built in. */
+const RUNNER = "node:[runner]";
 
 export class Loader {
+  readonly addons: Addons;
+  /** `node:module`. */
+  readonly Module: ModuleClass;
   readonly #guest: Guest;
   readonly #sources: Sources;
   readonly #makeBuiltin: (name: string) => unknown;
   readonly #builtins = new Map<string, unknown>();
-  /** `require.cache`. */
-  readonly #cache: { [file: string]: CommonJsModule } = Object.create(null);
   readonly #imported = new Map<string, ImportedModule>();
+  readonly #unhooked: readonly unknown[];
+  #dialect: Dialect = { runner: undefined, tsconfig: undefined };
   #main = "";
+  /** Code that may instrument Node's classes has run in this callback. */
+  #hasLoaded = false;
 
   constructor(guest: Guest, sources: Sources, makeBuiltin: (name: string) => unknown) {
     this.#guest = guest;
     this.#sources = sources;
     this.#makeBuiltin = makeBuiltin;
+    this.addons = new Addons(guest, sources.addons);
+    this.Module = createModuleClass(guest, {
+      resolve: (request, parent) => this.#resolve(request, parent, "require"),
+      builtin: (name) => this.builtin(name),
+      read: (file) => this.#read(file),
+      compile: (text, file) => {
+        const code = this.#compile(file, text);
+        if (code.format === "module") return { exports: this.#requireModule(file, code) };
+        return { wrapper: guest.evaluate(code.script) as Method };
+      },
+      importFrom: (file) => this.#importFrom(file),
+      register: (specifier) => {
+        if (!this.#useRunner(String(specifier)))
+          guest.refuse(
+            `module.register for ${specifier}`,
+            "use hooks of require, or compile the program beforehand",
+          );
+      },
+    });
+    this.#unhooked = [this.Module._load, this.Module.prototype.require];
   }
 
   /** Runs the program, and calls `loaded` when its main module has come to its end. */
   runMain(loaded: () => void): void {
     const guest = this.#guest;
-    const { main, preloads } = guest.command;
-    const origin = join(guest.cwd, "source" in main && main.isModule ? "[eval].mjs" : "[eval]");
     const failed = (error: unknown): void => {
       // A file that is missing or malformed is a mistake in the test's setup, not a bug that the test found.
-      if (/MODULE_NOT_FOUND$/.test(Object(error).code) || Object(error).isLoadFailure === true)
+      const isMistake = /MODULE_NOT_FOUND$/.test(Object(error).code) || Object(error).isLoadFailure === true;
+      if (error instanceof UsageError) guest.surroundings.scheduler.abort(error);
+      else if (isMistake && this.addons.causeOf(error) === undefined)
         guest.cannotStart(
           `cannot be loaded: ${String(Object(error).message).split("\n")[0]}${this.#hint(error)}`,
         );
       guest.uncaught(error);
     };
     try {
+      const { main, preloads, options, runner, tsconfig } = startupCommand(guest);
+      const origin = join(guest.cwd, "source" in main && main.isModule ? "[eval].mjs" : "[eval]");
+      const named = tsconfig ?? guest.process.env.TSX_TSCONFIG_PATH ?? guest.process.env.TS_NODE_PROJECT;
+      this.#dialect = { runner, tsconfig: named && resolve(guest.cwd, named) };
       this.#main = "file" in main ? this.#locate(resolve(guest.cwd, main.file), origin, "require") : origin;
+      if (runner !== undefined || isTypeScript(this.#main) || options.includes("--enable-source-maps"))
+        this.mapStacks();
+      // Code that `new Function` makes has no module to import from.
+      guest.realm.define(IMPORT, this.#importFrom(this.#main));
       const imports = preloads.filter(({ isModule }) => isModule);
       for (const { specifier, isModule } of preloads)
-        if (!isModule) this.#requireFrom(origin, null)(specifier);
-      if (imports.length === 0 && this.#compile(this.#main).format !== "module") {
-        this.#require(this.#main, null);
+        if (!isModule) this.Module.createRequire(origin)(specifier);
+      if (imports.length === 0 && this.#asModule(this.#main) === undefined) {
+        this.Module._load(this.#main, null, true);
         loaded();
         return;
       }
@@ -77,35 +109,28 @@ export class Loader {
   }
 
   builtin(specifier: string): unknown {
+    if (specifier === RUNNER) return {};
     if (!isBuiltin(specifier)) return undefined;
     const name = specifier.replace(/^node:/, "");
-    if (!this.#builtins.has(name)) this.#builtins.set(name, this.#makeBuiltin(name));
+    if (!this.#builtins.has(name)) {
+      this.#builtins.set(name, this.#makeBuiltin(name));
+      notePrototypes(name, this.#builtins.get(name));
+      this.#hasLoaded = true;
+    }
+    this.#hasLoaded ||=
+      !this.#unhooked.includes(this.Module._load) || !this.#unhooked.includes(this.Module.prototype.require);
     return this.#builtins.get(name);
   }
 
-  /** `node:module`. Ways into the loader are refused. */
-  moduleClass(): object {
-    const refuse = (name: string) => (): never =>
-      this.#guest.refuse(`module.${name}`, "compile the program beforehand");
-    function Module(): void {
-      refuse("Module")();
-    }
-    return Object.assign(Module, {
-      Module,
-      builtinModules,
-      isBuiltin,
-      createRequire: (from: string | URL) => {
-        const path = String(from).startsWith("file:") ? fileURLToPath(from) : String(from);
-        return this.#requireFrom(path.endsWith("/") ? `${path}index.js` : path, null);
-      },
-      ...Object.fromEntries(HOOKS.map((name) => [name, refuse(name)])),
-      syncBuiltinESMExports() {},
-      enableCompileCache: () => ({ status: 0 }),
-      findSourceMap() {},
-      globalPaths: [],
-      _cache: this.#cache,
-      _extensions: {},
-    });
+  /** A callback of the guest has ended. */
+  settle(): void {
+    if (this.#hasLoaded) isolatePrototypes(this.#guest);
+    this.#hasLoaded = false;
+  }
+
+  /** As `--enable-source-maps`. The stacks of findings are mapped in any case. */
+  mapStacks(): void {
+    Object.assign(this.#guest.globals.Error, { prepareStackTrace: mappedStack });
   }
 
   #hint(error: unknown): string {
@@ -115,7 +140,16 @@ export class Loader {
       : "; install it, or replace it (--set modules.NAME=FILE)";
   }
 
-  #resolve(specifier: string, parent: string, how: "require" | "import"): string {
+  /** Whether `specifier` names the hooks of a runner. */
+  #useRunner(specifier: string): boolean {
+    const runner = runnerOf(specifier);
+    if (runner === undefined) return false;
+    this.#dialect = { ...this.#dialect, runner: this.#dialect.runner ?? runner };
+    this.mapStacks();
+    return true;
+  }
+
+  #resolve(specifier: string, parent: string, how: How): string {
     let replacement: string | undefined;
     try {
       replacement = this.#sources.replacement(specifier, this.#main);
@@ -123,98 +157,77 @@ export class Loader {
       this.#guest.surroundings.scheduler.abort(error);
     }
     // A replacement may wrap the module that it replaces.
-    return replacement !== undefined && replacement !== parent
-      ? replacement
-      : this.#locate(specifier, parent, how);
+    if (replacement !== undefined && replacement !== parent) return replacement;
+    return specifier[0] !== "." && this.#useRunner(specifier) ? RUNNER : this.#locate(specifier, parent, how);
   }
 
   /** Modules on the simulated disk are found by their paths only. */
-  #locate(specifier: string, parent: string, how: "require" | "import"): string {
-    const path = /^\.{0,2}\//.test(specifier) ? resolve(dirname(parent), specifier) : "";
-    const isFile = (file: string): boolean => {
-      const name = this.#onDisk(file);
-      return name !== undefined && this.#guest.disk.exists(name) && this.#guest.disk.list(name).length === 0;
+  #locate(specifier: string, parent: string, how: How): string {
+    if (specifier === this.#main) return specifier;
+    const onDisk = (): string | undefined => {
+      const name = specifier.startsWith("file:") ? fileURLToPath(specifier) : specifier;
+      if (!/^\.{0,2}\//.test(name)) return undefined;
+      const path = resolve(dirname(parent), name);
+      return ["", ".js", ".json", ".ts", "/index.js"]
+        .map((ending) => path + ending)
+        .find((file) => this.#written(file));
     };
-    const found = ["", ".js", ".json", "/index.js"].map((ending) => path + ending).find(isFile);
-    return found ?? this.#sources.resolve(specifier, parent, how);
-  }
-
-  #onDisk(file: string): string | undefined {
-    const { directory } = this.#guest;
-    return file.startsWith(`${directory}/`) ? file.slice(directory.length + 1) : undefined;
-  }
-
-  #compile(file: string): Compiled {
-    const { command, disk } = this.#guest;
-    const name = this.#onDisk(file);
     try {
-      if ("source" in command.main && file === this.#main)
-        return this.#sources.text(file, command.main.source);
-      if (name !== undefined) return this.#sources.text(file, Buffer.from(disk.read(name)).toString());
-      return this.#sources.file(file);
+      return this.#sources.resolve(specifier, parent, how, this.#dialect);
     } catch (error) {
+      const file = onDisk();
+      if (file === undefined) throw error;
+      return file;
+    }
+  }
+
+  /** The contents of a file that is on the simulated disk. */
+  #written(file: string): Uint8Array | undefined {
+    const node = this.#guest.local(fileSystemOf).tree.find(file);
+    return node?.kind === "file" && node.origin === undefined
+      ? node.inode.contents(0, node.inode.size)
+      : undefined;
+  }
+
+  #read(file: string): string {
+    const { main } = this.#guest.command;
+    if ("source" in main && file === this.#main) return main.source;
+    try {
+      return this.#sources.read(file);
+    } catch (error) {
+      const bytes = this.#written(file);
+      if (bytes === undefined) throw error;
+      return new TextDecoder().decode(bytes);
+    }
+  }
+
+  #compile(file: string, text: string): Compiled {
+    this.#hasLoaded = true;
+    try {
+      return this.#sources.compile(file, text, this.#dialect);
+    } catch (error) {
+      if (error instanceof UsageError) this.#guest.surroundings.scheduler.abort(error);
       throw error instanceof SyntaxError
         ? Object.defineProperty(error, "isLoadFailure", { value: true })
         : error;
     }
   }
 
-  #requireFrom(file: string, parent: CommonJsModule | null): Method {
-    const require = (specifier: unknown): unknown =>
-      this.#require(this.#resolve(String(specifier), file, "require"), parent);
-    const resolve = (specifier: string, options?: { paths: string[] }): string => {
-      if (options !== undefined) return createRequire(file).resolve(specifier, options);
-      return isBuiltin(specifier) ? specifier : this.#resolve(specifier, file, "require");
-    };
-    resolve.paths = (specifier: string) => createRequire(file).resolve.paths(specifier);
-    const extensions = { ".js": require, ".json": require, ".node": require };
-    return Object.assign(require, {
-      resolve,
-      cache: this.#cache,
-      extensions,
-      main: this.#guest.process.mainModule,
-    });
-  }
-
-  #require(file: string, parent: CommonJsModule | null): unknown {
-    if (file.startsWith("node:")) return this.builtin(file);
-    const known = this.#cache[file];
-    if (known !== undefined) return known.exports;
-    if (file.endsWith(".node")) throw this.#missAddon(file);
-    const code = this.#compile(file);
-    if (code.format === "module") return this.#requireModule(file);
-    const { globals, process } = this.#guest;
-    const path = dirname(file);
-    const id = file === this.#main ? "." : file;
-    const module = {
-      id,
-      filename: file,
-      path,
-      paths: [],
-      parent,
-      children: [],
-      exports: new globals.Object(),
-      loaded: false,
-    };
-    if (file === this.#main) process.mainModule = module;
-    const require = this.#requireFrom(file, module as unknown as CommonJsModule);
-    this.#cache[file] = Object.assign(module, { require });
+  /** Undefined unless it is an ES module. What cannot be compiled is left to `require`, whose hooks may know better. */
+  #asModule(file: string): CompiledModule | undefined {
+    if (/^node:|\.(json|node|cjs)$/.test(file)) return undefined;
     try {
-      if (code.format === "json") module.exports = globals.JSON.parse(code.text);
-      else {
-        const wrapper = this.#guest.evaluate(code.script) as Method;
-        wrapper.call(module.exports, module.exports, require, module, file, path, this.#importFrom(file));
-      }
-      module.loaded = true;
-    } finally {
-      if (!module.loaded) delete this.#cache[file];
+      const code = this.#compile(file, this.#read(file));
+      return code.format === "module" ? code : undefined;
+    } catch (error) {
+      if (error instanceof SyntaxError) return undefined;
+      throw error;
     }
-    return module.exports;
   }
 
   /** `require` of an ES module, as Node 22 does it. */
-  #requireModule(file: string): unknown {
-    const module = this.#import(file);
+  #requireModule(file: string, code: CompiledModule): unknown {
+    const module = this.#imported.get(file) ?? this.#link(file, code);
     if (module.evaluate() !== undefined) {
       const message = `require() cannot be used on an ESM graph with top-level await: ${file}`;
       throw Object.assign(new Error(message), { code: "ERR_REQUIRE_ASYNC_MODULE" });
@@ -224,17 +237,6 @@ export class Loader {
     if ("default" in namespace && !("__esModule" in namespace))
       Object.defineProperty(namespace, "__esModule", { value: true });
     return namespace;
-  }
-
-  /** Many packages try an addon and do without it, so this is an ordinary error unless the program then fails. */
-  #missAddon(file: string): Error {
-    const name = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file)?.[1];
-    const what = `the native addon ${relative(".", file)}${name === undefined ? "" : ` of ${name}`}`;
-    const error = new UsageError(
-      `the program of ${this.#guest.runtime.node} uses ${what}, which is not simulated; ${REPLACE}`,
-    );
-    this.#guest.missedAddon ??= error;
-    return Object.assign(new Error(error.message), { code: "ERR_DLOPEN_DISABLED" });
   }
 
   #importFrom(file: string): (specifier: unknown) => Promise<object> {
@@ -250,11 +252,18 @@ export class Loader {
   #import(file: string): ImportedModule {
     const known = this.#imported.get(file);
     if (known !== undefined) return known;
-    const code = file.startsWith("node:") || file.endsWith(".node") ? undefined : this.#compile(file);
-    const module =
-      code?.format === "module" ? new EsModule(code) : new ForeignModule(() => this.#require(file, null));
+    const code = this.#asModule(file);
+    if (code !== undefined) return this.#link(file, code);
+    const module = new ForeignModule(() =>
+      file.startsWith("node:") ? this.builtin(file) : this.Module._load(file, undefined, file === this.#main),
+    );
     this.#imported.set(file, module);
-    if (!(module instanceof EsModule) || code?.format !== "module") return module;
+    return module;
+  }
+
+  #link(file: string, code: CompiledModule): EsModule {
+    const module = new EsModule(code);
+    this.#imported.set(file, module);
     const find = (specifier: string): string => this.#resolve(specifier, file, "import");
     const urlOf = (found: string): string => (found.startsWith("node:") ? found : pathToFileURL(found).href);
     try {
@@ -270,6 +279,7 @@ export class Loader {
         instantiate: this.#guest.evaluate(code.script) as Method,
         dependency: (specifier) => this.#import(find(specifier)),
         dynamicImport: this.#importFrom(file),
+        during: (body) => this.addons.during(file, body),
       });
     } catch (error) {
       this.#imported.delete(file);

@@ -65,14 +65,20 @@ class Rewriter {
   constructor(source: string) {
     this.#source = source;
     this.#program = parse(source, { ecmaVersion: "latest", sourceType: "module", ranges: true });
-    const options = { ecmaVersion: 2022, sourceType: "module", fallback: "iteration" } as const;
+    // Strict `eval` declares nothing around it, so every name still resolves statically.
+    const options = {
+      ecmaVersion: 2022,
+      sourceType: "module",
+      fallback: "iteration",
+      ignoreEval: true,
+    } as const;
     this.#scopes = analyze(this.#program as Parameters<typeof analyze>[0], options);
     this.#scope = this.#scopes.globalScope?.childScopes[0] as Scope;
   }
 
   rewrite(): RewrittenModule {
     for (const statement of this.#program.body) this.#declare(statement);
-    const { edits, awaits, shorthands, callees, specifiers } = survey(this.#program);
+    const { edits, awaits, evaluates, shorthands, callees, specifiers } = survey(this.#program);
     for (const [name, expression] of this.#imports)
       for (const { identifier } of this.#scope.set.get(name)?.references ?? []) {
         const [start, end] = identifier.range as [number, number];
@@ -84,8 +90,13 @@ class Rewriter {
       ([name, local]) => `[${JSON.stringify(name)}]: () => ${this.#imports.get(local) ?? local}`,
     );
     const parameters = [IMPORT, LINK, ...this.#requests.map((_, i) => `$$${i}`)];
-    const head = `(${awaits ? "async " : ""}function* (${parameters}) {"use strict"; ${LINK}.exports({${getters}}); yield;`;
-    const code = `${head}\n${edited(this.#source, [...edits, ...this.#edits])}\n})`;
+    const head = `${awaits ? "async " : ""}function* (${parameters}) {"use strict"; ${LINK}.exports({${getters}}); yield;`;
+    const generator = `(${head}\n${edited(this.#source, [...edits, ...this.#edits])}\n})`;
+    // Code in a string cannot be rewritten, so it finds the imports in an enclosing scope.
+    const imports = [...this.#imports].map(([name, expression]) => `get ${name}() { return ${expression}; }`);
+    const code = evaluates
+      ? `(function (${parameters}) { with ({__proto__: null, ${imports}}) return ${generator}(${parameters}); })`
+      : generator;
     return { code, requests: this.#requests, names: this.#names, stars: this.#stars, awaits };
   }
 
@@ -165,6 +176,8 @@ interface Survey {
   readonly edits: Edit[];
   /** Whether it awaits outside all functions. */
   awaits: boolean;
+  /** Whether it calls `eval` directly. */
+  evaluates: boolean;
   /** Where identifiers begin that stand for a property, are called, or are listed in an export. */
   readonly shorthands: Set<number>;
   readonly callees: Set<number>;
@@ -175,6 +188,7 @@ function survey(program: Program): Survey {
   const found: Survey = {
     edits: [],
     awaits: false,
+    evaluates: false,
     shorthands: new Set(),
     callees: new Set(),
     specifiers: new Set(),
@@ -185,9 +199,16 @@ function survey(program: Program): Survey {
     else if (node.type === "MetaProperty" && node.meta.name === "import")
       found.edits.push([start, end, `${LINK}.meta`]);
     else if (node.type === "Property" && node.shorthand) found.shorthands.add(start);
-    else if (node.type === "CallExpression" && node.callee.type === "Identifier")
-      found.callees.add(node.callee.start);
-    else if (node.type === "ExportSpecifier") found.specifiers.add(start);
+    else if (
+      (node.type === "CallExpression" || node.type === "NewExpression") &&
+      node.callee.type === "Identifier"
+    ) {
+      const { name } = node.callee;
+      if (node.type === "CallExpression") found.callees.add(node.callee.start);
+      found.evaluates ||= name === "eval";
+      if (name === "eval" || name === "Function")
+        found.edits.push(...node.arguments.flatMap(importsInString));
+    } else if (node.type === "ExportSpecifier") found.specifiers.add(start);
     else if (node.type === "AwaitExpression" || (node.type === "ForOfStatement" && node.await))
       found.awaits ||= !inFunction;
     const within = inFunction || node.type.includes("Function");
@@ -195,6 +216,16 @@ function survey(program: Program): Survey {
   };
   visit(program, false);
   return found;
+}
+
+/** Packages hide `import()` from compilers in a string. */
+function importsInString(node: AnyNode): Edit[] {
+  const parts = node.type === "TemplateLiteral" ? node.quasis : node.type === "Literal" ? [node] : [];
+  return parts.flatMap((part) =>
+    [
+      ...String(part.type === "Literal" ? part.raw : part.value.raw).matchAll(/(?<![\w$.])import(?=\s*\()/g),
+    ].map(({ index }): Edit => [part.start + index, part.start + index + IMPORT.length, IMPORT]),
+  );
 }
 
 function nameOf(node: Identifier | Literal): string {

@@ -1,36 +1,45 @@
 /** Finds the files of modules and compiles each once, for all incarnations and runs of this thread. */
-import { existsSync, readFileSync, statSync } from "node:fs";
-import Module, { createRequire, isBuiltin } from "node:module";
+import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { createRequire, isBuiltin } from "node:module";
 import { dirname, extname, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { Script } from "node:vm";
 import { resolve as resolveImport } from "import-meta-resolve";
-import { UsageError } from "../../../core/plan.ts";
+import { type Plan, UsageError } from "../../../core/plan.ts";
+import { current } from "../current.ts";
+import { unwatched } from "../watchdog.ts";
 import { IMPORT, type RewrittenModule, rewriteModule, rewriteScript } from "./rewrite.ts";
+import { noteSourceMap } from "./source-maps.ts";
+import { type Dialect, isTypeScript, resolveAsRunner, transpile } from "./typescript.ts";
 
-export type Compiled =
-  | { readonly format: "json"; readonly text: string }
-  /** Gives the function of Node's module wrapper, with `import()` as one more parameter. */
-  | { readonly format: "commonjs"; readonly script: Script }
-  | ({ readonly format: "module"; readonly script: Script } & Omit<RewrittenModule, "code">);
+export type CompiledModule = { readonly format: "module"; readonly script: Script } & Omit<
+  RewrittenModule,
+  "code"
+>;
+/** The script of CommonJS gives the function of Node's module wrapper, with `import()` as one more parameter. */
+export type Compiled = { readonly format: "commonjs"; readonly script: Script } | CompiledModule;
 
-/** By file: what it was compiled from, to notice a change. */
-const compiled = new Map<string, { readonly version: string; readonly module: Compiled }>();
+/** By file. The version tells whether it has changed. */
+const texts = new Map<string, { readonly version: string; readonly text: string }>();
+/** By file, and dialect if that matters. A hook may give a file a second text. */
+const compiled = new Map<string, readonly { readonly text: string; readonly module: Compiled }[]>();
 const resolved = new Map<string, string>();
 const packageTypes = new Map<string, string | undefined>();
-/** Since Node 22.13. */
-const stripTypes = Reflect.get(Module, "stripTypeScriptTypes") as ((source: string) => string) | undefined;
+const PLAIN: Dialect = { runner: undefined, tsconfig: undefined };
 
 /** The sources of one run. */
 export class Sources {
+  /** The packages and files whose native addons may be loaded. */
+  readonly addons: readonly string[];
+  /** Specifiers by the specifiers that they replace. */
   readonly #replacements: ReadonlyMap<string, string>;
   /** Files that have been looked at in this run. */
-  readonly #fresh = new Map<string, Compiled>();
+  readonly #fresh = new Map<string, string>();
 
-  /** `replacements` are specifiers by the specifiers that they replace. */
-  constructor(replacements: { readonly [specifier: string]: string }) {
+  constructor({ modules = {}, addons = [] }: Pick<Plan, "modules" | "addons">) {
+    this.addons = addons;
     this.#replacements = new Map(
-      Object.entries(replacements).map(([name, by]) => [name.replace(/^node:/, ""), by]),
+      Object.entries(modules).map(([name, by]) => [name.replace(/^node:/, ""), by]),
     );
   }
 
@@ -50,31 +59,70 @@ export class Sources {
   }
 
   /** An absolute path, or "node:" and a name. Throws as Node does. */
-  resolve(specifier: string, parent: string, how: "require" | "import"): string {
+  resolve(specifier: string, parent: string, how: "require" | "import", dialect = PLAIN): string {
     if (isBuiltin(specifier)) return specifier.startsWith("node:") ? specifier : `node:${specifier}`;
-    const key = `${how}\0${dirname(parent)}\0${specifier}`;
+    const isTyped = isTypeScript(parent);
+    const key = `${how}\0${dirname(parent)}\0${specifier}\0${isTyped}${keyOf(dialect)}`;
     let file = resolved.get(key);
     if (file === undefined) {
-      file = how === "require" ? createRequire(parent).resolve(specifier) : imported(specifier, parent);
+      file = asTester(() => find(specifier, parent, how, dialect));
       resolved.set(key, file);
     }
     return file;
   }
 
-  /** Throws SyntaxError. */
-  file(file: string): Compiled {
-    let module = this.#fresh.get(file);
-    if (module === undefined) {
+  /** A file of this machine. */
+  read(file: string): string {
+    let text = this.#fresh.get(file);
+    if (text === undefined) {
       const { mtimeMs, size } = statSync(file);
-      module = cached(file, `${mtimeMs} ${size}`, () => readFileSync(file, "utf8"));
-      this.#fresh.set(file, module);
+      const version = `${mtimeMs} ${size}`;
+      const known = texts.get(file);
+      text = known?.version === version ? known.text : readFileSync(file, "utf8").replace(/^\uFEFF/, "");
+      texts.set(file, { version, text });
+      this.#fresh.set(file, text);
+    }
+    return text;
+  }
+
+  /** Throws SyntaxError or UsageError. */
+  compile(file: string, text: string, dialect: Dialect): Compiled {
+    const key = isTypeScript(file) ? file + keyOf(dialect) : file;
+    const known = compiled.get(key) ?? [];
+    let module = known.find((each) => each.text === text)?.module;
+    if (module === undefined) {
+      module = asTester(() => compile(file, text.replace(/^#!/, "//"), dialect));
+      compiled.set(key, [{ text, module }, ...known.slice(0, 1)]);
     }
     return module;
   }
+}
 
-  /** A module that is no real file. */
-  text(file: string, source: string): Compiled {
-    return cached(file, source, () => source);
+/** Work that is done once for all runs must neither count as a guest's, nor draw on its clock and randomness. */
+function asTester<Result>(work: () => Result): Result {
+  const { loop } = current;
+  current.loop = undefined;
+  try {
+    return unwatched(work);
+  } finally {
+    current.loop = loop;
+  }
+}
+
+function keyOf({ runner, tsconfig }: Dialect): string {
+  return runner === undefined ? "" : `\0${runner}\0${tsconfig}`;
+}
+
+/** TypeScript prefers TypeScript; other files of a runner's program fall back on it. */
+function find(specifier: string, parent: string, how: "require" | "import", dialect: Dialect): string {
+  const typed = isTypeScript(parent) ? resolveAsRunner(specifier, parent, dialect) : undefined;
+  if (typed !== undefined) return realpathSync(typed);
+  try {
+    return how === "require" ? createRequire(parent).resolve(specifier) : imported(specifier, parent);
+  } catch (error) {
+    const file = dialect.runner && resolveAsRunner(specifier, parent, dialect);
+    if (file === undefined) throw error;
+    return realpathSync(file);
   }
 }
 
@@ -88,56 +136,40 @@ function imported(specifier: string, parent: string): string {
   });
 }
 
-function cached(file: string, version: string, read: () => string): Compiled {
-  const known = compiled.get(file);
-  if (known?.version === version) return known.module;
-  const module = compile(
-    file,
-    read()
-      .replace(/^\uFEFF/, "")
-      .replace(/^#!/, "//"),
-  );
-  compiled.set(file, { version, module });
-  return module;
-}
-
-function compile(file: string, text: string): Compiled {
+function compile(file: string, text: string, dialect: Dialect): Compiled {
   const ending = extname(file);
-  if (ending === ".json") return { format: "json", text };
-  const source = /^\.[cm]?ts$/.test(ending) ? withoutTypes(file, text) : text;
-  const type = /^\.[cm][jt]s$/.test(ending)
-    ? ending[1] === "m"
-      ? "module"
-      : "commonjs"
-    : packageType(dirname(file));
+  const byEnding = ending[1] === "m" ? "module" : "commonjs";
+  const type = /^\.[cm][jt]s$/.test(ending) ? byEnding : packageType(dirname(file));
   const options = { filename: file, lineOffset: -1 };
+  const javaScript = (format?: "cjs"): string => {
+    const source = isTypeScript(file) ? transpile(file, text, dialect, format) : text;
+    noteSourceMap(file, source);
+    return source;
+  };
   const asModule = (): Compiled => {
-    const { code, ...rest } = rewriteModule(source);
+    const { code, ...rest } = rewriteModule(javaScript());
     return { format: "module", script: new Script(code, options), ...rest };
   };
+  // Runners turn imports into `require`, where Node would go by the syntax.
   const asScript = (): Compiled => {
+    const source = javaScript(dialect.runner !== undefined || type === "commonjs" ? "cjs" : undefined);
     const head = `(function (exports, require, module, __filename, __dirname, ${IMPORT}) {`;
     return { format: "commonjs", script: new Script(`${head}\n${rewriteScript(source)}\n})`, options) };
   };
-  // Without a declared type, Node goes by the syntax.
   const attempts = type === "module" ? [asModule] : type === "commonjs" ? [asScript] : [asScript, asModule];
   let failure: unknown;
   for (const attempt of attempts) {
     try {
       return attempt();
     } catch (error) {
+      if (error instanceof UsageError) throw error;
       failure = error;
     }
   }
-  const line = /^.*:(\d+)\n/.exec(String(Object(failure).stack))?.[1];
-  throw new SyntaxError(`${file}${line === undefined ? "" : `:${line}`}: ${Object(failure).message}`);
-}
-
-function withoutTypes(file: string, source: string): string {
-  if (stripTypes !== undefined) return stripTypes(source);
-  throw new SyntaxError(
-    `${file}: Node ${process.version} does not run TypeScript; compile it, or use Node 22.18 or later`,
-  );
+  const { message, stack } = Object(failure);
+  if (String(message).startsWith(file)) throw failure;
+  const line = /^.*:(\d+)\n/.exec(String(stack))?.[1];
+  throw new SyntaxError(`${file}${line === undefined ? "" : `:${line}`}: ${message}`);
 }
 
 function packageType(directory: string): string | undefined {

@@ -78,6 +78,7 @@ class UdpHandle extends NetworkHandle {
       };
       surroundings.sent(runtime.node, host, data);
       this.#port.send(`${host}:udp/${port}`, { data, from });
+      this.loop.called("send", host ?? "");
     }
     return data.length + 1;
   }

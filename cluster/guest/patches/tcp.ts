@@ -197,6 +197,7 @@ export class TcpHandle extends NetworkHandle {
     this.unansweredSince = undefined;
     if (this.#orphaned === "silently") this.loop.immediate(() => this.#refuseWrites());
     else if (bytes.length > 0) this.#send(bytes);
+    this.loop.called("send", this.#connection?.peer ?? "");
     if (this.#hasRoom) done();
     else this.#blocked = this.loop.bound(done);
   }

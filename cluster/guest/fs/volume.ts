@@ -1,0 +1,208 @@
+/**
+ * The files that the guests of one node share: its simulated disk, over the files of this machine. A file of this
+ * machine gets an inode when it is first looked up, and its contents are copied to the disk when it is first written.
+ */
+import fs from "node:fs";
+import { Inode } from "../../simulated/inode.ts";
+import type { Names } from "../../simulated/names.ts";
+import { Errno } from "./errors.ts";
+
+export type Kind = "file" | "directory" | "symlink" | "socket" | "device";
+
+/** A file of any kind, with what the disk does not store. A loss of power does not undo changes of these fields. */
+export interface Vnode {
+  readonly inode: Inode;
+  readonly kind: Kind;
+  readonly ino: number;
+  /** The permissions. */
+  mode: number;
+  atimeMs: number;
+  mtimeMs: number;
+  ctimeMs: number;
+  readonly birthtimeMs: number;
+  /** What a symbolic link points to, or the path of a device. */
+  target: string;
+  /** The file of this machine that has its contents. */
+  origin: Origin | undefined;
+  /** By name: those by which it has been reached. */
+  dentries?: Map<string, Dentry>;
+}
+
+/** One name of a file on the disk. It follows a renaming, and an open file keeps it after an unlink. */
+export interface Dentry {
+  name: string;
+}
+
+interface Origin {
+  readonly path: string;
+  readonly size: number;
+  /** Entries that have been looked up: one that is missing from the disk was removed. */
+  readonly seen: Set<string>;
+}
+
+/** The events of inotify. */
+export type Change =
+  | "create"
+  | "delete"
+  | "modify"
+  | "attrib"
+  | "moved-from"
+  | "moved-to"
+  | "move-self"
+  | "delete-self";
+
+/** `name` is the entry that changed, if the directory is told; `node` is set if the file itself is. */
+export type ChangeListener = (change: Change, name: string | undefined, node: Vnode | undefined) => void;
+
+/** The name of "/", which no directory lists. */
+const ROOT = "/.";
+/** What is in these differs from run to run. */
+const HIDDEN = ["proc", "sys", "dev"];
+
+export class Volume {
+  static readonly #all = new WeakMap<Names, Volume>();
+  readonly names: Names;
+  readonly root: Vnode;
+  readonly listeners = new Set<ChangeListener>();
+  readonly #nodes = new WeakMap<Inode, Vnode>();
+  #count = 0;
+
+  /** The root of the disk is mounted at `directory`. */
+  static of(names: Names, directory: string, devices: Iterable<string>): Volume {
+    const volume = Volume.#all.get(names) ?? new Volume(names, directory, devices);
+    Volume.#all.set(names, volume);
+    return volume;
+  }
+
+  private constructor(names: Names, directory: string, devices: Iterable<string>) {
+    this.names = names;
+    this.root = this.create("directory", 0o755, 0);
+    this.root.origin = { path: "", size: 0, seen: new Set() };
+    names.establish(ROOT, this.root.inode);
+    for (const name of HIDDEN) this.#mount(`/${name}`, this.create("directory", 0o755, 0));
+    for (const target of devices)
+      this.#mount(target, Object.assign(this.create("device", 0o666, 0), { target }));
+    this.#mount(directory, this.nodeOf(names.directory("") as Inode));
+  }
+
+  /** It has no name yet. */
+  create(kind: Kind, mode: number, nowMs: number, inode?: Inode): Vnode {
+    const node: Vnode = {
+      inode: inode ?? (kind === "directory" ? this.names.newDirectory() : new Inode("")),
+      kind,
+      ino: ++this.#count,
+      mode,
+      atimeMs: nowMs,
+      mtimeMs: nowMs,
+      ctimeMs: nowMs,
+      birthtimeMs: nowMs,
+      target: "",
+      origin: undefined,
+    };
+    this.#nodes.set(node.inode, node);
+    return node;
+  }
+
+  /** Inodes that no guest made, such as a program's `files`, are as old as the epoch. */
+  nodeOf(inode: Inode): Vnode {
+    const isFile = inode.key === undefined;
+    return (
+      this.#nodes.get(inode) ?? this.create(isFile ? "file" : "directory", isFile ? 0o644 : 0o755, 0, inode)
+    );
+  }
+
+  lookUp(directory: Vnode, entry: string): Vnode | undefined {
+    const name = nameIn(directory, entry);
+    const inode = this.names.get(name);
+    if (inode !== undefined) return this.nodeOf(inode);
+    if (directory.origin !== undefined) return this.#mirror(directory.origin, entry, name);
+    const plain = this.names.isPlain(name) ? this.names.directory(name) : undefined;
+    return plain && this.nodeOf(plain);
+  }
+
+  /** Sorted. */
+  entries(directory: Vnode): (readonly [entry: string, node: Vnode])[] {
+    const { origin, inode } = directory;
+    const real = origin === undefined ? [] : readable(() => fs.readdirSync(`${origin.path}/`));
+    return [...new Set([...this.names.list(inode.key as string), ...real])].sort().flatMap((entry) => {
+      const node = this.lookUp(directory, entry);
+      return node === undefined ? [] : [[entry, node] as const];
+    });
+  }
+
+  /** For reading. Those of a file of this machine are on no disk. */
+  contentsOf({ inode, origin }: Vnode): Inode {
+    if (origin === undefined) return inode;
+    const copy = new Inode(origin.path);
+    copy.append(readable(() => fs.readFileSync(origin.path)));
+    return copy;
+  }
+
+  /** Before a file is written. */
+  copyUp(node: Vnode): void {
+    const { inode, origin } = node;
+    if (origin === undefined) return;
+    inode.append(readable(() => fs.readFileSync(origin.path)));
+    inode.endSync(inode.beginSync());
+    node.origin = undefined;
+  }
+
+  notify(change: Change, name: string | undefined, node?: Vnode): void {
+    for (const listener of this.listeners) listener(change, name, node);
+  }
+
+  /** The file belongs to the guest, and is as old as the epoch: its real times would make runs differ. */
+  #mirror({ path: parent, seen }: Origin, entry: string, name: string): Vnode | undefined {
+    if (seen.has(entry)) return undefined;
+    seen.add(entry);
+    const path = `${parent}/${entry}`;
+    const real = statIfAny(path);
+    const kind = real?.isFile()
+      ? "file"
+      : real?.isDirectory()
+        ? "directory"
+        : real?.isSymbolicLink() && "symlink";
+    if (real === undefined || !kind) return undefined;
+    const node = this.create(kind, (real.mode & 0o777) | (kind === "file" ? 0o600 : 0o700), 0);
+    if (kind === "symlink") node.target = fs.readlinkSync(path);
+    else node.origin = { path, size: real.size, seen: new Set() };
+    this.names.establish(name, node.inode);
+    return node;
+  }
+
+  #mount(path: string, node: Vnode): Vnode {
+    const slash = path.lastIndexOf("/");
+    let directory = this.root;
+    let at = "";
+    for (const entry of path.slice(0, slash).split("/").slice(1)) {
+      at += `/${entry}`;
+      const found = this.lookUp(directory, entry);
+      directory = found?.kind === "directory" ? found : this.#mount(at, this.create("directory", 0o755, 0));
+    }
+    const entry = path.slice(slash + 1);
+    directory.origin?.seen.add(entry);
+    this.names.establish(nameIn(directory, entry), node.inode);
+    return node;
+  }
+}
+
+/** The name of an entry on the disk. */
+export function nameIn({ inode }: Vnode, entry: string): string {
+  return inode.key === "" ? entry : `${inode.key}/${entry}`;
+}
+
+function statIfAny(path: string): fs.Stats | undefined {
+  try {
+    return fs.lstatSync(path, { throwIfNoEntry: false });
+  } catch {
+    return undefined;
+  }
+}
+
+function readable<T>(read: () => T): T {
+  try {
+    return read();
+  } catch {
+    throw new Errno("EACCES");
+  }
+}
