@@ -25,6 +25,7 @@ const SIMULATED = [
   "systems/raftkv/bugs/progress.system.ts",
   "src/project/project.system.ts",
   "workloads/defined/define.system.ts",
+  "systems/effects/service.system.ts",
 ];
 /** Has examples of both kinds, and runs those of its project. */
 const DOCS = "src/docs.system.ts";

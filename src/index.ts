@@ -128,6 +128,7 @@ export {
   type SystemDescription,
 } from "../systems/define.ts";
 export { type Driver, optionalDriver } from "../systems/driver.ts";
+export { type EffectsOptions, effects } from "../systems/effects/service.ts";
 export type { EtcdOptions } from "../systems/etcd/options.ts";
 export { etcd } from "../systems/etcd/service.ts";
 export type { MaelstromProgram } from "../systems/maelstrom/real/program.ts";
@@ -144,9 +145,11 @@ export type {
   BankClient,
   Clients as ClientFactories,
   CounterClient,
+  JobsClient,
   ListAppendClient,
   ListAppendOp,
   LockClient,
+  OutboxClient,
   QueueClient,
   RegisterClient,
   RwRegisterClient,
@@ -159,6 +162,7 @@ export type { HttpContext } from "../workloads/connection.ts";
 export { type ArbitraryOf, type Arguments, type Drawn, uniqueId } from "../workloads/defined/arguments.ts";
 export { defineWorkload } from "../workloads/defined/define.ts";
 export type * from "../workloads/defined/definition.ts";
+export type { Effect } from "../workloads/effects/record.ts";
 export type { KvApi } from "../workloads/etcd/api.ts";
 export { attemptRead, attemptWrite, ok } from "../workloads/etcd/outcome.ts";
 export { httpClient } from "../workloads/http/client.ts";

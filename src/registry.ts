@@ -18,7 +18,13 @@ import { redis } from "../systems/redis/system.ts";
 import { zookeeper } from "../systems/zookeeper/system.ts";
 import { zookeeperWorkloads } from "../systems/zookeeper/workloads/index.ts";
 import { connector, OWN_CLIENT } from "../workloads/clients.ts";
-import { genericWorkloads, serverWorkloads, workloadAliases, workloads } from "../workloads/index.ts";
+import {
+  effectWorkloads,
+  genericWorkloads,
+  serverWorkloads,
+  workloadAliases,
+  workloads,
+} from "../workloads/index.ts";
 import { maelstromWorkloads } from "../workloads/maelstrom/index.ts";
 import { backends } from "./backends.ts";
 
@@ -113,7 +119,8 @@ export function connectorOf(
   system: SystemDefinition,
   workload: WorkloadFactory<unknown>,
 ): ReturnType<typeof connector> {
-  return workload.connect ?? connector(system.clients, clientOf(workload));
+  const isTaken = effectWorkloads.some((each) => each !== workload && each.client === workload.client);
+  return workload.connect ?? connector(system.clients, clientOf(workload), isTaken);
 }
 
 /** Those that a plan of this system can name: its own first, and none that only another system has. */
@@ -129,12 +136,15 @@ function workloadsKnown(
 }
 
 /**
- * The workloads that a system has a client for, one of each name. A built-in system runs one that brings its own client
- * only if a plan names it: it was hardly written for that system.
+ * The workloads that a system has a client for, one of each name. One that brings its own client could run on any
+ * system, so it counts only as the system's default, or if both are the project's.
  */
 export function workloadsFor(system: SystemDefinition, registry = builtins): WorkloadFactory<unknown>[] {
+  const isMeant = (workload: WorkloadFactory<unknown>): boolean =>
+    system.defaults?.workload === workload.name ||
+    !(builtins.systems.includes(system) || builtins.workloads.includes(workload));
   const able = workloadsKnown(system, registry).filter((workload) =>
-    workload.connect === undefined ? connectorOf(system, workload) : !builtins.systems.includes(system),
+    workload.connect === undefined ? connectorOf(system, workload) : isMeant(workload),
   );
   return able.filter((workload) => able.find(({ name }) => name === workload.name) === workload);
 }

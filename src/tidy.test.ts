@@ -86,6 +86,7 @@ const real = [
   "systems/raftkv/live/",
   "systems/raftkv/server/",
   "systems/raftkv/api/",
+  "systems/effects/server.ts",
   "systems/maelstrom/real/",
   "workloads/http/client.ts",
   "workloads/program-client/",
@@ -192,6 +193,7 @@ describe("the tree", () => {
       "cluster/docker/reaper.ts",
       "cluster/docker/gate.ts",
       "cluster/docker/probe.ts",
+      "systems/effects/server.ts",
     ];
     const used = new Set(sources.flatMap((source) => source.imports));
     const dead = own

@@ -105,6 +105,20 @@ export interface LockClient extends BaseClient {
   release(): unknown;
 }
 
+/** Background jobs. A job's effect is a call to an `effects` service with the job's id in its path or body. */
+export interface JobsClient extends BaseClient {
+  /** Returns when the system has accepted the job. */
+  submit(id: string): unknown;
+}
+
+/** Rows, for each of which a message is sent: a call to an `effects` service with the row's id in its path or body. */
+export interface OutboxClient extends BaseClient {
+  /** Returns when the row is committed. */
+  write(id: string): unknown;
+  /** The ids of all committed rows, in any order. */
+  read(): Result<readonly string[]>;
+}
+
 /** Opens a client. If it throws, the operation fails definitely, and the next one calls it again. */
 export type ClientFactory<Client, Options = unknown, Context = ClientContext<Options>> = {
   // A method, so that a system with options is a system with unknown ones.
@@ -123,6 +137,9 @@ export interface Clients<Options = unknown, Context = ClientContext<Options>> {
   readonly "rw-register"?: ClientFactory<RwRegisterClient, Options, Context>;
   readonly transaction?: ClientFactory<TransactionClient, Options, Context>;
   readonly lock?: ClientFactory<LockClient, Options, Context>;
+  /** Any other object serves a project's own workload that asks for a client of this name, as with `outbox`. */
+  readonly jobs?: ClientFactory<JobsClient | object, Options, Context>;
+  readonly outbox?: ClientFactory<OutboxClient | object, Options, Context>;
   etcd?(context: Context): KvApi;
   readonly [kind: string]: ClientFactory<unknown, Options, Context> | undefined;
 }
@@ -142,18 +159,24 @@ export const requiredMethods: { readonly [kind: string]: readonly string[] } = {
   "rw-register": ["txn"],
   transaction: ["begin", "read", "write", "scan", "commit", "rollback"],
   lock: ["acquire", "release"],
+  jobs: ["submit"],
+  outbox: ["write", "read"],
 };
 
 /**
  * How to make what a workload gets for a client of this kind; undefined if the system has none. That is a `SystemConnection`
- * for the kinds above, and for any other whatever the system's function returns. Use one connector for one run.
+ * for the kinds above, and for any other, or if it is `bare`, whatever the system's function returns. Use one connector for one run.
  */
-export function connector(clients: Clients, kind: string): ((context: ClientContext) => unknown) | undefined {
+export function connector(
+  clients: Clients,
+  kind: string,
+  bare = false,
+): ((context: ClientContext) => unknown) | undefined {
   if (kind === "none") return () => undefined;
   const factory = Object.hasOwn(clients, kind) ? clients[kind] : undefined;
   const methods = Object.hasOwn(requiredMethods, kind) ? requiredMethods[kind] : undefined;
   if (factory === undefined) return undefined;
-  if (methods === undefined)
+  if (methods === undefined || bare)
     return (context) => factory({ ...context, http: httpClient(context) } as HttpContext);
   const source = { kind, methods, factory, setUp: false };
   return (context) => connection(source, context);

@@ -28,6 +28,7 @@ export interface Connection<Client> {
 
 /** What a workload gets of a system's client. */
 export interface SystemConnection<Client> extends Connection<Client> {
+  readonly context: ServiceContext;
   /** The workload's setup, after which the connection is closed. Rejects; with UsageError if the client is faulty. */
   setUp(request: Request<Client, unknown>): Promise<void>;
   /** Resolves if the node serves a read, after which the connection is closed. */
@@ -69,6 +70,11 @@ class Reconnecting<Client> implements SystemConnection<Client> {
     this.#source = source;
     this.#context = context;
     this.#http = new HttpSession(context);
+  }
+
+  /** Every backend gives the context of a service. */
+  get context(): ServiceContext {
+    return this.#context as ServiceContext;
   }
 
   read<Out extends Json>(request: Request<Client, Out>): Promise<Outcome<Out>> {

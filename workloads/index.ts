@@ -2,6 +2,8 @@
 
 import type { WorkloadFactory } from "../core/workload.ts";
 import { genericLock } from "./coordination/lock.ts";
+import { jobs, outbox } from "./effects/delivery.ts";
+import { leader } from "./effects/leader.ts";
 import type { KvApi } from "./etcd/api.ts";
 import { append } from "./etcd/append.ts";
 import { bank } from "./etcd/bank.ts";
@@ -74,6 +76,9 @@ export const workloads: readonly WorkloadFactory<KvApi>[] = [
 /** Those that need a real server with etcd's API. */
 export const serverWorkloads: readonly WorkloadFactory<unknown>[] = [lapseWorkload];
 
+/** Those that read an `effects` service. A project's own workload takes the name, or the client, of any of them. */
+export const effectWorkloads: readonly WorkloadFactory<unknown>[] = [jobs, outbox, leader];
+
 /** Those that ask for one of the small clients of `clients.ts`. */
 export const genericWorkloads: readonly WorkloadFactory<unknown>[] = [
   genericRegister,
@@ -86,6 +91,7 @@ export const genericWorkloads: readonly WorkloadFactory<unknown>[] = [
   genericWr,
   genericIsolation,
   genericLock,
+  ...effectWorkloads,
   { ...none, client: "none" },
 ];
 

@@ -17,7 +17,7 @@ export interface LastRead {
   readonly quiet: Nanos;
 }
 
-/** The last successful read that followed all other operations and the recovery; or why there is none. */
+/** The last read, if it succeeded and followed all other operations and the recovery; or why there is none. */
 export function lastRead(history: History): LastRead | string {
   if (history.columns.unfinished === true) return "the run ended before its final state was read";
   const { nemesis, client } = history;
@@ -30,10 +30,9 @@ export function lastRead(history: History): LastRead | string {
   let [index, time] = lastFault && healed ? [healed.index, healed.time] : [-1, 0];
   for (const { f, completeIndex, completeTime } of client)
     if (f !== FINAL && completeIndex > index) [index, time] = [completeIndex, completeTime];
-  const read = client.findLast(({ f, type }) => f === FINAL && type === "ok");
+  const read = client.findLast(({ f }) => f === FINAL);
   if (read?.type === "ok" && read.invokeIndex > index) return { read, quiet: read.invokeTime - time };
-  const error = client.findLast(({ f }) => f === FINAL)?.error;
-  return `the final state was never read${error === undefined ? "" : `: ${error}`}`;
+  return `the final state was not read${read?.error === undefined ? "" : `: ${read.error}`}`;
 }
 
 export function tooEarly({ quiet }: LastRead, within: Nanos): string {

@@ -1,6 +1,7 @@
 /** What a system says of its services. How the nodes of one run is declared by each backend, as for a whole system. */
 import type { NodeId } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
+import type { ServiceNodes } from "../../core/services.ts";
 import type { ServiceContext, SystemBase } from "../../core/system.ts";
 
 /** What a service has beyond the fields that it shares with a system. */
@@ -20,6 +21,8 @@ export interface ServiceSettings<Options = unknown> {
   readonly ready?: string | { probe(context: ServiceContext<Options>): Promise<unknown> }["probe"];
   /** What a driver connects to; `http://ADDRESS:PORT` by default. */
   url?(node: { readonly address: string; readonly port: number; readonly options: Options }): string;
+  /** Faults that need one of these abilities pass over it, for the reason given: `{ disks: "it is a managed service" }`. */
+  readonly lacks?: ServiceNodes["lacks"];
   /** What runs in its place in the simulator, at the same ports. */
   simulatedAs?(options: Options): ServiceBase;
 }

@@ -119,6 +119,7 @@ function serviceOf(name: string, given: ServiceBase, system: SystemOfServices, w
     plan: { ...whole, nodes: replicas, ...options },
     nodes: replicaNames(name, replicas),
     dependsOn: [],
+    ...(service.lacks && { lacks: service.lacks }),
     isEntry: false,
   };
 }

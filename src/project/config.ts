@@ -6,6 +6,7 @@ import { optionsOf } from "../../core/system.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { parsePlan } from "../../systems/plan.ts";
+import { effectWorkloads } from "../../workloads/index.ts";
 import {
   builtins,
   clientOf,
@@ -49,7 +50,12 @@ export function projectOf(config: Config, source: string): Project {
     const own = systems.filter((system) => !builtins.systems.includes(system));
     const shadowed = (system: SystemDefinition): boolean =>
       !isNative(system) && own.some(({ name }) => name === system.name);
-    const shared = [...new Set([...builtins.workloads, ...workloads])];
+    const replaced = effectWorkloads.filter(({ name, client, connect }) =>
+      workloads.some((each) => each.name === name || (connect === undefined && each.client === client)),
+    );
+    const shared = [
+      ...new Set([...builtins.workloads.filter((each) => !replaced.includes(each)), ...workloads]),
+    ];
     for (const system of own) requireOwnWorkloads(system);
     const registry = {
       ...builtins,

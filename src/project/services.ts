@@ -14,7 +14,15 @@ const OF_NODES = ["program", "node", "image", "lockstep", "ports", "logs", "inst
 const FIELDS: readonly (keyof ServiceDefinition)[] = [
   ...OF_NODES,
   ...(["replicas", "dependsOn", "restart", "ready", "setup", "url", "name", "options", "settings"] as const),
-  ...(["check", "simulation", "simulatedAs", "failoverMs", "bootTimeoutMs", "syncsDirectories"] as const),
+  ...([
+    "check",
+    "simulation",
+    "simulatedAs",
+    "lacks",
+    "failoverMs",
+    "bootTimeoutMs",
+    "syncsDirectories",
+  ] as const),
 ];
 
 /** Throws UsageError. */

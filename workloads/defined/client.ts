@@ -7,12 +7,11 @@ import { UsageError } from "../../core/plan.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { isDefect } from "../client-errors.ts";
 import { connection, type HttpContext, type SystemConnection } from "../connection.ts";
+import { readEffects } from "../effects/record.ts";
 import { HttpError } from "../http/protocol.ts";
+import type { AttemptLog } from "./attempt-log.ts";
 import type { OperationContext } from "./definition.ts";
 import type { ParsedWorkload } from "./parse.ts";
-
-/** Called with each invocation; what it returns, with the outcome. */
-type Observer = (f: string, input: Json) => (outcome: Outcome) => void;
 
 interface Opened {
   readonly context: OperationContext<unknown>;
@@ -43,7 +42,7 @@ export class DefinedClient {
     }
   }
 
-  handlers(observe: Observer): Handlers<Signature> {
+  handlers(log: AttemptLog): Handlers<Signature> {
     const { operations, final } = this.#workload;
     const all = [
       ...operations.map((operation) => ({ ...operation, where: `operations.${operation.f}.run` })),
@@ -51,17 +50,15 @@ export class DefinedClient {
     ];
     const handlers = all.map(({ f, writes, run, where }) => {
       const handler = async (input: Json): Promise<Outcome> => {
-        const completed = observe(f, input);
         const outcome = await this.#connection[writes ? "write" : "read"](({ context }) =>
           this.#guarded(where, async () =>
             recordable("its result", await run(context, recordable("args", input))),
           ),
         );
         if (this.#defect !== undefined) throw this.#defect;
-        completed(outcome);
         return outcome;
       };
-      return [f, handler] as const;
+      return [f, (input: Json) => log.record(f, input, handler(input))] as const;
     });
     return Object.fromEntries(handlers);
   }
@@ -79,7 +76,10 @@ export class DefinedClient {
     };
     // Drivers also emit the error of a broken connection, which would end this process if nobody listened.
     if (typeof methods.on === "function") methods.on("error", () => {});
-    return { context: { ...given, client }, close: () => (methods.close ?? methods.end)?.call(client) };
+    return {
+      context: { ...given, client, effects: (name) => readEffects(given, name) },
+      close: () => (methods.close ?? methods.end)?.call(client),
+    };
   }
 
   async #guarded<Result>(

@@ -8,7 +8,7 @@ import { UsageError } from "../../core/plan.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { projectOf } from "../../src/project/config.ts";
-import { systemOf, workloadOf, workloadsFor } from "../../src/registry.ts";
+import { connectorOf, systemOf, workloadOf, workloadsFor } from "../../src/registry.ts";
 import { resolve } from "../../src/run/resolve.ts";
 import { defineSystem } from "../../systems/define.ts";
 import { uniqueId } from "./arguments.ts";
@@ -237,5 +237,16 @@ describe("the workloads of a system", () => {
   it("are the project's only if they are named, for a built-in system", () => {
     expect(names("redis")).not.toContain("shared");
     expect(workloadOf({ system: "redis", workload: "shared" }, project)).toBe(shared);
+  });
+});
+
+describe("a project's own workload for a client called jobs", () => {
+  it("takes the place of the built-in one, and gets the client as it is", () => {
+    const client = { enqueue: run };
+    const system = defineSystem({ ...accounts, workloads: [], clients: { jobs: () => client } });
+    const own = { name: "work", summary: "", client: "jobs", create: deposits.create };
+    const project = projectOf({ systems: [system], workloads: [own] }, "config");
+    expect(workloadsFor(system, project).map(({ name }) => name)).toEqual(["none", "work"]);
+    expect(connectorOf(system, own)?.({} as never)).toBe(client);
   });
 });

@@ -3,7 +3,7 @@ import { z } from "zod";
 import { finalStateChecker } from "../../checkers/properties/final-state.ts";
 import { invariantCheckers } from "../../checkers/properties/invariant.ts";
 import { violation } from "../../checkers/properties/property.ts";
-import { type Attempt, outcomesOf } from "../../checkers/properties/retries.ts";
+import { outcomesOf } from "../../checkers/properties/retries.ts";
 import { modelChecker } from "../../checkers/properties/sequential-model.ts";
 import type { Json, Nanos, Signature } from "../../core/history/op.ts";
 import { UsageError } from "../../core/plan.ts";
@@ -11,6 +11,7 @@ import type { ClientContext } from "../../core/system.ts";
 import type { Workload, WorkloadFactory, WorkloadOptions } from "../../core/workload.ts";
 import { OWN_CLIENT } from "../clients.ts";
 import { boundOf, FAILOVER_ROUND_TRIPS, parseOptions } from "../options.ts";
+import { AttemptLog } from "./attempt-log.ts";
 import { DefinedClient } from "./client.ts";
 import type { DefinedOperations, WorkloadDefinition } from "./definition.ts";
 import { load } from "./load.ts";
@@ -53,6 +54,7 @@ export function defineWorkload<
     name,
     summary: parsed.summary ?? `runs ${functions.all.join(", ")} and checks the project's own properties`,
     client: OWN_CLIENT,
+    service: parsed.service,
     connect: (context) => context,
     ...(operations.length > 1 && { swarm: { options: Object.fromEntries(weights) } }),
     simpler({ f, value }) {
@@ -69,10 +71,9 @@ export function defineWorkload<
 function workloadOf(parsed: ParsedWorkload, run: WorkloadOptions): Workload<Signature, ClientContext> {
   const { name, functions, final, model } = parsed;
   const { operations, within, stable } = optionsOf(parsed, run);
-  // The generator of the final phase sees no event of the load, so the clients keep them for it.
-  let attempts: Attempt[] = [];
+  const log = new AttemptLog();
   const holds = (state: Json): boolean => {
-    const outcomes = outcomesOf(attempts, functions.all, functions.retried);
+    const outcomes = outcomesOf(log.attempts, functions.all, functions.retried);
     return (final?.properties ?? []).every((property) => violation(property, state, outcomes) === undefined);
   };
   return {
@@ -85,23 +86,12 @@ function workloadOf(parsed: ParsedWorkload, run: WorkloadOptions): Workload<Sign
       ...(model === undefined ? [] : [modelChecker(model, functions)]),
     ],
     async setup(context) {
-      attempts = [];
+      log.clear();
       await new DefinedClient(parsed, context).setUp();
     },
     open(context) {
       const client = new DefinedClient(parsed, context);
-      const invoke = client.handlers((f, input) => {
-        const position = attempts.push({ f, input, type: "info", output: undefined }) - 1;
-        return (outcome) => {
-          attempts[position] = {
-            f,
-            input,
-            type: outcome.type,
-            output: outcome.type === "ok" ? outcome.value : undefined,
-          };
-        };
-      });
-      return { invoke, close: () => client.close() };
+      return { invoke: client.handlers(log), close: () => client.close() };
     },
   };
 }

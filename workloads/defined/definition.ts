@@ -1,12 +1,16 @@
 /** What a user writes for `defineWorkload`. */
 import type { Holds } from "../../checkers/properties/property.ts";
 import type { Outcomes } from "../../checkers/properties/retries.ts";
+import type { Json } from "../../core/history/op.ts";
 import type { HttpContext } from "../connection.ts";
+import type { Effect } from "../effects/record.ts";
 import type { Arguments, Drawn } from "./arguments.ts";
 
 /** What an operation works with: `http` for its node, the addresses of all `services`, and the result of `connect`. */
 export interface OperationContext<Client = undefined> extends HttpContext {
   readonly client: Client;
+  /** What an `effects` service has recorded, in order. Its name is needed only if the system has several. */
+  effects<Body = Json>(service?: string): Promise<Effect<Body>[]>;
 }
 
 /** One check, or several by the names under which they are reported. Checks are pure and synchronous. */
@@ -126,6 +130,8 @@ export interface WorkloadDefinition<
   readonly name: string;
   /** One sentence for `faultline list workloads`. */
   readonly summary?: string;
+  /** The service whose nodes `http` talks to; by default the system's `entry`. */
+  readonly service?: string;
   /**
    * Opens a client other than `http`, which operations get as `client`. It is closed, by its `close()` or `end()`,
    * after an unknown outcome and at the end. Turn off its retries.

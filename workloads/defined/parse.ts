@@ -25,6 +25,7 @@ export interface ParsedOperation {
 export interface ParsedWorkload {
   readonly name: string;
   readonly summary: string | undefined;
+  readonly service: string | undefined;
   readonly connect: Callback | undefined;
   readonly setup: Callback | undefined;
   readonly operations: readonly ParsedOperation[];
@@ -61,6 +62,7 @@ export const Weight = z.number("must be a number of at least 0").min(0);
 const WorkloadFields = z.object({
   name: z.string("must consist of letters, digits and dashes").regex(NAME),
   summary: z.string("must be a string").optional(),
+  service: z.string("must be the name of a service").optional(),
   connect: callback().optional(),
   setup: callback().optional(),
   operations: callback(`a function: ${OPERATIONS}`),
@@ -91,7 +93,12 @@ const ModelFields = z.object({
 /** Throws UsageError. */
 export function parseWorkload(definition: unknown): ParsedWorkload {
   const title = `workload ${Object(definition).name ?? "without a name"}`;
-  const { name, summary, connect, setup, ...given } = fieldsOf(WorkloadFields, definition, title, ": ");
+  const { name, summary, service, connect, setup, ...given } = fieldsOf(
+    WorkloadFields,
+    definition,
+    title,
+    ": ",
+  );
   const operations = operationsOf(given.operations, `${title}: operations`);
   const namesOf = (some: readonly ParsedOperation[]): string[] => some.map(({ f }) => f);
   const functions = {
@@ -107,7 +114,7 @@ export function parseWorkload(definition: unknown): ParsedWorkload {
     operations.every(({ invariants }) => invariants.length === 0)
   )
     throw new UsageError(`${title} checks nothing; add an operation's invariant, a final check or a model`);
-  return { name, summary, connect, setup, operations, functions, final, model };
+  return { name, summary, service, connect, setup, operations, functions, final, model };
 }
 
 function operationsOf(build: Callback, where: string): ParsedOperation[] {

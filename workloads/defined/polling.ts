@@ -10,6 +10,8 @@ export interface Settling {
   readonly within: Nanos;
   readonly stable: Nanos;
   holds(state: Json): boolean;
+  /** Whether a state is wrong in a way that waiting cannot undo. */
+  isHopeless?(state: Json): boolean;
 }
 
 interface Progress {
@@ -51,7 +53,7 @@ export function polling(settling: Settling, progress: Progress = { next: 0, fail
 }
 
 function after(
-  { within, stable, holds }: Settling,
+  { within, stable, holds, isHopeless }: Settling,
   progress: Progress,
   read: Op,
   { time }: Context,
@@ -70,6 +72,7 @@ function after(
     return { ...progress, holdsSince, next: time >= holdsSince + stable ? "end" : holdsSince + stable };
   }
   // A read that was invoked before the deadline proves nothing, however late it completes.
-  const next = (progress.invoked ?? 0) >= deadline ? "end" : Math.min(later, deadline);
+  const next =
+    (progress.invoked ?? 0) >= deadline || isHopeless?.(read.value) ? "end" : Math.min(later, deadline);
   return { ...progress, holdsSince: undefined, next };
 }

@@ -1,0 +1,108 @@
+/** Writes that must each lead to an effect on the outside world: jobs, and the rows of an outbox. */
+import type { Checker } from "../../core/checker.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import { Findings } from "../findings.ts";
+import { type Attempt, attemptsOf, decisive } from "../properties/retries.ts";
+import { FINAL, lastRead, seconds, tooEarly } from "../properties/settling.ts";
+
+export const GUARANTEES = ["exactly-once", "at-least-once", "at-most-once"] as const;
+export type Guarantee = (typeof GUARANTEES)[number];
+
+/** The result of the final read. */
+export type Delivered = {
+  /** For each effect, the id of the write that it names. */
+  readonly effects: readonly string[];
+  /** Of an outbox: the ids of the committed rows, read after the effects. */
+  readonly rows?: readonly string[];
+};
+
+export interface Problem<A extends Attempt> {
+  readonly name: string;
+  readonly id: string;
+  readonly attempts: readonly A[];
+  /** How many effects name the id. */
+  readonly count: number;
+  /** Waiting cannot undo it. */
+  readonly isPermanent: boolean;
+  readonly explanation: string;
+}
+
+/** `operations` are the writes, each with its id as input. Those with equal ids are attempts of one. */
+export function problemsOf<A extends Attempt>(
+  operations: readonly A[],
+  { effects, rows }: Delivered,
+  guarantee: Guarantee,
+): Problem<A>[] {
+  const functions = [...new Set(operations.map(({ f }) => f))];
+  const byId = new Map(
+    attemptsOf(operations, functions).map((attempts) => [String(attempts[0]?.input), attempts]),
+  );
+  const counts = new Map<string, number>();
+  for (const id of effects) counts.set(id, (counts.get(id) ?? 0) + 1);
+  const committed = rows && new Set(rows);
+  return [...new Set([...byId.keys(), ...counts.keys()])].flatMap((id) => {
+    const [attempts, count] = [byId.get(id) ?? [], counts.get(id) ?? 0];
+    const outcome = attempts.length === 0 ? "none" : decisive(attempts).type;
+    const hasRow = committed?.has(id);
+    const problem = (name: string, isPermanent: boolean, what: string) => [
+      { name, id, attempts, count, isPermanent, explanation: `${id} ${what}` },
+    ];
+    if (count > 0 && outcome === "none")
+      return problem("unexpected effect", true, "has an effect, but no client asked for it");
+    if (count > 0 && outcome === "fail")
+      return problem("effect of a failed write", true, "has an effect, although its write failed");
+    if (count > 1 && guarantee !== "at-least-once")
+      return problem("duplicate effect", true, `has ${count} effects`);
+    if (count > 0 && hasRow === false)
+      return problem("effect without commit", false, "has an effect, but no committed row");
+    if (outcome === "ok" && hasRow === false)
+      return problem("lost row", false, "was acknowledged, but has no committed row");
+    if (count === 0 && guarantee !== "at-most-once" && (outcome === "ok" || hasRow === true))
+      return problem(
+        "lost effect",
+        false,
+        `was ${outcome === "ok" ? "acknowledged" : "committed"}, but has no effect`,
+      );
+    return [];
+  });
+}
+
+/** What is missing counts only in a read for which the system had `within` to settle. */
+export function deliveryChecker(name: string, guarantee: Guarantee, within: Nanos): Checker {
+  return {
+    name,
+    check(history) {
+      const findings = new Findings();
+      const last = lastRead(history);
+      if (typeof last === "string") return { ...findings.verdict(name, 0, "writes"), reason: last };
+      const { read, quiet } = last;
+      const writes = history.client.filter(({ f }) => f !== FINAL);
+      const delivered = read.output as Delivered;
+      const problems = problemsOf(writes, delivered, guarantee);
+      for (const { name: anomaly, id, attempts, count, isPermanent, explanation } of problems) {
+        if (!isPermanent && quiet < within) continue;
+        findings.add(
+          anomaly,
+          anomaly === "duplicate effect" || anomaly === "lost effect"
+            ? `${guarantee} delivery`
+            : "effects match writes",
+          [...attempts, read].flatMap(({ invokeIndex, completeIndex }) => [invokeIndex, completeIndex]),
+          () =>
+            `${explanation}${isPermanent ? "" : ` after ${seconds(quiet)} without operations or faults`}.`,
+          { id, count, ...(!isPermanent && { quietNs: quiet }) },
+        );
+      }
+      const checked = new Set(writes.map(({ input }) => input)).size;
+      const doubt =
+        problems.length > 0
+          ? tooEarly(last, within)
+          : delivered.effects.length === 0
+            ? "no effect names a write, so nothing was tested; send the id in the path or the body of the call"
+            : undefined;
+      return findings.verdict(name, checked, "writes", {
+        doubt,
+        evidence: { effects: delivered.effects.length },
+      });
+    },
+  };
+}

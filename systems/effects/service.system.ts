@@ -1,0 +1,49 @@
+/** The effects service in the simulator, with the workloads that read it: each passes, and catches planted bugs. */
+import { describe, expect, it } from "vitest";
+import { project } from "./testing/project.ts";
+
+const run = project();
+
+describe.each([
+  ["jobs", "--set workloadOptions.retries=3", "no-key", "duplicate effect"],
+  ["jobs", "--set workloadOptions.withinMs=5000", "no-retry", "lost effect"],
+  [
+    "outbox",
+    "-w outbox -f kill --target app --set workloadOptions.withinMs=5000 --set mail.latencyMs=150",
+    "send-first",
+    "effect without commit",
+  ],
+  ["one-leader", "--system cron", "outlived", "overlapping terms"],
+])("%s with %s", (checker, flags, bug, anomaly) => {
+  it("passes a correct system", async () => {
+    expect(await run(flags)).toMatchObject({ status: 0 });
+  });
+
+  it(`finds the planted bug ${bug}`, async () => {
+    expect(await run(`${flags} --set bug=${bug}`)).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining(`${checker} (${anomaly}`),
+    });
+  });
+});
+
+describe("an effects service", () => {
+  it("keeps its record through power losses", async () => {
+    expect(await run("-f power --target mail --fault-interval 0.5")).toMatchObject({ status: 0 });
+  });
+
+  it("ignores idempotency keys unless it is asked to honour them", async () => {
+    expect(await run("-f lost-reply --set mail.idempotency=false")).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining("duplicate effect"),
+    });
+  });
+
+  it.each([
+    ["--set mail.replicas=2", "one replica"],
+    ["-f lying-sync --target mail", "never loses its record"],
+    ["--set workloadOptions.effects=mails", "did you mean mail?"],
+  ])("refuses %s", async (flags, message) => {
+    expect(await run(flags)).toMatchObject({ status: 254, stderr: expect.stringContaining(message) });
+  });
+});

@@ -1,0 +1,124 @@
+/** Jobs and outboxes: each write has an id, and must lead to as many effects that name it as its guarantee says. */
+import { z } from "zod";
+import {
+  type Delivered,
+  deliveryChecker,
+  GUARANTEES,
+  type Guarantee,
+  problemsOf,
+} from "../../checkers/effects/delivery.ts";
+import { FINAL } from "../../checkers/properties/settling.ts";
+import type { Json, Outcome } from "../../core/history/op.ts";
+import type { WorkloadFactory } from "../../core/workload.ts";
+import { type Expected, returned } from "../client-errors.ts";
+import { completed } from "../client-workload.ts";
+import type { BaseClient, JobsClient, OutboxClient } from "../clients.ts";
+import type { SystemConnection } from "../connection.ts";
+import { argumentSource } from "../defined/arguments.ts";
+import { AttemptLog } from "../defined/attempt-log.ts";
+import { load } from "../defined/load.ts";
+import { Wait } from "../defined/parse.ts";
+import { polling } from "../defined/polling.ts";
+import { boundOf, FAILOVER_ROUND_TRIPS, parseOptions } from "../options.ts";
+import { effectsUrl } from "./record.ts";
+import { selectedEffects, selectionOptions } from "./selection.ts";
+
+interface Delivery<Client> {
+  readonly name: string;
+  readonly summary: string;
+  /** The function that writes, and what its ids start with. */
+  readonly f: string;
+  readonly prefix: string;
+  readonly guarantee: Guarantee;
+  write(client: Client, id: string): unknown;
+  rows?(client: Client): Promise<readonly string[]>;
+}
+
+const strings: Expected<readonly string[]> = {
+  description: "an array of strings",
+  matches: (value) => Array.isArray(value) && value.every((id) => typeof id === "string"),
+};
+
+export const jobs = deliveryWorkload<JobsClient>({
+  name: "jobs",
+  summary: "submits jobs: each has its effect exactly once, at least once or at most once",
+  f: "submit",
+  prefix: "job",
+  guarantee: "exactly-once",
+  write: (client, id) => client.submit(id),
+});
+
+export const outbox = deliveryWorkload<OutboxClient>({
+  name: "outbox",
+  summary: "writes rows with a message each: a message is sent if and only if its row is committed",
+  f: "write",
+  prefix: "row",
+  guarantee: "at-least-once",
+  write: (client, id) => client.write(id),
+  rows: async (client) => [...returned("read", await client.read(), strings)],
+});
+
+function deliveryWorkload<Client extends BaseClient>(
+  delivery: Delivery<Client>,
+): WorkloadFactory<SystemConnection<Client>> {
+  const { name, summary, f, prefix } = delivery;
+  const Options = z.strictObject({
+    guarantee: z.enum(GUARANTEES).default(delivery.guarantee),
+    retries: z.int().min(0).default(0),
+    // Queues commonly take up to a minute to notice that a worker has died.
+    withinMs: Wait.default(120_000),
+    stableMs: Wait.default(60_000),
+    ...selectionOptions,
+  });
+  const args = argumentSource(name, (_: unknown, serial: number) => `${prefix}-${serial}`);
+  const ids = new RegExp(`${prefix}-\\d+`, "g");
+  return {
+    name,
+    summary,
+    client: name,
+    create(run) {
+      const options = parseOptions(name, Options, run.options);
+      const { guarantee, retries } = options;
+      const within = boundOf(run, options, "withinMs", FAILOVER_ROUND_TRIPS);
+      // Only a duplicate can come after everything has been delivered.
+      const stable = guarantee === "at-least-once" ? 0 : boundOf(run, options, "stableMs", 0);
+      const log = new AttemptLog();
+      const problems = (state: Json) => problemsOf(log.attempts, state as Delivered, guarantee);
+      const read = async (connection: SystemConnection<Client>, client: Client): Promise<Delivered> => {
+        const recorded = await selectedEffects(connection.context, options);
+        const effects = recorded.flatMap(({ path, body }) => [
+          ...new Set(JSON.stringify([path, body]).match(ids)),
+        ]);
+        return { effects, ...(delivery.rows && { rows: await delivery.rows(client) }) };
+      };
+      return {
+        name,
+        generator: load([{ f, args, weight: 1, retries }]),
+        final: polling({
+          within,
+          stable,
+          holds: (state) => problems(state).length === 0,
+          isHopeless: (state) => problems(state).some(({ isPermanent }) => isPermanent),
+        }),
+        checkers: [deliveryChecker(name, guarantee, within)],
+        async setup(connection) {
+          log.clear();
+          effectsUrl(connection.context.services, options.effects || undefined);
+          await connection.setUp((client) => client.setup?.());
+        },
+        open: (connection) => ({
+          invoke: {
+            [f]: (id) =>
+              log.record(
+                f,
+                id,
+                connection.write((client) => completed(delivery.write(client, String(id)))),
+              ),
+            [FINAL]: (): Promise<Outcome> => connection.read((client) => read(connection, client)),
+          },
+          close: () => connection.close(),
+        }),
+      };
+    },
+  };
+}

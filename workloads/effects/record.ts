@@ -1,0 +1,44 @@
+/** Reads what an `effects` service has recorded. */
+import type { Json } from "../../core/history/op.ts";
+import { suggestion, UsageError } from "../../core/plan.ts";
+import type { ServiceAddresses } from "../../core/services.ts";
+import type { Http } from "../http/protocol.ts";
+
+/** Also what tells such a service from the others. */
+export const EFFECTS_PORT = 18470;
+
+/** One call that an `effects` service has applied. */
+export type Effect<Body = Json> = {
+  /** 1, 2, 3, … in the order in which they were applied. The caller got it in the response. */
+  readonly id: number;
+  readonly method: string;
+  /** With its query. */
+  readonly path: string;
+  /** The `Idempotency-Key` header. */
+  readonly key: string | null;
+  /** Parsed if it is JSON, null if it is empty, else the text. */
+  readonly body: Body;
+};
+
+/** `name` may be left out if the system has one such service. Rejects with UsageError if there is none of that name. */
+export async function readEffects<Body = Json>(
+  { services, http }: { readonly services: ServiceAddresses; readonly http: Http },
+  name?: string,
+): Promise<Effect<Body>[]> {
+  return http.get(`${effectsUrl(services, name)}/effects`);
+}
+
+/** Throws UsageError. */
+export function effectsUrl(services: ServiceAddresses, name: string | undefined): string {
+  const names = Object.keys(services).filter((each) => services[each]?.port === EFFECTS_PORT);
+  if (names.length === 0)
+    throw new UsageError(
+      "the system has no service that records effects; add one to its services: mail: effects()",
+    );
+  if (name === undefined && names.length > 1)
+    throw new UsageError(`${names.join(" and ")} record effects; name one of them`);
+  const chosen = name ?? (names[0] as string);
+  if (!names.includes(chosen))
+    throw new UsageError(`${chosen} is no service that records effects; ${suggestion(chosen, names)}`);
+  return services[chosen]?.url as string;
+}

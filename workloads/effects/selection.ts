@@ -1,0 +1,29 @@
+/** Which effects a workload looks at. */
+import { z } from "zod";
+import { inert } from "../../core/inert.ts";
+import type { ServiceContext } from "../../core/system.ts";
+import { httpClient } from "../http/client.ts";
+import { type Effect, readEffects } from "./record.ts";
+
+export const selectionOptions = {
+  /** The service that records them; "" if there is only one. */
+  effects: inert(z.string()).default(""),
+  /** Only effects whose path starts so count. */
+  path: inert(z.string()).default("/"),
+};
+
+export interface Selection {
+  readonly effects: string;
+  readonly path: string;
+}
+
+export async function selectedEffects(
+  context: ServiceContext,
+  { effects, path }: Selection,
+): Promise<Effect[]> {
+  const all = await readEffects(
+    { services: context.services, http: httpClient(context) },
+    effects || undefined,
+  );
+  return all.filter((effect) => effect.path.startsWith(path));
+}
