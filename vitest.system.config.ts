@@ -8,17 +8,21 @@
 import { defineConfig } from "vitest/config";
 import { execArgv } from "./vitest.config.ts";
 
+/** Needs Compose itself, at DOCKER_COMPOSE. */
+const COMPOSE = "cluster/docker/compose/oracle.system.ts";
 /** No real cluster, server or browser, and no deadline in real time. A file that is not named here counts as real. */
 const SIMULATED = [
   "checkers/library.system.ts",
   "cluster/guest/{conformance,guests}.system.ts",
   "cluster/guest/fs/differential.system.ts",
+  COMPOSE,
   "core/shrink/shrink.system.ts",
   "src/project/guests.system.ts",
   "src/cli/{bad-input,check-jobs,check-models,commands,hunt,merge,replay,suite}.system.ts",
   "src/compatibility/{package,store,surface}.system.ts",
   "src/cli/maelstrom.system.ts",
   "src/cli/small-heap.system.ts",
+  "src/cli/received.system.ts",
   "src/determinism.system.ts",
   "systems/etcd/api-table.system.ts",
   "systems/{postgres,redis}/lockstep.system.ts",
@@ -41,6 +45,7 @@ export default defineConfig({
         test: {
           name: "simulated",
           include: [...SIMULATED, DOCS],
+          exclude: process.env.DOCKER_COMPOSE === undefined ? [COMPOSE] : [],
           env: { SYSTEM_TESTS: "simulated" },
           maxWorkers: "100%",
           sequence: { groupOrder: 1 },

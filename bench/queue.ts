@@ -25,8 +25,7 @@ const EMPTY_TRIALS = 10_000;
 const TICKS_PER_SECOND = 100;
 const empty: TrialKind<number, null> = {
   name: "empty",
-  task: z.number(),
-  plans: () => [],
+  task: () => z.number(),
   run: async () => null,
 };
 

@@ -75,7 +75,7 @@ describe("a version", () => {
   it.each([{ upgrade: { to: "echo" } }, { nodeVersions: { n1: { binary: "echo" } } }])(
     "of %j needs the consent of a queue's worker",
     (plan) => {
-      const kind = { name: "run", task: z.unknown(), plans: (task) => [task] };
+      const kind = { name: "run", task: (schema) => schema };
       expect(() => new Admission(project, [kind], []).admit("run", plan)).toThrow("could name a program");
     },
   );

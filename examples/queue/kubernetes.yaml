@@ -26,7 +26,7 @@ spec:
       containers:
         - name: redis
           image: redis:7
-          args: [redis-server, --appendonly, "yes", --requirepass, $(REDISCLI_AUTH)]
+          args: [redis-server, --appendonly, "yes", --maxmemory-policy, noeviction, --requirepass, $(REDISCLI_AUTH)]
           env:
             - name: REDISCLI_AUTH
               valueFrom:

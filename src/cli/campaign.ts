@@ -1,13 +1,19 @@
 /** What hunt, sweep and suite share: the flags that spread them over machines, and the directory that they resume from. */
+
 import { basename } from "node:path";
 import { stderr, stdout } from "node:process";
 import type { Command } from "commander";
-import { UsageError } from "../../core/plan.ts";
+import { type PlanInput, UsageError } from "../../core/plan.ts";
 import { difference, fingerprintOf, projectDifference } from "../project/fingerprint.ts";
+import { Gate } from "../run/gate/gate.ts";
 import { quote } from "../run/repeat-line.ts";
 import { parseShard, shardName } from "../settings/shard.ts";
 import { type Campaign, CampaignDirectory } from "../store/campaign-directory.ts";
+import { linkedFolder } from "../store/run-files.ts";
+import { SuiteDirectory } from "../store/suite-directory.ts";
+import { cellsOf, parseSuite, type Suite } from "../suite/suite.ts";
 import { QUEUE_TIMEOUT, type QueueFlags, queueAddress, requireQueue } from "./executor.ts";
+import { gate } from "./gate.ts";
 import { project } from "./project.ts";
 import { warn } from "./terminal.ts";
 
@@ -21,6 +27,7 @@ export interface CampaignFlags extends QueueFlags {
 /** Flags that say how a campaign is run, not what: they may change when it is resumed. */
 const OF_EXECUTION = [
   "resume",
+  "allow",
   "queue",
   "queueTimeout",
   "jobs",
@@ -92,15 +99,49 @@ export async function resumeCampaign(
   if (refusal !== undefined) throw new UsageError(`${path} was started with ${refusal}`);
   const other = difference(...sides);
   if (other !== undefined) warn(`${path} was started with ${other}`);
-  if (!given.some(({ long }) => long === "--store")) command.setOptionValue("store", directory.store);
+  if (!given.some(({ long }) => long === "--store")) {
+    const link = linkedFolder(directory.store);
+    if (link !== undefined)
+      throw new UsageError(
+        `${link} is a link, which could lead out of the store of ${path}; if you trust it, add --store ${quote(directory.store)}`,
+      );
+    command.setOptionValue("store", directory.store);
+  }
   await requireQueue(command.opts());
   return directory;
 }
 
 export function resumeLine(command: string, path: string, { queue }: QueueFlags): string {
+  return `npx faultline ${command} --resume ${quote(path)}${flagsToRead(path)}${queue === undefined ? "" : ` --queue ${quote(queueAddress(queue).shown)}`}`;
+}
+
+/** What a command needs in order to take up the campaign or suite in `path`: the system's file, and allowances. */
+function flagsToRead(path: string): string {
   const [file] = Object.values(project().systemFiles ?? {});
-  const system = file === undefined ? "" : ` --system ${quote(file)}`;
-  return `npx faultline ${command} --resume ${quote(path)}${system}${queue === undefined ? "" : ` --queue ${quote(queueAddress(queue).shown)}`}`;
+  const campaign = CampaignDirectory.isAt(path) ? CampaignDirectory.open(path).campaign : undefined;
+  const plans =
+    campaign === undefined || campaign.command === "suite"
+      ? plansOf(
+          campaign === undefined ? SuiteDirectory.open(path).suite : parseSuite(campaign.settings, path),
+        )
+      : [campaign.settings.input as PlanInput];
+  const flags = [
+    ...(file === undefined ? [] : [`--system ${quote(file)}`]),
+    ...new Gate(project()).flagsFor(plans),
+  ];
+  return flags.map((flag) => ` ${flag}`).join("");
+}
+
+/** A suite that was begun before, fit to be run. Throws UsageError. */
+export function openSuite(path: string): SuiteDirectory {
+  const directory = SuiteDirectory.open(path);
+  gate().require(plansOf(directory.suite), path);
+  return directory;
+}
+
+/** As they are written: to complete a plan is to give it to its system's code. */
+function plansOf(suite: Suite): readonly PlanInput[] {
+  return cellsOf(suite, () => {}).map(({ plan }) => plan);
 }
 
 /** At the start: a process that is killed has no last word. */
@@ -117,8 +158,8 @@ export function lineageOf(path: string, started: string): string {
 export function finishCampaign(directory: CampaignDirectory | undefined): void {
   directory?.finish();
   const shard = directory?.campaign.shard;
-  if (shard !== undefined)
+  if (directory !== undefined && shard !== undefined)
     stdout.write(
-      `shard ${shardName(shard)} is in ${directory?.path}; npx faultline merge gives the verdict of all\n`,
+      `shard ${shardName(shard)} is in ${directory.path}; npx faultline merge${flagsToRead(directory.path)} gives the verdict of all\n`,
     );
 }

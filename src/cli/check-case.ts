@@ -22,6 +22,7 @@ import { checkersOfPlan } from "../run/assemble.ts";
 import type { HistoryFile } from "../store/history-file.ts";
 import type { RunDirectory } from "../store/run-directory.ts";
 import { type CheckerSource, checkersOf } from "./check-source.ts";
+import { requireWorkloadOptions } from "./gate.ts";
 import { type CheckFlags, warnOfUnused } from "./history-flags.ts";
 import type { HistoryInput } from "./history-input.ts";
 import { project } from "./project.ts";
@@ -119,6 +120,7 @@ function ownCase({ name, notes }: HistoryInput, directory: RunDirectory, flags: 
   // Only the trace of a real cluster bears on verdicts: it shows when the machine was starved.
   const run = directory.read({ messages: [], ...(isDeterministic(directory.plan()) && { trace: [] }) });
   const { plan, history, torn, result } = run;
+  requireWorkloadOptions(plan, name);
   const { workload, others } = checkersOfPlan(plan, project());
   return {
     name,
@@ -151,6 +153,7 @@ function workloadCase(input: HistoryInput, file: HistoryFile, plan: Plan, flags:
     throw new UsageError(`${input.name}: ${wrong}; ${remedy}`);
   }
   warnOfModelFlags(flags);
+  requireWorkloadOptions(plan, input.name);
   const source = { plan };
   return {
     name: input.name,

@@ -1,19 +1,19 @@
 /** `faultline futures`: from when on a failing simulated run could not be saved any more. */
 
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
 import { cpuClock } from "../../cluster/cpu-time.ts";
-import { UsageError } from "../../core/plan.ts";
+import { type Plan, UsageError } from "../../core/plan.ts";
 import { run } from "../../core/runner/run.ts";
 import { bounds, explore, type Futures, rate } from "../futures/futures.ts";
 import { happened, renderFutures, rise, tellRise } from "../futures/page.ts";
-import { isDeterministic } from "../registry.ts";
 import { assemble } from "../run/assemble.ts";
 import { repeatLine } from "../run/repeat-line.ts";
 import { RunDirectory } from "../store/run-directory.ts";
+import { writeWhole } from "../store/run-files.ts";
+import { allowOption, simulatedPlan } from "./gate.ts";
 import { number } from "./plan-options.ts";
 import { project, systemOption } from "./project.ts";
 import { Status } from "./status.ts";
@@ -34,18 +34,17 @@ export function futuresCommand(): Command {
     .argument("[run]", "run directory", "store/latest")
     .option("--cpu-budget <seconds>", "CPU-seconds to spend", "60")
     .addOption(systemOption())
+    .addOption(allowOption())
     .addHelpText("after", EXAMPLES)
     .action(async (path: string, { cpuBudget }: { readonly cpuBudget: string }) => {
       const directory = RunDirectory.open(path);
-      const plan = directory.plan();
-      if (!isDeterministic(plan))
-        throw new UsageError(`${path}: only simulated runs can be branched; this one ran on ${plan.place}`);
+      const plan = simulatedPlan(directory, "can be branched");
       const budget = number("--cpu-budget", cpuBudget) ?? 0;
       if (budget <= 0) throw new UsageError(`--cpu-budget: ${cpuBudget} must be more than 0, such as 60`);
-      const futures = await explored(directory, budget);
+      const futures = await explored(plan, budget);
       const finished = directory.read();
       const page = join(directory.path, "futures.html");
-      writeFileSync(page, await renderFutures(futures, finished, repeatLine(plan, directory, project())));
+      writeWhole(page, await renderFutures(futures, finished, repeatLine(plan, directory, project())));
       print(futures);
       const { from, to } = rise(futures.moments);
       const happenings = happened(finished, from.at, to.at);
@@ -57,11 +56,11 @@ export function futuresCommand(): Command {
     });
 }
 
-async function explored(directory: RunDirectory, budget: number): Promise<Futures> {
+async function explored(failing: Plan, budget: number): Promise<Futures> {
   const status = new Status();
   const spent = cpuClock();
   try {
-    return await explore(directory.plan(), {
+    return await explore(failing, {
       run: (plan) => run(assemble(plan, project()), { record: () => {}, messages: false }),
       spent: () => spent() / budget,
       progress: (moments) => {

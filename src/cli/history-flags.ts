@@ -1,7 +1,9 @@
 /** The flags that say how a history is read and checked, which `check`, `report` and `export` share. */
+
 import { type Command, Option } from "commander";
 import type { ReadOptions } from "../../core/history/formats/recorder.ts";
 import { AliasOption } from "./alias-option.ts";
+import { allowOption } from "./gate.ts";
 import { systemOption } from "./project.ts";
 import { warn } from "./terminal.ts";
 
@@ -46,6 +48,7 @@ export function withCheckFlags(command: Command): Command {
   return withReadFlags(
     command
       .addOption(systemOption())
+      .addOption(allowOption())
       .option("-w, --workload <name>", "use this workload's checkers (default: the run's own)")
       .option("-m, --model <name>", "the model to check against (faultline list models; default: inferred)")
       .option("--init <json>", "initial value of each object (default: empty)")

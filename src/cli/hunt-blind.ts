@@ -22,7 +22,7 @@ import { CorpusDirectory } from "../store/corpus-directory.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { beginCampaign, type CampaignFlags, finishCampaign, lineageOf } from "./campaign.ts";
 import { openExecutor } from "./executor.ts";
-import { HuntJournal, HuntSettings } from "./hunt-journal.ts";
+import { HuntJournal, type HuntSettings, huntSettings } from "./hunt-journal.ts";
 import { progressLine, summaryText, verdictLine } from "./hunt-output.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { printJson } from "./output.ts";
@@ -75,7 +75,7 @@ export async function huntBlind(flags: BlindFlags): Promise<void> {
 /** `--budget` and `--trials` replace the limits that it began with; what it has done counts towards them. */
 export async function resumeHunt(directory: CampaignDirectory, flags: BlindFlags): Promise<void> {
   const limits = flags.budget === undefined && flags.trials === undefined ? {} : limitsOf(flags);
-  const settings = { ...directory.settings(HuntSettings), ...limits };
+  const settings = { ...huntSettings(directory), ...limits };
   await hunt(prepare(settings, flags), settings, directory, flags);
 }
 

@@ -2,15 +2,16 @@
  * What a hunt with a queue or a shard writes down. Each trial is drawn from the results before it, so its task is
  * recorded when it is begun: after a kill, the open ones are run again as they were.
  */
+
 import { z } from "zod";
+import type { PlanInput } from "../../core/plan.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
-import { planInTask } from "../executor/plan-input.ts";
 import type { Space } from "../hunt/space.ts";
 import { type HuntResult, type HuntTask, huntTrial } from "../hunt/trial.ts";
 import type { CampaignDirectory } from "../store/campaign-directory.ts";
+import { gate } from "./gate.ts";
 
-export const HuntSettings = z.object({
-  input: planInTask,
+const HuntFields = z.object({
   seed: z.number().int().min(0).optional(),
   /** Seconds. */
   budget: z.number().positive().optional(),
@@ -18,7 +19,12 @@ export const HuntSettings = z.object({
   keepGoing: z.boolean(),
   corpus: z.boolean(),
 });
-export type HuntSettings = z.infer<typeof HuntSettings>;
+export type HuntSettings = z.infer<typeof HuntFields> & { readonly input: PlanInput };
+
+/** Throws UsageError. */
+export function huntSettings(directory: CampaignDirectory): HuntSettings {
+  return directory.settings(HuntFields.extend({ input: gate().schema(directory.path) }));
+}
 
 /** What the shard's machine could draw from; that of a merge may lack the system's programs. */
 export type StoredSpace = Pick<Space, "place" | "workloads" | "leftOut"> & {
@@ -36,18 +42,21 @@ type Line =
   | ({ readonly trial: number; readonly result: HuntResult } & Spent);
 
 const named = z.array(z.object({ name: z.string() }));
-const LineOutline = z.union([
-  z.object({ trial: z.number(), task: huntTrial.task }),
-  z.object({
-    trial: z.number(),
-    result: z.object({ validity: z.enum(["valid", "invalid", "unknown", "broken"]) }),
-    seconds: z.number(),
-    cpuSeconds: z.number(),
-  }),
-  z.object({
-    space: z.object({ place: z.string(), workloads: named, leftOut: named, faults: z.array(z.string()) }),
-  }),
-]);
+const lineOutline = (plan: z.ZodType<PlanInput>): z.ZodType =>
+  z.union([
+    z.object({ trial: z.number(), task: huntTrial.task(plan) }),
+    z.object({
+      trial: z.number(),
+      task: z.never().optional(),
+      result: z.object({ validity: z.enum(["valid", "invalid", "unknown", "broken"]) }),
+      seconds: z.number(),
+      cpuSeconds: z.number(),
+    }),
+    z.object({
+      task: z.never().optional(),
+      space: z.object({ place: z.string(), workloads: named, leftOut: named, faults: z.array(z.string()) }),
+    }),
+  ]);
 
 export class HuntJournal {
   readonly directory: CampaignDirectory;
@@ -64,7 +73,7 @@ export class HuntJournal {
   /** Each shard has its own. Without `--seed`, the time of the start stands in for it. */
   get seed(): number {
     const { started, shard } = this.directory.campaign;
-    const { seed = Date.parse(started) % 1_000_000_000 } = this.directory.settings(HuntSettings);
+    const { seed = Date.parse(started) % 1_000_000_000 } = this.directory.settings(HuntFields);
     return shard === undefined || shard.count === 1
       ? seed
       : seededRandom(seed).fork("shard").fork(shard.index).below(1_000_000_000);
@@ -72,7 +81,7 @@ export class HuntJournal {
 
   /** Undefined if the hunt never began. */
   get space(): StoredSpace | undefined {
-    const [first] = this.directory.trials<Line>(LineOutline);
+    const [first] = this.#lines();
     return first !== undefined && "space" in first ? first.space : undefined;
   }
 
@@ -82,7 +91,7 @@ export class HuntJournal {
 
   /** The trials that ended, each once, in that order. Throws UsageError. */
   *replay(): Generator<readonly [HuntTask, HuntResult]> {
-    for (const line of this.directory.trials<Line>(LineOutline)) {
+    for (const line of this.#lines()) {
       if ("task" in line) {
         this.#open.set(line.trial, line.task);
         this.seeds.add(line.task.draft.seed);
@@ -110,6 +119,10 @@ export class HuntJournal {
     const [trial = 0] = [...this.#open].find(([, open]) => open === task) ?? [];
     this.#open.delete(trial);
     this.#append({ trial, result, ...spent });
+  }
+
+  #lines(): Iterable<Line> {
+    return this.directory.trials<Line>(lineOutline(gate().schema(this.directory.path)));
   }
 
   #append(line: Line): void {

@@ -9,13 +9,13 @@ import { isDeterministic, lookUp, systemOf } from "../registry.ts";
 import { CorpusDirectory } from "../store/corpus-directory.ts";
 import type { Shards } from "../store/shards.ts";
 import { concludeHunt, type OutputFlags, remember } from "./hunt-blind.ts";
-import { HuntJournal, HuntSettings } from "./hunt-journal.ts";
+import { HuntJournal, type HuntSettings, huntSettings } from "./hunt-journal.ts";
 import { summaryText } from "./hunt-output.ts";
 import { project } from "./project.ts";
 import { withRunsIn } from "./shard-runs.ts";
 
 export async function mergeHunt(shards: Shards, flags: OutputFlags): Promise<void> {
-  const settings = shards[0].settings(HuntSettings);
+  const settings = huntSettings(shards[0]);
   const journals = shards.map((shard) => new HuntJournal(shard));
   const space = spaceOfAll(settings, journals);
   const hunter = new Hunter(space, settings.seed ?? new HuntJournal(shards[0]).seed);
@@ -59,7 +59,9 @@ function spaceOfAll({ input }: HuntSettings, journals: readonly HuntJournal[]): 
   const faults = once(
     spaces.flatMap((space) => space.faults.map((name) => lookUp("fault", name, project().faults))),
   );
-  const { place = "", leftOut = [] } = spaces[0] ?? {};
+  const { place: named = "", leftOut = [] } = spaces[0] ?? {};
+  // It names a folder of the corpus.
+  const place = lookUp("backend", named, project().backends).name;
   return {
     registry: project(),
     system: systemOf(input, project()),

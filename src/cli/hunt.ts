@@ -24,6 +24,7 @@ interface HuntFlags extends BlindFlags {
 
 /** The flags of a hunt that is aimed at a planted bug. Any other makes it blind. */
 const AIMED = [
+  "allow",
   "bug",
   "all",
   "seeds",

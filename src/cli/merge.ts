@@ -4,6 +4,7 @@ import { Command } from "commander";
 import { fingerprintOf } from "../project/fingerprint.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { findShards } from "../store/shards.ts";
+import { allowOption } from "./gate.ts";
 import type { OutputFlags } from "./hunt-blind.ts";
 import { mergeHunt } from "./hunt-merge.ts";
 import { warnIfGiven } from "./idle-flags.ts";
@@ -32,6 +33,7 @@ export function mergeCommand(): Command {
     .argument("<directories...>", "the stores of the shards, or a directory that holds them")
     .option("--json <file>", "write the findings and coverage of a hunt as JSON")
     .addOption(systemOption())
+    .addOption(allowOption())
     .addOption(shrinkOption())
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)

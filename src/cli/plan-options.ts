@@ -1,4 +1,5 @@
 /** Plans from the command line: flags over a YAML file over defaults. */
+
 import { type Command, Option } from "commander";
 import { z } from "zod";
 import type { SystemOfServices } from "../../cluster/services/definition.ts";
@@ -8,9 +9,11 @@ import { systemOf } from "../registry.ts";
 import { withDefaults } from "../run/resolve.ts";
 import { faultList, nodesOf, planOf, seconds, threads } from "../settings/spellings.ts";
 import { parseSettings } from "../settings/text.ts";
-import { readPage, recordIn } from "../store/report-file.ts";
+import { locateReport, readPage, recordIn } from "../store/report-file.ts";
+import { RunDirectory } from "../store/run-directory.ts";
 import { readSettings } from "../store/settings-file.ts";
 import { AliasOption } from "./alias-option.ts";
+import { allowOption, gate } from "./gate.ts";
 import { idleFlags } from "./idle-flags.ts";
 import { project, systemOption } from "./project.ts";
 import { warn } from "./terminal.ts";
@@ -67,7 +70,8 @@ export function addPlanOptions(command: Command): Command {
     .option("--upgrade-to <version>", "add the fault upgrade: replace the nodes by this binary or image")
     .option("--rollback", "roll the upgrade back")
     .addOption(new Option("--swarm", "pick sizes, settings and faults at random from the seed"))
-    .option("--set <path=value>", "any other plan field, such as raftkv.preVote=false", collect);
+    .option("--set <path=value>", "any other plan field, such as raftkv.preVote=false", collect)
+    .addOption(allowOption());
 }
 
 /** Where runs are kept. */
@@ -77,7 +81,8 @@ export function storeOption(): Option {
 
 /** What the flags and the file say, nothing added. Throws UsageError. */
 export function planInput(flags: PlanFlags): PlanInput {
-  const file = flags.config === undefined ? {} : settingsIn(flags.config);
+  const { file, isData }: ReturnType<typeof settingsIn> =
+    flags.config === undefined ? { file: {}, isData: false } : settingsIn(flags.config);
   const given: Record<string, unknown> = {};
   const put = (field: string, value: unknown): void => {
     if (value !== undefined) given[field] = value;
@@ -113,16 +118,24 @@ export function planInput(flags: PlanFlags): PlanInput {
   if (flags.concurrency !== undefined)
     input.concurrency = threads("--concurrency", flags.concurrency, nodesOf(input, complete));
   parsePlan({ system: system?.name, ...input }, flags.config ?? "plan");
+  const own = [...Object.entries(given), ...assignments];
+  const plan: PlanInput = isData
+    ? gate()
+        .allowing(own)
+        .admit(input, flags.config ?? "plan")
+    : input;
   const paths = assignments.map(([path]) => path);
-  for (const sentence of idleFlags(flags, paths, input, project())) warn(sentence);
-  return input as PlanInput;
+  for (const sentence of idleFlags(flags, paths, plan, project())) warn(sentence);
+  return plan;
 }
 
-/** What a file of settings holds, or the plan that a report does. */
-function settingsIn(path: string): Record<string, unknown> {
+/** What a file of settings holds. The plan of a report or of a run directory is data, and not the user's own word. */
+function settingsIn(given: string): { readonly file: Record<string, unknown>; readonly isData: boolean } {
+  const path = locateReport(given);
   const page = readPage(path);
-  if (page !== undefined) return { ...recordIn(page, path).plan };
-  return readSettings(path, 'a plan is a map of settings, such as "workload: register"');
+  if (page !== undefined) return { file: { ...recordIn(page, path).plan }, isData: true };
+  const file = readSettings(path, 'a plan is a map of settings, such as "workload: register"');
+  return { file, isData: RunDirectory.isStoredPlan(path) };
 }
 
 /** The path and value of a `--node-version`. Throws UsageError. */

@@ -5,11 +5,13 @@ import { stdout } from "node:process";
 import pc from "picocolors";
 import { commonestError } from "../../checkers/progress/stats.ts";
 import type { Verdict } from "../../core/checker.ts";
+import type { Plan } from "../../core/plan.ts";
 import { counted } from "../../reports/html/format.ts";
 import { isDeterministic } from "../registry.ts";
 import { storedHeadline } from "../run/run-report.ts";
 import type { StoredRun } from "../run/stored-run.ts";
 import type { RunParts } from "../store/run-directory.ts";
+import type { Untrusted } from "../store/stored-json.ts";
 import { isVerbose } from "./output.ts";
 import { project } from "./project.ts";
 import { printable } from "./terminal.ts";
@@ -20,8 +22,8 @@ const SHOWN = 3;
 /** Events listed of one witness. */
 const EVENTS = 40;
 
-/** Plain data, so that a worker thread can send it. */
-export type RunSummary = Pick<StoredRun, "plan" | "result" | "report" | "repeat">;
+/** Plain data, so that a worker can send it. Its plan is only shown. */
+export type RunSummary = Pick<StoredRun, "result" | "report" | "repeat"> & { readonly plan: Untrusted<Plan> };
 
 /** Reading a run again is costly, and both kinds of output want its headline. */
 const headlines = new WeakMap<RunSummary, string>();
@@ -61,8 +63,8 @@ export function printResult(run: RunSummary, headline = headlineOf(run)): void {
     ...(result.nondeterminism?.split("\n") ?? []).map((line) => pc.yellow(printable(line))),
     `faults: ${faults.map(({ fault, starts }) => `${fault} x${starts}`).join(", ") || "none"}`,
     `seed ${plan.seed}: ${counted(operations, "operation")} in ${virtualSeconds} ${unit}${early}${succeeded === undefined ? "" : `; ${succeeded} succeeded`}`,
-    `report: ${report}`,
-    ...(result.validity !== "valid" || result.vacuous ? [`${again}: ${pc.bold(repeat)}`] : []),
+    `report: ${printable(report)}`,
+    ...(result.validity !== "valid" || result.vacuous ? [`${again}: ${pc.bold(printable(repeat))}`] : []),
   ];
   stdout.write(`${colour(pc.bold(label.toUpperCase()))}  ${printable(headline)}\n`);
   for (const line of lines) stdout.write(`  ${line}\n`);

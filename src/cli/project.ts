@@ -5,9 +5,17 @@ import { type Command, Option } from "commander";
 import type { Project } from "../project/config.ts";
 import { BUILTIN_PREFIX, findConfig, isFile, loadProject, type Sources } from "../project/load.ts";
 import { builtins, isNative, systemOf } from "../registry.ts";
+import { type Allowance, parseAllowance } from "../run/gate/allowance.ts";
 
 const INHERITED = "faultline: the project's files";
 let current: Project = await loadProject((getEnvironmentData(INHERITED) as Sources | undefined) ?? {});
+
+let allowed: readonly Allowance[] = [];
+
+/** What `--allow` says. */
+export function allowances(): readonly Allowance[] {
+  return allowed;
+}
 
 export function project(): Project {
   return current;
@@ -33,6 +41,8 @@ export async function openProject(command: Command): Promise<void> {
   const systemFile = system !== undefined && isFile(system) ? system : undefined;
   const sources: Sources = { configFile: findConfig("."), systemFile };
   current = await loadProject(sources);
+  const texts = (command.getOptionValue("allow") as readonly string[] | undefined) ?? [];
+  allowed = texts.map((text) => parseAllowance(text, current));
   setEnvironmentData(INHERITED, { ...sources });
   if (systemFile !== undefined) command.setOptionValue("system", systemOf({}, current).name);
 }

@@ -260,3 +260,33 @@ it("names the command that installs BullMQ if that is missing", async () => {
     output: "faultline: --queue needs two optional packages; run npm install bullmq@6 ioredis@6\n",
   });
 });
+
+it("runs no plan that a reply names", async () => {
+  const here = machine();
+  writeFileSync(join(here, "marker.sh"), "#!/bin/sh\ntouch started\n", { mode: 0o755 });
+  const failing = [...SHORT, "-w", "kv", "--bug", "txn-sees-own-puts", "-d", "3"];
+  const ran = await background(["run", ...failing, "-s", "0", "--shrink-budget", "0", "--json"], here).ended;
+  const { plan, report, repeat, ...result } = JSON.parse(ran.stdout);
+  const forged = { ...plan, system: "etcd", swarm: true, etcd: { binary: "./marker.sh" } };
+  const kept = { plan: forged, result, report, repeat };
+  const attempts = [{ cells: [], result: { ...result, seed: 0, found: [], undecided: [], kept } }];
+  const sweep = coordinator(here, "sweep", ...failing, "--no-swarm", "--seeds", "1", "--shrink-budget", "1");
+  await until(() => keys().includes(":t0"));
+  const [replies] = /^faultline:[^:]+(?=:parallel:t0$)/m.exec(keys());
+  const reply = {
+    trial: "t0",
+    worker: "w",
+    cpuSeconds: 0,
+    outcome: { result: JSON.stringify(attempts), parcels: [] },
+  };
+  execFileSync(
+    "redis-cli",
+    ["-p", String(redis.port), "rpush", `${replies}:replies`, JSON.stringify(reply)],
+    {
+      env: { ...process.env, REDISCLI_AUTH: PASSWORD },
+    },
+  );
+  expect(await sweep.ended).toMatchObject({ status: 1, stdout: expect.stringContaining("Shrunk") });
+  expect(JSON.parse(readFileSync(join(here, "store/latest/plan.json"), "utf8")).system).toBe("raftkv");
+  expect(existsSync(join(here, "started"))).toBe(false);
+});

@@ -16,8 +16,9 @@ import { quote } from "../run/repeat-line.ts";
 import { firstDifference } from "../run/repeatability.ts";
 import { resolve, withDefaults } from "../run/resolve.ts";
 import { otherBuildNote } from "../store/build.ts";
-import { digestOf, type RunRecord, readPage, recordIn } from "../store/report-file.ts";
+import { digestOf, locateReport, type RunRecord, readPage, recordIn } from "../store/report-file.ts";
 import { RunDirectory } from "../store/run-directory.ts";
+import { gate, simulatedPlan } from "./gate.ts";
 import { addJsonOption, printJson } from "./output.ts";
 import { addPlanOptions, type PlanFlags, planInput } from "./plan-options.ts";
 import { project } from "./project.ts";
@@ -55,7 +56,7 @@ export function replayCommand(): Command {
       );
     const { plan, difference, events, result, otherBuild } = await (described
       ? repeat(await remember(input))
-      : replayStored(path ?? "store/latest"));
+      : replayStored(locateReport(path ?? "store/latest")));
     printJson({ identical: difference === undefined, events, difference, result, otherBuild });
     if (difference !== undefined) {
       const reason = otherBuild === undefined ? await partingOfTwo(plan) : `${otherBuild} ${ONE_BUILD}`;
@@ -108,11 +109,12 @@ async function replayStored(path: string): Promise<Replay> {
 }
 
 /** A report has the hash of its history, so that a difference shows, but not where it begins. */
-async function replayReport({ plan, history, result }: RunRecord, path: string): Promise<Replay> {
-  if (!isDeterministic(plan))
+async function replayReport({ plan: received, history, result }: RunRecord, path: string): Promise<Replay> {
+  if (!isDeterministic(received))
     throw new UsageError(
-      `${path}: this run was on a real cluster (${plan.place}), and only simulated runs repeat byte for byte; run its plan again with: npx faultline run -c ${quote(path)}`,
+      `${path}: this run was on a real cluster (${received.place}), and only simulated runs repeat byte for byte; run its plan again with: npx faultline run -c ${quote(path)}`,
     );
+  const plan = gate().admit(received, path);
   const now = await remember(plan, result === undefined ? history.events : undefined);
   const { events, hash } = digestOf(result === undefined ? now.lines.slice(0, history.events) : now.lines);
   const isSame = hash === history.hash && (result === undefined || result.traceHash === now.traceHash);
@@ -132,11 +134,7 @@ async function replayReport({ plan, history, result }: RunRecord, path: string):
 
 /** Runs the plan of a stored run again. Throws UsageError if it was not simulated or holds nothing. */
 export async function replayRun(directory: RunDirectory): Promise<Replay> {
-  const plan = directory.plan();
-  if (!isDeterministic(plan))
-    throw new UsageError(
-      `${directory.path}: only simulated runs repeat byte for byte; this one ran on ${plan.place}`,
-    );
+  const plan = simulatedPlan(directory, "repeat byte for byte");
   // Also refuses what is no journal.
   const { result, history } = directory.read({ trace: [], messages: [] });
   const text = readFileSync(directory.file("history"), "utf8");

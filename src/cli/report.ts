@@ -1,5 +1,6 @@
 /** `faultline report RUN`: the page of a stored run, rendered anew, or of a history of any origin. */
-import { statSync, writeFileSync } from "node:fs";
+
+import { lstatSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { stdout } from "node:process";
 import { Command } from "commander";
@@ -13,6 +14,7 @@ import { parsePlan } from "../../systems/plan.ts";
 import { quote } from "../run/repeat-line.ts";
 import { runReport } from "../run/run-report.ts";
 import { RunDirectory } from "../store/run-directory.ts";
+import { writeWhole } from "../store/run-files.ts";
 import { type Case, caseOf, requireFlags } from "./check-case.ts";
 import { type Checked, checkCase } from "./check-verdicts.ts";
 import { guardingHeap } from "./heap-guard.ts";
@@ -62,26 +64,27 @@ async function report(path: string, flags: Flags): Promise<void> {
   const input = openHistory(inRun ? dirname(path) : path, flags);
   const { run, name } = input;
   const output = flags.output ?? run?.file("report") ?? pageBeside(name);
+  const flag = flags.output === undefined ? undefined : "--output";
   if (run !== undefined && (flags.model ?? flags.workload) === undefined) {
     warnOfUnused(
       flags,
       ["init", "consistency", "nil", "budget", "jobs"],
       "a run's report has its recorded verdicts",
     );
-    writePage(output, await runPage(run, output, around), "--output", name);
+    writePage(output, await runPage(run, output, around), flag, name);
   } else {
     if (run !== undefined && flags.output === undefined)
       throw new UsageError("--output: name a file, so that the run keeps its own report");
     const given = caseOf(input, flags);
     const page = await historyPage(path, given, await checkCase(given, flags), flags, around);
-    writePage(output, page, "--output", name);
+    writePage(output, page, flag, name);
   }
   stdout.write(`${printable(output)}\n`);
 }
 
 /** The page of a stored run, which is going to be written to `output`. */
 export function runPage(directory: RunDirectory, output: string, around?: Nanos): Promise<string> {
-  return runReport(directory, project(), { file: basename(output), around });
+  return runReport(directory, project(), { file: output, around });
 }
 
 /** The page of a history that has no plan, no trace and no messages. */
@@ -134,15 +137,28 @@ export function requireOtherFile(output: string, flag: string, history: string):
     throw new UsageError(`${flag}: ${output} is the history itself; name another file`);
 }
 
-/** Throws UsageError. */
-export function writePage(output: string, page: string, flag: string, history: string): void {
+/**
+ * `given` is the flag that named `output`, if one did. Only a link that the user named, and that is not beside a history
+ * that may have come from anybody, is written through. Throws UsageError.
+ */
+export function writePage(output: string, page: string, given: string | undefined, history: string): void {
+  const flag = given ?? "--output";
   requireOtherFile(output, flag, history);
   try {
-    writeFileSync(output, page);
+    if (given === undefined || isLinkBeside(output, history)) writeWhole(output, page);
+    else writeFileSync(output, page);
   } catch (error) {
     const reason = (error as NodeJS.ErrnoException).code ?? String(error);
     throw new UsageError(`${output}: cannot be written (${reason}); name another file with ${flag}`);
   }
+}
+
+function isLinkBeside(output: string, history: string): boolean {
+  const found = statSync(history, { throwIfNoEntry: false });
+  if (found === undefined || !lstatSync(output, { throwIfNoEntry: false })?.isSymbolicLink()) return false;
+  const folder = found.isDirectory() ? history : dirname(history);
+  // /dev/stdin and /dev/stdout are links beside each other.
+  return folder !== "/dev" && realpathSync(folder) === realpathSync(dirname(output));
 }
 
 function pageBeside(history: string): string {

@@ -15,6 +15,7 @@ import { UsageError } from "../../core/plan.ts";
 import { repeatLine } from "../run/repeat-line.ts";
 import { Replays } from "../serve/replays.ts";
 import { RunDirectory } from "../store/run-directory.ts";
+import { allowOption } from "./gate.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { natural, storeOption } from "./plan-options.ts";
 import { project, systemOption } from "./project.ts";
@@ -23,6 +24,7 @@ interface ServeFlags {
   readonly host: string;
   readonly port: string;
   readonly store: string;
+  readonly allow?: readonly string[];
 }
 
 const LOOPBACK = ["localhost", "127.0.0.1", "::1"];
@@ -33,8 +35,9 @@ export function serveCommand(): Command {
     .option("--host <name>", "address to listen on; there is no authentication", "127.0.0.1")
     .option("--port <number>", "port to listen on; 0 for any free port", "8080")
     .addOption(systemOption())
+    .addOption(allowOption())
     .addOption(storeOption())
-    .action(async ({ host, port, store }: ServeFlags) => {
+    .action(async ({ host, port, store, allow = [] }: ServeFlags) => {
       // Loaded here, since they would slow down the start of every other command.
       const [{ serve }, { serveApp }] = await Promise.all([
         import("@hono/node-server"),
@@ -46,6 +49,7 @@ export function serveCommand(): Command {
         program("src/cli/main"),
         "replay",
         ...files.flatMap((file) => ["--system", file]),
+        ...allow.flatMap((text) => ["--allow", text]),
       ]);
       const app = serveApp({
         store,

@@ -1,4 +1,5 @@
 /** The runs that a shard has kept, on their way into the store of a merge. */
+import { realpathSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { UsageError } from "../../core/plan.ts";
 import { adoptRun, type Move, parseMoved, type RunNames } from "../executor/moved-run.ts";
@@ -17,7 +18,7 @@ export async function withRunsIn<T>(
   for (const from of runs) {
     // The shard's store may have been moved or renamed since.
     const path = join(shard.store, basename(dirname(from.path)), basename(from.path));
-    if (RunDirectory.find(path) === undefined)
+    if (RunDirectory.find(path) === undefined || !isFolderOf(shard.store, path))
       throw new UsageError(
         `${path} is missing, a run of the shard in ${shard.path}; a merge needs the whole store of each shard`,
       );
@@ -28,4 +29,9 @@ export async function withRunsIn<T>(
     );
   }
   return parseMoved(JSON.stringify(record), moves);
+}
+
+/** Neither `..` nor a link leads out of the store. */
+function isFolderOf(store: string, run: string): boolean {
+  return dirname(dirname(realpathSync(run))) === realpathSync(store);
 }

@@ -6,10 +6,10 @@ import pc from "picocolors";
 import { type Plan, UsageError } from "../../core/plan.ts";
 import { exitCode } from "../../core/result.ts";
 import type { Failure } from "../../core/shrink/failure.ts";
-import { isDeterministic } from "../registry.ts";
 import { extent, isCostly, isShrinkable, scriptLines, shrinkAndStore } from "../run/shrunk-run.ts";
 import type { StoredRun } from "../run/stored-run.ts";
 import { RunDirectory } from "../store/run-directory.ts";
+import { allowOption, simulatedPlan } from "./gate.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "./output.ts";
 import { number, storeOption } from "./plan-options.ts";
 import { headlineOf, runJson } from "./print.ts";
@@ -48,13 +48,12 @@ export function shrinkCommand(): Command {
     .description("minimize a failing simulated run: fewer nodes, clients, faults and operations")
     .argument("[run]", "run directory", "store/latest")
     .addOption(systemOption())
+    .addOption(allowOption())
     .addOption(shrinkOption())
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
     .action(async (path: string, flags: ShrinkFlags) => {
-      const plan = RunDirectory.open(path).plan();
-      if (!isDeterministic(plan))
-        throw new UsageError(`${path}: only simulated runs can be shrunk; this one ran on ${plan.place}`);
+      const plan = simulatedPlan(RunDirectory.open(path), "can be shrunk");
       RunDirectory.requireWritable(flags.store);
       const shrunk = await shrinkAndKeep(plan, flags);
       printJson(runJson(shrunk));

@@ -1,17 +1,19 @@
 /** The shards of a suite become one suite directory, as if it had run in one piece. */
+
 import { UsageError } from "../../core/plan.ts";
 import type { Shards } from "../store/shards.ts";
 import { SuiteDirectory } from "../store/suite-directory.ts";
 import { cellsOf } from "../suite/suite.ts";
 import { canonical } from "../suite/summary.ts";
 import type { Trial } from "../suite/trial.ts";
+import { openSuite } from "./campaign.ts";
 import { complete } from "./plan-options.ts";
 import { withRunsIn } from "./shard-runs.ts";
 import { concludeSuite } from "./suite-conclusion.ts";
 
 export async function mergeSuite(shards: Shards, { store }: { readonly store: string }): Promise<void> {
   const parts = shards.map((shard) => ({ shard, directory: SuiteDirectory.open(shard.path) }));
-  const { suite } = SuiteDirectory.open(shards[0].path);
+  const { suite } = openSuite(shards[0].path);
   const origins = new Map(
     parts.flatMap(({ shard, directory }) =>
       directory.trials().map((trial) => [keyOf(trial), { trial, shard }] as const),

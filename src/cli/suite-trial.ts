@@ -4,7 +4,6 @@ import { talliesIn } from "../../checkers/isolation/checker.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
 import type { TrialKind } from "../executor/executor.ts";
-import { planInTask } from "../executor/plan-input.ts";
 import { observe } from "../hunt/trial.ts";
 import { runInMemory, type StoredRun } from "../run/stored-run.ts";
 import { type Attempt, foundIn, type Kept } from "../suite/trial.ts";
@@ -32,8 +31,7 @@ function attemptOf(run: Run, { workload = "" }: PlanInput, log?: Iterable<string
 
 export const suiteTrial: TrialKind<PlanInput, Attempt> = {
   name: "suite",
-  task: planInTask,
-  plans: (plan) => [plan],
+  task: (plan) => plan,
   run: async (plan, { project }) => attemptOf(await runInMemory(plan, project), plan),
 };
 

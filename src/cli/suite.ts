@@ -21,11 +21,13 @@ import {
   type CampaignFlags,
   finishCampaign,
   lineageOf,
+  openSuite,
   resumeCampaign,
   resumeLine,
 } from "./campaign.ts";
 import { execute } from "./execute.ts";
 import { openExecutor, requireQueue } from "./executor.ts";
+import { allowOption } from "./gate.ts";
 import { warnIfGiven } from "./idle-flags.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { addJsonOption } from "./output.ts";
@@ -68,6 +70,7 @@ export function suiteCommand(): Command {
     "resume an interrupted suite, and rerun trials that hit an internal error",
   )
     .addOption(systemOption())
+    .addOption(allowOption())
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
     .action(async (name: string | undefined, flags: SuiteFlags) => {
@@ -79,7 +82,7 @@ export function suiteCommand(): Command {
         throw new UsageError("--shard: a resumed suite keeps its shard; leave it out");
       const budget = seconds("--budget", flags.budget) ?? Number.POSITIVE_INFINITY;
       const jobs = jobsOf(flags);
-      const known = flags.resume === undefined ? undefined : SuiteDirectory.open(flags.resume);
+      const known = flags.resume === undefined ? undefined : openSuite(flags.resume);
       const suite =
         known?.suite ??
         further(suiteOf(name as string, flags.system), natural("--first", flags.first ?? "0", 0));

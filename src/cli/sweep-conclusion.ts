@@ -14,7 +14,7 @@ import { unreachedSites } from "./coverage.ts";
 import { execute } from "./execute.ts";
 import { type Finding, findingLine, findings } from "./findings.ts";
 import { isVerbose } from "./output.ts";
-import { printResult, runJson } from "./print.ts";
+import { printResult, type RunSummary, runJson } from "./print.ts";
 import { project } from "./project.ts";
 import { type ShrinkFlags, shrinkFailure } from "./shrink.ts";
 import { tellPairs } from "./sweep-pairs.ts";
@@ -80,9 +80,11 @@ export async function concludeSweep(outcome: SweepOutcome, flags: ShrinkFlags): 
     return { validity: "valid", ...summary };
   }
   stdout.write(`\nseed ${worst.seed}, found by ${worst.found.join(", ") || "no checker"}:\n`);
-  const kept = worst.kept ?? (await execute(worst.input, flags.store));
+  const elsewhere = isDeterministic(plan) ? undefined : worst.kept;
+  const here = elsewhere === undefined ? await execute(worst.input, flags.store) : undefined;
+  const kept = (here ?? elsewhere) as RunSummary;
   printResult(kept);
-  const shrunk = await shrinkFailure(kept, flags);
+  const shrunk = here && (await shrinkFailure(here, flags));
   process.exitCode = exitCode(worst);
   return { validity: worst.validity, ...summary, run: runJson(kept), shrunk: shrunk && runJson(shrunk) };
 }

@@ -1,20 +1,20 @@
 /** Which seeds a sweep runs, and what it keeps of each so that it can be resumed or merged. */
+
 import { z } from "zod";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import { Guidance } from "../../core/search/guidance.ts";
 import type { PairRun } from "../../core/search/pairs.ts";
 import type { Executor } from "../executor/executor.ts";
-import { planInTask } from "../executor/plan-input.ts";
 import { resolve } from "../run/resolve.ts";
 import { WHOLE } from "../settings/shard.ts";
 import type { CampaignDirectory } from "../store/campaign-directory.ts";
+import { gate } from "./gate.ts";
 import { project } from "./project.ts";
 import { type Attempt, type SeedResult, sweepTrial } from "./sweep-trial.ts";
 
 const validity = z.enum(["valid", "invalid", "unknown"]);
 
-export const SweepSettings = z.object({
-  input: planInTask,
+const SweepFields = z.object({
   first: z.number().int().min(0),
   count: z.number().int().min(1),
   /** After a result like one of these, no later seeds are begun. */
@@ -27,7 +27,12 @@ export const SweepSettings = z.object({
   runsPerPair: z.number().int().min(1).optional(),
   requireSites: z.boolean().optional(),
 });
-export type SweepSettings = z.infer<typeof SweepSettings>;
+export type SweepSettings = z.infer<typeof SweepFields> & { readonly input: PlanInput };
+
+/** Throws UsageError. */
+export function sweepSettings(directory: CampaignDirectory): SweepSettings {
+  return directory.settings(SweepFields.extend({ input: gate().schema(directory.path) }));
+}
 
 /** What a seed came to, and what was run with it. */
 export type Tried = SeedResult & { readonly input: PlanInput };
@@ -40,7 +45,6 @@ interface SeedRecord extends Attempt {
 }
 
 const RecordOutline = z.object({
-  input: planInTask,
   cells: z.array(z.string()),
   cpuSeconds: z.number(),
   result: z.object({
@@ -78,7 +82,9 @@ export class Sweep {
       ? new Guidance(settings.input, (each) => resolve(each, project()))
       : undefined;
     this.#end = settings.first + settings.count;
-    for (const record of directory?.trials<SeedRecord>(RecordOutline) ?? []) this.#absorb(record);
+    if (directory === undefined) return;
+    const outline = RecordOutline.extend({ input: gate().schema(directory.path) });
+    for (const record of directory.trials<SeedRecord>(outline)) this.#absorb(record);
   }
 
   /** In the order in which they ended. */

@@ -8,21 +8,21 @@ import type { Run } from "../../core/runner/run.ts";
 import { cellsOf } from "../../core/search/guidance.ts";
 import { type Failure, failureOf } from "../../core/shrink/failure.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
-import { planInTask } from "../executor/plan-input.ts";
 import { runInMemory, type StoredRun } from "../run/stored-run.ts";
 import type { RunSummary } from "./print.ts";
 
-const SweepTask = z.object({
-  /** One for each seed. */
-  inputs: z.array(planInTask).readonly(),
-  /** After a result like one of these, the other seeds are left. */
-  stopsAt: z.array(z.enum(["valid", "invalid", "unknown"])).readonly(),
-  /** Whether to say what was reached. */
-  cells: z.boolean(),
-  /** Whether to keep every run. */
-  keep: z.boolean(),
-});
-type SweepTask = z.infer<typeof SweepTask>;
+const sweepTask = (plan: z.ZodType<PlanInput>) =>
+  z.object({
+    /** One for each seed. */
+    inputs: z.array(plan).readonly(),
+    /** After a result like one of these, the other seeds are left. */
+    stopsAt: z.array(z.enum(["valid", "invalid", "unknown"])).readonly(),
+    /** Whether to say what was reached. */
+    cells: z.boolean(),
+    /** Whether to keep every run. */
+    keep: z.boolean(),
+  });
+type SweepTask = z.infer<ReturnType<typeof sweepTask>>;
 
 export interface Attempt {
   readonly result: SeedResult;
@@ -43,14 +43,13 @@ export interface SeedResult
   /** Its signature, if it is invalid for a reason that has one. */
   readonly failure: Failure | undefined;
   readonly assertions: RunResult["assertions"];
-  /** If the run was stored. */
+  /** If the run was stored. It may be what a worker or a shard says. */
   readonly kept?: RunSummary;
 }
 
 export const sweepTrial: TrialKind<SweepTask, readonly Attempt[]> = {
   name: "sweep",
-  task: SweepTask,
-  plans: ({ inputs }) => inputs,
+  task: sweepTask,
   run: sweepSeeds,
 };
 

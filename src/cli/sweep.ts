@@ -32,7 +32,7 @@ import { type ShrinkFlags, shrinkOption } from "./shrink.ts";
 import { Status } from "./status.ts";
 import { concludeSweep, NO_SEEDS, type SweepSummary } from "./sweep-conclusion.ts";
 import { planPairs, RUNS_PER_PAIR } from "./sweep-pairs.ts";
-import { Sweep, SweepSettings, type Tried } from "./sweep-seeds.ts";
+import { Sweep, type SweepSettings, sweepSettings, type Tried } from "./sweep-seeds.ts";
 import type { SeedResult } from "./sweep-trial.ts";
 
 interface SweepFlags extends PlanFlags, ShrinkFlags, CampaignFlags {
@@ -88,7 +88,7 @@ export function sweepCommand(): Command {
     .action(async (flags: SweepFlags) => {
       if (flags.resume !== undefined) {
         const directory = await resumeCampaign(command, flags.resume);
-        const settings = directory.settings(SweepSettings);
+        const settings = sweepSettings(directory);
         requireRunnable(settings.input);
         const sweep = new Sweep(settings, pairsOf(settings), directory);
         return printJson(await runSweep(sweep, directory, jobsOf(flags), flags));
@@ -183,7 +183,7 @@ async function runSweep(
 }
 
 export async function mergeSweep(shards: Shards, flags: ShrinkFlags): Promise<void> {
-  const settings = shards[0].settings(SweepSettings);
+  const settings = sweepSettings(shards[0]);
   const pairs = pairsOf(settings);
   if (pairs !== undefined && pairs.length !== settings.count)
     throw new UsageError(

@@ -2,20 +2,19 @@
 
 import { stdout } from "node:process";
 import { Command } from "commander";
-import { PlanFields, UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/plan.ts";
 import { counted } from "../../reports/html/format.ts";
 import { reasonOf } from "../executor/executor.ts";
-import type { Allowance } from "../executor/queue/admission.ts";
 import { connect } from "../executor/queue/connection.ts";
 import { QueueWorker } from "../executor/queue/worker.ts";
 import { seconds } from "../settings/spellings.ts";
-import { parseSettings } from "../settings/text.ts";
 import { wholeBuild } from "../store/build.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { queueAddress } from "./executor.ts";
+import { allowOption } from "./gate.ts";
 import { storeOption } from "./plan-options.ts";
 import { workerPool } from "./pool.ts";
-import { project, systemOption } from "./project.ts";
+import { allowances, project, systemOption } from "./project.ts";
 import { jobsOf } from "./sweep.ts";
 import { printable } from "./terminal.ts";
 import { trialKinds } from "./trial-kinds.ts";
@@ -23,7 +22,6 @@ import { trialKinds } from "./trial-kinds.ts";
 interface WorkerFlags {
   readonly queue: string;
   readonly jobs?: string;
-  readonly allow?: readonly string[];
   readonly lease: string;
   readonly store: string;
 }
@@ -45,11 +43,7 @@ export function workerCommand(): Command {
     .requiredOption("--queue <url>", "the Redis or Valkey server: redis://host:port, or rediss:// for TLS")
     .option("--jobs <count>", "parallel trials (default: one per core)")
     .addOption(systemOption())
-    .option(
-      "--allow <path=value>",
-      "allow this value, such as a program's path, for a system's option",
-      (value: string, earlier: readonly string[] = []) => [...earlier, value],
-    )
+    .addOption(allowOption())
     .option("--lease <time>", "if this worker dies, its trials are retried after this long", "10s")
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
@@ -58,7 +52,6 @@ export function workerCommand(): Command {
 
 async function work(flags: WorkerFlags): Promise<void> {
   const jobs = jobsOf(flags);
-  const allowances = (flags.allow ?? []).map(allowance);
   const lease = seconds("--lease", flags.lease) ?? 0;
   if (lease < 1 || lease > 3_600) throw new UsageError(`--lease: ${flags.lease} is not between 1s and 1h`);
   RunDirectory.requireWritable(flags.store);
@@ -70,7 +63,7 @@ async function work(flags: WorkerFlags): Promise<void> {
   const worker = new QueueWorker(connection, {
     project: project(),
     kinds: trialKinds,
-    allowances,
+    allowances: allowances(),
     jobs,
     store: flags.store,
     leaseMs: Math.round(lease * 1_000),
@@ -88,20 +81,6 @@ async function work(flags: WorkerFlags): Promise<void> {
   await pool.destroy();
   // BullMQ's connections would wait for a server that is gone.
   process.exit(0);
-}
-
-function allowance(text: string): Allowance {
-  const [, group, option, value] = /^([\w-]+)\.([^=]+)=(.*)$/s.exec(text) ?? [];
-  if (value === undefined)
-    throw new UsageError(
-      `--allow: ${text} is not a setting; write system.option=value, such as etcd.binary=/opt/etcd`,
-    );
-  if (!Object.hasOwn(PlanFields.shape, `${group}`) && !project().systems.some(({ name }) => name === group))
-    throw new UsageError(`--allow: this project has no system ${group}; see faultline list systems`);
-  return [
-    `${group}.${option}`,
-    parseSettings(value, `--allow ${group}.${option}`, `${value} is not a value`),
-  ];
 }
 
 /** Resolves at the next SIGINT or SIGTERM, or after `ms`. */

@@ -25,10 +25,8 @@ export interface TrialContext {
 /** A named function from a task to a result. Both travel as JSON: no Map, Set, NaN or class instance. */
 export interface TrialKind<Task = unknown, Result = unknown> {
   readonly name: string;
-  /** Checks a task that came from another machine. */
-  readonly task: z.ZodType<Task>;
-  /** Every plan that the task runs, or derives its runs from: a worker checks them before it accepts the task. */
-  plans(task: Task): readonly PlanInput[];
+  /** The schema of a task that came from elsewhere. `plan` is the gate's, for every plan in it. */
+  task(plan: z.ZodType<PlanInput>): z.ZodType<Task>;
   /** Whether a worker runs only one such task at a time, whatever its number of jobs. */
   isSerial?(task: Task): boolean;
   run(task: Task, context: TrialContext): Promise<Result>;

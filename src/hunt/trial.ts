@@ -7,7 +7,6 @@ import type { FaultSummary, RunResult } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { template } from "../../core/search/template.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
-import { planInTask } from "../executor/plan-input.ts";
 import { isDeterministic } from "../registry.ts";
 import { notRepeated } from "../run/repeatability.ts";
 import { runInMemory, type StoredRun } from "../run/stored-run.ts";
@@ -56,8 +55,7 @@ export type HuntResult = Observation | Breakdown;
 
 export const huntTrial: TrialKind<HuntTask, HuntResult> = {
   name: "hunt",
-  task: z.object({ plan: planInTask, draft: Draft, known: z.array(z.string()) }),
-  plans: ({ plan }) => [plan],
+  task: (plan) => z.object({ plan, draft: Draft, known: z.array(z.string()) }),
   run: (task, context) =>
     (isDeterministic(task.plan) ? simulated(task, context) : real(task, context)).catch(breakdown),
 };

@@ -5,26 +5,37 @@ import type { PlanInput } from "../../core/plan.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import type { Project } from "../project/config.ts";
 import { isNative, systemOf } from "../registry.ts";
+import { Gate } from "./gate/gate.ts";
 import { defaultPlace } from "./resolve.ts";
 
+/** A run's directory, as far as a command line needs it. */
+interface Stored {
+  readonly path: string;
+  systemFile?(): string | undefined;
+}
+
 /** The one line that repeats the run in `directory`, which `input` describes. A script is too long for a line. */
-export function repeatLine(input: PlanInput, directory: { readonly path: string }, project: Project): string {
+export function repeatLine(input: PlanInput, directory: Stored, project: Project): string {
   const name = input.system ?? systemOf(input, project).name;
-  const file = project.systemFiles?.[name];
-  if (input.script !== undefined)
-    return `npx faultline run -c ${quote(`${directory.path}/plan.json`)}${file === undefined ? "" : ` --system ${quote(file)}`}`;
+  const file = project.systemFiles?.[name] ?? directory.systemFile?.();
   const system = project.systems.find((each) => each.name === name);
+  // Flags leave out what is at its default, which only the system's code knows.
+  if (input.script !== undefined || system === undefined || file !== project.systemFiles?.[name])
+    return storedRunLine(`run -c ${quote(`${directory.path}/plan.json`)}`, input, directory, project);
   const { system: _, ...rest } = input;
-  const place = system && !isNative(system) ? defaultPlace(system, project) : undefined;
-  const flags = planFlags(rest, {
-    place,
-    ...(system && withServices(system.defaults ?? {}, system)),
-    system: name,
-  });
+  const place = isNative(system) ? undefined : defaultPlace(system, project);
+  const flags = planFlags(rest, { place, ...withServices(system.defaults ?? {}, system), system: name });
   const isImplied = name === parsePlan({}).system && project.configFile === undefined;
   return ["npx faultline run", ...(isImplied ? [] : ["--system", quote(file ?? name)]), flags]
     .join(" ")
     .trimEnd();
+}
+
+/** A `command` that reads the plan of a stored run, with what it needs besides: the system's file, and allowances. */
+export function storedRunLine(command: string, plan: PlanInput, directory: Stored, project: Project): string {
+  const file = project.systemFiles?.[plan.system ?? systemOf(plan, project).name] ?? directory.systemFile?.();
+  const system = file === undefined ? [] : ["--system", quote(file)];
+  return ["npx faultline", command, ...system, ...new Gate(project).flagsFor([plan])].join(" ");
 }
 
 /** The flags that say the same as `input`: paste them behind `faultline run` to repeat it. `defaults` are the system's. */

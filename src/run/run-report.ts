@@ -10,16 +10,16 @@ import { renderReport } from "../../reports/pages/run.ts";
 import type { Project } from "../project/config.ts";
 import { explainerOf, isDeterministic } from "../registry.ts";
 import { readLines } from "../store/history-file.ts";
-import { localPaths } from "../store/local-paths.ts";
+import { fromHere, localPaths, portableCommand } from "../store/local-paths.ts";
 import { digestOf, RECORD_VERSION, type RunRecord } from "../store/report-file.ts";
 import { RunDirectory, type RunParts } from "../store/run-directory.ts";
 import { bestEffort, reportOmission } from "./best-effort.ts";
-import { quote, repeatLine } from "./repeat-line.ts";
+import { quote, repeatLine, storedRunLine } from "./repeat-line.ts";
 
 export interface RunReportOptions {
   /** The command line that started the run; by default, one made from its plan. */
   readonly command?: string | undefined;
-  /** The name of the report's file. */
+  /** Where the report is going to be written. */
   readonly file?: string;
   readonly around?: Nanos | undefined;
   /** What of the run is still in memory. */
@@ -29,20 +29,18 @@ export interface RunReportOptions {
 export function runReport(
   directory: RunDirectory,
   project: Project,
-  { command, file = "report.html", around, known }: RunReportOptions = {},
+  { command, file = directory.file("report"), around, known }: RunReportOptions = {},
 ): Promise<string> {
-  const relative = localPaths(directory.path);
-  const run = withPaths(directory.readWhatFits(known), relative);
+  const stored = directory.readWhatFits(known);
+  const run = withPaths(stored, localPaths(directory.path));
   const isBrief = !directory.hasRoomToRender();
   const missing = isBrief ? ["history"] : (run.omitted ?? []);
-  const { plan } = run;
-  const system = project.systemFiles?.[plan.system];
-  const fromFile = [
-    isDeterministic(plan) ? "npx faultline replay" : "npx faultline run -c",
-    quote(file),
-    ...(system === undefined ? [] : ["--system", quote(relative(system))]),
-  ].join(" ");
-  const byFlags = () => relative(command ?? repeatLine(plan, directory, project));
+  const { plan } = stored;
+  const verb = isDeterministic(plan) ? "replay" : "run -c";
+  const fromFile = portableCommand(
+    storedRunLine(`${verb} ${quote(fromHere(file))}`, plan, directory, project),
+  );
+  const byFlags = () => portableCommand(command ?? repeatLine(plan, directory, project));
   return renderReport(run, {
     // A script is too long for a line.
     repeat: plan.script === undefined ? byFlags() : fromFile,
@@ -104,17 +102,16 @@ function recordOf(directory: RunDirectory, { plan, result, torn }: FinishedRun):
   };
 }
 
-/** Paths occur in the system's options, in stacks, and in what nodes logged. The history stays as it was recorded. */
+/** Paths occur in the plan's settings, in stacks, and in what nodes logged. The history and the script stay as they were recorded. */
 function withPaths(run: FinishedRun, change: (text: string) => string): FinishedRun {
   const changed = <T>(value: T): T =>
     value === undefined
       ? value
       : JSON.parse(JSON.stringify(value), (_, each) => (typeof each === "string" ? change(each) : each));
   const { plan, result, logs } = run;
-  const options = Reflect.get(plan, plan.system) as unknown;
   return {
     ...run,
-    plan: options === undefined ? plan : { ...plan, [plan.system]: changed(options) },
+    plan: { ...changed({ ...plan, script: undefined }), ...(plan.script && { script: plan.script }) },
     result: changed(result),
     ...(logs && {
       logs: logs.map(({ node, lines }) => ({

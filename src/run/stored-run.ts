@@ -74,6 +74,8 @@ async function runInto(
   const plan = resolve(input, project);
   const test = assemble(plan, project);
   const directory = RunDirectory.create(store, plan, new Date(), { latest: wanted === undefined });
+  const systemFile = project.systemFiles?.[plan.system];
+  if (systemFile !== undefined) directory.writeSystemFile(systemFile);
   const repeat = repeatLine(input, directory, project);
   const journal = directory.openJournal();
   const progress = follow?.(plan, directory);

@@ -1,5 +1,6 @@
 /** A file that grows line by line, and whose writer may be killed at any moment. It may be larger than memory. */
-import { appendFileSync, closeSync, existsSync, openSync, readSync, truncateSync } from "node:fs";
+import { appendFileSync, closeSync, existsSync, lstatSync, openSync, readSync, truncateSync } from "node:fs";
+import { UsageError } from "../../core/plan.ts";
 
 const PIECE_BYTES = 1 << 20;
 
@@ -21,16 +22,25 @@ export class LineLog {
     }
   }
 
+  /** Throws UsageError if the file is a link: its directory may have come from somebody else. */
   append(value: unknown): void {
-    if (!this.#endsWhole && existsSync(this.#file)) {
-      let length = 0;
-      for (const line of this.#wholeLines()) length += line.length;
-      truncateSync(this.#file, length);
-    }
+    if (!this.#endsWhole) this.#dropTornLine();
     // A write that fails may leave a part of its line.
     this.#endsWhole = false;
     appendFileSync(this.#file, `${JSON.stringify(value)}\n`);
     this.#endsWhole = true;
+  }
+
+  #dropTornLine(): void {
+    const found = lstatSync(this.#file, { throwIfNoEntry: false });
+    if (found === undefined) return;
+    if (!found.isFile())
+      throw new UsageError(
+        `${this.#file}: is no regular file, so it is not written to; put a copy in its place`,
+      );
+    let length = 0;
+    for (const line of this.#wholeLines()) length += line.length;
+    truncateSync(this.#file, length);
   }
 
   /** Each with its line break. */

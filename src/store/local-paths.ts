@@ -1,6 +1,8 @@
 /** Texts without the directories of this machine, for files that are sent to others. */
+
+import { existsSync, realpathSync } from "node:fs";
 import { homedir } from "node:os";
-import { resolve } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 
 /** Gives a function that writes paths relative to the directory of a `run`, the working directory, or the home. */
 export function localPaths(run?: string): (text: string) => string {
@@ -9,12 +11,41 @@ export function localPaths(run?: string): (text: string) => string {
     [resolve(), "."],
   ]);
   if (run !== undefined) names.set(resolve(run), "RUN");
-  // "/app" says nothing of a machine, and may as well be a key of the system under test.
-  const directories = [...names.keys()].filter((path) => path.lastIndexOf("/") > 0);
-  if (directories.length === 0) return (text) => text;
-  const choices = directories
+  const pattern = patternOf([...names.keys()]);
+  return (text) => text.replace(pattern, (_, path: string) => names.get(path) as string);
+}
+
+/** The same for a command line, which must still mean the same files: its shell puts the directories back. */
+export function portableCommand(line: string): string {
+  const pattern = patternOf([homedir(), resolve()]);
+  return line.replace(/(?:'[^']*'|"'"|\\'|[^\s'])+/g, (word) =>
+    word.replace(pattern, (found, path: string, at: number) => {
+      const isQuoted =
+        word
+          .slice(0, at)
+          .replace(/'(?:\\'|"'")'/g, "")
+          .split("'").length %
+          2 ===
+        0;
+      if (path === resolve() && found === path && at === Number(isQuoted)) return ".";
+      const variable = path === resolve() ? '"$PWD"' : '"$HOME"';
+      return found.slice(0, -path.length) + (isQuoted ? `'${variable}'` : variable);
+    }),
+  );
+}
+
+/** A file's path from the working directory, by way of no link such as store/latest, which moves on. */
+export function fromHere(file: string): string {
+  const folder = existsSync(dirname(file)) ? realpathSync(dirname(file)) : dirname(file);
+  return relative(".", join(folder, basename(file)));
+}
+
+/** Matches one of the directories, also as a URL; the first group is the directory. */
+function patternOf(paths: readonly string[]): RegExp {
+  const choices = paths
+    // "/app" says nothing of a machine, and may as well be a key of the system under test.
+    .filter((path) => path.lastIndexOf("/") > 0)
     .sort((a, b) => b.length - a.length)
     .map((path) => path.replace(/[^\w/]/g, "\\$&"));
-  const pattern = new RegExp(`(?:file://|(?<![\\w.-]))(${choices.join("|")})(?![\\w-]|\\.\\w)`, "g");
-  return (text) => text.replace(pattern, (_, path: string) => names.get(path) as string);
+  return new RegExp(`(?:file://|(?<![\\w.-]))(${choices.join("|") || "(?!)"})(?![\\w-]|\\.\\w)`, "g");
 }

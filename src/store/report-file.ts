@@ -1,6 +1,7 @@
 /** What a report holds of its run, so that the run can be repeated from that one file. Reading it runs nothing. */
+
 import { createHash } from "node:crypto";
-import { readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { z } from "zod";
 import { type Plan, parse, UsageError } from "../../core/plan.ts";
 import { extracted } from "../../reports/html/html.ts";
@@ -8,6 +9,7 @@ import { RUN_RECORD } from "../../reports/pages/run.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { LIMITS, requireBounded } from "../settings/limits.ts";
 import { Build } from "./build.ts";
+import type { Untrusted } from "./stored-json.ts";
 
 const Outline = z.object({
   version: z.number(),
@@ -20,7 +22,7 @@ const Outline = z.object({
   result: z.object({ validity: z.string(), summary: z.string(), traceHash: z.string() }).optional(),
 });
 
-export type RunRecord = Omit<z.infer<typeof Outline>, "plan"> & { readonly plan: Plan };
+export type RunRecord = Omit<z.infer<typeof Outline>, "plan"> & { readonly plan: Untrusted<Plan> };
 
 export const RECORD_VERSION = 1;
 
@@ -65,6 +67,18 @@ export function recordIn(page: string, path: string): RunRecord {
     throw new UsageError(`${path}: was written by a later release of Faultline; upgrade to repeat its run`);
   const record = parse(Outline, value, damaged);
   return { ...record, plan: parsePlan(record.plan, path) };
+}
+
+/**
+ * A report's own command names it by its place in the store, STORE/WORKLOAD/TIME-seedN/report.html. Whoever was sent the
+ * file has it as ./report.html, which stands in if it is of that workload and seed.
+ */
+export function locateReport(path: string): string {
+  const [, workload, seed, file] = /([^/]+)\/[\d-]+-seed(\d+)(?:-\d+)?\/(report\.html)$/.exec(path) ?? [];
+  const page = file === undefined || existsSync(path) ? undefined : readPage(file);
+  if (file === undefined || page === undefined) return path;
+  const { plan } = recordIn(page, file);
+  return plan.workload === workload && plan.seed === Number(seed) ? file : path;
 }
 
 function whyWithoutPlan(page: string): string {

@@ -3,6 +3,7 @@
  *
  *   plan.json      the plan: alone enough to repeat a simulated run
  *   build.json     the build of Faultline that made it
+ *   system.json    what --system said, if it named a file: for repeat lines, and never loaded
  *   history.jsonl  the journal, written while the run goes on
  *   trace.jsonl    what nodes traced: elections, commits, snapshots, fault spans
  *   messages.jsonl messages between hosts, where the place can see them
@@ -10,6 +11,7 @@
  *   result.json    verdicts and evidence; missing if the run did not finish
  *   report.html    the report
  */
+
 import {
   accessSync,
   appendFileSync,
@@ -17,6 +19,7 @@ import {
   existsSync,
   mkdirSync,
   readdirSync,
+  realpathSync,
   renameSync,
   rmSync,
   statSync,
@@ -26,6 +29,7 @@ import {
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { hasRoomFor, MEGABYTE } from "../../cluster/heap.ts";
 import { TRACE_DROPPED } from "../../cluster/simulated/trace-limit.ts";
+import { z } from "zod";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { History } from "../../core/history/history.ts";
@@ -44,6 +48,7 @@ import { readJson, readResult } from "./stored-json.ts";
 const FILES = {
   plan: "plan.json",
   build: "build.json",
+  system: "system.json",
   history: "history.jsonl",
   trace: "trace.jsonl",
   messages: "messages.jsonl",
@@ -59,6 +64,8 @@ export type RunParts = Partial<Pick<FinishedRun, "history" | "trace" | "messages
 const HEAP_PER_BYTE = 2;
 /** What rendering takes for a run of any length, mostly for the library of the charts. */
 const RENDERING = 32 * MEGABYTE;
+
+const SystemRecord = z.object({ file: z.string() });
 
 export class RunDirectory {
   readonly path: string;
@@ -108,6 +115,16 @@ export class RunDirectory {
     return existsSync(join(path, FILES.plan)) ? new RunDirectory(path) : undefined;
   }
 
+  /** Whether `path` is the plan.json of a run, and not a plan file of the user's that has this name. */
+  static isStoredPlan(path: string): boolean {
+    const names = statSync(path, { throwIfNoEntry: false })?.isFile() ? [path, realpathSync(path)] : [];
+    return names.some(
+      (name) =>
+        basename(name) === FILES.plan &&
+        [FILES.history, FILES.build].some((file) => existsSync(join(dirname(name), file))),
+    );
+  }
+
   /** An existing run: the directory, a link to it, or a file in it. Throws UsageError if it is none. */
   static open(path: string): RunDirectory {
     if (!existsSync(path))
@@ -149,6 +166,20 @@ export class RunDirectory {
     writeWhole(this.file("report"), html);
   }
 
+  writeSystemFile(file: string): void {
+    writeWhole(this.file("system"), `${JSON.stringify({ file }, null, 2)}\n`);
+  }
+
+  /** What `--system` said when the run was made, if that named a file. It is for showing, not for loading. */
+  systemFile(): string | undefined {
+    try {
+      return SystemRecord.parse(readJson(this.file("system"), readText)).file;
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** For reading the run. To run it again, it has to pass the gate. Throws UsageError. */
   plan(): Plan {
     const file = this.file("plan");
     const plan = readJson(file, readText);

@@ -13,6 +13,7 @@ import {
   readSync,
   renameSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from "node:fs";
 import { lstat } from "node:fs/promises";
@@ -97,16 +98,31 @@ export function irregularFile(directory: string): string | undefined {
   return irregular(".")[0] ?? foldersIn(directory).flatMap(irregular)[0];
 }
 
-/** Written aside and renamed: the file is whole, or as it was. */
+/** Written aside and renamed: the file is whole, or as it was. A link in its place is replaced, not followed. */
 export function writeWhole(path: string, text: string): void {
   const aside = `${path}.part`;
   try {
     rmSync(aside, { force: true });
-    writeFileSync(aside, text);
+    writeFileSync(aside, text, { flag: "wx" });
     renameSync(aside, path);
   } catch (error) {
     rmSync(aside, { force: true });
     // A write that fails does not name its file.
     throw Object.assign(error as Error, { path });
   }
+}
+
+/** The first link among the folders of a store that runs and corpora are written into. */
+export function linkedFolder(store: string): string | undefined {
+  const below = (folder: string, depth: number): string[] =>
+    readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+      const path = join(folder, entry.name);
+      if (entry.isSymbolicLink())
+        return path !== join(store, "latest") && statSync(path, { throwIfNoEntry: false })?.isDirectory()
+          ? [path]
+          : [];
+      const isWritten = depth === 0 ? ["corpus", "campaigns", "suites"].includes(entry.name) : depth === 1;
+      return entry.isDirectory() && isWritten ? below(path, depth + 1) : [];
+    });
+  return below(store, 0)[0];
 }

@@ -10,6 +10,12 @@ import { type RunResult, withSignature } from "../../core/result.ts";
 import type { SuiteSummary } from "../suite/summary.ts";
 import type { Trial } from "../suite/trial.ts";
 
+/**
+ * A plan that somebody else may have written. Its fields can be shown, but nothing that runs a plan takes this type:
+ * `Gate.admit` gives one that they do.
+ */
+export type Untrusted<Plan> = Omit<Plan, "version"> & { readonly version: unknown };
+
 const validity = z.enum(["valid", "invalid", "unknown"]);
 const text = z.string();
 const count = z.number();

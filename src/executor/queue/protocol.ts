@@ -16,7 +16,6 @@
 import type { Redis } from "ioredis";
 import { z } from "zod";
 import { Fingerprint } from "../../project/fingerprint.ts";
-import { planInTask } from "../plan-input.ts";
 
 export const CAMPAIGNS = "faultline:campaigns";
 export const QUEUES = ["parallel", "serial"] as const;
@@ -46,7 +45,8 @@ export const Parcel = z.object({
   /** Of the run on the worker. */
   path: z.string().min(1),
   repeat: z.string().min(1),
-  input: planInTask,
+  /** Only for the repeat line: the coordinator never runs a plan of a reply. */
+  input: z.looseObject({}),
 });
 export type Parcel = z.infer<typeof Parcel>;
 

@@ -6,7 +6,6 @@ import { defineSystem } from "../../../systems/define.ts";
 import { expectedVersion } from "../../../systems/etcd/versions.ts";
 import { builtins } from "../../registry.ts";
 import { parseMoved } from "../moved-run.ts";
-import { planInTask } from "../plan-input.ts";
 import { Admission } from "./admission.ts";
 import { parseAddress } from "./connection.ts";
 import { Lanes } from "./lanes.ts";
@@ -53,7 +52,7 @@ describe("a worker", () => {
     simulation: { node: () => ({}) },
     clients: { register: () => ({}) },
   });
-  const kind = { name: "one", task: planInTask, plans: (plan) => [plan], run: async () => null };
+  const kind = { name: "one", task: (plan) => plan, run: async () => null };
   const project = { ...builtins, systems: [...builtins.systems, own] };
   const admission = new Admission(project, [kind], [["own.bin", "/opt/server"]]);
   const admit = (plan) => admission.admit("one", plan);
@@ -74,7 +73,7 @@ describe("a worker", () => {
 
   it.each([
     ["--allow own.bin=/bin/other", { system: "own", own: { bin: "/bin/other" } }],
-    [`--allow 'own.env={"NAME":1}'`, { system: "own", own: { env: { NAME: 1 } } }],
+    ["--allow own.env.NAME=1", { system: "own", own: { env: { NAME: 1 } } }],
     ["--allow etcd.binary=./other", { system: "etcd", etcd: { binary: "./other" } }],
     ["--allow etcd.image=other", { system: "etcd", etcd: { image: "other" } }],
     ["etcd.flags could name a program", { system: "etcd", etcd: { flags: ["--data-dir=/elsewhere"] } }],

@@ -6,8 +6,9 @@ import { cpuClock } from "../../../cluster/cpu-time.ts";
 import { counted } from "../../../reports/html/format.ts";
 import type { Project } from "../../project/config.ts";
 import { difference, type Fingerprint, fingerprintOf } from "../../project/fingerprint.ts";
+import type { Allowance } from "../../run/gate/allowance.ts";
 import type { TrialKind } from "../executor.ts";
-import { Admission, type Allowance } from "./admission.ts";
+import { Admission } from "./admission.ts";
 import { type Connection, within } from "./connection.ts";
 import {
   Announcement,

@@ -1,0 +1,31 @@
+/** The gate of this command: its project, and what `--allow` adds. Every plan that is read from data passes it. */
+import { Option } from "commander";
+import { type Plan, UsageError } from "../../core/plan.ts";
+import { isDeterministic } from "../registry.ts";
+import { Gate } from "../run/gate/gate.ts";
+import type { RunDirectory } from "../store/run-directory.ts";
+import { allowances, project } from "./project.ts";
+
+export function allowOption(): Option {
+  return new Option(
+    "--allow <path=value>",
+    "let a stored or received plan have this value, such as a program's path",
+  ).argParser((value: string, earlier: readonly string[] = []) => [...earlier, value]);
+}
+
+export function gate(): Gate {
+  return new Gate(project(), allowances());
+}
+
+/** The plan of a stored run, fit to be run again. `can` continues "only simulated runs". Throws UsageError. */
+export function simulatedPlan(directory: RunDirectory, can: string): Plan {
+  const plan = directory.plan();
+  if (!isDeterministic(plan))
+    throw new UsageError(`${directory.path}: only simulated runs ${can}; this one ran on ${plan.place}`);
+  return gate().admit(plan, directory.path);
+}
+
+/** A project's workload is code too, and checking a stored history gives it the stored options. Throws UsageError. */
+export function requireWorkloadOptions({ system, workload, workloadOptions }: Plan, source: string): void {
+  gate().require([{ system, workload, workloadOptions }], source);
+}
