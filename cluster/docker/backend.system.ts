@@ -131,4 +131,21 @@ describe.skipIf(missing !== undefined)("in containers", () => {
     expect(status, output).toBe(254);
     expect(output).toMatch(/service job ended at boot \(exit code 4\)[\s\S]*db is 10\.214\.\d+\.11/);
   });
+
+  it("a compose file's secrets, links, sysctls and hosts reach the container", () => {
+    const probe = "cat /run/secrets/word /proc/sys/net/core/somaxconn; cat /etc/hosts; exit 4";
+    const file = write(
+      "keys.yaml",
+      `{ services: {
+          db: { image: "${local?.name}", command: sleep 99 },
+          job: { image: "${local?.name}", command: [sh, -c, "${probe}"], user: "1001", links: ["db:database"],
+                 secrets: [{ source: word, mode: 0400 }], sysctls: { net.core.somaxconn: 77 }, extra_hosts: [far=10.214.255.1] } },
+        secrets: { word: { content: "hello " } } }`,
+    );
+    const { output } = run(
+      variant("keys", `image: undefined, program: undefined, compose: { file: "${file}", nodes: ["db"] }`),
+      [],
+    );
+    for (const line of [/hello 77/, /10\.214\.255\.1\s+far/, /\.11\s+database/]) expect(output).toMatch(line);
+  });
 });

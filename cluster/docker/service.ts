@@ -1,5 +1,6 @@
 /** What a container is made of, whether a system gave an image or a compose file. */
 import type Docker from "dockerode";
+import type { Entry } from "./daemon/archive.ts";
 import type { Build } from "./images/obtain.ts";
 import type { Host } from "./network/network.ts";
 
@@ -15,6 +16,8 @@ export interface Service extends Host {
   };
   /** Paths of this machine by their path in the container. */
   readonly copy: { readonly [path: string]: string };
+  /** Secrets and configs. */
+  readonly files?: readonly Entry[];
   /** The first is its data directory. Services that give a volume the same name share it. */
   readonly volumes: readonly { readonly path: string; readonly name?: string | undefined }[];
   /** Where the image and the program do not decide. */

@@ -38,16 +38,81 @@ it("turns services into nodes and helpers", () => {
   expect(ports).toEqual([5432]);
 });
 
+/** The environment of a service with this env file, beside this `.env`. */
+function environment(text: string | Buffer, dotenv = "") {
+  fs.writeFileSync(join(home, "a.env"), text);
+  fs.writeFileSync(join(home, ".env"), dotenv);
+  const service = '{ image: x, env_file: a.env, environment: { URL: "$DB_URL", BIG: 12345678901234567890 } }';
+  return layout(`services: { a: ${service} }`).nodes[0].settings.Env;
+}
+
+it("reads env files in Compose's dialect", () => {
+  const dotenv = "\uFEFFDB_HOST=db\nDB_URL=postgres://%{DB_HOST}:5432/shop\n".replace("%", "$");
+  expect(environment('COLOUR=ff#00\nNOT_SET\nWORKERS=4 # a\r\nQUOTED="a\\"b"\nTAG', dotenv)).toEqual([
+    ...["COLOUR=ff#00", "WORKERS=4", 'QUOTED=a"b', "TAG=7"],
+    ...["URL=postgres://db:5432/shop", "BIG=12345678901234567890"],
+  ]);
+});
+
+it.each([
+  ['A=1\nB="open', /a\.env:2: a quote is not closed/],
+  ["A B=1", /a\.env:1: expected NAME=value/],
+  [Buffer.from("A=1", "utf16le"), /a\.env is not UTF-8/],
+])("refuses the env file %j", (text, message) => {
+  expect(() => environment(text)).toThrow(message);
+});
+
+it("gives effect to secrets, configs, links, deploy and port ranges", () => {
+  fs.writeFileSync(join(home, "greeting.txt"), "hello");
+  const { nodes, helpers, ports } = layout(
+    `{ services: {
+        db: { image: db, secrets: [greeting], configs: [{ source: conf, target: /etc/db.conf, mode: 0440, uid: "7" }],
+              deploy: { replicas: 2, resources: { limits: { memory: 256M, cpus: "0.5" } } },
+              ports: ["80-82:90-92", { target: 53, protocol: udp }] },
+        api: { image: api, links: ["db:database"], deploy: { replicas: 2, restart_policy: { condition: any } },
+               depends_on: { db: { condition: service_healthy, restart: true }, debug: { required: false } },
+               env_file: [{ path: local.env, required: false }] },
+        debug: { image: debug, profiles: [debug], privileged: true } },
+      secrets: { greeting: { file: greeting.txt } }, configs: { conf: { content: "tag $TAG" } } }`,
+    ["db"],
+  );
+  expect(nodes).toMatchObject(
+    [1, 2].map((i) => ({
+      name: `n${i}`,
+      aliases: ["db", `db-${i}`, "database"],
+      files: [
+        { path: "/run/secrets/greeting", mode: 0o444, content: Buffer.from("hello") },
+        { path: "/etc/db.conf", mode: 0o440, content: Buffer.from("tag 7"), owner: { uid: 7 } },
+      ],
+      settings: { HostConfig: { Memory: 256 << 20, NanoCpus: 5e8 } },
+    })),
+  );
+  const dependsOn = { n1: "service_healthy", n2: "service_healthy" };
+  expect(helpers).toMatchObject(["api-1", "api-2"].map((name) => ({ name, dependsOn, restarts: true })));
+  expect(ports).toEqual([90, 91, 92]);
+});
+
 it.each([
   [
-    "{ a: { image: x, privileged: true, deploy: {} } }",
-    /not supported: services\.a\.privileged, services\.a\.deploy/,
+    "{ a: { image: x, privileged: true, pid: host } }",
+    /not supported: services\.a\.privileged \(.*\), services\.a\.pid/,
   ],
   ["{ a: { image: x, networks: { n: { ipv4_address: y } } } }", /services\.a\.networks\.n\.ipv4_address/],
   ["{ a: { image: x, depends_on: [b] } }", /no service b/],
   ["{ a: { image: x, depends_on: [a] } }", /cycle: a → a/],
   ["{ n2: { image: x }, n1: { image: x } }", /two services would be called n1/],
   ["{ a: {} }", /needs an image or a build/],
+  ["{ a: { image: x, secrets: [s] } }", /there is no s; define it/],
+  ["{ a: { image: x, secrets: [s] } }\nsecrets: { s: { external: true } }", /secrets\.s: only Swarm/],
+  [
+    "{ a: { image: x, secrets: [s], tmpfs: /run } }\nsecrets: { s: { content: s } }",
+    /would hide \/run\/secrets\/s/,
+  ],
+  ["{ a: { image: x, links: ['b:c'] }, b: { image: x }, c: { image: x } }", /c stands for both b and c/],
+  ["{ a: { image: x, depends_on: [b] }, b: { image: x, profiles: [p], pid: host } }", /services\.b\.pid/],
+  ["{ a: { extends: b }, b: { extends: a } }", /extends has a cycle/],
+  ["{ a: { image: x, env_file: gone.env } }", /gone\.env does not exist/],
+  ["{ a: { image: x, command: a 'b } }", /services\.a\.command: a quote is not closed/],
   ["{ a: [", /compose\.yaml: /],
 ])("refuses %s", (services, message) => {
   expect(() => layout(`services: ${services}`)).toThrow(message);

@@ -1,12 +1,12 @@
 /** The services of a compose file, as nodes and helpers. */
-import fs from "node:fs";
-import os from "node:os";
-import { dirname, resolve } from "node:path";
+import { resolve } from "node:path";
 import { UsageError } from "../../../core/plan.ts";
 import type { Compose } from "../definition.ts";
-import type { Layout, Service } from "../service.ts";
-import { type ComposeFile, type ComposeService, readCompose, readEnvFile } from "./file.ts";
-import type { Variables } from "./variables.ts";
+import type { Condition, Layout, Service } from "../service.ts";
+import type { ComposeService } from "./fields.ts";
+import { type ComposeFile, isActive, readCompose } from "./file.ts";
+import { mountsOf } from "./mounts.ts";
+import { filled, settingsOf, sysctlsOf } from "./settings.ts";
 
 interface Source {
   /** Absolute. */
@@ -21,46 +21,76 @@ export function composeLayout({ file, nodes, env = {} }: Source): Layout {
     value === undefined ? [] : [[name, String(value)]],
   );
   try {
-    return arrange(readCompose(file, Object.fromEntries(given)), dirname(file), nodes);
+    return arrange(readCompose(file, Object.fromEntries(given)), nodes);
   } catch (error) {
-    // Also what the parsers of YAML and of commands throw, and files that cannot be read.
+    // Also what the parser of YAML throws, and files that cannot be read.
     const [cause = ""] = (error as Error).message.split("\n");
     throw new UsageError(`${file}: ${cause.replace(/:$/, "")}`);
   }
 }
 
-function arrange(
-  { services, variables }: ComposeFile,
-  directory: string,
-  chosen?: readonly string[],
-): Layout {
-  const all = new Map(Object.entries(services));
-  const active = [...all].filter(([, { profiles }]) => profiles.length === 0).map(([name]) => name);
+function arrange(file: ComposeFile, chosen?: readonly string[]): Layout {
+  const active = Object.entries(file.services)
+    .filter(([, { profiles }]) => isActive(profiles, file.variables))
+    .map(([name]) => name);
   const nodes = chosen ?? active;
   if (nodes.length === 0) throw new UsageError("it has no services");
   if (new Set(nodes).size < nodes.length) throw new UsageError("a service is named twice among the nodes");
+  const used = usedServices(file, [...nodes, ...active]);
+  const helpers = [...used.keys()].filter((name) => !nodes.includes(name));
+  let count = 0;
+  const names = new Map(
+    [...nodes, ...helpers].map((name) => {
+      const replicas = replicasOf(name, used.get(name) as ComposeService);
+      return [name, nodes.includes(name) ? replicas.map(() => `n${++count}`) : replicas];
+    }),
+  );
+  const convert = (name: string): readonly Service[] => servicesOf(name, { file, used, names });
+  const ports = [...used.values()].flatMap(({ ports, expose }) => [...ports, ...expose].flat());
+  const layout = {
+    nodes: nodes.flatMap(convert),
+    helpers: helpers.flatMap(convert),
+    ports: [...new Set(ports)],
+  };
+  requireOwnNames([...layout.nodes, ...layout.helpers]);
+  return layout;
+}
+
+/** `wanted`, and what they depend on. */
+function usedServices(file: ComposeFile, wanted: readonly string[]): ReadonlyMap<string, ComposeService> {
+  const all = new Map(Object.entries(file.services));
   const used = new Map<string, ComposeService>();
   const use = (name: string, path: readonly string[]): void => {
     const service = all.get(name);
     if (service === undefined)
-      throw new UsageError(`there is no service ${name}; it has ${[...all.keys()].join(", ")}`);
+      throw new UsageError(
+        file.unusable.get(name) ?? `there is no service ${name}; it has ${[...all.keys()].join(", ")}`,
+      );
     if (path.includes(name)) throw new UsageError(`depends_on has a cycle: ${[...path, name].join(" → ")}`);
     if (used.has(name)) return;
-    for (const other of Object.keys(service.depends_on)) use(other, [...path, name]);
+    for (const [other, { required }] of dependenciesOf(service))
+      if (required || wanted.includes(other)) use(other, [...path, name]);
     used.set(name, service);
   };
-  for (const name of [...nodes, ...active]) use(name, []);
-  const nameOf = (name: string): string => (nodes.includes(name) ? `n${nodes.indexOf(name) + 1}` : name);
-  const convert = (name: string): Service =>
-    serviceOf(name, used.get(name) as ComposeService, { directory, variables, nameOf });
-  const helpers = [...used.keys()].filter((name) => !nodes.includes(name));
-  const ports = [...used.values()].flatMap(({ ports, expose }) => [...ports, ...expose]);
-  const tcp = ports
-    .filter(({ target }) => /^\d+(\/tcp)?$/.test(target))
-    .map(({ target }) => Number.parseInt(target, 10));
-  const layout = { nodes: nodes.map(convert), helpers: helpers.map(convert), ports: [...new Set(tcp)] };
-  requireOwnNames([...layout.nodes, ...layout.helpers]);
-  return layout;
+  for (const name of wanted) use(name, []);
+  return used;
+}
+
+interface Dependency {
+  readonly condition: Condition;
+  readonly required: boolean;
+}
+
+/** A link is a dependency too. */
+function dependenciesOf({ links, depends_on: declared }: ComposeService): ReadonlyMap<string, Dependency> {
+  const started: Dependency = { condition: "service_started", required: true };
+  return new Map([...links.map(({ service }) => [service, started] as const), ...Object.entries(declared)]);
+}
+
+/** The names of a service's containers: its own, or for several api-1, api-2, … */
+function replicasOf(name: string, { deploy, scale }: ComposeService): readonly string[] {
+  const length = deploy?.replicas ?? scale ?? 1;
+  return Array.from({ length }, (_, i) => (length === 1 ? name : `${name}-${i + 1}`));
 }
 
 function requireOwnNames(services: readonly Service[]): void {
@@ -76,95 +106,61 @@ function requireOwnNames(services: readonly Service[]): void {
 }
 
 interface Surroundings {
-  readonly directory: string;
-  readonly variables: Variables;
-  nameOf(service: string): string;
+  readonly file: ComposeFile;
+  readonly used: ReadonlyMap<string, ComposeService>;
+  /** By service, what its replicas are called in the run. */
+  readonly names: ReadonlyMap<string, readonly string[]>;
 }
 
-function serviceOf(name: string, service: ComposeService, around: Surroundings): Service {
+/** One for each replica. */
+function servicesOf(name: string, { file, used, names }: Surroundings): readonly Service[] {
+  const service = used.get(name) as ComposeService;
   const { image, build, platform, healthcheck, container_name: container = name } = service;
   if (image === undefined && build === undefined)
     throw new UsageError(`services.${name} needs an image or a build`);
-  const aliases = Object.values(service.networks).flatMap((network) => network.aliases);
-  const dependencies = Object.entries(service.depends_on).map(([other, { condition }]) => [
-    around.nameOf(other),
-    condition,
-  ]);
-  return {
-    name: around.nameOf(name),
-    hostname: service.hostname ?? name,
-    aliases: [name, container, ...aliases],
+  const links = [...used.values()].flatMap((other) => other.links).filter((link) => link.service === name);
+  const aliases = [
+    ...Object.values(service.networks).flatMap((network) => network.aliases),
+    ...links.map(({ alias }) => requireOneMeaning(alias, name, used)),
+  ];
+  const dependencies = [...dependenciesOf(service)].flatMap(([other, { condition }]) =>
+    (names.get(other) ?? []).map((replica) => [replica, condition]),
+  );
+  const restart = service.deploy?.restart_policy?.condition ?? service.restart;
+  const common = {
     image: {
       name: image,
       platform,
       build: build && {
-        ...build,
-        context: resolve(around.directory, build.context),
-        args: filled(build.args, around.variables),
+        context: resolve(file.directory, build.context),
+        dockerfile: build.dockerfile,
+        args: filled(build.args, file.variables),
+        target: build.target,
       },
     },
-    ...mountsOf(name, service, around.directory),
-    settings: settingsOf(service, around),
+    ...mountsOf(name, service, file),
+    settings: settingsOf(service, file),
+    sysctls: sysctlsOf(service, true),
+    // The daemon's machine cannot be reached from the run's network.
+    extraHosts: service.extra_hosts.filter((host) => !host.endsWith(":host-gateway")),
     dependsOn: Object.fromEntries(dependencies),
     healthcheck: healthcheck?.disable ? ["NONE"] : healthcheck?.test,
-    restarts: !["no", "false"].includes(service.restart),
+    restarts: !["no", "false", "none"].includes(restart),
   };
+  return replicasOf(name, service).map((replica, i) => ({
+    ...common,
+    name: names.get(name)?.[i] as string,
+    hostname: service.hostname ?? replica,
+    aliases: [...new Set([name, replica, container, ...aliases])],
+  }));
 }
 
-function filled(pairs: ComposeService["environment"], variables: Variables): { [name: string]: string } {
-  const all = Object.entries(pairs).map(([name, value]) => [name, value ?? variables[name]]);
-  return Object.fromEntries(all.filter(([, value]) => value !== undefined));
-}
-
-/** Files of this machine are copied, never mounted: the daemon may be elsewhere, and a run must not change them. */
-function mountsOf(
-  name: string,
-  service: ComposeService,
-  directory: string,
-): Pick<Service, "copy" | "volumes"> {
-  const copy: { [path: string]: string } = {};
-  const volumes: Service["volumes"][number][] = [];
-  const copied: Service["volumes"][number][] = [];
-  for (const { type, source, target: path, read_only: readOnly } of service.volumes) {
-    if (type === "volume" || source === undefined) {
-      volumes.push({ path, name: source });
-      continue;
-    }
-    const file = resolve(directory, source.replace(/^~(?=\/|$)/, os.homedir()));
-    const stats = fs.statSync(file, { throwIfNoEntry: false });
-    if (stats === undefined ? readOnly : !stats.isFile() && !stats.isDirectory())
-      throw new UsageError(`services.${name}.volumes: ${file} is not a file or directory`);
-    if (stats === undefined) volumes.push({ path, name: file });
-    else copy[path] = file;
-    if (stats?.isDirectory() && !readOnly) copied.push({ path, name: file });
-  }
-  return { copy, volumes: [...volumes, ...copied] };
-}
-
-function settingsOf(service: ComposeService, { directory, variables }: Surroundings): Service["settings"] {
-  const files = service.env_file.map((file) => readEnvFile(resolve(directory, file)));
-  const environment: Variables = Object.assign({}, ...files, filled(service.environment, variables));
-  const tmpfs = service.tmpfs.map((mount) => mount.split(":")).map(([path, options = ""]) => [path, options]);
-  return {
-    Entrypoint: service.entrypoint ?? undefined,
-    Cmd: service.command ?? undefined,
-    Env: Object.entries(environment).map(([name, value]) => `${name}=${value}`),
-    User: service.user,
-    WorkingDir: service.working_dir,
-    StopSignal: service.stop_signal,
-    StopTimeout: service.stop_grace_period,
-    HostConfig: {
-      Init: service.init,
-      CapAdd: service.cap_add,
-      CapDrop: service.cap_drop,
-      Tmpfs: Object.fromEntries(tmpfs),
-      Ulimits: Object.entries(service.ulimits).map(([Name, { soft, hard }]) => ({
-        Name,
-        Soft: soft,
-        Hard: hard,
-      })),
-      ShmSize: service.shm_size,
-      Memory: service.mem_limit,
-    },
-  };
+/** In Compose, only the service with the link knows its alias. Here all do. */
+function requireOneMeaning(alias: string, name: string, used: Surroundings["used"]): string {
+  const others = [...used].flatMap(([service, { links }]) => [{ service, alias: service }, ...links]);
+  const other = others.find((link) => link.alias === alias && link.service !== name);
+  if (other === undefined) return alias;
+  throw new UsageError(
+    `links: ${alias} stands for both ${name} and ${other.service}, but all services share their names; choose another alias`,
+  );
 }

@@ -159,6 +159,7 @@ export class Casing {
         ...roots,
         { path: OUTPUT, mode: 0o777 },
         ...copies.flatMap(([path, source]) => entriesOf(source, path)),
+        ...(service.files ?? []),
       ],
       this.#owner,
     );

@@ -21,6 +21,8 @@ export interface Entry {
   readonly mode: number;
   readonly content?: Buffer;
   readonly link?: string;
+  /** In place of the archive's. */
+  readonly owner?: Partial<Owner>;
 }
 
 /** A file or directory of this machine, as it is to appear at `path`. Links below `source` stay links. */
@@ -36,8 +38,8 @@ export function entriesOf(source: string, path: string, follow = true): Entry[] 
 
 export function pack(entries: readonly Entry[], owner: Owner = ROOT): Readable {
   const archive = tar.pack();
-  for (const { path, mode, content, link } of entries) {
-    const header = { name: path.slice(1), mode, ...owner };
+  for (const { path, mode, content, link, owner: own } of entries) {
+    const header = { name: path.slice(1), mode, ...owner, ...own };
     if (content !== undefined) archive.entry(header, content);
     else if (link !== undefined) archive.entry({ ...header, type: "symlink", linkname: link });
     else archive.entry({ ...header, type: "directory" });

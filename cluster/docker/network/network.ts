@@ -33,6 +33,10 @@ export interface Host {
   readonly hostname: string;
   /** More names that resolve to it. */
   readonly aliases: readonly string[];
+  /** More lines of its /etc/hosts, as NAME:ADDRESS. */
+  readonly extraHosts?: readonly string[];
+  /** Of its network namespace. */
+  readonly sysctls?: { readonly [name: string]: string };
 }
 
 export class RunNetwork implements Switch {
@@ -169,14 +173,21 @@ export class RunNetwork implements Switch {
    * Its interface in the daemon's network gives way to one that ends in the switch, which is process 1 to it. It
    * joins that network all the same, or Podman would not hand its /etc/hosts on.
    */
-  async #anchor({ name, hostname }: Host, number: number): Promise<Docker.Container> {
+  async #anchor(
+    { name, hostname, extraHosts = [], sysctls }: Host,
+    number: number,
+  ): Promise<Docker.Container> {
     const hosts = this.#hosts.flatMap((host) =>
       namesOf(host).map((each) => `${each}:${this.address(host.name)}`),
     );
     const anchor = await this.#idle(`anchor${number}`, number, {
       Hostname: hostname,
       Labels: labelsOf(this.#mark, "anchor"),
-      HostConfig: { PidMode: `container:${this.#switch.id}`, ExtraHosts: hosts, Sysctls: this.#sysctls },
+      HostConfig: {
+        PidMode: `container:${this.#switch.id}`,
+        ExtraHosts: [...extraHosts, ...hosts],
+        Sysctls: { ...this.#sysctls, ...sysctls },
+      },
     });
     await this.#shell(anchor, [
       "ip address flush dev eth0",

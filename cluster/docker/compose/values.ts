@@ -1,0 +1,120 @@
+/** How Compose spells values: sizes, durations, commands, and lists that stand for tables. */
+import { z } from "zod";
+
+export const Text = z
+  .union([z.string(), z.number(), z.boolean()], "expected a string or a number")
+  .transform(String);
+export const Flag = z.union([z.boolean(), z.stringbool()], "expected true or false");
+export const Count = z.coerce.number().int();
+export const Ignored = z.unknown().optional();
+
+/** In a file, `0440` is a number already; from a variable, it is text. */
+export const Mode = z.union(
+  [
+    z.number().int(),
+    z
+      .string()
+      .regex(/^(0o)?[0-7]+$/)
+      .transform((text) => Number.parseInt(text.replace("o", ""), 8)),
+  ],
+  "expected a mode, such as 0440",
+);
+
+export const Bytes = Text.pipe(
+  z.string().regex(/^(-1|\d+(\.\d+)? ?([kmgt]i?)?b?)$/i, "expected a size, such as 512m"),
+).transform((text) =>
+  Math.floor(
+    Number.parseFloat(text) * 1024 ** " kmgt".indexOf(/[kmgt]/.exec(text.toLowerCase())?.[0] ?? " "),
+  ),
+);
+
+const UNITS: { readonly [unit: string]: number } = { us: 1e-6, ms: 1e-3, s: 1, m: 60, h: 3_600 };
+const SPAN = /(\d+(?:\.\d+)?)(us|ms|s|m|h)/g;
+
+/** Whole seconds, as the daemon takes them. */
+export const Seconds = z
+  .string()
+  .regex(new RegExp(`^(${SPAN.source})+$`), "expected a duration, such as 1m30s")
+  .transform((text) =>
+    Math.floor(
+      [...text.matchAll(SPAN)].reduce(
+        (sum, [, count, unit = ""]) => sum + Number(count) * (UNITS[unit] ?? 0),
+        0,
+      ),
+    ),
+  );
+
+const PIECE = /\\([\s\S])|'([^']*)'|"((?:[^"\\]|\\[\s\S])*)"|(`[^`]*`|\$\([^)]*\)|[^\s\\'";&|<>])/g;
+const WORD = new RegExp(`\\s*(?!\\d+>)((?:${PIECE.source})+)`, "gy");
+
+/** A command. Compose splits a line without a shell, and drops everything from the first operator on, such as `&&`. */
+export const Words = z.preprocess((given, context) => {
+  if (typeof given !== "string") return given;
+  const words = [...given.matchAll(WORD)];
+  if (/^\s*['"\\]/.test(given.slice(words.reduce((length, [whole]) => length + whole.length, 0))))
+    context.addIssue({ code: "custom", message: "a quote is not closed" });
+  return words.map(([, word = ""]) =>
+    word.replace(
+      PIECE,
+      (_, escaped, single, double, plain) =>
+        escaped ?? single ?? double?.replace(/\\([\s\S])/g, "$1") ?? plain,
+    ),
+  );
+}, z.array(Text).nullish());
+
+/** A table, or a list of NAME=value. A name without a value is null. */
+export const Pairs = z.preprocess(
+  pairsOf,
+  z.record(z.string(), Text.nullable(), "expected a table or a list of NAME=value"),
+);
+
+export function pairsOf(given: unknown): unknown {
+  if (!Array.isArray(given) || given.some((line) => typeof line !== "string")) return given;
+  return Object.fromEntries(
+    given.map((line: string) => {
+      const at = line.indexOf("=");
+      return at < 0 ? [line, null] : [line.slice(0, at), line.slice(at + 1)];
+    }),
+  );
+}
+
+/** A table of settings, in which every key is known or an extension (`x-…`). */
+export function fields<Shape extends z.ZodRawShape>(shape: Shape) {
+  return z.preprocess(
+    (given) => (isTable(given) ? withoutExtensions(given) : (given ?? {})),
+    z.strictObject(shape),
+  );
+}
+
+/** A list of names, or a table of their settings. */
+export function named<T extends z.ZodType>(settings: T) {
+  return z.preprocess((given) => pairsOf(given) ?? {}, z.record(z.string(), settings)).default({});
+}
+
+/** A list, or its only item. */
+export function some<T extends z.ZodType>(item: T) {
+  return z.preprocess((given) => [given ?? []].flat(), z.array(item)).default([]);
+}
+
+/** A setting that has a short form. */
+export function expanded<T extends z.ZodType>(expand: (short: string) => unknown, long: T) {
+  return z.preprocess((given) => (typeof given === "object" ? given : expand(String(given))), long);
+}
+
+/** A key of Compose that cannot take effect, and why. Values that are `harmless` pass. */
+export function refused(reason: string, ...harmless: readonly unknown[]) {
+  return z
+    .unknown()
+    .refine((given) => harmless.includes(given), { message: reason, params: { isRefusal: true } })
+    .optional();
+}
+
+export type Table = { readonly [key: string]: unknown };
+
+export function isTable(value: unknown): value is Table {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+export function withoutExtensions(table: Table): Table {
+  return Object.fromEntries(Object.entries(table).filter(([key]) => !key.startsWith("x-")));
+}
