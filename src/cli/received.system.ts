@@ -58,7 +58,9 @@ class Home {
     const values = name.endsWith(".jsonl") ? this.read(name).trim().split("\n") : [this.read(name)];
     fs.writeFileSync(
       this.at(name),
-      values.map((text) => `${JSON.stringify(change(JSON.parse(text)), null, name.endsWith(".json") ? 2 : 0)}\n`).join(""),
+      values
+        .map((text) => `${JSON.stringify(change(JSON.parse(text)), null, name.endsWith(".json") ? 2 : 0)}\n`)
+        .join(""),
     );
   }
 

@@ -27,9 +27,9 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
+import { z } from "zod";
 import { hasRoomFor, MEGABYTE } from "../../cluster/heap.ts";
 import { TRACE_DROPPED } from "../../cluster/simulated/trace-limit.ts";
-import { z } from "zod";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { History } from "../../core/history/history.ts";
