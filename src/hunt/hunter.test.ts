@@ -8,7 +8,7 @@ import { faultsFor } from "../run/assemble.ts";
 import { resolve } from "../run/resolve.ts";
 import { conductHunt } from "./conduct.ts";
 import { Hunter, type Memory } from "./hunter.ts";
-import { spaceOf } from "./space.ts";
+import { spaceOf, UNDECLARED } from "./space.ts";
 import { summarize } from "./summary.ts";
 import { tiny } from "./testing/tiny.ts";
 import type { HuntTask, Observation } from "./trial.ts";
@@ -53,13 +53,17 @@ const isBuffered = (plan: PlanInput) => Object(plan).tiny.buffered;
 describe("the space of the built-in store", () => {
   const space = spaceOf({}, builtins);
 
-  it("has every workload, and every fault of the simulator that is not destructive", () => {
+  it("has every workload, and every fault of the simulator that is neither destructive nor excepted", () => {
     const workloads = workloadsFor(space.system).filter(({ swarm }) => swarm?.weight !== 0);
     expect(space.workloads.map(({ name }) => name)).toEqual(workloads.map(({ name }) => name));
     const { can } = faultsFor(resolve({}));
+    const excepted = space.system.swarm?.allFaultsExcept ?? [];
     expect(space.faults).toEqual(
-      builtins.faults.filter((fault) => can.includes(fault.name) && !fault.destructive),
+      builtins.faults.filter(
+        ({ name, destructive }) => can.includes(name) && !destructive && !excepted.includes(name),
+      ),
     );
+    expect(space.leftOut.filter(({ reason }) => reason === UNDECLARED)).toEqual([]);
   });
 
   it("gives each workload a trial before any gets a second, with faults of its own", () => {

@@ -192,6 +192,7 @@ function withFaults(space: Space, named: readonly string[] | undefined): Space {
       return [...cannot].find(([, names]) => names.includes(name))?.[0] || "not available on this backend";
     const isDeclared = survived.includes(name);
     if (!isDeclared && destructive === true) return "destructive";
+    if (system.swarm?.allFaultsExcept?.includes(name)) return "named in swarm.allFaultsExcept";
     if (fault.leastNodes > Math.max(...space.nodes)) return "too few nodes";
     if (!workloads.some((workload) => applies(space, fault, workload.name))) return "for other workloads";
     return whyImpossible(space, workloads, [fault]) ?? (isDeclared ? undefined : UNDECLARED);
