@@ -16,3 +16,14 @@ it("looks for a proof only as long as it is told", () => {
   expect(sought).toBe(findings.anomalies.length);
   expect(findings.counts).toEqual({ "missed event": 100 });
 });
+
+it("keeps an anomaly whose explanation fails", () => {
+  const findings = new Findings();
+  findings.add("lost element", "set", [3], () => {
+    throw new TypeError("oops");
+  });
+  expect(findings.verdict("set", 1, "reads")).toMatchObject({
+    validity: "invalid",
+    anomalies: [{ witness: [3], explanation: "Could not make the explanation: oops" }],
+  });
+});

@@ -4,6 +4,7 @@
  * One violation often shows in thousands of places, so only the first few of each name are told in words,
  * and none twice in the same; all are counted.
  */
+import { attempt } from "../core/attempt.ts";
 import type { Anomaly, Facts, Verdict } from "../core/checker.ts";
 import type { Json, NodeId, Process } from "../core/history/op.ts";
 
@@ -25,7 +26,11 @@ export class Findings {
     explain: () => string,
     facts?: Facts,
   ): void {
-    this.tell(name, guarantee, () => ({ witness, explanation: explain(), ...(facts && { facts }) }));
+    this.tell(name, guarantee, () => ({
+      witness,
+      ...explained(() => ({ explanation: explain() })),
+      ...(facts && { facts }),
+    }));
   }
 
   /** The same where the proof, too, takes work to find. */
@@ -33,7 +38,7 @@ export class Findings {
     const count = (this.#counts.get(name) ?? 0) + 1;
     this.#counts.set(name, count);
     if (count > TOLD_PER_NAME) return;
-    const { witness, ...told } = about();
+    const { witness = [], ...told } = explained(about);
     // An operation that never completed has no completion to show.
     const indexes = [...new Set(witness)].filter(Number.isFinite).sort((a, b) => a - b);
     const facts = told.facts && { facts: withRoles(told.facts, witness) };
@@ -80,6 +85,17 @@ export class Findings {
     if (options.doubt !== undefined) return { ...base, validity: "unknown", reason: options.doubt, evidence };
     return { ...base, validity: "valid", reason: `nothing wrong; ${unit} checked: ${checked}`, evidence };
   }
+}
+
+/** An anomaly stands even if its explanation fails; that failure is then the explanation. */
+export function explained<T extends { readonly explanation: string }>(
+  tell: () => T,
+): Partial<T> & { readonly explanation: string } {
+  let failure = "";
+  const told = attempt("the explanation", tell, (sentence) => {
+    failure = sentence;
+  });
+  return told ?? ({ explanation: failure } as Partial<T> & { readonly explanation: string });
 }
 
 /** The facts with the first event of the witness as what is contradicted, and its last as the culprit. */

@@ -15,9 +15,19 @@ const POLLED = `${POLL} | ["poll", {[key]: [number | null, any][]}]`;
 
 const ETCD_ENTRY = "{key: string, modRevision: number}";
 const ETCD_COMPARE = "{key: string, target: string, operator: string, operand: number | string}";
-const ETCD_OPERATION =
-  '{kind: "range" | "delete", key: string} | {kind: "put", key: string, value: any} | {kind: "txn"}';
-const ETCD_RESULT = `{kind: "range", entries: ${ETCD_ENTRY}[], count: number} | {kind: "delete", deleted: number} | {kind: "put" | "txn"}`;
+
+/** The fields of a transaction, and of those nested `depth` levels in it. */
+function etcdBranches(depth: number): string {
+  const nested = depth === 0 ? "" : `, ${etcdBranches(depth - 1)}`;
+  const operation = `{kind: "range" | "delete", key: string} | {kind: "put", key: string, value: any} | {kind: "txn"${nested}}`;
+  return `compare?: ${ETCD_COMPARE}[], success?: (${operation})[], failure?: (${operation})[]`;
+}
+
+function etcdOutcome(depth: number): string {
+  const nested = depth === 0 ? "results: {kind: string}[]" : etcdOutcome(depth - 1);
+  const result = `{kind: "range", entries: ${ETCD_ENTRY}[], count: number} | {kind: "delete", deleted: number} | {kind: "put"} | {kind: "txn", ${nested}}`;
+  return `succeeded: boolean, results: (${result})[]`;
+}
 
 const WATCHED =
   "{key: string, end: string, start: number, previous: boolean, progress: boolean, fragment: boolean, filters: string[]}";
@@ -106,7 +116,7 @@ export const etcd = {
   range: `{key: string} -> {revision: number, entries: ${ETCD_ENTRY}[], count: number}`,
   put: `{key: string, value: any} -> ${REVISION}`,
   delete: "{key: string} -> {revision: number, deleted: number}",
-  txn: `{compare?: ${ETCD_COMPARE}[], success?: (${ETCD_OPERATION})[], failure?: (${ETCD_OPERATION})[]} -> {revision: number, succeeded: boolean, results: (${ETCD_RESULT})[]}`,
+  txn: `{${etcdBranches(1)}} -> {revision: number, ${etcdOutcome(1)}}`,
   compact: "number -> any",
   grant: `string -> ${REVISION}`,
   revoke: `string -> ${REVISION}`,

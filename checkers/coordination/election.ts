@@ -14,6 +14,7 @@ import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
+import { show } from "../models/value.ts";
 import { type Interval, visitPrecedents } from "../precedence.ts";
 import { type Act, begin, judgeTokens, overlaps, renew, seconds, type Tenure } from "./lease-lifetime.ts";
 
@@ -253,7 +254,7 @@ class ElectionCheck {
         "election: leaders proclaim",
         [...others, sight.completeIndex],
         () =>
-          `${who(sight)} saw at revision ${revision} that the leader of term ${term} had proclaimed ${value} at revision ${changed}, ${what}.`,
+          `${who(sight)} saw at revision ${revision} that the leader of term ${term} had proclaimed ${show(value)} at revision ${changed}, ${what}.`,
         { term, value, revision },
       );
     const writer = this.#writers.get(value);
@@ -278,7 +279,7 @@ class ElectionCheck {
       found(
         "stale proclamation",
         [newest.by.completeIndex],
-        `but ${who(newest.by)} had proclaimed ${newest.value} at revision ${newest.revision}`,
+        `but ${who(newest.by)} had proclaimed ${show(newest.value)} at revision ${newest.revision}`,
       );
   }
 
@@ -417,5 +418,5 @@ class ElectionCheck {
 function described(leader: Leader): string {
   return leader === null
     ? "no leader"
-    : `term ${leader.term} with ${leader.value} proclaimed at revision ${leader.changed}`;
+    : `term ${leader.term} with ${show(leader.value)} proclaimed at revision ${leader.changed}`;
 }

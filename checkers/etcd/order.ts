@@ -26,8 +26,8 @@ function judgeDistinct({ replies, writes, first }: Timeline, findings: Findings)
   let distinct = true;
   for (let i = 0; i < replies.length; i++) {
     const { revision, role } = replies.at(i);
-    if (role !== "writes") continue;
-    const owner = writes.get(revision) as number;
+    if (role !== "writes" && revision >= first) continue;
+    const owner = role === "writes" ? (writes.get(revision) as number) : i;
     if (owner === i && revision > first) continue;
     distinct = false;
     const { record } = replies.at(i);

@@ -64,8 +64,8 @@ function condemn(one: Hash, other: Hash, findings: Findings): void {
     () =>
       `At revision ${one.input.revision}, compacted at ${one.output.compactRevision}, the store ${
         same
-          ? `of ${one.node} had hash ${one.output.hash} for ${who(one)} and later ${other.output.hash} for ${who(other)}: its past changed`
-          : `has hash ${one.output.hash} on ${one.node} and ${other.output.hash} on ${other.node}: they no longer hold the same data`
+          ? `${one.node === undefined ? "" : `of ${one.node} `}had hash ${one.output.hash} for ${who(one)} and later ${other.output.hash} for ${who(other)}: its past changed`
+          : `has hash ${one.output.hash} on ${one.node ?? "one node"} and ${other.output.hash} on ${other.node ?? "another"}: they no longer hold the same data`
       }.`,
     { revision: one.input.revision, nodes: [...new Set([one.node ?? "", other.node ?? ""])] },
   );

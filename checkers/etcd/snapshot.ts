@@ -7,6 +7,7 @@
 import type { Checker } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import { Findings, who } from "../findings.ts";
+import { show } from "../models/value.ts";
 
 export type Entry = {
   readonly key: string;
@@ -90,12 +91,13 @@ function judge(backup: Ok<"backup">, restore: Ok<"restore">, verify: Ok<"verify"
   for (const { key, value } of backup.output.entries) {
     const found = left.get(key);
     left.delete(key);
-    if (found === undefined) add("key lost in restore", key, `did not find ${key}, which held ${value}`);
+    if (found === undefined)
+      add("key lost in restore", key, `did not find ${key}, which held ${show(value)}`);
     else if (found.value !== value)
-      add("value changed in restore", key, `found ${key} with ${found.value} for ${value}`);
+      add("value changed in restore", key, `found ${key} with ${show(found.value)} for ${show(value)}`);
     else if (found.modRevision !== restore.output.revision)
       add("restored in pieces", key, `found ${key} as written at revision ${found.modRevision}`);
   }
   for (const { key, value } of left.values())
-    add("key added in restore", key, `found ${key} with ${value}, which was not in it`);
+    add("key added in restore", key, `found ${key} with ${show(value)}, which was not in it`);
 }

@@ -10,6 +10,7 @@ import type { Checker } from "../../core/checker.ts";
 import { isObject } from "../../core/history/formats/fields.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import { Findings, who } from "../findings.ts";
+import { show } from "../models/value.ts";
 import { visitPrecedents } from "../precedence.ts";
 
 /** What the store says of one account. */
@@ -266,7 +267,7 @@ function judgeSnapshots(transfers: readonly Transfer[], reads: readonly Read[], 
           "bank: one history of revisions",
           [last.completeIndex, read.completeIndex],
           () =>
-            `The transfer by ${who(last)} left ${balances[name]} on ${name} at revision ${revision}, but ${who(read)} found ${account.balance} there.`,
+            `The transfer by ${who(last)} left ${show(balances[name] ?? null)} on ${name} at revision ${revision}, but ${who(read)} found ${account.balance} there.`,
           { key: name, revision, value: account.balance, otherValue: balances[name] },
         );
     }

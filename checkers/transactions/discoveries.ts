@@ -1,6 +1,7 @@
 /** Anomalies as they are found. Thousands of one name may be: all are counted, and the first few can be told. */
 import type { Facts } from "../../core/checker.ts";
 import type { Json } from "../../core/history/op.ts";
+import { explained } from "../findings.ts";
 
 /** Anomalies of one name that are told in words. */
 const TOLD_PER_NAME = 5;
@@ -24,6 +25,6 @@ export class Discoveries {
   add(name: string, tell: () => Omit<Discovery, "name">): void {
     const count = (this.counts.get(name) ?? 0) + 1;
     this.counts.set(name, count);
-    if (count <= TOLD_PER_NAME) this.told.push({ name, ...tell() });
+    if (count <= TOLD_PER_NAME) this.told.push({ name, witness: [], ...explained(tell) });
   }
 }

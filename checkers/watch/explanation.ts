@@ -12,7 +12,10 @@ export function passing(
   revision: number,
 ): { readonly words: string; readonly time: Nanos } {
   const past = heard.map(({ response, time }) => ({ ...response, time, reached: reachedBy(response) }));
-  const { kind, reached, time } = past.find((response) => response.reached >= revision) as (typeof past)[0];
+  const first = past.find((response) => response.reached >= revision);
+  // Responses that contradict themselves may vouch for a revision that none of them names.
+  if (first === undefined) return { words: `went past revision ${revision}`, time: past.at(-1)?.time ?? 0 };
+  const { kind, reached, time } = first;
   return {
     words:
       kind === "progress"

@@ -1,7 +1,8 @@
 /** The section "Checkers": every verdict with its reason, and every anomaly with its proof. */
+
+import { attempt } from "../../core/attempt.ts";
 import type { Anomaly, Verdict } from "../../core/checker.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
-import { attempt } from "../attempt.ts";
 import { certify } from "../certificate/certificate.ts";
 import { counterexample } from "../certificate/counterexample.ts";
 import { witnessOf } from "../explain/violation.ts";

@@ -1,8 +1,8 @@
 /** The report of a run: one HTML file that needs nothing else, neither a network nor the run's directory. */
 
+import { attempt } from "../../core/attempt.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import { attempt } from "../attempt.ts";
 import { type ChartInput, charts, drawn } from "../charts/charts.ts";
 import { spacetimeSection } from "../charts/spacetime.ts";
 import type { Explainer } from "../explain/explainer.ts";

@@ -1,4 +1,5 @@
 /** `faultline compare A B`: two runs, suites or tunings side by side, and whether the second is worse. */
+
 import { existsSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { stdout } from "node:process";
@@ -10,6 +11,7 @@ import { renderComparison, told, WORDS } from "../compare/page.ts";
 import { compareRuns } from "../compare/runs.ts";
 import { compareSuites, type FinishedSuite } from "../compare/suites.ts";
 import { compareTunings, parseTuning } from "../compare/tunings.ts";
+import { bestEffort } from "../run/best-effort.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { readJson } from "../store/stored-json.ts";
 import { SuiteDirectory } from "../store/suite-directory.ts";
@@ -38,7 +40,10 @@ export function compareCommand(): Command {
     .action((a: string, b: string, flags: CompareFlags) => {
       const found = compare(a, b);
       if (flags.json !== undefined) write("--json", flags.json, `${JSON.stringify(found, null, 2)}\n`);
-      if (flags.page !== undefined) write("--page", flags.page, renderComparison(found));
+      bestEffort(
+        "the page",
+        () => flags.page !== undefined && write("--page", flags.page, renderComparison(found)),
+      );
       print(found);
       process.exitCode = found.worse ? 1 : 0;
     });

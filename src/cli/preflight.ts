@@ -1,10 +1,12 @@
 /** `faultline preflight`: is a running etcd cluster set up well? */
+
 import fs from "node:fs";
 import { stderr, stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
 import { renderPreflight } from "../preflight/page.ts";
 import { type CheckResult, label, type PreflightResult } from "../preflight/result.ts";
+import { bestEffort } from "../run/best-effort.ts";
 import { requireWritable } from "./file-errors.ts";
 import { addJsonOption, printJson } from "./output.ts";
 import { addPreflightOptions, type PreflightFlags, preflightOptions } from "./preflight-flags.ts";
@@ -33,10 +35,11 @@ export function preflightCommand(): Command {
       if (result.leftBehind !== undefined) warn(result.leftBehind);
       stdout.write(`\n${COLOURS[result.status](pc.bold(label(result.status)))}  ${result.summary}\n`);
       printJson(result);
-      if (report !== undefined) {
-        fs.writeFileSync(report, renderPreflight(result));
-        stdout.write(`  report: ${printable(report)}\n`);
-      }
+      if (report !== undefined)
+        bestEffort("the report", () => {
+          fs.writeFileSync(report, renderPreflight(result));
+          stdout.write(`  report: ${printable(report)}\n`);
+        });
       process.exitCode = EXIT_CODES[result.status];
     });
 }

@@ -1,9 +1,11 @@
 /** What a suite leaves when its trials are over: pages, files for build servers, lines on the terminal, the exit code. */
+
 import { appendFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { env, stdout } from "node:process";
 import pc from "picocolors";
 import { counted } from "../../reports/html/format.ts";
+import { bestEffort } from "../run/best-effort.ts";
 import { CampaignDirectory } from "../store/campaign-directory.ts";
 import type { SuiteDirectory } from "../store/suite-directory.ts";
 import { renderJUnit, renderMarkdown } from "../suite/ci-output.ts";
@@ -29,11 +31,15 @@ export function concludeSuite(
   directory.writeSummary(summary);
   const linkTo = (run: string): string => encodeURI(relative(directory.path, resolve(run)));
   const resume = resumeLine("suite", directory.path, {});
-  const page = directory.write("index.html", renderSuite({ summary, earlier, linkTo, resume }));
-  directory.write("junit.xml", renderJUnit(summary));
-  const markdown = renderMarkdown(summary);
-  directory.write("summary.md", markdown);
-  appendStepSummary(markdown);
+  const page = bestEffort("the page", () =>
+    directory.write("index.html", renderSuite({ summary, earlier, linkTo, resume })),
+  );
+  bestEffort("junit.xml", () => directory.write("junit.xml", renderJUnit(summary)));
+  bestEffort("summary.md", () => {
+    const markdown = renderMarkdown(summary);
+    directory.write("summary.md", markdown);
+    appendStepSummary(markdown);
+  });
   printJson({ ...summary, page });
   if (cells.length === 0) return void stdout.write("this shard has no trials\n");
   print(summary, page, resumeLine("suite", directory.path, flags));
@@ -62,7 +68,7 @@ function paint(mark: string, result: Measured): string {
   return result === "occurs" ? pc.yellow(mark) : mark;
 }
 
-function print(summary: SuiteSummary, page: string, resume: string): void {
+function print(summary: SuiteSummary, page: string | undefined, resume: string): void {
   const { state, findings, broken, cells, isolation } = summary;
   if (isolation !== undefined) {
     const rows = isolation.map((row) => ({ ...row, level: printable(row.level) }));
@@ -88,5 +94,5 @@ function print(summary: SuiteSummary, page: string, resume: string): void {
   for (const { id } of untried.slice(0, NAMED)) stdout.write(`  not run ${id}\n`);
   if (untried.length > NAMED) stdout.write(`  not run: ${untried.length - NAMED} more cells\n`);
   if (summary.done < summary.planned || broken.length > 0) stdout.write(`  resume: ${resume}\n`);
-  stdout.write(`  page: ${page}\n`);
+  if (page !== undefined) stdout.write(`  page: ${page}\n`);
 }

@@ -1,5 +1,5 @@
 /** What follows a verdict only explains it, so its failure costs neither the verdict nor the exit code. */
-import { attempt } from "../../reports/attempt.ts";
+import { attempt } from "../../core/attempt.ts";
 
 let warning = (sentence: string): void => process.emitWarning(sentence);
 

@@ -1,9 +1,9 @@
 /** The report of a stored run, made to be sent: it holds the run's plan, and no path of this machine. */
 import { TOO_LARGE } from "../../cluster/heap.ts";
+import { attempt } from "../../core/attempt.ts";
 import type { Verdict } from "../../core/checker.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
-import { attempt } from "../../reports/attempt.ts";
 import { findingOf } from "../../reports/explain/explain.ts";
 import type { Explainer } from "../../reports/explain/explainer.ts";
 import { renderReport } from "../../reports/pages/run.ts";

@@ -23,7 +23,7 @@ const ODD: readonly Json[] = [
   { a: 1 },
 ];
 
-export function oddValue(random: Random): Json {
+function oddValue(random: Random): Json {
   return random.pick(ODD);
 }
 
