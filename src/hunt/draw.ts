@@ -24,6 +24,8 @@ interface Weighted {
 interface Load {
   /** Seconds. All the longer ones together get about a third of the time. */
   readonly durations: Weighted;
+  /** Seconds that even the first trials may last. */
+  readonly short: number;
   /** Operations a second. */
   readonly rates: Weighted;
   /** A long run is for what takes time, such as a timer of minutes. */
@@ -32,22 +34,25 @@ interface Load {
 
 const SIMULATED: Load = {
   durations: { values: [5, 10, 20, 40, 100, 400, 1_500], weights: [1, 2, 1.5, 0.4, 0.08, 0.015, 0.003] },
+  short: 10,
   rates: { values: [1, 3, 10, 20, 50, 100, 300, 1_000], weights: [0.7, 1, 1.5, 2.5, 2.5, 1, 0.5, 0.3] },
   mostOperations: 10_000,
 };
 /** An operation of a service costs a hundred times one of a simulated store, and its timeouts are tens of seconds. */
 const SIMULATED_SERVICES: Load = {
   durations: { values: [5, 10, 20, 40, 100, 400], weights: [1, 1.5, 1.5, 0.8, 0.1, 0.01] },
+  short: 40,
   rates: { values: [1, 3, 10, 20, 50, 300], weights: [0.7, 2, 2.5, 1.5, 0.7, 0.5] },
-  mostOperations: 400,
+  mostOperations: 300,
 };
 const REAL: Load = {
   durations: { values: [8, 15, 30, 90], weights: [1, 1, 0.3, 0.04] },
+  short: 10,
   rates: { values: [30, 100, 300, 500], weights: [1, 2, 1, 1] },
   mostOperations: 10_000,
 };
 
-function loadOf({ deterministic, system }: Space): Load {
+export function loadOf({ deterministic, system }: Space): Load {
   if (!deterministic) return REAL;
   return system.services === undefined ? SIMULATED : SIMULATED_SERVICES;
 }

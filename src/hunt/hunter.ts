@@ -8,7 +8,7 @@ import { type Random, seededRandom } from "../../core/runtime/random.ts";
 import { type Parent, type Preferences, WeightedChooser } from "./chooser.ts";
 import { Corpus } from "./corpus.ts";
 import type { Draft } from "./draft.ts";
-import { drawPlan } from "./draw.ts";
+import { drawPlan, loadOf } from "./draw.ts";
 import { choiceKey, Effort, faultKey, workloadKey } from "./effort.ts";
 import { Ledger } from "./ledger.ts";
 import { applies, type Space, type WorkloadChoice, whyRefused } from "./space.ts";
@@ -83,7 +83,7 @@ export class Hunter {
       this.space.workloads.find(({ name }) => name === recalled?.workload) ?? this.#mostNeglected(random);
     const varied = random.chance(VARIED) ? this.#corpus.parent(workload.name, random) : undefined;
     const parent = recalled ? { draft: recalled, change: 0 } : varied && { draft: varied, change: CHANGE };
-    const longest = Math.min(seconds, Math.max(10, this.ledger.seconds * LONGEST));
+    const longest = Math.min(seconds, Math.max(loadOf(this.space).short, this.ledger.seconds * LONGEST));
     const task = this.#draw(workload, recalled?.seed ?? random.below(SEEDS), parent, longest, random);
     this.#running.set(workload.name, (this.#running.get(workload.name) ?? 0) + 1);
     return task;
