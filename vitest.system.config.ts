@@ -17,7 +17,7 @@ const SIMULATED = [
   "cluster/guest/fs/differential.system.ts",
   COMPOSE,
   "core/shrink/shrink.system.ts",
-  "src/project/guests.system.ts",
+  "src/project/{guests,services}.system.ts",
   "src/cli/{bad-input,check-jobs,check-models,commands,hunt,merge,replay,suite}.system.ts",
   "src/compatibility/{package,store,surface}.system.ts",
   "src/cli/maelstrom.system.ts",

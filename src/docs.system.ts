@@ -94,6 +94,11 @@ describe.each(ours)("%s", (page) => {
       expect(Object.keys(scripts)).toContain(script[1]);
       return;
     }
+    if (command.startsWith("npm install ")) {
+      for (const name of command.split(" ").slice(2))
+        symlinkSync(join(root, "node_modules", name), join(home, "node_modules", name));
+      return;
+    }
     const words = command.split(/\s+/).map((word) => word.replace(ETCD_35, etcd35 ?? ""));
     const isProgram = words[0] === "node";
     if (!isProgram) expect(words.slice(0, 2)).toEqual(["npx", "faultline"]);

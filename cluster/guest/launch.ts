@@ -43,8 +43,8 @@ export function canSimulate(system: System): boolean {
       nodes.some((node) => unchecked(system, plan, node).commands.some(isNodeCommand)),
     );
   } catch {
-    // The backend for processes says what is wrong with it.
-    return false;
+    // The system's default backend says what is wrong with it.
+    return system.services !== undefined;
   }
 }
 

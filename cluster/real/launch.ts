@@ -80,7 +80,14 @@ export function launchOf(
 ): Launch {
   const { label, definition } = serviceAt(servicesOf(system, plan), spec.name);
   const what = `program of ${label}`;
-  const program = definition.program?.(nodeContext(system, plan, backend, spec)) ?? {};
+  const context = nodeContext(system, plan, backend, spec);
+  let program: unknown;
+  try {
+    program = definition.program?.(context) ?? {};
+  } catch (error) {
+    // Such as the URL of a service whose name is misspelt.
+    throw error instanceof TypeError ? new UsageError(`${what}: ${error.message}`, { cause: error }) : error;
+  }
   const { command, commands, ...rest } = parse(ProgramFields, program, what);
   if (!rest.createDirectory && rest.init.length + Object.keys(rest.files).length > 0)
     throw new UsageError(`${what}: files and init need the node's directory; leave out createDirectory`);

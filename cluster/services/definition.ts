@@ -41,7 +41,7 @@ export interface ServiceBase<Options = unknown>
 export interface SystemOfServices<Options = unknown> extends SystemBase<Options> {
   /** By name. A system without them is one service, whose nodes are n1, n2, … */
   readonly services?: { readonly [name: string]: ServiceBase };
-  /** The service that clients connect to. By default the last with a port on which no other depends. */
+  /** The service that clients connect to. By default the last of the user's own that has a port and serves no other. */
   readonly entry?: string;
   /** For a system with `places` of its own whose nodes are not called n1, n2, … */
   nodeNames?(plan: Plan): readonly NodeId[];

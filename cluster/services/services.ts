@@ -133,12 +133,10 @@ function chooseEntry(services: readonly Service[], { name, entry }: SystemOfServ
     );
   }
   const listening = services.filter(({ definition }) => definition.ports?.[0] !== undefined);
-  const outermost = listening.filter(
-    (each) => !services.some(({ dependsOn }) => dependsOn.includes(each.name)),
-  );
-  // A database that nothing seems to use is still no likelier an entry than the user's own program.
-  const own = (some: readonly Service[]) => some.findLast(({ definition }) => definition.url === undefined);
-  return (own(outermost) ?? own(listening) ?? listening.at(-1) ?? services.at(-1)) as Service;
+  // A built-in service has options of its own, and is there to be used by the others.
+  const own = listening.filter(({ definition }) => definition.name === name);
+  const outermost = own.filter((each) => !own.some(({ dependsOn }) => dependsOn.includes(each.name)));
+  return (outermost.at(-1) ?? listening.at(-1) ?? services.at(-1)) as Service;
 }
 
 /** The system's own `setup` and `ready` speak to the service that its clients do. */

@@ -32,7 +32,8 @@ async function kysely() {
   const { Kysely, PostgresDialect, sql } = await import("kysely");
   const db = new Kysely({ dialect: new PostgresDialect({ pool: pool() }) });
   return {
-    transaction: (work) => db.transaction().execute((inside) => work((text) => sql.raw(text).execute(inside))),
+    transaction: (work) =>
+      db.transaction().execute((inside) => work((text) => sql.raw(text).execute(inside))),
     total: async () => (await sql.raw(TOTAL).execute(db)).rows[0].total,
   };
 }

@@ -11,7 +11,10 @@ const file = (name: string): string => fileURLToPath(new URL(name, import.meta.u
 const transfers = defineWorkload({
   name: "transfers",
   operations: ({ read, write }) => ({
-    transfer: write({ args: { from: (random) => random.between(1, 49), amount: [1, 2, 3] }, run: ({ http }, query) => http.get("/transfer", { query }) }),
+    transfer: write({
+      args: { from: (random) => random.between(1, 49), amount: [1, 2, 3] },
+      run: ({ http }, query) => http.get("/transfer", { query }),
+    }),
     total: read({
       run: ({ http }) => http.get<number>("/total"),
       invariant: { "the accounts sum to 0": (total) => total === 0 },
@@ -26,7 +29,9 @@ const jobs = defineWorkload({
   }),
   final: {
     read: ({ http }) => http.get<string[]>("/done"),
-    check: { "every job runs": (done, { add }) => add.acknowledged.every(({ args }) => done.includes(args.id)) },
+    check: {
+      "every job runs": (done, { add }) => add.acknowledged.every(({ args }) => done.includes(args.id)),
+    },
     // A job whose worker was killed is handed out again after its lock and two checks for stalled jobs, of 30 s each.
     withinMs: 120_000,
   },
@@ -37,7 +42,9 @@ function bank(name: string, buggy: string, control: string) {
     name,
     options,
     services: {
-      db: postgres({ schema: "create table accounts as select id, 0 as balance from generate_series(1, 50) id" }),
+      db: postgres({
+        schema: "create table accounts as select id, 0 as balance from generate_series(1, 50) id",
+      }),
       api: {
         ports: [8080],
         ready: "/total",
@@ -70,5 +77,9 @@ const bullmq = defineSystem({
 });
 
 export default defineConfig({
-  systems: [bank("postgres-js", "postgres-buggy", "postgres-fixed"), bank("drizzle", "drizzle", "kysely"), bullmq],
+  systems: [
+    bank("postgres-js", "postgres-buggy", "postgres-fixed"),
+    bank("drizzle", "drizzle", "kysely"),
+    bullmq,
+  ],
 });

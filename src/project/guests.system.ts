@@ -1,19 +1,6 @@
 /** The starter for guests, and the example with libraries from npm, as a newcomer runs them. */
-import { execFileSync } from "node:child_process";
-import { cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { faultline } from "../compatibility/testing/command-line.ts";
-
-const root = fileURLToPath(new URL("../..", import.meta.url));
-
-function folder() {
-  const home = mkdtempSync(join(tmpdir(), "faultline-guests-"));
-  afterAll(() => rmSync(home, { recursive: true, force: true }));
-  return { home, cli: (line) => faultline(line.split(" "), home) };
-}
+import { beforeAll, describe, expect, it } from "vitest";
+import { folder } from "./testing/folder.ts";
 
 describe("init guest", () => {
   const { cli } = folder();
@@ -29,13 +16,8 @@ describe("init guest", () => {
 });
 
 describe("the Raft libraries from npm", () => {
-  const { home, cli } = folder();
-  beforeAll(() => {
-    cpSync(join(root, "examples/npm-raft"), home, { recursive: true });
-    const env = { NODE_EXTRA_CA_CERTS: process.env.INSTALL_CA_CERTS, ...process.env };
-    execFileSync("npm", ["install", "--ignore-scripts", "--no-audit", "--no-fund"], { cwd: home, env });
-    symlinkSync(root, join(home, "node_modules/faultline"));
-  }, 600_000);
+  const { cli, install } = folder("examples/npm-raft");
+  beforeAll(install, 600_000);
 
   it.each([
     ["liferaft", "lost element", 1],

@@ -1,0 +1,117 @@
+/** Systems of services in the simulator, as a newcomer runs them. */
+import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, describe, expect, it } from "vitest";
+import { folder } from "./testing/folder.ts";
+
+const lines = (text) =>
+  text
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line));
+
+describe("two services", () => {
+  const { cli, latest } = folder("src/project/testdata/shop");
+  const run = (flags) => cli(`run --system ./system.ts --seed 1 --shrink-budget 0 ${flags}`.trim());
+  const started = (fault) =>
+    lines(latest("history.jsonl")).filter(({ f, type }) => f === `start-${fault}` && type === "ok");
+
+  it("start in order, find each other by name, and take clients at the outer one", async () => {
+    expect(await run("--faults none --set byName=true --set api.replicas=3")).toMatchObject({ status: 0 });
+    const nodes = new Set(lines(latest("history.jsonl")).flatMap(({ node }) => node ?? []));
+    expect([...nodes].sort()).toEqual(["api-1", "api-2", "api-3"]);
+    const plan = JSON.parse(latest("plan.json"));
+    expect(plan).toMatchObject({ nodes: 4, services: { api: { replicas: 3 }, store: { replicas: 1 } } });
+    expect(Object.keys(plan)).not.toContain("raftkv");
+  });
+
+  it("are hit by name, and cut from each other", async () => {
+    expect(await run("--faults pause,partition --target api")).toMatchObject({ status: 0 });
+    expect(started("pause").flatMap(({ value }) => value.nodes)).toContain("api-1");
+    expect(started("pause").flatMap(({ value }) => value.nodes)).not.toContain("store-1");
+    const cuts = started("partition").flatMap(({ value }) => value.cut);
+    expect(cuts.length).toBeGreaterThan(0);
+    expect(cuts.filter((pair) => !pair.includes("store-1"))).toEqual([]);
+  });
+
+  it("is restarted if it cannot start without its dependency, but not after a crash", async () => {
+    expect(await run("--faults kill --target all")).toMatchObject({ status: 0 });
+    expect(JSON.parse(latest("result.json")).nodeEnds[0]).toMatchObject({ kind: "exit" });
+    expect(await run("--faults kill --target store --set mistake=crash")).toMatchObject({
+      status: 1,
+      stdout: expect.stringMatching(/api-\d crashed/),
+    });
+  });
+
+  it("has its race found, and shrunk to one replica", async () => {
+    const found = await run("--faults none --rate 200 -d 1 --set mistake=read-then-write --shrink-budget 60");
+    expect(found).toMatchObject({ status: 1, stdout: expect.stringContaining("counter") });
+    expect(JSON.parse(latest("plan.json")).services.api.replicas).toBe(1);
+    expect(
+      await cli("replay store/latest --system ./system.ts --allow shop.mistake=read-then-write"),
+    ).toMatchObject({
+      stdout: expect.stringContaining("IDENTICAL"),
+    });
+  });
+
+  it.each(["run", "hunt --jobs 1"])("%s ends with the cause if a port never opens", async (command) => {
+    expect(await cli(`${command} --system ./system.ts --set mistake=wrong-port`)).toMatchObject({
+      status: 254,
+      stderr: expect.stringMatching(/node api-1 .*ECONNREFUSED .*:8080/),
+    });
+  });
+
+  it("run from YAML, beside a built-in one", async () => {
+    expect(await cli("run --system ./system.yaml --seed 1 --faults pause --concurrency 2")).toMatchObject({
+      status: 0,
+    });
+    expect(JSON.parse(latest("plan.json")).services.cache).toMatchObject({ persistence: "none" });
+  });
+});
+
+describe("init service", () => {
+  const { home, cli, link } = folder();
+  beforeAll(async () => {
+    expect((await cli("init service")).status).toBe(0);
+    link("pg", "ioredis", "vitest");
+  });
+
+  it("works from vitest", () => {
+    writeFileSync(
+      join(home, "bank.test.ts"),
+      `import { assertValid } from "faultline";
+      import { expect, test } from "vitest";
+      import system from "./system.ts";
+      const plan = { system, faults: ["lost-reply"], target: "db", duration: 5, rate: 10, faultInterval: 1 };
+      test("is valid", () => assertValid(plan), 300_000);
+      test("has a bug", () => expect(assertValid({ ...plan, options: { bug: true } }, { seeds: 5, shrinkBudget: 0 }))
+        .rejects.toThrow("booked twice"), 300_000);`,
+    );
+    const env = Object.fromEntries(
+      Object.entries(process.env).filter(([name]) => !name.startsWith("VITEST")),
+    );
+    const options = { cwd: home, env: { ...env, NO_COLOR: "1" }, encoding: "utf8" };
+    expect(execFileSync(process.execPath, ["node_modules/vitest/vitest.mjs", "run"], options)).toContain(
+      "2 passed",
+    );
+  });
+});
+
+describe("the bugs of libraries from npm", () => {
+  const { cli, install } = folder("examples/library-bugs");
+  beforeAll(install, 600_000);
+
+  // The fault is named to save time; docs/services.md has the blind hunts.
+  it.each([
+    ["postgres-js", "reset", "the accounts sum to 0"],
+    ["drizzle", "lost-reply", "no recovery"],
+    ["bullmq", "outage", "every job runs"],
+  ])("%s fails under %s, and its control does not", async (system, fault, finding) => {
+    const hunt = `hunt --system ${system} --faults ${fault} --seed 1 --jobs 1 --trials 60 --budget 1h --shrink-budget 0`;
+    const { status, stdout } = await cli(hunt);
+    expect({ status, stdout }).toMatchObject({ status: 1, stdout: expect.stringContaining(finding) });
+    const repeat = /repeat: npx faultline (.*)/.exec(stdout)[1].replace("control=false", "control=true");
+    expect(await cli(`${repeat} --set control=true`)).toMatchObject({ status: 0 });
+  });
+});

@@ -1,0 +1,45 @@
+/** A project in a scratch folder, which is removed after the tests of the enclosing block. */
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { afterAll } from "vitest";
+import { type Ended, faultline } from "../../compatibility/testing/command-line.ts";
+
+const root = fileURLToPath(new URL("../../..", import.meta.url));
+
+export interface Folder {
+  readonly home: string;
+  cli(line: string): Promise<Ended>;
+  /** A file of the latest run. */
+  latest(file: string): string;
+  /** Makes these packages of Faultline's own, and Faultline, importable. */
+  link(...packages: readonly string[]): void;
+  /** Installs what its package.json names. */
+  install(): void;
+}
+
+/** `template` is a folder of the repository whose files it begins with. */
+export function folder(template?: string): Folder {
+  const home = mkdtempSync(join(tmpdir(), "faultline-project-"));
+  afterAll(() => rmSync(home, { recursive: true, force: true }));
+  if (template !== undefined) cpSync(join(root, template), home, { recursive: true });
+  const link = (...packages: readonly string[]): void => {
+    mkdirSync(join(home, "node_modules"), { recursive: true });
+    symlinkSync(root, join(home, "node_modules/faultline"));
+    for (const name of packages)
+      symlinkSync(join(root, "node_modules", name), join(home, "node_modules", name));
+  };
+  return {
+    home,
+    link,
+    cli: (line) => faultline(line.split(" "), home),
+    latest: (file) => readFileSync(join(home, "store/latest", file), "utf8"),
+    install() {
+      const env = { NODE_EXTRA_CA_CERTS: process.env.INSTALL_CA_CERTS, ...process.env };
+      execFileSync("npm", ["install", "--ignore-scripts", "--no-audit", "--no-fund"], { cwd: home, env });
+      link();
+    },
+  };
+}
