@@ -47,7 +47,7 @@ export function runReport(
     replay: { command: fromFile, record: recordOf(directory, run) as unknown as Json },
     explainer: explainerFor(run, project),
     isBrief,
-    omissions: missing.map((part) => `The report is without the ${part}, which ${TOO_LARGE}`),
+    omissions: missing.map((part) => `The report is without the ${part}: the run ${TOO_LARGE}`),
     onOmission: reportOmission,
     ...(around !== undefined && { around }),
   });
