@@ -36,6 +36,11 @@ export function drawTarget(random: Random, options: FaultOptions, usual: readonl
   );
 }
 
+/** Whether the plan's target restricts all faults, and not only partitions. */
+export function namesNodes({ target }: FaultOptions): boolean {
+  return target !== undefined && !isCut(target);
+}
+
 /** Each service, and each of the general targets within it. */
 export function serviceTargets(services: readonly Pick<ServiceNodes, "name">[]): string[] {
   return services.flatMap(({ name }) => [name, ...targets.map((target) => `${name}:${target}`)]);

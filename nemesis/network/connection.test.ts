@@ -7,11 +7,13 @@ import { fields } from "../../core/history/fault-spans.ts";
 import type { Json } from "../../core/history/op.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { type Run, run } from "../../core/runner/run.ts";
+import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { builtins } from "../../src/registry.ts";
 import { assemble } from "../../src/run/assemble.ts";
 import { resolve } from "../../src/run/resolve.ts";
 import { defineSystem, type SystemDefinition } from "../../systems/define.ts";
+import { drawEnds } from "./ends.ts";
 
 const tally = defineSystem({
   name: "tally",
@@ -115,4 +117,45 @@ it("reset leaves alone the connections that its target has no part in", async ()
   };
   expect(await errors("n3")).toBe(0);
   expect(await errors("n2")).toBeGreaterThan(0);
+});
+
+it("mostly hits a service's connections to its dependencies, unless the plan names a target", () => {
+  const services = [
+    { name: "api", nodes: ["api-1", "api-2"], dependsOn: ["db"] },
+    { name: "db", nodes: ["db-1"], dependsOn: [] },
+  ];
+  const drawn = (side: "server" | "either", given = {}): string[] => {
+    const random = seededRandom(1);
+    const options = { nodes: ["api-1", "api-2", "db-1"], services, interval: 2, span: 1, random, ...given };
+    const all = Array.from({ length: 100 }, () => drawEnds(random, options, side));
+    return all.map(({ from = "", target }) => `${from}>${target}`);
+  };
+  expect(new Set(drawn("either"))).toEqual(new Set(["api>db", "clients>all", ">all"]));
+  expect(drawn("either").filter((ends) => ends === "api>db").length).toBeGreaterThan(60);
+  expect(new Set(drawn("server"))).toEqual(new Set([">db"]));
+  expect(new Set(drawn("either", { target: "api" }))).toEqual(new Set([">api:one", ">api:all"]));
+});
+
+it("a rolling restart takes down the replicas of one service, one at a time", async () => {
+  const node = (): void => {};
+  const clients = { counter: () => ({ add() {}, read: () => 0 }) };
+  const system = defineSystem({
+    name: "shop",
+    services: { api: { replicas: 3, node }, db: { node } },
+    clients,
+  });
+  const shop = { ...builtins, systems: [system as SystemDefinition] };
+  const plan = resolve(
+    { system: "shop", faults: ["rolling-restart"], faultInterval: 1, rate: 1, seed: 1 },
+    shop,
+  );
+  const { trace } = await run(assemble(plan, shop), { record() {}, messages: false });
+  const span = trace.slice(
+    trace.findIndex(({ kind }) => kind === "fault-start"),
+    trace.findIndex(({ kind }) => kind === "fault-heal"),
+  );
+  const steps = span.filter(({ kind }) => kind.startsWith("process-"));
+  const order = steps.filter(({ kind }) => kind === "process-ended").map(({ node }) => node);
+  expect(order.toSorted()).toEqual(["api-1", "api-2", "api-3"]);
+  expect(steps.map(({ node }) => node)).toEqual(order.flatMap((node) => [node, node]));
 });

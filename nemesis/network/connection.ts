@@ -12,7 +12,8 @@ import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { sleep } from "../process/lifecycle.ts";
 import { type Damage, goOn, type SpanFault, spanFault, total } from "../spans.ts";
-import { drawEnds, type Ends, isAimed, resolveEnds } from "./ends.ts";
+import { namesNodes } from "../targets.ts";
+import { drawEnds, type Ends, resolveEnds } from "./ends.ts";
 import { linksOf } from "./partition.ts";
 
 /** How many turns one span hits. Many are needed to exhaust a pool, or a budget of retries. */
@@ -163,12 +164,12 @@ export const reset: Fault = spanFault({
   draw: (random, options) => ({
     everyMs: random.between(20, 2_000),
     clients: random.chance(0.7),
-    ...(isAimed(options) && drawEnds(random, options, "either")),
+    ...((namesNodes(options) || options.services !== undefined) && drawEnds(random, options, "either")),
   }),
   async begin(cluster, value, random, runtime) {
     const ends = value.target === undefined ? undefined : await resolveEnds(cluster, value, random, "either");
     const next = (): readonly [NodeId, NodeId] | undefined => {
-      if (ends !== undefined) return random.pick(ends.pairs);
+      if (ends !== undefined) return random.shuffle(ends.pairs)[0];
       const [a, b] = random.shuffle(cluster.nodes) as [NodeId, NodeId?];
       return value.clients === true && random.chance(0.5) ? [CLIENTS, a] : b === undefined ? b : [a, b];
     };

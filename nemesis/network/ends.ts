@@ -5,7 +5,7 @@ import type { Fields } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/regions.ts";
 import type { Random } from "../../core/runtime/random.ts";
-import { drawTarget, resolveTarget } from "../targets.ts";
+import { drawTarget, namesNodes, resolveTarget, type Target } from "../targets.ts";
 
 /** At which end of a connection the target is: at the one that accepted it, or at either. */
 export type Side = "server" | "either";
@@ -15,14 +15,21 @@ export interface Ends {
   readonly pairs: readonly (readonly [caller: NodeId, server: NodeId])[];
 }
 
-export function isAimed({ target }: FaultOptions): boolean {
-  return target !== undefined;
-}
-
+/**
+ * Unless the plan names a target, a system of services is mostly hit where one service uses another. The rest is for
+ * clients, and for connections that nobody has declared.
+ */
 export function drawEnds(random: Random, options: FaultOptions, side: Side): Fields {
-  return {
-    target: drawTarget(random, options, side === "server" ? ["one", "leaders"] : ["one", "all", "all"]),
-  };
+  const { services = [] } = options;
+  const uses = services.flatMap(({ name, dependsOn }) => dependsOn.map((server) => ({ from: name, server })));
+  const usual: readonly Target[] =
+    side === "either" || services.length > 0 ? ["one", "all", "all"] : ["one", "leaders"];
+  if (namesNodes(options) || uses.length === 0) return { target: drawTarget(random, options, usual) };
+  if (side === "either" && random.chance(0.25))
+    return { target: "all", ...(random.chance(0.5) && { from: CLIENTS }) };
+  const { from, server } = random.pick(uses);
+  const target = drawTarget(random, { ...options, target: server }, usual);
+  return side === "either" ? { from, target } : { target };
 }
 
 /** `from` is a target or "clients": it leaves only the connections that these have opened to the `target`. */

@@ -1,12 +1,13 @@
 /** Faults of processes: killed, stopped, frozen, restarted, and machines that lose their power. */
 import type { Cluster, Processes } from "../../core/cluster.ts";
-import type { Fault } from "../../core/fault.ts";
+import type { Fault, FaultOptions } from "../../core/fault.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
-import { MILLISECOND, type Runtime } from "../../core/runtime/runtime.ts";
+import type { Random } from "../../core/runtime/random.ts";
+import { MILLISECOND, type Runtime, SECOND } from "../../core/runtime/runtime.ts";
 import { atSystemCall, drawAim } from "../aimed/system-calls.ts";
 import { compactionEvidence } from "../consensus/admin.ts";
 import { type Damage, goOn, type SpanFault, spanFault } from "../spans.ts";
-import { drawTarget, resolveTarget, type Target } from "../targets.ts";
+import { drawTarget, namesNodes, resolveTarget, type Target } from "../targets.ts";
 
 function processes(cluster: Cluster<unknown>): Processes {
   const ability = cluster.can.processes;
@@ -223,30 +224,37 @@ export const restart: Fault = spanFault({
   },
 });
 
-/** One member after the other, each back before the next goes: what an operator does to upgrade. */
+/** One node after the other, each back before the next goes: what an operator does to deploy. */
 export const rollingRestart: Fault = spanFault({
   name: "rolling-restart",
-  summary: "stops and restarts every node in turn",
+  summary: "stops (SIGTERM) and restarts every node, or every replica of a service, in turn",
   needs: ["processes"],
   colour: "#f0b27a",
-  draw: (random) => ({ downMs: random.between(10, 2_000) }),
-  async begin(cluster, value, random, runtime) {
+  draw: (random, options) => ({ downMs: random.between(10, 2_000), ...drawDeployment(random, options) }),
+  // Time for all replicas, with a second for each to boot.
+  leastLength({ downMs, target }, _, { services }) {
+    const replicas = services?.find(({ name }) => name === String(target).split(":")[0])?.nodes.length ?? 0;
+    return replicas * (2 * Number(downMs) * MILLISECOND + SECOND);
+  },
+  async begin(cluster, { downMs, target }, random, runtime) {
     const ability = processes(cluster);
-    const down = Number(value.downMs) * MILLISECOND;
+    const down = Number(downMs) * MILLISECOND;
+    const nodes = await resolveTarget(String(target ?? "all"), cluster, random);
     let restarted = 0;
     const end = goOn(async (over) => {
-      for (const node of random.shuffle(cluster.nodes)) {
+      for (const node of random.shuffle(nodes)) {
         if (over()) return;
         if (ability.state(node) !== "running") continue;
         await ability.stop(node);
         await sleep(runtime, down);
         await ability.start(node);
-        await sleep(runtime, down);
         restarted++;
+        await sleep(runtime, down);
+        if (cluster.services !== undefined) await untilReady(cluster, node, runtime, over);
       }
     });
     return {
-      evidence: { downMs: Number(value.downMs) },
+      evidence: { downMs: Number(downMs), ...(target !== undefined && { nodes }) },
       bites: () => restarted,
       async heal() {
         await end();
@@ -255,6 +263,31 @@ export const rollingRestart: Fault = spanFault({
     };
   },
 });
+
+/** The plan's target, or else a service, preferably one with replicas. */
+function drawDeployment(random: Random, options: FaultOptions): { readonly target?: string } {
+  const { services = [] } = options;
+  if (namesNodes(options)) return { target: drawTarget(random, options, ["all"]) };
+  const replicated = services.filter(({ nodes }) => nodes.length > 1);
+  return services.length === 0
+    ? {}
+    : { target: random.pick(replicated.length > 0 ? replicated : services).name };
+}
+
+/** Another fault may keep the node from serving, so the wait ends with the span. */
+async function untilReady(
+  cluster: Cluster<unknown>,
+  node: NodeId,
+  runtime: Runtime,
+  over: () => boolean,
+): Promise<void> {
+  let isWaiting = true;
+  const stop = (): void => {
+    isWaiting = false;
+  };
+  cluster.ready([node]).then(stop, stop);
+  while (isWaiting && !over()) await sleep(runtime, 50 * MILLISECOND);
+}
 
 export function sleep(runtime: Runtime, delay: number): Promise<void> {
   return new Promise((resolve) => {
