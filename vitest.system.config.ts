@@ -13,7 +13,7 @@ const COMPOSE = "cluster/docker/compose/oracle.system.ts";
 /** No real cluster, server or browser, and no deadline in real time. A file that is not named here counts as real. */
 const SIMULATED = [
   "checkers/library.system.ts",
-  "cluster/guest/{conformance,guests}.system.ts",
+  "cluster/guest/{conformance,guests,sockets}.system.ts",
   "cluster/guest/fs/differential.system.ts",
   COMPOSE,
   "core/shrink/shrink.system.ts",

@@ -1,5 +1,6 @@
 /** IP addresses, names, ports and directories of a simulated cluster. */
 import { isIP } from "node:net";
+import type { Nanos } from "../../core/history/op.ts";
 import { hostNames } from "../../core/services.ts";
 import { CLIENTS, type SimulatedNetwork } from "../simulated/network.ts";
 
@@ -84,6 +85,15 @@ export class Addresses {
   isOpen(host: string, port: string): boolean {
     const { listeners, receivers } = this.#network.endpoint(host);
     return listeners.has(port) || receivers.has(port);
+  }
+
+  /** After how long `from` learns that nobody listens at a port of `to`; undefined if somebody does, or it never learns. */
+  refusalOf(from: string, to: string, port: string): Nanos | undefined {
+    const network = this.#network;
+    const [near, far] = [network.endpoint(from), network.endpoint(to)];
+    const [there, back] = [network.link(near, far), network.link(far, near)];
+    if (this.isOpen(to, port) || !far.powered || there.blocked || back.blocked) return undefined;
+    return there.latency() + back.latency();
   }
 
   opened(host: string, port: string): void {

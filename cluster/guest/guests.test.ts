@@ -247,6 +247,60 @@ describe("the network", () => {
     expect(lines).toEqual(["n1 7"]);
   });
 
+  /** n2 connects to n1 and runs `then`. Each prints in which second its socket fails. */
+  const pair = (then, accepted = "socket.resume()") => `const net = require("net");
+    const watch = (socket) => socket.on("error", ({ code }) => console.log(code, process.uptime() | 0));
+    if (process.env.NODE === "n1") net.createServer({ pauseOnConnect: true }, (socket) => { watch(socket); ${accepted}; }).listen(80);
+    else { const socket = watch(net.connect(80, "n1")).resume(); ${then}; }`;
+  const reboot = async ({ can, sleep }) => {
+    await can.power.off("n1");
+    await sleep(20.2);
+    await can.processes.start("n1");
+  };
+  const cut = ({ can }) => can.links.spoil([["n1", "n2"]], { cut: true });
+  const pauseAndKill = async ({ can, sleep }) => {
+    await can.processes.pause("n1");
+    await sleep(2);
+    await can.processes.kill("n1");
+  };
+  const write = 'setTimeout(() => socket.write("x"), 2000)';
+
+  it.each([
+    ["stays open for ever while it is idle", "", reboot, []],
+    ["is reset when its data reaches a peer that has rebooted", write, reboot, ["n2 ECONNRESET 22"]],
+    ["is reset by the answer to a probe", "socket.setKeepAlive(true, 30000)", reboot, ["n2 ECONNRESET 30"]],
+    ["times out after ten probes", "socket.setKeepAlive(true, 5000)", cut, ["n2 ETIMEDOUT 15"]],
+    ["is probed after two hours unless a delay is given", "socket.setKeepAlive(true)", cut, []],
+    ["gives up retransmitting after 924.6 s", write, cut, ["n2 ETIMEDOUT 926"]],
+    ["is reset if its peer is killed with unread data", write, pauseAndKill, ["n2 ECONNRESET 3"]],
+  ])("a connection %s", async (_, then, during, lines) => {
+    const plan = { nodes: 2 };
+    expect((await play(pair(then), { plan, during, seconds: 950 })).lines).toEqual(lines);
+  });
+
+  it("delivers what the kernel had taken when the writer exits, and no more", async () => {
+    const count =
+      'let bytes = 0; socket.on("data", (data) => (bytes += data.length)).on("end", () => console.log(bytes)).resume()';
+    const received = async (writes) => {
+      const then = `socket.on("connect", () => { ${writes}; process.exit(); })`;
+      return (await play(pair(then, count), { plan: { nodes: 2 } })).lines;
+    };
+    expect(await received('for (let i = 0; i < 500; i++) socket.write("x")')).toEqual(["n1 500"]);
+    expect(await received("socket.write(Buffer.alloc(1e6))")).toEqual([`n1 ${256 * 1024}`]);
+  });
+
+  it("reads into the buffer of onread, and pauses if its callback says so", async () => {
+    const { lines } = await play(
+      `const net = require("net");
+      net.createServer((socket) => socket.end("abcdef")).listen(80);
+      const callback = (length, buffer) => { console.log(buffer.toString("utf8", 0, length), process.uptime() | 0); return false; };
+      const socket = net.connect({ port: 80, onread: { buffer: Buffer.alloc(4), callback } });
+      setTimeout(() => socket.resume(), 3000);`,
+      { plan: { network: { split: 0 } } },
+    );
+    expect(lines).toEqual(["n1 abcd 0", "n1 ef 3"]);
+  });
+
   it.each([
     ["POST /a HTTP/1.1\r\nHost: n1\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}", "POST /a {}"],
     ["HTTP/1.1 404 Not Found\r\nDate: today\r\n\r\n", "404 Not Found"],

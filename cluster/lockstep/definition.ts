@@ -24,6 +24,8 @@ export interface Server {
   readonly socket: string;
   /** Whether it forks a process for each connection. */
   readonly forks?: boolean;
+  /** After how much silence it probes a TCP connection, ten times and a second apart; never by default. */
+  readonly keepAliveSeconds?: number;
   /** What asks it to shut down; SIGTERM by default. */
   readonly stopSignal?: NodeJS.Signals;
   /** What the node's directory holds at first; nothing by default. */

@@ -102,6 +102,8 @@ export class ServerNode extends EventLoop {
 
   #accept(socket: Socket): void {
     socket.on("error", () => {});
+    const { keepAliveSeconds } = this.#settings.server;
+    if (keepAliveSeconds !== undefined) socket.setKeepAlive(true, 1_000 * keepAliveSeconds);
     const filter = this.#settings.server.filter?.();
     const connection = this.#instance?.connections.open(this.#clientOf(socket));
     if (connection === undefined) return void socket.resetAndDestroy();

@@ -32,7 +32,7 @@ export interface NetworkOptions {
   /** Probability that a datagram arrives twice. */
   readonly duplicate: number;
   readonly retransmit: Nanos;
-  /** A dial that has no answer ends after this. */
+  /** A dial that has no answer ends after this. Like the next, it does not apply to connections that carry bytes. */
   readonly connectTimeout: Nanos;
   /** A connection whose peer cannot be reached breaks after this, at each end by itself, up to a tenth later. */
   readonly breakAfter: Nanos;
@@ -273,8 +273,8 @@ export class SimulatedNetwork {
     const link = end.other.out.link;
     const fire = () => {
       if (!link.blocked) end.break(reason);
-      // The dialler repeats its SYN, so a refusal that was lost comes again.
-      else if (reason === "refused" && end.inUse)
+      // A SYN or bytes that get no answer are sent again, so a reset that was lost comes again.
+      else if ((reason === "refused" || end.tcp !== undefined) && end.inUse)
         this.world.at(this.world.now + link.retransmission(), link.lane, { kind: "reset", fire });
     };
     this.world.at(this.world.now + link.latency(), link.lane, { kind: "reset", fire });

@@ -4,7 +4,8 @@
  * A connection is two ends and two pipes. A pipe is a queue whose head alone has an event: order is kept by
  * construction, whatever the link does, and a blocked link simply stops the pump. The handshake (SYN, OPEN) and the
  * goodbye (FIN) travel through the same queues. A reset does not queue. An end whose peer lost its power learns
- * nothing until it sends, or until its own patience ends: the connection is half-open.
+ * nothing until it sends, or until its own patience ends: the connection is half-open. Connections that carry bytes
+ * follow Linux more closely (`tcp.ts`).
  */
 import type { Nanos } from "../../core/history/op.ts";
 import { aimAt, refuses } from "../../core/link-faults.ts";
@@ -13,10 +14,13 @@ import type { Connection, ConnectionHandlers, Protocol } from "../../core/runtim
 import type { Actor } from "../../core/runtime/world.ts";
 import type { Link } from "./link.ts";
 import type { Endpoint, Listener, SimulatedNetwork } from "./network.ts";
+import { type ByteProtocol, CONNECT_TIMEOUT, LONGEST_RETRANSMISSION, TcpState } from "./tcp.ts";
 
 const SYN = Symbol("syn");
 const OPEN = Symbol("open");
 const FIN = Symbol("fin");
+/** In place of FIN, from a process that aborts the connection or leaves bytes unread. */
+const ABORT = Symbol("abort");
 
 /** Joins two hosts; the ends live their own lives from then on. */
 export function openStream<M>(
@@ -46,6 +50,8 @@ export class End implements Connection<unknown> {
   readonly peer: string;
   readonly endpoint: Endpoint;
   readonly port: string;
+  /** Only if the connection carries bytes. */
+  readonly tcp: TcpState | undefined;
   #protocol: Protocol<unknown>;
   readonly #network: SimulatedNetwork;
   readonly #out: Pipe;
@@ -75,6 +81,8 @@ export class End implements Connection<unknown> {
     this.port = port;
     this.#protocol = protocol;
     this.#out = new Pipe(network, network.link(endpoint, peer), this);
+    this.tcp =
+      "size" in protocol ? new TcpState(network, this, protocol as ByteProtocol<unknown>) : undefined;
   }
 
   join(other: End): void {
@@ -126,15 +134,17 @@ export class End implements Connection<unknown> {
 
   send(message: unknown): void {
     if (this.#state === "closed" || this.#actor?.alive !== true) return;
-    const isTurn = this.#hasTurn && this.#protocol.isSignal?.(message) !== true;
+    const isTurn = this.#hasTurn && this.tcp?.size(message) !== 0;
     this.#hasTurn = false;
     this.#out.push(this.#network.options.codec ? this.#protocol.encode(message) : message, isTurn);
+    this.tcp?.sent();
   }
 
-  close(): void {
+  /** `aborts`: with a reset in place of a goodbye. */
+  close(aborts = false): void {
     if (this.#actor?.alive !== true) return;
     this.#forsaken = true;
-    if (this.#state !== "closed") this.#end(false);
+    if (this.#state !== "closed") this.#end(aborts ? "abort" : "all");
   }
 
   dial(actor: Actor, handlers: ConnectionHandlers<unknown>): void {
@@ -145,7 +155,8 @@ export class End implements Connection<unknown> {
     this.endpoint.ends.add(this);
     this.#out.push(SYN);
     const world = this.#network.world;
-    this.#patience = world.at(world.now + this.#network.options.connectTimeout, this.endpoint.lane, {
+    const timeout = this.tcp === undefined ? this.#network.options.connectTimeout : CONNECT_TIMEOUT;
+    this.#patience = world.at(world.now + timeout, this.endpoint.lane, {
       kind: "connect-timeout",
       fire: () => this.break("connect timeout"),
     });
@@ -158,6 +169,7 @@ export class End implements Connection<unknown> {
     this.#state = "open";
     this.endpoint.ends.add(this);
     this.#out.push(OPEN);
+    this.tcp?.opened();
     this.review();
     actor.run(() => {
       this.#handlers = accept(this);
@@ -171,6 +183,7 @@ export class End implements Connection<unknown> {
     this.#network.world.cancel(this.#patience);
     this.#patience = NO_EVENT;
     this.#out.start();
+    this.tcp?.opened();
     this.review();
     this.#actor?.run(() => {
       if (this.#state === "open") this.#handlers?.opened?.();
@@ -181,6 +194,7 @@ export class End implements Connection<unknown> {
   receive(message: unknown): void {
     const actor = this.#actor as Actor;
     this.#hasTurn = true;
+    this.tcp?.received(message);
     if (!this.#network.options.codec) {
       if (this.#handlers !== undefined) actor.deliver(this.#handlers, message);
       return;
@@ -202,7 +216,8 @@ export class End implements Connection<unknown> {
   /** The process is gone; the kernel sends what it was given, and says goodbye. */
   processEnded(): void {
     if (this.#state === "closed") return;
-    this.#end(true);
+    // Whoever writes bytes has sent no more than the kernel takes.
+    this.#end(this.tcp === undefined ? "window" : "all");
     this.other.out.resume();
   }
 
@@ -221,32 +236,38 @@ export class End implements Connection<unknown> {
     const other = this.other;
     const lost = this.#out.link.cut || other.out.link.cut || other.vanished;
     const world = this.#network.world;
-    if (!lost) {
+    if (this.tcp !== undefined) this.tcp.review(lost);
+    else if (!lost) {
       world.cancel(this.#patience);
       this.#patience = NO_EVENT;
     } else if (this.#patience === NO_EVENT) {
       const patience = this.#network.patience(this.endpoint);
       this.#patience = world.at(world.now + patience, this.endpoint.lane, {
         kind: "keepalive-timeout",
-        fire: () => {
-          this.#network.options.reached("connection-gave-up");
-          this.break("timeout");
-        },
+        fire: () => this.giveUp(),
       });
     }
   }
 
-  /** Says goodbye after what the kernel holds already, or after all. A dial in progress is simply dropped. */
-  #end(onlyWindow: boolean): void {
+  /** The peer has not answered for too long. */
+  giveUp(): void {
+    this.#network.options.reached("connection-gave-up");
+    this.break("timeout");
+  }
+
+  /** Says goodbye after what the kernel holds already, after all, or by a reset. A dial in progress is simply dropped. */
+  #end(how: "window" | "all" | "abort"): void {
     const wasOpen = this.#state === "open";
+    const hasUnread = this.tcp !== undefined && (this.tcp.unread > 0 || this.other.out.awaitsReader);
+    const resets = how === "abort" || hasUnread;
     this.#leave();
-    if (!wasOpen) {
+    if (wasOpen && how === "window") this.#out.keep(this.#network.options.window);
+    // A reset is sent once, so a cut loses it.
+    if (wasOpen && !(resets && this.#out.link.cut)) this.#out.push(resets ? ABORT : FIN);
+    else {
       this.vanish();
       this.#out.keep(0);
-      return;
     }
-    if (onlyWindow) this.#out.keep(this.#network.options.window);
-    this.#out.push(FIN);
   }
 
   /** No goodbye will come from here. */
@@ -259,12 +280,13 @@ export class End implements Connection<unknown> {
     this.#state = "closed";
     this.#network.world.cancel(this.#patience);
     this.#patience = NO_EVENT;
+    this.tcp?.stop();
     this.endpoint.ends.delete(this);
   }
 }
 
 interface Segment {
-  /** SYN, OPEN, FIN, or a message (bytes if the codec is on). */
+  /** SYN, OPEN, FIN, ABORT, or a message (bytes if the codec is on). */
   message: unknown;
   sentAt: Nanos;
   /** Infinity before the handshake is done. Need not grow along the queue: a segment waits for those before it. */
@@ -298,6 +320,12 @@ export class Pipe {
 
   get length(): number {
     return this.#length;
+  }
+
+  /** Its head has arrived, and the receiver is paused. */
+  get awaitsReader(): boolean {
+    const hasArrived = this.#head !== undefined && this.#head.arrivesAt <= this.#network.world.now;
+    return hasArrived && this.#event === NO_EVENT && !this.link.blocked;
   }
 
   /** Messages that have not left the host: all while nothing can leave, else those beyond the window. */
@@ -405,10 +433,10 @@ export class Pipe {
       else this.#network.sendReset(this.source, "refused");
     } else if (!target.inUse) {
       this.keep(0);
-      if (message !== FIN) this.#network.sendReset(this.source, "reset by peer");
-    } else if (message === FIN) {
+      if (message !== FIN && message !== ABORT) this.#network.sendReset(this.source, "reset by peer");
+    } else if (message === FIN || message === ABORT) {
       this.#shift(segment);
-      target.break("closed by peer");
+      target.break(message === FIN ? "closed by peer" : "reset by peer");
     } else if (message === OPEN) {
       this.#shift(segment);
       target.opened();
@@ -435,9 +463,12 @@ export class Pipe {
     this.source.other.break(reason);
   }
 
-  /** There is no kernel to answer. A SYN is tried again until the dialler has had enough. */
+  /** There is no kernel to answer. A SYN, or bytes, are sent again until their sender has had enough. */
   #intoTheVoid(segment: Segment): void {
-    if (segment.message === SYN) segment.arrivesAt = this.#network.world.now + this.link.retransmission();
+    const { now } = this.#network.world;
+    const { tcp, open } = this.source;
+    if (segment.message === SYN) segment.arrivesAt = now + this.link.retransmission();
+    else if (tcp !== undefined && open) segment.arrivesAt = now + LONGEST_RETRANSMISSION;
     else this.keep(0);
   }
 

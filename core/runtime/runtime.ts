@@ -49,8 +49,6 @@ export interface Protocol<M> {
   encode(message: M): Uint8Array;
   /** Throws on malformed bytes. */
   decode(bytes: Uint8Array): M;
-  /** Whether a message only signals, as the end of a byte stream does. Faults do not take it for a request or a reply. */
-  isSignal?(message: M): boolean;
 }
 
 /** An ordered, reliable stream of messages between two hosts, until it breaks. Messages are immutable once sent. */

@@ -6,7 +6,7 @@ import { UsageError } from "../../core/plan.ts";
 import { digestOfInputs, migrate } from "./migrate.ts";
 import { type Script, scriptsOf } from "./migrations.ts";
 import type { PostgresOptions } from "./options.ts";
-import { binOf, flagsOf, initdb, PORT, psql, STOP_SIGNAL, settingsOf } from "./server.ts";
+import { binOf, flagsOf, initdb, KEEP_ALIVE_SECONDS, PORT, psql, STOP_SIGNAL, settingsOf } from "./server.ts";
 
 const SETTINGS = {
   listen_addresses: "",
@@ -45,6 +45,7 @@ export function lockstep(options: PostgresOptions, nodes: number): Server {
     args: (plan) => ["-D", "data", ...flagsOf({ ...settingsOf(plan), ...SETTINGS })],
     socket: `data/.s.PGSQL.${PORT}`,
     forks: true,
+    keepAliveSeconds: KEEP_ALIVE_SECONDS,
     stopSignal: STOP_SIGNAL,
     template: {
       key: () => [

@@ -82,6 +82,8 @@ export function psql(bin: string): Command {
   return [join(bin, "psql"), "--no-psqlrc", "--quiet", "--set=ON_ERROR_STOP=1", ...session];
 }
 
+export const KEEP_ALIVE_SECONDS = 5;
+
 /** Those of every backend. */
 export function settingsOf({ concurrency }: Plan): Settings {
   return {
@@ -89,6 +91,10 @@ export function settingsOf({ concurrency }: Plan): Settings {
     // A commit that waits for the standby keeps its connection when the client has given up.
     max_connections: 100 + 2 * concurrency,
     deadlock_timeout: "20ms",
+    // By default, the transaction of a client that has lost power keeps its locks for over two hours.
+    tcp_keepalives_idle: KEEP_ALIVE_SECONDS,
+    tcp_keepalives_interval: 1,
+    tcp_keepalives_count: 10,
     log_min_error_statement: "fatal",
   };
 }

@@ -1,6 +1,7 @@
 /** Gives Node's UDP sockets the simulator's datagrams. */
 import { subscribe } from "node:diagnostics_channel";
 import { constants } from "node:os";
+import type { Nanos } from "../../../core/history/op.ts";
 import type { DatagramPort } from "../../../core/runtime/runtime.ts";
 import { isLocal, LOOPBACK } from "../addresses.ts";
 import { current, type Method, symbolOf } from "../current.ts";
@@ -9,10 +10,15 @@ import { byReference, type Name, NetworkHandle, OWNER } from "./tcp.ts";
 export interface Datagram {
   readonly data: Buffer;
   readonly from: Name;
+  /** Only a connected sender hears of the ICMP message by which a host says that nobody takes the datagram. */
+  readonly refused?: ((after: Nanos) => void) | undefined;
 }
 
 const UDP = byReference<Datagram>("udp");
 const LARGEST = 65_507;
+/** The default size of a socket's buffers, and the most that a program may ask for. */
+const BUFFER = 212_992;
+const LEAST_BUFFERS = { receive: 2_304, send: 4_608 };
 const { errno } = constants;
 /** Settings without an effect here. */
 const IGNORED = [
@@ -27,7 +33,8 @@ const MULTICAST = ["addMembership", "addSourceSpecificMembership", "setMulticast
 
 class UdpHandle extends NetworkHandle {
   /** Set by Node. */
-  onmessage: ((size: number, handle: UdpHandle, data: Buffer, from: object) => void) | undefined;
+  onmessage: ((size: number, handle: UdpHandle, data?: Buffer, from?: object) => void) | undefined;
+  readonly #buffers = { receive: BUFFER, send: BUFFER };
   #port: DatagramPort<Datagram> | undefined;
 
   bind(address: string, wanted: number | undefined): number {
@@ -40,9 +47,9 @@ class UdpHandle extends NetworkHandle {
     if (!this.loop.alive) return 0;
     addresses.opened(runtime.node, `udp/${port}`);
     this.loop.handles.add(this);
-    const receive = this.loop.bound(({ data, from }: Datagram) => {
+    const receive = this.loop.bound(({ data, from, refused }: Datagram) => {
       const { remote } = this;
-      if (this.#port === undefined || (remote !== undefined && remote.port !== from.port)) return;
+      if (this.#port === undefined || (remote !== undefined && !isSame(remote, from))) return refused?.(0);
       const sender = { address: from.address, family: "IPv4", port: from.port };
       this.onmessage?.(data.length, this, Buffer.from(data), this.loop.adopt(sender));
     });
@@ -77,18 +84,29 @@ class UdpHandle extends NetworkHandle {
         port: this.local?.port ?? 0,
       };
       surroundings.sent(runtime.node, host, data);
-      this.#port.send(`${host}:udp/${port}`, { data, from });
-      this.loop.called("send", host ?? "");
+      const refused = this.remote && this.#refusal();
+      this.#port.send(`${host}:udp/${port}`, { data, from, refused });
+      const roundTrip = refused && addresses.refusalOf(runtime.node, host, `udp/${port}`);
+      if (roundTrip !== undefined) refused?.(roundTrip);
+      this.loop.called("send", host);
     }
     return data.length + 1;
+  }
+
+  #refusal(): (after: Nanos) => void {
+    const report = this.loop.bound(() => this.#port && this.onmessage?.(-errno.ECONNREFUSED, this));
+    return (after) => this.loop.timer(after, () => this.loop.run(report));
   }
 
   refuseMulticast(): never {
     return this.loop.refuse("UDP broadcast or multicast", "pass the addresses of its peers to the program");
   }
 
-  bufferSize(): number {
-    return 212_992;
+  /** Gets it if `size` is 0. Linux doubles what is set, within limits. */
+  bufferSize(size: number, ofReceiving: boolean): number {
+    const side = ofReceiving ? "receive" : "send";
+    if (size > 0) this.#buffers[side] = Math.max(LEAST_BUFFERS[side], 2 * Math.min(size, BUFFER));
+    return this.#buffers[side];
   }
 
   getSendQueueSize(): number {
@@ -109,6 +127,10 @@ class UdpHandle extends NetworkHandle {
     this.#port = undefined;
     handles.delete(this);
   }
+}
+
+function isSame(a: Name, b: Name): boolean {
+  return a.port === b.port && (a.address === b.address || isLocal(a.address) || isLocal(b.address));
 }
 
 export function patchDgram(): void {

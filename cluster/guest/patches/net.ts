@@ -4,7 +4,8 @@ import tls from "node:tls";
 import { getSystemErrorMap } from "node:util";
 import { SUBNET } from "../addresses.ts";
 import { current, intercept, wrap } from "../current.ts";
-import { OWNER, ServerHandle, systemError, TcpHandle } from "./tcp.ts";
+import { ServerHandle } from "./server.ts";
+import { OWNER, systemError, TcpHandle } from "./tcp.ts";
 
 interface NodeSocket extends net.Socket {
   _handle: unknown;
@@ -38,7 +39,6 @@ export function patchNet(): void {
           return String(options.host).startsWith(`${SUBNET}.`)
             ? this.destroy(escaped())
             : real.apply(this, args);
-        if (options.onread) loop.refuse("the option onread of net.connect", 'listen to "data"');
         if (this.destroyed) this._undestroy();
         this._sockname = this._peername = null;
         // The handle of a TLS socket connects a socket of its own.

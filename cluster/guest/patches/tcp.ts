@@ -1,13 +1,20 @@
-/** What stands in for libuv's TCP handles under Node's own `net.Socket` and `net.Server`: the simulator's streams. */
+/** What stands in for libuv's TCP handles under Node's own `net.Socket`: the simulator's streams. */
 import { isIP, Socket } from "node:net";
 import { constants } from "node:os";
 import type { Nanos } from "../../../core/history/op.ts";
-import type { Connection, ConnectionHandlers, Protocol } from "../../../core/runtime/runtime.ts";
+import {
+  type Connection,
+  type ConnectionHandlers,
+  type Protocol,
+  SECOND,
+} from "../../../core/runtime/runtime.ts";
 import { CLIENTS } from "../../simulated/network.ts";
 import { End } from "../../simulated/stream.ts";
+import { type ByteProtocol, DEFAULT_KEEP_ALIVE, type KeepAlive } from "../../simulated/tcp.ts";
 import { isLocal, LOOPBACK } from "../addresses.ts";
 import { symbolOf } from "../current.ts";
 import type { EventLoop, Handle } from "../event-loop.ts";
+import { deliver, READ_SIZE, readSizeOf } from "./reads.ts";
 
 /** Bytes of a stream, or the end of one direction. */
 export interface Segment {
@@ -19,15 +26,20 @@ export function byReference<Message>(name: string): Protocol<Message> {
   return { name, encode: (message) => message as Uint8Array, decode: (bytes) => bytes as Message };
 }
 
-const TCP: Protocol<Segment> = { ...byReference("tcp"), isSignal: ({ data }) => typeof data === "string" };
+export const TCP: ByteProtocol<Segment> = {
+  ...byReference<Segment>("tcp"),
+  size: ({ data }) => (typeof data === "string" ? 0 : data.length),
+};
 /** Bytes that the kernels of both ends hold together before a writer has to wait. */
-const KERNEL_BUFFERS = 2 * 1024 * 1024;
-/** Node reads at most so much at a time. */
-const READ_SIZE = 64 * 1024;
+const BUFFERS = { unix: 208 * 1024, loopback: 2 * 1024 * 1024, remote: 256 * 1024 };
+/** The part of them that is at the receiver, before it has grown. */
+const RECEIVE_BUFFER = 125_000;
 const SEGMENT_SIZE = 1_460;
+/** Node 20 reports success for the writes that are pending when a socket is destroyed. */
+const HIDES_LATE_ERRORS = process.versions.node.startsWith("20.");
 const { errno } = constants;
 
-type Code = keyof typeof errno;
+export type Code = keyof typeof errno;
 
 /** By the reason that the simulator gives for the end of a connection; any other is a reset. */
 const CODES: { readonly [reason: string]: Code } = {
@@ -107,6 +119,12 @@ function describe(name: Name | undefined, out: object): number {
   return 0;
 }
 
+/** What the process has written and the kernel has not taken yet. */
+interface Write {
+  rest: Buffer | "FIN";
+  readonly done: (error?: Error) => void;
+}
+
 export class TcpHandle extends NetworkHandle {
   /** Grows with each handle. */
   readonly serial = handlesMade++;
@@ -117,20 +135,24 @@ export class TcpHandle extends NetworkHandle {
   readonly writeQueueSize = 0;
   /** When the first bytes came that have not been answered. */
   unansweredSince: Nanos | undefined;
-  #connection: Connection<Segment> | undefined;
+  #end: End | undefined;
   #peer: TcpHandle | undefined;
   #connected: ((code?: Code) => void) | undefined;
   /** What has arrived and has not been read. */
   readonly #inbox: (Buffer | "FIN" | Code)[] = [];
+  readonly #writes: Write[] = [];
+  /** Bytes that the kernel has taken. */
+  #sent = 0;
+  #buffers = BUFFERS.unix;
+  #keepAlive: KeepAlive | undefined;
   /** Runs a callback with the context that the socket was made in. */
   readonly #within: (body: () => void) => void;
   #last: { readonly segment: Segment; readonly at: Nanos } | undefined;
-  /** The callback of a write that the kernel has no room for. */
-  #blocked: ((error?: Error) => void) | undefined;
   #gotEnd = false;
   #closed = false;
-  /** The peer has closed its socket: one more write seems to succeed, later ones fail. */
-  #orphaned: "silently" | "reset" | undefined;
+  #isWaking = false;
+  /** What the next write fails with. "silently": the peer has closed its socket, and only a reset will say so. */
+  #refusal: Code | "silently" | undefined;
 
   constructor(loop: EventLoop) {
     super(loop);
@@ -142,10 +164,12 @@ export class TcpHandle extends NetworkHandle {
     return Reflect.get(this, OWNER) as Socket | undefined;
   }
 
+  get isUnix(): boolean {
+    return this.remote === undefined;
+  }
+
   override holds(): boolean {
-    return (
-      this.#connected !== undefined || this.#blocked !== undefined || (super.holds() && this.#awaitsData)
-    );
+    return this.#connected !== undefined || this.#writes.length > 0 || (super.holds() && this.#awaitsData);
   }
 
   get #awaitsData(): boolean {
@@ -162,7 +186,7 @@ export class TcpHandle extends NetworkHandle {
     if (host === undefined || !this.loop.alive) return -errno.ENETUNREACH;
     if (isTcp) {
       const own = isLocal(address) ? LOOPBACK : addresses.of(runtime.node);
-      this.local = { address: own, port: addresses.ephemeralPort(runtime.node) };
+      this.local = { address: own, port: this.local?.port || addresses.ephemeralPort(runtime.node) };
       this.remote = { address: isLocal(address) ? LOOPBACK : address, port };
     }
     this.#connected = (code) => {
@@ -170,8 +194,9 @@ export class TcpHandle extends NetworkHandle {
       const status = code === undefined ? 0 : -errno[isTcp || code !== "ECONNREFUSED" ? code : "ENOENT"];
       request.oncomplete(status, this, request, true, true);
     };
-    this.#connection = runtime.network.dial(`${host}:${name.replaceAll(":", "%3A")}`, TCP, this.#handlers());
-    diallers.set(this.#connection, this);
+    const connection = runtime.network.dial(`${host}:${name.replaceAll(":", "%3A")}`, TCP, this.#handlers());
+    diallers.set(connection, this);
+    this.#attach(connection);
     return 0;
   }
 
@@ -179,33 +204,48 @@ export class TcpHandle extends NetworkHandle {
     return this.connect(request, address, port);
   }
 
-  accept(connection: Connection<Segment>, dualStack: boolean): ConnectionHandlers<Segment> {
+  /** `server` is where the listening socket is bound; undefined for a Unix socket. */
+  accept(connection: Connection<Segment>, server: Name | undefined): ConnectionHandlers<Segment> {
     const peer = connection instanceof End ? diallers.get(connection.dialler) : undefined;
     const mapped = (name: Name | undefined): Name | undefined =>
-      name && dualStack ? { ...name, address: `::ffff:${name.address}` } : name;
-    this.#connection = connection;
+      name && server?.address === "::" ? { ...name, address: `::ffff:${name.address}` } : name;
     this.#peer = peer;
     if (peer !== undefined) peer.#peer = this;
     this.local = mapped(peer?.remote);
     this.remote = mapped(peer?.local);
+    this.#attach(connection);
     return this.#handlers();
   }
 
   write(bytes: Buffer, done: (error?: Error) => void): void {
-    if (this.#orphaned === "reset") return void done(this.loop.adopt(systemError("EPIPE", "write")));
+    const refusal = this.#refusal;
+    if (refusal !== undefined && refusal !== "silently") {
+      this.#refusal = "EPIPE";
+      return void done(this.loop.adopt(systemError(refusal, "write")));
+    }
     this.bytesWritten += bytes.length;
     this.unansweredSince = undefined;
-    if (this.#orphaned === "silently") this.loop.immediate(() => this.#refuseWrites());
-    else if (bytes.length > 0) this.#send(bytes);
-    this.loop.called("send", this.#connection?.peer ?? "");
-    if (this.#hasRoom) done();
-    else this.#blocked = this.loop.bound(done);
+    if (refusal === "silently" && bytes.length > 0) {
+      const fits = bytes.length <= this.#buffers;
+      // The reset comes back at once from the same host, and before a write is done that has to wait.
+      if (this.#buffers === BUFFERS.loopback || !fits) this.#refuseWrites();
+      else this.loop.immediate(() => this.#refuseWrites());
+      return void (fits ? done() : this.write(bytes, done));
+    }
+    const rest = this.#writes.length > 0 ? bytes : this.#offer(bytes);
+    this.loop.called("send", this.#end?.peer ?? "");
+    if (rest === undefined) done();
+    else this.#writes.push({ rest, done: this.loop.bound(done) });
   }
 
-  /** 1 tells Node that it is done. */
-  shutdown(): number {
-    this.#signal("FIN");
-    return 1;
+  /** libuv shuts down in a later turn, after all writes, and not if the socket is closed by then. */
+  shutdown(request: { oncomplete(status: number): void }): number {
+    this.loop.after(0, () => {
+      if (this.#closed) return request.oncomplete(-errno.ECANCELED);
+      this.#writes.push({ rest: "FIN", done: () => request.oncomplete(0) });
+      if (this.#writes.length === 1) this.#flush();
+    });
+    return 0;
   }
 
   readStart(): number {
@@ -219,22 +259,22 @@ export class TcpHandle extends NetworkHandle {
 
   /** It stays among the loop's handles until Node has heard of it, and has freed the socket's parser. */
   close(done?: () => void): void {
-    this.#disconnect();
+    this.#disconnect(false);
     this.loop.after(0, () => {
       this.loop.handles.delete(this);
-      this.#unblock(this.#blocked && systemError("ECANCELED", "write"));
+      this.#failWrites("ECANCELED");
       done?.();
     });
   }
 
   reset(done: () => void): number {
-    this.#signal("RST");
+    this.#disconnect(true);
     this.close(done);
     return 0;
   }
 
   release(): void {
-    this.#disconnect();
+    this.#disconnect(false);
     this.loop.surroundings.scheduler.later(() => this.#freeParser());
   }
 
@@ -242,56 +282,108 @@ export class TcpHandle extends NetworkHandle {
     this.socket?.destroy();
   }
 
-  bind(): number {
+  bind(address: string, port: number | undefined): number {
+    const { runtime, surroundings } = this.loop;
+    if (!surroundings.addresses.canBind(runtime.node, address)) return -errno.EADDRNOTAVAIL;
+    if (surroundings.addresses.isOpen(runtime.node, `tcp/${port}`)) return -errno.EADDRINUSE;
+    this.local = { address, port: port ?? 0 };
     return 0;
   }
 
-  bind6(): number {
-    return 0;
+  bind6(address: string, port: number | undefined): number {
+    return this.bind(address, port);
   }
 
   setNoDelay(): number {
     return 0;
   }
 
-  setKeepAlive(): number {
+  /** libuv probes ten times, a second apart. With less than a second it sets nothing, which leaves Linux's defaults. */
+  setKeepAlive(isOn: boolean, seconds: number): number {
+    const own = seconds >= 1 ? { idle: seconds * SECOND, interval: SECOND, count: 10 } : undefined;
+    this.#keepAlive = isOn ? (own ?? this.#keepAlive ?? DEFAULT_KEEP_ALIVE) : undefined;
+    this.#end?.tcp?.setKeepAlive(this.#keepAlive);
     return 0;
   }
 
-  get #hasRoom(): boolean {
-    return this.#orphaned !== undefined || this.bytesWritten - (this.#peer?.bytesRead ?? 0) <= KERNEL_BUFFERS;
+  #attach(connection: Connection<Segment>): void {
+    if (!(connection instanceof End) || connection.tcp === undefined) return;
+    this.#end = connection;
+    if (!this.isUnix)
+      this.#buffers = connection.peer === this.loop.runtime.node ? BUFFERS.loopback : BUFFERS.remote;
+    connection.tcp.setKeepAlive(this.#keepAlive);
+    connection.tcp.onDelivered = () => this.#wake();
   }
 
-  #disconnect(): void {
+  get #room(): number {
+    return this.#buffers - (this.#sent - (this.#end?.tcp?.delivered ?? this.#sent));
+  }
+
+  /** Gives the kernel as much as it has room for. Returns the rest. */
+  #offer(data: Buffer | "FIN"): Buffer | undefined {
+    if (data === "FIN") {
+      this.#last = undefined;
+      this.#end?.send({ data });
+      return undefined;
+    }
+    const taken = Math.max(0, Math.min(data.length, this.#room));
+    const isWhole = taken === data.length;
+    this.#sent += taken;
+    if (taken > 0) this.#send(isWhole ? data : data.subarray(0, taken));
+    return isWhole ? undefined : data.subarray(taken);
+  }
+
+  /** As Linux, it wakes a writer when a third of the buffers is free. */
+  #wake(): void {
+    if (this.#writes.length === 0 || this.#isWaking || !this.loop.alive) return;
+    this.#isWaking = true;
+    this.loop.immediate(() => {
+      this.#isWaking = false;
+      if (this.#room >= this.#buffers / 3) this.#flush();
+    });
+  }
+
+  #flush(): void {
+    for (let write = this.#writes[0]; write !== undefined && !this.#closed; write = this.#writes[0]) {
+      const rest = this.#offer(write.rest);
+      if (rest !== undefined) {
+        write.rest = rest;
+        return;
+      }
+      this.#writes.shift();
+      write.done();
+    }
+  }
+
+  #disconnect(aborts: boolean): void {
     this.#closed = true;
-    this.#connection?.close();
+    this.#end?.close(aborts);
   }
 
+  /** The closed peer resets. What its kernel had not sent yet is lost, and so is the FIN behind that. */
   #refuseWrites(): void {
-    this.#orphaned = "reset";
+    const unread = Buffer.concat(this.#inbox.filter((item) => typeof item !== "string"));
+    const isCutShort = unread.length > RECEIVE_BUFFER;
+    this.#refusal = isCutShort ? "ECONNRESET" : "EPIPE";
+    if (isCutShort) this.#inbox.splice(0, Infinity, unread.subarray(0, RECEIVE_BUFFER), "ECONNRESET");
   }
 
-  #unblock(error?: Error): void {
-    const done = this.#blocked;
-    this.#blocked = undefined;
-    done?.(error);
-  }
-
-  #signal(data: "FIN" | "RST"): void {
-    this.#last = undefined;
-    this.#connection?.send({ data });
+  #failWrites(code: Code): void {
+    const isHidden = this.#closed && HIDES_LATE_ERRORS;
+    for (const { done } of this.#writes.splice(0))
+      done(isHidden ? undefined : this.loop.adopt(systemError(code, "write")));
   }
 
   /** TCP keeps no boundaries: writes are joined and split at random. The draws do not depend on the bytes. */
   #send(bytes: Buffer): void {
-    const connection = this.#connection;
-    if (connection === undefined || this.#closed) return;
+    const end = this.#end;
+    if (end === undefined || this.#closed) return;
     const { runtime, surroundings, tcpRandom } = this.loop;
     const at = runtime.clock.monotonic();
     const [joins, splits, where] = [tcpRandom.chance(0.5), tcpRandom.next(), tcpRandom.next()];
-    surroundings.sent(runtime.node, connection.peer, bytes);
+    surroundings.sent(runtime.node, end.peer, bytes);
     // Clients are not under test: they get small messages whole, as they would from a real network.
-    const isSplit = bytes.length > SEGMENT_SIZE || connection.peer !== CLIENTS;
+    const isSplit = bytes.length > SEGMENT_SIZE || end.peer !== CLIENTS;
     const cut = isSplit && splits < surroundings.split ? Math.floor(where * bytes.length) : 0;
     for (const data of cut > 0 ? [bytes.subarray(0, cut), bytes.subarray(cut)] : [bytes]) {
       const last = joins && cut === 0 && this.#last?.at === at ? this.#last.segment : undefined;
@@ -299,7 +391,7 @@ export class TcpHandle extends NetworkHandle {
         last.data = Buffer.concat([last.data as Buffer, data]);
       } else {
         this.#last = { segment: { data }, at };
-        connection.send(this.#last.segment);
+        end.send(this.#last.segment);
       }
     }
   }
@@ -310,7 +402,7 @@ export class TcpHandle extends NetworkHandle {
       opened: () => run(() => this.#connected?.()),
       message: (segment) => {
         if (this.#peer !== undefined && this.#peer.#last?.segment === segment) this.#peer.#last = undefined;
-        run(() => this.#arrive(segment.data === "RST" ? "ECONNRESET" : segment.data));
+        run(() => (segment.data === "RST" ? this.#lose("reset") : this.#arrive(segment.data)));
       },
       closed: (reason) => run(() => this.#lose(reason)),
     };
@@ -319,22 +411,34 @@ export class TcpHandle extends NetworkHandle {
   #lose(reason: string): void {
     const code = CODES[reason] ?? "ECONNRESET";
     if (this.#connected !== undefined) return void this.#connected(code);
+    if (this.#refusal !== undefined) return;
     const isOrderly = reason === "closed by peer";
-    this.#orphaned = isOrderly ? "silently" : "reset";
-    this.#unblock(this.#blocked && systemError(isOrderly ? "EPIPE" : code, "write"));
+    // A reset after the peer's FIN is a broken pipe, and so is any write to a Unix socket whose peer is gone.
+    const refusal = isOrderly || this.isUnix || (this.#gotEnd && code === "ECONNRESET") ? "EPIPE" : code;
+    const isUnnoticed = isOrderly && !this.isUnix && this.#room === this.#buffers;
+    this.#refusal = isUnnoticed ? "silently" : refusal;
     this.#arrive(isOrderly ? "FIN" : code);
+    if (!this.#closed) this.#failWrites(refusal);
   }
 
   #arrive(item: Buffer | "FIN" | Code): void {
     if (this.#gotEnd) return;
-    if (typeof item === "string") {
-      this.#gotEnd = true;
-      this.#inbox.push(item);
-    } else {
+    if (typeof item === "string") this.#gotEnd = true;
+    else {
       this.unansweredSince ??= this.loop.runtime.clock.monotonic();
-      for (let at = 0; at < item.length; at += READ_SIZE) this.#inbox.push(item.subarray(at, at + READ_SIZE));
+      this.#addUnread(item.length);
     }
+    // What waits in the kernel is read in one piece.
+    const last = this.#inbox.at(-1);
+    if (typeof item === "string" || typeof last !== "object" || last.length >= READ_SIZE)
+      this.#inbox.push(item);
+    else this.#inbox[this.#inbox.length - 1] = Buffer.concat([last, item]);
     this.#read();
+  }
+
+  #addUnread(bytes: number): void {
+    const tcp = this.#end?.tcp;
+    if (tcp !== undefined) tcp.unread += bytes;
   }
 
   /** One read a callback, as in Node. */
@@ -349,12 +453,14 @@ export class TcpHandle extends NetworkHandle {
     } else if (typeof item === "string") {
       socket.destroy(this.loop.adopt(systemError(item, "read")));
     } else {
-      this.bytesRead += item.length;
-      const peer = this.#peer;
-      if (peer !== undefined && peer.#blocked !== undefined && peer.#hasRoom)
-        peer.loop.immediate(() => peer.#hasRoom && peer.#unblock());
-      // A copy, since the report shows the segment later.
-      if (!socket.push(Buffer.from(item))) this.reading = false;
+      const size = readSizeOf(socket);
+      const length = Math.min(item.length, size);
+      if (length < item.length) this.#inbox.unshift(item.subarray(length));
+      this.bytesRead += length;
+      this.#addUnread(-length);
+      if (!deliver(socket, item.subarray(0, length))) this.reading = false;
+      // After a short read from a socket that has hung up, libuv reports the end without asking for the error.
+      if (this.reading && length < size && typeof this.#inbox[0] === "string") this.#inbox[0] = "FIN";
     }
     if (this.reading) this.readStart();
   }
@@ -366,53 +472,6 @@ export class TcpHandle extends NetworkHandle {
     };
     parser?.remove?.();
     parser?.close?.();
-  }
-}
-
-export class ServerHandle extends NetworkHandle {
-  /** Set by Node. */
-  onconnection: ((error: number, client: TcpHandle) => void) | undefined;
-  #port: string | undefined;
-
-  /** `port` is -1 for a Unix socket, whose path is `address`. */
-  open(address: string | null, port: number): Code | undefined {
-    const { runtime, surroundings } = this.loop;
-    const { addresses } = surroundings;
-    if (port !== -1) {
-      this.local = { address: address ?? "::", port: port || addresses.ephemeralPort(runtime.node) };
-      if (!addresses.canBind(runtime.node, this.local.address)) return "EADDRNOTAVAIL";
-    }
-    const name = this.local ? `tcp/${this.local.port}` : `unix/${address?.replaceAll(":", "%3A")}`;
-    if (addresses.isOpen(runtime.node, name)) return "EADDRINUSE";
-    if (!this.loop.alive) return undefined;
-    this.#port = name;
-    addresses.opened(runtime.node, name);
-    this.loop.handles.add(this);
-    runtime.network.listen(name, TCP, (connection) => {
-      const client = new TcpHandle(this.loop);
-      const handlers = client.accept(connection, this.local?.address === "::");
-      this.loop.run(() => (this.#port === undefined ? client.close() : this.onconnection?.(0, client)));
-      return handlers;
-    });
-    return undefined;
-  }
-
-  listen(): number {
-    return 0;
-  }
-
-  fchmod(): number {
-    return 0;
-  }
-
-  close(): void {
-    this.release();
-  }
-
-  release(): void {
-    if (this.#port !== undefined) this.loop.surroundings.addresses.close(this.loop.runtime.node, this.#port);
-    this.#port = undefined;
-    this.loop.handles.delete(this);
   }
 }
 

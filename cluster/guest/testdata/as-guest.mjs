@@ -26,7 +26,7 @@ const system = {
 const plan = completePlan({ place: "simulated", nodes: 1, seed: 1, rate: 0 }, system);
 const stage = await simulatedBackend.place(system, () => ({})).boot(plan, { messages: false });
 try {
-  const stuck = await stage.drive(ended, 600e9);
+  const stuck = await stage.drive(ended, 3_600e9);
   if (stuck !== undefined) lines.push(stuck);
 } finally {
   await stage.close(false);
