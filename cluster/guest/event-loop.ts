@@ -16,6 +16,7 @@ import {
   type Timer,
 } from "../../core/runtime/runtime.ts";
 import type { Addresses } from "./addresses.ts";
+import type { SocketFiles } from "./fs/sockets.ts";
 import type { Scheduler } from "./scheduler.ts";
 
 /** A timer, a socket or a request that is open. */
@@ -26,6 +27,8 @@ export interface Handle {
   release(): void;
   /** The run is over, but the owner lives on and has to let go of it. */
   abandon?(): void;
+  /** The process has nothing left to do. Only then does Node close its handles before it exits. */
+  finish?(): void;
 }
 
 /** What the event loops of one run share. */
@@ -127,6 +130,11 @@ export class EventLoop {
 
   get globals(): typeof globalThis {
     return globalThis;
+  }
+
+  /** Undefined without a file system. */
+  get socketFiles(): SocketFiles | undefined {
+    return undefined;
   }
 
   /** Runs a script in the program's realm. */

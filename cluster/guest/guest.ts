@@ -12,6 +12,8 @@ import { builtinOf, defineGlobals } from "./builtins.ts";
 import { type NodeCommand, parseCommand } from "./command.ts";
 import { EventLoop, type LoopRuntime, type Surroundings } from "./event-loop.ts";
 import { ASSERTION_DIRECTORY } from "./fs/devices.ts";
+import type { SocketFiles } from "./fs/sockets.ts";
+import { fileSystemOf } from "./fs/system.ts";
 import { Loader } from "./modules/loader.ts";
 import type { Sources } from "./modules/sources.ts";
 import { createProcess, type GuestProcess, terminates } from "./process.ts";
@@ -151,6 +153,10 @@ export class Guest extends EventLoop {
     throw EXITED;
   }
 
+  override get socketFiles(): SocketFiles {
+    return this.local(fileSystemOf).sockets;
+  }
+
   /** Ends the process as a signal does that it has no handler for. */
   terminate(signal: string): void {
     this.#finish({ code: null, signal, crash: undefined });
@@ -226,9 +232,10 @@ export class Guest extends EventLoop {
     const isDone = (): boolean => this.alive && this.#backlog.length === 0 && this.idle;
     if (isDone()) scheduler.enter(this, () => this.process.emit("beforeExit", this.process.exitCode ?? 0));
     if (isDone())
-      scheduler.enter(this, () =>
-        this.#exit(this.#loading ? (this.process.exitCode ?? UNSETTLED) : undefined),
-      );
+      scheduler.enter(this, () => {
+        for (const handle of [...this.handles]) handle.finish?.();
+        this.#exit(this.#loading ? (this.process.exitCode ?? UNSETTLED) : undefined);
+      });
   }
 
   #exit(code: number | string | undefined, crash?: ProgramCrash): void {

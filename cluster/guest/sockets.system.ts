@@ -36,11 +36,11 @@ const calls = fc
   .filter(([first, second]) => first !== "flood" || second === undefined)
   .filter(([first, second]) => first !== "write" || (second !== "reset" && second !== "destroy"));
 const server = { allowHalfOpen: fc.boolean(), paused: fc.boolean() };
-const listen = step("listen", { ...server, unix: fc.constant(false) });
+const listen = step("listen", { ...server, unix: fc.boolean() });
 const connect = step("connect", {
   allowHalfOpen: fc.boolean(),
   onread: fc.constantFrom(0, 0, 4_096),
-  calls: fc.array(fc.constantFrom("write", "end", "keepAlive"), { maxLength: 2 }),
+  calls: fc.subarray(["keepAlive", "write", "end"]),
 });
 const streamStep = fc.oneof(
   often(12, step("use", { calls: calls })),
@@ -98,6 +98,7 @@ it.each(nodes.flatMap((node) => kinds.map((kind) => ({ ...kind, node }))))(
 
 it.each([
   ["half-open.cjs", { faults: ["power"], target: "n1", seed: 2 }],
+  ["stale-socket.cjs", { faults: ["kill"], seed: 1 }],
 ])("%s fails as it does on Linux, and passes with its remedy", async (file, plan) => {
   const validity = async (hasRemedy: boolean): Promise<string> => {
     const system = defineSystem({

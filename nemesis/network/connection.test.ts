@@ -151,7 +151,7 @@ it("a rolling restart takes down the replicas of one service, one at a time", as
   );
   const { trace } = await run(assemble(plan, shop), { record() {}, messages: false });
   const span = trace.slice(
-    trace.findIndex(({ kind }) => kind === "fault-start"),
+    trace.findIndex(({ kind }) => kind === "process-ended"),
     trace.findIndex(({ kind }) => kind === "fault-heal"),
   );
   const steps = span.filter(({ kind }) => kind.startsWith("process-"));

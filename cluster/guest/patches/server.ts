@@ -1,22 +1,21 @@
 /** What stands in for libuv's handle under Node's own `net.Server`. */
 import { type Code, NetworkHandle, TCP, TcpHandle } from "./tcp.ts";
+import { type Bound, filesFor, unixPort } from "./unix.ts";
 
 export class ServerHandle extends NetworkHandle {
   /** Set by Node. */
   onconnection: ((error: number, client: TcpHandle) => void) | undefined;
   #port: string | undefined;
+  /** Of a Unix socket. */
+  #path: string | undefined;
 
   /** `port` is -1 for a Unix socket, whose path is `address`. */
   open(address: string | null, port: number): Code | undefined {
     const { runtime, surroundings } = this.loop;
     const { addresses } = surroundings;
-    if (port !== -1) {
-      this.local = { address: address ?? "::", port: port || addresses.ephemeralPort(runtime.node) };
-      if (!addresses.canBind(runtime.node, this.local.address)) return "EADDRNOTAVAIL";
-    }
-    const name = this.local ? `tcp/${this.local.port}` : `unix/${address?.replaceAll(":", "%3A")}`;
-    // Node gives the path of a server whose handle has no name.
-    if (port === -1) Object.assign(this, { getsockname: undefined });
+    const bound = port === -1 ? this.#bindPath(address ?? "") : this.#bindPort(address ?? "::", port);
+    if ("code" in bound) return bound.code;
+    const name = bound.port;
     if (addresses.isOpen(runtime.node, name)) return "EADDRINUSE";
     if (!this.loop.alive) return undefined;
     this.#port = name;
@@ -31,6 +30,22 @@ export class ServerHandle extends NetworkHandle {
     return undefined;
   }
 
+  #bindPort(address: string, port: number): Bound {
+    const { runtime, surroundings } = this.loop;
+    const { addresses } = surroundings;
+    this.local = { address, port: port || addresses.ephemeralPort(runtime.node) };
+    return addresses.canBind(runtime.node, address)
+      ? { port: `tcp/${this.local.port}` }
+      : { code: "EADDRNOTAVAIL" };
+  }
+
+  #bindPath(path: string): Bound {
+    this.#path = path;
+    // Node gives the path as the address of a server whose handle has no name.
+    Object.assign(this, { getsockname: undefined });
+    return unixPort(this.loop, path, "bind");
+  }
+
   listen(): number {
     return 0;
   }
@@ -39,7 +54,13 @@ export class ServerHandle extends NetworkHandle {
     return 0;
   }
 
+  finish(): void {
+    this.close();
+  }
+
   close(): void {
+    const path = this.#port === undefined ? undefined : this.#path;
+    if (path !== undefined) filesFor(this.loop, path)?.unlink(path);
     this.release();
   }
 

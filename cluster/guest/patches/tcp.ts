@@ -15,6 +15,7 @@ import { isLocal, LOOPBACK } from "../addresses.ts";
 import { symbolOf } from "../current.ts";
 import type { EventLoop, Handle } from "../event-loop.ts";
 import { deliver, READ_SIZE, readSizeOf } from "./reads.ts";
+import { unixPort } from "./unix.ts";
 
 /** Bytes of a stream, or the end of one direction. */
 export interface Segment {
@@ -135,6 +136,7 @@ export class TcpHandle extends NetworkHandle {
   readonly writeQueueSize = 0;
   /** When the first bytes came that have not been answered. */
   unansweredSince: Nanos | undefined;
+  isUnix = false;
   #end: End | undefined;
   #peer: TcpHandle | undefined;
   #connected: ((code?: Code) => void) | undefined;
@@ -164,10 +166,6 @@ export class TcpHandle extends NetworkHandle {
     return Reflect.get(this, OWNER) as Socket | undefined;
   }
 
-  get isUnix(): boolean {
-    return this.remote === undefined;
-  }
-
   override holds(): boolean {
     return this.#connected !== undefined || this.#writes.length > 0 || (super.holds() && this.#awaitsData);
   }
@@ -181,8 +179,9 @@ export class TcpHandle extends NetworkHandle {
     const { runtime, surroundings } = this.loop;
     const { addresses } = surroundings;
     const isTcp = typeof port === "number";
-    const name = isTcp ? `tcp/${port}` : `unix/${address}`;
-    const host = isTcp ? addresses.route(runtime.node, address, name) : runtime.node;
+    this.isUnix = !isTcp;
+    const target = isTcp ? { port: `tcp/${port}` } : unixPort(this.loop, address, "find");
+    const host = isTcp ? addresses.route(runtime.node, address, `tcp/${port}`) : runtime.node;
     if (host === undefined || !this.loop.alive) return -errno.ENETUNREACH;
     if (isTcp) {
       const own = isLocal(address) ? LOOPBACK : addresses.of(runtime.node);
@@ -191,10 +190,13 @@ export class TcpHandle extends NetworkHandle {
     }
     this.#connected = (code) => {
       this.#connected = undefined;
-      const status = code === undefined ? 0 : -errno[isTcp || code !== "ECONNREFUSED" ? code : "ENOENT"];
-      request.oncomplete(status, this, request, true, true);
+      request.oncomplete(code === undefined ? 0 : -errno[code], this, request, true, true);
     };
-    const connection = runtime.network.dial(`${host}:${name.replaceAll(":", "%3A")}`, TCP, this.#handlers());
+    if ("code" in target) {
+      this.loop.after(0, () => this.#closed || this.#connected?.(target.code));
+      return 0;
+    }
+    const connection = runtime.network.dial(`${host}:${target.port}`, TCP, this.#handlers());
     diallers.set(connection, this);
     this.#attach(connection);
     return 0;
@@ -209,6 +211,7 @@ export class TcpHandle extends NetworkHandle {
     const peer = connection instanceof End ? diallers.get(connection.dialler) : undefined;
     const mapped = (name: Name | undefined): Name | undefined =>
       name && server?.address === "::" ? { ...name, address: `::ffff:${name.address}` } : name;
+    this.isUnix = server === undefined;
     this.#peer = peer;
     if (peer !== undefined) peer.#peer = this;
     this.local = mapped(peer?.remote);
