@@ -119,6 +119,7 @@ export { spanFault } from "../nemesis/spans.ts";
 export { drawTarget, resolveTarget, targets } from "../nemesis/targets.ts";
 export type { Explainer, Explanation } from "../reports/explain/explainer.ts";
 export type { Violation } from "../reports/explain/violation.ts";
+export { type ComposeService, composeServices } from "../systems/compose.ts";
 export {
   defineService,
   defineSystem,

@@ -12,6 +12,7 @@ import type { WorkloadFactory } from "../core/workload.ts";
 import type { ExplainedSystem } from "../reports/explain/explainer.ts";
 import type { Clients } from "../workloads/clients.ts";
 import type { HttpContext } from "../workloads/connection.ts";
+import { withComposeServices } from "./compose.ts";
 
 export interface SystemDefinition<Options = unknown>
   extends SimulatedSystem<Options>,
@@ -47,7 +48,7 @@ export interface ServiceDefinition<Options = unknown, Name extends string = stri
     Pick<LockstepSystem<Options>, "lockstep">,
     Pick<
       ContainerSystem<Options>,
-      "install" | "image" | "logs" | "failoverMs" | "bootTimeoutMs" | "syncsDirectories"
+      "install" | "image" | "compose" | "logs" | "failoverMs" | "bootTimeoutMs" | "syncsDirectories"
     > {
   /** What one node runs. It must have no side effects. */
   program?(node: ServiceNodeContext<Options, Name>): Program;
@@ -82,7 +83,7 @@ export function defineSystem<Options = Record<never, never>>(
 export function defineSystem(
   system: Omit<SystemDefinition, "clients"> & Partial<SystemDefinition>,
 ): SystemDefinition {
-  return { ...system, clients: system.clients ?? {} };
+  return withComposeServices({ ...system, clients: system.clients ?? {} });
 }
 
 /** A service that has options of its own, or that several systems share. */

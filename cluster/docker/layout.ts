@@ -63,11 +63,22 @@ export function sampleSpec(plan: Plan, name: NodeId): MemberSpec {
 }
 
 function layoutOfServices(system: ContainerSystem, plan: Plan): Layout {
-  const nodes = servicesOf(system, plan).flatMap(({ label, definition, plan: own, nodes: names }) => {
+  const services = servicesOf(system, plan);
+  const composed = services.filter(({ definition }) => definition.compose !== undefined);
+  const sources = new Set(composed.map(({ definition }) => definition.compose));
+  if (sources.size > 1)
+    throw new UsageError(`system ${system.name} has services of several compose files; join them into one`);
+  const [source] = sources;
+  const named = new Map(composed.map(({ name, nodes }) => [name, nodes]));
+  const what = `compose of system ${system.name}`;
+  const layout = source === undefined ? undefined : composeLayout(parse(ComposeFields, source, what), named);
+  const nodes = services.flatMap(({ label, definition, plan: own, nodes: names }) => {
+    if (definition.compose !== undefined)
+      return layout?.nodes.filter(({ name }) => names.includes(name)) ?? [];
     const container = containerOf(configured(definition.image, definition, own) ?? projectImage(), label);
     return names.map((name) => ({ ...container, name, hostname: name, aliases: hostNames(name) }));
   });
-  return { nodes, helpers: [], ports: [] };
+  return { nodes, helpers: layout?.helpers ?? [], ports: [] };
 }
 
 /** An image with Node, and with the project at the path that it has on this machine. */

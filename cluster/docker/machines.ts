@@ -134,7 +134,7 @@ export class DockerMachines implements Machines {
       return this.#launch(spec);
     };
     const member = new ContainerMember(casing, options);
-    const startup = this.#startup;
+    const [startup, { plan }] = [this.#startup, this.#order];
     startup.track(casing, member);
     // A boot ends with the first node that does.
     this.#endBoot ??= () => this.#booting && options.ended("a service failed");
@@ -148,7 +148,8 @@ export class DockerMachines implements Machines {
       pids: () => member.pids(),
       async start(spec) {
         const evidence = await startup.start(node, async () => member.start(await prepare(spec)));
-        await startup.complete(node);
+        // Named services start one after the other, so none can wait for all.
+        if (plan.services === undefined) await startup.complete(node);
         return evidence;
       },
       exec: (command, timeoutMs) => member.exec(command, timeoutMs),

@@ -6,7 +6,6 @@
 
 import type { Plan } from "../plan.ts";
 import { withFewerNodes } from "../regions.ts";
-import { withReplicas } from "../services.ts";
 import type { PlanSpace } from "./plan-space.ts";
 
 /** Runs a plan; true if it fails in the way wanted. False also if it cannot be run at all. */
@@ -47,15 +46,6 @@ const nodes: Move = (plan) => {
   const smaller = withFewerNodes(plan, 3);
   return smaller === plan ? undefined : smaller;
 };
-
-/** Half as many, rounded down: three nodes of a consensus become one, never two. */
-function fewerReplicas(service: string): Move {
-  return (plan) => {
-    const { replicas = 1 } = plan.services?.[service] ?? {};
-    return replicas > 1 ? withReplicas(plan, service, Math.floor(replicas / 2)) : undefined;
-  };
-}
-
 /** Refused for as long as a fault or the target needs the regions. */
 const withoutRegions: Move = ({ regions, ...plan }) => (regions === undefined ? undefined : plan);
 export const calmNetwork: Move = (plan) => {
@@ -133,7 +123,6 @@ export function simplifications(plan: Plan, stuck: boolean, space: PlanSpace): r
     ...shortenings,
     // What took many nodes in long runs may not in short ones.
     nodes,
-    ...Object.keys(plan.services ?? {}).map(fewerReplicas),
     ...RATES.map(slower),
   ];
 }

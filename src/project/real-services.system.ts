@@ -1,6 +1,10 @@
 /** The definitions that run in the simulator, on the real backends. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { lacksDocker } from "../../cluster/docker/abilities.ts";
+import { connect } from "../../cluster/docker/daemon/engine.ts";
+import { helperImage } from "../../cluster/docker/images/helper-image.ts";
 import { folder } from "./testing/folder.ts";
 
 const missing = lacksDocker();
@@ -21,6 +25,22 @@ describe.each(["processes", "docker"])("two services on %s", (place) => {
       status: 1,
       stdout: expect.stringMatching(/api-\d crashed/),
     });
+  });
+});
+
+describe.skipIf(missing !== undefined)("a compose file with deploy.replicas", () => {
+  const { cli, home, latest } = folder("src/project/testdata/shop");
+
+  it("has services, which start in order and are hit by name", async () => {
+    const { Id } = await helperImage(await connect(), undefined);
+    writeFileSync(join(home, ".env"), `IMAGE=${Id}\n`);
+    const run = "run --system ./composed.yaml --seed 1 --faults kill,partition --target api --concurrency 2";
+    expect(await cli(run)).toMatchObject({ status: 0 });
+    expect(JSON.parse(latest("plan.json")).services).toEqual({
+      api: { replicas: 2 },
+      store: { replicas: 1 },
+    });
+    expect(latest("history.jsonl")).toMatch(/api-\d>store-1/);
   });
 });
 

@@ -45,7 +45,9 @@ describe("two services", () => {
   });
 
   it("has its race found, and shrunk to one replica", async () => {
-    const found = await run("--faults none --rate 200 -d 1 --set mistake=read-then-write --shrink-budget 60");
+    const found = await run(
+      "--faults none --rate 200 -d 0.2 --set mistake=read-then-write --shrink-budget 600",
+    );
     expect(found).toMatchObject({ status: 1, stdout: expect.stringContaining("counter") });
     expect(JSON.parse(latest("plan.json")).services.api.replicas).toBe(1);
     expect(

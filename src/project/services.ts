@@ -10,7 +10,17 @@ const NAME = /^[A-Za-z][\w-]*(?<!-\d*)$/;
 const RESERVED: readonly string[] = [...targets, ...partitionShapes, CLIENTS, "tester", "localhost"];
 
 /** The fields that a service shares with a system, and that a system of services leaves to them. */
-const OF_NODES = ["program", "node", "image", "lockstep", "ports", "logs", "install", "leads"] as const;
+const OF_NODES = [
+  "program",
+  "node",
+  "image",
+  "compose",
+  "lockstep",
+  "ports",
+  "logs",
+  "install",
+  "leads",
+] as const;
 const FIELDS: readonly (keyof ServiceDefinition)[] = [
   ...OF_NODES,
   ...(["replicas", "dependsOn", "restart", "ready", "setup", "url", "name", "options", "settings"] as const),
@@ -49,8 +59,8 @@ export function requireServices(system: SystemDefinition): void {
     );
     if (unknown !== undefined)
       refuse(`service ${each} has no field ${unknown}; ${suggestion(unknown, FIELDS)}`);
-    const { program, node, image, simulation, replicas = 1 } = Object(service) as ServiceDefinition;
-    if ([program, node, image, simulation].every((given) => given === undefined))
+    const { program, node, image, compose, simulation, replicas = 1 } = Object(service) as ServiceDefinition;
+    if ([program, node, image, compose, simulation].every((given) => given === undefined))
       refuse(`service ${each} does not say how a node runs; give it a program or an image`);
     if (program !== undefined && typeof program !== "function")
       refuse(`the program of service ${each} is not a function; write program: () => ({ command: [...] })`);

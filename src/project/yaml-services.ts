@@ -1,9 +1,11 @@
 /** How the nodes of a YAML system run: the fields of each of its services, or of the system if it has none. */
+import { resolve } from "node:path";
 import { z } from "zod";
 import type { Program, ServiceNodeContext } from "../../cluster/real/definition.ts";
 import { withPaths } from "../../cluster/real/launch.ts";
 import { parse, suggestion, UsageError } from "../../core/plan.ts";
 import { builtinServices } from "../../systems/builtin-services.ts";
+import { composeServices } from "../../systems/compose.ts";
 import type { ServiceDefinition } from "../../systems/define.ts";
 import { yamlContainers } from "./yaml-containers.ts";
 import { compile, nodeVariables } from "./yaml-templates.ts";
@@ -43,12 +45,13 @@ const OwnService = NodeFields.extend({ ...Deployment.shape, ready: z.string().st
 /** Its other fields are options, which the service checks. */
 const BuiltinService = Deployment.extend({ use: z.string() }).loose();
 
-/** Throws UsageError that names the file and the field. */
+/** `given` may be a compose file. Throws UsageError that names the file and the field. */
 export function yamlServices(
-  given: { readonly [name: string]: unknown },
+  given: string | { readonly [name: string]: unknown },
   file: string,
   here: string,
 ): { readonly [name: string]: ServiceDefinition } {
+  if (typeof given === "string") return composeServices(resolve(here, given));
   const services = Object.entries(given).map(([name, value]) => {
     const where = `${file}: services.${name}`;
     const fields = typeof value === "string" ? { use: value } : value;

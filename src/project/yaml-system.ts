@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { z } from "zod";
 import { type PlanInput, parse, UsageError } from "../../core/plan.ts";
+import { withComposeServices } from "../../systems/compose.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { planOf } from "../settings/spellings.ts";
 import { parseSettings } from "../settings/text.ts";
@@ -21,7 +22,7 @@ const SystemFile = z.strictObject({
   defaults: Fields.default({}),
   ...NodeFields.shape,
   compose: z.unknown().optional(),
-  services: Fields.optional(),
+  services: z.union([z.string(), Fields], "expected services by name, or a compose file").optional(),
   entry: z.string().optional(),
   quorum: z.enum(["all", "majority"]).optional(),
   versions: z.strictObject({ isFinal: z.boolean() }).optional(),
@@ -44,7 +45,7 @@ export function readSystemFile(path: string): SystemDefinition {
     name,
     optionSchema(value, `${path}: options.${name}`),
   ]);
-  return {
+  const system: SystemDefinition = {
     ...(nodeSettings(rest, `${path}: `, here) as Pick<SystemDefinition, "name">),
     options: z.strictObject(Object.fromEntries(schemas)),
     bugs: Object.entries(bugs).map(([name, summary]) => ({ name, summary })),
@@ -54,6 +55,7 @@ export function readSystemFile(path: string): SystemDefinition {
     ...yamlContainers({ compose }, `${path}: `, here),
     ...yamlClients(clients, path, here),
   };
+  return typeof compose === "string" ? withComposeServices(system, resolve(here, compose)) : system;
 }
 
 function readText(path: string): string {

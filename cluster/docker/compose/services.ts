@@ -15,13 +15,61 @@ interface Source {
   readonly env?: Compose["env"];
 }
 
-/** Throws UsageError. */
-export function composeLayout({ file, nodes, env = {} }: Source): Layout {
+/** A service of a compose file, as a service of a system. */
+export interface ComposedService {
+  readonly replicas: number;
+  readonly ports: readonly number[];
+  readonly dependsOn: readonly string[];
+  /** Compose would start it again. */
+  readonly restarts: boolean;
+  /** The file gives the number of its replicas. */
+  readonly isScaled: boolean;
+}
+
+/** `named` gives, by service, the names of its nodes; without it they are n1, n2, … Throws UsageError. */
+export function composeLayout(source: Source, named?: Names): Layout {
+  return reading(source, (file) => arrange(file, named ? [...named.keys()] : source.nodes, named));
+}
+
+/** The services that keep running, by name: a job that others wait for is none. Throws UsageError. */
+export function composedServices(source: Source): ReadonlyMap<string, ComposedService> {
+  return reading(source, (file) => {
+    const used = usedServices(file, activeIn(file));
+    const jobs = [...used.values()]
+      .flatMap((service) => [...dependenciesOf(service)])
+      .flatMap(([name, { condition }]) => (condition === "service_completed_successfully" ? name : []));
+    const needs = (service: ComposeService | undefined): string[] =>
+      [...(service ? dependenciesOf(service).keys() : [])].flatMap((name) =>
+        jobs.includes(name) ? needs(used.get(name)) : name,
+      );
+    const lasting = new Map(
+      Object.entries(file.services).filter(
+        ([name, service]) => used.has(name) && !jobs.includes(name) && replicasOf(name, service).length > 0,
+      ),
+    );
+    return new Map(
+      [...lasting].map(([name, service]) => [
+        name,
+        {
+          replicas: replicasOf(name, service).length,
+          ports: [...new Set([...service.ports, ...service.expose].flat())],
+          dependsOn: [...new Set(needs(service))].filter((other) => lasting.has(other)),
+          restarts: restarts(service),
+          isScaled: service.deploy?.replicas !== undefined,
+        },
+      ]),
+    );
+  });
+}
+
+type Names = ReadonlyMap<string, readonly string[]>;
+
+function reading<Result>({ file, env = {} }: Source, use: (file: ComposeFile) => Result): Result {
   const given = Object.entries(env).flatMap(([name, value]) =>
     value === undefined ? [] : [[name, String(value)]],
   );
   try {
-    return arrange(readCompose(file, Object.fromEntries(given)), nodes);
+    return use(readCompose(file, Object.fromEntries(given)));
   } catch (error) {
     // Also what the parser of YAML throws, and files that cannot be read.
     const [cause = ""] = (error as Error).message.split("\n");
@@ -29,10 +77,18 @@ export function composeLayout({ file, nodes, env = {} }: Source): Layout {
   }
 }
 
-function arrange(file: ComposeFile, chosen?: readonly string[]): Layout {
-  const active = Object.entries(file.services)
-    .filter(([, { profiles }]) => isActive(profiles, file.variables))
-    .map(([name]) => name);
+function activeIn({ services, variables }: ComposeFile): string[] {
+  return Object.entries(services).flatMap(([name, { profiles }]) =>
+    isActive(profiles, variables) ? name : [],
+  );
+}
+
+function restarts({ deploy, restart }: ComposeService): boolean {
+  return !["no", "false", "none"].includes(deploy?.restart_policy?.condition ?? restart);
+}
+
+function arrange(file: ComposeFile, chosen: readonly string[] | undefined, named: Names | undefined): Layout {
+  const active = activeIn(file);
   const nodes = chosen ?? active;
   if (nodes.length === 0) throw new UsageError("it has no services");
   if (new Set(nodes).size < nodes.length) throw new UsageError("a service is named twice among the nodes");
@@ -42,7 +98,10 @@ function arrange(file: ComposeFile, chosen?: readonly string[]): Layout {
   const names = new Map(
     [...nodes, ...helpers].map((name) => {
       const replicas = replicasOf(name, used.get(name) as ComposeService);
-      return [name, nodes.includes(name) ? replicas.map(() => `n${++count}`) : replicas];
+      return [
+        name,
+        named?.get(name) ?? (nodes.includes(name) ? replicas.map(() => `n${++count}`) : replicas),
+      ];
     }),
   );
   const convert = (name: string): readonly Service[] => servicesOf(name, { file, used, names });
@@ -88,8 +147,11 @@ function dependenciesOf({ links, depends_on: declared }: ComposeService): Readon
 }
 
 /** The names of a service's containers: its own, or for several api-1, api-2, … */
-function replicasOf(name: string, { deploy, scale }: ComposeService): readonly string[] {
-  const length = deploy?.replicas ?? scale ?? 1;
+function replicasOf(
+  name: string,
+  { deploy, scale }: ComposeService,
+  length = deploy?.replicas ?? scale ?? 1,
+): readonly string[] {
   return Array.from({ length }, (_, i) => (length === 1 ? name : `${name}-${i + 1}`));
 }
 
@@ -109,7 +171,7 @@ interface Surroundings {
   readonly file: ComposeFile;
   readonly used: ReadonlyMap<string, ComposeService>;
   /** By service, what its replicas are called in the run. */
-  readonly names: ReadonlyMap<string, readonly string[]>;
+  readonly names: Names;
 }
 
 /** One for each replica. */
@@ -126,7 +188,6 @@ function servicesOf(name: string, { file, used, names }: Surroundings): readonly
   const dependencies = [...dependenciesOf(service)].flatMap(([other, { condition }]) =>
     (names.get(other) ?? []).map((replica) => [replica, condition]),
   );
-  const restart = service.deploy?.restart_policy?.condition ?? service.restart;
   const common = {
     image: {
       name: image,
@@ -145,11 +206,12 @@ function servicesOf(name: string, { file, used, names }: Surroundings): readonly
     extraHosts: service.extra_hosts.filter((host) => !host.endsWith(":host-gateway")),
     dependsOn: Object.fromEntries(dependencies),
     healthcheck: healthcheck?.disable ? ["NONE"] : healthcheck?.test,
-    restarts: !["no", "false", "none"].includes(restart),
+    restarts: restarts(service),
   };
-  return replicasOf(name, service).map((replica, i) => ({
+  const own = names.get(name) ?? [];
+  return replicasOf(name, service, own.length).map((replica, i) => ({
     ...common,
-    name: names.get(name)?.[i] as string,
+    name: own[i] as string,
     hostname: service.hostname ?? replica,
     aliases: [...new Set([name, replica, container, ...aliases])],
   }));
