@@ -30,6 +30,10 @@ interface Load {
   readonly rates: Weighted;
   /** A long run is for what takes time, such as a timer of minutes. */
   readonly mostOperations: number;
+  /** Seconds from one fault to the next. */
+  readonly intervals: readonly number[];
+  /** Left out where a fault costs nothing. */
+  readonly mostFaults?: number;
 }
 
 const SIMULATED: Load = {
@@ -37,19 +41,26 @@ const SIMULATED: Load = {
   short: 10,
   rates: { values: [1, 3, 10, 20, 50, 100, 300, 1_000], weights: [0.7, 1, 1.5, 2.5, 2.5, 1, 0.5, 0.3] },
   mostOperations: 10_000,
+  intervals: [0.5, 1, 1, 2, 2, 4, 8],
 };
-/** An operation of a service costs a hundred times one of a simulated store, and its timeouts are tens of seconds. */
+/**
+ * An operation of a service costs a hundred times one of a simulated store, and its timeouts are tens of seconds. A
+ * restart loads all its packages again, and repairs what an earlier fault has left stuck.
+ */
 const SIMULATED_SERVICES: Load = {
   durations: { values: [5, 10, 20, 40, 100, 400], weights: [1, 1.5, 1.5, 0.8, 0.1, 0.01] },
   short: 40,
   rates: { values: [1, 3, 10, 20, 50, 300], weights: [0.7, 2, 2.5, 1.5, 0.7, 0.5] },
-  mostOperations: 300,
+  mostOperations: 200,
+  intervals: [0.5, 1, 1, 2, 2, 4, 8],
+  mostFaults: 10,
 };
 const REAL: Load = {
   durations: { values: [8, 15, 30, 90], weights: [1, 1, 0.3, 0.04] },
   short: 10,
   rates: { values: [30, 100, 300, 500], weights: [1, 2, 1, 1] },
   mostOperations: 10_000,
+  intervals: [1, 2, 3, 5],
 };
 
 export function loadOf({ deterministic, system }: Space): Load {
@@ -66,7 +77,7 @@ export function drawPlan(space: Space, workload: WorkloadChoice, seed: number, c
   );
   const nodes = (fixed.services && fixed.nodes) ?? pick("nodes", space.nodes);
   const faults = chooser.faults(nodes).map(({ name }) => name);
-  const { rates, mostOperations } = loadOf(space);
+  const { rates, mostOperations, intervals, mostFaults = Number.POSITIVE_INFINITY } = loadOf(space);
   const rate = fixed.rate ?? pick("rate", rates.values, rates.weights);
   const stretch = deterministic ? stretchAt(rate) : 1;
   const duration = fixed.duration ?? stretch * drawDuration(space, chooser);
@@ -75,14 +86,11 @@ export function drawPlan(space: Space, workload: WorkloadChoice, seed: number, c
   const options = Object.entries(workload.options)
     .filter(([name, values]) => values.length > 0 && !(name in workload.fixed))
     .map(([name, values]) => [name, pick(`${workload.name}.${name}`, values)]);
-  const intervals = deterministic ? [0.5, 1, 1, 2, 2, 4, 8] : [1, 2, 3, 5];
+  const interval = stretch * pick("fault-interval", [...intervals, system.defaults?.faultInterval ?? 2]);
   const plan: PlanInput = {
     concurrency: pick("concurrency", [3, 5, 10, 10, 20]),
     rate: Math.min(rate, Math.ceil(mostOperations / duration)),
-    faultInterval: Math.min(
-      stretch * pick("fault-interval", [...intervals, system.defaults?.faultInterval ?? 2]),
-      duration / Math.max(2, faults.length),
-    ),
+    faultInterval: Math.min(Math.max(interval, duration / mostFaults), duration / Math.max(2, faults.length)),
     timeout:
       (deterministic ? drawTimeout(pick, network) : pick("timeout", [1, 2, 5])) + timeoutForRegions(fixed),
     ...fixed,

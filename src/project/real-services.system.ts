@@ -16,7 +16,7 @@ describe.each(["processes", "docker"])("two services on %s", (place) => {
   const test = it.skipIf(place === "docker" && missing !== undefined);
 
   test("find each other by name, and recover from kills and partitions", async () => {
-    expect(await run("--set byName=true --faults kill,partition -d 6")).toMatchObject({ status: 0 });
+    expect(await run("--set byName=true --faults kill,partition -d 8")).toMatchObject({ status: 0 });
     expect(latest("history.jsonl")).toMatch(/api-\d>store-1/);
   });
 
