@@ -43,3 +43,7 @@ it("reads versions, and adds the fault upgrade", () => {
   expect(() => planInput({ rollback: true })).toThrow("add --upgrade-to VERSION");
   expect(() => planInput({ nodeVersion: ["/opt/etcd"] })).toThrow("write n2=BINARY");
 });
+
+it("writes a list of the plan into that line as well", () => {
+  expect(planFlags({ addons: ["bcrypt"] })).toBe(`--set 'addons=["bcrypt"]'`);
+});

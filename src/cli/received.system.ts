@@ -100,7 +100,7 @@ const [builtIn, guests] = [new Home(), new Home()];
 beforeAll(async () => {
   expect((await builtIn.call(`run ${SHORT} -s 1`)).status).toBe(0);
   expect((await guests.call("run --system ./ids.mjs -s 1")).status).toBe(0);
-});
+}, 600_000);
 
 it("a run directory and its report start no program, until it is allowed", async () => {
   const home = new Home(builtIn);

@@ -67,8 +67,11 @@ export function planFlags(given: PlanInput, defaults: PlanInput = {}): string {
   if (failFast === true) words.push("--fail-fast");
   if (swarm === true) words.push("--swarm");
   for (const [group, settings] of Object.entries(rest)) {
-    if (typeof settings !== "object" || Array.isArray(settings)) continue;
-    for (const [path, value] of settingsIn(group, settings, defaults))
+    if (typeof settings !== "object" || group === "script") continue;
+    const entries = Array.isArray(settings)
+      ? [[group, settings] as const]
+      : settingsIn(group, settings, defaults);
+    for (const [path, value] of entries)
       if (value !== undefined) words.push("--set", quote(`${path}=${JSON.stringify(value)}`));
   }
   return words.join(" ");

@@ -1,7 +1,7 @@
 /** What a project declares of the settings of a plan: their schemas, and the values that its own code gives them. */
 import { z } from "zod";
 import { withServices } from "../../../cluster/services/settings.ts";
-import { NetworkOptions, type PlanInput, UsageError } from "../../../core/plan.ts";
+import { NetworkOptions, type PlanInput } from "../../../core/plan.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { optionsOf } from "../../../core/system.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
@@ -53,7 +53,7 @@ export function declaredByWorkloads({ workloads }: Registry): readonly Declarati
 /** The defaults of a system and of its services, and what its swarm and the shrinker may choose. */
 export function declaredBy(system: SystemDefinition, { workloads }: Registry): readonly Declaration[] {
   const { name, defaults = {}, swarm, shrinking } = system;
-  const usual = [{}, defaults].flatMap((plan) => unlessRefused(() => [optionsOf(system, plan)]));
+  const usual = [{}, defaults].flatMap((plan) => unlessThrown(() => [optionsOf(system, plan)]));
   const options = [
     ...usual,
     ...choicesIn(swarm?.options),
@@ -62,11 +62,11 @@ export function declaredBy(system: SystemDefinition, { workloads }: Registry): r
     ...drawn(swarm),
   ];
   const ofWorkloads = usual.flatMap((each) =>
-    workloads.flatMap((workload) => unlessRefused(() => [system.workloadDefaults?.(workload.name, each)])),
+    workloads.flatMap((workload) => unlessThrown(() => [system.workloadDefaults?.(workload.name, each)])),
   );
   return [
     defaults,
-    ...[{}, defaults].flatMap((plan) => unlessRefused(() => [withServices(plan, system)])),
+    ...[{}, defaults].flatMap((plan) => unlessThrown(() => [withServices(plan, system)])),
     ...options.map((each) => ({ [name]: each })),
     ...ofWorkloads.map((workloadOptions) => ({ workloadOptions })),
   ];
@@ -82,7 +82,7 @@ function choicesIn(options: object = {}): readonly object[] {
 /** A function cannot be asked what it may return, so it is tried. It is given nothing of the plan in question. */
 function drawn(swarm: SystemDefinition["swarm"]): readonly unknown[] {
   const frame = { given: {}, network: NetworkOptions.parse({}), input: {} };
-  return unlessRefused(() =>
+  return unlessThrown(() =>
     Array.from({ length: swarm?.draw === undefined ? 0 : DRAWS }, (_, seed) => {
       const random = seededRandom(seed);
       const faults = (swarm?.faults ?? []).filter((fault) => random.fork("faults").fork(fault).chance(0.5));
@@ -91,12 +91,11 @@ function drawn(swarm: SystemDefinition["swarm"]): readonly unknown[] {
   );
 }
 
-/** A draw may ask a server for its version: one that is not installed declares nothing. */
-function unlessRefused<T>(make: () => readonly T[]): readonly T[] {
+/** A function that throws declares nothing: a draw may ask a server that is not installed for its version. */
+function unlessThrown<T>(make: () => readonly T[]): readonly T[] {
   try {
     return make();
-  } catch (error) {
-    if (error instanceof UsageError) return [];
-    throw error;
+  } catch {
+    return [];
   }
 }

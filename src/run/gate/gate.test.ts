@@ -92,6 +92,7 @@ describe("the gate", () => {
     [`'modules={"a=b":"x"}'`, { modules: { "a=b": "x" } }],
     ["nodeVersions.n1=7", { nodeVersions: { n1: 7 } }],
     ["nodeVersions.n1.binary=x", { nodeVersions: { n1: { binary: "x" } } }],
+    [`'addons=["native"]'`, { addons: ["native"] }],
     ["upgrade.to=x", { upgrade: { to: "x", rollback: true } }],
     ["workloadOptions.oracle=./x", { system: "own", workload: "mine", workloadOptions: { oracle: "./x" } }],
     ["own.bin=other", ofOwn({ bin: "other" })],
