@@ -134,12 +134,13 @@ describe.skipIf(missing !== undefined)("in containers", () => {
 
   it("a compose file's secrets, links, sysctls and hosts reach the container", () => {
     const files = "/run/secrets/word /proc/sys/net/core/somaxconn /etc/hosts";
-    const probe = `for f in ${files}; do while read -r l; do printf '%s ' $$l; done < $$f; done; echo; exit 4`;
+    const read = `'${files}'.split(' ').map((file) => fs.readFileSync(file)).join(' ')`;
+    const probe = `console.log(${read}.replace(/[^!-~]+/g, ' ')); process.exit(4)`;
     const file = write(
       "keys.yaml",
       `{ services: {
           db: { image: "${local?.name}", command: sleep 99 },
-          job: { image: "${local?.name}", command: [sh, -c, "${probe}"], user: "1001", links: ["db:database"],
+          job: { image: "${local?.name}", command: [node, -e, "${probe}"], user: "1001", links: ["db:database"],
                  secrets: [{ source: word, mode: 0400 }], sysctls: { net.core.somaxconn: 77 }, extra_hosts: [far=10.214.255.1] } },
         secrets: { word: { content: "hello\\n" } } }`,
     );
