@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { faultline } from "../../src/compatibility/testing/command-line.ts";
 import { projectOf } from "../../src/project/config.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
@@ -75,6 +75,45 @@ it("finds a missing fsync by a loss of power, and not by a kill", async () => {
   expect((await play({ ...plan, faults: ["power"] })).summary).toMatch(/^linearizab.* does not hold/i);
 });
 
+describe("a kill between two synchronous calls", () => {
+  const STORE = `const fs = require("fs");
+    let count = fs.existsSync("count") ? JSON.parse(fs.readFileSync("count", "utf8")) : 0;
+    const inPlace = () => fs.writeFileSync("count", String(count));
+    const atomically = () => { fs.writeFileSync("new", String(count), { flush: true }); fs.renameSync("new", "count"); fs.fsyncSync(fs.openSync(".")); };
+    require("net").createServer((socket) => socket.on("error", () => {}).on("data", () => { count++; HANDLER })).listen(7000);`;
+  const run = (handler, startup, ...words) => {
+    const { command, home } = counter("", { "server.cjs": STORE.replace("HANDLER", handler) + startup });
+    const flags = "--fault-interval 0.2s --timeout 0.05s --rate 50 --duration 5s --seed 1".split(" ");
+    return command("run", ...flags, ...words).then((outcome) => ({ ...outcome, home }));
+  };
+  const CORRECT = "atomically(); socket.write(String(count));";
+
+  it.each([
+    [
+      "a file that is rewritten in place",
+      "inPlace(); socket.write(String(count));",
+      "",
+      /crashed: SyntaxError/,
+    ],
+    ["the same at startup", CORRECT, "inPlace();", /crashed: SyntaxError/],
+    [
+      "a reply before the write",
+      "socket.write(String(count)); atomically();",
+      "",
+      /^INVALID .*(unique|duplicate)/i,
+    ],
+  ])("finds %s", async (_, handler, startup, finding) => {
+    const { status, stdout } = await run(handler, startup, "--faults", "kill", "--shrink-budget", "0");
+    expect([status, stdout]).toEqual([1, expect.stringMatching(finding)]);
+  });
+
+  it("passes the correct form, also under losses of power", async () => {
+    const { status, home } = await run(CORRECT, "atomically();", "--faults", "kill,power");
+    expect(status).toBe(0);
+    expect(readFileSync(join(home, "store/latest/history.jsonl"), "utf8")).toMatch(/"afterSystemCall"/);
+  });
+});
+
 it("runs a YAML system with its client, and shows the stack and the log of a crash", async () => {
   const { home, command } = counter('console.log("at", count); if (count === 5) null.x;');
   const { status, stdout } = await command("run", "--seed", "1", "--shrink-budget", "0");
@@ -121,10 +160,12 @@ it("names the first difference of a program that reads something real", async ()
 });
 
 it("ends an endless loop as a finding that says where", async () => {
-  const { command } = counter("while (count === 2);");
+  const { command } = counter(
+    "new (require('async_hooks').AsyncResource)('Scope').runInAsyncScope(function spin() { while (count === 5); });",
+  );
   const { status, stdout } = await command("run");
   expect(status).toBe(1);
-  expect(stdout).toMatch(/n1 crashed: Endless loop: .* last seen at answer \(server\.cjs:4:\d+\)/);
+  expect(stdout).toMatch(/n1 crashed: Endless loop: .* last seen at spin \(server\.cjs:4:\d+\)/);
 });
 
 it("runs from code with init and setup, in UTC on any machine, and leaves Node's own timers working", () => {

@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
@@ -9,7 +10,10 @@ import { describeBytes } from "./describe.ts";
 import { Guests } from "./guests.ts";
 
 /** Runs one source on every node, and gives the lines as "n1 text". `files` are on each node's disk. */
-async function play(source, { files = {}, plan = {}, seconds = 200, during = async () => {} } = {}) {
+async function play(
+  source,
+  { options = [], files = {}, plan = {}, seconds = 200, during = async () => {} } = {},
+) {
   const lines = [];
   const started = new Map();
   const system = {
@@ -21,7 +25,7 @@ async function play(source, { files = {}, plan = {}, seconds = 200, during = asy
           for (const [name, text] of Object.entries({ "main.js": source, ...files }))
             if (!runtime.disk.exists(name)) runtime.disk.open(name).append(Buffer.from(text));
           const print = (line) => lines.push(`${runtime.node} ${line}`);
-          const program = { command: ["node", "main.js"], env: { NODE: runtime.node } };
+          const program = { command: ["node", ...options, "main.js"], env: { NODE: runtime.node } };
           started.set(runtime.node, guests.start(runtime, program, { stdout: print, stderr() {} }));
         };
         return { ...guests.hooks, node };
@@ -346,6 +350,92 @@ describe("ES modules", () => {
   });
 });
 
+describe("the loader", () => {
+  it("reads files of variables, and the options in them", async () => {
+    const files = {
+      a: "A=1\nB=1\nNODE=other",
+      b: 'B=2\r\nNODE_OPTIONS="-r ./first.js"\r\n',
+      "first.js": "early = true",
+    };
+    const options = ["--env-file=a", "--env-file", "b", "--env-file-if-exists=none"];
+    const source = "const { A, B, NODE } = process.env; console.log(A, B, NODE, early)";
+    expect((await play(source, { files, options })).lines).toEqual(["n1 1 2 n1 true"]);
+    await expect(play("", { options })).rejects.toThrow(/cannot read its --env-file b \(ENOENT\)/);
+  });
+
+  it("maps the stack of a crash to the source", async () => {
+    const map = { version: 3, sourceRoot: "src", sources: ["main.coffee"], names: [], mappings: "AAyCE" };
+    const { ends } = await play(
+      `null.x\n//# sourceMappingURL=data:application/json;base64,${btoa(JSON.stringify(map))}`,
+    );
+    expect(ends[0].stack[0]).toMatch(/\/faultline\/n1\/src\/main\.coffee:42:3\)$/);
+  });
+
+  it("keeps instrumentation of Node's classes and channels to the guest that made it", async () => {
+    const source = `const http = require("http");
+      const { emit } = http.Server.prototype;
+      const value = function (name, ...rest) {
+        if (name === "request") console.log("method of", process.env.NODE);
+        return emit.call(this, name, ...rest);
+      };
+      Object.defineProperty(http.Server.prototype, "emit", { value, configurable: true, writable: true });
+      require("diagnostics_channel").subscribe("http.server.request.start", () => console.log("channel of", process.env.NODE));
+      http.createServer((_, response) => response.end()).listen(80);
+      if (process.env.NODE === "n2") setTimeout(() => http.get("http://n1", (response) => response.resume()), 10);`;
+    expect((await play(source, { plan: { nodes: 2 } })).lines).toEqual([
+      "n1 channel of n1",
+      "n1 method of n1",
+    ]);
+  });
+
+  it.each([
+    ["npx -y tsx --tsconfig t.json a.ts 1", "tsx"],
+    ["node --import /p/node_modules/tsx/dist/loader.mjs a.ts 1", "tsx"],
+    ["node /p/node_modules/tsx/dist/cli.mjs a.ts 1", "tsx"],
+    ["/p/node_modules/.bin/ts-node -T a.ts 1", "ts-node"],
+    ["node --loader=ts-node/esm a.ts 1", "ts-node"],
+    ["node --experimental-transform-types a.ts 1", undefined],
+  ])("stands in for the runner of %s", (command, runner) => {
+    expect(parseCommand(command.split(" "))).toMatchObject({
+      main: { file: "a.ts" },
+      args: ["1"],
+      preloads: [],
+      runner,
+    });
+  });
+});
+
+describe("a native addon", () => {
+  const installed = (name) => `require(${JSON.stringify(createRequire(import.meta.url).resolve(name))})`;
+
+  it.each([
+    ["throws", "setTimeout(() => null.x, 1)", { kind: "crash" }],
+    ["throws at once", "null.x", { kind: "crash" }],
+    ["exits", "process.exit(1)", { reason: "exit code 1" }],
+  ])("is not blamed if a package does without it and the program %s", async (_, failure, end) => {
+    const { lines, ends } = await play(
+      `console.log(${installed("msgpackr")}.isNativeAccelerationEnabled); ${failure}`,
+    );
+    expect([lines, ends]).toMatchObject([["n1 false"], [end]]);
+  });
+
+  it("is blamed if the program gives up over it", async () => {
+    const source = 'setTimeout(() => { try { require("./fast.node") } catch { process.exit(1) } }, 1)';
+    await expect(play(source, { files: { "fast.node": "" } })).rejects.toThrow(/--set addons=fast\.node/);
+  });
+
+  it("is loaded if the plan allows it", async () => {
+    const source = `console.log(${installed("msgpackr")}.isNativeAccelerationEnabled)`;
+    expect((await play(source, { plan: { addons: ["msgpackr-extract"] } })).lines).toEqual(["n1 true"]);
+  });
+
+  it("gives the result of work on other threads in virtual time", async () => {
+    const binding = installed(`@rolldown/binding-linux-${process.arch}-gnu`);
+    const source = `${binding}.parse("a.js", "(").then(({ errors }) => console.log(errors.length, performance.now()))`;
+    expect((await play(source, { plan: { addons: ["@rolldown/binding"] } })).lines).toEqual(["n1 1 1"]);
+  });
+});
+
 describe("what is not simulated", () => {
   it.each([
     [
@@ -361,6 +451,7 @@ describe("what is not simulated", () => {
     ['require("dns").resolveSrv("n1", () => {})', /uses dns\.resolveSrv/],
     ['require("crypto").generateKeyPairSync("dsa")', /uses crypto\.generateKeyPair for dsa/],
     ["new MessageChannel()", /uses worker_threads\.MessageChannel/],
+    ['require("module").register("./hooks.mjs")', /uses module\.register for \.\/hooks\.mjs/],
     ['require("repl")', /uses the module node:repl/],
   ])("is refused although the program catches it: %s", async (source, message) => {
     await expect(play(`try { ${source} } catch {}`)).rejects.toMatchObject({
@@ -388,6 +479,7 @@ describe("what is not simulated", () => {
   it.each([
     [["python3", "a.py"], /python3 is not Node/],
     [["node", "--watch", "a.js"], /option --watch is not simulated/],
+    [["node", "--loader", "./hooks.mjs", "a.js"], /loader \.\/hooks\.mjs is not simulated/],
     [["node"], /names no file/],
   ])("includes the command %j", (command, message) => {
     expect(() => parseCommand(command)).toThrow(message);

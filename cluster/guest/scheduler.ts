@@ -41,6 +41,7 @@ export class Scheduler {
   #free = false;
   #aborted: { readonly error: unknown } | undefined;
   #cleanups: (() => void)[] = [];
+  readonly #awaited: (() => Promise<void>)[] = [];
   /** Set when the watchdog has ended a callback of this slice. */
   #interruption:
     | { readonly loop: EventLoop; readonly stack: readonly string[]; isReported: boolean }
@@ -58,6 +59,11 @@ export class Scheduler {
   /** Makes `run` reject after the present event. The first error counts. */
   abort(error: unknown): void {
     this.#aborted ??= { error };
+  }
+
+  /** Calls `wait` after the present event, in real time. No further event runs until it resolves. */
+  waitFor(wait: () => Promise<void>): void {
+    this.#awaited.push(wait);
   }
 
   /** Runs `cleanup` when no code of a guest is on the stack. */
@@ -85,6 +91,7 @@ export class Scheduler {
   async run(clients: EventLoop, done: () => boolean, limit: Nanos): Promise<RunVerdict> {
     for (;;) {
       const verdict = await this.slice(clients, () => this.#steps(clients, done, limit));
+      for (const wait of this.#awaited.splice(0)) await wait();
       if (this.#aborted !== undefined) throw this.#aborted.error;
       if (verdict !== undefined) return verdict;
     }
@@ -175,6 +182,7 @@ export class Scheduler {
     const stepped = (): boolean => world.events !== before;
     this.#drain(clients);
     while (this.#aborted === undefined && this.#interruption === undefined && realNow() < until) {
+      if (this.#awaited.length > 0) break;
       nextEvent();
       if (done()) return "done";
       before = world.events;

@@ -103,7 +103,7 @@ const TIMES = [
   "future.at",
 ];
 const NODES = PlanFields.shape.nodes.parse(undefined);
-const LISTS = ["regions.nodes", "regions.clients"];
+const LISTS = ["regions.nodes", "regions.clients", "addons"];
 const NUMBERS = ["nodes", "rate", "seed", "budget"];
 
 /**

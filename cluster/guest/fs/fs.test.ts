@@ -89,6 +89,38 @@ describe("a loss of power", () => {
   });
 });
 
+describe("a loss of power in a tree", () => {
+  /** All paths that are left, over some seeds. */
+  function trees(work) {
+    const seen = new Set();
+    for (let seed = 0; seed < 40; seed++) {
+      const { fs, disk } = machine(seed);
+      fs.writeFileSync("f", "kept", { flush: true });
+      work(fs);
+      disk.powerOff();
+      const paths = fs.readdirSync(".", { recursive: true });
+      seen.add(paths.map((path) => `${path}:${fs.statSync(path).nlink}`).join(" "));
+    }
+    return [...seen].sort();
+  }
+
+  it("may undo a new directory, but never loses a synced file with it", () => {
+    const left = trees((fs) => {
+      fs.mkdirSync("d/e", { recursive: true });
+      fs.renameSync("f", "d/e/f");
+    });
+    expect(left).toEqual(["d:2 f:1", "d:3 d/e:2 d/e/f:1", "d:3 f:1 d/e:2", "f:1"]);
+  });
+
+  it("may undo a link, but not without the unlink that followed", () => {
+    const left = trees((fs) => {
+      fs.linkSync("f", "g");
+      fs.unlinkSync("f");
+    });
+    expect(left).toEqual(["f:1", "f:2 g:2", "g:1"]);
+  });
+});
+
 it("lets time pass between the truncation and the write of writeFile", () => {
   const { fs, world } = machine(1);
   fs.writeFileSync("f", "old");

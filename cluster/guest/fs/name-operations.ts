@@ -108,7 +108,9 @@ export function nameOperations({ tree, random, path }: NameContext): Operations 
       }),
     mkdir: (target, mode) => makeDirectory("mkdir", target, modeOf(mode, 0o777)),
     *mkdtemp(prefix, options) {
-      const name = `${path(prefix).given}${Array.from({ length: 6 }, () => random.pick(LETTERS)).join("")}`;
+      let name: string;
+      do name = `${path(prefix).given}${Array.from({ length: 6 }, () => random.pick(LETTERS)).join("")}`;
+      while (tree.find(path(name).absolute) !== undefined);
       yield* makeDirectory("mkdtemp", name, 0o700);
       return encoded(name, optionsOf(options));
     },

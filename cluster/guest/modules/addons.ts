@@ -1,13 +1,9 @@
 /** Native addons: those that the plan allows are loaded, and the others fail to load, as under `node --no-addons`. */
-import { AsyncResource } from "node:async_hooks";
 import { basename, relative, resolve } from "node:path";
 import { UsageError } from "../../../core/plan.ts";
-import type { Method } from "../current.ts";
 import type { Guest } from "../guest.ts";
 import { REPLACE } from "../patches/refusals.ts";
-
-/** Exports by file. Many addons cannot be loaded twice. */
-const loaded = new Map<string, unknown>();
+import { openAddon } from "./native.ts";
 
 interface Miss {
   readonly refusal: UsageError;
@@ -42,9 +38,9 @@ export class Addons {
     const names = [name, family, family?.replace(/^@(.*)\/\1$/, "$1"), basename(file)];
     const what = `the native addon ${relative(".", file)}${name === undefined ? "" : ` of ${name}`}`;
     if (this.#allowed.some((each) => names.includes(each) || resolve(each) === file))
-      return this.#open(file, what);
+      return openAddon(this.#guest, file);
     const { runtime } = this.#guest;
-    const allow = `if it only computes, allow it (--set addons=[${names[2] ?? names[3]}])`;
+    const allow = `if it only computes, allow it (--set addons=${names[2] ?? names[3]})`;
     const refusal = new UsageError(
       `the program of ${runtime.node} uses ${what}, which is not simulated; ${allow}; otherwise ${REPLACE}`,
     );
@@ -89,38 +85,4 @@ export class Addons {
     const now = this.#guest.runtime.clock.monotonic();
     return this.#misses.find(({ at }) => at === now)?.refusal;
   }
-
-  /** Its functions are refused if they start work that ends later, in real time. */
-  #open(file: string, what: string): unknown {
-    if (!loaded.has(file)) {
-      const module = { exports: {} };
-      process.dlopen(module, file);
-      loaded.set(file, module.exports);
-    }
-    const guest = this.#guest;
-    const checked = (name: string, value: unknown): unknown =>
-      typeof value !== "function"
-        ? value
-        : new Proxy(value as Method, {
-            apply(target, self, args) {
-              const before = nextAsyncId();
-              const result = Reflect.apply(target, self, args);
-              if (nextAsyncId() > before + 1)
-                guest.refuse(`the asynchronous function ${name} of ${what}`, "call its synchronous form");
-              return guest.adopt(result);
-            },
-          });
-    const exports = loaded.get(file) as object;
-    if (typeof exports !== "object") return checked("default", exports);
-    const properties = Object.entries(Object.getOwnPropertyDescriptors(exports)).map(([name, property]) => [
-      name,
-      "value" in property ? { ...property, value: checked(name, property.value) } : property,
-    ]);
-    return Object.create(guest.globals.Object.prototype, Object.fromEntries(properties));
-  }
-}
-
-/** Node gives an id to each piece of asynchronous work, an addon's too. */
-function nextAsyncId(): number {
-  return new AsyncResource("Addon", { requireManualDestroy: true }).asyncId();
 }

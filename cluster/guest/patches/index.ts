@@ -1,6 +1,7 @@
 /** Patches Node's modules, once for a thread, when its first guests are about to run. */
 import { syncBuiltinESMExports } from "node:module";
 import { intercept } from "../current.ts";
+import { patchChannels } from "./channels.ts";
 import { patchClocks } from "./clocks.ts";
 import { patchCompute } from "./compute.ts";
 import { patchCrypto } from "./crypto.ts";
@@ -21,6 +22,7 @@ export function patchNode(): void {
   if (patched) return;
   patched = true;
   patchTicks();
+  patchChannels();
   patchTimers();
   patchClocks();
   intercept(Math, "random", (loop) => loop.random());

@@ -1,0 +1,57 @@
+/** TypeScript programs as guests, on each supported version of Node. */
+import fs from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { asGuest, NODES } from "../testing/conformance.ts";
+
+const REPORT = `function report(body: () => void): void {
+  try {
+    body();
+  } catch (error) {
+    console.log(/\\w+\\.ts:\\d+:\\d+/.exec(String((error as Error).stack))?.[0]);
+  }
+}`;
+const FILES = {
+  "package.json": "{}",
+  "tsconfig.json": '\uFEFF{ /* with a comment */ "compilerOptions": { "paths": { "@/*": ["./*"] } }, }\r\n',
+  "lib/index.ts": `export interface Shape {
+  sides: number;
+}
+export enum Colour { Red = 1 }
+export class Pen {
+  constructor(private readonly ink: string) {}
+
+  fail(): never {
+    throw new Error(this.ink);
+  }
+}`,
+  "runner.ts": `import { Colour, Pen, Shape } from "@/lib";
+import * as again from "./lib/index.js";
+const shape: Shape = { sides: Colour.Red };
+console.log(shape.sides, again.Pen === Pen, typeof __dirname);
+report(() => new Pen("dry").fail());
+${REPORT}`,
+  "plain.mts": `import { Pen } from "./lib/index.ts";
+console.log(await Promise.resolve(typeof __dirname));
+report(() => new Pen("dry").fail());
+${REPORT}`,
+};
+
+const home = fs.mkdtempSync(join(tmpdir(), "faultline-typescript-"));
+afterAll(() => fs.rmSync(home, { recursive: true }));
+for (const [name, text] of Object.entries(FILES)) {
+  fs.mkdirSync(dirname(join(home, name)), { recursive: true });
+  fs.writeFileSync(join(home, name), text);
+}
+
+describe.each(NODES)("%s", (node) => {
+  it("runs a file as Node would, with the lines of its source in stacks", async () => {
+    expect(await asGuest(node, [join(home, "plain.mts")])).toBe("undefined\nindex.ts:9:11\n");
+  });
+
+  it("runs a file as tsx would", async () => {
+    const output = await asGuest(node, ["--import", "tsx", join(home, "runner.ts")]);
+    expect(output).toBe("1 true string\nindex.ts:9:11\n");
+  });
+});
