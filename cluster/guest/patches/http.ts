@@ -3,7 +3,8 @@ import http from "node:http";
 import type { Socket } from "node:net";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { current, intercept, symbolOf } from "../current.ts";
-import { FETCH_CLASSES, undiciOf } from "../fetch.ts";
+import { fetchOn } from "../fetch/fetch.ts";
+import { FETCH_CLASSES, undiciOf } from "../fetch/undici.ts";
 import { TcpHandle } from "./tcp.ts";
 
 interface Outgoing extends http.OutgoingMessage {
@@ -34,7 +35,7 @@ export function patchHttp(): void {
     const { headers } = this;
     if (headers instanceof Object) Object.setPrototypeOf(headers, loop.globals.Object.prototype);
   });
-  intercept(globalThis, "fetch", (loop, args) => undiciOf(loop).fetch(...args));
+  intercept(globalThis, "fetch", fetchOn);
   for (const name of FETCH_CLASSES) patchFetchClass(name);
 }
 
@@ -52,7 +53,7 @@ function patchFetchClass(name: string): void {
   const patched = {
     configurable: true,
     get(): unknown {
-      if (current.loop !== undefined) return undiciOf(current.loop)[name];
+      if (current.loop !== undefined) return undiciOf(current.loop).exports[name];
       // Node's getter loads undici, and puts the class in its own place.
       const value: unknown = real.value ?? real.get?.call(globalThis);
       Object.defineProperty(globalThis, name, patched);

@@ -9,6 +9,7 @@ import type { EventLoop, Handle } from "../event-loop.ts";
 
 const CALLBACK = Symbol("callback");
 const VIRTUAL = Symbol("virtual");
+const MAX_DELAY_MS = 2 ** 31 - 1;
 const { clearTimeout, clearImmediate, setTimeout, setImmediate } = timers;
 
 interface NodeTimeout extends NodeJS.Timeout {
@@ -161,14 +162,23 @@ export function patchTimers(): void {
       });
   }
   // Node's own clears its timer when the signal is collected, which is at no repeatable time.
-  intercept(AbortSignal, "timeout", (_, [ms], real) => {
-    if (!Number.isInteger(ms) || (ms as number) < 0) return real.call(AbortSignal, ms);
+  intercept(AbortSignal, "timeout", (loop, [ms], real) => {
+    if (!Number.isInteger(ms) || (ms as number) < 0 || (ms as number) > MAX_DELAY_MS)
+      return real.call(AbortSignal, ms);
     const controller = new AbortController();
-    const abort = (): void =>
-      controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"));
-    setTimeout(abort, ms as number).unref();
+    const abort = loop.bound(() => controller.abort(timeoutError()));
+    loop.timer(Math.max(1, ms as number) * MILLISECOND, () => loop.run(abort));
     return controller.signal;
   });
+}
+
+/** Without a stack: it would show only the simulator, and most signals expire long after their request. */
+function timeoutError(): DOMException {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  const error = new DOMException("The operation was aborted due to timeout", "TimeoutError");
+  Error.stackTraceLimit = stackTraceLimit;
+  return error;
 }
 
 /** The constructor assigns the callback, and `clearTimeout` takes it away. */
