@@ -1,15 +1,18 @@
 /**
  * The figures of docs/guests.md, with the register of cluster/guest/testdata: `npm run bench:guests -- FIGURE [SEEDS]`.
  * Figures: share (of the simulator in the CPU time), restart, memory, repeat (in another process), clean (all faults).
+ * `express [SEEDS] [--against CHECKOUT]` compares builds on bench/express, after `npm install --prefix bench/express`.
  */
 import { execFileSync } from "node:child_process";
 import { Session } from "node:inspector/promises";
 import { fileURLToPath } from "node:url";
+import { parseArgs } from "node:util";
 import system from "../cluster/guest/testdata/register/system.ts";
 import type { PlanInput } from "../core/plan.ts";
 import type { RunResult } from "../core/result.ts";
 import { projectOf } from "../src/project/config.ts";
 import { runInMemory } from "../src/run/stored-run.ts";
+import { compare } from "./side-by-side.ts";
 
 const project = projectOf({ systems: [system] }, "bench");
 /** All but those that destroy what was synced. */
@@ -123,7 +126,17 @@ async function clean(seeds = 200): Promise<void> {
   if (valid < seeds) process.exitCode = 1;
 }
 
-const figures = { share, restart, memory, repeat, backwards, clean };
-const [name = "", count] = process.argv.slice(2);
+function express(seeds = 20): Promise<void> {
+  const definition = new URL("../../bench/express/system.mjs", import.meta.url);
+  const plans = (seed: number): PlanInput[] => [{ system: "express", seed, faults: ["kill", "partition"] }];
+  return compare({ name: "express", system: definition, plans, warmUp: 3, turns: seeds }, values.against);
+}
+
+const figures = { share, restart, memory, repeat, backwards, clean, express };
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { against: { type: "string" } },
+});
+const [name = "", count] = positionals;
 if (!Object.hasOwn(figures, name)) throw new Error(`name a figure: ${Object.keys(figures).join(", ")}`);
 await figures[name as keyof typeof figures](count === undefined ? undefined : Number(count));

@@ -1,4 +1,4 @@
-/** A process that runs the plans that its parent sends, with the build whose `src/index.js` is its argument. */
+/** A process that runs the plans that its parent sends. Its arguments are the `src/` of a build, and maybe a system's module. */
 import { readFileSync } from "node:fs";
 import type { PlanInput } from "../core/plan.ts";
 import { peakMemory } from "./peak-memory.ts";
@@ -14,12 +14,15 @@ export interface Totals {
   readonly peakMegabytes: number;
 }
 
-const { assemble, resolvePlan, run }: typeof import("../src/index.ts") = await import(process.argv[2] ?? "");
+const [build, definition] = process.argv.slice(2);
+const { projectOf }: typeof import("../src/project/config.ts") = await import(`${build}project/config.js`);
+const { runInMemory }: typeof import("../src/run/stored-run.ts") = await import(`${build}run/stored-run.js`);
+const project = projectOf({ systems: definition ? [(await import(definition)).default] : [] }, "bench");
 const done = { runs: 0, events: 0, operations: 0, virtualSeconds: 0 };
 
 process.on("message", async (plans: readonly PlanInput[]) => {
   for (const plan of plans) {
-    const { result } = await run(assemble(resolvePlan(plan)), { record: () => {}, messages: false });
+    const { result } = await runInMemory(plan, project);
     if (result.validity === "invalid") throw new Error(`${JSON.stringify(plan)}: ${result.summary}`);
     done.runs++;
     done.events += result.counts.events;
