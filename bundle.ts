@@ -66,6 +66,18 @@ function bundleServer(): void {
     legalComments: "none",
     outfile: "dist/faultline-kv.mjs",
   });
+  // A guest's ES modules are parsed and rewritten first, which takes seconds for one of this size. It only serves, so
+  // it does without the library of gRPC clients.
+  buildSync({
+    ...common,
+    entryPoints,
+    bundle: true,
+    format: "cjs",
+    minifySyntax: true,
+    legalComments: "none",
+    alias: { "@grpc/grpc-js": "data:text/javascript,module.exports = { makeGenericClientConstructor() {} }" },
+    outfile: "dist/faultline-kv-guest.cjs",
+  });
 }
 
 if (argv[2] === "kv") bundleServer();

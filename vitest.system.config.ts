@@ -27,6 +27,7 @@ const SIMULATED = [
   "systems/etcd/api-table.system.ts",
   "systems/{postgres,redis}/lockstep.system.ts",
   "systems/raftkv/bugs/progress.system.ts",
+  "systems/raftkv/simulated/stand-in.system.ts",
   "src/project/project.system.ts",
   "workloads/defined/define.system.ts",
   "systems/effects/service.system.ts",

@@ -23,9 +23,9 @@ export function program(path: string): string {
   return file;
 }
 
-/** The server with all it needs in one file. Throws UsageError. */
-export function serverBundle(): string {
-  const file = fileURLToPath(new URL("faultline-kv.mjs", built));
+/** The server with all it needs in one file, for real machines or as a guest. Throws UsageError. */
+export function serverBundle(use: "real" | "guest" = "real"): string {
+  const file = fileURLToPath(new URL(use === "real" ? "faultline-kv.mjs" : "faultline-kv-guest.cjs", built));
   if (!existsSync(file)) throw new UsageError(`${file} is missing; npm run build:kv makes it`);
   return file;
 }

@@ -4,6 +4,7 @@ import type { Validity, Verdict } from "./checker.ts";
 import type { Json, Nanos, Process } from "./history/op.ts";
 import type { Plan, PlanInput } from "./plan.ts";
 import type { AssertionSummary } from "./runtime/assertions.ts";
+import type { StandIn } from "./services.ts";
 
 /** What one fault did in a run. `bites` counts its visible effects; 0 means it was injected in vain. */
 export interface FaultSummary {
@@ -91,6 +92,8 @@ export interface RunResult {
   readonly notes: readonly Json[];
   /** Of a guest whose seed gave another run the second time: where the two part. It is among the `notes`, too. */
   readonly nondeterminism?: string;
+  /** The services that ran another program than their own. */
+  readonly standIns?: readonly (StandIn & { readonly service: string })[];
   /** Of a short script that failed in the simulator. */
   readonly contrasts?: Contrasts;
 }
@@ -150,5 +153,12 @@ export function toothlessFaults(
   const effective = new Set(all.filter(({ bites }) => bites > 0).map(({ fault }) => fault));
   return [...new Set([...asked, ...counted.map(({ fault }) => fault)])].filter(
     (name) => !effective.has(name),
+  );
+}
+
+/** A sentence for each service that ran another program than its own. */
+export function standInNotes(result: Pick<RunResult, "standIns"> | undefined): string[] {
+  return (result?.standIns ?? []).map(
+    ({ service, by, of }) => `${by} stood in for ${of} in service ${service}.`,
   );
 }

@@ -10,6 +10,13 @@ export interface ServiceNodes {
   readonly dependsOn: readonly string[];
   /** What the backend can do to other services but not to this one, and why. */
   readonly lacks?: { readonly [ability: string]: string | undefined };
+  readonly standIn?: StandIn | undefined;
+}
+
+/** Which program runs in place of which, where a backend cannot run a service's own. */
+export interface StandIn {
+  readonly by: string;
+  readonly of: string;
 }
 
 /** Where the nodes of a service are. */

@@ -55,6 +55,12 @@ const narrower: { readonly [part: string]: readonly string[] } = {
   "core/history/": [],
   "core/generator/": ["core/history/", "core/runtime/random.ts"],
   "core/runtime/": ["core/history/", "core/cluster.ts"],
+  "systems/etcd/service.ts": [
+    "systems/etcd/",
+    "systems/define.ts",
+    "systems/service.ts",
+    "systems/raftkv/simulated/stand-in.ts",
+  ],
   "systems/etcd/": ["core/", "cluster/", "workloads/", "reports/", "systems/define.ts", "systems/service.ts"],
   "systems/raftkv/raft/": [],
   "systems/raftkv/kv/": ["workloads/etcd/request.ts"],

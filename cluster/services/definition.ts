@@ -1,7 +1,7 @@
 /** What a system says of its services. How the nodes of one run is declared by each backend, as for a whole system. */
 import type { NodeId } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
-import type { ServiceNodes } from "../../core/services.ts";
+import type { ServiceNodes, StandIn } from "../../core/services.ts";
 import type { ServiceContext, SystemBase } from "../../core/system.ts";
 
 /** What a service has beyond the fields that it shares with a system. */
@@ -25,6 +25,8 @@ export interface ServiceSettings<Options = unknown> {
   readonly lacks?: ServiceNodes["lacks"];
   /** What runs in its place in the simulator, at the same ports. */
   simulatedAs?(options: Options): ServiceBase;
+  /** Of what `simulatedAs` returns: for the report to say. */
+  readonly standIn?: StandIn;
 }
 
 export interface ServiceBase<Options = unknown>

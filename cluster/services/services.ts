@@ -121,6 +121,7 @@ function serviceOf(name: string, given: ServiceBase, system: SystemOfServices, w
     dependsOn: [],
     ...(service.lacks && { lacks: service.lacks }),
     isEntry: false,
+    standIn: standIn?.standIn,
   };
 }
 

@@ -107,6 +107,9 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
     if (stuck !== undefined) verdicts.push(cutShort(stuck, events.length));
     const faults = recorded.faults();
     const nodeEnds = observed.nodeEnds.map(withSignature);
+    const standIns = (stage.cluster.services ?? []).flatMap(({ name, standIn }) =>
+      standIn === undefined ? [] : [{ service: name, ...standIn }],
+    );
     const result: RunResult = {
       ...judge(verdicts, faults, nodeEnds, plan.script !== undefined),
       verdicts,
@@ -123,6 +126,7 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
       traceHash: observed.traceHash,
       phases: recorded.phases,
       notes: [],
+      ...(standIns.length > 0 && { standIns }),
     };
     failed = result.validity === "invalid";
     return { history, result, trace: observed.trace, messages: observed.messages };

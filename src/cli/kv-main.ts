@@ -4,4 +4,4 @@ import { version } from "../../core/version.ts";
 import { runProgram } from "./entry.ts";
 import { kvCommand } from "./kv.ts";
 
-await runProgram(kvCommand().name("faultline-kv").version(version));
+void runProgram(kvCommand().name("faultline-kv").version(version));

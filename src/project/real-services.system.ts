@@ -57,3 +57,15 @@ describe("init service on processes", () => {
     );
   });
 });
+
+describe("the service on etcd, on processes", () => {
+  const { cli, link, latest } = folder("examples/etcd-service");
+  beforeAll(() => link("etcd3"));
+
+  it("is valid against real etcd", async () => {
+    expect(
+      await cli("run --system billing --place processes --faults kill,pause -d 6 --seed 1"),
+    ).toMatchObject({ status: 0 });
+    expect(JSON.parse(latest("result.json")).standIns).toBeUndefined();
+  });
+});

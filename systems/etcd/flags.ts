@@ -32,7 +32,7 @@ export function requireOptions(options: EtcdOptions, version: string): void {
 export function flagsOf(options: EtcdOptions, version: string | undefined): string[] {
   const ms = (value: number | undefined): string | undefined =>
     value === undefined ? undefined : `${value}ms`;
-  const { leaseCheckpoints, corruptCheckMs, authToken } = options;
+  const { leaseCheckpoints, corruptCheckMs } = options;
   const graduated = isAtLeast(version, GRADUATED);
   const experimental = graduated ? "" : "experimental-";
   const stable = settings("--", {
@@ -43,7 +43,7 @@ export function flagsOf(options: EtcdOptions, version: string | undefined): stri
     "quota-backend-bytes": options.quotaBytes,
     "backend-batch-interval": ms(options.batchIntervalMs),
     "backend-batch-limit": options.batchLimit,
-    "auth-token": authToken === "jwt" ? webTokens("1h") : authToken,
+    "auth-token": authTokenOf(options),
   });
   const tuning = settings(`--${experimental}`, {
     "compaction-batch-limit": options.compactionBatchLimit,
@@ -66,6 +66,10 @@ export function flagsOf(options: EtcdOptions, version: string | undefined): stri
         "initial-corrupt-check": initialCheck,
       });
   return [...stable, ...tuning, ...switches];
+}
+
+export function authTokenOf({ authToken }: EtcdOptions): string | undefined {
+  return authToken === "jwt" ? webTokens("1h") : authToken;
 }
 
 type Values = { readonly [name: string]: string | number | boolean | undefined };

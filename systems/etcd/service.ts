@@ -1,16 +1,21 @@
 /** etcd as a service of a system. */
 import { defineService, type SharedService } from "../define.ts";
+import { etcdStandIn } from "../raftkv/simulated/stand-in.ts";
 import { type ServiceOptions, serviceOf } from "../service.ts";
 import { clientUrl } from "./members.ts";
 import type { EtcdOptions } from "./options.ts";
 import { etcd as system } from "./system.ts";
 
 /**
- * An etcd cluster. Its `urls` are the endpoints of its members.
+ * An etcd cluster. Its `urls` are the endpoints of its members. In the simulator, `raftkv` stands in for it.
  *
  * @example
  * services: { store: etcd({ replicas: 3 }) }
  */
 export function etcd(options: ServiceOptions<EtcdOptions> = {}): SharedService {
-  return defineService({ ...serviceOf(system, options), url: ({ address }) => clientUrl(address) });
+  return defineService({
+    ...serviceOf(system, options),
+    url: ({ address }) => clientUrl(address),
+    simulatedAs: etcdStandIn,
+  });
 }

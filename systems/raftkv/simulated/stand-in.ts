@@ -1,0 +1,58 @@
+/** The built-in store in place of etcd in the simulator: the server that real members run, as a guest. */
+import { serverBundle } from "../../../cluster/installation.ts";
+import type { ServiceContext } from "../../../core/system.ts";
+import { httpClient } from "../../../workloads/http/client.ts";
+import { defineService, type SharedService } from "../../define.ts";
+import { authTokenOf } from "../../etcd/flags.ts";
+import { memberFlags, PORTS } from "../../etcd/members.ts";
+import { EtcdOptions } from "../../etcd/options.ts";
+import { real } from "../real.ts";
+
+/** In the JSON gateway, numbers of 64 bits are text. */
+interface Status {
+  readonly header: { readonly member_id: string };
+  readonly leader?: string;
+  readonly raftTerm?: string;
+}
+
+export function etcdStandIn(given: Partial<EtcdOptions>): SharedService {
+  const flags = flagsOf(EtcdOptions.parse(given));
+  return defineService({
+    standIn: { by: "raftkv", of: "etcd" },
+    program: (node) => ({
+      command: [
+        "node",
+        serverBundle("guest"),
+        "start",
+        ...memberFlags({ ...node, cluster: node.nodes }),
+        ...flags,
+      ],
+    }),
+    ports: PORTS,
+    ready: "/health",
+    leads,
+    logs: { ...real.logs },
+    syncsDirectories: true,
+  });
+}
+
+/** The other options of etcd tune its storage engine, or name its program. */
+function flagsOf(options: EtcdOptions): string[] {
+  const settings = {
+    "heartbeat-interval": options.heartbeatMs,
+    "election-timeout": options.electionMs,
+    "pre-vote": options.preVote,
+    "snapshot-count": options.snapshotCount,
+    "snapshot-catchup-entries": options.catchUpEntries,
+    "watch-progress-notify-interval": `${options.watchProgressMs}ms`,
+    "quota-backend-bytes": options.quotaBytes,
+    "auth-token": authTokenOf(options),
+  };
+  const set = Object.entries(settings).filter(([, value]) => value !== undefined);
+  return [...set.map(([name, value]) => `--${name}=${value}`), ...options.flags];
+}
+
+async function leads(context: ServiceContext): Promise<number | false> {
+  const { header, leader, raftTerm } = await httpClient(context).post<Status>("/v3/maintenance/status", {});
+  return leader === header.member_id && Number(raftTerm);
+}
