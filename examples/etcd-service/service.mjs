@@ -98,7 +98,7 @@ async function respond({ method, url }) {
 }
 
 await retry(followFlags);
-retry(register);
+void retry(register);
 createServer((request, response) =>
   respond(request).then(
     (body) => response.setHeader("content-type", "application/json").end(JSON.stringify(body)),

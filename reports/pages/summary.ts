@@ -1,7 +1,7 @@
 /** What a report without a violation opens with: what was tested, and what was not. */
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { moatOf } from "../../core/history/fault-spans.ts";
-import { type RunResult, standInNotes } from "../../core/result.ts";
+import type { RunResult } from "../../core/result.ts";
 import { counted, lasting, listed } from "../html/format.ts";
 import { type Content, type Html, html, shortened } from "../html/html.ts";
 import { figures } from "../html/section.ts";
@@ -50,7 +50,7 @@ ${verdictLine(tone, word, run, origin)}
 <h1>${headline(run, origin)}</h1>
 ${gaps.length === 0 ? undefined : html`<div class="gaps"><b>Not checked</b><ul>${gaps.slice(0, MOST_GAPS).map((gap) => html`<li>${shortened(gap, 300)}</li>`)}${gaps.length > MOST_GAPS ? html`<li>and ${gaps.length - MOST_GAPS} more</li>` : undefined}</ul></div>`}
 ${figures(facts)}
-${[...(origin.source?.notes ?? []), ...standInNotes(result)].map((note) => html`<p class="muted">${shortened(note, 400)}</p>`)}
+${origin.source?.notes.map((note) => html`<p class="muted">${shortened(note, 400)}</p>`)}
 ${repeatBox(origin)}
 </header>`;
 }

@@ -24,7 +24,7 @@ export function etcdStandIn(given: Partial<EtcdOptions>): SharedService {
         "node",
         serverBundle("guest"),
         "start",
-        ...memberFlags({ ...node, cluster: node.nodes }),
+        ...memberFlags({ ...node, options: undefined, cluster: node.nodes }),
         ...flags,
       ],
     }),
