@@ -16,6 +16,7 @@ const SIMULATED = [
   "cluster/guest/{conformance,guests,sockets}.system.ts",
   "cluster/guest/{fs/differential,modules/typescript}.system.ts",
   COMPOSE,
+  "cluster/lockstep/lockstep.system.ts",
   "core/shrink/shrink.system.ts",
   "src/project/{guests,services}.system.ts",
   "src/cli/{bad-input,check-jobs,check-models,commands,hunt,merge,replay,suite}.system.ts",

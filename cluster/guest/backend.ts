@@ -2,7 +2,7 @@
 import type { Backend } from "../../core/backend.ts";
 import type { Place } from "../../core/place.ts";
 import { type ClientContext, optionsOf } from "../../core/system.ts";
-import { checkLockstep, LOCKSTEP_LACKS } from "../lockstep/system.ts";
+import { checkLockstep, LOCKSTEP_LACKS } from "../lockstep/check.ts";
 import { type Service, servicesOf } from "../services/services.ts";
 import { simulatedBackend, simulatedPlace } from "../simulated/backend.ts";
 import { canSimulate, kindOf, launchesOf, type System } from "./launch.ts";

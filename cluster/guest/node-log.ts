@@ -1,13 +1,12 @@
 /** What the programs of the nodes print, in virtual time, and what the system's patterns find in it. */
 import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import type { Verdict } from "../../core/checker.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { WALL_EPOCH } from "../../core/runtime/world.ts";
 import type { LogPatterns } from "../real/definition.ts";
-import { logsVerdict, match } from "../real/log-patterns.ts";
+import { type CheckedLog, match } from "../real/log-patterns.ts";
 import type { Machines } from "../simulated/machines.ts";
 
 /** The trace of a line. */
@@ -77,13 +76,12 @@ export class NodeLogs {
     if (fatal !== undefined) life.fatal.push(fatal);
   }
 
-  /** Without a pattern, logs are not checked. */
-  verdicts(): Verdict[] {
-    if ([...this.#patterns.values()].every(({ fatal }) => fatal === undefined)) return [];
-    const logs = [...this.#lives].flatMap(([node, lives]) =>
+  /** Undefined without a pattern, since nothing is checked then. */
+  checked(): CheckedLog[] | undefined {
+    if ([...this.#patterns.values()].every(({ fatal }) => fatal === undefined)) return undefined;
+    return [...this.#lives].flatMap(([node, lives]) =>
       lives.filter(({ excused }) => !excused).map((life) => ({ node, ...life })),
     );
-    return [logsVerdict(logs)];
   }
 
   /** As NODE.log, each line after its true time. */

@@ -50,7 +50,7 @@ export async function guestSystem(system: System, plan: Plan, watching: Watching
           }),
           systemCalls: guests.guests.hooks.systemCalls,
           bootLog: (node) => guests.logs.latest(node)?.tail,
-          verdicts: () => guests.logs.verdicts(),
+          checkedLogs: () => guests.logs.checked(),
           async run(isDone, limit) {
             const verdict = await guests.guests.hooks.run(isDone, limit);
             if (!guests.isUp) guests.guests.requireAddons();

@@ -72,12 +72,12 @@ export class Connections implements Observer {
   /** Lets the server run until it has taken what it wants of all input, and waits. */
   exchange(threads: Threads): void {
     if (this.#backlog.length > 0) threads.poll(MAIN);
-    for (let isBusy = true; isBusy; ) {
+    for (let isBusy = true; isBusy && threads.status === undefined; ) {
       for (const connection of this.#all) this.#write(connection, threads);
       const ran = threads.settle();
       isBusy = false;
       for (const connection of this.#all) {
-        const hasRun = threads.status !== undefined || ran.has(connection.owner?.pid ?? 0);
+        const hasRun = ran.has(connection.owner?.pid ?? 0);
         connection.isReadable ||= hasRun;
         if (this.#read(connection, threads)) isBusy = true;
         if (hasRun && (connection.input.length > 0 || connection.end !== undefined)) isBusy = true;
@@ -116,6 +116,8 @@ export class Connections implements Observer {
     let length = 0;
     for (let bytes = link.read(); bytes !== undefined; bytes = link.read()) {
       if (bytes === "closed") {
+        // When the main process ends, the others die at their own pace. The node's end closes all connections.
+        if (threads.status !== undefined) break;
         this.#remove(connection);
         client.closed();
         return false;

@@ -49,8 +49,11 @@ export interface TemplateBuilder {
   readonly directory: string;
   /** Rejects with UsageError, which quotes the output, unless the command exits with 0. `what` names it there. */
   run(what: string, command: Command, input?: string): Promise<void>;
-  /** Makes the server's socket reachable for this user at a TCP port of 127.0.0.1, until `use` has settled. */
-  forward(use: (port: number) => Promise<void>): Promise<void>;
+  /**
+   * Makes the server's socket reachable for this user at a TCP port of 127.0.0.1, until `use` has settled. `env` gives
+   * a Node program the same fixed date, and seeded randomness.
+   */
+  forward(use: (port: number, env: NodeJS.ProcessEnv) => Promise<void>): Promise<void>;
 }
 
 /** Keeps what cannot be deterministic out of one connection. */

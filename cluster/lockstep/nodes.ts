@@ -6,7 +6,6 @@ import type { NodeRuntime } from "../../core/runtime/runtime.ts";
 import { current } from "../guest/current.ts";
 import { MARKS } from "../guest/node-log.ts";
 import { SHUTDOWN } from "../guest/nodes.ts";
-import { logsVerdict } from "../real/log-patterns.ts";
 import type { Simulation, SimulationHooks } from "../simulated/definition.ts";
 import { ProgramCrash } from "../simulated/program-crash.ts";
 import type { LockstepSystem } from "./definition.ts";
@@ -67,7 +66,7 @@ export class LockstepNodes {
       node: (runtime) => void runtime.timer(0, () => this.#start(runtime)),
       stop: (node) => this.#stop(node),
       bootLog: (node) => this.#slots.get(node)?.log.tail,
-      verdicts: () => (system.logs?.fatal === undefined ? [] : [logsVerdict(logs)]),
+      checkedLogs: () => (system.logs?.fatal === undefined ? undefined : logs),
       close: async () => {
         for (const slot of this.#slots.values()) {
           slot.incarnation?.end();

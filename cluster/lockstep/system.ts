@@ -8,8 +8,6 @@ import type { LockstepSystem } from "./definition.ts";
 import { LockstepNodes } from "./nodes.ts";
 import { archiveOf } from "./template.ts";
 
-export { checkLockstep, LOCKSTEP_LACKS } from "./check.ts";
-
 export interface Prepared extends Installed {
   /** The file of its template. */
   readonly archive: string | undefined;

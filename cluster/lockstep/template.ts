@@ -2,15 +2,16 @@
 import { createHash, randomUUID } from "node:crypto";
 import fs from "node:fs";
 import { homedir, tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { UsageError } from "../../core/plan.ts";
-import { SECOND } from "../../core/runtime/runtime.ts";
+import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { WALL_EPOCH } from "../../core/runtime/world.ts";
 import { version } from "../../core/version.ts";
 import { quoted } from "../shell.ts";
 import type { Server, Template } from "./definition.ts";
 import { forward } from "./forward.ts";
+import { nodeEnvironment } from "./node-environment.ts";
 import { templateLibrary } from "./preload/library.ts";
 import { encodeClock, FD } from "./preload/protocol.ts";
 import { preloading, ROOT, Sandbox } from "./sandbox.ts";
@@ -57,7 +58,10 @@ async function build(server: Server, template: Template, program: string, file: 
       program,
       directory: `${ROOT}/node`,
       run: (what, command, input) => run(sandbox, what, quoted(preloading("library.so", command)), input),
-      forward: (use) => forward(sandbox.path(`node/${server.socket}`), use),
+      forward: (use) =>
+        forward(sandbox.path(`node/${server.socket}`), (port) =>
+          use(port, nodeEnvironment(dirname(file), BUILT_AT / MILLISECOND)),
+        ),
     });
     await run(sandbox, "tar", "tar --sort=name -cf ../template.tar .");
     fs.copyFileSync(sandbox.path("template.tar"), aside);

@@ -19,10 +19,15 @@ export function match(
   return found === true ? line : undefined;
 }
 
+/** What was found in the log of one node. */
+export interface CheckedLog {
+  readonly node: string;
+  readonly lines: number;
+  readonly fatal: readonly string[];
+}
+
 /** A node that panics, or finds itself in a state it holds impossible, has reported a bug. */
-export function logsVerdict(
-  logs: readonly { readonly node: string; readonly lines: number; readonly fatal: readonly string[] }[],
-): Verdict {
+export function logsVerdict(logs: readonly CheckedLog[]): Verdict {
   const lines = logs.reduce((sum, log) => sum + log.lines, 0);
   const found = logs.flatMap(({ node, fatal }) =>
     fatal.map((line) => ({ node, line, signature: template(line) })),

@@ -8,6 +8,7 @@ import type { MessageFields, MessageRecord } from "../../core/result.ts";
 import type { Network, NodeRuntime, Runtime } from "../../core/runtime/runtime.ts";
 import type { RunVerdict } from "../../core/runtime/world.ts";
 import type { ClientContext } from "../../core/system.ts";
+import type { CheckedLog } from "../real/log-patterns.ts";
 import type { SystemOfServices } from "../services/definition.ts";
 import type { Calm } from "./calm.ts";
 import type { SimulatedDisk } from "./disk.ts";
@@ -137,6 +138,8 @@ export interface SimulationHooks
   context?(context: ClientContext): ClientContext;
   /** The last lines that a node has logged, for the error if it does not boot; undefined if it has no log. */
   bootLog?(node: NodeId): readonly string[] | undefined;
+  /** What a pattern for fatal lines has found; undefined without one. All services' logs get one verdict. */
+  checkedLogs?(): readonly CheckedLog[] | undefined;
   /** The run is over. */
   close?(): Promise<void>;
 }

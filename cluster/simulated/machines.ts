@@ -9,6 +9,7 @@ import type { MessageRecord } from "../../core/result.ts";
 import { MILLISECOND, type Network, type Runtime } from "../../core/runtime/runtime.ts";
 import type { World } from "../../core/runtime/world.ts";
 import { optionsOf } from "../../core/system.ts";
+import { logsVerdict } from "../real/log-patterns.ts";
 import { type Service, serviceAt, servicesOf } from "../services/services.ts";
 import { crash } from "./async-nodes.ts";
 import { CalmTracker } from "./calm.ts";
@@ -209,6 +210,8 @@ export class Machines implements Simulation {
 
   verdicts(): readonly Verdict[] {
     const own = this.allHooks.flatMap((hooks) => hooks.verdicts?.() ?? []);
+    const logs = this.allHooks.map((hooks) => hooks.checkedLogs?.()).filter((each) => each !== undefined);
+    if (logs.length > 0) own.push(logsVerdict(logs.flat()));
     const anomalies = [...this.#violations.values()];
     if (anomalies[0] === undefined) return own;
     const reason = `${anomalies[0].name}: ${anomalies[0].explanation}`;

@@ -212,15 +212,17 @@ describe("the template", () => {
   it("is the same when it is built again, with its times and random values", async () => {
     const schema =
       "select pg_sleep(0.05); create table seeded as select now() as at, random(), gen_random_uuid()";
+    const program = `const pool = new (require("pg").Pool)({ connectionString: process.env.DATABASE_URL });
+      pool.query("insert into seeded values ($1, $2, $3)", [new Date(), Math.random(), crypto.randomUUID()]).then(() => pool.end());`;
+    const service = postgres({ schema, migrate: [process.execPath, "-e", program], migrateInputs: [] });
     const read = async (cache: string): Promise<unknown> => {
       vi.stubEnv("XDG_CACHE_HOME", join(home, cache));
-      return (
-        await simulate(postgres({ schema }), (scene) => rows(scene, "select *, at < now() from seeded"))
-      ).value;
+      return (await simulate(service, (scene) => rows(scene, "select *, at < now() from seeded"))).value;
     };
     const first = await read("other");
     expect(await read("cache")).toEqual(first);
-    expect(first).toMatchObject([[expect.any(Date), expect.any(Number), expect.any(String), true]]);
+    const row = [expect.any(Date), expect.any(Number), expect.any(String), true];
+    expect(first).toEqual([row, row]);
   });
 
   it("runs a command once for the same inputs, after the files", async () => {
@@ -252,6 +254,6 @@ describe("the template", () => {
     const error = await simulate(postgres(options), async () => {}).catch((thrown: unknown) => thrown);
     expect(error).toBeInstanceOf(UsageError);
     expect(String(error)).toMatch(message);
-    expect(readdirSync(cache, { recursive: true }).filter((name) => name !== "faultline")).toEqual([]);
+    expect(readdirSync(cache, { recursive: true }).join()).not.toContain(".tar");
   });
 });

@@ -5,8 +5,8 @@ import type { Filter, Server, TemplateBuilder } from "../../cluster/lockstep/def
 import { UsageError } from "../../core/plan.ts";
 import { digestOfInputs, migrate } from "./migrate.ts";
 import { type Script, scriptsOf } from "./migrations.ts";
-import type { PostgresOptions } from "./options.ts";
 import { binOf, flagsOf, initdb, KEEP_ALIVE_SECONDS, PORT, psql, STOP_SIGNAL, settingsOf } from "./server.ts";
+import type { ServerOptions } from "./options.ts";
 
 const SETTINGS = {
   listen_addresses: "",
@@ -36,7 +36,7 @@ const WHILE_BUILDING = {
   log_min_messages: "fatal",
 };
 
-export function lockstep(options: PostgresOptions, nodes: number): Server {
+export function lockstep(options: ServerOptions, nodes: number): Server {
   if (nodes > 1)
     throw new UsageError("a standby of PostgreSQL cannot be simulated; use --nodes 1, or --place processes");
   const scripts = scriptsOf(options);
@@ -62,7 +62,7 @@ export function lockstep(options: PostgresOptions, nodes: number): Server {
 async function build(
   builder: TemplateBuilder,
   scripts: readonly Script[],
-  options: PostgresOptions,
+  options: ServerOptions,
 ): Promise<void> {
   const { program, directory } = builder;
   if (!readFileSync(program).includes("RAND_bytes"))
@@ -88,7 +88,7 @@ async function build(
     "--file=-",
   ];
   for (const { name, sql } of scripts) await builder.run(name, client, sql);
-  if (command !== undefined) await builder.forward((port) => migrate(command, "127.0.0.1", port));
+  if (command !== undefined) await builder.forward((port, env) => migrate(command, "127.0.0.1", port, env));
   await builder.run("the stop of PostgreSQL", [...control, "stop"]);
 }
 

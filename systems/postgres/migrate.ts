@@ -6,10 +6,10 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { delimiter, join, resolve } from "node:path";
 import { quoted } from "../../cluster/shell.ts";
 import { UsageError } from "../../core/plan.ts";
-import type { PostgresOptions } from "./options.ts";
+import type { ServerOptions } from "./options.ts";
 import { DATABASE, USER } from "./server.ts";
 
-type Migrate = NonNullable<PostgresOptions["migrate"]>;
+type Migrate = NonNullable<ServerOptions["migrate"]>;
 
 /** Runs "$0", and kills all that it has started when the standard input closes: at its end, or at Faultline's. */
 const SUPERVISED =
@@ -19,10 +19,16 @@ const TIMEOUT_MS = 300_000;
 const SHOWN = 15;
 
 /** Rejects with UsageError. */
-export async function migrate(command: Migrate, host: string, port: number): Promise<void> {
+export async function migrate(
+  command: Migrate,
+  host: string,
+  port: number,
+  added: NodeJS.ProcessEnv = {},
+): Promise<void> {
   const line = typeof command === "string" ? command : quoted(command);
   const env = {
     ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("PG"))),
+    ...added,
     PATH: [resolve("node_modules/.bin"), process.env.PATH].join(delimiter),
     DATABASE_URL: `postgres://${USER}@${host}:${port}/${DATABASE}`,
     ...{ PGHOST: host, PGPORT: String(port), PGUSER: USER, PGDATABASE: DATABASE },
@@ -52,7 +58,7 @@ const REUSE = 100;
 let last: { readonly inputs: string; readonly digest: string; readonly until: number } | undefined;
 
 /** A hash of the files that the command may read. Throws UsageError. */
-export function digestOfInputs({ migrateInputs }: PostgresOptions): string {
+export function digestOfInputs({ migrateInputs }: ServerOptions): string {
   const began = performance.now();
   const inputs = JSON.stringify([process.cwd(), migrateInputs]);
   if (last?.inputs === inputs && began < last.until) return last.digest;

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { UsageError } from "../../core/plan.ts";
-import type { PostgresOptions } from "./options.ts";
+import type { ServerOptions } from "./options.ts";
 
 export interface Script {
   /** What an error calls it. */
@@ -11,12 +11,12 @@ export interface Script {
 }
 
 /** Files that undo a migration, as golang-migrate, Diesel and Flyway name them. */
-const UNDO_FILE = /(?:^|[/._-])down\.sql$|(?:^|\/)U[\d._]+__[^/]*$/i;
+const UNDO_FILE = /(?:^|[/.])down\.sql$|(?:^|\/)U[\d._]+__[^/]*$/i;
 /** Where the undoing part of a file begins, for dbmate, goose, sql-migrate and node-pg-migrate. */
 const UNDO_PART = /^\s*--\s*(?:migrate:down\b|\+(?:goose|migrate) down\b|down migration\s*$)/im;
 
 /** In the order in which they run. Throws UsageError. */
-export function scriptsOf({ schema, migrations = [] }: PostgresOptions): Script[] {
+export function scriptsOf({ schema, migrations = [] }: ServerOptions): Script[] {
   const files = [migrations].flat().flatMap((path) => reading(path, () => filesAt(path)));
   return [
     ...(schema === undefined ? [] : [{ name: "schema", sql: schema }]),
@@ -27,7 +27,9 @@ export function scriptsOf({ schema, migrations = [] }: PostgresOptions): Script[
 /** Numbers in names count by their value: V2 comes before V10. */
 function filesAt(path: string): string[] {
   if (!statSync(path).isDirectory()) return [path];
-  const key = (name: string): string => name.replace(/\d+/g, (digits) => digits.padStart(24, "0"));
+  // Flyway's version ends at "__", and 2 comes before 2.1.
+  const key = (name: string): string =>
+    name.replace(/\d+/g, (digits) => digits.padStart(24, "0")).replace("__", " ");
   const names = readdirSync(path, { recursive: true, encoding: "utf8" })
     .filter((name) => /\.sql$/i.test(name) && !UNDO_FILE.test(name) && !/(?:^|\/)\./.test(name))
     .sort((a, b) => (key(a) + a < key(b) + b ? -1 : 1));

@@ -22,3 +22,12 @@ export const PostgresOptions = z.object({
   image: z.string().min(1).default("postgres:15"),
 });
 export type PostgresOptions = z.output<typeof PostgresOptions>;
+
+/** Those that concern one server, and not the built-in clients or a standby. */
+export const ServerOptions = PostgresOptions.omit({
+  isolation: true,
+  forUpdate: true,
+  synchronous: true,
+  failoverMs: true,
+});
+export type ServerOptions = z.output<typeof ServerOptions>;

@@ -5,7 +5,7 @@ import type { Command, NodeContext, Program } from "../../cluster/real/definitio
 import { quoted } from "../../cluster/shell.ts";
 import type { Plan } from "../../core/plan.ts";
 import { scriptsOf } from "./migrations.ts";
-import type { PostgresOptions } from "./options.ts";
+import type { PostgresOptions, ServerOptions } from "./options.ts";
 
 /** Not the usual one, which a server of the machine may hold on all addresses. */
 export const PORT = 15432;
@@ -68,7 +68,7 @@ export function program(node: NodeContext<PostgresOptions>): Program {
 }
 
 /** Empty for the PATH. */
-export function binOf({ bin }: PostgresOptions): string {
+export function binOf({ bin }: ServerOptions): string {
   return bin ?? newestOfDebian();
 }
 

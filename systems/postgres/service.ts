@@ -2,12 +2,10 @@
 import { UsageError } from "../../core/plan.ts";
 import { defineService, type SharedService } from "../define.ts";
 import { type ServiceOptions, serviceOf } from "../service.ts";
-import type { PostgresOptions } from "./options.ts";
+import { ServerOptions } from "./options.ts";
 import { DATABASE, USER } from "./server.ts";
 import { acceptsSessions, migrated } from "./setup.ts";
 import { postgres as system } from "./system.ts";
-
-type Options = Pick<PostgresOptions, "schema" | "migrations" | "migrate" | "migrateInputs" | "bin" | "image">;
 
 /**
  * A PostgreSQL server. Its `url` is a connection string.
@@ -15,10 +13,11 @@ type Options = Pick<PostgresOptions, "schema" | "migrations" | "migrate" | "migr
  * @example
  * services: { db: postgres({ schema: "create table accounts (id int primary key, balance int)" }) }
  */
-export function postgres(options: ServiceOptions<Options> = {}): SharedService {
-  const { leads: _, ...service } = serviceOf<PostgresOptions>(system, options);
+export function postgres(options: ServiceOptions<ServerOptions> = {}): SharedService {
+  const { leads: _, failoverMs: __, ...service } = serviceOf<ServerOptions>(system, options);
   return defineService({
     ...service,
+    options: ServerOptions,
     url: ({ address, port }) => `postgres://${USER}@${address}:${port}/${DATABASE}`,
     setup: migrated,
     ready: acceptsSessions,

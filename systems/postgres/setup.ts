@@ -3,7 +3,7 @@ import { replies } from "../../cluster/services/probes.ts";
 import type { Runtime } from "../../core/runtime/runtime.ts";
 import type { ServiceContext } from "../../core/system.ts";
 import { migrate } from "./migrate.ts";
-import type { PostgresOptions } from "./options.ts";
+import type { ServerOptions } from "./options.ts";
 import { DATABASE, USER } from "./server.ts";
 
 /** A server that still recovers accepts the connection, and replies with an error. */
@@ -13,7 +13,7 @@ export const acceptsSessions = replies(startupMessage(), /^R/);
 const migrations = new WeakMap<Runtime, Map<string, Promise<void>>>();
 
 /** Runs the command `migrate` once. In the simulator, the template has what it did. */
-export async function migrated(context: ServiceContext<PostgresOptions>): Promise<void> {
+export async function migrated(context: ServiceContext<ServerOptions>): Promise<void> {
   const { options, network, runtime, node, address, port } = context;
   if (options.migrate === undefined || network !== undefined) return;
   await acceptsSessions(context);

@@ -27,7 +27,7 @@ const database: Database<PostgresOptions> = {
   definite,
 };
 
-export const postgres = defineSystem({
+export const postgres = defineSystem<PostgresOptions>({
   name: "postgres",
   summary: "PostgreSQL at any isolation level; a second node is a standby that is promoted",
   options: PostgresOptions,

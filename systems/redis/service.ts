@@ -3,7 +3,7 @@ import { replies } from "../../cluster/services/probes.ts";
 import { UsageError } from "../../core/plan.ts";
 import { defineService, type SharedService } from "../define.ts";
 import { type ServiceOptions, serviceOf } from "../service.ts";
-import type { RedisOptions } from "./options.ts";
+import { ServerOptions } from "./options.ts";
 import { redis as system } from "./system.ts";
 
 /**
@@ -12,10 +12,11 @@ import { redis as system } from "./system.ts";
  * @example
  * services: { cache: redis({ persistence: "none" }) }
  */
-export function redis(options: ServiceOptions<RedisOptions> = {}): SharedService {
-  const { leads: _, ...service } = serviceOf<RedisOptions>(system, { topology: "independent", ...options });
+export function redis(options: ServiceOptions<ServerOptions> = {}): SharedService {
+  const { leads: _, ...service } = serviceOf<ServerOptions>(system, { topology: "independent", ...options });
   return defineService({
     ...service,
+    options: ServerOptions,
     url: ({ address, port }) => `redis://${address}:${port}`,
     // A server that still loads its data accepts the connection, and replies with an error.
     ready: replies("PING\r\n", /^\+PONG/),

@@ -1,6 +1,6 @@
 /** Real PostgreSQL and MariaDB. Their scenarios, failover among them, are run with all others. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -63,4 +63,23 @@ it("mariadb loses money at repeatable read unless transfers lock", async () => {
     race,
   );
   expect(verdicts[0]?.anomalies).toContainEqual(expect.objectContaining({ name: "wrong total" }));
+});
+
+it("gives PostgreSQL's processes their schema and migrations, and then runs the command", async () => {
+  const home = mkdtempSync(join(tmpdir(), "faultline-migrations-"));
+  onTestFinished(() => rmSync(home, { recursive: true }));
+  writeFileSync(join(home, "1.sql"), "insert into notes values ('migrated')");
+  const program = `const pool = new (require("pg").Pool)({ connectionString: process.env.DATABASE_URL });
+    pool.query("select * from notes").then(({ rows }) => fs.appendFileSync(process.argv[1], rows[0].text)).then(() => pool.end());`;
+  const migrate = [process.execPath, "-e", program, join(home, "seen")];
+  const run = (schema: string) =>
+    runInMemory(
+      { system: "postgres", duration: 1, faults: [], postgres: { schema, migrations: home, migrate } },
+      builtins,
+    );
+  await run("create table notes (text text)");
+  expect(readFileSync(join(home, "seen"), "utf8")).toBe("migrated");
+  await expect(run("create table other ()")).rejects.toThrow(
+    /1\.sql:1: ERROR: +relation "notes" does not exist/,
+  );
 });

@@ -1,0 +1,24 @@
+import { expect, it } from "vitest";
+import { filter } from "./lockstep.ts";
+
+function message(type: string, body: string): Buffer {
+  const bytes = Buffer.from(`${type}....${body}`, "latin1");
+  bytes.writeInt32BE(4 + body.length, type.length);
+  return bytes;
+}
+
+const OPENING = [message("", "\x04\xd2\x16\x2f"), message("", "\0\x03\0\0user\0faultline\0\0")];
+
+it.each([
+  ["Q", "select * from PG_LS_WALDIR ()\0", "the function PG_LS_WALDIR"],
+  ["P", "name\0select pg_read_file($1)\0\0\0", "the function pg_read_file"],
+  ["Q", "insert into notes values ('pg_read_file(x)', $$pg_ls_dir()$$) -- pg_stat_file()\0", undefined],
+  ["B", "pg_read_file(x)", undefined],
+])("in the message %s %j it refuses %s, however the bytes are split", (type, body, refused) => {
+  const bytes = Buffer.concat([...OPENING, message("Q", "select 1\0"), message(type, body)]);
+  for (const size of [1, 7, bytes.length]) {
+    const { request } = filter();
+    const starts = Array.from({ length: Math.ceil(bytes.length / size) }, (_, i) => i * size);
+    expect(starts.map((at) => request(bytes.subarray(at, at + size))).find(Boolean)).toBe(refused);
+  }
+});
