@@ -103,6 +103,7 @@ const real = [
   "cluster/services/probes.ts",
   "cluster/processes/",
   "cluster/docker/",
+  "cluster/cpu-time.ts",
   "cluster/installation.ts",
 ];
 

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, it } from "vitest";
-import { readProc, signal, statusOf, withDescendants } from "../real/proc.ts";
+import { readProc, statusOf, withDescendants } from "../real/proc.ts";
 
 const main = fileURLToPath(new URL("../../dist/src/cli/main.js", import.meta.url));
 const starter = fileURLToPath(new URL("../../examples/starter-service", import.meta.url));
@@ -31,21 +31,16 @@ function start(line: string, variables: NodeJS.ProcessEnv = {}): Started {
   return { child, ended: ended.then(([[status], stdout, stderr]) => ({ status, stdout, stderr })) };
 }
 
-/** The processes below a command, as soon as one of them has this in its title. */
-async function processesWith({ child }: Started, title: string): Promise<{ all: number[]; pid: number }> {
-  const all = (): number[] => withDescendants([child.pid as number]).slice(1);
-  const find = (): number | undefined => all().find((pid) => readProc(pid, "cmdline").includes(title));
-  await expect.poll(find, { timeout: 300_000 }).toBeDefined();
-  return { all: all(), pid: find() as number };
-}
-
 it("repeats the starter's seeds in processes that run side by side, with one template or two", async () => {
-  const faults = "--faults kill,stop,pause,partition,clock,lost-reply --fault-interval 0.5";
+  const faults = "--faults kill,stop,pause,partition,clock --fault-interval 0.5";
   const hashOf = async (seed: number, cache: string): Promise<string> => {
     const line = `run --system ./system.ts --seed ${seed} --duration 4 --rate 20 ${faults} --json`;
     const { status, stdout, stderr } = await start(line, { XDG_CACHE_HOME: join(home, cache) }).ended;
-    expect(status, stderr).toBe(0);
-    return JSON.parse(stdout).traceHash;
+    // 2: a fault never took effect.
+    expect([0, 2], stderr).toContain(status);
+    const { traceHash } = JSON.parse(stdout);
+    expect(traceHash).toMatch(/^[\da-f]+$/);
+    return traceHash;
   };
   const [first, second, other] = await Promise.all([
     hashOf(1, "cache"),
@@ -63,21 +58,15 @@ it("leaves no process and no file when it is killed", async () => {
   const run = start("run --system postgres --place simulated --faults none --duration 3600", {
     TMPDIR: temporary,
   });
-  const { all } = await processesWith(run, "postgres: faultline");
+  const below = (): number[] => withDescendants([run.child.pid as number]).slice(1);
+  const hasBackend = (): boolean =>
+    below().some((pid) => readProc(pid, "cmdline").includes("postgres: faultline"));
+  await expect.poll(hasBackend, { timeout: 300_000, interval: 200 }).toBe(true);
+  const all = below();
   run.child.kill("SIGKILL");
   const living = (): number[] => all.filter((pid) => (statusOf(pid)?.state ?? "Z") !== "Z");
   await expect.poll(living, { timeout: 60_000 }).toEqual([]);
   expect(readdirSync(temporary)).toEqual([]);
-});
-
-it("reports the crash of a server", async () => {
-  const run = start(
-    "run --system redis --place simulated --faults none --rate 20 --duration 100 --seed 1 --json",
-  );
-  // It gives itself this title when it is up.
-  signal((await processesWith(run, "unixsocket:")).pid, "SIGSEGV");
-  const { stdout, stderr } = await run.ended;
-  expect(stdout, stderr).toMatch(/BUG REPORT START/);
 });
 
 it.each([

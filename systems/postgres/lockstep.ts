@@ -5,8 +5,8 @@ import type { Filter, Server, TemplateBuilder } from "../../cluster/lockstep/def
 import { UsageError } from "../../core/plan.ts";
 import { digestOfInputs, migrate } from "./migrate.ts";
 import { type Script, scriptsOf } from "./migrations.ts";
-import { binOf, flagsOf, initdb, KEEP_ALIVE_SECONDS, PORT, psql, STOP_SIGNAL, settingsOf } from "./server.ts";
 import type { ServerOptions } from "./options.ts";
+import { binOf, flagsOf, initdb, KEEP_ALIVE_SECONDS, PORT, psql, STOP_SIGNAL, settingsOf } from "./server.ts";
 
 const SETTINGS = {
   listen_addresses: "",

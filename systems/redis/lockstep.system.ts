@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { Redis } from "ioredis";
 import { describe, expect, it } from "vitest";
+import { readProc, signal, withDescendants } from "../../cluster/real/proc.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { NODE, type Scene, simulate } from "../testing/simulate.ts";
 import { redis } from "./service.ts";
@@ -102,6 +103,16 @@ describe("the node", () => {
       await scene.sleep(10);
     });
     expect(nodeEnds).toMatchObject([{ node: NODE, kind: "exit" }]);
+  });
+
+  it.each(["SIGSEGV", "SIGKILL"] as const)("crashes when its server gets %s", async (name) => {
+    const { nodeEnds } = await simulate(redis(), async (scene) => {
+      // It gives itself this title.
+      for (const pid of withDescendants([process.pid]))
+        if (readProc(pid, "cmdline").includes("unixsocket:")) signal(pid, name);
+      await scene.sleep(10_000);
+    });
+    expect(nodeEnds).toMatchObject([{ node: NODE, kind: "crash", reason: expect.stringContaining(name) }]);
   });
 
   it("does not hang the run in an endless script, nor spoil the next", async () => {

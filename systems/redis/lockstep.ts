@@ -18,6 +18,8 @@ export function lockstep(options: RedisOptions, nodes: number): Server {
     program: options.binary,
     args: () => lines.flatMap((line) => `--${line}`.split(" ").map((word) => (word === '""' ? "" : word))),
     socket: SOCKET,
+    // The default of tcp-keepalive.
+    keepAliveSeconds: 300,
     filter,
   };
 }
