@@ -67,7 +67,7 @@ export function problemsOf<A extends Attempt>(
   });
 }
 
-/** What is missing counts only in a read for which the system had `within` to settle. */
+/** What is missing counts only once the system has made no progress for `within`. */
 export function deliveryChecker(name: string, guarantee: Guarantee, within: Nanos): Checker {
   return {
     name,
@@ -75,7 +75,7 @@ export function deliveryChecker(name: string, guarantee: Guarantee, within: Nano
       const findings = new Findings();
       const last = lastRead(history);
       if (typeof last === "string") return { ...findings.verdict(name, 0, "writes"), reason: last };
-      const { read, quiet } = last;
+      const { read, since, quiet } = last;
       const writes = history.client.filter(({ f }) => f !== FINAL);
       const delivered = read.output as Delivered;
       const problems = problemsOf(writes, delivered, guarantee);
@@ -86,10 +86,12 @@ export function deliveryChecker(name: string, guarantee: Guarantee, within: Nano
           anomaly === "duplicate effect" || anomaly === "lost effect"
             ? `${guarantee} delivery`
             : "effects match writes",
-          [...attempts, read].flatMap(({ invokeIndex, completeIndex }) => [invokeIndex, completeIndex]),
-          () =>
-            `${explanation}${isPermanent ? "" : ` after ${seconds(quiet)} without operations or faults`}.`,
-          { id, count, ...(!isPermanent && { quietNs: quiet }) },
+          [...attempts, ...(isPermanent ? [] : [since]), read].flatMap(({ invokeIndex, completeIndex }) => [
+            invokeIndex,
+            completeIndex,
+          ]),
+          () => `${explanation}${isPermanent ? "" : `, with no progress for ${seconds(quiet)}`}.`,
+          { id, count, against: attempts[0]?.invokeIndex, ...(!isPermanent && { quietNs: quiet }) },
         );
       }
       const checked = new Set(writes.map(({ input }) => input)).size;

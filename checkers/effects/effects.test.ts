@@ -15,7 +15,10 @@ describe("delivery", () => {
   const check = (guarantee: Guarantee, state: object, time = "2s") =>
     outcome(
       deliveryChecker("jobs", guarantee, 1e9),
-      `${writes}${time} 2 invoke final\n${time} 2 ok final ${JSON.stringify(state)}`,
+      writes +
+        ["1s", time]
+          .map((at) => `${at} 2 invoke final\n${at} 2 ok final ${JSON.stringify(state)}\n`)
+          .join(""),
     );
 
   it.each([
@@ -44,8 +47,8 @@ describe("delivery", () => {
   });
 
   it("waits for a missing effect, but not for a duplicate", () => {
-    expect(check("exactly-once", { effects: ["unknown"] }, "500ms")).toBe("unknown");
-    expect(check("exactly-once", { effects: ["ok", "ok"] }, "500ms")).toBe("duplicate effect");
+    expect(check("exactly-once", { effects: ["unknown"] }, "1500ms")).toBe("unknown");
+    expect(check("exactly-once", { effects: ["ok", "ok"] }, "1500ms")).toBe("duplicate effect");
   });
 });
 

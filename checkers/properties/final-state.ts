@@ -30,7 +30,7 @@ export function finalStateChecker(property: FinalProperty, functions: Functions,
       };
       const last = lastRead(history);
       if (typeof last === "string") return verdict(0, last);
-      const { read, quiet } = last;
+      const { read, since, quiet } = last;
       const outcomes = outcomesOf(history.client, functions.all, functions.retried);
       const message = violation(property, read.output, outcomes);
       const writes = history.client.filter(({ f }) => functions.writes.includes(f));
@@ -43,13 +43,13 @@ export function finalStateChecker(property: FinalProperty, functions: Functions,
       }
       if (quiet < within) return verdict(0, tooEarly(last, within));
       const counts = functions.writes.map((f) => tally(f, outcomes[f] as Outcomes)).join("; ");
-      const witness = [...(writes.length > SHOWN_WRITES ? [] : writes), read];
+      const witness = [...(writes.length > SHOWN_WRITES ? [] : writes), since, read];
       findings.add(
         "wrong final state",
         guarantee,
         witness.flatMap(({ invokeIndex, completeIndex }) => [invokeIndex, completeIndex]),
         () =>
-          `${message && `${message}; `}after ${seconds(quiet)} without operations or faults, the state is ${shown(read.output)}${counts && ` (${counts})`}.`,
+          `${message && `${message}; `}the state is ${shown(read.output)}, with no progress for ${seconds(quiet)}${counts && ` (${counts})`}.`,
         {
           against: undefined,
           property: guarantee,

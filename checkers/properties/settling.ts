@@ -2,10 +2,11 @@
  * The reads of the end state, as far as the history shows that the system had time to settle. A shrunk script may read
  * at any moment, so nothing here relies on a generator.
  */
+import { canonical } from "../../core/history/canonical.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../core/history/history.ts";
-import type { Nanos } from "../../core/history/op.ts";
+import type { Json, Nanos } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 
 /** The function that reads the end state. */
@@ -13,7 +14,9 @@ export const FINAL = "final";
 
 export interface LastRead {
   readonly read: Operation & { readonly type: "ok" };
-  /** How long before it the last operation ended and the last fault was healed. */
+  /** The last read that returned a new state. Replicas that disagree for good return the same states by turns. */
+  readonly since: Operation;
+  /** The time between the two, in which the system made no progress: one that works off a backlog has not settled. */
   readonly quiet: Nanos;
 }
 
@@ -27,16 +30,28 @@ export function lastRead(history: History): LastRead | string {
   );
   if (lastFault !== undefined && (healed === undefined || healed.index < lastFault.index))
     return "the system did not recover from its faults, so it has no final state";
-  let [index, time] = lastFault && healed ? [healed.index, healed.time] : [-1, 0];
-  for (const { f, completeIndex, completeTime } of client)
-    if (f !== FINAL && completeIndex > index) [index, time] = [completeIndex, completeTime];
-  const read = client.findLast(({ f }) => f === FINAL);
-  if (read?.type === "ok" && read.invokeIndex > index) return { read, quiet: read.invokeTime - time };
-  return `the final state was not read${read?.error === undefined ? "" : `: ${read.error}`}`;
+  let index = lastFault && healed ? healed.index : -1;
+  for (const { f, completeIndex } of client) if (f !== FINAL) index = Math.max(index, completeIndex);
+  const reads = client.filter(({ f, invokeIndex }) => f === FINAL && invokeIndex > index);
+  const read = reads.at(-1);
+  if (read?.type !== "ok")
+    return `the final state was not read${read === undefined ? "" : `: ${read.error}`}`;
+  const seen = new Set<string>();
+  let since: Operation = read;
+  for (const each of reads) {
+    if (each.type !== "ok" || seen.has(stateKey(each.output))) continue;
+    seen.add(stateKey(each.output));
+    since = each;
+  }
+  return { read, since, quiet: Math.max(0, read.invokeTime - since.completeTime) };
+}
+
+export function stateKey(state: Json): string {
+  return JSON.stringify(canonical(state));
 }
 
 export function tooEarly({ quiet }: LastRead, within: Nanos): string {
-  return `the final state was last read after ${seconds(quiet)}, and has ${seconds(within)} to settle`;
+  return `the final state is wrong, but may still be settling: it was unchanged for ${seconds(quiet)} of the ${seconds(within)} that withinMs demands`;
 }
 
 export function seconds(nanos: Nanos): string {

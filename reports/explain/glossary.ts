@@ -46,7 +46,7 @@ const EVENT = "the event of[ {key} at] revision {revision}";
 /** By the checkers' names, from severe to mild. A title alone takes its clause from the checker's explanation. */
 const ANOMALIES: { readonly [name: string]: Wording } = {
   "duplicate effect": ["Duplicate effect", "{id} took effect {count} times"],
-  "lost effect": ["Lost effect", "{id} has no effect after {quietNs} without faults"],
+  "lost effect": ["Lost effect", "{id} has no effect after {quietNs} without progress"],
   "effect without commit": ["Effect without commit", "{id} has an effect, but no committed row"],
   "effect of a failed write": ["Effect of a failed write", "{id} has an effect, although its write failed"],
   "unexpected effect": ["Unexpected effect", "{id} has an effect, but no client asked for it"],

@@ -13,6 +13,7 @@ import { resolve } from "../../src/run/resolve.ts";
 import { defineSystem } from "../../systems/define.ts";
 import { uniqueId } from "./arguments.ts";
 import { defineWorkload } from "./define.ts";
+import { polling } from "./polling.ts";
 import accounts, { deposits } from "./testdata/system.ts";
 
 const run = () => null;
@@ -161,14 +162,16 @@ describe("the final check", () => {
   const heal = '1s nemesis invoke heal-all\n2s nemesis ok heal-all {"recovered":1}\n';
 
   it.each([
-    ["counts a retried write once", adds + final("2s", 3), "invalid"],
+    ["counts a retried write once", adds + final("1s", 3) + final("2s", 3), "invalid"],
     ["allows a write whose retry failed", adds + final("2s", 2), "valid"],
-    ["demands an acknowledged write", adds + final("2s", 0), "invalid"],
-    ["goes by the last read", adds + final("2s", 0) + final("3s", 1), "valid"],
-    ["gives the system its time", adds + final("900ms", 0), "unknown"],
-    ["counts that time from the recovery", adds + kill + heal + final("2500ms", 0), "unknown"],
-    ["fails after the recovery", adds + kill + heal + final("3s", 0), "invalid"],
-    ["needs the faults to be healed", adds + kill + final("9s", 0), "unknown"],
+    ["demands an acknowledged write", adds + final("1s", 0) + final("2s", 0), "invalid"],
+    ["goes by the last read", adds + final("1s", 0) + final("2s", 0) + final("3s", 1), "valid"],
+    ["gives the system its time", adds + final("1s", 0) + final("1900ms", 0), "unknown"],
+    ["waits while the state changes", adds + final("1s", -2) + final("5s", -1) + final("9s", 0), "unknown"],
+    ["takes old states for no change", adds + final("1s", 0) + final("2s", 3) + final("3s", 0), "invalid"],
+    ["counts from the recovery", adds + kill + final("500ms", 0) + heal + final("9s", 0), "unknown"],
+    ["fails after the recovery", adds + kill + heal + final("2s", 0) + final("3s", 0), "invalid"],
+    ["needs the faults to be healed", adds + kill + final("1s", 0) + final("9s", 0), "unknown"],
     ["needs a read after the last write", final("0s", 0) + adds, "unknown"],
     ["needs an acknowledged write", final("2s", 0), "unknown"],
   ])("%s", (_, history, validity) => expect(validityOf(workload, history)).toBe(validity));
@@ -248,5 +251,34 @@ describe("a project's own workload for a client called jobs", () => {
     const project = projectOf({ systems: [system], workloads: [own] }, "config");
     expect(workloadsFor(system, project).map(({ name }) => name)).toEqual(["none", "work"]);
     expect(connectorOf(system, own)?.({} as never)).toBe(client);
+  });
+});
+
+describe("polling", () => {
+  /** The seconds at which the state is read, if it is `stateAt` a second and holds from 100 on. */
+  const reads = (stateAt: (second: number) => number): number[] => {
+    let generator = polling({ within: 30e9, stable: 1e9, holds: (state) => Number(state) >= 100 });
+    const seconds: number[] = [];
+    for (let time = 0; ; ) {
+      const context = { time, free: [0] } as never;
+      const step = generator.next(context);
+      if (step.kind === "done") return seconds;
+      if (step.kind === "wait") time = step.until as number;
+      else {
+        seconds.push(time / 1e9);
+        generator = step.rest.update(context, {
+          type: "ok",
+          f: "final",
+          value: stateAt(time / 1e9),
+        } as never);
+      }
+    }
+  };
+
+  it("ends when the state has held, has stopped changing, or never stops", () => {
+    expect(reads(() => 100)).toEqual([0, 1]);
+    expect(reads(() => 0)).toEqual([0, 0.25, 0.75, 2.25, 6.75, 20.25, 33]);
+    expect(reads((second) => second).at(-1)).toBeGreaterThan(100);
+    expect(reads((second) => -second).length).toBeLessThan(40);
   });
 });

@@ -81,10 +81,10 @@ export type OutcomesByName<Operations extends DefinedOperations> = {
  * }
  */
 export interface FinalDefinition<Client, Operations extends DefinedOperations, State> {
-  /** Called again and again, until the checks hold or `withinMs` has passed. */
+  /** Called again and again, until the checks hold or the state has stopped changing. Leave timestamps out of it. */
   readonly read: (context: OperationContext<Client>) => State | PromiseLike<State>;
   readonly check: Checks<[state: State, operations: OutcomesByName<Operations>]>;
-  /** How long the system may take to settle; 30,000 by default. */
+  /** How long a wrong state must stay unchanged to be a violation; 30,000 by default. */
   readonly withinMs?: number;
   /** How long the checks must go on holding, so that a late duplicate is seen; 1,000 by default. */
   readonly stableMs?: number;

@@ -1,5 +1,5 @@
 /** The final phase of a defined workload: one read at a time, until the state has settled or its time is up. */
-import { FINAL } from "../../checkers/properties/settling.ts";
+import { FINAL, stateKey } from "../../checkers/properties/settling.ts";
 import type { Context, OpGenerator, Step } from "../../core/generator/generator.ts";
 import { start } from "../../core/generator/source.ts";
 import type { Json, Nanos, Op, Signature } from "../../core/history/op.ts";
@@ -18,6 +18,9 @@ interface Progress {
   readonly began?: Nanos;
   /** When the last read was invoked. */
   readonly invoked?: Nanos;
+  /** The states that were read, and when the last new one was. */
+  readonly states: readonly string[];
+  readonly changed?: Nanos;
   /** Since when every read has held. */
   readonly holdsSince?: Nanos | undefined;
   /** When the next read is due, or what else there is to do. */
@@ -27,10 +30,15 @@ interface Progress {
 }
 
 const FIRST_PAUSE: Nanos = 250 * MILLISECOND;
+/** A state that is wrong and still changes after this time is given up as unknown. */
+const LONGEST_PROGRESS: Nanos = 300 * SECOND;
 /** A script repeats the times of the reads, while the recovery before them may take longer than it did. */
 const MARGIN = 1.1;
 
-export function polling(settling: Settling, progress: Progress = { next: 0, failures: 0 }): OpGenerator {
+export function polling(
+  settling: Settling,
+  progress: Progress = { next: 0, failures: 0, states: [] },
+): OpGenerator {
   const self: OpGenerator = {
     next(context): Step<Signature> {
       const { next, began = context.time } = progress;
@@ -52,27 +60,32 @@ export function polling(settling: Settling, progress: Progress = { next: 0, fail
   return self;
 }
 
-function after(
-  { within, stable, holds, isHopeless }: Settling,
-  progress: Progress,
-  read: Op,
-  { time }: Context,
-): Progress {
-  const { began = time } = progress;
-  const deadline = began + Math.round(within * MARGIN);
-  // Pauses double, since every read is a line of the history and a step of the shrinker.
-  const later = time + Math.max(FIRST_PAUSE, time - began);
+function after(settling: Settling, before: Progress, read: Op, { time }: Context): Progress {
+  const { within, stable, holds, isHopeless } = settling;
+  const state = read.type === "ok" ? stateKey(read.value) : undefined;
+  const isNew = state !== undefined && !before.states.includes(state);
+  const progress = isNew ? { ...before, states: [...before.states, state], changed: time } : before;
+  const { began = time, changed = began, invoked = 0 } = progress;
+  const deadline = changed + Math.round(within * MARGIN);
+  // Pauses grow, since every read is a line of the history and a step of the shrinker.
+  const pause = Math.max(FIRST_PAUSE, 2 * (time - changed), Math.round((time - began) / 4));
+  const later = Math.min(time + pause, deadline);
   if (read.type !== "ok") {
     const failures = progress.failures + (time >= deadline ? 1 : 0);
-    const next = time < deadline ? Math.min(later, deadline) : time + SECOND;
-    return { ...progress, failures, next: failures < FINAL_ATTEMPTS ? next : "end" };
+    return {
+      ...progress,
+      failures,
+      next: failures >= FINAL_ATTEMPTS ? "end" : time < deadline ? later : time + SECOND,
+    };
   }
   if (holds(read.value)) {
     const { holdsSince = time } = progress;
     return { ...progress, holdsSince, next: time >= holdsSince + stable ? "end" : holdsSince + stable };
   }
   // A read that was invoked before the deadline proves nothing, however late it completes.
-  const next =
-    (progress.invoked ?? 0) >= deadline || isHopeless?.(read.value) ? "end" : Math.min(later, deadline);
-  return { ...progress, holdsSince: undefined, next };
+  const isOver =
+    (invoked >= deadline && !isNew) ||
+    changed - began > LONGEST_PROGRESS ||
+    isHopeless?.(read.value) === true;
+  return { ...progress, holdsSince: undefined, next: isOver ? "end" : later };
 }
