@@ -44,7 +44,10 @@ export function modelChecker(definition: SequentialModel, functions: Functions):
 }
 
 /** States are canonical JSON: equal ones have one key, and each step gets a copy that it may change. */
-function modelOf({ where, init, step }: SequentialModel, { writes }: Functions): Model<string, Input, Json> {
+function modelOf(
+  { where, init, key, step }: SequentialModel,
+  { writes }: Functions,
+): Model<string, Input, Json> {
   const text = (place: string, value: unknown): string => JSON.stringify(canonical(recordable(place, value)));
   return {
     name: "model",
@@ -64,8 +67,15 @@ function modelOf({ where, init, step }: SequentialModel, { writes }: Functions):
         : undefined;
     },
     observes: ({ f }) => !writes.includes(f),
-    describe: ({ f, args }, output) =>
-      `called ${called(f, args)}${output === undefined || (output === null && writes.includes(f)) ? "" : ` and got ${shown(output)}`}`,
+    describe({ f, args }, output) {
+      // Reports name the object already, and have little room.
+      const others =
+        key === undefined
+          ? args
+          : Object.fromEntries(Object.entries(fields(args)).filter(([name]) => name !== key));
+      const isSilent = output === undefined || (output === null && writes.includes(f));
+      return `ran ${called(f, others)}${isSilent ? "" : ` → ${shown(output)}`}`;
+    },
     show: (state) => shown(JSON.parse(state) as Json),
   };
 }

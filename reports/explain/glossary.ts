@@ -60,7 +60,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "wrong final state": [
     "Wrong final state",
     "{property} does not hold: {error}",
-    "{property} does not hold for {value}",
+    "{property} does not hold for the state {value}",
   ],
   "two holders at once": HOLDERS,
   "two holders at once, or a token that went back": [

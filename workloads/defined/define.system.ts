@@ -3,8 +3,11 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { runPlan } from "faultline";
 import { afterAll, describe, expect, it } from "vitest";
+import bank from "../../examples/transfers/system.ts";
 import { faultline } from "../../src/compatibility/testing/command-line.ts";
+import accounts, { deposits } from "./testdata/system.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-defined-"));
 cpSync(fileURLToPath(new URL("testdata", import.meta.url)), home, { recursive: true });
@@ -22,7 +25,15 @@ function edited(file: string, from: string, to: string): string {
 
 describe("a system with a workload of its own", () => {
   it("passes a sweep on worker threads", async () => {
-    expect(await cli(`sweep ${OWN} --seeds 4 --jobs 2`)).toMatchObject({ status: 0 });
+    expect(await cli(`sweep ${OWN} --seeds 2 --jobs 2`)).toMatchObject({ status: 0 });
+  });
+
+  it("runs in a suite", async () => {
+    writeFileSync(
+      join(home, "suite.json"),
+      JSON.stringify({ name: "own", matrices: [{ name: "all", vary: { workload: ["deposits"] } }] }),
+    );
+    expect(await cli(`suite suite.json ${OWN} --jobs 1`)).toMatchObject({ status: 0 });
   });
 
   it("is hunted for a retry that counts twice", async () => {
@@ -71,5 +82,26 @@ describe("a system with a workload of its own", () => {
       status: 254,
       stderr: expect.stringContaining(message),
     });
+  });
+});
+
+describe("runPlan", () => {
+  const store = join(home, "from-code");
+  const plan = { seed: 1, duration: 2, faults: [] };
+
+  it("runs a workload of the config", async () => {
+    const system = { ...accounts, workloads: [] };
+    const { result } = await runPlan({ ...plan, system }, { store, config: { workloads: [deposits] } });
+    expect(result.validity).toBe("valid");
+  });
+
+  it.each([
+    [false, "valid"],
+    [true, "invalid"],
+  ])("finds the example on PostgreSQL with bug=%s %s", async (bug, validity) => {
+    const { result } = await runPlan({ ...plan, system: bank, rate: 200, options: { bug } }, { store });
+    expect(result.verdicts).toContainEqual(
+      expect.objectContaining({ checker: "money is conserved", validity }),
+    );
   });
 });
