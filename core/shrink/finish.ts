@@ -6,8 +6,8 @@ import { IDLE, type Nanos } from "../history/op.ts";
 import type { ScriptedCall } from "../plan.ts";
 import type { Run } from "../runner/run.ts";
 import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
-import { withReplicas } from "../services.ts";
 import { hasSymptom, isSeen, shows } from "./failure.ts";
+import { focus } from "./focus.ts";
 import { reduce, toScript } from "./reduce.ts";
 import { operationsOf, scripted } from "./script.ts";
 import { callsOf, SEEDS, type Shrinking, THINNED, TOLERABLE } from "./shrinking.ts";
@@ -28,8 +28,8 @@ export async function finish(shrinking: Shrinking, isGiven: boolean): Promise<vo
   if (shrinking.plan.script === undefined) await toScript(shrinking);
   shrinking.needsSymptom =
     hasSymptom(shrinking.best.run.result) && (isGiven || callsOf(shrinking.plan) <= TOLERABLE);
+  if (shrinking.options.costly === true) await focus(shrinking);
   await reduce(shrinking, THINNED);
-  await dropReplicas(shrinking);
   await idleToEnd(shrinking);
   while (await substitute(shrinking)) await reduce(shrinking, THINNED);
   await thinHeals(shrinking);
@@ -51,11 +51,6 @@ async function resetOptions(shrinking: Shrinking): Promise<void> {
   const others = Object.keys(space.options(shrinking.plan)).filter((name) => !space.tunables.includes(name));
   for (const name of space.changed(shrinking.plan, others))
     await shrinking.accept(space.reset(shrinking.plan, [name]));
-}
-
-async function dropReplicas(shrinking: Shrinking): Promise<void> {
-  for (const [service, { replicas = 1 }] of Object.entries(shrinking.plan.services ?? {}))
-    if (replicas > 1) await shrinking.accept(withReplicas(shrinking.plan, service, 1));
 }
 
 /** A script ends with its last call: takes out those that are there only so that it lasts until the failure. */

@@ -83,7 +83,7 @@ async function simplify(shrinking: Shrinking): Promise<boolean> {
       i
     ];
     if (variation === undefined) break;
-    if (!(await shrinking.acceptAny(variation.plan, SEEDS))) i++;
+    if (!(await shrinking.acceptAny(variation.plan, shrinking.plan.services ? 1 : SEEDS))) i++;
   }
   return shrinking.best !== before;
 }
@@ -106,9 +106,9 @@ async function thinUnits(shrinking: Shrinking, kind: "faults" | "operations", le
   const rest: readonly Unit[] = [...(kind === "faults" ? units.operations : units.faults), idle];
   let left = units[kind].length;
   const fails = async (part: readonly Unit[]) => {
-    // A script of few calls runs quickly even with guests, and there are few parts to try.
-    const worth =
-      shrinking.options.costly === true && callsOf(shrinking.plan) > TOLERABLE ? WORTH_IF_COSTLY : WORTH;
+    // A script of few calls runs quickly even with guests, unless each run has to boot services.
+    const isQuick = callsOf(shrinking.plan) <= TOLERABLE && shrinking.plan.services === undefined;
+    const worth = shrinking.options.costly === true && !isQuick ? WORTH_IF_COSTLY : WORTH;
     const seeds = Math.ceil((worth * (left - part.length)) / left);
     if (shrinking.isOver || !(await shrinking.acceptSeeds(joined([...rest, ...part]), seeds))) return false;
     left = part.length;

@@ -15,7 +15,6 @@ import { type Space, spaceOf } from "../hunt/space.ts";
 import { type HuntSummary, huntExitCode, summarize } from "../hunt/summary.ts";
 import { isDeterministic } from "../registry.ts";
 import { resolve } from "../run/resolve.ts";
-import { isCostly } from "../run/shrunk-run.ts";
 import { type Shard, WHOLE } from "../settings/shard.ts";
 import type { CampaignDirectory } from "../store/campaign-directory.ts";
 import { CorpusDirectory } from "../store/corpus-directory.ts";
@@ -258,7 +257,7 @@ type Shrunk = Finding["stored"];
 async function shrinkAll({ findings }: HuntSummary, flags: OutputFlags): Promise<readonly Shrunk[]> {
   const whole = budgetOf(
     flags,
-    findings.some(({ plan }) => isCostly(plan, project())),
+    findings.map(({ plan }) => plan),
   );
   if (whole === 0) return [];
   const budget = flags.shrinkBudget ?? String(Math.max(LEAST_SHRINKING, Math.floor(whole / findings.length)));

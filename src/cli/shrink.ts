@@ -3,9 +3,10 @@
 import { stdout } from "node:process";
 import { Command, Option } from "commander";
 import pc from "picocolors";
-import { type Plan, UsageError } from "../../core/plan.ts";
+import { type Plan, type PlanInput, UsageError } from "../../core/plan.ts";
 import { exitCode } from "../../core/result.ts";
 import type { Failure } from "../../core/shrink/failure.ts";
+import { systemOf } from "../registry.ts";
 import { extent, isCostly, isShrinkable, scriptLines, shrinkAndStore } from "../run/shrunk-run.ts";
 import type { StoredRun } from "../run/stored-run.ts";
 import { RunDirectory } from "../store/run-directory.ts";
@@ -28,8 +29,8 @@ export interface ShrinkFlags {
   readonly shrinkBudget?: string;
 }
 
-/** CPU-seconds. Even the larger one lasts for only about a hundred runs of guests. */
-const BUDGET = { usual: 60, guests: 300 };
+/** CPU-seconds. A cluster of guests needs many seeds for each step; a service's failure hardly depends on the seed. */
+const BUDGET = { usual: 60, guests: 300, services: 30 };
 
 /** How long a failing run is shrunk. */
 export function shrinkOption(): Option {
@@ -75,7 +76,7 @@ export async function shrinkAndKeep(
   flags: ShrinkFlags,
   ignored: readonly Failure[] = [],
 ): Promise<StoredRun> {
-  const budget = budgetOf(flags, isCostly(plan, project()));
+  const budget = budgetOf(flags, [plan]);
   const status = new Status();
   const shrunk = await shrinkAndStore(
     plan,
@@ -96,8 +97,14 @@ export async function shrinkAndKeep(
 }
 
 /** Throws UsageError. */
-export function budgetOf({ shrinkBudget }: Pick<ShrinkFlags, "shrinkBudget">, costly = false): number {
-  const budget = number("--shrink-budget", shrinkBudget) ?? (costly ? BUDGET.guests : BUDGET.usual);
+export function budgetOf(
+  { shrinkBudget }: Pick<ShrinkFlags, "shrinkBudget">,
+  plans: readonly PlanInput[] = [],
+): number {
+  const costly = plans.filter((plan) => isCostly(plan, project()));
+  const ofGuests = costly.some((plan) => systemOf(plan, project()).services === undefined);
+  const usual = BUDGET[ofGuests ? "guests" : costly.length > 0 ? "services" : "usual"];
+  const budget = number("--shrink-budget", shrinkBudget) ?? usual;
   if (budget < 0)
     throw new UsageError(`--shrink-budget: ${shrinkBudget} is less than 0; give 0 to skip shrinking`);
   return budget;

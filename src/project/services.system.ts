@@ -46,7 +46,7 @@ describe("two services", () => {
 
   it("has its race found, and shrunk to one replica", async () => {
     const found = await run(
-      "--faults none --rate 200 -d 0.2 --set mistake=read-then-write --shrink-budget 600",
+      "--faults none --rate 200 -d 0.2 --set mistake=read-then-write --shrink-budget 300",
     );
     expect(found).toMatchObject({ status: 1, stdout: expect.stringContaining("counter") });
     expect(JSON.parse(latest("plan.json")).services.api.replicas).toBe(1);
