@@ -8,6 +8,8 @@ import { LIMITS, mebibytes, requireBounded, tooDeep } from "./limits.ts";
  * own complaint.
  */
 export function parseSettings(text: string, source: string, unreadable = "neither YAML nor JSON"): unknown {
+  // YAML reserves the "@" that the name of a package may begin with.
+  if (/^@[\w.-]+\/\S+$/.test(text)) return text;
   let value: unknown;
   try {
     value = text.length > LIMITS.yamlBytes ? parseLong(text, source) : parseYaml(bounded(text, source));
