@@ -117,3 +117,25 @@ describe("the bugs of libraries from npm", () => {
     expect(await cli(`${repeat} --set control=true`)).toMatchObject({ status: 0 });
   });
 });
+
+describe("the service on etcd", () => {
+  const { cli, link, latest } = folder("examples/etcd-service");
+  beforeAll(() => link("etcd3"));
+
+  it("is valid and repeats on raftkv, and the report says so", async () => {
+    const note = "raftkv stood in for etcd";
+    const { status, stdout } = await cli("run --system billing --faults partition,power -d 8 --seed 1");
+    expect({ status, stdout }).toMatchObject({ status: 0, stdout: expect.stringContaining(note) });
+    expect(JSON.parse(latest("result.json")).nondeterminism).toBeUndefined();
+    expect(latest("report.html")).toContain(note);
+  });
+
+  it.each([
+    ["watch", "every replica has every flag"],
+    ["lock", "no invoice is sent twice"],
+    ["registration", "every replica is registered"],
+  ])("has its mistake with the %s found by a blind hunt", async (bug, property) => {
+    const hunt = `hunt --system billing --set bug=${bug} --seed 1 --jobs 1 --trials 40 --budget 1h --shrink-budget 0 --no-corpus`;
+    expect(await cli(hunt)).toMatchObject({ status: 1, stdout: expect.stringContaining(`"${property}" does not hold`) });
+  });
+});

@@ -4,6 +4,7 @@ import net from "node:net";
 import tls from "node:tls";
 import { current, intercept } from "../current.ts";
 import type { EventLoop } from "../event-loop.ts";
+import type { Guest } from "../guest.ts";
 import type { Carrier } from "../stream-handle.ts";
 import { certificatesIn, type NativeContext, recordContexts } from "../tls/context.ts";
 import { TlsHandle } from "../tls/handle.ts";
@@ -50,6 +51,14 @@ export function patchTls(): void {
       args.slice(1, 3).find((arg) => typeof arg === "object"),
     );
     return real.call(tls, options, callback);
+  });
+  // A guest assigns its defaults to its own copy of the module's exports.
+  intercept(tls, "createSecureContext", (loop, [given], real) => {
+    const options: tls.SecureContextOptions = Object(given);
+    if (!("loader" in loop) || options.secureProtocol) return real.call(tls, given);
+    const own = (loop as Guest).loader.builtin("tls") as typeof tls;
+    const { minVersion = own.DEFAULT_MIN_VERSION, maxVersion = own.DEFAULT_MAX_VERSION } = options;
+    return real.call(tls, { ...options, minVersion, maxVersion });
   });
   intercept(tls, "setDefaultCACertificates", (loop, [pems]) => {
     loop.local(defaultAuthorities).pems = (pems as unknown[]).flatMap(certificatesIn).map(String);
