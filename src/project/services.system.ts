@@ -136,6 +136,9 @@ describe("the service on etcd", () => {
     ["registration", "every replica is registered"],
   ])("has its mistake with the %s found by a blind hunt", async (bug, property) => {
     const hunt = `hunt --system billing --set bug=${bug} --seed 1 --jobs 1 --trials 40 --budget 1h --shrink-budget 0 --no-corpus`;
-    expect(await cli(hunt)).toMatchObject({ status: 1, stdout: expect.stringContaining(`"${property}" does not hold`) });
+    expect(await cli(hunt)).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining(`"${property}" does not hold`),
+    });
   });
 });
