@@ -1,19 +1,11 @@
 /** Generated sequences of `net` and `dgram` calls give the same results in a guest as under plain Node on loopback. */
-import { execFile } from "node:child_process";
-import fs from "node:fs";
-import { tmpdir } from "node:os";
-import { delimiter, join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
 import fc from "fast-check";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { projectOf } from "../../src/project/config.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
 import { defineSystem } from "../../systems/define.ts";
+import { asGuest, NODES, plain, testdata } from "./testing/conformance.ts";
 
-const testdata = fileURLToPath(new URL("testdata/", import.meta.url));
-const program = join(testdata, "socket-calls.mjs");
-const nodes = [process.execPath, ...(process.env.OTHER_NODES?.split(delimiter) ?? [])];
 /** A loopback address that no other test has. */
 const HOST = `127.83.${(process.pid >> 7) % 256}.${1 + (process.pid % 128)}`;
 /** Milliseconds in which a step has settled for certain. They are virtual for a guest. */
@@ -65,11 +57,18 @@ const sequenceOf = (first: fc.Arbitrary<object>[], then: fc.Arbitrary<object>): 
     .map(([start, rest]) => [...start, ...rest]);
 
 /** For each sequence, what was seen after each of its steps. */
-async function play(command: string[], settleMs: number, sequences: object[][]): Promise<unknown[][]> {
-  const cwd = fs.mkdtempSync(join(tmpdir(), "faultline-sockets-"));
-  onTestFinished(() => fs.rmSync(cwd, { recursive: true }));
-  const [node = "", ...words] = [...command, program, HOST, String(settleMs), JSON.stringify(sequences)];
-  const { stdout } = await promisify(execFile)(node, words, { cwd, maxBuffer: Infinity });
+async function play(
+  run: typeof plain,
+  node: string,
+  settleMs: number,
+  sequences: object[][],
+): Promise<unknown[][]> {
+  const stdout = await run(node, [
+    testdata("socket-calls.mjs"),
+    HOST,
+    String(settleMs),
+    JSON.stringify(sequences),
+  ]);
   const lines = stdout.trim().split("\n");
   expect(lines).toHaveLength(sequences.length);
   return lines.map((line) => JSON.parse(line));
@@ -80,16 +79,16 @@ const kinds = [
   { kind: "dgram", sequence: sequenceOf([bind, step("bind")], datagramStep), numRuns: 80 },
 ];
 
-it.each(nodes.flatMap((node) => kinds.map((kind) => ({ ...kind, node }))))(
+it.each(NODES.flatMap((node) => kinds.map((kind) => ({ ...kind, node }))))(
   "$kind under $node",
   async ({ node, sequence, numRuns }) => {
     const sequences = fc.sample(sequence, { seed: SEED, numRuns, unbiased: true });
-    const plain = await play([node], 0, sequences);
-    const guest = await play([node, join(testdata, "as-guest.mjs")], SETTLED.guest, sequences);
+    const real = await play(plain, node, 0, sequences);
+    const guest = await play(asGuest, node, SETTLED.guest, sequences);
     for (const [i, steps] of sequences.entries()) {
-      if (JSON.stringify(guest[i]) === JSON.stringify(plain[i])) continue;
+      if (JSON.stringify(guest[i]) === JSON.stringify(real[i])) continue;
       // The kernel may not have been done when plain Node looked.
-      const [settled] = await play([node], SETTLED.plain, [steps]);
+      const [settled] = await play(plain, node, SETTLED.plain, [steps]);
       const told = (looks: unknown[] = []) => steps.map((step, j) => ({ step, seen: looks[j] }));
       expect(told(guest[i])).toEqual(told(settled));
     }
@@ -106,7 +105,7 @@ it.each([
       defaults: { place: "simulated", nodes: 2, concurrency: 2, rate: 5, duration: 10, faultInterval: 1 },
       ports: [8080],
       program: ({ name, nodes }) => ({
-        command: ["node", join(testdata, "faulty", file), name, String(nodes[0]?.address), String(hasRemedy)],
+        command: ["node", testdata(`faulty/${file}`), name, String(nodes[0]?.address), String(hasRemedy)],
       }),
       clients: { "unique-ids": ({ http }) => ({ generate: () => http.get("/") }) },
     });
