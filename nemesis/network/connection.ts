@@ -20,6 +20,8 @@ import { linksOf } from "./partition.ts";
 const HITS = [1, 1, 1, 2, 3, 8, 30];
 /** The most turns from one hit to the next: within a transaction or a retry, or some operations later. */
 const GAPS = [3, 6, 12];
+/** A shorter span often meets too few requests. */
+const LEAST_LENGTH = 500 * MILLISECOND;
 /** For a script that names none. */
 const DELAY_MS = 5_000;
 
@@ -78,6 +80,7 @@ function lost(at: Turn, summary: string, colour: string): Fault {
     summary,
     colour,
     draw: (random, options) => ({ ...drawEnds(random, options, "either"), nth: drawNth(random) }),
+    leastLength: () => LEAST_LENGTH,
     begin: async (cluster, value, random) =>
       inject(cluster, value, await resolveEnds(cluster, value, random, "either"), {
         aim: { at, nth: nthOf(value) },
@@ -95,7 +98,7 @@ const lateReply = connectionFault({
     delayMs: logUniform(random, 20, 40_000),
   }),
   // Healing releases the reply.
-  leastLength: delayOf,
+  leastLength: (value) => LEAST_LENGTH + delayOf(value),
   begin: async (cluster, value, random) =>
     inject(cluster, value, await resolveEnds(cluster, value, random, "either"), {
       aim: { at: "reply", nth: nthOf(value), delay: delayOf(value) },
@@ -110,7 +113,7 @@ const slowdown = connectionFault({
     ...drawEnds(random, options, "server"),
     delayMs: logUniform(random, 20, 5_000),
   }),
-  leastLength: delayOf,
+  leastLength: (value) => LEAST_LENGTH + delayOf(value),
   begin: async (cluster, value, random) =>
     inject(cluster, value, await resolveEnds(cluster, value, random, "server"), {
       aim: { at: "reply", delay: delayOf(value) },
@@ -130,9 +133,9 @@ const outage = connectionFault({
   async begin(cluster, value, random) {
     const ends = await resolveEnds(cluster, value, random, "server");
     const { evidence, heal } = await inject(cluster, value, ends, { refuse: true });
-    let resets = 0;
     // A reset that fails must not leave the refusal without its heal.
-    for (const pair of ends.pairs) resets += await resetBetween(cluster, pair).catch(() => 0);
+    const counts = await Promise.all(ends.pairs.map((pair) => resetBetween(cluster, pair).catch(() => 0)));
+    const resets = counts.reduce((sum, count) => sum + count, 0);
     return {
       evidence,
       async heal() {
