@@ -9,7 +9,7 @@ const defaults = { place: "simulated", duration: 8, rate: 5, faultInterval: 1 } 
 export const mailer = defineSystem({
   name: "mailer",
   options,
-  defaults: { ...defaults, faults: ["kill", "power", "lost-reply"] },
+  defaults: { ...defaults, faults: ["kill", "power"] },
   services: {
     mail: effects({ idempotency: true }),
     app: {

@@ -3,13 +3,15 @@ import { describe, expect, it } from "vitest";
 import { project } from "./testing/project.ts";
 
 const run = project();
+/** The application mostly waits for a response when it is killed. */
+const IN_DOUBT = "-f kill --target app --set mail.latencyMs=150";
 
 describe.each([
-  ["jobs", "--set workloadOptions.retries=3", "no-key", "duplicate effect"],
-  ["jobs", "--set workloadOptions.withinMs=5000", "no-retry", "lost effect"],
+  ["jobs", `${IN_DOUBT} --set workloadOptions.retries=3`, "no-key", "duplicate effect"],
+  ["jobs", "-f kill --target mail --set workloadOptions.withinMs=5000", "no-retry", "lost effect"],
   [
     "outbox",
-    "-w outbox -f kill --target app --set workloadOptions.withinMs=5000 --set mail.latencyMs=150",
+    `${IN_DOUBT} -w outbox --set workloadOptions.withinMs=5000`,
     "send-first",
     "effect without commit",
   ],
@@ -33,7 +35,7 @@ describe("an effects service", () => {
   });
 
   it("ignores idempotency keys unless it is asked to honour them", async () => {
-    expect(await run("-f lost-reply --set mail.idempotency=false")).toMatchObject({
+    expect(await run(`${IN_DOUBT} --set mail.idempotency=false`)).toMatchObject({
       status: 1,
       stdout: expect.stringContaining("duplicate effect"),
     });
