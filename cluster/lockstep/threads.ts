@@ -213,7 +213,7 @@ export class Threads {
         else this.#alarms.delete(pid);
         break;
       case REPORT.killed:
-        // The main process is the only one whose death needs no parent.
+        // SIGKILL cannot be blocked, so its target ends without a report.
         if (second !== SIGKILL) this.#signalled(Math.abs(first), second);
         else if (Math.abs(first) === MAIN) while (this.status === undefined) this.#receive(MAIN);
         else this.#ended(Math.abs(first));
