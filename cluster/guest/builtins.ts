@@ -8,6 +8,7 @@ import { createRequire } from "node:module";
 import util from "node:util";
 import v8 from "node:v8";
 import vm from "node:vm";
+import { childProcessOf, clusterOf } from "./children/modules.ts";
 import type { Method } from "./current.ts";
 import { createFs } from "./fs/index.ts";
 import type { Guest } from "./guest.ts";
@@ -24,7 +25,7 @@ const COMPARISONS = ["deepStrictEqual", "notDeepStrictEqual", "partialDeepStrict
 /** They compute, or are patched in place. */
 const PLAIN = new Set(
   `_http_agent _http_client _http_common _http_incoming _http_outgoing _http_server _stream_duplex _stream_passthrough
-  _stream_readable _stream_transform _stream_writable buffer child_process constants dgram diagnostics_channel dns
+  _stream_readable _stream_transform _stream_writable buffer constants dgram diagnostics_channel dns
   dns/promises events http2 https net punycode querystring readline readline/promises stream stream/consumers
   stream/promises stream/web string_decoder timers timers/promises tls util/types zlib`.split(/\s+/),
 );
@@ -32,7 +33,6 @@ const PLAIN = new Set(
 /** What replaces exports of Node's module. */
 const CHANGED: { readonly [name: string]: (guest: Guest) => object } = {
   async_hooks: (guest) => refusing(guest, "async_hooks", ["createHook"], "use AsyncLocalStorage"),
-  cluster: (guest) => refusing(guest, "cluster", ["fork", "setupPrimary", "setupMaster"], ONE_THREAD),
   crypto: () => ({ getRandomValues }),
   http: (guest) => ({
     get globalAgent() {
@@ -84,6 +84,8 @@ const CHANGED: { readonly [name: string]: (guest: Guest) => object } = {
 const REPLACED: { readonly [name: string]: (guest: Guest) => unknown } = {
   assert: (guest) => guest.local(assertOf),
   "assert/strict": (guest) => Reflect.get(guest.local(assertOf), "strict"),
+  child_process: childProcessOf,
+  cluster: clusterOf,
   console: (guest) => guest.globals.console,
   fs: (guest) => guest.local(createFs).fs,
   "fs/promises": (guest) => guest.local(createFs).promises,

@@ -45,6 +45,12 @@ export function runnerOf(specifier: string): Runner | undefined {
   return HOOKS.find(([pattern]) => pattern.test(specifier))?.[1];
 }
 
+/** `process.execArgv`. A runner adds its hooks there, so that forked children have them too. */
+export function execArgvOf({ options, runner }: NodeCommand): string[] {
+  if (runner === undefined || options.some((option) => runnerOf(option.replace(/^--[\w-]+=/, "")))) return [...options];
+  return [...(runner === "tsx" ? ["--import", "tsx"] : ["--require", "ts-node/register"]), ...options];
+}
+
 /** Whether a command starts Node, and so can be a guest. */
 export function isNodeCommand(command: readonly (string | number)[]): boolean {
   return programOf(command) !== undefined;

@@ -9,6 +9,9 @@ import { UsageError } from "../../core/plan.ts";
 import type { SimulatedDisk } from "../simulated/disk.ts";
 import type { ProgramCrash } from "../simulated/program-crash.ts";
 import { builtinOf, defineGlobals } from "./builtins.ts";
+import { joinParent } from "./children/modules.ts";
+import { PipeHandle } from "./children/pipe.ts";
+import { type Parentage, type ProcessTable, terminates } from "./children/table.ts";
 import { type NodeCommand, parseCommand } from "./command.ts";
 import { EventLoop, type LoopRuntime, type Surroundings } from "./event-loop.ts";
 import { ASSERTION_DIRECTORY } from "./fs/devices.ts";
@@ -16,7 +19,7 @@ import type { SocketFiles } from "./fs/sockets.ts";
 import { fileSystemOf } from "./fs/system.ts";
 import { Loader } from "./modules/loader.ts";
 import type { Sources } from "./modules/sources.ts";
-import { createProcess, type GuestProcess, terminates } from "./process.ts";
+import { createProcess, type GuestProcess } from "./process.ts";
 import { Realm } from "./realm.ts";
 import { crashOf, placeOf } from "./stack.ts";
 
@@ -26,6 +29,8 @@ export interface GuestProgram {
   readonly env?: { readonly [name: string]: string | number } | undefined;
   /** The node's directory by default. */
   readonly cwd?: string | undefined;
+  /** Of a child process, whose environment is `env` alone. */
+  readonly parentage?: Parentage;
 }
 
 /** Where a guest runs. */
@@ -35,6 +40,8 @@ export interface GuestHost {
   /** The absolute path at which the disk is mounted. */
   readonly directory: string;
   readonly sources: Sources;
+  readonly processes: ProcessTable;
+  readonly pid: number;
   /** As `RealSystem.syncsDirectories`. */
   readonly syncsDirectories: boolean;
   /** Takes lines of assertions, as Antithesis's SDKs write them. */
@@ -68,6 +75,11 @@ export class Guest extends EventLoop {
   readonly syncsDirectories: boolean;
   readonly asserted: GuestHost["asserted"];
   readonly command: NodeCommand;
+  readonly processes: ProcessTable;
+  readonly parentage: Parentage | undefined;
+  /** The pipes that it has inherited, by descriptor. */
+  readonly pipes: readonly (PipeHandle | undefined)[];
+  readonly handlers: GuestHandlers;
   readonly realm = new Realm(() => this.random());
   readonly process: GuestProcess;
   readonly console: Console;
@@ -79,7 +91,6 @@ export class Guest extends EventLoop {
     write: (data: string | Uint8Array): void => this.#post(() => this.process.stdin.push(data)),
     end: (): void => this.#post(() => this.process.stdin.push(null)),
   };
-  readonly #handlers: GuestHandlers;
   readonly #outputs = [1, 2].map(() => ({ decoder: new StringDecoder(), partial: "" }));
   /** Callbacks that have to wait, in order. */
   readonly #backlog: (() => void)[] = [];
@@ -95,21 +106,26 @@ export class Guest extends EventLoop {
     this.asserted = host.asserted;
     this.cwd = program.cwd ?? host.directory;
     this.command = parseCommand(program.command);
-    this.#handlers = handlers;
+    this.handlers = handlers;
+    this.processes = host.processes;
+    this.parentage = program.parentage;
+    this.pipes = program.parentage?.pipes.map((end) => end && new PipeHandle(this).attach(end)) ?? [];
     this.loader = new Loader(this, host.sources, (name) => builtinOf(this, name));
-    this.process = createProcess(this, { ...sdkEnvironment(ASSERTION_DIRECTORY), ...program.env });
+    const usual = { PATH: "/usr/bin:/bin", HOME: this.directory, PWD: this.cwd, ...sdkEnvironment(ASSERTION_DIRECTORY) };
+    this.process = createProcess(this, host.pid, { ...(this.parentage ? {} : usual), ...program.env });
     this.console = new Console({
       stdout: this.process.stdout,
       stderr: this.process.stderr,
-      ignoreErrors: false,
+      ignoreErrors: this.pipes.length > 0,
       colorMode: false,
     });
     defineGlobals(this);
-    this.#post(() =>
+    this.#post(() => {
+      if (this.parentage !== undefined) joinParent(this);
       this.loader.runMain(() => {
         this.#loading = false;
-      }),
-    );
+      });
+    });
   }
 
   override get globals(): typeof globalThis {
@@ -139,12 +155,14 @@ export class Guest extends EventLoop {
 
   /** Writes to the standard output (1) or the standard error (2). */
   print(descriptor: 1 | 2, data: string | Uint8Array): void {
+    const pipe = this.pipes[descriptor];
+    if (pipe !== undefined) return void pipe.end?.send(Buffer.from(data));
     const output = this.#outputs[descriptor - 1];
     if (output === undefined) return;
     const lines = (typeof data === "string" ? data : output.decoder.write(data)).split("\n");
     lines[0] = output.partial + lines[0];
     output.partial = lines.pop() as string;
-    for (const line of lines) if (this.alive) this.#handlers[descriptor === 1 ? "stdout" : "stderr"](line);
+    for (const line of lines) if (this.alive) this.handlers[descriptor === 1 ? "stdout" : "stderr"](line);
   }
 
   /** `process.exit`. */
@@ -195,8 +213,9 @@ export class Guest extends EventLoop {
     });
   }
 
-  /** Ends the run without a verdict: the program cannot even be loaded. */
+  /** Ends the run without a verdict: the program cannot even be loaded. A child only fails, for its parent to see. */
   cannotStart(why: string): void {
+    if (this.parentage !== undefined) return;
     this.surroundings.scheduler.abort(new UsageError(`the program of ${this.runtime.node} ${why}`));
   }
 
@@ -255,6 +274,6 @@ export class Guest extends EventLoop {
     const addon = end.crash === undefined && end.code ? this.loader.addons.causeOfExit() : undefined;
     if (addon !== undefined) this.surroundings.scheduler.abort(addon);
     this.end();
-    this.#handlers.ended(end);
+    this.handlers.ended(end);
   }
 }

@@ -436,6 +436,43 @@ describe("a native addon", () => {
   });
 });
 
+describe("child processes", () => {
+  const source = `const cluster = require("cluster");
+    if (cluster.isPrimary) for (const _ of [1, 2]) cluster.fork();
+    else setInterval(() => console.log(Math.floor(performance.now() / 1000), process.pid, Math.random()), 2000);`;
+  const seconds = (lines) => lines.map((line) => Number(line.split(" ")[1]));
+
+  it("repeat, each with a pid and random numbers of its own", async () => {
+    const [first, second] = [await play(source, { seconds: 2 }), await play(source, { seconds: 2 })];
+    expect(second).toEqual(first);
+    expect(new Set(first.lines.flatMap((line) => line.split(" ").slice(2))).size).toBe(4);
+  });
+
+  it("pause with their node", async () => {
+    const during = async ({ can, sleep }) => {
+      await can.processes.pause("n1");
+      await sleep(4.5);
+      await can.processes.resume("n1");
+    };
+    expect(seconds((await play(source, { seconds: 1, during })).lines)).toEqual([5, 5]);
+  });
+
+  it.each(["kill", "power"])("end with their node: %s", async (fault) => {
+    const during = async ({ can, sleep }) => {
+      await sleep(2);
+      await (fault === "kill" ? can.processes.kill("n1") : can.power.off("n1"));
+    };
+    expect(seconds((await play(source, { seconds: 10, during })).lines)).toEqual([2, 2]);
+  });
+
+  it("cannot share a UDP socket", async () => {
+    const udp = `const cluster = require("cluster");
+      if (cluster.isPrimary) cluster.fork();
+      else require("dgram").createSocket("udp4").bind(53);`;
+    await expect(play(udp)).rejects.toThrow(/uses a UDP socket that workers of cluster share/);
+  });
+});
+
 describe("what is not simulated", () => {
   it.each([
     [
@@ -446,7 +483,17 @@ describe("what is not simulated", () => {
       'new (require("worker_threads").Worker)("", { eval: true })',
       /uses worker_threads\.Worker, .*main thread/,
     ],
-    ['require("cluster").fork()', /uses cluster\.fork/],
+    ['require("child_process").spawn("git", ["log"])', /uses the program git as a child process/],
+    ['require("child_process").exec("node a.js | wc")', /uses a shell for "node a\.js \| wc"/],
+    ['require("child_process").fork("a.js", { stdio: [0, 1, 2, "ipc", "pipe"] })', /uses descriptor 4 of/],
+    [
+      'require("child_process").fork("a.js", { stdio: [0, require("fs").openSync("log", "w"), 2, "ipc"] })',
+      /uses a file or a socket as a standard stream/,
+    ],
+    [
+      'require("child_process").fork("a.js").send("", require("net").createServer().listen(80))',
+      /uses sending a socket or a server/,
+    ],
     ['require("tls").connect(443, "n1", { pskCallback() {} })', /uses the option pskCallback of tls, /],
     ['require("dns").resolveSrv("n1", () => {})', /uses dns\.resolveSrv/],
     ['require("crypto").generateKeyPairSync("dsa")', /uses crypto\.generateKeyPair for dsa/],

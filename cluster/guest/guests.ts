@@ -12,6 +12,7 @@ import { Machines } from "../simulated/machines.ts";
 import { CLIENTS } from "../simulated/network.ts";
 import { ENDLESS_LOOP, ProgramCrash } from "../simulated/program-crash.ts";
 import { Addresses, directoryOf } from "./addresses.ts";
+import { ProcessTable } from "./children/table.ts";
 import { parseCommand } from "./command.ts";
 import { EventLoop, type LoopRuntime, type Surroundings } from "./event-loop.ts";
 import { Guest, type GuestEnd, type GuestHandlers, type GuestHost, type GuestProgram } from "./guest.ts";
@@ -49,6 +50,7 @@ export class Guests {
   readonly #sources: Sources;
   readonly #syncsDirectories: boolean;
   readonly #living = new Set<Guest>();
+  readonly #tables = new WeakMap<LoopRuntime, ProcessTable>();
   #clients: EventLoop | undefined;
   #tools = 0;
   /** An endless loop has ended the run. */
@@ -123,8 +125,18 @@ export class Guests {
   }
 
   #spawn(runtime: LoopRuntime, disk: SimulatedDisk, program: GuestProgram, handlers: GuestHandlers): Guest {
+    const processes: ProcessTable =
+      this.#tables.get(runtime) ??
+      new ProcessTable(runtime, (own, ...rest) => this.#start(processes, own, disk, ...rest));
+    this.#tables.set(runtime, processes);
+    return this.#start(processes, runtime, disk, program, handlers);
+  }
+
+  #start(processes: ProcessTable, runtime: LoopRuntime, disk: SimulatedDisk, program: GuestProgram, handlers: GuestHandlers): Guest {
     const { world } = this.machines;
     const host: GuestHost = {
+      processes,
+      pid: processes.newPid(),
       runtime,
       disk,
       directory: directoryOf(runtime.node),
@@ -141,6 +153,7 @@ export class Guests {
       },
     });
     this.#living.add(guest);
+    processes.add(guest);
     return guest;
   }
 

@@ -15,6 +15,7 @@ interface Internals {
 export interface Substitutes {
   module?(id: string): unknown;
   binding?(name: string): unknown;
+  readonly process?: object;
 }
 
 interface Remote {
@@ -33,6 +34,7 @@ interface Property {
 
 const PARAMETERS = ["exports", "require", "module", "process", "internalBinding", "primordials"];
 const HANDOVER = "faultline.internals";
+const compiled = new Map<string, ReturnType<typeof compileFunction>>();
 let found: Internals | undefined;
 
 export function internalModule<Exports>(id: string): Exports {
@@ -50,11 +52,13 @@ export function copyOfModule<Exports>(id: string, substitutes: Substitutes): Exp
   found ??= find();
   const { natives } = internalBinding<{ readonly natives: { readonly [id: string]: string } }>("builtins");
   const module = { exports: {} };
-  compileFunction(natives[id] as string, PARAMETERS, { filename: `node:${id}` })(
+  const body = compiled.get(id) ?? compileFunction(natives[id] as string, PARAMETERS, { filename: `node:${id}` });
+  compiled.set(id, body);
+  body(
     module.exports,
     (name: string) => substitutes.module?.(name) ?? internalModule(name),
     module,
-    process,
+    substitutes.process ?? process,
     (name: string) => substitutes.binding?.(name) ?? internalBinding(name),
     found.primordials,
   );

@@ -124,7 +124,8 @@ export class GuestNodes {
     if (own.stopped === undefined && this.#supervise(node)) life.excused = true;
     if (end.crash !== undefined && !life.excused) return void host.crash(end.crash);
     if (own.stopped !== undefined) {
-      if (!own.guests.some(({ alive }) => alive)) host.kill();
+      if (!own.guests.some(({ alive }) => alive))
+        own.guests[0]?.processes.drain(own.guests, own.launch.stopSignal, () => host.kill());
       return;
     }
     const words = end.crash?.message ?? life.fatal.at(-1) ?? life.tail.at(-1) ?? "it logged nothing";
@@ -169,7 +170,8 @@ export class GuestNodes {
         machines.runtime.timer(0, resolve);
       };
       machines.resume(node);
-      for (const guest of own.guests) guest.signal(own.launch.stopSignal);
+      for (const leader of own.guests)
+        for (const guest of leader.processes.find(leader, -leader.process.pid)) guest.signal(own.launch.stopSignal);
     });
   }
 

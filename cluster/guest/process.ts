@@ -5,6 +5,9 @@ import { constants } from "node:os";
 import { resolve } from "node:path";
 import { Readable, Writable } from "node:stream";
 import { types } from "node:util";
+import { standardStream } from "./children/pipe.ts";
+import { sendSignal, signalName } from "./children/table.ts";
+import { execArgvOf } from "./command.ts";
 import { loadEnvFile } from "./environment.ts";
 import { modeOf } from "./fs/arguments.ts";
 import { directoryAt } from "./fs/system.ts";
@@ -28,32 +31,28 @@ const SHARED = [
   ...["allowedNodeEnvironmentFlags", "hrtime", "uptime"],
 ];
 const REFUSED = ["execve", "setUncaughtExceptionCaptureCallback"];
-const IGNORED_SIGNALS = ["SIGCHLD", "SIGCONT", "SIGPIPE", "SIGURG", "SIGWINCH", "SIGUSR1"];
 const MEMORY = { rss: 64e6, heapTotal: 32e6, heapUsed: 16e6, external: 2e6, arrayBuffers: 1e6 };
 export const USER = 1000;
 
-/** Whether a signal ends a process that has no handler for it. */
-export function terminates(signal: string): boolean {
-  return !IGNORED_SIGNALS.includes(signal);
-}
-
-export function createProcess(guest: Guest, env: { readonly [name: string]: string | number }): GuestProcess {
-  const { command, runtime, directory } = guest;
-  const pid = 100 + runtime.random.fork("pid").below(30_000);
+export function createProcess(guest: Guest, pid: number, env: { readonly [name: string]: string | number }): GuestProcess {
+  const { command } = guest;
+  const parent = guest.parentage?.parent;
   const main = "file" in command.main ? [resolve(guest.cwd, command.main.file)] : [];
   const own = new EventEmitter();
   for (const name of SHARED) Reflect.set(own, name, Reflect.get(process, name));
   for (const name of REFUSED) Reflect.set(own, name, () => guest.refuse(`process.${name}`, REPLACE));
   for (const name of ["getuid", "geteuid", "getgid", "getegid"]) Reflect.set(own, name, () => USER);
+  Object.defineProperty(own, "ppid", { get: () => (parent?.alive ? parent.process.pid : 1), enumerable: true, configurable: true });
+  // By it, `fork` knows what to leave out of `execArgv`.
+  if ("source" in command.main) Reflect.set(own, "_eval", command.main.source);
   return Object.assign(own, {
     [Symbol.toStringTag]: "process",
     title: "node",
     pid,
-    ppid: 1,
     argv0: "node",
     argv: guest.adopt([process.execPath, ...main, ...command.args]),
-    execArgv: guest.adopt([...command.options]),
-    env: environment(guest, { PATH: "/usr/bin:/bin", HOME: directory, PWD: guest.cwd, ...env }),
+    execArgv: guest.adopt(execArgvOf(command)),
+    env: environment(guest, env),
     exitCode: undefined,
     stdin: input(guest),
     stdout: output(guest, 1),
@@ -109,6 +108,7 @@ function environment(
 }
 
 function input(guest: Guest): Readable {
+  if (guest.pipes[0] !== undefined) return standardStream(guest.pipes[0], 0);
   let held = true;
   const stream = Object.assign(new Readable({ read() {} }), {
     fd: 0,
@@ -125,6 +125,7 @@ function input(guest: Guest): Readable {
 }
 
 function output(guest: Guest, fd: 1 | 2): Writable {
+  if (guest.pipes[fd] !== undefined) return standardStream(guest.pipes[fd], fd);
   const stream = new Writable({
     decodeStrings: false,
     write(data: string | Buffer, encoding, done) {
@@ -136,22 +137,19 @@ function output(guest: Guest, fd: 1 | 2): Writable {
   return Object.assign(stream, { fd, _isStdio: true });
 }
 
-/** A guest sees no other process. */
+/** A guest sees the processes of its node. */
 function kill(guest: Guest, pid: number, signal: string | number): true {
-  if (Number(pid) !== guest.process.pid) {
+  const targets = guest.processes.find(guest, Number(pid));
+  if (targets.length === 0) {
     const fields = { errno: -constants.errno.ESRCH, code: "ESRCH", syscall: "kill" };
     throw guest.adopt(Object.assign(new Error("kill ESRCH"), fields));
   }
   if (signal === 0) return true;
-  const [name] = Object.entries(constants.signals).find((entry) => entry.includes(signal)) ?? [];
+  const name = signalName(signal);
   if (name === undefined) throw guest.adopt(new TypeError(`Unknown signal: ${signal}`));
-  if (name === "SIGSTOP") guest.refuse("SIGSTOP", "use the fault pause");
-  if (name !== "SIGKILL" && (guest.process.listenerCount(name) > 0 || !terminates(name))) {
-    guest.signal(name);
-    return true;
-  }
-  guest.terminate(name);
-  return guest.exit(undefined);
+  for (const target of targets) if (target !== guest) sendSignal(guest, target, name);
+  if (targets.includes(guest)) sendSignal(guest, guest, name);
+  return guest.alive || guest.exit(undefined);
 }
 
 function warn(guest: Guest, given: string | Error, type: unknown, code: unknown): void {

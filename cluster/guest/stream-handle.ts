@@ -29,6 +29,11 @@ export abstract class StreamHandle {
   /** Returns a status. Unless that is an error, the request completes in a later callback. */
   protected abstract write(request: StreamRequest, bytes: Buffer): number;
 
+  /** Whether the last write is still to complete. If not, its request gets no callback. */
+  protected get isWriting(): boolean {
+    return true;
+  }
+
   getAsyncId(): number {
     return 0;
   }
@@ -38,7 +43,7 @@ export abstract class StreamHandle {
     const status = this.write(request, Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
     this.bytesWritten += bytes.length;
     streamWrap.streamBaseState[streamWrap.kBytesWritten] = bytes.length;
-    streamWrap.streamBaseState[streamWrap.kLastWriteWasAsync] = 1;
+    streamWrap.streamBaseState[streamWrap.kLastWriteWasAsync] = Number(this.isWriting);
     return status;
   }
 

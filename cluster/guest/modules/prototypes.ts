@@ -12,7 +12,7 @@ interface Slot {
 }
 
 /** The modules whose classes are worth instrumenting. */
-const INSTRUMENTED = /^(events|stream|net|tls|dgram|dns|https?|http2|child_process|worker_threads)$/;
+const INSTRUMENTED = /^(events|stream|net|tls|dgram|dns|https?|http2|worker_threads)$/;
 const slots = new Map<object, Map<PropertyKey, Slot>>();
 const known = new Set<string>();
 

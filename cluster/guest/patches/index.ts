@@ -1,5 +1,6 @@
 /** Patches Node's modules, once for a thread, when its first guests are about to run. */
 import { syncBuiltinESMExports } from "node:module";
+import { patchCluster } from "../children/modules.ts";
 import { intercept } from "../current.ts";
 import { patchChannels } from "./channels.ts";
 import { patchClocks } from "./clocks.ts";
@@ -32,6 +33,7 @@ export function patchNode(): void {
   patchDns();
   patchNet();
   patchDgram();
+  patchCluster();
   patchHttp();
   patchHttp2();
   patchTls();

@@ -81,6 +81,8 @@ function patchListening(): void {
   intercept(net.Server.prototype as NodeServer, "_listen2", function (loop, args, real) {
     const [address, port, , , descriptor] = args as [string | null, number | null, number, number, unknown];
     if (typeof descriptor === "number") loop.refuse("a server on a file descriptor", "listen on a port");
+    // A worker of a cluster has got its handle from the primary.
+    if (this._handle) return real.apply(this, args);
     const handle = new ServerHandle(loop);
     const code = handle.open(address, port ?? 0);
     if (code === undefined) {

@@ -13,7 +13,7 @@ const REFUSED: readonly [module: string, owner: object, functions: readonly stri
     "child_process",
     childProcess,
     ["spawn", "spawnSync", "fork", "exec", "execSync", "execFile", "execFileSync"],
-    `list other Node programs in the program's commands, or ${REPLACE}`,
+    "only guests can start processes; start it before the run, or use --place processes",
   ],
   ["child_process", childProcess.ChildProcess.prototype, ["spawn"], REPLACE],
   ["net", net, ["_createServerHandle"], REPLACE],

@@ -1,10 +1,25 @@
 /** What stands in for libuv's handle under Node's own `net.Server`. */
-import { type Code, NetworkHandle, TCP, TcpHandle } from "./tcp.ts";
+import type { Connection, ConnectionHandlers } from "../../../core/runtime/runtime.ts";
+import type { EventLoop } from "../event-loop.ts";
+import { type Code, type Name, NetworkHandle, type Segment, TCP, TcpHandle } from "./tcp.ts";
 import { type Bound, filesFor, unixPort } from "./unix.ts";
+
+/** A new connection: the handle that Node gets, and what takes its events. */
+export interface Admission {
+  readonly client: { close(): void };
+  readonly handlers: ConnectionHandlers<Segment>;
+}
+
+function admit(loop: EventLoop, connection: Connection<Segment>, server: Name | undefined): Admission {
+  const client = new TcpHandle(loop);
+  return { client, handlers: client.accept(connection, server) };
+}
 
 export class ServerHandle extends NetworkHandle {
   /** Set by Node. */
-  onconnection: ((error: number, client: TcpHandle) => void) | undefined;
+  onconnection: ((error: number, client: Admission["client"]) => void) | undefined;
+  /** The primary of a cluster replaces it. */
+  admit = admit;
   #port: string | undefined;
   /** Of a Unix socket. */
   #path: string | undefined;
@@ -22,8 +37,7 @@ export class ServerHandle extends NetworkHandle {
     addresses.opened(runtime.node, name);
     this.loop.handles.add(this);
     runtime.network.listen(name, TCP, (connection) => {
-      const client = new TcpHandle(this.loop);
-      const handlers = client.accept(connection, this.local);
+      const { client, handlers } = this.admit(this.loop, connection, this.local);
       this.loop.run(() => (this.#port === undefined ? client.close() : this.onconnection?.(0, client)));
       return handlers;
     });
