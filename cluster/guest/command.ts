@@ -47,7 +47,8 @@ export function runnerOf(specifier: string): Runner | undefined {
 
 /** `process.execArgv`. A runner adds its hooks there, so that forked children have them too. */
 export function execArgvOf({ options, runner }: NodeCommand): string[] {
-  if (runner === undefined || options.some((option) => runnerOf(option.replace(/^--[\w-]+=/, "")))) return [...options];
+  if (runner === undefined || options.some((option) => runnerOf(option.replace(/^--[\w-]+=/, ""))))
+    return [...options];
   return [...(runner === "tsx" ? ["--import", "tsx"] : ["--require", "ts-node/register"]), ...options];
 }
 

@@ -111,7 +111,12 @@ export class Guest extends EventLoop {
     this.parentage = program.parentage;
     this.pipes = program.parentage?.pipes.map((end) => end && new PipeHandle(this).attach(end)) ?? [];
     this.loader = new Loader(this, host.sources, (name) => builtinOf(this, name));
-    const usual = { PATH: "/usr/bin:/bin", HOME: this.directory, PWD: this.cwd, ...sdkEnvironment(ASSERTION_DIRECTORY) };
+    const usual = {
+      PATH: "/usr/bin:/bin",
+      HOME: this.directory,
+      PWD: this.cwd,
+      ...sdkEnvironment(ASSERTION_DIRECTORY),
+    };
     this.process = createProcess(this, host.pid, { ...(this.parentage ? {} : usual), ...program.env });
     this.console = new Console({
       stdout: this.process.stdout,

@@ -126,6 +126,34 @@ it("runs a YAML system with its client, and shows the stack and the log of a cra
   expect(readFileSync(join(home, "store/latest/report.html"), "utf8")).toContain("at answer (server.cjs:4:");
 });
 
+it("runs the workers of a cluster under faults, and finds that each counts by itself", async () => {
+  const clustered = (body) => ({
+    "worker.cjs": SERVER.replace("BODY", body),
+    "server.cjs": `const cluster = require("cluster");
+      cluster.setupPrimary({ exec: __dirname + "/worker.cjs" });
+      for (const _ of [1, 2]) cluster.fork();`,
+  });
+  const words = ["--seed", "1", "--concurrency", "2", "--shrink-budget", "0"];
+  expect((await counter("", clustered("")).command("run", ...words)).status).toBe(1);
+  const { command } = counter("", clustered("return crypto.randomUUID();"));
+  const faults = ["--faults", "kill,stop,pause,power", "--fault-interval", "0.5s", "--duration", "8s"];
+  const { status, stdout } = await command("run", ...words, ...faults);
+  expect([status, stdout]).toEqual([0, expect.not.stringContaining("nondeterminism")]);
+});
+
+it("stops a node's children with it, and waits for them", async () => {
+  const { home, command } = counter("", {
+    "server.cjs": `${SERVER.replace("BODY", "return crypto.randomUUID();")}
+      for (const detached of [false, true])
+        require("child_process").fork(__dirname + "/child.cjs", [String(detached)], { detached });`,
+    "child.cjs": `setInterval(() => {}, 1000);
+      process.on("SIGTERM", () => setTimeout(() => (console.log("drained", process.argv[2]), process.exit()), 50));`,
+  });
+  await command("run", "--seed", "1", "--faults", "stop", "--fault-interval", "0.5s");
+  const log = readFileSync(join(home, "store/latest/members/n1.log"), "utf8");
+  expect(log).toMatch(/drained false\n.*drained true\n/);
+});
+
 it("loads a replacement of a module, and checks the log", async () => {
   const { command } = counter('require("child_process").execSync("true");', {
     "quiet.cjs": 'exports.execSync = () => console.error("PANIC in the stub");',

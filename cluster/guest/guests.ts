@@ -132,7 +132,13 @@ export class Guests {
     return this.#start(processes, runtime, disk, program, handlers);
   }
 
-  #start(processes: ProcessTable, runtime: LoopRuntime, disk: SimulatedDisk, program: GuestProgram, handlers: GuestHandlers): Guest {
+  #start(
+    processes: ProcessTable,
+    runtime: LoopRuntime,
+    disk: SimulatedDisk,
+    program: GuestProgram,
+    handlers: GuestHandlers,
+  ): Guest {
     const { world } = this.machines;
     const host: GuestHost = {
       processes,

@@ -52,7 +52,8 @@ export function copyOfModule<Exports>(id: string, substitutes: Substitutes): Exp
   found ??= find();
   const { natives } = internalBinding<{ readonly natives: { readonly [id: string]: string } }>("builtins");
   const module = { exports: {} };
-  const body = compiled.get(id) ?? compileFunction(natives[id] as string, PARAMETERS, { filename: `node:${id}` });
+  const body =
+    compiled.get(id) ?? compileFunction(natives[id] as string, PARAMETERS, { filename: `node:${id}` });
   compiled.set(id, body);
   body(
     module.exports,

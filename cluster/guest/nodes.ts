@@ -171,7 +171,8 @@ export class GuestNodes {
       };
       machines.resume(node);
       for (const leader of own.guests)
-        for (const guest of leader.processes.find(leader, -leader.process.pid)) guest.signal(own.launch.stopSignal);
+        for (const guest of leader.processes.find(leader, -leader.process.pid))
+          guest.signal(own.launch.stopSignal);
     });
   }
 

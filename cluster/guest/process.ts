@@ -34,7 +34,11 @@ const REFUSED = ["execve", "setUncaughtExceptionCaptureCallback"];
 const MEMORY = { rss: 64e6, heapTotal: 32e6, heapUsed: 16e6, external: 2e6, arrayBuffers: 1e6 };
 export const USER = 1000;
 
-export function createProcess(guest: Guest, pid: number, env: { readonly [name: string]: string | number }): GuestProcess {
+export function createProcess(
+  guest: Guest,
+  pid: number,
+  env: { readonly [name: string]: string | number },
+): GuestProcess {
   const { command } = guest;
   const parent = guest.parentage?.parent;
   const main = "file" in command.main ? [resolve(guest.cwd, command.main.file)] : [];
@@ -42,7 +46,11 @@ export function createProcess(guest: Guest, pid: number, env: { readonly [name: 
   for (const name of SHARED) Reflect.set(own, name, Reflect.get(process, name));
   for (const name of REFUSED) Reflect.set(own, name, () => guest.refuse(`process.${name}`, REPLACE));
   for (const name of ["getuid", "geteuid", "getgid", "getegid"]) Reflect.set(own, name, () => USER);
-  Object.defineProperty(own, "ppid", { get: () => (parent?.alive ? parent.process.pid : 1), enumerable: true, configurable: true });
+  Object.defineProperty(own, "ppid", {
+    get: () => (parent?.alive ? parent.process.pid : 1),
+    enumerable: true,
+    configurable: true,
+  });
   // By it, `fork` knows what to leave out of `execArgv`.
   if ("source" in command.main) Reflect.set(own, "_eval", command.main.source);
   return Object.assign(own, {

@@ -35,7 +35,8 @@ const workers = new WeakMap<EventLoop, WorkerCluster>();
 export function childProcessOf(guest: Guest): object {
   const exports = guest.local(modulesOf)<object>("child_process");
   const remedy = `use the asynchronous form for a Node program, or ${REPLACE}`;
-  for (const name of SYNCHRONOUS) Reflect.set(exports, name, () => guest.refuse(`child_process.${name}`, remedy));
+  for (const name of SYNCHRONOUS)
+    Reflect.set(exports, name, () => guest.refuse(`child_process.${name}`, remedy));
   return exports;
 }
 
@@ -76,7 +77,8 @@ function getServer(...[server, query, got]: Parameters<WorkerCluster["_getServer
   workers.get(loop)?._getServer(server, query, (status, handle) => {
     got(status, handle);
     const accept = handle?.onconnection?.bind(handle);
-    if (handle && accept) handle.onconnection = (error, client) => accept(error, (client as Handoff).accept());
+    if (handle && accept)
+      handle.onconnection = (error, client) => accept(error, (client as Handoff).accept());
   });
 }
 

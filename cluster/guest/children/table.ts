@@ -85,7 +85,9 @@ export class ProcessTable {
   find(sender: Guest, pid: number): Guest[] {
     const group = pid === 0 ? this.#groupOf(sender) : -pid;
     const matches = ([own, entry]: [number, Entry]): boolean => own === pid || entry.group === group;
-    return [...this.#entries].filter((each) => matches(each) && exists(each[1])).map(([, { guest }]) => guest);
+    return [...this.#entries]
+      .filter((each) => matches(each) && exists(each[1]))
+      .map(([, { guest }]) => guest);
   }
 
   #checkDrained(): void {
@@ -115,6 +117,7 @@ export function signalName(signal: string | number): string | undefined {
 export function sendSignal(sender: Guest, target: Guest, name: string): void {
   if (name === "SIGSTOP") sender.refuse("SIGSTOP", "use the fault pause");
   if (!sender.alive) return;
-  if (name !== "SIGKILL" && (target.process.listenerCount(name) > 0 || !terminates(name))) target.signal(name);
+  if (name !== "SIGKILL" && (target.process.listenerCount(name) > 0 || !terminates(name)))
+    target.signal(name);
   else target.terminate(name);
 }
