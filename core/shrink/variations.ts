@@ -1,6 +1,8 @@
 /** A script with one thing plainer: what shrinking tries last, and what tells which details a failure depends on. */
 
-import type { Plan } from "../plan.ts";
+import { fields } from "../history/fault-spans.ts";
+import type { Json } from "../history/op.ts";
+import type { Plan, ScriptedCall } from "../plan.ts";
 import { withFewerNodes } from "../regions.ts";
 import { settingsOf } from "../search/hints.ts";
 import { withReplicas } from "../services.ts";
@@ -17,6 +19,8 @@ export interface Variation {
 
 /** The times of a script were made for these: that it passes with others says nothing of its failure. */
 const TIMING: readonly string[] = ["network.latencyMs", "disk.syncMs"];
+/** Of each kind, so many of a fault's hits are tried alone. */
+const MOST_HITS = 8;
 
 /**
  * Three nodes, one replica of each service, each setting of network and disk and each of `options` back at its default, then each call simpler in
@@ -44,7 +48,7 @@ export function variations(
     })),
   );
   const calls = script.flatMap((call, i) =>
-    (simpler?.(call) ?? []).map(({ change, value }) => ({
+    [...(simpler?.(call) ?? []), ...earlierHits(call)].map(({ change, value }) => ({
       plan: { ...plan, script: script.with(i, { ...call, value }) },
       change,
       call: i,
@@ -58,6 +62,18 @@ export function variations(
       : [],
   );
   return [...smaller, ...single, ...settings, ...calls];
+}
+
+/** A fault that counts requests or replies with one hit, or an earlier one: then fewer calls have to come before it. */
+function earlierHits({
+  thread,
+  value,
+}: ScriptedCall): { readonly change: undefined; readonly value: Json }[] {
+  const given = fields(value);
+  const hits = thread === undefined && Array.isArray(given.nth) ? given.nth.map(Number) : [];
+  const earlier = Array.from({ length: Math.min(hits[0] ?? 1, MOST_HITS) - 1 }, (_, i) => i + 1);
+  const single = hits.length > 1 ? hits.slice(0, MOST_HITS) : [];
+  return [...earlier, ...single].map((nth) => ({ change: undefined, value: { ...given, nth: [nth] } }));
 }
 
 function shown(value: unknown): string {
