@@ -129,7 +129,7 @@ async function clean(seeds = 200): Promise<void> {
 function express(seeds = 20): Promise<void> {
   const definition = new URL("../../bench/express/system.mjs", import.meta.url);
   const plans = (seed: number): PlanInput[] => [{ system: "express", seed, faults: ["kill", "partition"] }];
-  return compare({ name: "express", system: definition, plans, warmUp: 3, turns: seeds }, values.against);
+  return compare({ name: "express", system: definition, plans, warmUp: 6, turns: seeds }, values.against);
 }
 
 const figures = { share, restart, memory, repeat, backwards, clean, express };

@@ -102,14 +102,14 @@ class Exchange implements Handler {
 
   #respond([status, raw, , statusText]: Parameters<Handler["onHeaders"]>): void {
     const { exports, parts, agent, resolve } = this.#call;
-    const { url, ...init } = this.#request;
-    if (init.signal?.aborted) return;
+    if (this.#request.signal?.aborted) return;
     this.#listener?.[Symbol.dispose]();
     const headers = this.#end === "complete" && !SPECIAL.includes(status) ? decode(raw) : undefined;
     if (headers?.every(([name]) => name !== "content-encoding")) {
       resolve(bufferedResponse(parts, this.#request, { status, statusText, headers }, this.#chunks));
       return;
     }
+    const { url, ...init } = this.#request;
     const dispatcher: Dispatcher = {
       // Later requests are those of redirects.
       dispatch: (options, handler) =>

@@ -41,8 +41,12 @@ export function simpleRequest(input: unknown, init: unknown = {}): SimpleRequest
 
 /** What `fetch` would give its dispatcher. */
 export function dispatchOptions({ url, method, headers: given, body }: SimpleRequest): object {
-  const headers = given.flat();
-  const names = given.map(([name]) => name.toLowerCase());
+  const headers: string[] = [];
+  const names: string[] = [];
+  for (const [name, value] of given) {
+    headers.push(name, value);
+    names.push(name.toLowerCase());
+  }
   const add = (name: string, value: string): void => {
     if (!names.includes(name)) headers.push(name, value);
   };

@@ -6,7 +6,8 @@ import { current, intercept, type Method, wrap } from "../current.ts";
 export const rejections = new Map<unknown, unknown>();
 
 export function patchTicks(): void {
-  intercept(process, "nextTick", (loop, [callback, ...args], real) => {
+  intercept(process, "nextTick", (loop, args, real) => {
+    const callback = args.shift();
     if (typeof callback !== "function") real.call(process, callback);
     else if (loop.alive) loop.ticks.push(loop.bound(() => callback(...args)));
   });
