@@ -3,7 +3,7 @@
 import { Budget, type Checker, type Validity, type Verdict } from "./checker.ts";
 import type { History } from "./history/history.ts";
 import type { Json, Signature } from "./history/op.ts";
-import { UsageError } from "./plan.ts";
+import { UsageError } from "./usage-error.ts";
 
 /** Thrown by a checker for a history that it cannot read: the message is the reason of its `unknown`. */
 export class Uncheckable extends Error {}

@@ -7,11 +7,9 @@ import { z } from "zod";
 import type { Json } from "./history/op.ts";
 import { inert } from "./inert.ts";
 import { RegionOptions } from "./regions.ts";
+import { UsageError } from "./usage-error.ts";
 
-/** A mistake of the user: what is wrong, and what would be right. The command line turns it into exit code 254. */
-export class UsageError extends Error {
-  override readonly name = "UsageError";
-}
+export { UsageError };
 
 const probability = z.number().min(0).max(1);
 const json: z.ZodType<Json> = z.json() as z.ZodType<Json>;

@@ -314,7 +314,7 @@ describe("docs/faults.md", () => {
   });
 
   it("has every target", () => {
-    const named = firsts(rows(section(text, "Targets"), "Name")).filter((name) => !name.startsWith("n1"));
+    const named = firsts(rows(section(text, "Targets"), "Name")).filter((name) => !/^(n1|api)/.test(name));
     expect(named).toEqual([...targets]);
   });
 

@@ -7,6 +7,12 @@ export type { Holds } from "../checkers/properties/property.ts";
 export type { Outcomes } from "../checkers/properties/retries.ts";
 export type { Compose, ContainerSystem, Image } from "../cluster/docker/definition.ts";
 export { dockerPlace } from "../cluster/docker/place.ts";
+export type {
+  Filter as LockstepFilter,
+  Lockstep,
+  Server as LockstepServer,
+  TemplateBuilder,
+} from "../cluster/lockstep/definition.ts";
 export { processPlace } from "../cluster/processes/place.ts";
 export type {
   AdminOperations,
@@ -19,6 +25,8 @@ export type {
   Versions,
 } from "../cluster/real/definition.ts";
 export type { Control, Invocation, MemberSpec, Membership, Peer, System } from "../cluster/real/system.ts";
+export { replies } from "../cluster/services/probes.ts";
+export { quoted as shellLine } from "../cluster/shell.ts";
 export { simulatedBackend } from "../cluster/simulated/backend.ts";
 export type {
   Correlation,
@@ -140,7 +148,7 @@ export { postgres } from "../systems/postgres/service.ts";
 export type { RaftKvOptions } from "../systems/raftkv/options.ts";
 export { simulated } from "../systems/raftkv/simulated/place.ts";
 export { redis } from "../systems/redis/service.ts";
-export type { ServiceOptions } from "../systems/service.ts";
+export { type ServiceOptions, serviceOf } from "../systems/service.ts";
 export { zookeeper } from "../systems/zookeeper/service.ts";
 export type {
   BankClient,

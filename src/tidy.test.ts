@@ -201,6 +201,7 @@ describe("the tree", () => {
       "cluster/docker/gate.ts",
       "cluster/docker/probe.ts",
       "systems/effects/server.ts",
+      "src/project/testdata/shop/system.ts",
     ];
     const used = new Set(sources.flatMap((source) => source.imports));
     const dead = own

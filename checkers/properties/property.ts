@@ -1,7 +1,7 @@
 /** A user's own checks: how they are called, and how a mistake in one is told from a violation. */
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Json } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 
 /**
  * What a check returns: `true` if the property holds, and otherwise `false` or a message. A failed assertion

@@ -3,7 +3,7 @@ import type { Checker } from "../../core/checker.ts";
 import { canonical } from "../../core/history/canonical.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Json, Signature } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { linearizable } from "../linearizable/checker.ts";
 import type { Model } from "../linearizable/model.ts";
 import type { Functions } from "./final-state.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { PlanInput } from "../../core/plan.ts";
-import { Plan, parsePlan } from "../../systems/plan.ts";
+import { Plan } from "../../systems/plan.ts";
 import { planFlags } from "../run/repeat-line.ts";
 import { planInput } from "./plan-options.ts";
 
@@ -18,7 +18,7 @@ const groups: { readonly [group: string]: { readonly [setting: string]: unknown 
 };
 
 it("writes every group of settings into the line that repeats a run", () => {
-  const known = Object.entries(parsePlan({}))
+  const known = Object.entries(Plan.parse({}))
     .filter(([, value]) => typeof value === "object" && !Array.isArray(value))
     .map(([name]) => name);
   expect(Object.keys(groups).sort()).toEqual(known.sort());

@@ -60,7 +60,7 @@ describe("the gate", () => {
     ofOwn({ bin: "server-2", word: "b", args: [], tls: { key: "key.pem", bits: 2 } }),
     ofOwn({ word: "c" }),
     withServices(
-      { system: "shop", services: { cache: { replicas: 3, binary: "valkey-server", fencing: false } } },
+      { system: "shop", services: { cache: { replicas: 3, binary: "valkey-server", downAfterMs: 500 } } },
       shop,
     ),
     { system: "own", modules: { "a.b": "./shim.js" } },
