@@ -59,12 +59,13 @@ export function recordable(where: string, value: unknown): Json {
     new UsageError(
       `${where} has ${what}, which JSON cannot hold; use strings, numbers, arrays and plain objects`,
     );
-  const strict = (_: string, part: unknown): unknown => {
-    const type = Object.prototype.toString.call(part).slice("[object ".length, -1);
+  function strict(this: { readonly [key: string]: unknown }, key: string, part: unknown): unknown {
+    // `part` is the result of `toJSON`, which vega-lite gives every Set.
+    const type = Object.prototype.toString.call(this[key]).slice("[object ".length, -1);
     if (["Map", "Set", "BigInt", "Promise", "Response", "Symbol"].includes(type)) throw refuse(`a ${type}`);
     if (typeof part === "number" && !Number.isFinite(part)) throw refuse(String(part));
     return part;
-  };
+  }
   try {
     return JSON.parse(JSON.stringify(value, strict) ?? "null") as Json;
   } catch (error) {
