@@ -9,7 +9,6 @@ export type { Compose, ContainerSystem, Image } from "../cluster/docker/definiti
 export { dockerPlace } from "../cluster/docker/place.ts";
 export type {
   Filter as LockstepFilter,
-  Lockstep,
   Server as LockstepServer,
   TemplateBuilder,
 } from "../cluster/lockstep/definition.ts";
