@@ -78,7 +78,7 @@ export {
   timeLimit,
 } from "../core/generator/timing.ts";
 export type { Observed, Place, Stage } from "../core/place.ts";
-export { type Plan, type PlanInput, UsageError } from "../core/plan.ts";
+export type { Plan, PlanInput } from "../core/plan.ts";
 export { CLIENTS, type Regions } from "../core/regions.ts";
 export type { RunResult } from "../core/result.ts";
 export type { Run, Sink, Test } from "../core/runner/run.ts";
@@ -108,6 +108,7 @@ export { nodeNames, type ServiceAddress, type ServiceNodes } from "../core/servi
 export type { Failure } from "../core/shrink/failure.ts";
 export { type ShrinkOptions, type Shrunk, shrink } from "../core/shrink/shrink.ts";
 export type { Bug, ClientContext, ServiceContext, SystemBase } from "../core/system.ts";
+export { UsageError } from "../core/usage-error.ts";
 export { version } from "../core/version.ts";
 export {
   type Experiment,
