@@ -17,9 +17,11 @@ import { getRandomValues } from "./patches/crypto.ts";
 import { REPLACE } from "./patches/refusals.ts";
 import { perfHooksOf } from "./performance.ts";
 import { Realm } from "./realm.ts";
+import { patchAtomics } from "./threads/atomics.ts";
+import { workerThreadsOf } from "./threads/module.ts";
+import { portsOf } from "./threads/ports.ts";
 
 const real = createRequire(import.meta.url) as (name: string) => object;
-const ONE_THREAD = `do the work in the main thread, or ${REPLACE}`;
 const COMPARISONS = ["deepStrictEqual", "notDeepStrictEqual", "partialDeepStrictEqual"];
 
 /** They compute, or are patched in place. */
@@ -69,15 +71,7 @@ const CHANGED: { readonly [name: string]: (guest: Guest) => object } = {
     getHeapSpaceStatistics: () => [],
   }),
   vm: vmOf,
-  worker_threads: (guest) => ({
-    ...threadsOf(guest),
-    isMainThread: true,
-    threadId: 0,
-    parentPort: null,
-    workerData: null,
-    getEnvironmentData() {},
-    setEnvironmentData() {},
-  }),
+  worker_threads: workerThreadsOf,
 };
 
 /** Nothing of Node's module is left. */
@@ -118,21 +112,10 @@ export function defineGlobals(guest: Guest): void {
   realm.define("console", Object.assign(guest.console, { Console: console.Console }));
   for (const name of ["performance", "PerformanceObserver"] as const)
     realm.defineLazily(name, () => guest.local(perfHooksOf)[name]);
-  for (const name of ["MessageChannel", "BroadcastChannel"])
-    realm.defineLazily(name, () => Reflect.get(threadsOf(guest), name));
+  for (const name of ["MessageChannel", "MessagePort", "BroadcastChannel"] as const)
+    realm.defineLazily(name, () => guest.local(portsOf)[name]);
+  patchAtomics(guest);
   if (guest.command.options.some((option) => /^--expose.gc/.test(option))) realm.define("gc", () => {});
-}
-
-function threadsOf(guest: Guest): object {
-  return {
-    ...refusing(guest, "worker_threads", ["Worker"], ONE_THREAD),
-    ...refusing(
-      guest,
-      "worker_threads",
-      ["MessageChannel", "BroadcastChannel"],
-      `use an EventEmitter, or ${REPLACE}`,
-    ),
-  };
 }
 
 /** Functions that refuse to be called or constructed. To import or extend them is harmless. */

@@ -18,6 +18,7 @@ import {
 import type { Addresses } from "./addresses.ts";
 import type { SocketFiles } from "./fs/sockets.ts";
 import type { Scheduler } from "./scheduler.ts";
+import type { Agenda } from "./threads/agenda.ts";
 
 /** A timer, a socket or a request that is open. */
 export interface Handle {
@@ -67,6 +68,10 @@ export class EventLoop {
   /** For the network's choices, so that they do not depend on how much the program draws. */
   readonly tcpRandom: Random;
   readonly startedAt: Nanos;
+  /** Another loop if this is a worker thread. */
+  readonly mainThread: EventLoop = this;
+  /** Its timers, if its process may have other threads. */
+  agenda: Agenda | undefined;
   alive = true;
   readonly #seeds: Random;
   #seeded: Seeded;
@@ -178,7 +183,7 @@ export class EventLoop {
 
   /** A timer of the host, counted from the time that the program sees. */
   timer(delay: Nanos, fire: () => void): Timer {
-    return this.runtime.timer(delay + this.ahead, fire);
+    return (this.agenda ?? this.runtime).timer(delay + this.ahead, fire);
   }
 
   /** The timer of an immediate. Immediates fire in order. */

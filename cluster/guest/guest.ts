@@ -14,6 +14,7 @@ import { PipeHandle } from "./children/pipe.ts";
 import { type Parentage, type ProcessTable, terminates } from "./children/table.ts";
 import { type NodeCommand, parseCommand } from "./command.ts";
 import { EventLoop, type LoopRuntime, type Surroundings } from "./event-loop.ts";
+import type { OpenFile } from "./fs/descriptors.ts";
 import { ASSERTION_DIRECTORY } from "./fs/devices.ts";
 import type { SocketFiles } from "./fs/sockets.ts";
 import { fileSystemOf } from "./fs/system.ts";
@@ -22,6 +23,7 @@ import type { Sources } from "./modules/sources.ts";
 import { createProcess, type GuestProcess } from "./process.ts";
 import { Realm } from "./realm.ts";
 import { crashOf, placeOf } from "./stack.ts";
+import type { Thread } from "./threads/thread.ts";
 
 export interface GuestProgram {
   /** `node`, its options, a file and its arguments. */
@@ -46,6 +48,7 @@ export interface GuestHost {
   readonly syncsDirectories: boolean;
   /** Takes lines of assertions, as Antithesis's SDKs write them. */
   asserted(lines: string): void;
+  startThread(...args: ConstructorParameters<typeof Thread>): Thread;
 }
 
 /** How a guest ended by itself. */
@@ -70,6 +73,7 @@ const EXITED = new Error("the process has exited");
 const UNSETTLED = 13;
 
 export class Guest extends EventLoop {
+  readonly host: GuestHost;
   readonly disk: SimulatedDisk;
   readonly directory: string;
   readonly syncsDirectories: boolean;
@@ -80,12 +84,13 @@ export class Guest extends EventLoop {
   /** The pipes that it has inherited, by descriptor. */
   readonly pipes: readonly (PipeHandle | undefined)[];
   readonly handlers: GuestHandlers;
-  readonly realm = new Realm(() => this.random());
+  readonly realm: Realm;
   readonly process: GuestProcess;
   readonly console: Console;
   readonly loader: Loader;
   cwd: string;
   umask = 0o022;
+  openFiles = new Map<number, OpenFile>();
   /** May be used at any time: the program gets the data in a callback of its own. */
   readonly stdin = {
     write: (data: string | Uint8Array): void => this.#post(() => this.process.stdin.push(data)),
@@ -98,8 +103,16 @@ export class Guest extends EventLoop {
   #exiting = false;
 
   /** Throws UsageError. The program starts with the next event. */
-  constructor(surroundings: Surroundings, host: GuestHost, program: GuestProgram, handlers: GuestHandlers) {
+  constructor(
+    surroundings: Surroundings,
+    host: GuestHost,
+    program: GuestProgram,
+    handlers: GuestHandlers,
+    isWorker = false,
+  ) {
     super(surroundings, host.runtime, host.runtime.random);
+    this.realm = new Realm(() => this.random(), isWorker);
+    this.host = host;
     this.disk = host.disk;
     this.directory = host.directory;
     this.syncsDirectories = host.syncsDirectories;
@@ -135,6 +148,14 @@ export class Guest extends EventLoop {
 
   override get globals(): typeof globalThis {
     return this.realm.globals;
+  }
+
+  get isExiting(): boolean {
+    return this.#exiting;
+  }
+
+  get isNested(): boolean {
+    return this.surroundings.scheduler.isNested;
   }
 
   override evaluate(script: Script): unknown {
@@ -198,7 +219,7 @@ export class Guest extends EventLoop {
     const addon = this.loader.addons.causeOf(fatal);
     if (addon !== undefined) this.surroundings.scheduler.abort(addon);
     const crash = crashOf(fatal);
-    this.print(2, `${crash.stack}\n`);
+    this.reportUncaught(fatal, crash);
     this.#exit(1, crash);
   }
 
@@ -232,6 +253,10 @@ export class Guest extends EventLoop {
     super.end();
   }
 
+  protected reportUncaught(_error: unknown, crash: ProgramCrash): void {
+    this.print(2, `${crash.stack}\n`);
+  }
+
   protected override culprit(): string {
     const place = placeOf(crashOf(new Error()).frames);
     return `the program of ${this.runtime.node}${place === undefined ? "" : `, at ${place},`}`;
@@ -244,7 +269,7 @@ export class Guest extends EventLoop {
   #resume(): void {
     if (!this.alive) return;
     // A callback may post another, or block the process.
-    if (this.ahead === 0) this.#enter(this.#backlog[0] as () => void, true);
+    if (this.ahead === 0 || this.isNested) this.#enter(this.#backlog[0] as () => void, true);
     if (this.#backlog.length > 0) this.timer(0, () => this.#resume());
   }
 

@@ -473,6 +473,38 @@ describe("child processes", () => {
   });
 });
 
+describe("worker threads", () => {
+  const workers = (body) => `const { Worker } = require("worker_threads");
+    for (const workerData of [1, 2, 3, 4]) new Worker(${JSON.stringify(body)}, { eval: true, workerData }).on("message", console.log);`;
+
+  it("race as the seed says", async () => {
+    const source = workers('const t = require("worker_threads"); t.parentPort.postMessage(t.workerData)');
+    const [first, again, other] = [
+      await play(source),
+      await play(source),
+      await play(source, { plan: { seed: 2 } }),
+    ];
+    expect(first.lines).toHaveLength(4);
+    expect([again.lines, again.traceHash]).toEqual([first.lines, first.traceHash]);
+    expect(other.lines).not.toEqual(first.lines);
+  });
+
+  it("pause with their node, and end with their process", async () => {
+    const ticking =
+      'setInterval(() => require("fs").writeSync(1, Math.round(process.uptime()) + "\\n"), 2000)';
+    const { lines } = await play(`${workers(ticking)} process.on("SIGUSR2", () => process.exit())`, {
+      async during({ can, sleep, guests }) {
+        await can.processes.pause("n1");
+        await sleep(4);
+        await can.processes.resume("n1");
+        await sleep(1);
+        guests.get("n1").signal("SIGUSR2");
+      },
+    });
+    expect(lines).toEqual(Array(4).fill("n1 5"));
+  });
+});
+
 describe("what is not simulated", () => {
   it.each([
     [
@@ -480,8 +512,8 @@ describe("what is not simulated", () => {
       /main\.js:1:\d+\)?, uses child_process\.execSync, which is not/,
     ],
     [
-      'new (require("worker_threads").Worker)("", { eval: true })',
-      /uses worker_threads\.Worker, .*main thread/,
+      'new (require("worker_threads").Worker)("", { eval: true }).getHeapSnapshot()',
+      /uses worker\.getHeapSnapshot/,
     ],
     ['require("child_process").spawn("git", ["log"])', /uses the program git as a child process/],
     ['require("child_process").exec("node a.js | wc")', /uses a shell for "node a\.js \| wc"/],
@@ -497,7 +529,13 @@ describe("what is not simulated", () => {
     ['require("tls").connect(443, "n1", { pskCallback() {} })', /uses the option pskCallback of tls, /],
     ['require("dns").resolveSrv("n1", () => {})', /uses dns\.resolveSrv/],
     ['require("crypto").generateKeyPairSync("dsa")', /uses crypto\.generateKeyPair for dsa/],
-    ["new MessageChannel()", /uses worker_threads\.MessageChannel/],
+    ['require("worker_threads").moveMessagePortToContext()', /uses worker_threads\.moveMessagePortToContext/],
+    [
+      `const cells = new Int32Array(new SharedArrayBuffer(4));
+       new (require("worker_threads").Worker)('require("net").createServer().listen(80)', { eval: true, workerData: cells });
+       Atomics.wait(cells, 0, 0, 1000)`,
+      /uses Atomics\.wait while another thread needs the network/,
+    ],
     ['require("module").register("./hooks.mjs")', /uses module\.register for \.\/hooks\.mjs/],
     ['require("repl")', /uses the module node:repl/],
   ])("is refused although the program catches it: %s", async (source, message) => {

@@ -20,6 +20,7 @@ import { Sources } from "./modules/sources.ts";
 import { patchNode } from "./patches/index.ts";
 import { Scheduler } from "./scheduler.ts";
 import { placeOf, programFrames } from "./stack.ts";
+import { Thread } from "./threads/thread.ts";
 
 /** What a node that is a single program tells. */
 export interface GuestOutput extends Pick<GuestHandlers, "stdout" | "stderr"> {
@@ -149,6 +150,7 @@ export class Guests {
       sources: this.#sources,
       syncsDirectories: this.#syncsDirectories,
       asserted: (lines) => readAssertions(world.assertions, runtime.node, world.now, lines),
+      startThread: (...args) => new Thread(...args),
     };
     this.#requireNode(program);
     const guest = new Guest(this.#surroundings, host, program, {
@@ -216,6 +218,12 @@ export class Guests {
     this.#stuck = true;
     if (node === CLIENTS)
       return void this.abort(new UsageError(`a client is in an endless loop: ${message}`));
+    if (loop.mainThread !== loop)
+      return void this.abort(
+        new UsageError(
+          `a worker thread of ${node} does not return to its event loop, which is not simulated: ${message}; let it wait for a message or with Atomics.waitAsync, or use --place processes`,
+        ),
+      );
     // The place differs from one look to the next, so it stays out of the trace.
     const error = new ProgramCrash(ENDLESS_LOOP, message, frames);
     world.crashes.push({ node, time: world.now, error, stack: String(error.stack) });

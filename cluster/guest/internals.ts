@@ -3,7 +3,7 @@
  * of its own, guests get a second copy of that module, from the source that Node carries, on bindings of ours.
  */
 import { Session } from "node:inspector";
-import { compileFunction } from "node:vm";
+import { type Context, compileFunction } from "node:vm";
 
 interface Internals {
   readonly primordials: object;
@@ -16,6 +16,9 @@ export interface Substitutes {
   module?(id: string): unknown;
   binding?(name: string): unknown;
   readonly process?: object;
+  /** The realm to compile it in. */
+  readonly context?: Context;
+  readonly primordials?: object;
 }
 
 interface Remote {
@@ -52,16 +55,18 @@ export function copyOfModule<Exports>(id: string, substitutes: Substitutes): Exp
   found ??= find();
   const { natives } = internalBinding<{ readonly natives: { readonly [id: string]: string } }>("builtins");
   const module = { exports: {} };
+  const { context } = substitutes;
   const body =
-    compiled.get(id) ?? compileFunction(natives[id] as string, PARAMETERS, { filename: `node:${id}` });
-  compiled.set(id, body);
+    (context ? undefined : compiled.get(id)) ??
+    compileFunction(natives[id] as string, PARAMETERS, { filename: `node:${id}`, parsingContext: context });
+  if (context === undefined) compiled.set(id, body);
   body(
     module.exports,
     (name: string) => substitutes.module?.(name) ?? internalModule(name),
     module,
     substitutes.process ?? process,
     (name: string) => substitutes.binding?.(name) ?? internalBinding(name),
-    found.primordials,
+    Object.create(found.primordials, Object.getOwnPropertyDescriptors(substitutes.primordials ?? {})),
   );
   return module.exports as Exports;
 }

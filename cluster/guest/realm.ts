@@ -21,7 +21,7 @@ const BINARY = Object.getOwnPropertyNames(globalThis).filter((name) =>
 /** Node's globals that are the same for all guests, or are patched to know whose they are. */
 const SHARED = `AbortController AbortSignal Blob Buffer ByteLengthQueuingStrategy CloseEvent CompressionStream
   CountQueuingStrategy Crypto CryptoKey CustomEvent DOMException DecompressionStream Event EventSource EventTarget File
-  FormData Headers MessageEvent MessagePort Navigator Performance PerformanceEntry PerformanceMark PerformanceMeasure
+  FormData Headers MessageEvent Navigator Performance PerformanceEntry PerformanceMark PerformanceMeasure
   ReadableByteStreamController ReadableStream ReadableStreamBYOBReader ReadableStreamBYOBRequest
   ReadableStreamDefaultController ReadableStreamDefaultReader Request Response SubtleCrypto TextDecoder
   TextDecoderStream TextEncoder TextEncoderStream TransformStream TransformStreamDefaultController URL URLPattern
@@ -33,6 +33,18 @@ const SHARED = `AbortController AbortSignal Blob Buffer ByteLengthQueuingStrateg
 type Constructor = (abstract new (...args: never[]) => object) & { readonly prototype: object };
 const isInstance = Function.prototype[Symbol.hasInstance];
 const globalOf = new vm.Script("globalThis");
+const awaiter = new vm.Script(
+  `async (steps) => {
+  let step = steps.next();
+  while (!step.done) {
+    let resume = () => steps.next();
+    try { await step.value; } catch (error) { resume = () => steps.throw(error); }
+    step = resume();
+  }
+  return step.value;
+}`,
+  { filename: "faultline:await" },
+);
 /** Since Node 20.18: a global object without interceptors, which is much faster. */
 const PLAIN = Object(vm.constants).DONT_CONTEXTIFY as vm.Context | undefined;
 
@@ -59,12 +71,14 @@ export class NeverFinalizes {
 }
 
 export class Realm {
-  readonly context: vm.Context = vm.createContext(PLAIN ?? {});
-  readonly globals = globalOf.runInContext(this.context) as typeof globalThis;
+  readonly context: vm.Context;
+  readonly globals: typeof globalThis;
   /** For a prototype of the tester's realm, this realm's. */
   readonly #twins = new Map<unknown, object>();
 
-  constructor(random: () => number) {
+  constructor(random: () => number, hasOwnMicrotasks = false) {
+    this.context = vm.createContext(PLAIN ?? {}, hasOwnMicrotasks ? { microtaskMode: "afterEvaluate" } : {});
+    this.globals = globalOf.runInContext(this.context) as typeof globalThis;
     const { globals } = this;
     for (const name of TWINS) this.#pair(name);
     // Node's modules ask `instanceof Error` too.
@@ -91,6 +105,11 @@ export class Realm {
     patchRealmClocks(globals);
     fixLocale(globals);
     globals.Math.random = random;
+  }
+
+  /** Runs `steps` as an async function of this realm, and so from its microtask queue: each `yield` awaits. */
+  awaiting<Result>(steps: Generator<unknown, Result, void>): Promise<Result> {
+    return awaiter.runInContext(this.context)(steps) as Promise<Result>;
   }
 
   define(name: string, value: unknown): void {

@@ -40,6 +40,8 @@ export class Scheduler {
   /** Whether a guest can be entered: within an event, and outside all callbacks of guests and all promises. */
   #free = false;
   #aborted: { readonly error: unknown } | undefined;
+  /** Threads that wait on the stack, the innermost last. */
+  readonly #blocked: EventLoop[] = [];
   #cleanups: (() => void)[] = [];
   readonly #awaited: (() => Promise<void>)[] = [];
   /** Set when the watchdog has ended a callback of this slice. */
@@ -54,6 +56,25 @@ export class Scheduler {
 
   get free(): boolean {
     return this.#free;
+  }
+
+  /** Whether callbacks run on top of a blocked thread, ahead of the world's time. */
+  get isNested(): boolean {
+    return this.#blocked.length > 0;
+  }
+
+  isBlocked(thread: EventLoop): boolean {
+    return this.#blocked.includes(thread);
+  }
+
+  /** Within `body`, the other threads of a process can be entered, although `thread` is in a callback. */
+  whileBlocked(thread: EventLoop, body: () => void): void {
+    this.#blocked.push(thread);
+    try {
+      body();
+    } finally {
+      this.#blocked.pop();
+    }
   }
 
   /** Makes `run` reject after the present event. The first error counts. */
@@ -71,20 +92,22 @@ export class Scheduler {
     this.#cleanups.push(cleanup);
   }
 
-  /** Runs a callback of a guest, with all that follows from it at once. Needs `free`. */
+  /** Runs a callback of a guest, with all that follows from it at once. Needs `free` or `isNested`. */
   enter(loop: EventLoop, body: () => void): void {
     const clients = this.#clients as EventLoop;
+    const blocked = this.#blocked.at(-1);
     this.#free = false;
     // One event may concern both ends of a connection.
-    this.#drain(clients);
+    if (blocked === undefined) this.#drain(clients);
     this.#switchTo(loop);
     if (loop.runtime.clock.monotonic() - loop.startedAt < STARTUP) allowStartup();
     // A scope of its own keeps `enterWith` from outliving the callback.
     if (loop.storages.size === 0) loop.guarded(body);
     else new AsyncResource("Guest").runInAsyncScope(loop.guarded, loop, body);
-    this.#drain(loop);
-    this.#switchTo(clients);
-    this.#free = true;
+    // The promises of a blocked main thread have to wait. A worker has drained its own.
+    if (blocked === undefined || !this.isBlocked(loop.mainThread)) this.#drain(loop);
+    this.#switchTo(blocked ?? clients);
+    this.#free = blocked === undefined;
   }
 
   /** As `World.run`. */
@@ -139,6 +162,7 @@ export class Scheduler {
       this.#reportInterruption();
       restore();
       this.#free = false;
+      this.#blocked.length = 0;
       current.loop = undefined;
       http.globalAgent = realAgent;
       Object.defineProperty(globalThis, SLICE, { value: undefined });

@@ -41,13 +41,21 @@ export class Descriptors {
   readonly #tree: FileTree;
   readonly #caller: Caller;
   readonly #devices: ReadonlyMap<string, Device>;
-  readonly #open = new Map<number, OpenFile>();
+  readonly #open: Map<number, OpenFile>;
 
-  constructor(tree: FileTree, caller: Caller, devices: ReadonlyMap<string, Device>) {
+  /** The threads of a process share `open`. */
+  constructor(
+    tree: FileTree,
+    caller: Caller,
+    devices: ReadonlyMap<string, Device>,
+    open = new Map<number, OpenFile>(),
+  ) {
+    this.#open = open;
     this.#tree = tree;
     this.#caller = caller;
     this.#devices = devices;
-    for (const [fd, path] of STANDARD_STREAMS.entries()) this.#open.set(fd, this.#opened(path, O_RDWR, 0));
+    for (const [fd, path] of STANDARD_STREAMS.entries())
+      if (!open.has(fd)) open.set(fd, this.#opened(path, O_RDWR, 0));
   }
 
   open(path: string, flags: number, mode: number): number {

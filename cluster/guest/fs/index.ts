@@ -44,7 +44,7 @@ export function createFs(guest: FsProcess): { readonly fs: Exports; readonly pro
   const stepsOf = (name: string, given: unknown[]) => (operations[name] as Operations[string])(...given);
 
   const perform: Perform = (name, ...given) =>
-    new Promise((resolve, reject) =>
+    new (guest.globals ?? globalThis).Promise((resolve, reject) =>
       runLater(stepsOf(name, given), scheduler, (error, result) =>
         error === null ? resolve(guest.adopt(result)) : reject(guest.adopt(error)),
       ),

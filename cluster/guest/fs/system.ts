@@ -1,6 +1,6 @@
 /** The file system of one incarnation: its operations, and what they cost and make durable. */
 import type { Nanos } from "../../../core/history/op.ts";
-import { MICROSECOND, MILLISECOND, type Runtime } from "../../../core/runtime/runtime.ts";
+import { type Done, MICROSECOND, MILLISECOND, type Runtime } from "../../../core/runtime/runtime.ts";
 import type { Actor } from "../../../core/runtime/world.ts";
 import { type Path, pathOf } from "./arguments.ts";
 import { Descriptors, type OpenFile } from "./descriptors.ts";
@@ -28,6 +28,10 @@ export interface FsProcess extends Outside, Caller, Watching {
   after(delay: Nanos, body: () => void): void;
   /** How long the process is still blocked. */
   readonly ahead: Nanos;
+  /** Whether it runs while another of its threads blocks, and so gets no events of the disk. */
+  readonly isNested?: boolean;
+  readonly openFiles?: Map<number, OpenFile>;
+  readonly globals?: { readonly Promise: PromiseConstructor };
   /** The one value that `make` gives for this process. */
   local<Value>(make: (guest: FsProcess) => Value): Value;
 }
@@ -55,7 +59,7 @@ export function fileSystemOf(guest: FsProcess): FileSystem {
     Math.floor((runtime.clock.wall() + guest.ahead) / MILLISECOND / TICK_MS) * TICK_MS;
   const tree = new FileTree(Volume.of(disk.names, directory, devices.keys()), guest, nowMs);
   const path = (value: unknown): Path => pathOf(value, guest.cwd);
-  const descriptors = new Descriptors(tree, guest, devices);
+  const descriptors = new Descriptors(tree, guest, devices, guest.openFiles);
   const simple = {
     ...fileOperations({ tree, descriptors, path, barrier: (file) => barrierOf(guest, file) }),
     ...nameOperations({ tree, random: random.fork("names"), path }),
@@ -97,6 +101,7 @@ function barrierOf(guest: FsProcess, { node: { inode }, path }: OpenFile): Barri
       commitNames();
     },
     later(done) {
+      if (guest.isNested) return guest.after(LATENCY, () => done(errorOf(this.now)));
       const synced = guest.callback((error?: Parameters<typeof done>[0]) => {
         if (error === undefined) commitNames();
         done(error);
@@ -105,6 +110,15 @@ function barrierOf(guest: FsProcess, { node: { inode }, path }: OpenFile): Barri
       else disk.sync(inode, actor, synced);
     },
   };
+}
+
+function errorOf(body: () => void): Parameters<Done>[0] {
+  try {
+    body();
+    return undefined;
+  } catch (error) {
+    return error as Parameters<Done>[0];
+  }
 }
 
 /** For `process.chdir`: the path without links. */

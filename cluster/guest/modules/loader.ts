@@ -95,13 +95,18 @@ export class Loader {
         return;
       }
       // An ES module runs within a promise, so its own promises come before its ticks.
-      const run = async (): Promise<void> => {
-        await undefined;
-        for (const { specifier } of imports)
-          await this.#import(this.#resolve(specifier, origin, "import")).evaluate();
-        await this.#import(this.#main).evaluate();
-      };
-      run().catch(failed).finally(loaded);
+      function* run(this: Loader): Generator<unknown, void, void> {
+        try {
+          yield;
+          for (const { specifier } of imports)
+            yield this.#import(this.#resolve(specifier, origin, "import")).evaluate();
+          yield this.#import(this.#main).evaluate();
+        } catch (error) {
+          failed(error);
+        }
+        loaded();
+      }
+      void guest.realm.awaiting(run.call(this));
     } catch (error) {
       loaded();
       failed(error);
@@ -240,13 +245,15 @@ export class Loader {
   }
 
   #importFrom(file: string): (specifier: unknown) => Promise<object> {
+    return (specifier) => this.#guest.realm.awaiting(this.#importLater(specifier, file));
+  }
+
+  *#importLater(specifier: unknown, parent: string): Generator<unknown, object, void> {
     const guest = this.#guest;
-    return (specifier) =>
-      new guest.globals.Promise<void>((resolve) => guest.after(0, resolve)).then(async () => {
-        const module = this.#import(this.#resolve(String(specifier), file, "import"));
-        await module.evaluate();
-        return module.namespace;
-      });
+    yield new guest.globals.Promise<void>((resolve) => guest.after(0, resolve));
+    const module = this.#import(this.#resolve(String(specifier), parent, "import"));
+    yield module.evaluate();
+    return module.namespace;
   }
 
   #import(file: string): ImportedModule {
