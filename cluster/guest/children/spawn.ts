@@ -83,7 +83,7 @@ export class ProcessHandle implements Handle {
           ...Object.fromEntries(pairs),
         },
         parentage: {
-          parent,
+          parent: parent.mainThread as Guest,
           isDetached: options.detached === true,
           pipes: destinations.map((each) => (each instanceof PipeEnd ? each : undefined)),
         },
@@ -181,6 +181,6 @@ function destinationOf(parent: Guest, { type, handle, fd, ipc }: Stdio, position
   }
   if (fd === undefined || fd > 2)
     parent.refuse("a file or a socket as a standard stream of a child process", 'use "pipe" or "inherit"');
-  const { stdout, stderr } = parent.handlers;
-  return parent.pipes[fd]?.end ?? [undefined, stdout, stderr][fd];
+  const { handlers, pipes } = parent.mainThread as Guest;
+  return pipes[fd]?.end ?? [undefined, handlers.stdout, handlers.stderr][fd];
 }

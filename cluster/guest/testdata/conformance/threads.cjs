@@ -118,6 +118,11 @@ async function lives() {
   filter.stdin.end("through");
   console.log(await text(filter.stdout));
   await events(start(() => console.log("printed by a worker")));
+  const spawner = () =>
+    require("node:child_process").spawn(process.execPath, ["-e", "console.log('by its child')"], {
+      stdio: ["ignore", 1, 2],
+    });
+  await events(start(spawner));
 }
 
 async function waits() {
