@@ -62,9 +62,16 @@ export function yamlServices(
       throw new UsageError(
         `${where}: there is no built-in ${use}; ${suggestion(use, Object.keys(builtinServices))}`,
       );
-    return [name, builtinServices[use]?.(options)];
+    const located = Object.entries(options).map(([option, each]) => [option, beside(here, each)]);
+    return [name, builtinServices[use]?.(Object.fromEntries(located))];
   });
   return Object.fromEntries(services);
+}
+
+/** An option's value in which a word that begins with ./ or ../ is a path from the folder `here`. */
+function beside(here: string, value: unknown): unknown {
+  if (Array.isArray(value)) return value.map((each) => beside(here, each));
+  return typeof value === "string" && /^\.\.?\/\S*$/.test(value) ? resolve(here, value) : value;
 }
 
 /** `fields` with functions in place of templates. `prefix` comes before a field's name in an error. */
