@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { delimiter, extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { UsageError } from "../core/plan.ts";
+import { UsageError } from "../core/usage-error.ts";
 
 /**
  * The tree of the code that runs, source or compiled. Only this file may ask where it is: bundling moves a module, and

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parsePlan } from "../systems/plan.ts";
-import { suggestion, UsageError } from "./plan.ts";
+import { suggestion } from "./plan.ts";
+import { UsageError } from "./usage-error.ts";
 
 describe("a plan", () => {
   it("is complete without a word", () => {

@@ -9,8 +9,6 @@ import { inert } from "./inert.ts";
 import { RegionOptions } from "./regions.ts";
 import { UsageError } from "./usage-error.ts";
 
-export { UsageError };
-
 const probability = z.number().min(0).max(1);
 const json: z.ZodType<Json> = z.json() as z.ZodType<Json>;
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Cluster } from "../core/cluster.ts";
-import { UsageError } from "../core/plan.ts";
 import { seededRandom } from "../core/runtime/random.ts";
+import { UsageError } from "../core/usage-error.ts";
 import { drawTarget, resolveTarget } from "./targets.ts";
 
 const nodes = ["n1", "n2", "n3", "n4", "n5"];

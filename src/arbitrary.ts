@@ -1,8 +1,9 @@
 /** Plans for properties of fast-check. They shrink as by `faultline shrink`, one thing less at a time. */
 import * as fc from "fast-check";
-import { type Plan, type PlanInput, UsageError } from "../core/plan.ts";
+import type { Plan, PlanInput } from "../core/plan.ts";
 import { type Move, shortenings, simplifications } from "../core/shrink/descend.ts";
 import { PlanSpace } from "../core/shrink/plan-space.ts";
+import { UsageError } from "../core/usage-error.ts";
 import type { SystemDefinition } from "../systems/define.ts";
 import { requireVersion } from "../systems/driver.ts";
 import { builtins, type Registry, systemOf } from "./registry.ts";

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { UsageError } from "../core/plan.ts";
+import { UsageError } from "../core/usage-error.ts";
 import { DEFINITE } from "../systems/redis/errors.ts";
 import { ERRORS } from "../systems/zookeeper/client/errors.ts";
 import { projectOf } from "./project/config.ts";

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { type PlanInput, UsageError } from "../core/plan.ts";
+import type { PlanInput } from "../core/plan.ts";
+import { UsageError } from "../core/usage-error.ts";
 import { faults } from "../nemesis/index.ts";
 import { parsePlan } from "../systems/plan.ts";
 import { assemble, faultsFor } from "./run/assemble.ts";

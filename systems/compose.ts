@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { composedServices } from "../cluster/docker/compose/services.ts";
 import type { Compose, ContainerSystem, Location } from "../cluster/docker/definition.ts";
-import { UsageError } from "../core/plan.ts";
+import { UsageError } from "../core/usage-error.ts";
 
 /** What a compose file says of a service. Spread it to add a field, such as `ready`. */
 export interface ComposeService {

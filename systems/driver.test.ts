@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { UsageError } from "../core/plan.ts";
+import { UsageError } from "../core/usage-error.ts";
 import { optionalDriver } from "./driver.ts";
 
 it("loads a package that is installed beside Faultline", async () => {

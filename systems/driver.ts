@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { resolve } from "import-meta-resolve";
-import { UsageError } from "../core/plan.ts";
+import { UsageError } from "../core/usage-error.ts";
 
 export interface Driver<Module> {
   /** Throws UsageError with the command that installs it, if it is missing or too old. Call it in the system's `check`. */

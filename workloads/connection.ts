@@ -1,9 +1,9 @@
 /** Between a workload and a system's client: opens it, bounds its calls, and turns results and errors into outcomes. */
 import { isDefinite } from "../core/client.ts";
 import type { Json, Nanos, Outcome } from "../core/history/op.ts";
-import { UsageError } from "../core/plan.ts";
 import { MILLISECOND, SECOND } from "../core/runtime/runtime.ts";
 import type { ClientContext, ServiceContext } from "../core/system.ts";
+import { UsageError } from "../core/usage-error.ts";
 import { ClientError, describeFailure, isDefect } from "./client-errors.ts";
 import { HttpSession } from "./http/client.ts";
 import { type Http, HttpError } from "./http/protocol.ts";

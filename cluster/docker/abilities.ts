@@ -1,7 +1,7 @@
 /** What the daemon and this machine let faults do. */
 import { spawnSync } from "node:child_process";
 import type { Ability } from "../../core/cluster.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { lacksFuse } from "../fuse/mounts.ts";
 import { program } from "../installation.ts";
 import { lacksClocks } from "../real/clocks.ts";

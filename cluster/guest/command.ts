@@ -1,6 +1,6 @@
 /** The command line of a Node program. */
 import { basename } from "node:path";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 
 /** What runs TypeScript in place of Node itself. "ts-node" stands for all that compile as `tsc` does. */
 export type Runner = "tsx" | "ts-node";

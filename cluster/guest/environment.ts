@@ -1,7 +1,7 @@
 /** Files of environment variables, and the options that a program gets through its environment. */
 import util from "node:util";
 import { split } from "shlex";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { type NodeCommand, parseCommand } from "./command.ts";
 import { codeOf } from "./fs/errors.ts";
 import { createFs } from "./fs/index.ts";

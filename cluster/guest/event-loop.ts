@@ -6,7 +6,6 @@ import type { Script } from "node:vm";
 import seedrandom from "seedrandom";
 import type { SystemCall } from "../../core/cluster.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
 import { type Random, reseedsOf } from "../../core/runtime/random.ts";
 import {
   MICROSECOND,
@@ -15,6 +14,7 @@ import {
   type Runtime,
   type Timer,
 } from "../../core/runtime/runtime.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { Addresses } from "./addresses.ts";
 import type { SocketFiles } from "./fs/sockets.ts";
 import type { Scheduler } from "./scheduler.ts";

@@ -5,7 +5,7 @@ import { StringDecoder } from "node:string_decoder";
 import { inspect, types } from "node:util";
 import type { Script } from "node:vm";
 import { sdkEnvironment } from "../../core/assertions/antithesis.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { SimulatedDisk } from "../simulated/disk.ts";
 import type { ProgramCrash } from "../simulated/program-crash.ts";
 import { builtinOf, defineGlobals } from "./builtins.ts";

@@ -3,9 +3,9 @@
 import { crc32 } from "node:zlib";
 import { readAssertions } from "../../core/assertions/antithesis.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
 import type { NodeRuntime } from "../../core/runtime/runtime.ts";
 import type { RunVerdict } from "../../core/runtime/world.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { Simulation, SimulationHooks } from "../simulated/definition.ts";
 import { SimulatedDisk } from "../simulated/disk.ts";
 import { Machines } from "../simulated/machines.ts";

@@ -1,8 +1,9 @@
 /** How each service runs in the simulator. A Node program runs there what it runs as a process. */
 import type { NodeId } from "../../core/history/op.ts";
-import { type Plan, UsageError } from "../../core/plan.ts";
+import type { Plan } from "../../core/plan.ts";
 import { nodesOf } from "../../core/services.ts";
 import { completePlan } from "../../core/system.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { LockstepSystem } from "../lockstep/definition.ts";
 import type { RealSystem } from "../real/definition.ts";
 import { type Launch, launchOf } from "../real/launch.ts";

@@ -2,8 +2,8 @@
 import { dirname, normalize } from "node:path";
 import type { DiskFault } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import type { UsageError } from "../../core/plan.ts";
 import { type NodeRuntime, SECOND } from "../../core/runtime/runtime.ts";
+import type { UsageError } from "../../core/usage-error.ts";
 import type { Launch } from "../real/launch.ts";
 import { bootFailure } from "../services/boot.ts";
 import { serviceAt, servicesOf } from "../services/services.ts";

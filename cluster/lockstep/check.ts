@@ -2,7 +2,8 @@
 import fs from "node:fs";
 import { resolve } from "node:path";
 import type { Ability } from "../../core/cluster.ts";
-import { type Plan, UsageError } from "../../core/plan.ts";
+import type { Plan } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { onPath } from "../installation.ts";
 import type { LockstepSystem, Server } from "./definition.ts";
 import { lacksSandbox } from "./sandbox.ts";

@@ -5,8 +5,8 @@
 import { createServer, type Socket } from "node:net";
 import { constants } from "node:os";
 import type { Nanos } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
 import { MICROSECOND, type NodeRuntime, type Timer } from "../../core/runtime/runtime.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { current } from "../guest/current.ts";
 import { EventLoop, type Surroundings } from "../guest/event-loop.ts";
 import type { Command } from "../real/definition.ts";

@@ -1,8 +1,8 @@
 /** The nodes of one service in lock-step: starts and stops them, and says what their ends mean. */
 import { constants } from "node:os";
 import type { NodeId } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
 import type { NodeRuntime } from "../../core/runtime/runtime.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { current } from "../guest/current.ts";
 import { MARKS } from "../guest/node-log.ts";
 import { SHUTDOWN } from "../guest/nodes.ts";

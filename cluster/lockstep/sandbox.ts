@@ -6,7 +6,7 @@
  */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import fs from "node:fs";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { lacksCommands } from "../installation.ts";
 import type { Command } from "../real/definition.ts";
 import { statusOf } from "../real/proc.ts";

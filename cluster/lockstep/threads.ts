@@ -5,9 +5,9 @@
 import fs from "node:fs";
 import { constants } from "node:os";
 import type { Nanos } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { statusOf } from "../real/proc.ts";
 import { channelName, encodeReply, REPORT, type Report, SYS, type SystemCall } from "./preload/protocol.ts";
 import { cpuSeconds, outerPid, serverProcesses, threadsOf } from "./process-tree.ts";

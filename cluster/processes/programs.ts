@@ -1,7 +1,7 @@
 /** Finds the programs that a node's commands name, and says what is wrong before anything runs. */
 import fs from "node:fs";
 import { delimiter, isAbsolute, resolve } from "node:path";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { RealSystem } from "../real/definition.ts";
 import type { Launch } from "../real/launch.ts";
 import type { Service } from "../services/services.ts";

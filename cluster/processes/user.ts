@@ -1,6 +1,6 @@
 /** The user that a node's commands run as. */
 import { spawnSync } from "node:child_process";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { lacksCommands } from "../installation.ts";
 
 export interface User {

@@ -3,8 +3,8 @@
  * Each service goes through that once those that it depends on have. The setup comes first because a probe may need it: a schema, or the command that forms the cluster.
  */
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { bootFailure, inOrder } from "../services/boot.ts";
 import type { Service } from "../services/services.ts";
 import type { RealSystem } from "./definition.ts";

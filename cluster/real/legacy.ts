@@ -3,9 +3,10 @@
 import { z } from "zod";
 import type { Nanos } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
-import { type Plan, UsageError } from "../../core/plan.ts";
+import type { Plan } from "../../core/plan.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { ClientContext } from "../../core/system.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { AdminOperations, NodeContext, RealSystem } from "./definition.ts";
 import type { MemberSpec } from "./machines.ts";
 import type { Control, Membership, System } from "./system.ts";

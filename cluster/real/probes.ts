@@ -1,10 +1,10 @@
 /** The tester's own requests to nodes: whether they serve, who leads, and whatever an admin operation sends. */
 import net from "node:net";
 import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import type { ServiceAddresses } from "../../core/services.ts";
 import type { ServiceContext } from "../../core/system.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { addressesOf, contextIn } from "../services/services.ts";
 import type { Nodes } from "./nodes.ts";
 

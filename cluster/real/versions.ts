@@ -4,8 +4,9 @@
  */
 import { z } from "zod";
 import type { NodeId } from "../../core/history/op.ts";
-import { type Plan, suggestion, UsageError, type Version } from "../../core/plan.ts";
+import { type Plan, suggestion, type Version } from "../../core/plan.ts";
 import { optionsOf } from "../../core/system.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { NodeContext, RealSystem } from "./definition.ts";
 
 type Backend = NodeContext["backend"];

@@ -1,7 +1,7 @@
 /** What every backend does alike when it boots: the order of start, and the error if a node does not come up. */
 import type { NodeId } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
 import type { ServiceNodes } from "../../core/services.ts";
+import { UsageError } from "../../core/usage-error.ts";
 
 /** Calls `start` for each service once it has resolved for all that the service depends on. */
 export async function inOrder<Each extends ServiceNodes>(

@@ -1,7 +1,8 @@
 /** Which service depends on which: as each declares, or else as its program shows by the addresses that it reads. */
-import { suggestion, UsageError } from "../../core/plan.ts";
+import { suggestion } from "../../core/plan.ts";
 import type { ServiceAddresses } from "../../core/services.ts";
 import { optionsOf } from "../../core/system.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { NumberedPeer, ServiceNodeContext } from "../real/definition.ts";
 import type { SystemOfServices } from "./definition.ts";
 import type { Service } from "./services.ts";

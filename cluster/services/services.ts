@@ -3,9 +3,10 @@
  * sees the plan as if it were the whole system, so what was written for a system serves as a service unchanged.
  */
 import type { NodeId } from "../../core/history/op.ts";
-import { type Plan, suggestion, UsageError } from "../../core/plan.ts";
+import { type Plan, suggestion } from "../../core/plan.ts";
 import { nodesOf, replicaNames, type ServiceAddresses, type ServiceNodes } from "../../core/services.ts";
 import { type ClientContext, optionsOf, type ServiceContext } from "../../core/system.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { ServiceBase, ServiceSettings, SystemOfServices } from "./definition.ts";
 import { dependenciesOf } from "./dependencies.ts";
 import { respondsAt } from "./probes.ts";

@@ -1,8 +1,9 @@
 /** The field `services` of a plan: for each service, its replicas and its own options. */
 import { z } from "zod";
-import { type Plan, type PlanInput, parse, suggestion, UsageError } from "../../core/plan.ts";
+import { type Plan, type PlanInput, parse, suggestion } from "../../core/plan.ts";
 import { nodesOf } from "../../core/services.ts";
 import { strictly } from "../../core/system.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { ServiceBase, SystemOfServices } from "./definition.ts";
 
 /** Each node takes an address of one /24 network, and without root two. */

@@ -1,11 +1,11 @@
 /** A simulated cluster as the runner and the faults see it: its clients, its leaders, and when it is ready. */
 import type { Abilities, Cluster } from "../../core/cluster.ts";
 import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
-import type { UsageError } from "../../core/plan.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
 import type { ServiceAddresses, ServiceNodes } from "../../core/services.ts";
 import type { ClientContext, ServiceContext } from "../../core/system.ts";
+import type { UsageError } from "../../core/usage-error.ts";
 import { bootFailure, inOrder } from "../services/boot.ts";
 import { addressesOf, contextIn, entryOf } from "../services/services.ts";
 import { abilitiesOf } from "./abilities.ts";

@@ -1,8 +1,8 @@
 /** The services of one simulated cluster: each is attached to a view of the cluster that has only its own nodes. */
 import type { NodeId } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
 import type { NodeRuntime } from "../../core/runtime/runtime.ts";
 import { optionsOf } from "../../core/system.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { Service } from "../services/services.ts";
 import type { SimulatedSystem, Simulation, SimulationHooks } from "./definition.ts";
 

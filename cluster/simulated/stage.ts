@@ -2,11 +2,11 @@
 
 import type { Nanos } from "../../core/history/op.ts";
 import type { Observed, Stage } from "../../core/place.ts";
-import { UsageError } from "../../core/plan.ts";
 import type { NodeEnd } from "../../core/result.ts";
 import type { Runtime } from "../../core/runtime/runtime.ts";
 import type { World } from "../../core/runtime/world.ts";
 import type { ClientContext } from "../../core/system.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { awaitNodes } from "./async-nodes.ts";
 import { SimulatedCluster } from "./cluster.ts";
 import type { Machines } from "./machines.ts";

@@ -31,11 +31,12 @@ import {
   type Signature,
 } from "../history/op.ts";
 import type { Place, Stage } from "../place.ts";
-import { type Plan, type ScriptedCall, UsageError } from "../plan.ts";
+import type { Plan, ScriptedCall } from "../plan.ts";
 import { cameToItsEnd, type FaultSummary, type RunResult, withSignature } from "../result.ts";
 import { AssertionLog } from "../runtime/assertions.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { servicesFor } from "../services.ts";
+import { UsageError } from "../usage-error.ts";
 import type { Workload } from "../workload.ts";
 import { CallEvents } from "./calls.ts";
 import { Driver } from "./driver.ts";

@@ -5,10 +5,11 @@
  */
 
 import type { Fault } from "../fault.ts";
-import { type Plan, type PlanInput, UsageError } from "../plan.ts";
+import type { Plan, PlanInput } from "../plan.ts";
 import { longestRoundTripMs, sizesFor } from "../regions.ts";
 import { type Random, seededRandom } from "../runtime/random.ts";
 import { completePlan } from "../system.ts";
+import { UsageError } from "../usage-error.ts";
 import { type SearchableSystem, type SwarmDraw, type SwarmHints, settingsOf, suits } from "./hints.ts";
 
 /** What is drawn from for a system that does not say what it survives: the simulator can do these to any. */

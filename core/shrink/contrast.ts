@@ -5,11 +5,12 @@
  * is fails with many seeds, and with the change with none of them.
  */
 
-import { type Plan, type ScriptedCall, UsageError } from "../plan.ts";
+import type { Plan, ScriptedCall } from "../plan.ts";
 import { type Contrast, type Contrasts, CRASH } from "../result.ts";
 import type { Run } from "../runner/run.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import type { SearchableSystem } from "../search/hints.ts";
+import { UsageError } from "../usage-error.ts";
 import type { Experiment, ShrinkHints } from "../workload.ts";
 import { anomaliesOf, type Failure, failureOf, LIVENESS, shows } from "./failure.ts";
 import { PlanSpace } from "./plan-space.ts";

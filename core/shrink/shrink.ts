@@ -4,7 +4,8 @@
  * a run that was seen to fail with one of the signatures that the first run had.
  */
 
-import { type Plan, UsageError } from "../plan.ts";
+import type { Plan } from "../plan.ts";
+import { UsageError } from "../usage-error.ts";
 import { type Failure, failuresOf } from "./failure.ts";
 import { finish } from "./finish.ts";
 import { Rounds } from "./rounds.ts";

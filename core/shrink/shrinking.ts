@@ -1,7 +1,8 @@
 /** What all stages of shrinking share: the best run so far, the budget, and the test that a candidate has to pass. */
-import { type Plan, type ScriptedCall, UsageError } from "../plan.ts";
+import type { Plan, ScriptedCall } from "../plan.ts";
 import type { Run } from "../runner/run.ts";
 import type { SearchableSystem } from "../search/hints.ts";
+import { UsageError } from "../usage-error.ts";
 import type { ShrinkHints } from "../workload.ts";
 import { type Failure, hasSymptom, isSeen, isUnasked, LIVENESS, sameFailure, shows } from "./failure.ts";
 import { PlanSpace } from "./plan-space.ts";

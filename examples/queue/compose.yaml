@@ -17,7 +17,16 @@ x-faultline: &faultline
 services:
   redis:
     image: redis:7
-    command: [redis-server, --appendonly, "yes", --maxmemory-policy, noeviction, --requirepass, "${FAULTLINE_QUEUE_PASSWORD}"]
+    command:
+      [
+        redis-server,
+        --appendonly,
+        "yes",
+        --maxmemory-policy,
+        noeviction,
+        --requirepass,
+        "${FAULTLINE_QUEUE_PASSWORD}",
+      ]
     environment:
       REDISCLI_AUTH: ${FAULTLINE_QUEUE_PASSWORD}
     healthcheck:

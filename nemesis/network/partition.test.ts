@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Cluster, Links } from "../../core/cluster.ts";
-import { UsageError } from "../../core/plan.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import type { Runtime } from "../../core/runtime/runtime.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import {
   bridge,
   cutBetween,

@@ -5,10 +5,10 @@
 import type { Cluster, Lag, Links, Logs } from "../../core/cluster.ts";
 import type { Fault, FaultOptions } from "../../core/fault.ts";
 import type { NodeId } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, type Runtime, SECOND, type Timer } from "../../core/runtime/runtime.ts";
 import type { ServiceNodes } from "../../core/services.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { type Damage, spanFault, total } from "../spans.ts";
 
 export type Grudge = readonly (readonly [from: NodeId, to: NodeId])[];

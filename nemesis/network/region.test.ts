@@ -1,9 +1,10 @@
 /** Regions in the simulator: their delays, their faults, and the searches that draw and shrink plans with them. */
 import { describe, expect, it } from "vitest";
 import { fields } from "../../core/history/fault-spans.ts";
-import { type PlanInput, UsageError } from "../../core/plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import { type Run, run } from "../../core/runner/run.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { spaceOf } from "../../src/hunt/space.ts";
 import { builtins } from "../../src/registry.ts";
 import { assemble } from "../../src/run/assemble.ts";

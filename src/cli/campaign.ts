@@ -3,7 +3,8 @@
 import { basename } from "node:path";
 import { stderr, stdout } from "node:process";
 import type { Command } from "commander";
-import { type PlanInput, UsageError } from "../../core/plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { difference, fingerprintOf, projectDifference } from "../project/fingerprint.ts";
 import { Gate } from "../run/gate/gate.ts";
 import { quote } from "../run/repeat-line.ts";

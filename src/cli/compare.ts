@@ -5,7 +5,7 @@ import { dirname } from "node:path";
 import { stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { type Comparison, comparison, conclusion } from "../compare/comparison.ts";
 import { renderComparison, told, WORDS } from "../compare/page.ts";
 import { compareRuns } from "../compare/runs.ts";

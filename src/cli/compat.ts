@@ -4,7 +4,8 @@ import { writeFileSync } from "node:fs";
 import { stderr, stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
-import { type PlanInput, UsageError } from "../../core/plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { compareVersions, type VersionComparison } from "../differential/comparison.ts";
 import { AREAS } from "../differential/difference.ts";
 import {

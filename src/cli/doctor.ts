@@ -11,7 +11,7 @@ import { lacksSandbox } from "../../cluster/lockstep/sandbox.ts";
 import { lacksNamespaces } from "../../cluster/processes/namespaces.ts";
 import { lacksClocks } from "../../cluster/real/clocks.ts";
 import { lacksDetour } from "../../cluster/real/packet-tunnel.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { versionOf } from "../../systems/etcd/versions.ts";
 import { faultsFor } from "../run/assemble.ts";
 import { resolve } from "../run/resolve.ts";

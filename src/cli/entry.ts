@@ -7,7 +7,7 @@ import { stderr, stdout } from "node:process";
 import { inspect } from "node:util";
 import { type Command, CommanderError } from "commander";
 import pc from "picocolors";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { reportOmissionsTo } from "../run/best-effort.ts";
 import { fileProblem } from "./file-errors.ts";
 import { heedRepeats } from "./repeated-flags.ts";

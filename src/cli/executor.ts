@@ -1,7 +1,7 @@
 /** Where a command's trials run: on threads, or with --queue on the workers of a queue. */
 import { randomUUID } from "node:crypto";
 import { env } from "node:process";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { Executor } from "../executor/executor.ts";
 import { connect, parseAddress, type QueueAddress } from "../executor/queue/connection.ts";
 import { Coordinator } from "../executor/queue/coordinator.ts";

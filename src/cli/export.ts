@@ -6,7 +6,7 @@ import { JepsenPrinter } from "../../core/history/formats/edn-print.ts";
 import { ORIGIN_FIELD, type Origin } from "../../core/history/formats/origin.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json, Op } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { RunDirectory } from "../store/run-directory.ts";
 import { guardingHeap } from "./heap-guard.ts";
 import { type ReadFlags, warnOfUnused, withReadFlags } from "./history-flags.ts";

@@ -1,7 +1,7 @@
 /** Errors of the machine's files that a user can fix, and that need no stack trace. */
 import fs from "node:fs";
 import { dirname } from "node:path";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 
 const REASONS: { readonly [code: string]: string } = {
   ENOSPC: "the disk is full; free some space, or write to another disk",

@@ -1,6 +1,7 @@
 /** The gate of this command: its project, and what `--allow` adds. Every plan that is read from data passes it. */
 import { Option } from "commander";
-import { type Plan, UsageError } from "../../core/plan.ts";
+import type { Plan } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { isDeterministic } from "../registry.ts";
 import { Gate } from "../run/gate/gate.ts";
 import type { RunDirectory } from "../store/run-directory.ts";

@@ -9,7 +9,7 @@ import type { Command } from "commander";
 import pc from "picocolors";
 import { heapLimit, MEGABYTE, TOO_LARGE } from "../../cluster/heap.ts";
 import { program } from "../../cluster/installation.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { isStandardInput } from "../store/file-pieces.ts";
 import { locateHistory } from "../store/history-location.ts";
 import { warn } from "./terminal.ts";

@@ -6,7 +6,7 @@ import { writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { stdout } from "node:process";
 import pc from "picocolors";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import { conductHunt, type HuntLimits } from "../hunt/conduct.ts";
 import { Hunter, type Memory } from "../hunt/hunter.ts";

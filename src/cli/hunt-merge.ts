@@ -1,6 +1,6 @@
 /** The shards of a hunt become one: their findings, their coverage and their corpus. */
 import { stdout } from "node:process";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { Hunter } from "../hunt/hunter.ts";
 import type { Space } from "../hunt/space.ts";
 import { summarize } from "../hunt/summary.ts";

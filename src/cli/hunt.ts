@@ -3,7 +3,7 @@
 import { stdout } from "node:process";
 import { Command, Option } from "commander";
 import pc from "picocolors";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { plantedBugs } from "../../systems/raftkv/bugs/catalogue.ts";
 import { builtins, lookUp, systemOf } from "../registry.ts";
 import { RunDirectory } from "../store/run-directory.ts";

@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import { stdout } from "node:process";
 import { Argument, Command } from "commander";
 import pc from "picocolors";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { findConfig } from "../project/load.ts";
 import { type Starter, starterFiles, starters } from "../project/starter.ts";
 

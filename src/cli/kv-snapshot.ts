@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import { stdout } from "node:process";
 import { Command, Option } from "commander";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { hexId } from "../../systems/raftkv/live/identity.ts";
 import { configureFounder } from "../../systems/raftkv/server/configuration.ts";
 import {

@@ -3,7 +3,7 @@ import fs from "node:fs";
 import { join } from "node:path";
 import { stdout } from "node:process";
 import { Command, Option } from "commander";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { makeDirectoryNow } from "../../systems/raftkv/live/disk.ts";
 import { createAuthority } from "../../systems/raftkv/server/certificates.ts";
 import { configure } from "../../systems/raftkv/server/configuration.ts";

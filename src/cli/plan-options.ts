@@ -3,7 +3,8 @@
 import { type Command, Option } from "commander";
 import { z } from "zod";
 import type { SystemOfServices } from "../../cluster/services/definition.ts";
-import { PlanFields, type PlanInput, UsageError } from "../../core/plan.ts";
+import { PlanFields, type PlanInput } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { systemOf } from "../registry.ts";
 import { withDefaults } from "../run/resolve.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Command } from "commander";
 import { afterAll, expect, it, vi } from "vitest";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { createAuthority } from "../../systems/raftkv/server/certificates.ts";
 import { addPreflightOptions, preflightOptions } from "./preflight-flags.ts";
 

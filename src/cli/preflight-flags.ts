@@ -6,7 +6,7 @@ import { createInterface } from "node:readline/promises";
 import { Writable } from "node:stream";
 import tls from "node:tls";
 import { type Command, Option } from "commander";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { parseDuration } from "../../systems/etcd/protocol/duration.ts";
 import {
   type Access,

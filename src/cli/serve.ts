@@ -11,7 +11,7 @@ import { execPath, stderr, stdout } from "node:process";
 import { promisify } from "node:util";
 import { Command } from "commander";
 import { program } from "../../cluster/installation.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { repeatLine } from "../run/repeat-line.ts";
 import { Replays } from "../serve/replays.ts";
 import { RunDirectory } from "../store/run-directory.ts";

@@ -1,7 +1,7 @@
 /** The runs that a shard has kept, on their way into the store of a merge. */
 import { realpathSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { adoptRun, type Move, parseMoved, type RunNames } from "../executor/moved-run.ts";
 import type { CampaignDirectory } from "../store/campaign-directory.ts";
 import { RunDirectory } from "../store/run-directory.ts";

@@ -3,9 +3,10 @@
 import { stdout } from "node:process";
 import { Command, Option } from "commander";
 import pc from "picocolors";
-import { type Plan, type PlanInput, UsageError } from "../../core/plan.ts";
+import type { Plan, PlanInput } from "../../core/plan.ts";
 import { exitCode } from "../../core/result.ts";
 import type { Failure } from "../../core/shrink/failure.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { systemOf } from "../registry.ts";
 import { extent, isCostly, isShrinkable, scriptLines, shrinkAndStore } from "../run/shrunk-run.ts";
 import type { StoredRun } from "../run/stored-run.ts";

@@ -1,6 +1,6 @@
 /** The shards of a suite become one suite directory, as if it had run in one piece. */
 
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { Shards } from "../store/shards.ts";
 import { SuiteDirectory } from "../store/suite-directory.ts";
 import { cellsOf } from "../suite/suite.ts";

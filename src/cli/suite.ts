@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { Command } from "commander";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { builtins, isDeterministic, systemOf, workloadsFor } from "../registry.ts";
 import { withDefaults } from "../run/resolve.ts";
 import { seconds } from "../settings/spellings.ts";

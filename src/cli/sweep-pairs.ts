@@ -1,7 +1,8 @@
 /** `faultline sweep --pairs`: which runs it makes, and what it says of them. */
 
-import { type PlanInput, UsageError } from "../../core/plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import { type Pair, type PairCoverage, type PairRun, pairRuns } from "../../core/search/pairs.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import { resolve } from "../run/resolve.ts";
 import { project } from "./project.ts";

@@ -2,7 +2,7 @@
 
 import { stdout } from "node:process";
 import { Command } from "commander";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import { reasonOf } from "../executor/executor.ts";
 import { connect } from "../executor/queue/connection.ts";

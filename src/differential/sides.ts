@@ -1,6 +1,7 @@
 /** What the two arguments of `compat` stand for. */
 import { withVersion } from "../../cluster/real/versions.ts";
-import { type PlanInput, UsageError } from "../../core/plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { etcd } from "../../systems/etcd/system.ts";
 import { isBinary } from "../../systems/etcd/versions.ts";

@@ -1,8 +1,9 @@
 /** The seam between what decides which trials to run (sweep, suite, hunt) and what runs them (threads, a queue). */
 
 import type { z } from "zod";
-import { type PlanInput, UsageError } from "../../core/plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { Project } from "../project/config.ts";
 import type { StoredRun } from "../run/stored-run.ts";
 import type { RunDirectory } from "../store/run-directory.ts";

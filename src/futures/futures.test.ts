@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { type Plan, UsageError } from "../../core/plan.ts";
+import type { Plan } from "../../core/plan.ts";
 import { type Run, run } from "../../core/runner/run.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { resolvePlan } from "../../systems/plan.ts";
 import { assemble } from "../run/assemble.ts";
 import { areApart, explore, noReturn, steepest } from "./futures.ts";

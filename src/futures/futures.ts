@@ -3,10 +3,11 @@
  * anew from that moment on. Where the likelihood rises lies what made the failure inevitable; what comes before did
  * not matter, and what comes after only showed it.
  */
-import { type Plan, UsageError } from "../../core/plan.ts";
+import type { Plan } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { type Failure, failureOf, lastWitness, shows } from "../../core/shrink/failure.ts";
 import { likelihood } from "../../core/statistics.ts";
+import { UsageError } from "../../core/usage-error.ts";
 
 export interface ExploreOptions {
   /** Runs a plan in the simulator. */

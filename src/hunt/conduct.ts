@@ -1,5 +1,5 @@
 /** Keeps an executor busy with a hunter's trials until the hunt is over. */
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { type Executor, ExecutorError } from "../executor/executor.ts";
 import type { Hunter } from "./hunter.ts";
 import { breakdown, type HuntResult, type HuntTask, huntTrial, type Observation } from "./trial.ts";

@@ -1,6 +1,6 @@
 /** `faultline hunt` as a function. Its trials run in the calling thread. */
 import { randomInt } from "node:crypto";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { Executor } from "../executor/executor.ts";
 import { carryOut, inLanes } from "../executor/threads.ts";
 import { resolve } from "../run/resolve.ts";

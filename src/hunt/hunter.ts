@@ -3,8 +3,8 @@
  * that are under way, its state is a fold of `absorb` over tasks and results.
  */
 import type { Fault } from "../../core/fault.ts";
-import { UsageError } from "../../core/plan.ts";
 import { type Random, seededRandom } from "../../core/runtime/random.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { type Parent, type Preferences, WeightedChooser } from "./chooser.ts";
 import { Corpus } from "./corpus.ts";
 import type { Draft } from "./draft.ts";

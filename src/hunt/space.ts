@@ -2,13 +2,14 @@
 
 import type { Fault } from "../../core/fault.ts";
 import type { Json } from "../../core/history/op.ts";
-import { type PlanInput, UsageError } from "../../core/plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import { sizesFor } from "../../core/regions.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { suits } from "../../core/search/hints.ts";
 import { OF_SERVICES, REGIONAL, survivedFaults, USUAL } from "../../core/search/swarm.ts";
 import { nodeNames } from "../../core/services.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { parsePlan } from "../../systems/plan.ts";

@@ -2,10 +2,11 @@
 
 import { z } from "zod";
 import type { Validity } from "../../core/checker.ts";
-import { type PlanInput, UsageError } from "../../core/plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import type { FaultSummary, RunResult } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { template } from "../../core/search/template.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
 import { isDeterministic } from "../registry.ts";
 import { notRepeated } from "../run/repeatability.ts";

@@ -5,7 +5,7 @@ import fs from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { program } from "../../cluster/installation.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { MaintenanceService } from "../../systems/etcd/protocol/generated/rpc.ts";
 import { isInstalled } from "../../systems/raftkv/api/testing/real-etcd.ts";
 import { freePort } from "../../systems/raftkv/live/testing/ports.ts";

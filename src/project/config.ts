@@ -1,8 +1,9 @@
 /** What a project adds to Faultline, and the registry that follows. JavaScript has no compiler to check it, so this does. */
 import { withServices } from "../../cluster/services/settings.ts";
 import type { Fault } from "../../core/fault.ts";
-import { PlanFields, suggestion, UsageError } from "../../core/plan.ts";
+import { PlanFields, suggestion } from "../../core/plan.ts";
 import { optionsOf } from "../../core/system.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { parsePlan } from "../../systems/plan.ts";

@@ -2,7 +2,7 @@
 
 import { existsSync, statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { maelstromCommand } from "../../systems/maelstrom/system.ts";
 import { builtins, lookUp } from "../registry.ts";

@@ -1,6 +1,7 @@
 /** Checks the services of a user's system, which no compiler has seen if it is JavaScript or YAML. */
-import { suggestion, UsageError } from "../../core/plan.ts";
+import { suggestion } from "../../core/plan.ts";
 import { CLIENTS } from "../../core/regions.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { partitionShapes } from "../../nemesis/network/partition.ts";
 import { targets } from "../../nemesis/targets.ts";
 import type { ServiceDefinition, SystemDefinition } from "../../systems/define.ts";

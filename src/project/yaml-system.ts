@@ -2,7 +2,8 @@
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { z } from "zod";
-import { type PlanInput, parse, UsageError } from "../../core/plan.ts";
+import { type PlanInput, parse } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { withComposeServices } from "../../systems/compose.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { planOf } from "../settings/spellings.ts";

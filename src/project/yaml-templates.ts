@@ -2,7 +2,8 @@
 import { Liquid } from "liquidjs";
 import { z } from "zod";
 import type { NumberedPeer, ServiceNodeContext } from "../../cluster/real/definition.ts";
-import { parse, suggestion, UsageError } from "../../core/plan.ts";
+import { parse, suggestion } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 
 export type Variables = { readonly [name: string]: unknown };
 /** Throws UsageError that names the field. */

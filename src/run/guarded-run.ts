@@ -1,6 +1,7 @@
 /** `run` of the public API: a test that was put together by hand gets the guards and checkers of the command line. */
-import { suggestion, UsageError } from "../../core/plan.ts";
+import { suggestion } from "../../core/plan.ts";
 import { type Run, run as runAsGiven, type Sink, type Test } from "../../core/runner/run.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { builtins, lookUp } from "../registry.ts";
 import { checkersFor } from "./assemble.ts";

@@ -2,9 +2,10 @@
 import type { Ability } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
-import { type Plan, UsageError } from "../../core/plan.ts";
+import type { Plan } from "../../core/plan.ts";
 import { CLIENTS, leastNodes, regionNames, regionsOf } from "../../core/regions.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { partitionShapes } from "../../nemesis/network/partition.ts";
 import { targets } from "../../nemesis/targets.ts";
 

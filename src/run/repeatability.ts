@@ -8,9 +8,10 @@ import {
   watchedPlace,
 } from "../../cluster/simulated/divergence.ts";
 import { hasEndlessLoop } from "../../cluster/simulated/program-crash.ts";
-import { type Plan, UsageError } from "../../core/plan.ts";
+import type { Plan } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
 import { run } from "../../core/runner/run.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { isDeterministic, type Registry, systemOf } from "../registry.ts";
 import { assemble } from "./assemble.ts";
 

@@ -1,8 +1,9 @@
 /** Runs from code: one call for a plan, and an assertion for test runners. */
 import { AssertionError } from "node:assert";
 import { resolve as absolute } from "node:path";
-import { type PlanInput, UsageError } from "../../core/plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import { exitCode } from "../../core/result.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { type Config, type Project, projectOf } from "../project/config.ts";

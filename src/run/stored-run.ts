@@ -2,9 +2,10 @@
 
 import { hasEndlessLoop } from "../../cluster/simulated/program-crash.ts";
 import type { Op } from "../../core/history/op.ts";
-import { type Plan, type PlanInput, UsageError } from "../../core/plan.ts";
+import type { Plan, PlanInput } from "../../core/plan.ts";
 import { type Run, run } from "../../core/runner/run.ts";
 import { contrasts } from "../../core/shrink/contrast.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { Project } from "../project/config.ts";
 import { isDeterministic, type Registry, systemOf, workloadOf } from "../registry.ts";
 import { RunDirectory } from "../store/run-directory.ts";

@@ -1,7 +1,8 @@
 /** A scenario: a bug that people come to reproduce, as a plan in two forms. One fails as its story says, one does not. */
-import { type PlanInput, UsageError, withSetting } from "../../core/plan.ts";
+import { type PlanInput, withSetting } from "../../core/plan.ts";
 import { exitCode, type RunResult } from "../../core/result.ts";
 import { type Failure, shows } from "../../core/shrink/failure.ts";
+import { UsageError } from "../../core/usage-error.ts";
 
 export const FORMS = ["broken", "right"] as const;
 export type FormName = (typeof FORMS)[number];

@@ -1,5 +1,5 @@
 /** How large plans, suites and studies may be: far above what people write, and refused before they fill the heap. */
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 
 const MEBIBYTE = 1 << 20;
 

@@ -1,6 +1,6 @@
 /** A part of a campaign's trials, such as the second of eight. */
 import { z } from "zod";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 
 const MOST = 10_000;
 

@@ -1,5 +1,6 @@
 /** How people write settings, in flags and files alike: `1m30s`, `none`, `kill,pause`, `2n`, `network.loss: 0.1`. */
-import { PlanFields, type PlanInput, UsageError, withSetting } from "../../core/plan.ts";
+import { PlanFields, type PlanInput, withSetting } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { LIMITS, tooDeep } from "./limits.ts";
 
 export type Settings = { readonly [name: string]: unknown };

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { LIMITS } from "./limits.ts";
 import { parseSettings } from "./text.ts";
 

@@ -1,6 +1,6 @@
 /** Settings as YAML or JSON, within the limits. */
 import { CST, type Document, isScalar, Lexer, LineCounter, parseDocument, visit } from "yaml";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { LIMITS, mebibytes, requireBounded, tooDeep } from "./limits.ts";
 
 /**

@@ -10,7 +10,8 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import { parse, UsageError } from "../../core/plan.ts";
+import { parse } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { Fingerprint } from "../project/fingerprint.ts";
 import { requireBounded } from "../settings/limits.ts";
 import { Shard } from "../settings/shard.ts";

@@ -4,7 +4,7 @@ import { StringDecoder } from "node:string_decoder";
 import { gunzipSync } from "node:zlib";
 import { hasRoomFor, TOO_LARGE } from "../../cluster/heap.ts";
 import { FormatError } from "../../core/history/formats/text-source.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 
 /** Small enough for the caches of a processor: twice as fast as a megabyte. */
 const PIECE = 1 << 16;

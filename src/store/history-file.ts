@@ -7,7 +7,7 @@ import { type ReadOptions, Recorder, type Recording } from "../../core/history/f
 import { FormatError, TextSource } from "../../core/history/formats/text-source.ts";
 import { type History, MalformedHistory } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { CSV, CsvReader, findHeader } from "./csv-history.ts";
 import { peek, piecesOf, streamedPieces, textOf, whole } from "./file-pieces.ts";
 import { maelstromOrigin } from "./maelstrom-store.ts";

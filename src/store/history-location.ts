@@ -1,7 +1,7 @@
 /** Finds the history that a path stands for: in the directory of a test, or in a store of many. */
 import { accessSync, constants, existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { isStandardInput } from "./file-pieces.ts";
 import { isRobustnessReport } from "./robustness-report.ts";
 

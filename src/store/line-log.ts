@@ -1,6 +1,6 @@
 /** A file that grows line by line, and whose writer may be killed at any moment. It may be larger than memory. */
 import { appendFileSync, closeSync, existsSync, lstatSync, openSync, readSync, truncateSync } from "node:fs";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 
 const PIECE_BYTES = 1 << 20;
 

@@ -3,7 +3,8 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { z } from "zod";
-import { type Plan, parse, UsageError } from "../../core/plan.ts";
+import { type Plan, parse } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { extracted } from "../../reports/html/html.ts";
 import { RUN_RECORD } from "../../reports/pages/run.ts";
 import { parsePlan } from "../../systems/plan.ts";

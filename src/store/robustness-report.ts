@@ -7,7 +7,7 @@ import { type ClientReport, readRobustness } from "../../core/history/formats/ro
 import { FormatError, TextSource } from "../../core/history/formats/text-source.ts";
 import { MalformedHistory } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 
 export const ROBUSTNESS_REPORT = "report of etcd's robustness tests";
 

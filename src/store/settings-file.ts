@@ -1,6 +1,6 @@
 /** Files of settings: plans, suites and studies. */
 import { closeSync, openSync, readSync } from "node:fs";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { LIMITS, mebibytes } from "../settings/limits.ts";
 import { parseSettings } from "../settings/text.ts";
 

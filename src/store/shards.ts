@@ -1,7 +1,7 @@
 /** The shards that a merge is given: all of one campaign, each once, and finished. */
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { difference, type Fingerprint, projectDifference } from "../project/fingerprint.ts";
 import { quote } from "../run/repeat-line.ts";
 import { shardName, WHOLE } from "../settings/shard.ts";

@@ -5,8 +5,9 @@
 import { readFileSync } from "node:fs";
 import { z } from "zod";
 import { PHENOMENA } from "../../checkers/isolation/phenomena.ts";
-import { parse, UsageError } from "../../core/plan.ts";
+import { parse } from "../../core/plan.ts";
 import { type RunResult, withSignature } from "../../core/result.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { SuiteSummary } from "../suite/summary.ts";
 import type { Trial } from "../suite/trial.ts";
 

@@ -12,7 +12,8 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { z } from "zod";
-import { parse, UsageError } from "../../core/plan.ts";
+import { parse } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { requireBounded } from "../settings/limits.ts";
 import { parseSuite, type Suite } from "../suite/suite.ts";
 import type { SuiteSummary } from "../suite/summary.ts";

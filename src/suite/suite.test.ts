@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type PlanInput, UsageError } from "../../core/plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { builtinSuites } from "./builtin.ts";
 import { cellsOf, parseSuite, type SuiteInput } from "./suite.ts";
 

@@ -4,7 +4,8 @@
  */
 
 import { z } from "zod";
-import { combinations, type PlanInput, parse, UsageError } from "../../core/plan.ts";
+import { combinations, type PlanInput, parse } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { Plan, parsePlan } from "../../systems/plan.ts";
 import { requireFewCells } from "../settings/limits.ts";
 import type { Shard } from "../settings/shard.ts";

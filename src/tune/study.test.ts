@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { requireRunnable } from "../cli/sweep.ts";
 import { builtinStudies } from "./builtin.ts";
 import { candidatesOf, parseStudy, type StudyInput } from "./study.ts";

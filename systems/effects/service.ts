@@ -1,7 +1,7 @@
 /** A stand-in for the outside world: a payment provider, a mail server, a webhook. */
 import { z } from "zod";
 import { program } from "../../cluster/installation.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { EFFECTS_PORT } from "../../workloads/effects/record.ts";
 import { defineService, type SharedService } from "../define.ts";
 

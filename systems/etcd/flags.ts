@@ -1,5 +1,5 @@
 /** The flags that stand for etcd's options, which differ between its versions. */
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { EtcdOptions } from "./options.ts";
 
 /** The first versions that have these options. */

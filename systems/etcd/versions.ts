@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import { onPath } from "../../cluster/installation.ts";
 import type { Versions } from "../../cluster/real/definition.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { runningVersion } from "./admin.ts";
 import type { EtcdOptions } from "./options.ts";
 

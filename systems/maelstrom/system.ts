@@ -3,8 +3,9 @@
 import { split } from "shlex";
 import { z } from "zod";
 import { inert } from "../../core/inert.ts";
-import { type PlanInput, UsageError } from "../../core/plan.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import type { ClientContext } from "../../core/system.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { defineSystem, type SystemDefinition } from "../define.ts";
 import { MaelstromOptions, NAME, nodeNames } from "./options.ts";
 import { processPlace } from "./real/place.ts";

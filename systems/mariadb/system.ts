@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { z } from "zod";
 import type { NodeContext, Program } from "../../cluster/real/definition.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { defineSystem } from "../define.ts";
 import { sqlClients } from "../sql/clients.ts";
 import type { Database } from "../sql/database.ts";

@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import pg from "pg";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { UsageError } from "../../core/plan.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { NODE, type Scene, simulate } from "../testing/simulate.ts";
 import { postgres } from "./service.ts";
 

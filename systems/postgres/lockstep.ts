@@ -2,7 +2,7 @@
 import { readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Filter, Server, TemplateBuilder } from "../../cluster/lockstep/definition.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { digestOfInputs, migrate } from "./migrate.ts";
 import { type Script, scriptsOf } from "./migrations.ts";
 import type { ServerOptions } from "./options.ts";

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { delimiter, join, resolve } from "node:path";
 import { quoted } from "../../cluster/shell.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { ServerOptions } from "./options.ts";
 import { DATABASE, USER } from "./server.ts";
 

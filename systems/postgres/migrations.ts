@@ -1,7 +1,7 @@
 /** The SQL that a new database gets: the options `schema` and `migrations`. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { ServerOptions } from "./options.ts";
 
 export interface Script {

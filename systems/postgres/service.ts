@@ -1,5 +1,5 @@
 /** PostgreSQL as a service of a system. */
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { defineService, type SharedService } from "../define.ts";
 import { type ServiceOptions, serviceOf } from "../service.ts";
 import { ServerOptions } from "./options.ts";

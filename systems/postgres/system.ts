@@ -1,5 +1,5 @@
 /** PostgreSQL: one server, or a primary with a standby that is promoted. */
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { defineSystem } from "../define.ts";
 import { sqlClients } from "../sql/clients.ts";
 import type { Database } from "../sql/database.ts";

@@ -2,7 +2,8 @@
 
 import type { ContainerSystem } from "../../cluster/docker/definition.ts";
 import { program, serverBundle } from "../../cluster/installation.ts";
-import { type Plan, UsageError } from "../../core/plan.ts";
+import type { Plan } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { admin, leads, ready } from "../etcd/admin.ts";
 import { watchEvents } from "../etcd/client/reporting.ts";
 import { clientUrl, founderFlags, lapseFlags, memberFlags, PORTS, rootFlags } from "../etcd/members.ts";

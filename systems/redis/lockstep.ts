@@ -1,6 +1,6 @@
 /** Redis and Valkey in the simulator. */
 import type { Filter, Server } from "../../cluster/lockstep/definition.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { type RedisOptions, topologyOf } from "./options.ts";
 import { PERSISTENCE } from "./program.ts";
 

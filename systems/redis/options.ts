@@ -1,6 +1,7 @@
 /** How Redis is set up, and how its clients use it. */
 import { z } from "zod";
-import { type Plan, UsageError } from "../../core/plan.ts";
+import type { Plan } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 
 export const RedisOptions = z.object({
   /** By default `single` for one node and `sentinel` for more. */

@@ -1,6 +1,6 @@
 /** Redis as a service of a system. */
 import { replies } from "../../cluster/services/probes.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { defineService, type SharedService } from "../define.ts";
 import { type ServiceOptions, serviceOf } from "../service.ts";
 import { ServerOptions } from "./options.ts";

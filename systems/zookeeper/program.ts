@@ -7,7 +7,7 @@ import type {
   Program,
   NodeContext as ProgramContext,
 } from "../../cluster/real/definition.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { ZooKeeperOptions } from "./options.ts";
 
 /** Not the usual ports, which the machine's own ZooKeeper may have. */

@@ -2,8 +2,8 @@
 import { mistake, recordable } from "../../checkers/properties/property.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Json } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
 import { type Random, seededRandom } from "../../core/runtime/random.ts";
+import { UsageError } from "../../core/usage-error.ts";
 
 /** An arbitrary of fast-check, by its shape: that package need not be installed. */
 export interface ArbitraryOf<Value> {

@@ -6,7 +6,8 @@ import { mistake, type Property } from "../../checkers/properties/property.ts";
 import type { SequentialModel } from "../../checkers/properties/sequential-model.ts";
 import { FINAL } from "../../checkers/properties/settling.ts";
 import type { Json } from "../../core/history/op.ts";
-import { suggestion, UsageError } from "../../core/plan.ts";
+import { suggestion } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { type ArgumentSource, argumentSource, isUnique } from "./arguments.ts";
 import type { DefinedOperation } from "./definition.ts";
 

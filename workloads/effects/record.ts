@@ -1,7 +1,8 @@
 /** Reads what an `effects` service has recorded. */
 import type { Json } from "../../core/history/op.ts";
-import { suggestion, UsageError } from "../../core/plan.ts";
+import { suggestion } from "../../core/plan.ts";
 import type { ServiceAddresses } from "../../core/services.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { Http } from "../http/protocol.ts";
 
 /** Also what tells such a service from the others. */

@@ -19,8 +19,8 @@ import {
   weightedMix,
 } from "../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
-import { UsageError } from "../../core/plan.ts";
 import type { Runtime } from "../../core/runtime/runtime.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { untyped, type Workload, type WorkloadFactory, type WorkloadOptions } from "../../core/workload.ts";
 import { parseOptions } from "../options.ts";
 import type { KvApi } from "./api.ts";

@@ -10,8 +10,8 @@ import {
 } from "../../checkers/progress/lapse.ts";
 import { stagger, timeLimit } from "../../core/generator/timing.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { untyped, type WorkloadFactory, type WorkloadOptions } from "../../core/workload.ts";
 import { parseOptions } from "../options.ts";
 import { stateful } from "../stateful.ts";

@@ -4,7 +4,7 @@ import { type Called, linearizable } from "../../checkers/linearizable/checker.t
 import { type RegisterCall, register } from "../../checkers/models/register.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
-import { UsageError } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { boolean, integerOrNull, returned } from "../client-errors.ts";
 import { completed, overClient } from "../client-workload.ts";

@@ -4,8 +4,8 @@
  */
 import { type ClientRequest, request as open } from "node:http";
 import { isIPv6 } from "node:net";
-import { UsageError } from "../../core/plan.ts";
 import type { ClientContext } from "../../core/system.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import {
   bodyOf,
   encoded,

@@ -1,7 +1,7 @@
 /** A client that is a program in any language: each method is a request on its standard input. */
 import type { ContextWithGuests } from "../../core/child.ts";
-import { UsageError } from "../../core/plan.ts";
 import type { ClientContext } from "../../core/system.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { type Clients, requiredMethods } from "../clients.ts";
 import { startChild } from "./child.ts";
 import { Session } from "./session.ts";

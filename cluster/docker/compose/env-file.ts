@@ -1,6 +1,6 @@
 /** Compose's env files: `.env`, and those of `env_file`. Node's own parser reads another dialect. */
 import fs from "node:fs";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { interpolate, type Variables } from "./variables.ts";
 
 const GAP = /(?:\s+|#[^\n]*)*/y;

@@ -1,6 +1,6 @@
 /** `extends`: a service on top of another, which may be in another file. */
 import { dirname, resolve } from "node:path";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { isTable, pairsOf, type Table } from "./values.ts";
 
 /** Lists that are one value, and lists that stand for tables. Any other is appended to. */

@@ -3,7 +3,7 @@ import fs from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { parseDocument, visit } from "yaml";
 import type { z } from "zod";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { readEnvFile } from "./env-file.ts";
 import { extended } from "./extends.ts";
 import { FileFields } from "./fields.ts";

@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import os from "node:os";
 import { posix, resolve } from "node:path";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { type Entry, entriesOf } from "../daemon/archive.ts";
 import type { Service } from "../service.ts";
 import type { ComposeService, Content } from "./fields.ts";

@@ -1,6 +1,6 @@
 /** The services of a compose file, as nodes and helpers. */
 import { resolve } from "node:path";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import type { Compose } from "../definition.ts";
 import type { Condition, Layout, Service } from "../service.ts";
 import type { ComposeService } from "./fields.ts";

@@ -1,5 +1,5 @@
 /** Variables in a compose file: `$NAME`, `${NAME}`, with `:-`, `-`, `:+`, `+`, `:?` and `?`, and `$$` for a dollar. */
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 
 export type Variables = { readonly [name: string]: string | undefined };
 

@@ -1,6 +1,6 @@
 /** Whom a container runs as, in numbers: its volumes and files have to belong to that user. */
 import type Docker from "dockerode";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { type Owner, ROOT, readText } from "../daemon/archive.ts";
 
 /** `user` is `name-or-uid[:group-or-gid]`, and empty for root. Throws UsageError. */

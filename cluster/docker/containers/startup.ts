@@ -1,7 +1,7 @@
 /** The first start of all services, in the order of `depends_on`, and the helpers, which no cluster looks after. */
 import fs from "node:fs";
 import { join } from "node:path";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import type { Condition } from "../service.ts";
 import { type Casing, NO_PROGRAM } from "./casing.ts";
 import { ContainerMember } from "./member.ts";

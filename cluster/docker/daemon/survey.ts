@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import os from "node:os";
 import type Docker from "dockerode";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { onPath } from "../../installation.ts";
 import { endpoint } from "./endpoint.ts";
 import { connect, reasonOf } from "./engine.ts";

@@ -1,7 +1,7 @@
 /** The helper image: Node and the tools for networks, so that the images under test need neither. */
 import { createHash } from "node:crypto";
 import type Docker from "dockerode";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { pack } from "../daemon/archive.ts";
 import { progress, reasonOf } from "../daemon/engine.ts";
 import { localImage } from "./local.ts";

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import fs from "node:fs";
 import { join } from "node:path";
 import type Docker from "dockerode";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { progress, reasonOf, unlessMissing } from "../daemon/engine.ts";
 import { loginFor, registryOf } from "./credentials.ts";
 

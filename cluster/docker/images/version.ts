@@ -1,6 +1,6 @@
 /** Asks an image which version it has: its tag may be `latest`, or a digest. */
 import type Docker from "dockerode";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { Collected, drain, reasonOf } from "../daemon/engine.ts";
 import { labelsOf } from "../daemon/labels.ts";
 import { removeContainer } from "../daemon/removal.ts";

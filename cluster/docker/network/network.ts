@@ -8,7 +8,7 @@
 import { networkInterfaces } from "node:os";
 import type { Duplex } from "node:stream";
 import type Docker from "dockerode";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { Firewall } from "../../real/firewall.ts";
 import type { Detour, Switch } from "../../real/firewall-links.ts";
 import { DETOUR_TRIAL, type Junction, TunnelDetour } from "../../real/packet-tunnel.ts";

@@ -1,6 +1,6 @@
 /** Native addons: those that the plan allows are loaded, and the others fail to load, as under `node --no-addons`. */
 import { basename, relative, resolve } from "node:path";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import type { Guest } from "../guest.ts";
 import { REPLACE } from "../patches/refusals.ts";
 import { openAddon } from "./native.ts";

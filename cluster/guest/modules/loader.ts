@@ -2,7 +2,7 @@
 import { isBuiltin } from "node:module";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { runnerOf } from "../command.ts";
 import type { Method } from "../current.ts";
 import { startupCommand } from "../environment.ts";

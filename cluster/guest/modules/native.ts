@@ -5,8 +5,8 @@
 import { AsyncResource } from "node:async_hooks";
 import { basename } from "node:path";
 import { types } from "node:util";
-import { UsageError } from "../../../core/plan.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { current, type Method } from "../current.ts";
 import type { EventLoop } from "../event-loop.ts";
 

@@ -5,7 +5,7 @@ import { dirname, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { TransformFailure, TransformOptions } from "esbuild";
 import type { TsConfigResult } from "get-tsconfig";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import type { NodeCommand } from "../command.ts";
 
 /** Without a runner it is Node's own, which reads no tsconfig.json. */

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { onTestFinished, vi } from "vitest";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { reportOmissionsTo } from "../../run/best-effort.ts";
 import { checkCommand } from "../check.ts";
 import { exportCommand } from "../export.ts";

@@ -1,6 +1,7 @@
 /** Which tasks a worker accepts: those whose plans pass its gate, and which its machine can run. */
 
-import { type PlanInput, parse, UsageError } from "../../../core/plan.ts";
+import { type PlanInput, parse } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import type { Project } from "../../project/config.ts";
 import { isDeterministic } from "../../registry.ts";
 import { assemble } from "../../run/assemble.ts";

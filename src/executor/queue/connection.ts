@@ -1,6 +1,6 @@
 /** The connection to a Redis or Valkey server. Its password stays in this file: no message and no error has it. */
 import type { Redis } from "ioredis";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { installedVersion, requireVersion } from "../../../systems/driver.ts";
 import { ExecutorError } from "../executor.ts";
 

@@ -1,5 +1,5 @@
 /** Connects to the endpoints and finds out who is behind them: what all checks start from. */
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { ClusterService, MaintenanceService } from "../../../systems/etcd/protocol/generated/rpc.ts";
 import { ApiError } from "../../../workloads/etcd/api.ts";
 import type { Bytes } from "../../../workloads/etcd/request.ts";

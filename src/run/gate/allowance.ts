@@ -1,7 +1,8 @@
 /** `--allow PATH=VALUE`: a value that the person at the command line lets a plan from data have. */
 
 import { quote } from "shlex";
-import { PlanFields, UsageError } from "../../../core/plan.ts";
+import { PlanFields } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import type { Registry } from "../../registry.ts";
 import { parseSettings } from "../../settings/text.ts";
 

@@ -3,7 +3,8 @@
  * queue. A value that could name a program counts only if the project or the command line declares it.
  */
 import { z } from "zod";
-import { type PlanInput, UsageError } from "../../../core/plan.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { type Registry, systemOf } from "../../registry.ts";
 import { localPaths } from "../../store/local-paths.ts";
 import type { Untrusted } from "../../store/stored-json.ts";

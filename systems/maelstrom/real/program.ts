@@ -3,7 +3,7 @@ import fs from "node:fs";
 import { resolve } from "node:path";
 import { join as shellWords } from "shlex";
 import { onPath } from "../../../cluster/installation.ts";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 
 export interface MaelstromProgram {
   /** The path of an executable or of a Node program, or a command on the PATH. */

@@ -3,8 +3,9 @@
  * has no flag for. Given in the environment, so that no help text offers it.
  */
 import { z } from "zod";
-import { parse, UsageError } from "../../../core/plan.ts";
+import { parse } from "../../../core/plan.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { mutants } from "../bugs/catalogue.ts";
 import { PROGRESS_TICKS } from "../node/server.ts";
 import { RaftKvOptions } from "../options.ts";

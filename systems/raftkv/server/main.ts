@@ -1,6 +1,6 @@
 /** A server: one member of a cluster and its edge to clients, from start to end. */
 import type { Logger } from "pino";
-import { UsageError } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { type Edge, serveEtcd } from "../api/server.ts";
 import { type LiveMember, startMember } from "../live/member.ts";
 import { compactAutomatically } from "./auto-compaction.ts";
