@@ -50,6 +50,9 @@ export default defineConfig({
           exclude: process.env.DOCKER_COMPOSE === undefined ? [COMPOSE] : [],
           env: { SYSTEM_TESTS: "simulated" },
           maxWorkers: "100%",
+          // They get only the time that the real ones leave.
+          testTimeout: 1_800_000,
+          hookTimeout: 1_800_000,
           sequence: { groupOrder: 1 },
         },
       },

@@ -180,7 +180,7 @@ it("loads a replacement of a module, and checks the log", async () => {
 });
 
 it("names the first difference of a program that reads something real", async () => {
-  const { command } = counter('console.log(require("async_hooks").executionAsyncId());');
+  const { command } = counter('console.log(new (require("async_hooks").AsyncResource)("Leak").asyncId());');
   const { stdout } = await command("run");
   expect(stdout).toMatch(
     /nondeterminism: this seed does not repeat: event \d+ is trace log \{"line":"\d+"\} on n1/,

@@ -61,7 +61,7 @@ it("leaves no process and no file when it is killed", async () => {
   const below = (): number[] => withDescendants([run.child.pid as number]).slice(1);
   const hasBackend = (): boolean =>
     below().some((pid) => readProc(pid, "cmdline").includes("postgres: faultline"));
-  await expect.poll(hasBackend, { timeout: 300_000, interval: 200 }).toBe(true);
+  await expect.poll(hasBackend, { timeout: 1_500_000, interval: 200 }).toBe(true);
   const all = below();
   run.child.kill("SIGKILL");
   const living = (): number[] => all.filter((pid) => (statusOf(pid)?.state ?? "Z") !== "Z");

@@ -100,7 +100,7 @@ const [builtIn, guests] = [new Home(), new Home()];
 beforeAll(async () => {
   expect((await builtIn.call(`run ${SHORT} -s 1`)).status).toBe(0);
   expect((await guests.call("run --system ./ids.mjs -s 1")).status).toBe(0);
-}, 600_000);
+});
 
 it("a run directory and its report start no program, until it is allowed", async () => {
   const home = new Home(builtIn);
@@ -115,7 +115,7 @@ it("a run directory and its report start no program, until it is allowed", async
   const { base, run } = await home.serve();
   expect((await fetch(`${run}replay`, { method: "POST", headers: { origin: base } })).ok).toBe(true);
   await expect
-    .poll(async () => (await fetch(`${base}/replays/1`)).text(), { timeout: 300_000, interval: 200 })
+    .poll(async () => (await fetch(`${base}/replays/1`)).text(), { timeout: 1_500_000, interval: 200 })
     .toContain("--allow etcd.binary=./marker.sh");
   expect(fs.existsSync(home.at("started"))).toBe(false);
 

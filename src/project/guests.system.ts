@@ -17,7 +17,7 @@ describe("init guest", () => {
 
 describe("the Raft libraries from npm", () => {
   const { cli, install } = folder("examples/npm-raft");
-  beforeAll(install, 600_000);
+  beforeAll(install);
 
   it.each([
     ["liferaft", "lost element", 1],

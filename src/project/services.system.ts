@@ -86,9 +86,9 @@ describe("init service", () => {
       import { expect, test } from "vitest";
       import system from "./system.ts";
       const plan = { system, faults: ["lost-reply"], target: "db", duration: 5, rate: 10, faultInterval: 1 };
-      test("is valid", () => assertValid(plan), 300_000);
+      test("is valid", () => assertValid(plan), 1_500_000);
       test("has a bug", () => expect(assertValid({ ...plan, options: { bug: true } }, { seeds: 5, shrinkBudget: 0 }))
-        .rejects.toThrow("booked twice"), 300_000);`,
+        .rejects.toThrow("booked twice"), 1_500_000);`,
     );
     const env = Object.fromEntries(
       Object.entries(process.env).filter(([name]) => !name.startsWith("VITEST")),
@@ -102,7 +102,7 @@ describe("init service", () => {
 
 describe("the bugs of libraries from npm", () => {
   const { cli, install } = folder("examples/library-bugs");
-  beforeAll(install, 600_000);
+  beforeAll(install);
 
   // The fault is named to save time; docs/services.md has the blind hunts.
   it.each([
