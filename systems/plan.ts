@@ -40,16 +40,17 @@ export function parsePlan(value: unknown, source = "plan"): Plan {
     ? Plan
     : Plan.extend({ nodes, ...(!(name in Plan.shape) && { [name]: anyOptions }) });
   const plan = parse(schema as z.ZodType, value, source) as Plan;
+  if (name in Plan.shape) return plan;
   for (const other of BUILTIN_OPTIONS)
-    if (other !== name && { ...Object(value) }[other] === undefined) hide(plan, other, plan[other]);
+    if ({ ...Object(value) }[other] === undefined) hide(plan, other, plan[other]);
   return plan;
 }
 
 const BUILTIN_OPTIONS = ["raftkv", "etcd"] as const;
 
 /**
- * A plan has the options of its own system only. Released programs may still read those of raftkv and etcd in any plan,
- * so their defaults stay as fields that no copy or stored file has.
+ * Plans of raftkv and etcd have the options of both, since one plan may be run on either. No other plan has them, but
+ * released programs may read them in any, so their defaults stay as fields that no copy or stored file has.
  */
 export function withBuiltinOptions(plan: Plan): Plan {
   for (const name of BUILTIN_OPTIONS)

@@ -89,11 +89,12 @@ export function charts(input: ChartInput): Chart[] {
   const { rates: rate, availability } = rates(operations, cut);
   const offsets = clockOffsets(input.scene.spans);
   return [
-    latency(input, points),
+    // A logarithmic axis needs at least one value.
+    ...(points.length > 0 ? [latency(input, points)] : []),
     ...(input.scene.leaderships.length > 0 ? [leaders(input)] : []),
     throughput(input, rate),
     availabilityChart(input, availability),
-    latencyQuantiles(input, points, cut),
+    ...(points.some(({ type }) => type === "ok") ? [latencyQuantiles(input, points, cut)] : []),
     ...(offsets.length > 0 ? [clocks(input, offsets)] : []),
   ];
 }

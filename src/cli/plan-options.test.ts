@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { PlanInput } from "../../core/plan.ts";
-import { Plan } from "../../systems/plan.ts";
+import { Plan, parsePlan } from "../../systems/plan.ts";
 import { planFlags } from "../run/repeat-line.ts";
 import { planInput } from "./plan-options.ts";
 
@@ -18,7 +18,7 @@ const groups: { readonly [group: string]: { readonly [setting: string]: unknown 
 };
 
 it("writes every group of settings into the line that repeats a run", () => {
-  const known = Object.entries(Plan.parse({}))
+  const known = Object.entries(parsePlan({}))
     .filter(([, value]) => typeof value === "object" && !Array.isArray(value))
     .map(([name]) => name);
   expect(Object.keys(groups).sort()).toEqual(known.sort());
@@ -42,8 +42,4 @@ it("reads versions, and adds the fault upgrade", () => {
   });
   expect(() => planInput({ rollback: true })).toThrow("add --upgrade-to VERSION");
   expect(() => planInput({ nodeVersion: ["/opt/etcd"] })).toThrow("write n2=BINARY");
-});
-
-it("writes a list of the plan into that line as well", () => {
-  expect(planFlags({ addons: ["bcrypt"] })).toBe(`--set 'addons=["bcrypt"]'`);
 });

@@ -87,12 +87,12 @@ describe("services", () => {
   });
 });
 
-it("a plan stores the options of its own system only, and those that it was given", () => {
+it("the plan of another system stores the options of raftkv and etcd only if it was given them", () => {
   const stored = (input) =>
     Object.keys(parsePlan(input)).filter((field) => ["raftkv", "etcd"].includes(field));
   expect([{}, { system: "etcd" }, { system: "mine" }, { system: "mine", etcd: {} }].map(stored)).toEqual([
-    ["raftkv"],
-    ["etcd"],
+    ["raftkv", "etcd"],
+    ["raftkv", "etcd"],
     [],
     ["etcd"],
   ]);
