@@ -16,7 +16,9 @@ const billing = defineWorkload({
       for (const { name, address } of services.api?.nodes ?? [])
         replicas.push({ name, flags: await http.get<string[]>(`http://${address}:8080/flags`) });
       const invoices = (await effects<{ number: number }>("mail")).map(({ body }) => body.number);
-      return { registered: await http.get<string[]>("/replicas"), invoices, replicas };
+      // Invoices are sent for ever, and a state that keeps changing never counts as settled.
+      const duplicate = invoices.find((number, i) => invoices.indexOf(number) < i) ?? null;
+      return { registered: await http.get<string[]>("/replicas"), duplicate, replicas };
     },
     check: {
       "every replica is registered": ({ replicas, registered }) =>
@@ -31,10 +33,7 @@ const billing = defineWorkload({
               .map(({ args }) => `${name} lacks flag ${args.flag}`),
           ),
         ),
-      "no invoice is sent twice": ({ invoices }) =>
-        none(
-          invoices.filter((number, i) => invoices.indexOf(number) < i).map((number) => `invoice ${number}`),
-        ),
+      "no invoice is sent twice": ({ duplicate }) => duplicate === null || `invoice ${duplicate}`,
     },
     withinMs: 15_000,
   },
