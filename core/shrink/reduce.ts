@@ -83,7 +83,7 @@ async function simplify(shrinking: Shrinking): Promise<boolean> {
       i
     ];
     if (variation === undefined) break;
-    if (!(await shrinking.acceptAny(variation.plan, shrinking.plan.services ? 1 : SEEDS))) i++;
+    if (!(await shrinking.acceptAny(variation.plan, SEEDS))) i++;
   }
   return shrinking.best !== before;
 }
