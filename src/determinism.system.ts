@@ -17,7 +17,8 @@ for (const workload of process.argv.slice(1))
     const record = (value) => hash.update(JSON.stringify(value));
     const plan = resolvePlan({ workload, seed, swarm: true, duration: 10 });
     const { trace, messages, result } = await run(assemble(plan), { record, messages: true });
-    for (const value of [...trace, ...messages, result]) record(value);
+    // A small heap keeps only the last messages of a long run.
+    for (const value of [...trace, ...messages.slice(-10_000), result]) record(value);
     console.log(workload, seed, hash.digest("hex"));
   }`;
 
