@@ -13,11 +13,11 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { z } from "zod";
 import { cpuClock } from "../cluster/cpu-time.ts";
-import type { TrialKind } from "../src/executor/executor.ts";
-import { connect, parseAddress } from "../src/executor/queue/connection.ts";
-import { Coordinator } from "../src/executor/queue/coordinator.ts";
-import { RedisServer } from "../src/executor/queue/testing/redis-server.ts";
-import { QueueWorker } from "../src/executor/queue/worker.ts";
+import type { TrialKind } from "../src/campaign/executor/executor.ts";
+import { connect, parseAddress } from "../src/campaign/executor/queue/connection.ts";
+import { Coordinator } from "../src/campaign/executor/queue/coordinator.ts";
+import { RedisServer } from "../src/campaign/executor/queue/testing/redis-server.ts";
+import { QueueWorker } from "../src/campaign/executor/queue/worker.ts";
 import { builtins } from "../src/registry.ts";
 
 const MAIN = fileURLToPath(new URL("../src/cli/main.js", import.meta.url));

@@ -26,15 +26,15 @@ import { anomalies as observed } from "../systems/raftkv/explain/glossary.ts";
 import { settings } from "../systems/raftkv/server/settings.ts";
 import { serverWorkloads, workloads } from "../workloads/index.ts";
 import { parseOptions } from "../workloads/options.ts";
+import { cellsOf, Matrix, parseSuite, Suite } from "./campaign/suite/suite.ts";
+import { metrics } from "./campaign/tune/metrics.ts";
+import { networks } from "./campaign/tune/networks.ts";
+import { candidatesOf, parseStudy, Study } from "./campaign/tune/study.ts";
 import { listCheckers } from "./catalogue.ts";
 import { lookUp } from "./registry.ts";
 import { assemble } from "./run/assemble.ts";
 import { scenarios } from "./scenarios/index.ts";
 import { scenarioSection } from "./scenarios/testing/section.ts";
-import { cellsOf, Matrix, parseSuite, Suite } from "./suite/suite.ts";
-import { metrics } from "./tune/metrics.ts";
-import { networks } from "./tune/networks.ts";
-import { candidatesOf, parseStudy, Study } from "./tune/study.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const pages = [

@@ -110,10 +110,9 @@ const real = [
 /** Code that speaks to the user, and to their files. */
 const application = [
   "src/cli/",
-  "src/differential/",
-  "src/executor/",
-  "src/hunt/from-code.ts",
-  "src/preflight/",
+  "src/campaign/executor/",
+  "src/campaign/hunt/from-code.ts",
+  "src/etcd/",
   "src/project/",
   "src/run/stored-run.ts",
   "src/serve/",

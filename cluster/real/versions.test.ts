@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import type { PlanInput } from "../../core/plan.ts";
 import { completePlan } from "../../core/system.ts";
-import { Admission } from "../../src/executor/queue/admission.ts";
+import { Admission } from "../../src/campaign/executor/queue/admission.ts";
 import { projectOf } from "../../src/project/config.ts";
 import { assemble } from "../../src/run/assemble.ts";
 import { resolve } from "../../src/run/resolve.ts";

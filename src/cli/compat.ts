@@ -6,8 +6,8 @@ import { Command } from "commander";
 import pc from "picocolors";
 import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { compareVersions, type VersionComparison } from "../differential/comparison.ts";
-import { AREAS } from "../differential/difference.ts";
+import { compareVersions, type VersionComparison } from "../etcd/differential/comparison.ts";
+import { AREAS } from "../etcd/differential/difference.ts";
 import {
   headlineOf,
   nameOf,
@@ -18,8 +18,8 @@ import {
   rowOf,
   TITLES,
   verdictOf,
-} from "../differential/page.ts";
-import { sidesOf } from "../differential/sides.ts";
+} from "../etcd/differential/page.ts";
+import { sidesOf } from "../etcd/differential/sides.ts";
 import { bestEffort } from "../run/best-effort.ts";
 import { seconds } from "../settings/spellings.ts";
 import { requireWritable } from "./file-errors.ts";

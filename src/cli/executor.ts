@@ -2,13 +2,13 @@
 import { randomUUID } from "node:crypto";
 import { env } from "node:process";
 import { UsageError } from "../../core/usage-error.ts";
-import type { Executor } from "../executor/executor.ts";
-import { connect, parseAddress, type QueueAddress } from "../executor/queue/connection.ts";
-import { Coordinator } from "../executor/queue/coordinator.ts";
-import { threadExecutor } from "../executor/threads.ts";
+import type { Executor } from "../campaign/executor/executor.ts";
+import { workerPool } from "../campaign/executor/pool.ts";
+import { connect, parseAddress, type QueueAddress } from "../campaign/executor/queue/connection.ts";
+import { Coordinator } from "../campaign/executor/queue/coordinator.ts";
+import { threadExecutor } from "../campaign/executor/threads.ts";
 import { seconds } from "../settings/spellings.ts";
 import { warnIfGiven } from "./idle-flags.ts";
-import { workerPool } from "./pool.ts";
 import { project } from "./project.ts";
 import { warn } from "./terminal.ts";
 

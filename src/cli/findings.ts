@@ -1,7 +1,7 @@
 /** Failing seeds by what failed: a thousand seeds that trip over one bug are one finding. */
 
 import type { Failure } from "../../core/shrink/failure.ts";
-import type { SeedResult } from "./sweep-trial.ts";
+import type { SeedResult } from "../campaign/sweep/trial.ts";
 import { printable } from "./terminal.ts";
 
 export interface Finding {

@@ -6,8 +6,8 @@
 import { z } from "zod";
 import type { PlanInput } from "../../core/plan.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
-import type { Space } from "../hunt/space.ts";
-import { type HuntResult, type HuntTask, huntTrial } from "../hunt/trial.ts";
+import type { Space } from "../campaign/hunt/space.ts";
+import { type HuntResult, type HuntTask, huntTrial } from "../campaign/hunt/trial.ts";
 import type { CampaignDirectory } from "../store/campaign-directory.ts";
 import { gate } from "./gate.ts";
 

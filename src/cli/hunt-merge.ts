@@ -1,10 +1,10 @@
 /** The shards of a hunt become one: their findings, their coverage and their corpus. */
 import { stdout } from "node:process";
 import { UsageError } from "../../core/usage-error.ts";
-import { Hunter } from "../hunt/hunter.ts";
-import type { Space } from "../hunt/space.ts";
-import { summarize } from "../hunt/summary.ts";
-import type { HuntResult } from "../hunt/trial.ts";
+import { Hunter } from "../campaign/hunt/hunter.ts";
+import type { Space } from "../campaign/hunt/space.ts";
+import { summarize } from "../campaign/hunt/summary.ts";
+import type { HuntResult } from "../campaign/hunt/trial.ts";
 import { isDeterministic, lookUp, systemOf } from "../registry.ts";
 import { CorpusDirectory } from "../store/corpus-directory.ts";
 import type { Shards } from "../store/shards.ts";

@@ -1,10 +1,10 @@
 /** A blind hunt on a terminal. */
 import pc from "picocolors";
 import { counted } from "../../reports/html/format.ts";
-import type { Hunter } from "../hunt/hunter.ts";
-import type { BrokenTrials, Finding } from "../hunt/ledger.ts";
-import { UNDECLARED } from "../hunt/space.ts";
-import type { Covered, HuntCoverage, HuntSummary } from "../hunt/summary.ts";
+import type { Hunter } from "../campaign/hunt/hunter.ts";
+import type { BrokenTrials, Finding } from "../campaign/hunt/ledger.ts";
+import { UNDECLARED } from "../campaign/hunt/space.ts";
+import type { Covered, HuntCoverage, HuntSummary } from "../campaign/hunt/summary.ts";
 import type { Project } from "../project/config.ts";
 import { isDeterministic } from "../registry.ts";
 import { repeatLine } from "../run/repeat-line.ts";

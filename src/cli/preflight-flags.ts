@@ -15,7 +15,7 @@ import {
   type Endpoint,
   type PreflightOptions,
   parseEndpoint,
-} from "../preflight/options.ts";
+} from "../etcd/preflight/options.ts";
 
 /** Texts by commander's names; `true` for a switch without a value. */
 export type PreflightFlags = { readonly [attribute: string]: string | true | undefined };

@@ -4,8 +4,8 @@ import fs from "node:fs";
 import { stderr, stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
-import { renderPreflight } from "../preflight/page.ts";
-import { type CheckResult, label, type PreflightResult } from "../preflight/result.ts";
+import { renderPreflight } from "../etcd/preflight/page.ts";
+import { type CheckResult, label, type PreflightResult } from "../etcd/preflight/result.ts";
 import { bestEffort } from "../run/best-effort.ts";
 import { requireWritable } from "./file-errors.ts";
 import { addJsonOption, printJson } from "./output.ts";
@@ -49,7 +49,7 @@ async function examine(flags: PreflightFlags): Promise<PreflightResult> {
   const options = await preflightOptions(flags);
   // Takes a password off the command line that `ps` shows.
   if (options.access.user !== undefined) process.title = "faultline preflight";
-  const { Preflight } = await import("../preflight/preflight.ts");
+  const { Preflight } = await import("../etcd/preflight/preflight.ts");
   const preflight = new Preflight(options);
   let interrupted: Promise<never> | undefined;
   const interrupt = (signal: keyof typeof SIGNALS): void => {

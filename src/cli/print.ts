@@ -5,14 +5,12 @@ import { stdout } from "node:process";
 import pc from "picocolors";
 import { commonestError } from "../../checkers/progress/stats.ts";
 import type { Verdict } from "../../core/checker.ts";
-import type { Plan } from "../../core/plan.ts";
 import { standInNotes } from "../../core/result.ts";
 import { counted } from "../../reports/html/format.ts";
 import { isDeterministic } from "../registry.ts";
 import { storedHeadline } from "../run/run-report.ts";
-import type { StoredRun } from "../run/stored-run.ts";
+import type { RunSummary } from "../run/stored-run.ts";
 import type { RunParts } from "../store/run-directory.ts";
-import type { Untrusted } from "../store/stored-json.ts";
 import { isVerbose } from "./output.ts";
 import { project } from "./project.ts";
 import { printable } from "./terminal.ts";
@@ -22,9 +20,6 @@ const colours = { valid: pc.green, invalid: pc.red, unknown: pc.yellow } as cons
 const SHOWN = 3;
 /** Events listed of one witness. */
 const EVENTS = 40;
-
-/** Plain data, so that a worker can send it. Its plan is only shown. */
-export type RunSummary = Pick<StoredRun, "result" | "report" | "repeat"> & { readonly plan: Untrusted<Plan> };
 
 /** Reading a run again is costly, and both kinds of output want its headline. */
 const headlines = new WeakMap<RunSummary, string>();

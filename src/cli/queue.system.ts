@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
-import { freePort, RedisServer } from "../executor/queue/testing/redis-server.ts";
+import { freePort, RedisServer } from "../campaign/executor/queue/testing/redis-server.ts";
 import { background } from "./testing/background-command.ts";
 import { smallSuite, suiteOutputs } from "./testing/suite-outputs.ts";
 

@@ -2,7 +2,7 @@
 import { realpathSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { UsageError } from "../../core/usage-error.ts";
-import { adoptRun, type Move, parseMoved, type RunNames } from "../executor/moved-run.ts";
+import { adoptRun, type Move, parseMoved, type RunNames } from "../campaign/executor/moved-run.ts";
 import type { CampaignDirectory } from "../store/campaign-directory.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { project } from "./project.ts";

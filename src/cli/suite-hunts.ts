@@ -1,9 +1,9 @@
 /** The hunts of a suite's cells, with the corpus that `faultline hunt` uses too. */
 import { hashLabel } from "../../core/runtime/random.ts";
-import { Hunter } from "../hunt/hunter.ts";
-import { spaceOf } from "../hunt/space.ts";
+import { Hunter } from "../campaign/hunt/hunter.ts";
+import { spaceOf } from "../campaign/hunt/space.ts";
+import type { Cell } from "../campaign/suite/suite.ts";
 import { CorpusDirectory } from "../store/corpus-directory.ts";
-import type { Cell } from "../suite/suite.ts";
 import { recall, remember } from "./hunt-blind.ts";
 import { project } from "./project.ts";
 

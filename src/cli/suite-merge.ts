@@ -1,11 +1,11 @@
 /** The shards of a suite become one suite directory, as if it had run in one piece. */
 
 import { UsageError } from "../../core/usage-error.ts";
+import { cellsOf } from "../campaign/suite/suite.ts";
+import { canonical } from "../campaign/suite/summary.ts";
+import type { Trial } from "../campaign/suite/trial.ts";
 import type { Shards } from "../store/shards.ts";
 import { SuiteDirectory } from "../store/suite-directory.ts";
-import { cellsOf } from "../suite/suite.ts";
-import { canonical } from "../suite/summary.ts";
-import type { Trial } from "../suite/trial.ts";
 import { openSuite } from "./campaign.ts";
 import { complete } from "./plan-options.ts";
 import { withRunsIn } from "./shard-runs.ts";

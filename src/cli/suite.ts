@@ -3,17 +3,18 @@
 import { existsSync } from "node:fs";
 import { Command } from "commander";
 import { UsageError } from "../../core/usage-error.ts";
+import { builtinSuiteFor, builtinSuites } from "../campaign/suite/builtin.ts";
+import { isolationSuite } from "../campaign/suite/isolation.ts";
+import { conduct, type Hands } from "../campaign/suite/scheduler.ts";
+import { type Cell, cellsOf, isSimulated, parseSuite, type Suite, shardOf } from "../campaign/suite/suite.ts";
+import { latest, type Trial } from "../campaign/suite/trial.ts";
+import { keptOf, realSuiteTrial, suiteTrial } from "../campaign/suite/trial-kind.ts";
 import { builtins, isDeterministic, systemOf, workloadsFor } from "../registry.ts";
 import { withDefaults } from "../run/resolve.ts";
 import { seconds } from "../settings/spellings.ts";
 import { CampaignDirectory } from "../store/campaign-directory.ts";
 import { readSettings } from "../store/settings-file.ts";
 import { SuiteDirectory } from "../store/suite-directory.ts";
-import { builtinSuiteFor, builtinSuites } from "../suite/builtin.ts";
-import { isolationSuite } from "../suite/isolation.ts";
-import { conduct, type Hands } from "../suite/scheduler.ts";
-import { type Cell, cellsOf, isSimulated, parseSuite, type Suite, shardOf } from "../suite/suite.ts";
-import { latest, type Trial } from "../suite/trial.ts";
 import {
   addCampaignOptions,
   announceResume,
@@ -36,7 +37,6 @@ import { project, systemOption, withSystem } from "./project.ts";
 import { Status } from "./status.ts";
 import { concludeSuite } from "./suite-conclusion.ts";
 import { SuiteHunts } from "./suite-hunts.ts";
-import { keptOf, realSuiteTrial, suiteTrial } from "./suite-trial.ts";
 import { jobsOf, requireRunnable } from "./sweep.ts";
 
 interface SuiteFlags extends CampaignFlags {

@@ -8,18 +8,19 @@ import { exitCode, toothlessFaults } from "../../core/result.ts";
 import { type PairRun, pairCoverage } from "../../core/search/pairs.ts";
 import { counted } from "../../reports/html/format.ts";
 import { sitesOf } from "../../systems/raftkv/coverage-points.ts";
+import { unreachedSites } from "../campaign/sweep/coverage.ts";
+import type { SeedResult } from "../campaign/sweep/trial.ts";
 import { builtins, isDeterministic, systemOf } from "../registry.ts";
 import { resolve } from "../run/resolve.ts";
-import { unreachedSites } from "./coverage.ts";
+import type { RunSummary } from "../run/stored-run.ts";
 import { execute } from "./execute.ts";
 import { type Finding, findingLine, findings } from "./findings.ts";
 import { isVerbose } from "./output.ts";
-import { printResult, type RunSummary, runJson } from "./print.ts";
+import { printResult, runJson } from "./print.ts";
 import { project } from "./project.ts";
 import { type ShrinkFlags, shrinkFailure } from "./shrink.ts";
 import { tellPairs } from "./sweep-pairs.ts";
 import { countedSeeds, type SweepSettings, type Tried } from "./sweep-seeds.ts";
-import type { SeedResult } from "./sweep-trial.ts";
 import { printable } from "./terminal.ts";
 
 export interface SweepOutcome {

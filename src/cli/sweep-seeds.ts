@@ -4,13 +4,13 @@ import { z } from "zod";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import { Guidance } from "../../core/search/guidance.ts";
 import type { PairRun } from "../../core/search/pairs.ts";
-import type { Executor } from "../executor/executor.ts";
+import type { Executor } from "../campaign/executor/executor.ts";
+import { type Attempt, type SeedResult, sweepTrial } from "../campaign/sweep/trial.ts";
 import { resolve } from "../run/resolve.ts";
 import { WHOLE } from "../settings/shard.ts";
 import type { CampaignDirectory } from "../store/campaign-directory.ts";
 import { gate } from "./gate.ts";
 import { project } from "./project.ts";
-import { type Attempt, type SeedResult, sweepTrial } from "./sweep-trial.ts";
 
 const validity = z.enum(["valid", "invalid", "unknown"]);
 

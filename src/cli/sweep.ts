@@ -8,6 +8,7 @@ import type { PlanInput } from "../../core/plan.ts";
 import { settingsOf } from "../../core/search/hints.ts";
 import type { PairRun } from "../../core/search/pairs.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import type { SeedResult } from "../campaign/sweep/trial.ts";
 import { isDeterministic } from "../registry.ts";
 import { assemble } from "../run/assemble.ts";
 import { resolve, withDefaults } from "../run/resolve.ts";
@@ -34,7 +35,6 @@ import { Status } from "./status.ts";
 import { concludeSweep, NO_SEEDS, type SweepSummary } from "./sweep-conclusion.ts";
 import { planPairs, RUNS_PER_PAIR } from "./sweep-pairs.ts";
 import { Sweep, type SweepSettings, sweepSettings, type Tried } from "./sweep-seeds.ts";
-import type { SeedResult } from "./sweep-trial.ts";
 
 interface SweepFlags extends PlanFlags, ShrinkFlags, CampaignFlags {
   readonly seeds?: string;

@@ -1,7 +1,7 @@
 /** What a worker thread of a study does: one run, of which only what was measured is kept. */
 import type { PlanInput } from "../../core/plan.ts";
-import type { Reading } from "../tune/conclusion.ts";
-import { Measured } from "../tune/metrics.ts";
+import type { Reading } from "../campaign/tune/conclusion.ts";
+import { Measured } from "../campaign/tune/metrics.ts";
 import { tryPlan } from "./trial.ts";
 
 export interface TuneTask {

@@ -6,11 +6,8 @@ import { Argument, Command, Option } from "commander";
 import pc from "picocolors";
 import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { builtins, isDeterministic, systemOf } from "../registry.ts";
-import { bestEffort } from "../run/best-effort.ts";
-import { seconds } from "../settings/spellings.ts";
-import { readSettings } from "../store/settings-file.ts";
-import { builtinStudies } from "../tune/builtin.ts";
+import { workerPool } from "../campaign/executor/pool.ts";
+import { builtinStudies } from "../campaign/tune/builtin.ts";
 import {
   answers,
   type Conclusion,
@@ -20,14 +17,17 @@ import {
   type Rated,
   type Reading,
   type Standing,
-} from "../tune/conclusion.ts";
-import { renderTuning } from "../tune/page.ts";
-import { type Candidate, candidatesOf, parseStudy, type Study } from "../tune/study.ts";
+} from "../campaign/tune/conclusion.ts";
+import { renderTuning } from "../campaign/tune/page.ts";
+import { type Candidate, candidatesOf, parseStudy, type Study } from "../campaign/tune/study.ts";
+import { builtins, isDeterministic, systemOf } from "../registry.ts";
+import { bestEffort } from "../run/best-effort.ts";
+import { seconds } from "../settings/spellings.ts";
+import { readSettings } from "../store/settings-file.ts";
 import { warnIfGiven, warnOfAll } from "./idle-flags.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { printItems } from "./list.ts";
 import { complete, natural } from "./plan-options.ts";
-import { workerPool } from "./pool.ts";
 import { project, systemOption, withSystem } from "./project.ts";
 import { Status } from "./status.ts";
 import { jobsOf, requireRunnable } from "./sweep.ts";

@@ -4,20 +4,20 @@ import { stdout } from "node:process";
 import { Command } from "commander";
 import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
-import { reasonOf } from "../executor/executor.ts";
-import { connect } from "../executor/queue/connection.ts";
-import { QueueWorker } from "../executor/queue/worker.ts";
+import { reasonOf } from "../campaign/executor/executor.ts";
+import { workerPool } from "../campaign/executor/pool.ts";
+import { connect } from "../campaign/executor/queue/connection.ts";
+import { QueueWorker } from "../campaign/executor/queue/worker.ts";
+import { trialKinds } from "../campaign/trial-kinds.ts";
 import { seconds } from "../settings/spellings.ts";
 import { wholeBuild } from "../store/build.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { queueAddress } from "./executor.ts";
 import { allowOption } from "./gate.ts";
 import { storeOption } from "./plan-options.ts";
-import { workerPool } from "./pool.ts";
 import { allowances, project, systemOption } from "./project.ts";
 import { jobsOf } from "./sweep.ts";
 import { printable } from "./terminal.ts";
-import { trialKinds } from "./trial-kinds.ts";
 
 interface WorkerFlags {
   readonly queue: string;

@@ -4,11 +4,11 @@ import { cpuUsage } from "node:process";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import { type Run, run } from "../../core/runner/run.ts";
 import { shrink } from "../../core/shrink/shrink.ts";
+import { blindSearch } from "../campaign/zoo/blind.ts";
+import { aimedSearch, type Hunt, hunt, type Quarry } from "../campaign/zoo/hunt.ts";
+import type { Bones } from "../campaign/zoo/matrix.ts";
 import { systemOf, workloadOf } from "../registry.ts";
 import { assemble } from "../run/assemble.ts";
-import { blindSearch } from "../zoo/blind.ts";
-import { aimedSearch, type Hunt, hunt, type Quarry } from "../zoo/hunt.ts";
-import type { Bones } from "../zoo/matrix.ts";
 
 export interface HuntTask {
   readonly quarry: Quarry;

@@ -9,12 +9,20 @@ import { program } from "../../cluster/installation.ts";
 import { hashLabel } from "../../core/runtime/random.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { equivalentMutants, type PlantedBug, plantedBugs } from "../../systems/raftkv/bugs/catalogue.ts";
+import type { Quarry } from "../campaign/zoo/hunt.ts";
+import {
+  type Control,
+  control,
+  type Row,
+  row,
+  type Score,
+  score,
+  validRuns,
+} from "../campaign/zoo/matrix.ts";
+import { renderZoo } from "../campaign/zoo/page.ts";
 import { lookUp } from "../registry.ts";
 import { bestEffort } from "../run/best-effort.ts";
 import { planFlags } from "../run/repeat-line.ts";
-import type { Quarry } from "../zoo/hunt.ts";
-import { type Control, control, type Row, row, type Score, score, validRuns } from "../zoo/matrix.ts";
-import { renderZoo } from "../zoo/page.ts";
 import { natural } from "./plan-options.ts";
 import { Status } from "./status.ts";
 import { jobsOf } from "./sweep.ts";

@@ -1,7 +1,7 @@
 /** Two times that a suite was run, or two suites with cells in common. */
 import { isCertain, likelier, likelihood } from "../../core/statistics.ts";
-import type { CellState, CellSummary, SuiteSummary } from "../suite/summary.ts";
-import type { Trial } from "../suite/trial.ts";
+import type { CellState, CellSummary, SuiteSummary } from "../campaign/suite/summary.ts";
+import type { Trial } from "../campaign/suite/trial.ts";
 import { type Difference, namesIn, type Section, type Standing } from "./comparison.ts";
 import { alone } from "./runs.ts";
 import { compareTrials } from "./trials.ts";

@@ -3,9 +3,9 @@
  * that a seed drew make a difference.
  */
 import type { Interval } from "../../core/statistics.ts";
-import { grouped } from "../suite/summary.ts";
-import type { Trial } from "../suite/trial.ts";
-import { holm, interval, isSignificant, pairedTest } from "../tune/paired.ts";
+import { grouped } from "../campaign/suite/summary.ts";
+import type { Trial } from "../campaign/suite/trial.ts";
+import { holm, interval, isSignificant, pairedTest } from "../campaign/tune/paired.ts";
 import type { Difference, Standing } from "./comparison.ts";
 import { POINTS, RATIO } from "./load.ts";
 

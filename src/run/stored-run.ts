@@ -9,6 +9,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import type { Project } from "../project/config.ts";
 import { isDeterministic, type Registry, systemOf, workloadOf } from "../registry.ts";
 import { RunDirectory } from "../store/run-directory.ts";
+import type { Untrusted } from "../store/stored-json.ts";
 import { assemble } from "./assemble.ts";
 import { bestEffort } from "./best-effort.ts";
 import { repeatLine } from "./repeat-line.ts";
@@ -24,6 +25,9 @@ export interface StoredRun extends Run {
   /** The line that repeats it. */
   readonly repeat: string;
 }
+
+/** Plain data, so that a worker can send it. Its plan is only shown. */
+export type RunSummary = Pick<StoredRun, "result" | "report" | "repeat"> & { readonly plan: Untrusted<Plan> };
 
 /** Follows a run, to show how far it is. */
 export interface Progress {

@@ -1,7 +1,7 @@
 /** Suites and their nights: what broke, since when, and whether it comes back. */
 import { type Html, html } from "../../reports/html/html.ts";
+import { badge, minute, suiteSentence } from "../campaign/suite/page.ts";
 import type { Night } from "../store/suite-directory.ts";
-import { badge, minute, suiteSentence } from "../suite/page.ts";
 import { address, notice } from "./layout.ts";
 
 /** Nights shown side by side. */

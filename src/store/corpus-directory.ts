@@ -7,8 +7,8 @@ import { createHash, randomUUID } from "node:crypto";
 import { existsSync, lstatSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import { Draft } from "../hunt/draft.ts";
-import type { Memory } from "../hunt/hunter.ts";
+import { Draft } from "../campaign/hunt/draft.ts";
+import type { Memory } from "../campaign/hunt/hunter.ts";
 import { makeDirectory } from "./run-directory.ts";
 import { readPart } from "./run-files.ts";
 

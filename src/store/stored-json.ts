@@ -8,8 +8,8 @@ import { PHENOMENA } from "../../checkers/isolation/phenomena.ts";
 import { parse } from "../../core/plan.ts";
 import { type RunResult, withSignature } from "../../core/result.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import type { SuiteSummary } from "../suite/summary.ts";
-import type { Trial } from "../suite/trial.ts";
+import type { SuiteSummary } from "../campaign/suite/summary.ts";
+import type { Trial } from "../campaign/suite/trial.ts";
 
 /**
  * A plan that somebody else may have written. Its fields can be shown, but nothing that runs a plan takes this type:

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { run } from "../../core/runner/run.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
+import { Measured } from "../../src/campaign/tune/metrics.ts";
 import { assemble } from "../../src/run/assemble.ts";
 import { resolve } from "../../src/run/resolve.ts";
 import { patternScenarios } from "../../src/scenarios/patterns.ts";
-import { Measured } from "../../src/tune/metrics.ts";
 import { PhiAccrual } from "./phi-accrual.ts";
 
 const play = (plan: object) => run(assemble(resolve(plan)), { record() {}, messages: false });

@@ -5,7 +5,7 @@
  */
 import { type ServiceError, status } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { bytes, comparable, outcome } from "../../../src/differential/outcome.ts";
+import { bytes, comparable, outcome } from "../../../src/etcd/differential/outcome.ts";
 import { Clients } from "../../etcd/client/stubs.ts";
 import * as pb from "../../etcd/protocol/generated/rpc.ts";
 import { isInstalled, RealEtcd } from "./testing/real-etcd.ts";

@@ -1,5 +1,5 @@
 /** A cluster of ours and one of etcd 3.4, in lockstep: for tests. */
-import { Lockstep, type Pair } from "../../../../src/differential/random/lockstep.ts";
+import { Lockstep, type Pair } from "../../../../src/etcd/differential/random/lockstep.ts";
 import { Clients } from "../../../etcd/client/stubs.ts";
 import { RealEtcd } from "./real-etcd.ts";
 import { EdgeTestbed } from "./testbed.ts";

@@ -1,0 +1,115 @@
+/** The connection to a Redis or Valkey server. Its password stays in this file: no message and no error has it. */
+import type { Redis } from "ioredis";
+import { UsageError } from "../../../../core/usage-error.ts";
+import { installedVersion, requireVersion } from "../../../../systems/driver.ts";
+import { ExecutorError } from "../executor.ts";
+
+export interface QueueAddress {
+  /** The URL without user and password. */
+  readonly shown: string;
+  readonly host: string;
+  readonly port: number;
+  readonly db: number;
+  readonly tls: boolean;
+  readonly username: string;
+  readonly password: string;
+}
+
+export interface Connection {
+  readonly shown: string;
+  readonly redis: Redis;
+  readonly bullmq: typeof import("bullmq");
+  /** What went wrong last, unless the server has been reached since. */
+  trouble(): string | undefined;
+}
+
+const CONNECT_MS = 10_000;
+/** Longer than any blocking command waits: a server that is silent for so long is connected to anew. */
+const SILENCE_MS = 30_000;
+
+/** `password` counts if the URL has none. Throws UsageError, which does not quote the URL. */
+export function parseAddress(text: string, password = ""): QueueAddress {
+  const wrong = new UsageError(
+    "--queue: expected redis://[user:password@]host[:port][/database], or rediss:// for TLS; percent-encode special characters of a password",
+  );
+  try {
+    const url = new URL(text);
+    const isPlain = url.hostname !== "" && /^\/?\d*$/.test(url.pathname) && url.search + url.hash === "";
+    if (!/^rediss?:$/.test(url.protocol) || !isPlain) throw wrong;
+    return {
+      shown: `${url.protocol}//${url.host}${url.pathname}`,
+      host: url.hostname.replace(/^\[|\]$/g, ""),
+      port: Number(url.port || 6379),
+      db: Number(url.pathname.slice(1)),
+      tls: url.protocol === "rediss:",
+      username: decodeURIComponent(url.username),
+      password: decodeURIComponent(url.password) || password,
+    };
+  } catch {
+    throw wrong;
+  }
+}
+
+/** Once connected, it reconnects for ever, and commands wait for that. Throws UsageError. */
+export async function connect({ shown, tls, ...server }: QueueAddress): Promise<Connection> {
+  const [bullmq, { Redis }] = await libraries();
+  const redis = new Redis({
+    ...server,
+    ...(tls && {
+      tls: /[a-z]$/i.test(server.host) && !server.host.includes(":") ? { servername: server.host } : {},
+    }),
+    maxRetriesPerRequest: null,
+    retryStrategy: (attempt) => Math.min(100 * attempt, 1_000),
+    socketTimeout: SILENCE_MS,
+    disconnectTimeout: 100,
+  });
+  let trouble: string | undefined;
+  redis.on("error", (error: NodeJS.ErrnoException) => {
+    const text = error.message || String(error.code);
+    trouble = server.password === "" ? text : text.replaceAll(server.password, "***");
+  });
+  redis.on("ready", () => {
+    trouble = undefined;
+  });
+  const first = new Promise<boolean>((resolve) => {
+    for (const event of ["error", "close"]) redis.once(event, () => resolve(false));
+    redis.ping().then(
+      () => resolve(true),
+      (error) => redis.emit("error", error),
+    );
+  });
+  if (await within(CONNECT_MS, first)) return { shown, redis, bullmq, trouble: () => trouble };
+  redis.disconnect();
+  const reason = trouble ?? "no answer";
+  throw new ExecutorError(`the queue at ${shown} cannot be reached (${reason}); ${remedy(reason, tls)}`);
+}
+
+function remedy(reason: string, tls: boolean): string {
+  if (/NOAUTH|WRONGPASS|password/i.test(reason))
+    return "give its password in the URL or in FAULTLINE_QUEUE_PASSWORD";
+  if (/cert/i.test(reason)) return "check the host name, and name a private CA in NODE_EXTRA_CA_CERTS";
+  if (/ECONNREFUSED|ENOTFOUND|EAI_AGAIN|DB index/.test(reason))
+    return "start Redis there, or correct --queue";
+  return `check --queue, and that the server ${tls ? "speaks TLS" : "does not need rediss://"}`;
+}
+
+async function libraries(): Promise<[typeof import("bullmq"), { readonly Redis: typeof Redis }]> {
+  const wanted = "bullmq@6 ioredis@6";
+  requireVersion("bullmq", installedVersion("bullmq"), "6", wanted);
+  requireVersion("ioredis", installedVersion("ioredis"), "5.4", wanted);
+  try {
+    return await Promise.all([import("bullmq"), import("ioredis")]);
+  } catch (error) {
+    if (!/MODULE_NOT_FOUND/.test(String((error as NodeJS.ErrnoException).code))) throw error;
+    throw new UsageError(`--queue needs two optional packages; run npm install ${wanted}`);
+  }
+}
+
+/** What `work` gives, or undefined after `ms`: a command waits for ever for a server that is gone. */
+export async function within<T>(ms: number, work: Promise<T>): Promise<T | undefined> {
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<undefined>((resolve) => {
+    timer = setTimeout(() => resolve(undefined), ms);
+  });
+  return Promise.race([work, late]).finally(() => clearTimeout(timer));
+}

@@ -1,0 +1,92 @@
+/**
+ * What a coordinator and its workers keep in Redis. A campaign is the life of one coordinator:
+ *
+ *   faultline:campaigns       hash: the announcement of each campaign, by its id
+ *   faultline:ID:lease        "open" or "closing"; expires if the coordinator dies
+ *   faultline:ID:workers      hash: each worker's offer, or its refusal
+ *   faultline:ID:parallel:…   BullMQ's queue of trials
+ *   faultline:ID:serial:…     the same for trials of which a worker runs one at a time
+ *   faultline:ID:replies      list: what came of trials
+ *   faultline:ID:parcel:…     a run directory on its way
+ *   faultline:ID:suspects     set: trials that were started alone because their workers died
+ *
+ * None of it is the only copy: the coordinator knows which trials are open, adds again what Redis has lost, and takes
+ * the first reply to each.
+ */
+import type { Redis } from "ioredis";
+import { z } from "zod";
+import { Fingerprint } from "../../../project/fingerprint.ts";
+
+export const CAMPAIGNS = "faultline:campaigns";
+export const QUEUES = ["parallel", "serial"] as const;
+export type QueueName = (typeof QUEUES)[number];
+/** Milliseconds between two looks at the other side. */
+export const POLL_MS = 500;
+
+export const prefixOf = (campaign: string): string => `faultline:${campaign}`;
+export const keyOf = (campaign: string, part: string): string => `${prefixOf(campaign)}:${part}`;
+
+export const Announcement = z.object({ coordinator: z.string(), fingerprint: Fingerprint });
+export type Announcement = z.infer<typeof Announcement>;
+
+export const Offer = z.object({
+  name: z.string(),
+  jobs: z.number().int().min(0).max(65_536),
+  /** Why it takes no trials of this campaign. */
+  refusal: z.string().optional(),
+  /** Changes while the worker lives, so that no clocks are compared. */
+  beat: z.number(),
+});
+export type Offer = z.infer<typeof Offer>;
+
+export const Parcel = z.object({
+  id: z.uuid(),
+  chunks: z.number().int().min(1),
+  /** Of the run on the worker. */
+  path: z.string().min(1),
+  repeat: z.string().min(1),
+  /** Only for the repeat line: the coordinator never runs a plan of a reply. */
+  input: z.looseObject({}),
+});
+export type Parcel = z.infer<typeof Parcel>;
+
+export const Reply = z.object({
+  trial: z.string(),
+  worker: z.string(),
+  cpuSeconds: z.number(),
+  outcome: z.union([
+    z.object({ result: z.string(), parcels: z.array(Parcel) }),
+    z.object({ error: z.string(), stack: z.string() }),
+  ]),
+});
+export type Reply = z.infer<typeof Reply>;
+
+/** Undefined if the text is not what `schema` describes. */
+export function decode<T>(schema: z.ZodType<T>, text: string): T | undefined {
+  try {
+    return schema.parse(JSON.parse(text));
+  } catch {
+    return undefined;
+  }
+}
+
+export interface Listed {
+  readonly id: string;
+  readonly announcement: string;
+  /** Null if its coordinator is dead. */
+  readonly lease: string | null;
+}
+
+export async function listCampaigns(redis: Redis): Promise<readonly Listed[]> {
+  // An id becomes a part of a pattern of keys.
+  const listed = Object.entries(await redis.hgetall(CAMPAIGNS)).filter(([id]) => /^[0-9a-f-]+$/.test(id));
+  const leases = listed.length === 0 ? [] : await redis.mget(listed.map(([id]) => keyOf(id, "lease")));
+  return listed.map(([id, announcement], i) => ({ id, announcement, lease: leases[i] ?? null }));
+}
+
+/** The announcement goes last, so that another process completes a removal that was cut short. */
+export async function removeCampaign(redis: Redis, id: string): Promise<void> {
+  for await (const keys of redis.scanStream({ match: keyOf(id, "*"), count: 1_000 }))
+    if (keys.length > 0) await redis.unlink(keys);
+  await redis.hdel(CAMPAIGNS, id);
+}

@@ -1,0 +1,76 @@
+/** Trials on worker threads of this process. */
+
+import type Tinypool from "tinypool";
+import { cpuClock } from "../../../cluster/cpu-time.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import type { Project } from "../../project/config.ts";
+import { runAndStore, runAndStoreIf } from "../../run/stored-run.ts";
+import type { Executor, TrialKind } from "./executor.ts";
+import type { RunNames } from "./moved-run.ts";
+
+/** What a thread is sent. */
+export interface Assignment {
+  readonly kind: string;
+  readonly task: unknown;
+  /** Where runs are kept. */
+  readonly store: string;
+}
+
+/** What it sends back. */
+export interface Completion {
+  /** JSON, so that a result is the same value from a thread as from a queue. */
+  readonly result: string;
+  readonly kept: readonly KeptRun[];
+}
+
+/** A run directory that a trial made. */
+export interface KeptRun extends RunNames {
+  readonly input: PlanInput;
+}
+
+/** The threads of `pool` call `carryOut`. */
+export function threadExecutor(pool: Tinypool, store: string): Executor {
+  return {
+    machines: 1,
+    async run(kind, task) {
+      const { result }: Completion = await pool.run({ kind: kind.name, task, store } satisfies Assignment);
+      return JSON.parse(result);
+    },
+    saturate: (step) => inLanes(pool.options.maxThreads, step),
+    cpuSeconds: cpuClock(),
+    close: () => pool.destroy(),
+  };
+}
+
+/** `Executor.saturate` for a fixed number of workers. */
+export async function inLanes(count: number, step: () => Promise<boolean>): Promise<void> {
+  const lane = async (): Promise<void> => {
+    while (await step());
+  };
+  await Promise.all(Array.from({ length: count }, lane));
+}
+
+/** A thread's side. */
+export async function carryOut(
+  { kind: name, task, store }: Assignment,
+  kinds: readonly TrialKind[],
+  project: Project,
+): Promise<Completion> {
+  const kind = kinds.find((each) => each.name === name);
+  if (kind === undefined) throw new Error(`no kind of trial is called ${name}`);
+  const kept: KeptRun[] = [];
+  const result = await kind.run(task, {
+    project,
+    async keep(plan) {
+      const run = await runAndStore(plan, project, store);
+      kept.push({ path: run.directory.path, repeat: run.repeat, input: plan });
+      return run;
+    },
+    async keepIf(plan, wanted) {
+      const run = await runAndStoreIf(plan, project, store, wanted);
+      if (run !== undefined) kept.push({ path: run.directory.path, repeat: run.repeat, input: plan });
+      return run;
+    },
+  });
+  return { result: JSON.stringify(result ?? null), kept };
+}

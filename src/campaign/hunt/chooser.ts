@@ -1,0 +1,86 @@
+/** The choices of one trial: taken over from a parent, or drawn by weight. */
+import type { Fault } from "../../../core/fault.ts";
+import type { Json } from "../../../core/history/op.ts";
+import type { Random } from "../../../core/runtime/random.ts";
+import type { Draft } from "./draft.ts";
+import type { Chooser } from "./draw.ts";
+
+export interface Preferences {
+  readonly faults: readonly Fault[];
+  faultWeight(fault: Fault): number;
+  choiceWeight(label: string, value: unknown): number;
+  /** A trial without faults is allowed. */
+  readonly calm: boolean;
+  readonly longest: number;
+}
+
+export interface Parent {
+  readonly draft: Draft;
+  /** Probability that a choice is drawn anew; 0 repeats the draft. */
+  readonly change: number;
+}
+
+/**
+ * Few kinds of fault at a time reach further than all at once (Groce et al., ISSTA 2012). Some bounds on progress hold
+ * only without any.
+ */
+const FAULT_COUNTS = { values: [0, 1, 2, 3, 4, 6], weights: [1, 1.2, 2.5, 3, 2, 1] };
+
+export class WeightedChooser implements Chooser {
+  readonly choices: { [label: string]: Json } = {};
+  readonly longest: number;
+  readonly #preferences: Preferences;
+  readonly #random: Random;
+  readonly #parent: Parent | undefined;
+
+  constructor(preferences: Preferences, random: Random, parent?: Parent) {
+    this.longest = preferences.longest;
+    this.#preferences = preferences;
+    this.#random = random;
+    this.#parent = parent;
+  }
+
+  readonly pick = <Value>(label: string, values: readonly Value[], weights?: readonly number[]): Value => {
+    const random = this.#random.fork(label);
+    const before = this.#keeps(random) ? JSON.stringify(this.#parent?.draft.choices[label]) : undefined;
+    const inherited = before === undefined ? -1 : values.findIndex((each) => JSON.stringify(each) === before);
+    const weight = (value: Value, i: number): number =>
+      (weights?.[i] ?? 1) * this.#preferences.choiceWeight(label, value);
+    const value = values[inherited >= 0 ? inherited : weightedIndex(values.map(weight), random)] as Value;
+    if (value !== undefined) this.choices[label] = JSON.parse(JSON.stringify(value) ?? "null");
+    return value;
+  };
+
+  faults(nodes: number): readonly Fault[] {
+    const { faults, faultWeight, calm } = this.#preferences;
+    const random = this.#random.fork("faults");
+    const possible = faults.filter(({ leastNodes }) => leastNodes <= nodes);
+    const named = (name: string | undefined): Fault[] => possible.filter((fault) => fault.name === name);
+    const chosen = new Set(this.#parent?.draft.faults.filter(() => this.#keeps(random)).flatMap(named));
+    const counts = FAULT_COUNTS.values;
+    const wanted =
+      this.#parent === undefined
+        ? (counts[weightedIndex(FAULT_COUNTS.weights, random)] as number)
+        : chosen.size + (random.chance(3 * this.#parent.change) ? 1 : 0);
+    while (chosen.size < Math.min(possible.length, Math.max(wanted, calm ? 0 : 1))) {
+      const left = possible.filter((fault) => !chosen.has(fault));
+      chosen.add(left[weightedIndex(left.map(faultWeight), random)] as Fault);
+    }
+    // A fault that waits for an event needs one that causes it.
+    for (const { provokedBy } of chosen) for (const cause of named(provokedBy)) chosen.add(cause);
+    return [...chosen];
+  }
+
+  #keeps(random: Random): boolean {
+    return this.#parent !== undefined && !random.chance(this.#parent.change);
+  }
+}
+
+function weightedIndex(weights: readonly number[], random: Random): number {
+  let left = random.next() * weights.reduce((sum, weight) => sum + weight, 0);
+  const index = weights.findIndex((weight) => {
+    left -= weight;
+    return left < 0;
+  });
+  return Math.max(0, index);
+}

@@ -1,0 +1,21 @@
+/**
+ * A draft: the choices from which a plan was drawn. Hunts vary and store drafts, not plans. A choice is taken over only
+ * if it is still on offer, so a varied or outdated draft gives a plan that the system declares it survives.
+ */
+import { z } from "zod";
+import type { Json } from "../../../core/history/op.ts";
+
+export interface Draft {
+  readonly seed: number;
+  readonly workload: string;
+  readonly faults: readonly string[];
+  /** By label, the value that was picked. */
+  readonly choices: { readonly [label: string]: Json };
+}
+
+export const Draft: z.ZodType<Draft> = z.object({
+  seed: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER),
+  workload: z.string(),
+  faults: z.array(z.string()),
+  choices: z.record(z.string(), z.json()),
+});

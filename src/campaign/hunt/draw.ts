@@ -1,0 +1,143 @@
+/** From choices to a plan. Who makes the choices, and by what, is up to the `Chooser`. */
+import type { Fault } from "../../../core/fault.ts";
+import { NetworkOptions, type PlanInput } from "../../../core/plan.ts";
+import { seededRandom } from "../../../core/runtime/random.ts";
+import { settingsOf } from "../../../core/search/hints.ts";
+import { drawNetwork, drawOptions, drawTimeout, timeoutForRegions } from "../../../core/search/swarm.ts";
+import { withReplicas } from "../../../core/services.ts";
+import type { Space, WorkloadChoice } from "./space.ts";
+
+export interface Chooser {
+  /** One of `values`. They are equally likely, unless `weights` say otherwise. */
+  pick<Value>(label: string, values: readonly Value[], weights?: readonly number[]): Value;
+  faults(nodes: number): readonly Fault[];
+  /** Seconds of load that a new plan may have at most; the shortest are always allowed. */
+  readonly longest: number;
+}
+
+interface Weighted {
+  readonly values: readonly number[];
+  readonly weights: readonly number[];
+}
+
+/** What the load of a trial is drawn from. */
+interface Load {
+  /** Seconds. All the longer ones together get about a third of the time. */
+  readonly durations: Weighted;
+  /** Seconds that even the first trials may last. */
+  readonly short: number;
+  /** Operations a second. */
+  readonly rates: Weighted;
+  /** A long run is for what takes time, such as a timer of minutes. */
+  readonly mostOperations: number;
+  /** Seconds from one fault to the next. */
+  readonly intervals: readonly number[];
+  /** Left out where a fault costs nothing. */
+  readonly mostFaults?: number;
+}
+
+const SIMULATED: Load = {
+  durations: { values: [5, 10, 20, 40, 100, 400, 1_500], weights: [1, 2, 1.5, 0.4, 0.08, 0.015, 0.003] },
+  short: 10,
+  rates: { values: [1, 3, 10, 20, 50, 100, 300, 1_000], weights: [0.7, 1, 1.5, 2.5, 2.5, 1, 0.5, 0.3] },
+  mostOperations: 10_000,
+  intervals: [0.5, 1, 1, 2, 2, 4, 8],
+};
+/**
+ * An operation of a service costs a hundred times one of a simulated store, and its timeouts are tens of seconds. A
+ * restart loads all its packages again, and repairs what an earlier fault has left stuck.
+ */
+const SIMULATED_SERVICES: Load = {
+  durations: { values: [5, 10, 20, 40, 100, 400], weights: [1, 1.5, 1.5, 0.8, 0.1, 0.01] },
+  short: 40,
+  rates: { values: [1, 3, 10, 20, 50, 300], weights: [0.7, 2, 2.5, 1.5, 0.7, 0.5] },
+  mostOperations: 200,
+  intervals: [0.5, 1, 1, 2, 2, 4, 8],
+  mostFaults: 10,
+};
+const REAL: Load = {
+  durations: { values: [8, 15, 30, 90], weights: [1, 1, 0.3, 0.04] },
+  short: 10,
+  rates: { values: [30, 100, 300, 500], weights: [1, 2, 1, 1] },
+  mostOperations: 10_000,
+  intervals: [1, 2, 3, 5],
+};
+
+export function loadOf({ deterministic, system }: Space): Load {
+  if (!deterministic) return REAL;
+  return system.services === undefined ? SIMULATED : SIMULATED_SERVICES;
+}
+
+export function drawPlan(space: Space, workload: WorkloadChoice, seed: number, chooser: Chooser): PlanInput {
+  const { system, deterministic } = space;
+  const { pick } = chooser;
+  const fixed = Object.entries(space.replicas ?? {}).reduce(
+    (plan, [service, sizes]) => withReplicas(plan, service, pick(`replicas of ${service}`, sizes)),
+    space.fixed,
+  );
+  const nodes = (fixed.services && fixed.nodes) ?? pick("nodes", space.nodes);
+  const faults = chooser.faults(nodes).map(({ name }) => name);
+  const { rates, mostOperations, intervals, mostFaults = Number.POSITIVE_INFINITY } = loadOf(space);
+  const rate = fixed.rate ?? pick("rate", rates.values, rates.weights);
+  const stretch = deterministic ? stretchAt(rate) : 1;
+  const duration = fixed.duration ?? stretch * drawDuration(space, chooser);
+  const calm = { latencyMs: 0, loss: 0, duplicate: 0 };
+  const network = deterministic ? drawNetwork(pick, fixed) : calm;
+  const options = Object.entries(workload.options)
+    .filter(([name, values]) => values.length > 0 && !(name in workload.fixed))
+    .map(([name, values]) => [name, pick(`${workload.name}.${name}`, values)]);
+  const interval = stretch * pick("fault-interval", [...intervals, system.defaults?.faultInterval ?? 2]);
+  const plan: PlanInput = {
+    concurrency: pick("concurrency", [3, 5, 10, 10, 20]),
+    rate: Math.min(rate, Math.ceil(mostOperations / duration)),
+    faultInterval: Math.min(Math.max(interval, duration / mostFaults), duration / Math.max(2, faults.length)),
+    timeout:
+      (deterministic ? drawTimeout(pick, network) : pick("timeout", [1, 2, 5])) + timeoutForRegions(fixed),
+    ...fixed,
+    seed,
+    nodes,
+    duration,
+    faults,
+    workload: workload.name,
+    workloadOptions: { ...Object.fromEntries(options), ...workload.fixed },
+    ...(deterministic && {
+      network: { ...network, codec: pick("codec", [false, true], [9, 1]), ...fixed.network },
+      disk: { syncMs: pick("sync", [0.2, 1, 1, 10, 30]), ...fixed.disk },
+    }),
+  };
+  const given = settingsOf(fixed, system.name);
+  const drawn = drawOptions(system.swarm ?? {}, {
+    pick: (label, values) => pick(`${system.name}: ${label}`, values),
+    given,
+    faults,
+    network: NetworkOptions.parse(plan.network ?? {}),
+    input: plan,
+  });
+  return { ...plan, [system.name]: { ...drawn, ...given } };
+}
+
+/**
+ * Sparse traffic shows failures of progress that the next request would repair, and needs more time. A burst makes
+ * requests overlap, and needs less.
+ */
+function stretchAt(rate: number): number {
+  if (rate === 0 || rate >= 1_000) return 0.25;
+  if (rate >= 300) return 0.5;
+  return rate < 5 ? 3 : 1;
+}
+
+function drawDuration(space: Space, { pick, longest }: Chooser): number {
+  const { deterministic, system } = space;
+  const { values: seconds, weights } = loadOf(space).durations;
+  // A real system knows best how long it takes to fail over.
+  const usual = deterministic ? undefined : system.defaults?.duration;
+  const values = usual === undefined ? seconds : [usual / 2, usual, 2 * usual, 6 * usual];
+  const allowed = weights.map((weight, i) => (i === 0 || (values[i] as number) <= longest ? weight : 0));
+  return pick("duration", values, allowed);
+}
+
+/** Picks by the seed alone, and gives these faults. */
+export function plainChooser(seed: number, faults: readonly Fault[]): Chooser {
+  const random = seededRandom(seed);
+  return { pick: (label, values) => random.fork(label).pick(values), faults: () => faults, longest: 0 };
+}

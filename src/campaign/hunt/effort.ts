@@ -1,0 +1,73 @@
+/**
+ * Where effort goes. Every choice of a trial (its workload, each fault, each value of a setting) is credited with the
+ * coverage that the trial added for its cost, and blamed if the trial only met a known violation again. Choices are
+ * then weighted by their recent record, within bounds: none is ever given up, since coverage is only a proxy for bugs.
+ */
+import type { Json } from "../../../core/history/op.ts";
+import type { Draft } from "./draft.ts";
+
+export interface Yield {
+  readonly novelty: number;
+  readonly cost: number;
+  /** It ended with a violation that was known, or could not be run. */
+  readonly wasted: boolean;
+}
+
+interface Account {
+  trials: number;
+  novelty: number;
+  cost: number;
+  wasted: number;
+}
+
+/** What is left of a choice's record after each of its trials. */
+const MEMORY = 0.95;
+/** Average trials that every record begins with. */
+const PRIOR = 4;
+const [LEAST, MOST] = [0.5, 2];
+
+export const workloadKey = (name: string): string => `workload ${name}`;
+export const faultKey = (name: string): string => `fault ${name}`;
+export const choiceKey = (label: string, value: unknown): string => `${label}=${JSON.stringify(value)}`;
+
+export class Effort {
+  readonly #accounts = new Map<string, Account>();
+  readonly #all: Account = { trials: 0, novelty: 0, cost: 0, wasted: 0 };
+
+  credit({ workload, faults, choices }: Draft, { novelty, cost, wasted }: Yield): void {
+    add(this.#all, { novelty, cost, wasted });
+    // Relative to the trials of the same time: the first ones find everything new.
+    const { trials } = this.#all;
+    const relative = {
+      novelty: this.#all.novelty > 0 ? (novelty * trials) / this.#all.novelty : 1,
+      cost: (cost * trials) / this.#all.cost,
+      wasted,
+    };
+    const keys = [
+      workloadKey(workload),
+      ...faults.map(faultKey),
+      ...Object.entries<Json>(choices).map(([label, value]) => choiceKey(label, value)),
+    ];
+    for (const key of keys) {
+      const record = this.#accounts.get(key) ?? { trials: 0, novelty: 0, cost: 0, wasted: 0 };
+      this.#accounts.set(key, record);
+      add(record, relative);
+    }
+  }
+
+  /** 1 for a choice like any other. */
+  weight(key: string): number {
+    const record = this.#accounts.get(key);
+    if (record === undefined) return 1;
+    const growth = Math.min(MOST, Math.max(LEAST, (record.novelty + PRIOR) / (record.cost + PRIOR)));
+    const useful = 1 - record.wasted / (record.trials + 1);
+    return growth * Math.max(0.1, useful * useful);
+  }
+}
+
+function add(record: Account, { novelty, cost, wasted }: Yield): void {
+  record.trials = record.trials * MEMORY + 1;
+  record.novelty = record.novelty * MEMORY + novelty;
+  record.cost = record.cost * MEMORY + cost;
+  record.wasted = record.wasted * MEMORY + (wasted ? 1 : 0);
+}

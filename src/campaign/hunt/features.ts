@@ -1,0 +1,131 @@
+/**
+ * What a run reached, as a set of hashes. It needs nothing from the system: every run has a history, and events,
+ * coverage points and logs refine the picture where there are any.
+ */
+import type { ClusterEvent } from "../../../core/cluster.ts";
+import type { Operation } from "../../../core/history/history.ts";
+import type { Json } from "../../../core/history/op.ts";
+import type { Run } from "../../../core/runner/run.ts";
+import { hashLabel } from "../../../core/runtime/random.ts";
+import { template } from "../../../core/search/template.ts";
+
+/** Operations of a run whose values are looked at, and how deep. */
+const SAMPLED = 200;
+const DEPTH = 4;
+/** Log lines of a run that are read, and distinct texts that count: a system may print unique words without end. */
+const MOST_LINES = 50_000;
+const MOST_TEMPLATES = 300;
+
+export function featuresOf(
+  workload: string,
+  { history, trace, result }: Pick<Run, "history" | "trace" | "result">,
+  log: Iterable<string> = [],
+): readonly number[] {
+  const features = new Set<number>();
+  const faults = new FaultsInForce(trace);
+  // The cluster's clock may have begun before the history's.
+  const lead = (trace.find(({ kind }) => kind === "phase-load")?.time ?? 0) - (result.phases.load ?? 0);
+  addOperations(features, hashLabel(0, workload), history.client, (time) => faults.at(time + lead));
+  addEvents(features, trace, faults);
+  for (const [point, count] of Object.entries(result.reached))
+    features.add(hashLabel(hashLabel(1, point), magnitude(count)));
+  addLog(features, log);
+  return [...features];
+}
+
+/** Counts differ if they differ by a factor of four or so. */
+function magnitude(count: number): number {
+  return (33 - Math.clz32(count)) >> 1;
+}
+
+class FaultsInForce {
+  readonly #changes: { readonly time: number; readonly faults: readonly number[] }[] = [];
+
+  constructor(trace: readonly ClusterEvent[]) {
+    const active = new Set<number>();
+    for (const { kind, detail, time } of trace) {
+      if (kind === "fault-start") active.add(hashLabel(2, String(detail.fault)));
+      else if (kind === "fault-heal") active.delete(hashLabel(2, String(detail.fault)));
+      else continue;
+      this.#changes.push({ time, faults: [...active] });
+    }
+  }
+
+  at(time: number): readonly number[] {
+    let [low, high] = [0, this.#changes.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.#changes[middle]?.time ?? 0) <= time) low = middle + 1;
+      else high = middle;
+    }
+    return this.#changes[low - 1]?.faults ?? [];
+  }
+}
+
+/** Function × outcome × error × fault, and the shapes of requests and responses. */
+function addOperations(
+  features: Set<number>,
+  workload: number,
+  operations: readonly Operation[],
+  faultsAt: (time: number) => readonly number[],
+): void {
+  const errors = new Map<string, string>();
+  const stride = Math.ceil(operations.length / SAMPLED);
+  operations.forEach(({ f, type, error = "", invokeTime, input, output = null }, i) => {
+    if (!errors.has(error)) errors.set(error, template(error));
+    const call = hashLabel(workload, f);
+    const outcome = hashLabel(hashLabel(call, type), errors.get(error) as string);
+    features.add(outcome);
+    for (const fault of faultsAt(invokeTime)) features.add(hashLabel(outcome, fault));
+    if (i % stride !== 0) return;
+    const request = shapeOf(features, call, input, DEPTH);
+    features.add(hashLabel(request, shapeOf(features, outcome, output, DEPTH)));
+  });
+}
+
+/** Adds the kind of every part of a value, and gives a hash of the kinds of its outermost parts. */
+function shapeOf(features: Set<number>, path: number, value: Json, depth: number): number {
+  let shape = hashLabel(path, kindOf(value));
+  features.add(shape);
+  if (typeof value !== "object" || value === null || depth === 0) return shape;
+  if (Array.isArray(value)) {
+    for (const item of value.slice(0, 3)) shapeOf(features, hashLabel(path, "[]"), item, depth - 1);
+    return shape;
+  }
+  for (const [name, inner] of Object.entries(value).slice(0, 20)) {
+    // Names with digits are data: keys, ids.
+    if (/\d/.test(name) || inner === undefined) continue;
+    shapeOf(features, hashLabel(path, name), inner, depth - 1);
+    shape = (shape ^ hashLabel(hashLabel(path, name), kindOf(inner))) >>> 0;
+  }
+  return shape;
+}
+
+function kindOf(value: Json): string {
+  if (Array.isArray(value)) return value.length > 1 ? "many" : value.length === 1 ? "one" : "none";
+  if (typeof value === "number") return value > 0 ? "positive" : value < 0 ? "negative" : "zero";
+  if (typeof value === "string") return value === "" ? "empty" : "string";
+  return typeof value === "object" && value !== null ? "object" : String(value);
+}
+
+/** Each event with the one before it on its node, and with each fault in force. */
+function addEvents(features: Set<number>, trace: readonly ClusterEvent[], faults: FaultsInForce): void {
+  const last = new Map<string, number>();
+  for (const { node, kind, time, detail } of trace) {
+    const event = hashLabel(3, kind === "fault-start" ? String(detail.fault) : kind);
+    features.add(hashLabel(event, last.get(node) ?? 0));
+    last.set(node, event);
+    for (const fault of faults.at(time)) features.add(hashLabel(event, fault));
+  }
+}
+
+function addLog(features: Set<number>, log: Iterable<string>): void {
+  const counts = new Map<string, number>();
+  let lines = 0;
+  for (const line of log) {
+    if (lines++ === MOST_LINES) break;
+    const text = template(line);
+    if (counts.has(text) || counts.size < MOST_TEMPLATES) counts.set(text, (counts.get(text) ?? 0) + 1);
+  }
+  for (const [text, count] of counts) features.add(hashLabel(hashLabel(4, text), magnitude(count)));
+}

@@ -1,0 +1,210 @@
+/** The search against invented results: no plan is run. */
+import { describe, expect, it } from "vitest";
+import type { PlanInput } from "../../../core/plan.ts";
+import type { SystemDefinition } from "../../../systems/define.ts";
+import { projectOf } from "../../project/config.ts";
+import { builtins, workloadsFor } from "../../registry.ts";
+import { faultsFor } from "../../run/assemble.ts";
+import { resolve } from "../../run/resolve.ts";
+import { conductHunt } from "./conduct.ts";
+import { Hunter, type Memory } from "./hunter.ts";
+import { spaceOf, UNDECLARED } from "./space.ts";
+import { summarize } from "./summary.ts";
+import { tiny } from "./testing/tiny.ts";
+import type { HuntTask, Observation } from "./trial.ts";
+
+const spaceFor = (system: object = {}, input: PlanInput = {}) =>
+  spaceOf(input, projectOf({ systems: [{ ...tiny, ...system } as SystemDefinition] }, "config"));
+
+const valid = ({ plan }: HuntTask): Observation => ({
+  validity: "valid",
+  summary: "",
+  counts: { operations: 10, events: 1_000, virtualSeconds: plan.duration as number },
+  violations: [],
+  faults: (plan.faults ?? []).map((fault) => ({ fault, starts: 1, bites: 1 })),
+  successes: {},
+  points: [],
+  features: [1],
+});
+const failing = (...signatures: string[]): Partial<Observation> => ({
+  validity: "invalid",
+  violations: signatures.map((anomaly) => ({
+    signature: anomaly,
+    failure: { checker: "c", anomaly },
+    summary: "",
+  })),
+});
+
+function play(
+  hunter: Hunter,
+  count: number,
+  result: (plan: PlanInput, i: number) => Partial<Observation> = () => ({}),
+) {
+  return Array.from({ length: count }, (_, i) => {
+    const task = hunter.next();
+    hunter.absorb(task, { ...valid(task), ...result(task.plan, i) });
+    return task.plan;
+  });
+}
+const share = (plans: PlanInput[], has: (plan: PlanInput) => boolean | undefined) =>
+  plans.filter(has).length / plans.length;
+const isBuffered = (plan: PlanInput) => Object(plan).tiny.buffered;
+
+describe("the space of the built-in store", () => {
+  const space = spaceOf({}, builtins);
+
+  it("has every workload, and every fault of the simulator that is neither destructive nor excepted", () => {
+    const workloads = workloadsFor(space.system).filter(({ swarm }) => swarm?.weight !== 0);
+    expect(space.workloads.map(({ name }) => name)).toEqual(workloads.map(({ name }) => name));
+    const { can } = faultsFor(resolve({}));
+    const excepted = space.system.swarm?.allFaultsExcept ?? [];
+    expect(space.faults).toEqual(
+      builtins.faults.filter(
+        ({ name, destructive }) => can.includes(name) && !destructive && !excepted.includes(name),
+      ),
+    );
+    expect(space.leftOut.filter(({ reason }) => reason === UNDECLARED)).toEqual([]);
+  });
+
+  it("gives each workload a trial before any gets a second, with faults of its own", () => {
+    const plans = play(new Hunter(space, 1), space.workloads.length);
+    expect(new Set(plans.map(({ workload }) => workload)).size).toBe(plans.length);
+    expect(new Set(plans.map(({ faults }) => String(faults))).size).toBeGreaterThan(0.8 * plans.length);
+  });
+});
+
+describe("a hunter", () => {
+  it("makes the same trials from the same seed and results", () => {
+    const [a, b, other] = [1, 1, 2].map((seed) => play(new Hunter(spaceFor(), seed), 10));
+    expect(a).toEqual(b);
+    expect(a).not.toEqual(other);
+  });
+
+  it("keeps what is set, and what the system's defaults say of its size and guarantees", () => {
+    const defaults = { nodes: 1, workload: "set", workloadOptions: { consistency: "eventual" } };
+    const input = { faults: ["kill", "pause"], tiny: { buffered: true }, network: { latencyMs: 3 } };
+    const plans = play(new Hunter(spaceFor({ defaults }, input), 1), 20);
+    for (const plan of plans) {
+      expect(plan).toMatchObject({
+        nodes: 1,
+        workloadOptions: defaults.workloadOptions,
+        tiny: input.tiny,
+        network: input.network,
+      });
+      expect(["kill", "pause", "kill,pause"]).toContain(plan.faults?.toSorted().join());
+    }
+    expect(new Set(plans.map(({ workload }) => workload))).toEqual(new Set(["set", "counter"]));
+  });
+
+  it("draws a fault only for the workloads that it suits", () => {
+    const swarm = {
+      faults: ["kill", "pause", "power"],
+      onlyFor: { kill: ["set"] },
+      notFor: { power: ["set"] },
+    };
+    const met = play(new Hunter(spaceFor({ swarm }), 1), 30).flatMap(({ workload, faults = [] }) =>
+      faults.map((fault) => `${workload} ${fault}`),
+    );
+    expect(new Set(met)).toEqual(new Set(["set kill", "set pause", "counter pause", "counter power"]));
+  });
+
+  it("runs short trials first and long ones later, and prefers the workload whose coverage grows", () => {
+    const plans = play(new Hunter(spaceFor(), 1), 200, ({ workload }, i) => ({
+      features: workload === "set" ? [i] : [0],
+    }));
+    expect(share(plans.slice(0, 15), ({ duration = 0 }) => duration > 10)).toBe(0);
+    expect(share(plans.slice(100), ({ duration = 0 }) => duration >= 40)).toBeGreaterThan(0);
+    const growing = share(plans.slice(100), ({ workload }) => workload === "set");
+    expect(growing).toBeGreaterThan(0.65);
+    expect(growing).toBeLessThan(0.9);
+  });
+
+  it("moves away from the option that leads to a known violation", () => {
+    const hunter = new Hunter(spaceFor(), 1);
+    const plans = play(hunter, 120, (plan) => (isBuffered(plan) ? failing("easy") : {}));
+    expect(share(plans.slice(40), isBuffered)).toBeLessThan(0.25);
+    expect(hunter.ledger.findings).toMatchObject([
+      { signature: "easy", trials: plans.filter(isBuffered).length },
+    ]);
+  });
+
+  it("joins signatures only as long as they show in the same trials", () => {
+    const hunter = new Hunter(spaceFor(), 1);
+    play(hunter, 2, () => failing("a", "b"));
+    expect(hunter.ledger.findings).toMatchObject([{ signature: "a", also: [{ signature: "b" }], trials: 2 }]);
+    play(hunter, 1, () => failing("b"));
+    expect(hunter.ledger.findings).toMatchObject([
+      { signature: "a", trials: 2 },
+      { signature: "b", trials: 3 },
+    ]);
+  });
+
+  it("repeats a remembered draft, without the choices that are no longer on offer", () => {
+    const first = new Hunter(spaceFor(), 1);
+    const [plan] = play(first, 1, () => failing("a"));
+    expect(new Hunter(spaceFor(), 2, first.memory).next().plan).toEqual(plan);
+    const draft = {
+      seed: 7,
+      workload: "set",
+      faults: ["lying-sync", "gone", "kill"],
+      choices: { nodes: 9, "tiny: option buffered": "x" },
+    };
+    const stale: Memory = { failing: [{ ...draft, workload: "gone" }, draft], useful: [] };
+    expect(new Hunter(spaceFor(), 2, stale).next().plan).toMatchObject({
+      seed: 7,
+      nodes: 1,
+      faults: ["kill"],
+      tiny: { buffered: expect.any(Boolean) },
+    });
+  });
+});
+
+describe("the verdict", () => {
+  it("is unknown without a trial, or if no fault took effect, or one that was named", () => {
+    const blunt = (names: string[]) => (plan: PlanInput) => ({
+      faults: (plan.faults ?? []).map((fault) => ({
+        fault,
+        starts: 1,
+        bites: names.includes(fault) ? 0 : 1,
+      })),
+    });
+    const verdict = (input: PlanInput, trials: number, names: string[]) => {
+      const hunter = new Hunter(spaceFor({}, input), 1);
+      play(hunter, trials, blunt(names));
+      return summarize(hunter).validity;
+    };
+    expect(verdict({}, 0, [])).toBe("unknown");
+    expect(verdict({}, 6, ["kill", "pause", "power"])).toBe("unknown");
+    expect(verdict({}, 6, ["kill"])).toBe("valid");
+    expect(verdict({ faults: ["kill", "pause"] }, 6, ["kill"])).toBe("unknown");
+  });
+
+  it("is unknown if the only trial is given up", async () => {
+    const hunter = new Hunter(spaceFor(), 1);
+    const overdue = new AbortController();
+    const executor = {
+      run: () => new Promise<never>(() => queueMicrotask(() => overdue.abort())),
+      async saturate(step: () => Promise<boolean>) {
+        while (await step());
+      },
+    };
+    const remaining = () => (overdue.signal.aborted ? 0 : 1);
+    await conductHunt(hunter, executor, { remaining, trials: 9, keepGoing: true, overdue: overdue.signal });
+    expect(summarize(hunter)).toMatchObject({ validity: "unknown", trials: { unknown: 1, valid: 0 } });
+  });
+
+  it("is broken if the harness fails, which ends a hunt that gets nowhere", async () => {
+    const hunter = new Hunter(spaceFor(), 1);
+    const executor = {
+      run: () => Promise.reject(new Error("out of order")),
+      async saturate(step: () => Promise<boolean>) {
+        while (await step());
+      },
+    };
+    await conductHunt(hunter, executor, { remaining: () => 1, trials: 100, keepGoing: true });
+    expect(summarize(hunter)).toMatchObject({
+      validity: "broken",
+      broken: [{ summary: "out of order", trials: 3 }],
+    });
+  });
+});

@@ -1,0 +1,184 @@
+/**
+ * The search: which trial to run next, given the results so far. It has no clock and does no I/O. Apart from the trials
+ * that are under way, its state is a fold of `absorb` over tasks and results.
+ */
+import type { Fault } from "../../../core/fault.ts";
+import { type Random, seededRandom } from "../../../core/runtime/random.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { type Parent, type Preferences, WeightedChooser } from "./chooser.ts";
+import { Corpus } from "./corpus.ts";
+import type { Draft } from "./draft.ts";
+import { drawPlan, loadOf } from "./draw.ts";
+import { choiceKey, Effort, faultKey, workloadKey } from "./effort.ts";
+import { Ledger } from "./ledger.ts";
+import { applies, type Space, type WorkloadChoice, whyRefused } from "./space.ts";
+import type { HuntResult, HuntTask, Observation } from "./trial.ts";
+
+/** Share of the trials that vary a draft of the corpus, and of its choices that they draw anew. */
+const VARIED = 0.3;
+const CHANGE = 0.15;
+/** Every so many trials repeat a draft of an earlier hunt, as long as there are any. */
+const RECALL = 3;
+/** No run is longer than this part of all runs before it. */
+const LONGEST = 1 / 20;
+/** Draws for one trial; the system and the workload may refuse combinations. */
+const ATTEMPTS = 200;
+/** Drafts that are worth keeping for the next hunt. */
+const KEPT = 200;
+const SEEDS = 1_000_000_000;
+
+/** What earlier hunts kept. */
+export interface Memory {
+  /** Drafts that showed a violation: they are repeated first. */
+  readonly failing: readonly Draft[];
+  readonly useful: readonly Draft[];
+}
+
+export class Hunter {
+  readonly space: Space;
+  readonly seed: number;
+  readonly ledger = new Ledger();
+  readonly #corpus = new Corpus();
+  readonly #effort = new Effort();
+  readonly #failing: Draft[];
+  readonly #useful: Draft[];
+  /** By workload: what its finished trials were charged, and how many are under way. */
+  readonly #spent = new Map<string, number>();
+  readonly #running = new Map<string, number>();
+  #cost = 0;
+  #issued = 0;
+  #lastGrowth = 0;
+
+  constructor(space: Space, seed: number, memory: Memory = { failing: [], useful: [] }) {
+    this.space = space;
+    this.seed = seed;
+    const fits = ({ workload }: Draft): boolean => space.workloads.some(({ name }) => name === workload);
+    this.#failing = memory.failing.filter(fits);
+    this.#useful = memory.useful.filter(fits);
+  }
+
+  /** Distinct features so far, and the number of the last trial that added one. */
+  get coverage(): { readonly features: number; readonly lastGrowth: number } {
+    return { features: this.#corpus.features, lastGrowth: this.#lastGrowth };
+  }
+
+  get memory(): Memory {
+    return { failing: this.ledger.failingDrafts, useful: this.#corpus.best(KEPT) };
+  }
+
+  /** Goes on after an interruption, before which `issued` trials were drawn, with these seeds. */
+  resume(issued: number, seeds: ReadonlySet<number>): void {
+    this.#issued = issued;
+    for (const drafts of [this.#failing, this.#useful])
+      drafts.splice(0, drafts.length, ...drafts.filter(({ seed }) => !seeds.has(seed)));
+  }
+
+  /** A trial of at most `seconds` of load, if there are so short ones. Throws UsageError if none can be drawn. */
+  next(seconds = Number.POSITIVE_INFINITY): HuntTask {
+    this.#issued = Math.max(this.#issued, this.ledger.total) + 1;
+    const random = seededRandom(this.seed).fork("hunt").fork(this.#issued);
+    const recalled =
+      this.#failing.shift() ?? (this.#issued % RECALL === 0 ? this.#useful.shift() : undefined);
+    const workload =
+      this.space.workloads.find(({ name }) => name === recalled?.workload) ?? this.#mostNeglected(random);
+    const varied = random.chance(VARIED) ? this.#corpus.parent(workload.name, random) : undefined;
+    const parent = recalled ? { draft: recalled, change: 0 } : varied && { draft: varied, change: CHANGE };
+    const longest = Math.min(seconds, Math.max(loadOf(this.space).short, this.ledger.seconds * LONGEST));
+    const task = this.#draw(workload, recalled?.seed ?? random.below(SEEDS), parent, longest, random);
+    this.#running.set(workload.name, (this.#running.get(workload.name) ?? 0) + 1);
+    return task;
+  }
+
+  absorb(task: HuntTask, result: HuntResult): void {
+    const { draft } = task;
+    const known = this.ledger.signatures.length;
+    this.ledger.absorb(task, result);
+    const ran = result.validity !== "broken";
+    const cost = ran ? this.#costOf(result) : this.#meanCost();
+    const discovered = ran ? this.#corpus.count(result.features) : [];
+    const repeated = result.validity === "invalid" && this.ledger.signatures.length === known;
+    this.#effort.credit(draft, { novelty: discovered.length, cost, wasted: repeated || !ran });
+    this.#spent.set(
+      draft.workload,
+      (this.#spent.get(draft.workload) ?? 0) + cost / this.#share(draft.workload),
+    );
+    this.#running.set(draft.workload, Math.max(0, (this.#running.get(draft.workload) ?? 0) - 1));
+    this.#cost += cost;
+    if (discovered.length === 0) return;
+    this.#lastGrowth = this.ledger.total;
+    if (result.validity !== "invalid") this.#corpus.add({ draft, discovered, cost });
+  }
+
+  /** Stands in for CPU time in the simulator, so that the same seed gives the same hunt on every machine. */
+  #costOf({ counts }: Observation): number {
+    return this.space.deterministic
+      ? 2_000 + counts.events + 70 * counts.operations
+      : 5 + counts.virtualSeconds;
+  }
+
+  #meanCost(): number {
+    return this.#cost === 0 ? 1 : this.#cost / this.ledger.total;
+  }
+
+  #share(workload: string): number {
+    const { weight = 1 } = this.space.workloads.find(({ name }) => name === workload) ?? {};
+    return weight * this.#effort.weight(workloadKey(workload));
+  }
+
+  /** Stride scheduling: a trial is charged its cost over the workload's share, and the least charged goes next. */
+  #mostNeglected(random: Random): WorkloadChoice {
+    const charged = ({ name }: WorkloadChoice): number =>
+      (this.#spent.get(name) ?? 0) + ((this.#running.get(name) ?? 0) * this.#meanCost()) / this.#share(name);
+    return random
+      .shuffle(this.space.workloads)
+      .sort((a, b) => charged(a) - charged(b) || b.weight - a.weight)[0] as WorkloadChoice;
+  }
+
+  #draw(
+    workload: WorkloadChoice,
+    seed: number,
+    parent: Parent | undefined,
+    longest: number,
+    random: Random,
+  ): HuntTask {
+    const { space } = this;
+    const apt = space.faults.filter((fault) => applies(space, fault, workload.name));
+    const preferences: Preferences = {
+      faults: apt.length === 0 && space.namedFaults ? space.faults : apt,
+      faultWeight: (fault) => this.#faultWeight(fault, workload.name),
+      // The length of runs follows its own schedule: by coverage for its cost, the shortest would always win.
+      choiceWeight: (label, value) =>
+        label === "duration" ? 1 : this.#effort.weight(choiceKey(label, value)),
+      calm: !space.namedFaults && this.ledger.total >= space.workloads.length,
+      longest,
+    };
+    for (let attempt = 0; ; attempt++) {
+      const chooser = new WeightedChooser(
+        preferences,
+        random.fork(attempt),
+        attempt < 3 ? parent : undefined,
+      );
+      const plan = drawPlan(space, workload, seed, chooser);
+      const refusal = whyRefused(space, plan);
+      const draft = { seed, workload: workload.name, faults: plan.faults ?? [], choices: chooser.choices };
+      if (refusal === undefined) return { plan, draft, known: this.ledger.signatures };
+      if (attempt === ATTEMPTS) throw new UsageError(refusal);
+    }
+  }
+
+  /** Prefers faults that the workload has not met yet, and those that take effect under it more than under others. */
+  #faultWeight({ name }: Fault, workload: string): number {
+    const here = this.ledger.workloads.get(workload)?.faults.get(name) ?? { drawn: 0, effective: 0 };
+    let [drawn, effective] = [0, 0];
+    for (const { faults } of this.ledger.workloads.values()) {
+      drawn += faults.get(name)?.drawn ?? 0;
+      effective += faults.get(name)?.effective ?? 0;
+    }
+    const usual = (effective + 1) / (drawn + 1);
+    const rate = (here.effective + 1) / (here.drawn + 1);
+    const affinity =
+      this.space.system.swarm?.onlyFor?.[name] === undefined ? rate / Math.sqrt(usual) : 3 * rate;
+    const unmet = drawn === 0 ? 4 : here.drawn === 0 ? 1.5 : 1;
+    return this.#effort.weight(faultKey(name)) * Math.min(3, affinity) * unmet;
+  }
+}

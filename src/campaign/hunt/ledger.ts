@@ -1,0 +1,158 @@
+/** What a hunt has found and covered: a fold over the results of its trials. */
+import { mergeAssertions } from "../../../core/assertions/summary.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import type { AssertionSummary } from "../../../core/runtime/assertions.ts";
+import type { Failure } from "../../../core/shrink/failure.ts";
+import { signatureOf } from "../suite/trial.ts";
+import type { Draft } from "./draft.ts";
+import type { Violation } from "./signature.ts";
+import type { Breakdown, HuntResult, HuntTask, Observation, StoredFinding } from "./trial.ts";
+
+export interface Finding extends Violation {
+  /** Signatures that showed in exactly the same trials, most likely as symptoms of the same bug. */
+  readonly also: readonly Violation[];
+  /** How many trials showed it. */
+  readonly trials: number;
+  /** The number of the first, from 1. */
+  readonly firstTrial: number;
+  readonly workloads: readonly string[];
+  /** The first trial's. */
+  readonly plan: PlanInput;
+  readonly stored?: StoredFinding;
+  readonly shrunk?: StoredFinding;
+}
+
+/** The failures of the other findings, which must not take this one's place while it is shrunk. */
+export function foreignFailures(finding: Finding, all: readonly Finding[]): readonly Failure[] {
+  const failures = (each: Finding): Failure[] => [each, ...each.also].map(({ failure }) => failure);
+  const own = failures(finding).map(signatureOf);
+  return all.flatMap(failures).filter((failure) => !own.includes(signatureOf(failure)));
+}
+
+export interface BrokenTrials extends Pick<Breakdown, "summary" | "refused"> {
+  readonly trials: number;
+  /** The first one's. */
+  readonly plan: PlanInput;
+}
+
+/** Counts trials that a checker decided, valid or invalid: what was not checked covers nothing. */
+export interface WorkloadTally {
+  trials: number;
+  checked: number;
+  /** Why the latest undecided trial was. */
+  undecided?: string;
+  /** By function, its successes. */
+  readonly successes: Map<string, number>;
+  /** By fault, the trials that had it and those in which it took effect. */
+  readonly faults: Map<string, { drawn: number; effective: number }>;
+}
+
+interface Sighting {
+  readonly violation: Violation;
+  readonly trials: number[];
+  readonly workloads: Set<string>;
+  readonly task: HuntTask;
+  readonly stored: StoredFinding | undefined;
+}
+
+export class Ledger {
+  readonly trials = { valid: 0, invalid: 0, unknown: 0, broken: 0 };
+  readonly workloads = new Map<string, WorkloadTally>();
+  readonly points = new Set<string>();
+  assertions: readonly AssertionSummary[] = [];
+  operations = 0;
+  /** Of all histories together. */
+  seconds = 0;
+  readonly #sightings = new Map<string, Sighting>();
+  readonly #broken = new Map<string, BrokenTrials>();
+
+  get total(): number {
+    return Object.values(this.trials).reduce((sum, count) => sum + count, 0);
+  }
+
+  get signatures(): readonly string[] {
+    return [...this.#sightings.keys()];
+  }
+
+  get broken(): readonly BrokenTrials[] {
+    return [...this.#broken.values()];
+  }
+
+  /** Those of the first trial of each finding. */
+  get failingDrafts(): readonly Draft[] {
+    return [...new Set([...this.#sightings.values()].map(({ task }) => task.draft))];
+  }
+
+  /** In the order in which they were found. */
+  get findings(): readonly Finding[] {
+    const groups = new Map<string, Sighting[]>();
+    for (const sighting of this.#sightings.values()) {
+      const trials = sighting.trials.join();
+      groups.set(trials, [...(groups.get(trials) ?? []), sighting]);
+    }
+    return [...groups.values()].map((group) => {
+      const [{ violation, trials, workloads, task, stored }, ...others] = group as [Sighting, ...Sighting[]];
+      return {
+        ...violation,
+        also: others.map((other) => other.violation),
+        trials: trials.length,
+        firstTrial: trials[0] as number,
+        workloads: [...workloads],
+        plan: task.plan,
+        ...(stored && { stored }),
+      };
+    });
+  }
+
+  absorb(task: HuntTask, result: HuntResult): void {
+    this.trials[result.validity]++;
+    const tally = this.tallyOf(task.draft.workload);
+    tally.trials++;
+    if (result.validity === "broken") {
+      const { summary, refused, signature: key = summary } = result;
+      const before = this.#broken.get(key) ?? { summary, refused, plan: task.plan, trials: 0 };
+      this.#broken.set(key, { ...before, trials: before.trials + 1 });
+      return;
+    }
+    if (result.assertions !== undefined)
+      this.assertions = mergeAssertions([this.assertions, result.assertions]);
+    this.operations += result.counts.operations;
+    this.seconds += result.counts.virtualSeconds;
+    if (result.validity === "unknown") tally.undecided = result.summary;
+    else this.#cover(tally, result);
+    for (const violation of result.violations) {
+      const sighting = this.#sightings.get(violation.signature) ?? {
+        violation,
+        trials: [],
+        workloads: new Set(),
+        task,
+        stored: result.stored,
+      };
+      this.#sightings.set(violation.signature, sighting);
+      sighting.trials.push(this.total);
+      sighting.workloads.add(task.draft.workload);
+    }
+  }
+
+  tallyOf(workload: string): WorkloadTally {
+    const tally = this.workloads.get(workload) ?? {
+      trials: 0,
+      checked: 0,
+      successes: new Map(),
+      faults: new Map(),
+    };
+    this.workloads.set(workload, tally);
+    return tally;
+  }
+
+  #cover(tally: WorkloadTally, { successes, faults, points }: Observation): void {
+    tally.checked++;
+    for (const [f, count] of Object.entries(successes))
+      tally.successes.set(f, (tally.successes.get(f) ?? 0) + count);
+    for (const { fault, bites } of faults) {
+      const { drawn, effective } = tally.faults.get(fault) ?? { drawn: 0, effective: 0 };
+      tally.faults.set(fault, { drawn: drawn + 1, effective: effective + (bites > 0 ? 1 : 0) });
+    }
+    for (const point of points) this.points.add(point);
+  }
+}

@@ -1,0 +1,44 @@
+/** What tells one bug from another across runs, workloads and faults. */
+import { ASSERTIONS } from "../../../core/assertions/verdict.ts";
+import { CRASH, type RunResult } from "../../../core/result.ts";
+import { anomaliesOf, type Failure, isSeen, LIVENESS } from "../../../core/shrink/failure.ts";
+import { type Found, foundIn, signatureOf } from "../suite/trial.ts";
+
+export interface Violation {
+  /** "checker: anomaly"; a crash or a fatal log entry is named by its own signature. */
+  readonly signature: string;
+  /** The same as the shrinker knows it. */
+  readonly failure: Failure;
+  readonly summary: string;
+}
+
+const LOGS = "logs";
+
+/**
+ * The violations of a run that may be distinct bugs. After a crash or a broken invariant, clients see anomalies of any
+ * kind: the cause stands for them all.
+ */
+export function violationsOf(result: RunResult): readonly Violation[] {
+  if (result.validity !== "invalid") return [];
+  const all = foundIn(result);
+  const cause =
+    all.find(({ checker }) => checker === CRASH) ??
+    all.find(({ checker }) => checker === LOGS || (!isSeen(checker) && !LIVENESS.has(checker)));
+  // A run goes on after a failed assertion, and the next one may be another bug's.
+  const causes = all.filter((found) => found === cause || found.checker === ASSERTIONS);
+  return (cause === undefined ? all : causes).map((found) => ({
+    signature: nameOf(found, result),
+    failure: { checker: found.checker, anomaly: found.anomaly },
+    summary: found.summary,
+  }));
+}
+
+function nameOf(found: Found, result: RunResult): string {
+  if (found.checker === CRASH) {
+    // In the simulator the function that threw says more than the rest of the message, which may quote data.
+    const thrower = result.nodeEnds.find(({ kind }) => kind === "crash")?.functions?.[0];
+    if (thrower !== undefined) return `${signatureOf(found)} in ${thrower}`;
+  }
+  const logged = found.checker === LOGS ? anomaliesOf(result, LOGS)[0]?.facts?.signature : undefined;
+  return logged === undefined ? signatureOf(found) : `${LOGS}: ${logged}`;
+}

@@ -1,0 +1,245 @@
+/** Everything that a hunt may draw for a system on a backend, and what it has to leave out. */
+
+import type { Fault } from "../../../core/fault.ts";
+import type { Json } from "../../../core/history/op.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import { sizesFor } from "../../../core/regions.ts";
+import { seededRandom } from "../../../core/runtime/random.ts";
+import { SECOND } from "../../../core/runtime/runtime.ts";
+import { suits } from "../../../core/search/hints.ts";
+import { OF_SERVICES, REGIONAL, survivedFaults, USUAL } from "../../../core/search/swarm.ts";
+import { nodeNames } from "../../../core/services.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import type { WorkloadFactory } from "../../../core/workload.ts";
+import type { SystemDefinition } from "../../../systems/define.ts";
+import { parsePlan } from "../../../systems/plan.ts";
+import {
+  clientOf,
+  isDeterministic,
+  lookUp,
+  type Registry,
+  systemOf,
+  workloadOf,
+  workloadsFor,
+} from "../../registry.ts";
+import { assemble, faultsFor } from "../../run/assemble.ts";
+import { resolve, withDefaults } from "../../run/resolve.ts";
+import { drawPlan, plainChooser } from "./draw.ts";
+
+type Options = { readonly [name: string]: Json };
+
+export interface Space {
+  readonly registry: Registry;
+  readonly system: SystemDefinition;
+  readonly place: string;
+  /** Runs are simulated, and repeat exactly. */
+  readonly deterministic: boolean;
+  /** What every plan has: what the user set, over the system's defaults. */
+  readonly fixed: PlanInput;
+  readonly workloads: readonly WorkloadChoice[];
+  readonly faults: readonly Fault[];
+  /** The faults were named by the user. */
+  readonly namedFaults: boolean;
+  /** Sizes of the cluster. */
+  readonly nodes: readonly number[];
+  /** By service, the numbers of replicas to draw from. */
+  readonly replicas?: { readonly [service: string]: readonly number[] };
+  readonly leftOut: readonly LeftOut[];
+}
+
+export interface WorkloadChoice {
+  readonly name: string;
+  readonly weight: number;
+  /** Values to draw from, by option. */
+  readonly options: { readonly [name: string]: readonly Json[] };
+  readonly fixed: Options;
+}
+
+export interface LeftOut {
+  readonly kind: "workload" | "fault";
+  readonly name: string;
+  readonly reason: string;
+}
+
+/** The reason for leaving out a fault that could be run. */
+export const UNDECLARED = "not declared in swarm.faults";
+
+const SIZES = { simulated: [3, 3, 3, 3, 5, 5, 4, 7], real: [3, 3, 3, 3, 5] };
+/** The usual faults at better moments: whatever survives those survives these. */
+const AIMED_AT_CALLS = ["call-hunt", "ack-hunt"];
+/** Draws after which a workload or fault counts as impossible with what is fixed. */
+const ATTEMPTS = 8;
+
+/** What `input` sets stays fixed; its faults are those to draw from. Throws UsageError if no plan can be run. */
+export function spaceOf(input: PlanInput, registry: Registry): Space {
+  if (input.script !== undefined)
+    throw new UsageError("script: a hunt draws its own operations and faults; use faultline run or sweep");
+  const system = systemOf(input, registry);
+  const whole = withDefaults({ ...input, faults: [], swarm: false }, registry);
+  const { place } = parsePlan(whole);
+  const { workload: _, workloadOptions: __, faults: ___, seed: ____, ...rest } = whole;
+  const { duration, faultInterval } = input;
+  const deterministic = isDeterministic({ place });
+  const nodes = input.nodes ?? (system.swarm?.nodes === undefined ? whole.nodes : undefined);
+  const open: Space = {
+    registry,
+    system,
+    place,
+    deterministic,
+    fixed: defined({ ...rest, system: system.name, place, nodes, duration, faultInterval }),
+    workloads: workloadsOf(input, system, registry, deterministic),
+    faults: [],
+    namedFaults: input.faults !== undefined,
+    nodes:
+      nodes === undefined
+        ? sizesFor(whole, system.swarm?.nodes ?? SIZES[deterministic ? "simulated" : "real"])
+        : [nodes],
+    replicas: Object.fromEntries(
+      Object.entries(system.swarm?.replicas ?? {}).filter(
+        ([name]) => input.services?.[name]?.replicas === undefined,
+      ),
+    ),
+    leftOut: [],
+  };
+  return withFaults(withRunnableWorkloads(open), input.faults);
+}
+
+function defined(input: PlanInput): PlanInput {
+  return Object.fromEntries(Object.entries(input).filter(([, value]) => value !== undefined));
+}
+
+function workloadsOf(
+  input: PlanInput,
+  system: SystemDefinition,
+  registry: Registry,
+  deterministic: boolean,
+): WorkloadChoice[] {
+  const weightOf = ({ swarm }: WorkloadFactory<unknown>): number =>
+    (deterministic ? undefined : swarm?.realWeight) ?? swarm?.weight ?? 1;
+  const { workload, client = system.defaults?.client } = input;
+  const named = workload === undefined ? system.swarm?.workloads : [workload];
+  const factories =
+    named?.map((name) => workloadOf({ system: system.name, workload: name, client }, registry)) ??
+    workloadsFor(system, registry).filter(
+      (each) => weightOf(each) !== 0 && (client === undefined || clientOf(each) === client),
+    );
+  if (factories.length === 0)
+    throw new UsageError(`system ${system.name} has no workload to draw; name one with --workload`);
+  return factories.map((factory) => ({
+    name: factory.name,
+    weight: weightOf(factory) || 1,
+    options: factory.swarm?.options ?? {},
+    // The system's defaults may state a weaker guarantee, which holds for its other workloads too.
+    fixed: {
+      ...accepted(factory, (system.defaults?.workloadOptions ?? {}) as Options),
+      ...(input.workloadOptions as Options),
+    },
+  }));
+}
+
+/** Those of `options` that the workload has. */
+function accepted(factory: WorkloadFactory<unknown>, options: Options): Options {
+  const takes = (some: Options): boolean =>
+    refusalOf(() =>
+      factory.create({
+        nodes: nodeNames(3),
+        concurrency: 10,
+        timeout: SECOND,
+        random: seededRandom(0),
+        options: some,
+      }),
+    ) === undefined;
+  if (Object.keys(options).length === 0 || takes(options)) return options;
+  return Object.fromEntries(Object.entries(options).filter(([name, value]) => takes({ [name]: value })));
+}
+
+function withRunnableWorkloads(space: Space): Space {
+  const refusals = space.workloads.map((workload) => whyImpossible(space, [workload], []));
+  if (!refusals.includes(undefined)) throw new UsageError(refusals[0]);
+  return {
+    ...space,
+    workloads: space.workloads.filter((_, i) => refusals[i] === undefined),
+    leftOut: space.workloads.flatMap(({ name }, i): LeftOut[] => {
+      const reason = refusals[i];
+      return reason === undefined ? [] : [{ kind: "workload", name, reason }];
+    }),
+  };
+}
+
+function withFaults(space: Space, named: readonly string[] | undefined): Space {
+  const { registry, system, workloads, deterministic } = space;
+  if (named !== undefined) {
+    const faults = [...new Set(named)].map((name) => lookUp("fault", name, registry.faults));
+    for (const fault of faults) {
+      const refusal = whyImpossible(space, workloads, [fault]);
+      if (refusal !== undefined) throw new UsageError(refusal);
+    }
+    return { ...space, faults };
+  }
+  const plain = system.services ? OF_SERVICES : deterministic ? USUAL : parsePlan({}).faults;
+  const usual = [...plain, ...REGIONAL, ...AIMED_AT_CALLS];
+  const survived = survivedFaults(system, registry.faults, usual);
+  for (const name of survived) lookUp("fault", name, registry.faults);
+  const sample = {
+    ...space.fixed,
+    workload: workloads[0]?.name,
+    nodes: Math.max(...space.nodes),
+    faults: [],
+  };
+  const { can, cannot } = faultsFor(resolve(sample, registry), registry);
+  const whyNot = (fault: Fault): string | undefined => {
+    const { name, destructive } = fault;
+    if (!can.includes(name))
+      return [...cannot].find(([, names]) => names.includes(name))?.[0] || "not available on this backend";
+    const isDeclared = survived.includes(name);
+    if (!isDeclared && destructive === true) return "destructive";
+    if (system.swarm?.allFaultsExcept?.includes(name)) return "named in swarm.allFaultsExcept";
+    if (fault.leastNodes > Math.max(...space.nodes)) return "too few nodes";
+    if (!workloads.some((workload) => applies(space, fault, workload.name))) return "for other workloads";
+    return whyImpossible(space, workloads, [fault]) ?? (isDeclared ? undefined : UNDECLARED);
+  };
+  const faults: Fault[] = [];
+  const leftOut = [...space.leftOut];
+  for (const fault of registry.faults) {
+    const reason = whyNot(fault);
+    if (reason === undefined) faults.push(fault);
+    else leftOut.push({ kind: "fault", name: fault.name, reason });
+  }
+  return { ...space, faults, leftOut };
+}
+
+/** Whether the system says that the fault can be drawn for the workload. */
+export function applies({ system }: Pick<Space, "system">, { name }: Fault, workload: string): boolean {
+  return suits(system.swarm, name, workload);
+}
+
+function whyImpossible(
+  space: Space,
+  workloads: readonly WorkloadChoice[],
+  faults: readonly Fault[],
+): string | undefined {
+  const largest = { ...space, nodes: [Math.max(...space.nodes)] };
+  let first: string | undefined;
+  for (let seed = 0; seed < ATTEMPTS; seed++) {
+    const workload = workloads[seed % workloads.length] as WorkloadChoice;
+    const refusal = whyRefused(space, drawPlan(largest, workload, seed, plainChooser(seed, faults)));
+    if (refusal === undefined) return undefined;
+    first ??= refusal;
+  }
+  return first;
+}
+
+/** Why the plan cannot be run; undefined if it can. */
+export function whyRefused({ registry }: Space, plan: PlanInput): string | undefined {
+  return refusalOf(() => assemble(resolve(plan, registry), registry));
+}
+
+function refusalOf(attempt: () => unknown): string | undefined {
+  try {
+    attempt();
+    return undefined;
+  } catch (error) {
+    if (error instanceof UsageError) return error.message;
+    throw error;
+  }
+}

@@ -1,0 +1,143 @@
+/** What a hunt came to, as plain data. */
+import { describeUnmet, unmetAssertions } from "../../../core/assertions/summary.ts";
+import type { Validity } from "../../../core/checker.ts";
+import type { SwarmHints } from "../../../core/search/hints.ts";
+import type { Hunter } from "./hunter.ts";
+import type { BrokenTrials, Finding, Ledger } from "./ledger.ts";
+import { applies, type LeftOut } from "./space.ts";
+
+export interface HuntSummary {
+  readonly system: string;
+  readonly place: string;
+  readonly seed: number;
+  /** "broken": nothing was found, but some trial could not be run. "unknown": too little was checked. */
+  readonly validity: Validity | "broken";
+  /** Why it is unknown. */
+  readonly reason?: string;
+  readonly trials: Readonly<Ledger["trials"]>;
+  readonly operations: number;
+  /** Of all histories together: virtual in the simulator. */
+  readonly seconds: number;
+  readonly findings: readonly Finding[];
+  readonly broken: readonly BrokenTrials[];
+  readonly coverage: HuntCoverage;
+}
+
+/** Only trials that the checkers decided count. */
+export interface HuntCoverage {
+  readonly workloads: Covered;
+  /** Covered if they took effect. */
+  readonly faults: Covered;
+  /** As "workload f"; covered if they succeeded. */
+  readonly functions: Covered;
+  /** Those that the system declares. */
+  readonly points: Covered;
+  /** How many assertions were seen, and a sentence for each that no trial satisfied, such as a `sometimes`. */
+  readonly assertions: { readonly count: number; readonly unmet: readonly string[] };
+  /** Combinations of a workload and a fault that took effect under it. */
+  readonly pairs: { readonly covered: number; readonly of: number };
+  /** Workloads that were run but never decided, with the latest reason. */
+  readonly undecided: readonly { readonly workload: string; readonly reason: string }[];
+  readonly leftOut: readonly LeftOut[];
+  readonly features: number;
+  /** The number of the last trial that reached a new feature. */
+  readonly lastGrowth: number;
+}
+
+export interface Covered {
+  readonly covered: readonly string[];
+  readonly missed: readonly string[];
+}
+
+export function summarize(hunter: Hunter): HuntSummary {
+  const { space, ledger, seed } = hunter;
+  const { trials, operations, seconds, findings, broken } = ledger;
+  const coverage = coverageOf(hunter);
+  const reason = whyUnknown(hunter, coverage);
+  const clean = trials.broken > 0 ? "broken" : reason === undefined ? "valid" : "unknown";
+  const validity = trials.invalid > 0 ? "invalid" : clean;
+  return {
+    system: space.system.name,
+    place: space.place,
+    seed,
+    validity,
+    ...(validity === "unknown" && reason !== undefined && { reason }),
+    trials: { ...trials },
+    operations,
+    seconds,
+    findings,
+    broken,
+    coverage,
+  };
+}
+
+export function huntExitCode({ validity }: Pick<HuntSummary, "validity">): number {
+  return { valid: 0, invalid: 1, unknown: 2, broken: 255 }[validity];
+}
+
+/** Some of the plans that a hunt draws are too short or too harsh to decide. If over three quarters are, it has shown little. */
+export function isMostlyUnknown(unknown: number, trials: number): boolean {
+  return 4 * unknown > 3 * trials;
+}
+
+function whyUnknown({ space, ledger }: Hunter, { faults, undecided }: HuntCoverage): string | undefined {
+  if (ledger.total === 0) return "no trial was finished; raise --budget";
+  if (ledger.trials.valid === 0) return `no trial could be decided: ${undecided[0]?.reason}`;
+  if (isMostlyUnknown(ledger.trials.unknown, ledger.total))
+    return `only ${ledger.trials.valid} of ${ledger.total} trials could be decided; name gentler --faults, or raise --duration`;
+  if (faults.missed.length > 0 && (space.namedFaults || faults.covered.length === 0))
+    return `${space.namedFaults ? `${faults.missed.join(", ")} never` : "no fault"} took effect; raise --budget`;
+  return undefined;
+}
+
+function coverageOf({ space, ledger, coverage }: Hunter): HuntCoverage {
+  const tallies = [...ledger.workloads];
+  const workloads = space.workloads.map(({ name }) => name);
+  const effective = tallies.flatMap(([, { faults }]) =>
+    [...faults].filter(([, tally]) => tally.effective > 0).map(([fault]) => fault),
+  );
+  const successes = new Map(
+    tallies.flatMap(([workload, tally]) =>
+      [...tally.successes].map(([f, count]) => [`${workload} ${f}`, count]),
+    ),
+  );
+  const { swarm, simulation } = space.system;
+  const declared: NonNullable<SwarmHints["points"]> = space.deterministic
+    ? (swarm?.points ?? simulation?.events ?? [])
+    : [];
+  const reachable = declared.filter(
+    (point) => point.workloads?.some((each) => workloads.includes(each)) ?? true,
+  );
+  return {
+    workloads: split(workloads, (name) => (ledger.workloads.get(name)?.checked ?? 0) > 0),
+    faults: split(
+      space.faults.map(({ name }) => name),
+      (name) => effective.includes(name),
+    ),
+    functions: split([...successes.keys()].sort(), (name) => successes.get(name) !== 0),
+    points: split(
+      reachable.map(({ name }) => name),
+      (name) => ledger.points.has(name),
+    ),
+    assertions: {
+      count: ledger.assertions.length,
+      unmet: unmetAssertions(ledger.assertions).map(describeUnmet),
+    },
+    pairs: {
+      covered: effective.length,
+      of: Math.max(
+        effective.length,
+        workloads.flatMap((name) => space.faults.filter((fault) => applies(space, fault, name))).length,
+      ),
+    },
+    undecided: tallies.flatMap(([workload, { checked, undecided: reason }]) =>
+      checked === 0 && reason !== undefined ? [{ workload, reason }] : [],
+    ),
+    leftOut: space.leftOut,
+    ...coverage,
+  };
+}
+
+function split(names: readonly string[], isCovered: (name: string) => boolean): Covered {
+  return { covered: names.filter(isCovered), missed: names.filter((name) => !isCovered(name)) };
+}

@@ -1,0 +1,120 @@
+/** One trial of a hunt: a plan in, JSON out. It keeps no state, so any thread or machine can run it. */
+
+import { z } from "zod";
+import type { Validity } from "../../../core/checker.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import type { FaultSummary, RunResult } from "../../../core/result.ts";
+import type { Run } from "../../../core/runner/run.ts";
+import { template } from "../../../core/search/template.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { isDeterministic } from "../../registry.ts";
+import { notRepeated } from "../../run/repeatability.ts";
+import { runInMemory, type StoredRun } from "../../run/stored-run.ts";
+import type { TrialContext, TrialKind } from "../executor/executor.ts";
+import { Draft } from "./draft.ts";
+import { featuresOf } from "./features.ts";
+import { type Violation, violationsOf } from "./signature.ts";
+
+export interface HuntTask {
+  readonly plan: PlanInput;
+  /** How the plan was drawn. */
+  readonly draft: Draft;
+  /** Signatures of which a run is stored already. */
+  readonly known: readonly string[];
+}
+
+/** What a hunt learns from a run. */
+export interface Observation extends Pick<RunResult, "summary" | "counts" | "assertions"> {
+  readonly validity: Validity;
+  readonly violations: readonly Violation[];
+  readonly faults: readonly Pick<FaultSummary, "fault" | "starts" | "bites">[];
+  /** By function, how often it succeeded. */
+  readonly successes: { readonly [f: string]: number };
+  readonly points: readonly string[];
+  readonly features: readonly number[];
+  /** If it showed a violation that was not known. */
+  readonly stored?: StoredFinding;
+}
+
+export interface StoredFinding {
+  readonly directory: string;
+  readonly report: string;
+  readonly repeat: string;
+}
+
+/** The run could not be made, and says nothing of the system. */
+export interface Breakdown {
+  readonly validity: "broken";
+  readonly summary: string;
+  /** The error without its numbers, by which breakdowns are grouped. */
+  readonly signature?: string;
+  /** The user's mistake, not the harness's. */
+  readonly refused: boolean;
+}
+
+export type HuntResult = Observation | Breakdown;
+
+export const huntTrial: TrialKind<HuntTask, HuntResult> = {
+  name: "hunt",
+  task: (plan) => z.object({ plan, draft: Draft, known: z.array(z.string()) }),
+  run: (task, context) =>
+    (isDeterministic(task.plan) ? simulated(task, context) : real(task, context)).catch(breakdown),
+};
+
+async function simulated({ plan, draft, known }: HuntTask, context: TrialContext): Promise<Observation> {
+  const seen = observe(draft.workload, await runInMemory(plan, context.project));
+  if (!isNew(seen, known)) return seen;
+  const again = await context.keep(plan);
+  if (!isNew(observe(draft.workload, again), known))
+    throw notRepeated(
+      again.result,
+      `two runs of one plan differ: the first was invalid (${seen.summary}), the second is in ${again.directory.path}`,
+    );
+  return { ...seen, stored: locationOf(again) };
+}
+
+/** A real run cannot be had again, so it is recorded as it goes, and removed if it shows nothing new. */
+async function real({ plan, draft, known }: HuntTask, context: TrialContext): Promise<Observation> {
+  const seen: Observation[] = [];
+  const kept = await context.keepIf(plan, (run, directory) => {
+    seen.push(observe(draft.workload, run, directory.logLines()));
+    return isNew(seen[0] as Observation, known);
+  });
+  return { ...(seen[0] as Observation), ...(kept && { stored: locationOf(kept) }) };
+}
+
+export function observe(workload: string, run: Run, log?: Iterable<string>): Observation {
+  const { validity, summary, counts, faults, reached, assertions } = run.result;
+  const successes = new Map<string, number>();
+  for (const { f, type } of run.history.client)
+    successes.set(f, (successes.get(f) ?? 0) + (type === "ok" ? 1 : 0));
+  return {
+    validity,
+    summary,
+    counts,
+    ...(assertions && { assertions }),
+    violations: violationsOf(run.result),
+    faults: faults.map(({ fault, starts, bites }) => ({ fault, starts, bites })),
+    successes: Object.fromEntries(successes),
+    points: Object.keys(reached),
+    features: featuresOf(workload, run, log),
+  };
+}
+
+export function breakdown(error: unknown): Breakdown {
+  const summary = reasonOf(error);
+  return { validity: "broken", summary, signature: template(summary), refused: error instanceof UsageError };
+}
+
+function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  return error.cause === undefined ? error.message : reasonOf(error.cause);
+}
+
+function isNew({ violations }: Observation, known: readonly string[]): boolean {
+  return violations.some(({ signature }) => !known.includes(signature));
+}
+
+export function locationOf({ directory, report, repeat }: StoredRun): StoredFinding {
+  return { directory: directory.path, report, repeat };
+}

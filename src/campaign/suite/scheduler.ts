@@ -1,0 +1,219 @@
+/**
+ * Runs the trials of a suite: seed by seed over all cells, so that a budget that ends early has seen something of
+ * each. Real clusters run one at a time on each machine, on a core that simulated trials leave to them: most of their
+ * time is waiting.
+ */
+
+import type { PlanInput } from "../../../core/plan.ts";
+import { planFlags } from "../../run/repeat-line.ts";
+import { notRepeated } from "../../run/repeatability.ts";
+import { type Executor, ExecutorError, reasonOf } from "../executor/executor.ts";
+import type { Hunter } from "../hunt/hunter.ts";
+import { breakdown } from "../hunt/trial.ts";
+import { type Cell, isSimulated } from "./suite.ts";
+import { type Attempt, distinct, failuresIn, type Kept, kindsOf, type Trial } from "./trial.ts";
+
+export interface Hands {
+  /** Runs a simulated plan and keeps nothing. Rejects on an internal error. */
+  simulate(plan: PlanInput): Promise<Attempt>;
+  /** Runs a plan and keeps the run; asked for one at a time. Rejects on an internal error. */
+  perform(plan: PlanInput): Promise<Kept>;
+  /** The same on another machine, for real clusters; asked for once per machine at a time. */
+  performElsewhere?(plan: PlanInput): Promise<Kept>;
+  /** The search of a cell that is a hunt: the same one whenever it is asked. */
+  hunter?(cell: Cell): Pick<Hunter, "next" | "absorb">;
+  /** Called once for each trial, when it is over. */
+  record(trial: Trial): void;
+  /** Milliseconds that the suite has run. */
+  elapsed(): number;
+}
+
+export interface ConductOptions {
+  readonly executor: Pick<Executor, "saturate" | "machines">;
+  /** Milliseconds after which no trial is begun. */
+  readonly budget: number;
+}
+
+interface Outcome {
+  readonly attempt: Attempt;
+  readonly kept?: Kept;
+  readonly failed?: Trial["failed"];
+}
+
+interface Due {
+  readonly cell: Cell;
+  readonly seed: number;
+  /** Its position among the trials of all cells. */
+  readonly turn: number;
+}
+
+/** Trials that a simulated hunt gets in each round, in which every other cell gets one. */
+const HUNT_TURNS = 100;
+
+/** Runs what `done` does not hold yet, or holds as broken. Never rejects for what a trial does, but with ExecutorError. */
+export async function conduct(
+  cells: readonly Cell[],
+  done: readonly Trial[],
+  hands: Hands,
+  { executor, budget }: ConductOptions,
+): Promise<void> {
+  const judged = done.filter(({ status }) => status !== "broken");
+  const over = new Set(judged.map(({ cell, seed }) => `${cell} ${seed}`));
+  const runner = new TrialRunner(judged, hands);
+  const queues = [true, false].map((simulated) => {
+    const rest = dueIn(cells, (cell) => isSimulated(cell) === simulated, over);
+    return { simulated, rest, head: rest.next().value };
+  });
+  let clusters = 0;
+  const take = (): Due | undefined => {
+    const turn = ({ head }: { readonly head: Due | undefined }): number => head?.turn ?? Number.MAX_VALUE;
+    const [queue] = queues
+      .filter(({ simulated }) => simulated || clusters < executor.machines)
+      .sort((a, b) => turn(a) - turn(b));
+    const due = queue?.head;
+    if (queue !== undefined) queue.head = queue.rest.next().value;
+    return due;
+  };
+  await executor.saturate(async () => {
+    const trial = hands.elapsed() < budget ? take() : undefined;
+    if (trial === undefined) return false;
+    if (isSimulated(trial.cell)) await runner.simulated(trial);
+    else {
+      clusters++;
+      await runner.real(trial);
+      clusters--;
+    }
+    return true;
+  });
+}
+
+/** One at a time: a suite with a budget may plan far more trials than fit into memory. */
+function* dueIn(
+  cells: readonly Cell[],
+  isWanted: (cell: Cell) => boolean,
+  over: ReadonlySet<string>,
+): Generator<Due, undefined> {
+  let left = [...cells.entries()].filter(([, cell]) => cell.impossible === undefined && isWanted(cell));
+  for (let round = 0; left.length > 0; round++) {
+    for (const [position, cell] of left) {
+      const end = Math.min(cell.seeds.length, (round + 1) * turnsOf(cell));
+      for (let i = round * turnsOf(cell); i < end; i++) {
+        const seed = cell.seeds.first + i * (cell.seeds.step ?? 1);
+        if (!over.has(`${cell.id} ${seed}`)) yield { cell, seed, turn: round * cells.length + position };
+      }
+    }
+    left = left.filter(([, cell]) => cell.seeds.length > (round + 1) * turnsOf(cell));
+  }
+}
+
+function turnsOf(cell: Cell): number {
+  return cell.hunt && isSimulated(cell) ? HUNT_TURNS : 1;
+}
+
+class TrialRunner {
+  readonly #hands: Hands;
+  /** For each kind of failure, the lowest seed of which a run is kept: the order in which trials end must not matter. */
+  readonly #kept = new Map<string, number>();
+  #performing: Promise<unknown> = Promise.resolve();
+
+  constructor(done: readonly Trial[], hands: Hands) {
+    this.#hands = hands;
+    for (const trial of done.filter(({ run }) => run !== undefined))
+      this.#isFirst(kindsOf(trial.cell, failuresIn(trial), trial.status), trial.seed);
+  }
+
+  /** A failure of a kind that is new to the cell is run once more, and kept: it must be the same to the event. */
+  async simulated({ cell, seed }: Due): Promise<void> {
+    await this.#guard(cell, seed, async (plan) => {
+      const attempt = await this.#hands.simulate(plan);
+      if (
+        attempt.validity === "valid" ||
+        !this.#isFirst(kindsOf(cell.id, attempt.failures, attempt.validity), seed)
+      )
+        return { attempt };
+      const again = await this.#perform(plan);
+      if (again.traceHash !== attempt.traceHash)
+        throw notRepeated(again, `two runs of one plan differ; the second is in ${again.run}`);
+      return { attempt: again, kept: again, failed: { times: 2, of: 2 } };
+    });
+  }
+
+  /** Whatever fails is tried again, and the suite says how often it did. */
+  async real({ cell, seed }: Due): Promise<void> {
+    await this.#guard(cell, seed, async (plan) => {
+      const perform = (): Promise<Kept> => this.#hands.performElsewhere?.(plan) ?? this.#perform(plan);
+      const attempt = await perform();
+      if (attempt.validity !== "invalid") return { attempt, kept: attempt };
+      let times = 1;
+      const failures = [...attempt.failures];
+      for (let rerun = 0; rerun < cell.reruns; rerun++) {
+        const again = await perform();
+        if (again.validity === "invalid") times++;
+        failures.push(...again.failures.map((failure) => ({ ...failure, run: again.run })));
+      }
+      const all = { ...attempt, failures: distinct(failures) };
+      return { attempt: all, kept: attempt, failed: { times, of: 1 + cell.reruns } };
+    });
+  }
+
+  /** A simulated run that is kept would hold up the clients of a real cluster. */
+  #perform(plan: PlanInput): Promise<Kept> {
+    const performed = this.#performing.then(() => this.#hands.perform(plan));
+    this.#performing = performed.catch(() => {});
+    return performed;
+  }
+
+  #isFirst(kinds: readonly string[], seed: number): boolean {
+    const first = kinds.filter((kind) => seed < (this.#kept.get(kind) ?? Number.POSITIVE_INFINITY));
+    for (const kind of first) this.#kept.set(kind, seed);
+    return first.length > 0;
+  }
+
+  /** In a hunt, `seed` only numbers the trial: the plan is drawn, with a seed of its own. */
+  async #withPlan(cell: Cell, seed: number, run: (plan: PlanInput) => Promise<Outcome>): Promise<Outcome> {
+    const hunter = cell.hunt && this.#hands.hunter?.(cell);
+    if (hunter === undefined) return run({ ...cell.plan, seed });
+    const task = hunter.next();
+    const outcome = await run(task.plan).catch((error: unknown) => {
+      if (error instanceof ExecutorError) throw error;
+      hunter.absorb(task, breakdown(error));
+      throw new Error(`in run ${planFlags(task.plan)}`, { cause: error });
+    });
+    if (outcome.attempt.observation !== undefined) hunter.absorb(task, outcome.attempt.observation);
+    return outcome;
+  }
+
+  async #guard(cell: Cell, seed: number, run: (plan: PlanInput) => Promise<Outcome>): Promise<void> {
+    const where = { cell: cell.id, seed };
+    try {
+      const { attempt, kept, failed } = await this.#withPlan(cell, seed, run);
+      const { validity, summary, failures, counts, faults, figures, phenomena } = attempt;
+      const [first] = failures;
+      this.#hands.record({
+        ...where,
+        status: validity,
+        summary,
+        ...(first && { failure: { checker: first.checker, anomaly: first.anomaly }, failures }),
+        operations: counts.operations,
+        seconds: counts.virtualSeconds,
+        faults: faults.map(({ fault, starts, bites }) => ({ fault, starts, bites })),
+        figures,
+        ...(phenomena && { phenomena }),
+        ...(kept && { run: kept.run, repeat: kept.repeat }),
+        ...(failed && { failed }),
+        elapsed: this.#hands.elapsed(),
+      });
+    } catch (error) {
+      if (error instanceof ExecutorError) throw error;
+      this.#hands.record({
+        ...where,
+        status: "broken",
+        summary: reasonOf(error),
+        operations: 0,
+        seconds: 0,
+        faults: [],
+        elapsed: this.#hands.elapsed(),
+      });
+    }
+  }
+}

@@ -1,0 +1,126 @@
+/**
+ * A suite: what to run, as a value. Each matrix gives a cell for every combination of what it varies, and each cell
+ * is run with several seeds.
+ */
+
+import { z } from "zod";
+import { combinations, type PlanInput, parse } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { Plan, parsePlan } from "../../../systems/plan.ts";
+import { requireFewCells } from "../../settings/limits.ts";
+import type { Shard } from "../../settings/shard.ts";
+import { type Complete, planOf } from "../../settings/spellings.ts";
+
+const name = z.string().regex(/^[A-Za-z0-9][\w.-]*$/, "is not a name; use letters, digits, dots and dashes");
+const settings = z.record(z.string(), z.json());
+
+export const Matrix = z.strictObject({
+  name,
+  /** Settings of the plan that all its cells share, over those of the suite. */
+  base: settings.default({}),
+  /** By path of a setting, such as raftkv.preVote, the values it takes. */
+  vary: z.record(z.string(), z.array(z.json()).min(1)).default({}),
+  /** Seeds of each cell. */
+  seeds: z.number().int().min(1).max(1_000_000).default(1),
+  first: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).default(0),
+  /** How often a run that failed on a real cluster is tried again, to tell how often it fails. */
+  reruns: z.number().int().min(0).max(100).default(2),
+  /** Findings that are known, as "checker: anomaly": told, but no reason for the suite to fail. */
+  known: z.array(z.string()).default([]),
+  /** Whether a machine that cannot run it refuses the suite, or leaves it out and says so. */
+  required: z.boolean().default(true),
+  /** Each cell is a hunt of `seeds` trials, which draws what the cell does not set. */
+  hunt: z.boolean().optional(),
+});
+export type Matrix = z.infer<typeof Matrix>;
+
+export const Suite = z.strictObject({
+  name,
+  base: settings.default({}),
+  matrices: z.array(Matrix).min(1),
+});
+export type Suite = z.infer<typeof Suite>;
+export type SuiteInput = z.input<typeof Suite>;
+
+/** One plan of a suite, but for its seed. */
+export interface Cell {
+  /** Unique in the suite: the matrix and what is special about the cell. */
+  readonly id: string;
+  readonly matrix: string;
+  readonly plan: PlanInput;
+  /** A range, which may be a million long. Only a shard's has a step. */
+  readonly seeds: { readonly first: number; readonly length: number; readonly step?: number };
+  readonly reruns: number;
+  readonly known: readonly string[];
+  readonly hunt?: true;
+  /** Why this machine cannot run it, if so. */
+  readonly impossible?: string;
+}
+
+/** Throws UsageError that begins with `source`. */
+export function parseSuite(value: unknown, source: string): Suite {
+  const suite = parse(Suite, value, source);
+  requireFewCells(
+    suite.matrices.map(({ base, vary }) => ({ shared: [suite.base, base], vary })),
+    source,
+  );
+  const names = suite.matrices.map((matrix) => matrix.name);
+  const twice = names.find((each, index) => names.indexOf(each) !== index);
+  if (twice !== undefined) throw new UsageError(`${source}: two matrices are called ${twice}`);
+  return suite;
+}
+
+/**
+ * The cells of a suite, matrix by matrix. `require` throws UsageError for a plan that cannot be run here.
+ * Throws UsageError that names the cell if its plan is none, or cannot be run although it is required.
+ */
+export function cellsOf(
+  suite: Suite,
+  require: (plan: PlanInput) => void,
+  complete: Complete = (plan) => plan,
+): readonly Cell[] {
+  return suite.matrices.flatMap((matrix) =>
+    combinations(eachOnce(matrix.vary)).map(({ name: special, settings: chosen }): Cell => {
+      const id = special === "" ? matrix.name : `${matrix.name}: ${special}`;
+      const source = `${suite.name}, ${id}`;
+      const plan = planOf([suite.base, matrix.base, chosen], source, complete);
+      if ("seed" in plan) throw new UsageError(`${source}: seed: a suite sets it; use "first" and "seeds"`);
+      parsePlan(plan, source);
+      const seeds = { first: matrix.first, length: matrix.seeds };
+      const cell = { id, matrix: matrix.name, plan, seeds, reruns: matrix.reruns, known: matrix.known };
+      try {
+        require(plan);
+      } catch (error) {
+        if (!(error instanceof UsageError)) throw error;
+        if (matrix.required) throw new UsageError(`${source}: ${error.message}`);
+        return { ...cell, impossible: error.message };
+      }
+      const whole = complete(plan);
+      // The system's default workload and faults would be all that a hunt draws.
+      return matrix.hunt
+        ? { ...cell, hunt: true, plan: { ...plan, place: whole.place } }
+        : { ...cell, plan: whole };
+    }),
+  );
+}
+
+/** What a shard runs of `cells`. Trials are dealt out diagonally, so that shards get like shares of cells and of seeds. */
+export function shardOf(cells: readonly Cell[], { index, count }: Shard): readonly Cell[] {
+  return cells.flatMap((cell, position) => {
+    const skipped = (((index - 1 - position) % count) + count) % count;
+    const length = Math.ceil((cell.seeds.length - skipped) / count);
+    return length > 0 ? { ...cell, seeds: { first: cell.seeds.first + skipped, length, step: count } } : [];
+  });
+}
+
+export function isSimulated({ plan }: Cell): boolean {
+  return (plan.place ?? Plan.shape.place.parse(undefined)) === "simulated";
+}
+
+/** A value that is listed twice would make two cells of one name, whose trials could not be told apart. */
+function eachOnce(vary: Matrix["vary"]): Matrix["vary"] {
+  const once = <T>(values: readonly T[]): T[] => [
+    ...new Map(values.map((value) => [JSON.stringify(value), value])).values(),
+  ];
+  return Object.fromEntries(Object.entries(vary).map(([path, values]) => [path, once(values)]));
+}

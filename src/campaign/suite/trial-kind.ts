@@ -1,0 +1,54 @@
+/** A trial of a suite: a run, and what it came to. */
+
+import { talliesIn } from "../../../checkers/isolation/checker.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import type { Run } from "../../../core/runner/run.ts";
+import { runInMemory, type StoredRun } from "../../run/stored-run.ts";
+import type { TrialKind } from "../executor/executor.ts";
+import { observe } from "../hunt/trial.ts";
+import { Measured } from "../tune/metrics.ts";
+import { type Attempt, foundIn, type Kept } from "./trial.ts";
+
+/** What suites are compared by. */
+const METRICS = ["unserved", "latency", "latency-p99"];
+
+function attemptOf(run: Run, { workload = "" }: PlanInput, log?: Iterable<string>): Attempt {
+  const { validity, summary, counts, faults, traceHash } = run.result;
+  const samples = Object.entries(new Measured(run).samples(METRICS));
+  const figures = Object.fromEntries(samples.map(([metric, { value }]) => [metric, value]));
+  return {
+    validity,
+    summary,
+    counts,
+    faults,
+    traceHash,
+    failures: foundIn(run.result),
+    figures,
+    phenomena: talliesIn(run.result.verdicts),
+    observation: observe(workload, run, log),
+  };
+}
+
+export const suiteTrial: TrialKind<PlanInput, Attempt> = {
+  name: "suite",
+  task: (plan) => plan,
+  run: async (plan, { project }) => attemptOf(await runInMemory(plan, project), plan),
+};
+
+export function keptOf(run: StoredRun): Kept {
+  const { nondeterminism } = run.result;
+  return {
+    ...attemptOf(run, run.plan, run.directory.logLines()),
+    ...(nondeterminism !== undefined && { nondeterminism }),
+    run: run.directory.path,
+    repeat: run.repeat,
+  };
+}
+
+/** On a real cluster. */
+export const realSuiteTrial: TrialKind<PlanInput, Kept> = {
+  ...suiteTrial,
+  name: "suite-real",
+  isSerial: () => true,
+  run: async (plan, { keep }) => keptOf(await keep(plan)),
+};

@@ -1,0 +1,101 @@
+/** A trial: one cell of a suite with one seed, and what came of it. */
+
+import type { Tallies } from "../../../checkers/isolation/checker.ts";
+import type { Validity } from "../../../core/checker.ts";
+import type { FaultSummary, RunResult } from "../../../core/result.ts";
+import { anomaliesOf, type Failure, failuresOf } from "../../../core/shrink/failure.ts";
+import type { Observation } from "../hunt/trial.ts";
+
+/** One kind of anomaly that a run showed. */
+export interface Found extends Failure {
+  readonly summary: string;
+  /** The rerun that showed it, if the trial's own run did not. */
+  readonly run?: string;
+}
+
+/** What one run came to. */
+export interface Attempt extends Pick<RunResult, "validity" | "summary" | "counts" | "faults" | "traceHash"> {
+  readonly failures: readonly Found[];
+  /** What metrics of a tuning say of it, by name. */
+  readonly figures: { readonly [metric: string]: number };
+  /** Of the workload `isolation`. */
+  readonly phenomena?: Tallies | undefined;
+  /** What a hunt learns from it. */
+  readonly observation?: Observation;
+}
+
+/** The same of a run that was kept. */
+export interface Kept extends Attempt, Pick<RunResult, "nondeterminism"> {
+  /** Path of the run directory. */
+  readonly run: string;
+  /** The line that repeats it. */
+  readonly repeat: string;
+}
+
+export interface Trial {
+  readonly cell: string;
+  readonly seed: number;
+  /** broken: an internal error, and nothing is known of the system. */
+  readonly status: Validity | "broken";
+  readonly summary: string;
+  /** The first of `failures`, and all that release 0.1.0 kept. */
+  readonly failure?: Failure;
+  readonly failures?: readonly Found[];
+  readonly operations: number;
+  /** Of the history: virtual, or of the wall clock. */
+  readonly seconds: number;
+  readonly faults: readonly Pick<FaultSummary, "fault" | "starts" | "bites">[];
+  /** Missing on an internal error. */
+  readonly figures?: Attempt["figures"];
+  readonly phenomena?: Tallies;
+  /** Where the run is kept, and the line that repeats it; missing if it was not kept. */
+  readonly run?: string;
+  readonly repeat?: string;
+  /** How often it failed, of how many attempts at the same plan; missing if it did not. */
+  readonly failed?: { readonly times: number; readonly of: number };
+  /** Milliseconds that the suite had run when the trial was over, interruptions left out. */
+  readonly elapsed: number;
+}
+
+/** "checker: anomaly", as findings are told apart. */
+export function signatureOf({ checker, anomaly }: Failure): string {
+  return `${checker}: ${anomaly}`;
+}
+
+/** Every kind of anomaly in a result, once each; first the one that its summary names. */
+export function foundIn(result: RunResult): readonly Found[] {
+  const named = distinct(failuresOf(result)).map((failure, i): Found => {
+    const example = anomaliesOf(result, failure.checker).find(({ name }) => name === failure.anomaly);
+    return { ...failure, summary: i === 0 ? result.summary : (example?.explanation ?? failure.anomaly) };
+  });
+  const unnamed = result.verdicts
+    .filter(({ validity, anomalies }) => validity === "invalid" && anomalies.length === 0)
+    .map(({ checker, reason }): Found => ({ checker, anomaly: "invalid", summary: reason }));
+  return [...named, ...unnamed];
+}
+
+export function failuresIn({ failure, failures, summary }: Trial): readonly Found[] {
+  return failures ?? (failure === undefined ? [] : [{ ...failure, summary }]);
+}
+
+/** What tells a simulated trial that is not valid from others of its cell: one run of each kind is kept. */
+export function kindsOf(
+  cell: string,
+  failures: readonly Failure[],
+  status: Trial["status"],
+): readonly string[] {
+  return (failures.length === 0 ? [status] : failures.map(signatureOf)).map((kind) => `${cell} ${kind}`);
+}
+
+/** The first of each signature. */
+export function distinct<F extends Failure>(failures: readonly F[]): readonly F[] {
+  const first = new Map<string, F>();
+  for (const failure of failures)
+    if (!first.has(signatureOf(failure))) first.set(signatureOf(failure), failure);
+  return [...first.values()];
+}
+
+/** Of a trial that was run again, only the last outcome. */
+export function latest(trials: readonly Trial[]): readonly Trial[] {
+  return [...new Map(trials.map((trial) => [`${trial.cell} ${trial.seed}`, trial])).values()];
+}

@@ -1,0 +1,94 @@
+/** A trial of a sweep: runs seeds one after the other and says what each came to. */
+
+import { z } from "zod";
+import type { Validity } from "../../../core/checker.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import type { RunResult } from "../../../core/result.ts";
+import type { Run } from "../../../core/runner/run.ts";
+import { cellsOf } from "../../../core/search/guidance.ts";
+import { type Failure, failureOf } from "../../../core/shrink/failure.ts";
+import { type RunSummary, runInMemory, type StoredRun } from "../../run/stored-run.ts";
+import type { TrialContext, TrialKind } from "../executor/executor.ts";
+
+const sweepTask = (plan: z.ZodType<PlanInput>) =>
+  z.object({
+    /** One for each seed. */
+    inputs: z.array(plan).readonly(),
+    /** After a result like one of these, the other seeds are left. */
+    stopsAt: z.array(z.enum(["valid", "invalid", "unknown"])).readonly(),
+    /** Whether to say what was reached. */
+    cells: z.boolean(),
+    /** Whether to keep every run. */
+    keep: z.boolean(),
+  });
+type SweepTask = z.infer<ReturnType<typeof sweepTask>>;
+
+export interface Attempt {
+  readonly result: SeedResult;
+  /** See `cellsOf`; none unless asked for. */
+  readonly cells: readonly string[];
+}
+
+export interface SeedResult
+  extends Pick<
+    RunResult,
+    "validity" | "vacuous" | "summary" | "counts" | "faults" | "reached" | "traceHash"
+  > {
+  readonly seed: number;
+  /** Checkers that found something. */
+  readonly found: readonly string[];
+  /** Checkers that could not decide. */
+  readonly undecided: readonly string[];
+  /** Its signature, if it is invalid for a reason that has one. */
+  readonly failure: Failure | undefined;
+  readonly assertions: RunResult["assertions"];
+  /** If the run was stored. It may be what a worker or a shard says. */
+  readonly kept?: RunSummary;
+}
+
+export const sweepTrial: TrialKind<SweepTask, readonly Attempt[]> = {
+  name: "sweep",
+  task: sweepTask,
+  run: sweepSeeds,
+};
+
+/** One seed; says which it was on an internal error. */
+async function attempt(input: PlanInput, keep: boolean, context: TrialContext): Promise<Run | StoredRun> {
+  try {
+    return await (keep ? context.keep(input) : runInMemory(input, context.project));
+  } catch (error) {
+    throw new Error(`seed ${input.seed}`, { cause: error });
+  }
+}
+
+async function sweepSeeds(task: SweepTask, context: TrialContext): Promise<readonly Attempt[]> {
+  const attempts: Attempt[] = [];
+  for (const input of task.inputs) {
+    const run = await attempt(input, task.keep, context);
+    const { validity, vacuous, summary, counts, faults, reached, traceHash, verdicts } = run.result;
+    const saying = (what: Validity) =>
+      verdicts.filter((verdict) => verdict.validity === what).map((verdict) => verdict.checker);
+    const checkers = { found: saying("invalid"), undecided: saying("unknown") };
+    const failure = failureOf(run.result);
+    const seed = input.seed as number;
+    const result = {
+      seed,
+      validity,
+      vacuous,
+      summary,
+      counts,
+      faults,
+      reached,
+      traceHash,
+      ...checkers,
+      failure,
+      assertions: run.result.assertions,
+    };
+    const kept = "report" in run && {
+      kept: { plan: run.plan, result: run.result, report: run.report, repeat: run.repeat },
+    };
+    attempts.push({ result: { ...result, ...kept }, cells: task.cells ? cellsOf(run) : [] });
+    if (task.stopsAt.includes(validity)) break;
+  }
+  return attempts;
+}

@@ -1,0 +1,133 @@
+import { describe, expect, it } from "vitest";
+import { seededRandom } from "../../../core/runtime/random.ts";
+import { conclude, figure, type Reading } from "./conclusion.ts";
+import { parseStudy, type StudyInput } from "./study.ts";
+
+const input: StudyInput = {
+  name: "s",
+  question: "Which?",
+  settings: { any: {} },
+  metrics: ["latency"],
+  limits: { "false-elections": 1 },
+  goal: "outage",
+};
+
+interface Truth {
+  readonly outage: number;
+  readonly elections: number;
+  readonly broken?: boolean;
+}
+
+/** Runs of settings of which all is known; what a seed does, it does to all of them. */
+function judged(truths: { readonly [setting: string]: Truth }, seeds = 12, first = 0) {
+  const candidates = Object.entries(truths).map(([setting, { outage, elections, broken = false }]) => ({
+    network: "lan",
+    setting,
+    plan: {},
+    weather: [],
+    readings: Array.from({ length: seeds }, (_, i): Reading => {
+      const random = seededRandom(first + i);
+      const luck = random.fork("of the seed").next();
+      const own = random.fork(setting).next();
+      const events = random.fork(setting).fork("elections").next() < elections ? 1 : 0;
+      return {
+        seed: first + i,
+        validity: broken && i === 3 ? "invalid" : "valid",
+        summary: "stale read",
+        samples: {
+          outage: { value: outage + luck + 0.1 * own },
+          "false-elections": { value: events, exposure: 1 },
+        },
+      };
+    }),
+  }));
+  return conclude(parseStudy(input, "s"), candidates);
+}
+
+it("does not recommend a setting of which no run could be checked", () => {
+  const samples = { outage: { value: 1 }, "false-elections": { value: 0, exposure: 100 } };
+  const standing = (...validities: Reading["validity"][]) => {
+    const readings = validities.map((validity, seed) => ({ seed, validity, summary: "", samples }));
+    const only = { network: "lan", setting: "any", plan: {}, weather: [], readings };
+    return conclude(parseStudy(input, "s"), [only]).rated[0]?.standing;
+  };
+  expect([standing("unknown", "unknown"), standing("unknown", "valid")]).toEqual(["doubtful", "best"]);
+});
+
+describe("a conclusion", () => {
+  const conclusion = judged({
+    quick: { outage: 1, elections: 0 },
+    "as quick": { outage: 1.001, elections: 0 },
+    slow: { outage: 3, elections: 0 },
+    unsafe: { outage: 0.5, elections: 0, broken: true },
+  });
+
+  it("chooses the best valid configuration, and names those that are as good", () => {
+    const standings = Object.fromEntries(
+      conclusion.rated.map(({ setting, standing }) => [setting, standing]),
+    );
+    expect([standings.quick, standings["as quick"]].sort()).toEqual(["as good", "best"]);
+    expect(standings).toMatchObject({ slow: "worse", unsafe: "bad" });
+    expect(conclusion.answer).toMatch(/^For lan: (as )?quick \(outage 1\.\d+ s, false-elections 0\/h\)\./);
+  });
+
+  it("gives the reason", () => {
+    const reasons = Object.fromEntries(conclusion.rated.map(({ setting, reason }) => [setting, reason]));
+    expect(reasons.unsafe).toBe("invalid with seed 3: stale read");
+    expect(reasons.slow).toMatch(/^outage 3\.\d+ s, against 1\.\d+ s at best$/);
+  });
+
+  it("calls a setting bad that breaks a limit for sure, and only doubtful if that may be chance", () => {
+    const study = { ...parseStudy(input, "s"), limits: { "false-elections": 0.1 } };
+    const { rated } = judged({ calm: { outage: 2, elections: 0 }, hasty: { outage: 1, elections: 0.8 } }, 20);
+    const again = conclude(
+      study,
+      rated.map((each) => ({ ...each, weather: [] })),
+    );
+    expect(again.rated.map(({ standing }) => standing)).toEqual(["best", "bad"]);
+    const rare = conclude(
+      { ...study, limits: { "false-elections": 0.01 } },
+      judged({ calm: { outage: 2, elections: 0 }, rare: { outage: 1, elections: 0.1 } }, 12).rated.map(
+        (each) => ({ ...each, weather: [] }),
+      ),
+    );
+    expect(rare.rated[1]?.standing).toBe("doubtful");
+  });
+
+  it("without a goal, gives the range of the first metric that has data", () => {
+    const { goal: _, ...study } = parseStudy(input, "s");
+    const measured = conclusion.rated.slice(2).map((each) => ({ ...each, weather: [] }));
+    expect(conclude({ ...study, metrics: ["latency", "outage"] }, measured).answer).toMatch(
+      /^For lan: outage from [\d.]+ s \(unsafe\) to [\d.]+ s \(slow\)\.$/,
+    );
+  });
+
+  it("says so if nothing keeps the limits", () => {
+    const { answer } = judged({ broken: { outage: 1, elections: 0, broken: true } });
+    expect(answer).toBe("For lan: no configuration is within the limits.");
+  });
+
+  it("repeated with other seeds, has intervals that hold the truth", () => {
+    // The mean of what luck adds is 0.5, that of a setting's own noise 0.05.
+    const truth = 1 + 0.5 + 0.05;
+    const studies = Array.from({ length: 100 }, (_, i) =>
+      judged({ one: { outage: 1, elections: 0 } }, 12, 100 * i),
+    );
+    const held = studies.filter(({ rated: [one] }) => {
+      const { low, high } = one?.figures.outage ?? { low: 0, high: 0 };
+      return low <= truth && truth <= high;
+    });
+    expect(held.length).toBeGreaterThan(88);
+  });
+});
+
+it("shows as many digits as such measurements bear", () => {
+  expect([0, 0.01234, 1.2345, 12.345, 1_234.5, Number.POSITIVE_INFINITY].map(figure)).toEqual([
+    "0",
+    "0.012",
+    "1.23",
+    "12.3",
+    "1235",
+    "?",
+  ]);
+});

@@ -1,0 +1,123 @@
+import { describe, expect, it } from "vitest";
+import type { Verdict } from "../../../core/checker.ts";
+import type { ClusterEvent } from "../../../core/cluster.ts";
+import { parseHistory } from "../../../core/history/notation.ts";
+import { SECOND } from "../../../core/runtime/runtime.ts";
+import { Measured, metrics } from "./metrics.ts";
+
+interface Told {
+  readonly history?: string;
+  /** Seconds at which a leader was elected. */
+  readonly elected?: readonly number[];
+  readonly evidence?: Pick<Verdict, "checker" | "evidence">;
+  readonly weather?: readonly string[];
+}
+
+/** A metric of a run whose load goes from 0 s to 100 s. */
+function measured(name: string, { history = "", elected = [], evidence, weather = [] }: Told) {
+  const trace = elected.map(
+    (second): ClusterEvent => ({ time: second * SECOND, node: "n1", kind: "become-leader", detail: {} }),
+  );
+  const verdicts = evidence === undefined ? [] : [evidence];
+  const result = { phases: { load: 0, recovery: 100 * SECOND }, verdicts };
+  const run = { history: parseHistory(history), trace, result } as unknown as ConstructorParameters<
+    typeof Measured
+  >[0];
+  return metrics.find((metric) => metric.name === name)?.measure(new Measured(run, weather));
+}
+
+const killed = `
+  10s nemesis invoke start-kill {"target":"leaders"}
+  10s nemesis ok     start-kill {"nodes":["n1"]}
+  11s 0 invoke read
+  13s 0 ok     read 1
+  20s nemesis invoke heal-kill
+  20s nemesis ok     heal-kill {}
+  24s 0 invoke read
+  25s 0 ok     read 1
+`;
+
+describe("false elections", () => {
+  it("are those that no fault explains, by the hour of peace", () => {
+    // From 10 s to 40 s all is put down to the fault.
+    expect(measured("false-elections", { history: killed, elected: [12, 39, 50, 90] })).toEqual({
+      value: expect.closeTo(2 / (70 / 3_600)),
+      exposure: expect.closeTo(70 / 3_600),
+    });
+  });
+
+  it("are not excused by the weather", () => {
+    const sample = measured("false-elections", { history: killed, elected: [12], weather: ["kill"] });
+    expect(sample?.value).toBeCloseTo(36);
+  });
+});
+
+describe("a fault", () => {
+  it("costs the time until somebody was served who asked after it", () => {
+    expect(measured("outage", { history: killed })).toEqual({ value: 3 });
+    expect(measured("recovery", { history: killed })).toEqual({ value: 5 });
+  });
+
+  it("costs nothing where there was none", () => {
+    expect(measured("outage", {})).toBeUndefined();
+  });
+});
+
+describe("operations", () => {
+  const history = `
+    1s 0 invoke add 5
+    2s 0 ok     add
+    3s 0 invoke add 5
+    6s 0 info   add ! timeout
+    7s 1 invoke read
+    8s 1 ok     read 14
+  `;
+
+  it("count as served when they succeed", () => {
+    expect(measured("unserved", { history })?.value).toBeCloseTo(100 / 3);
+    expect(measured("throughput", { history })?.value).toBeCloseTo(0.02);
+    expect(measured("latency-p99", { history })).toEqual({ value: 1_000 });
+  });
+
+  it("count twice where a counter holds more than was ever added", () => {
+    expect(measured("duplicates", { history })).toEqual({ value: 40 });
+    expect(measured("duplicates", { history: history.replace("14", "10") })).toEqual({ value: 0 });
+  });
+
+  it("count a lease once, however often its owner asks for it in vain", () => {
+    const renewals = [5, 0, 0, 5, 0].map(
+      (ttl, i) => `${i + 1}s 0 invoke keepalive\n${i + 1}s 0 ok keepalive {"ttl":${ttl}}`,
+    );
+    expect(measured("leases-lost", { history: renewals.join("\n") })?.value).toBeCloseTo(72);
+  });
+
+  it.each([
+    ["asks in time", "4s", 36],
+    [
+      "asks in time, and is not heard at first",
+      "4s 0 invoke keepalive\n5s 0 fail keepalive ! UNAVAILABLE\n8s",
+      36,
+    ],
+    ["sleeps longer than its lease lives", "7s", 0],
+  ])("count a lease as lost if its owner %s", (_, later, lost) => {
+    const history = `1s 0 invoke acquire\n1s 0 ok acquire {"ttl":5}
+      ${later} 0 invoke keepalive\n9s 0 ok keepalive {"ttl":0}`;
+    expect(measured("leases-lost", { history })?.value).toBeCloseTo(lost);
+  });
+
+  it("do not count a lease as lost that somebody revoked", () => {
+    const history = `1s 0 invoke grant\n1s 0 ok grant {"lease":"7","ttl":5}\n2s 1 invoke revoke {"lease":"7"}
+      2s 1 ok revoke\n3s 0 invoke keepalive {"lease":"7"}\n3s 0 ok keepalive {"ttl":0}`;
+    expect(measured("leases-lost", { history })?.value).toBe(0);
+  });
+});
+
+it("takes from the checker of watches how late and how wrong they were", () => {
+  const evidence = {
+    checker: "watch",
+    evidence: { events: 2_000, delay: { p50: 5, p99: 80 }, anomalies: { "missed event": 3 } },
+  };
+  expect(measured("watch-lag", { evidence })).toEqual({ value: 5 });
+  expect(measured("watch-lag-p99", { evidence })).toEqual({ value: 80 });
+  expect(measured("watch-errors", { evidence })).toEqual({ value: 1_500, exposure: 0.002 });
+});

@@ -1,0 +1,273 @@
+/** What is measured of a run: each metric makes one number of it, or none if the run has no data for it. */
+
+import { Service } from "../../../checkers/progress/service.ts";
+import type { FaultSpan } from "../../../core/history/fault-spans.ts";
+import { faultSpans } from "../../../core/history/fault-spans.ts";
+import type { Operation } from "../../../core/history/history.ts";
+import type { Json, Nanos } from "../../../core/history/op.ts";
+import type { Run } from "../../../core/runner/run.ts";
+import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
+import { SUSPECT, TRUST } from "../../../systems/patterns/failure-detector.ts";
+
+export interface Sample {
+  readonly value: number;
+  /** For rates: how much was looked at, in the unit that the rate is per. A rate of zero is worth as much as this. */
+  readonly exposure?: number;
+}
+
+export interface Metric {
+  readonly name: string;
+  readonly unit: string;
+  /** What it measures. */
+  readonly summary: string;
+  readonly better: "less" | "more";
+  measure(run: Measured): Sample | undefined;
+}
+
+const HOUR: Nanos = 3_600 * SECOND;
+/** How long after a fault an election or a suspicion is attributed to it. */
+const AFTERMATH: Nanos = 20 * SECOND;
+
+/** A run under load, as metrics look at it. */
+export class Measured {
+  readonly run: Pick<Run, "history" | "trace" | "result">;
+  readonly from: Nanos;
+  readonly until: Nanos;
+  /** The faults injected under load, except those that are network conditions. */
+  readonly faults: readonly FaultSpan[];
+  readonly service: Service;
+  /** The operations invoked under load. */
+  readonly operations: readonly Operation[];
+
+  /** `weather` names the faults that belong to the network: they excuse nothing. */
+  constructor(run: Pick<Run, "history" | "trace" | "result">, weather: readonly string[] = []) {
+    const { load = 0, recovery, end = 0 } = run.result.phases;
+    this.run = run;
+    this.from = load;
+    this.until = recovery ?? end;
+    this.service = new Service(run.history);
+    this.operations = run.history.client.filter(({ invokeTime }) => this.during(invokeTime));
+    this.faults = faultSpans(run.history).filter(
+      ({ fault, from, refused }) => this.during(from) && refused === undefined && !weather.includes(fault),
+    );
+  }
+
+  during(time: Nanos): boolean {
+    return time >= this.from && time < this.until;
+  }
+
+  /** Events of a kind per hour without faults; undefined if the run has none of them, nor of the `related` kinds. */
+  rateWithoutFaults(kind: string, ...related: readonly string[]): Sample | undefined {
+    const { trace } = this.run;
+    if (!trace.some((event) => event.kind === kind || related.includes(event.kind))) return undefined;
+    // Spans may overlap; what they cover counts once.
+    const healthy: (readonly [from: Nanos, until: Nanos])[] = [];
+    let since = this.from;
+    for (const fault of [...this.faults, undefined]) {
+      const next = fault?.from ?? this.until;
+      if (next > since) healthy.push([since, next]);
+      if (fault !== undefined) since = Math.max(since, fault.until + AFTERMATH);
+    }
+    const events = trace.filter(
+      (event) => event.kind === kind && healthy.some(([a, b]) => event.time >= a && event.time < b),
+    );
+    return perHour(
+      events.length,
+      healthy.reduce((sum, [a, b]) => sum + b - a, 0),
+    );
+  }
+
+  /** A mean over what the faults did; undefined without any. What lasted longer than the load counts as long as that. */
+  meanOver(delay: (fault: FaultSpan) => Nanos): Sample | undefined {
+    const delays = this.faults.map((fault) => Math.min(delay(fault), this.until - fault.from) / SECOND);
+    if (delays.length === 0) return undefined;
+    return { value: delays.reduce((sum, each) => sum + each, 0) / delays.length };
+  }
+
+  /** The metrics of these names; those without data are missing. */
+  samples(wanted: readonly string[]): { readonly [metric: string]: Sample } {
+    const samples: { [metric: string]: Sample } = {};
+    for (const metric of metrics) {
+      const sample = wanted.includes(metric.name) ? metric.measure(this) : undefined;
+      if (sample !== undefined) samples[metric.name] = sample;
+    }
+    return samples;
+  }
+
+  /** What the checker of this name found, in figures. */
+  evidence(checker: string): { readonly [field: string]: Json } | undefined {
+    const verdict = this.run.result.verdicts.find((each) => each.checker === checker);
+    return verdict?.evidence as { readonly [field: string]: Json } | undefined;
+  }
+}
+
+function perHour(count: number, watched: Nanos): Sample | undefined {
+  const exposure = watched / HOUR;
+  return exposure > 0 ? { value: count / exposure, exposure } : undefined;
+}
+
+/** Milliseconds below which this share of the operations that succeeded was answered. */
+function latency({ operations }: Measured, share: number): Sample | undefined {
+  const sorted = operations
+    .filter(({ type }) => type === "ok")
+    .map(({ invokeTime, completeTime }) => (completeTime - invokeTime) / MILLISECOND)
+    .sort((a, b) => a - b);
+  const value = sorted[Math.floor(share * sorted.length)];
+  return value === undefined ? undefined : { value };
+}
+
+/** Milliseconds from the acknowledgement of a write until a watch delivered it. */
+function watchLag(measured: Measured, quantile: "p50" | "p99"): Sample | undefined {
+  const delay = measured.evidence("watch")?.delay as
+    | { readonly [quantile: string]: number }
+    | null
+    | undefined;
+  const value = delay?.[quantile];
+  return value === undefined ? undefined : { value };
+}
+
+/** Functions that begin or prolong a lease, and answer with its seconds. */
+const LEASING = ["grant", "acquire", "register", "keepalive"];
+
+/** Leases that expired although their owner had asked for them in time, each time. */
+function leasesLost(operations: readonly Operation[]): number {
+  /** The lease of a client, or one of several, which has a name. */
+  const leaseOf = ({ f, process, input, output }: Operation): Json =>
+    ((f === "grant" ? output : input) as { readonly lease?: string } | null)?.lease ?? process;
+  const revoked = new Set(operations.filter(({ f }) => f === "revoke").map(leaseOf));
+  const kept = new Map<Json, { readonly asked: Nanos; readonly ttl: Nanos }>();
+  let lost = 0;
+  for (const operation of operations) {
+    const { f, type, output, invokeTime, completeTime } = operation;
+    if (!LEASING.includes(f)) continue;
+    const lease = leaseOf(operation);
+    const seconds = type === "ok" ? (output as { readonly ttl: number }).ttl : 0;
+    const before = kept.get(lease);
+    if (seconds > 0) {
+      // Who waits for a lock keeps its lease alive meanwhile.
+      kept.set(lease, { asked: f === "acquire" ? completeTime : invokeTime, ttl: seconds * SECOND });
+    } else if (f === "keepalive" && before !== undefined) {
+      const slept = invokeTime - before.asked > before.ttl;
+      if (type === "ok" && !slept && !revoked.has(lease)) lost++;
+      if (type === "ok" || slept) kept.delete(lease);
+      else kept.set(lease, { ...before, asked: invokeTime });
+    }
+  }
+  return lost;
+}
+
+export const metrics: readonly Metric[] = [
+  {
+    name: "false-elections",
+    unit: "/h",
+    summary: "elections without a fault",
+    better: "less",
+    // A system that reports elections has at least its first one.
+    measure: (measured) => measured.rateWithoutFaults("become-leader"),
+  },
+  {
+    name: "false-detections",
+    unit: "/h",
+    summary: "times that a node suspected a peer without a fault",
+    better: "less",
+    measure: (measured) => measured.rateWithoutFaults(SUSPECT, TRUST),
+  },
+  {
+    name: "outage",
+    unit: "s",
+    summary: "time from a fault to the next successful operation",
+    better: "less",
+    measure: (measured) => measured.meanOver(({ from }) => measured.service.after(from) - from),
+  },
+  {
+    name: "recovery",
+    unit: "s",
+    summary: "time from the end of a fault until every node serves",
+    better: "less",
+    measure: (measured) => measured.meanOver(({ until }) => measured.service.everywhereAfter(until) - until),
+  },
+  {
+    name: "unserved",
+    unit: "%",
+    summary: "operations that did not succeed",
+    better: "less",
+    measure({ operations }) {
+      const failed = operations.filter(({ type }) => type !== "ok").length;
+      return operations.length === 0 ? undefined : { value: (100 * failed) / operations.length };
+    },
+  },
+  {
+    name: "throughput",
+    unit: "/s",
+    summary: "successful operations",
+    better: "more",
+    measure({ operations, from, until }) {
+      const served = operations.filter(({ type }) => type === "ok").length;
+      return until > from ? { value: served / ((until - from) / SECOND) } : undefined;
+    },
+  },
+  {
+    name: "latency",
+    unit: "ms",
+    summary: "median latency of successful operations",
+    better: "less",
+    measure: (measured) => latency(measured, 0.5),
+  },
+  {
+    name: "latency-p99",
+    unit: "ms",
+    summary: "p99 latency of successful operations",
+    better: "less",
+    measure: (measured) => latency(measured, 0.99),
+  },
+  {
+    name: "watch-lag",
+    unit: "ms",
+    summary: "median time from an acknowledged write to its watch event",
+    better: "less",
+    measure: (measured) => watchLag(measured, "p50"),
+  },
+  {
+    name: "watch-lag-p99",
+    unit: "ms",
+    summary: "p99 time from an acknowledged write to its watch event",
+    better: "less",
+    measure: (measured) => watchLag(measured, "p99"),
+  },
+  {
+    name: "watch-errors",
+    unit: "/M",
+    summary: "missing, duplicated, wrong or reordered watch events, per million",
+    better: "less",
+    measure(measured) {
+      const { events, anomalies = {} } = measured.evidence("watch") ?? {};
+      if (typeof events !== "number" || events === 0) return undefined;
+      const wrong = Object.values(anomalies as { readonly [name: string]: number });
+      const exposure = events / 1e6;
+      return { value: wrong.reduce((sum, count) => sum + count, 0) / exposure, exposure };
+    },
+  },
+  {
+    name: "leases-lost",
+    unit: "/h",
+    summary: "leases that expired while their owner was still renewing them",
+    better: "less",
+    measure: ({ operations, from, until }) =>
+      operations.some(({ f }) => f === "keepalive")
+        ? perHour(leasesLost(operations), until - from)
+        : undefined,
+  },
+  {
+    name: "duplicates",
+    unit: "%",
+    summary: "counter increments applied more than once",
+    better: "less",
+    measure({ run: { history } }) {
+      const adds = history.client.filter(({ f, type }) => f === "add" && type !== "fail");
+      const last = history.client.findLast(({ f, type }) => f === "read" && type === "ok");
+      if (adds.length === 0 || last === undefined) return undefined;
+      const added = adds.reduce((sum, { input }) => sum + Number(input), 0);
+      return { value: (100 * Math.max(0, Number(last.output) - added)) / added };
+    },
+  },
+];

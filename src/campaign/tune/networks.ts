@@ -1,0 +1,42 @@
+/** The networks that a study compares configurations in. */
+import type { PlanInput } from "../../../core/plan.ts";
+import { longestRoundTripMs, type RegionOptions, regionNames } from "../../../core/regions.ts";
+
+export interface Network {
+  readonly name: string;
+  readonly summary: string;
+  /** What it adds to a plan. */
+  readonly settings: Pick<PlanInput, "network" | "regions">;
+  /** Faults that are network conditions: they excuse no election, and start no outage. */
+  readonly weather: readonly string[];
+}
+
+function uniform(name: string, summary: string, roundTripMs: number, loss?: number): Network {
+  const network = { latencyMs: roundTripMs / 2, ...(loss !== undefined && { loss }) };
+  return { name, summary, settings: { network }, weather: [] };
+}
+
+function regional(name: string, regions: RegionOptions): Network {
+  const summary = `regions ${regionNames(regions).join(", ")}, up to ${longestRoundTripMs({ regions })} ms apart`;
+  return { name, summary, settings: { regions }, weather: [] };
+}
+
+export const networks: readonly Network[] = [
+  uniform("lan", "0.5 ms round trip", 0.5),
+  uniform("10ms", "within a region", 10),
+  uniform("100ms", "across a continent", 100),
+  uniform("300ms", "around the world", 300),
+  uniform("lossy", "10 ms round trip, 2% packet loss", 10, 0.02),
+  { ...uniform("flapping", "10 ms round trip, flapping links", 10), weather: ["flapping"] },
+  regional("continents", {
+    nodes: ["us", "eu", "ap"],
+    roundTripMs: { us: { eu: 100, ap: 200 }, eu: { ap: 300 } },
+  }),
+];
+
+/** The built-in networks, and a study's own. */
+export function networksOf(study: {
+  readonly regions?: { readonly [name: string]: RegionOptions } | undefined;
+}): readonly Network[] {
+  return [...networks, ...Object.entries(study.regions ?? {}).map(([name, own]) => regional(name, own))];
+}

@@ -1,0 +1,132 @@
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { type Random, seededRandom } from "../../../core/runtime/random.ts";
+import {
+  holm,
+  interval,
+  isSignificant,
+  pairedTest,
+  pairsNeeded,
+  paretoFront,
+  rateOfNothing,
+} from "./paired.ts";
+
+const normal = (random: Random): number =>
+  Math.sqrt(random.exponential(2)) * Math.cos(2 * Math.PI * random.next());
+const poisson = (random: Random, mean: number): number => {
+  let count = 0;
+  for (let time = random.exponential(1); time < mean; time += random.exponential(1)) count++;
+  return count;
+};
+const sample = (size: number, draw: () => number): number[] => Array.from({ length: size }, draw);
+
+/** The share of `times` independent studies of which `holds` is true. */
+function share(times: number, holds: (random: Random) => boolean): number {
+  const random = seededRandom(7);
+  return sample(times, () => 0).filter((_, i) => holds(random.fork(i))).length / times;
+}
+
+describe("an interval", () => {
+  // Sampling 300 studies of a method that covers in 95 % gives less than 91 % once in a thousand times.
+  it.each([
+    ["normal", 8, 5, (random: Random) => 5 + 2 * normal(random)],
+    ["exponential", 12, 1, (random: Random) => random.exponential(1)],
+    ["rare counts", 12, 0.5, (random: Random) => poisson(random, 0.5)],
+  ])("holds the true mean of %s values", (_, size, truth, draw) => {
+    const covered = share(300, (random) => {
+      const { low, high } = interval(sample(size, () => draw(random)));
+      return low <= truth && truth <= high;
+    });
+    expect(covered).toBeGreaterThan(0.91);
+  });
+
+  it("gets narrower with the root of the number of values", () => {
+    const random = seededRandom(1);
+    const width = (size: number): number => {
+      const { low, high } = interval(sample(size, () => normal(random)));
+      return high - low;
+    };
+    expect(width(1_600) / width(100)).toBeCloseTo(1 / 4, 1);
+  });
+
+  it("knows nothing from one value, and all of what never varies", () => {
+    expect(interval([3])).toEqual({
+      value: 3,
+      low: Number.NEGATIVE_INFINITY,
+      high: Number.POSITIVE_INFINITY,
+    });
+    expect(interval([3, 3, 3])).toEqual({ value: 3, low: 3, high: 3 });
+  });
+
+  it("of a rate at which nothing was seen ends where that was hardly likely", () => {
+    const exposure = 10;
+    const silent = share(2_000, (random) => poisson(random, rateOfNothing(exposure) * exposure) === 0);
+    expect(silent).toBeGreaterThan(0.01);
+    expect(silent).toBeLessThan(0.04);
+  });
+});
+
+describe("the paired test", () => {
+  it("finds a difference where there is none in one of twenty studies", () => {
+    const alarms = share(400, (random) => isSignificant(pairedTest(sample(12, () => normal(random)))));
+    expect(alarms).toBeLessThan(0.08);
+    expect(alarms).toBeGreaterThan(0.02);
+  });
+
+  it("finds what there is in four of five studies of the size that is said to be needed", () => {
+    const random = seededRandom(3);
+    const needed = pairsNeeded(sample(5_000, () => 0.7 + normal(random)));
+    const found = share(300, (each) => isSignificant(pairedTest(sample(needed, () => 0.7 + normal(each)))));
+    expect(found).toBeGreaterThan(0.7);
+    expect(found).toBeLessThan(0.9);
+  });
+
+  it("needs more pairs for more tests, and no number of them for no difference", () => {
+    const differences = [1, 2, 0, 3, -1, 2];
+    expect(pairsNeeded(differences, 20)).toBeGreaterThan(pairsNeeded(differences));
+    expect(pairsNeeded([1, -1])).toBe(Number.POSITIVE_INFINITY);
+  });
+});
+
+describe("Holm's correction", () => {
+  it("is that of a worked example", () => {
+    const corrected = holm([0.01, 0.04, 0.03, 0.005]);
+    [0.03, 0.06, 0.06, 0.02].forEach((p, i) => {
+      expect(corrected[i]).toBeCloseTo(p);
+    });
+  });
+
+  it("never makes a value smaller, nor changes their order", () => {
+    const probability = fc.double({ min: 0, max: 1, noNaN: true });
+    fc.assert(
+      fc.property(fc.array(probability), (values) => {
+        const corrected = holm(values);
+        values.forEach((value, i) => {
+          expect(corrected[i]).toBeGreaterThanOrEqual(value);
+          values.forEach((other, j) => {
+            if (value < other) expect(corrected[i]).toBeLessThanOrEqual(corrected[j] as number);
+          });
+        });
+      }),
+    );
+  });
+});
+
+describe("the Pareto front", () => {
+  it("is what nothing beats", () => {
+    expect(
+      paretoFront([
+        [1, 5],
+        [2, 2],
+        [2, 3],
+        [5, 1],
+        [2, 2],
+      ]),
+    ).toEqual([true, true, false, true, true]);
+  });
+
+  it("is never empty", () => {
+    const points = fc.array(fc.tuple(fc.integer(), fc.integer()), { minLength: 1 });
+    fc.assert(fc.property(points, (all) => paretoFront(all).includes(true)));
+  });
+});

@@ -1,0 +1,117 @@
+/** What a few runs say of settings that were tried with the same seeds: means, differences, and how many more it takes. */
+import { type Random, seededRandom } from "../../../core/runtime/random.ts";
+import type { Interval } from "../../../core/statistics.ts";
+
+/** Of all figures here: one in twenty may mislead. */
+const LEVEL = 0.05;
+const RESAMPLES = 1_999;
+
+/**
+ * The mean of independent values by the studentized bootstrap, which bends with skewed distributions, as those of
+ * waiting times are (Efron & Tibshirani, An Introduction to the Bootstrap, 12.5). The same values give the same bounds: without
+ * any where there are too few to tell.
+ */
+export function interval(values: readonly number[]): Interval {
+  const n = values.length;
+  const { mean, deviation } = moments(values);
+  if (n < 2) return { value: mean, low: Number.NEGATIVE_INFINITY, high: Number.POSITIVE_INFINITY };
+  if (deviation === 0) return { value: mean, low: mean, high: mean };
+  const random = chance("bootstrap");
+  const errors = Array.from({ length: RESAMPLES }, () => {
+    const drawn = moments(values.map(() => values[random.below(n)] as number));
+    // Rare events are missing from some resamples, which would then seem to be sure of their mean.
+    return (drawn.mean - mean) / Math.max(drawn.deviation, deviation / 3);
+  }).sort((a, b) => a - b);
+  const error = (share: number): number =>
+    (errors[Math.round(share * (RESAMPLES - 1))] as number) * deviation;
+  return { value: mean, low: mean - error(1 - LEVEL / 2), high: mean - error(LEVEL / 2) };
+}
+
+/** The greatest rate, per unit of `exposure`, at which nothing at all is seen in one of forty such measurements. */
+export function rateOfNothing(exposure: number): number {
+  return -Math.log(LEVEL / 2) / exposure;
+}
+
+/**
+ * How likely differences at least this large on average are if each could as well have had the other sign: a
+ * permutation test for pairs, which assumes nothing of their distribution (Good, Permutation Tests, 3.2). Its steps are
+ * fine enough to be one of so many `tests`.
+ */
+export function pairedTest(differences: readonly number[], tests = 1): number {
+  const observed = Math.abs(sum(differences));
+  const random = chance("signs");
+  const resamples = Math.max(RESAMPLES, Math.ceil((5 * tests) / LEVEL));
+  let extreme = 1;
+  for (let i = 0; i < resamples; i++) {
+    const flipped = differences.reduce((total, each) => total + (random.chance(0.5) ? each : -each), 0);
+    // Sums of the same numbers in another order differ in their last digits.
+    if (Math.abs(flipped) >= observed * (1 - 1e-9)) extreme++;
+  }
+  return extreme / (resamples + 1);
+}
+
+/**
+ * The p-values of several tests made so much larger that with 95 % not one of those below 0.05 is there by chance
+ * (Holm, A simple sequentially rejective multiple test procedure, 1979).
+ */
+export function holm(values: readonly number[]): readonly number[] {
+  const corrected = [...values];
+  let least = 0;
+  [...values.keys()]
+    .sort((a, b) => (values[a] as number) - (values[b] as number))
+    .forEach((index, rank) => {
+      least = Math.max(least, Math.min(1, (values[index] as number) * (values.length - rank)));
+      corrected[index] = least;
+    });
+  return corrected;
+}
+
+export function isSignificant(p: number): boolean {
+  return p < LEVEL;
+}
+
+/**
+ * About how many pairs it takes in all to tell such differences from none in four of five attempts, if as many tests
+ * are made as `tests` says; Infinity if there is no difference to begin with.
+ */
+export function pairsNeeded(differences: readonly number[], tests = 1): number {
+  const { mean, deviation } = moments(differences);
+  if (mean === 0) return Number.POSITIVE_INFINITY;
+  const reach = tail(LEVEL / 2 / tests) + tail(0.2);
+  // A sign test cannot speak of fewer.
+  const least = Math.ceil(Math.log2((2 * tests) / LEVEL));
+  return Math.max(least, Math.ceil(((reach * deviation) / mean) * ((reach * deviation) / mean)));
+}
+
+/** Which points no other beats: as small in every coordinate and smaller in one. */
+export function paretoFront(points: readonly (readonly number[])[]): readonly boolean[] {
+  return points.map(
+    (point) =>
+      !points.some(
+        (other) =>
+          other.every((value, i) => value <= (point[i] as number)) &&
+          other.some((value, i) => value < (point[i] as number)),
+      ),
+  );
+}
+
+/** The value that a normal variable exceeds with `probability`, to 0.003 (Abramowitz & Stegun, 26.2.22). */
+function tail(probability: number): number {
+  const t = Math.sqrt(-2 * Math.log(probability));
+  return t - (2.30753 + 0.27061 * t) / (1 + 0.99229 * t + 0.04481 * t * t);
+}
+
+function moments(values: readonly number[]): { readonly mean: number; readonly deviation: number } {
+  const mean = sum(values) / values.length;
+  const squares = values.reduce((total, value) => total + (value - mean) * (value - mean), 0);
+  return { mean, deviation: Math.sqrt(squares / Math.max(1, values.length - 1)) };
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
+
+/** What is concluded from the same values must not change from one look to the next. */
+function chance(purpose: string): Random {
+  return seededRandom(0).fork(purpose);
+}

@@ -1,0 +1,84 @@
+import { describe, expect, it } from "vitest";
+import { UsageError } from "../../../core/usage-error.ts";
+import { requireRunnable } from "../../cli/sweep.ts";
+import { builtinStudies } from "./builtin.ts";
+import { candidatesOf, parseStudy, type StudyInput } from "./study.ts";
+
+const study: StudyInput = {
+  name: "s",
+  question: "Which?",
+  base: { nodes: 3, faults: ["kill"], "raftkv.tickMs": 50 },
+  networks: ["10ms", "flapping"],
+  settings: { alone: { "raftkv.preVote": false }, usual: {} },
+  metrics: ["outage"],
+};
+const candidates = (input: unknown) => candidatesOf(parseStudy(input, "test"), requireRunnable);
+
+describe("a study", () => {
+  it("has a plan for every setting in every network", () => {
+    const all = candidates(study);
+    expect(all.map(({ network, setting }) => `${network} ${setting}`)).toEqual([
+      "10ms alone",
+      "10ms usual",
+      "flapping alone",
+      "flapping usual",
+    ]);
+    expect(all[2]).toEqual({
+      network: "flapping",
+      setting: "alone",
+      weather: ["flapping"],
+      plan: {
+        nodes: 3,
+        faults: ["kill", "flapping"],
+        network: { latencyMs: 5 },
+        raftkv: { tickMs: 50, preVote: false },
+      },
+    });
+  });
+
+  it("has a setting for every combination of what it varies", () => {
+    const vary = { "raftkv.preVote": [true, false], nodes: [3, 5] };
+    const settings = candidates({ ...study, networks: ["lan"], settings: { usual: {} }, vary });
+    expect(settings.map(({ setting }) => setting)).toEqual([
+      "usual",
+      "raftkv.preVote=true nodes=3",
+      "raftkv.preVote=true nodes=5",
+      "raftkv.preVote=false nodes=3",
+      "raftkv.preVote=false nodes=5",
+    ]);
+    expect(settings.at(-1)?.plan).toMatchObject({ nodes: 5, raftkv: { tickMs: 50, preVote: false } });
+  });
+
+  it("takes regions as a network, whose placement a configuration may change", () => {
+    const regions = { sites: { nodes: ["us", "us", "eu"], roundTripMs: 80 } };
+    const settings = { usual: {}, spread: { "regions.nodes": ["us", "eu", "ap"] } };
+    const all = candidates({ ...study, networks: undefined, regions, settings });
+    expect(all.map(({ network, plan }) => [network, plan.regions])).toEqual([
+      ["sites", regions.sites],
+      ["sites", { nodes: ["us", "eu", "ap"], roundTripMs: 80 }],
+    ]);
+  });
+
+  it.each([
+    [{ regions: { lan: { nodes: ["a", "b"], roundTripMs: 1 } } }, /regions\.lan: a built-in network has/],
+    [
+      { regions: { x: { nodes: ["a", "b"], roundTripMs: {} } } },
+      /regions\.x\.roundTripMs: no round trip between a and b/,
+    ],
+    [{ metrics: ["outrage"] }, 'test: metrics.0: there is no metric "outrage"; did you mean outage?'],
+    [{ networks: ["wan"] }, /networks\.0: there is no network "wan"; did you mean lan\?/],
+    [{ settings: {} }, "test: settings: is empty"],
+    [{ settings: { a: { "raftkv.preVot": true } } }, /s, a: raftkv: there is no "preVot"/],
+    [{ settings: { a: { "raftkv.heartbeatTicks": 20 } } }, /s, a: raftkv\.heartbeatTicks: 20 must be less/],
+    [{ base: { seed: 1 } }, /a study sets it/],
+    [{ base: { place: "docker" }, networks: ["100ms"] }, /networks: 100ms is simulated/],
+  ])("refuses %j", (wrong, message) => {
+    const act = () => candidates({ ...study, ...wrong });
+    expect(act).toThrow(UsageError);
+    expect(act).toThrow(message);
+  });
+
+  it.each(builtinStudies)("that comes with Faultline can be run: $name", (builtin) => {
+    expect(candidates(builtin).length).toBeGreaterThan(1);
+  });
+});

@@ -1,0 +1,114 @@
+/** A study: which configurations to compare, in which networks, and by what. */
+
+import { z } from "zod";
+import { combinations, type PlanInput, parse, suggestion } from "../../../core/plan.ts";
+import { RegionOptions } from "../../../core/regions.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { parsePlan } from "../../../systems/plan.ts";
+import { isDeterministic } from "../../registry.ts";
+import { requireFewCells } from "../../settings/limits.ts";
+import { type Complete, planOf } from "../../settings/spellings.ts";
+import { metrics } from "./metrics.ts";
+import { type Network, networksOf } from "./networks.ts";
+
+const metricNames = metrics.map(({ name }) => name);
+const metric = z.string().refine((name) => metricNames.includes(name), {
+  error: ({ input }) =>
+    `there is no metric ${JSON.stringify(input)}; ${suggestion(String(input), metricNames)}`,
+});
+/** By path, such as raftkv.preVote, what is set. */
+const settings = z.record(z.string(), z.json());
+
+export const Study = z.strictObject({
+  name: z.string().regex(/^[A-Za-z0-9][\w.-]*$/, "is not a valid name; use letters, digits, dots and dashes"),
+  question: z.string().min(1),
+  /** Settings of the plan that all runs share. */
+  base: settings.default({}),
+  /** Built-in networks; `lan` if there are neither these nor `regions`. */
+  networks: z.array(z.string()).min(1).optional(),
+  /** More networks, by name: each is the `regions` of a plan. */
+  regions: z.record(z.string().min(1), RegionOptions).optional(),
+  /** The configurations to compare: for each name, plan settings by path. */
+  settings: z.record(z.string(), settings).default({}),
+  /** By path of a setting, the values it takes: every combination is a configuration, too. */
+  vary: z.record(z.string(), z.array(z.json()).min(1)).default({}),
+  metrics: z.array(metric).min(1),
+  /** By metric, its maximum; its minimum if more is better. */
+  limits: z.record(metric, z.number()).default({}),
+  /** The metric to choose by among the configurations within the limits; without it the study only describes. */
+  goal: metric.optional(),
+  /** Runs of each setting in each network: the same seeds for all. */
+  seeds: z.number().int().min(2).max(10_000).default(12),
+  first: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).default(0),
+});
+export type Study = Omit<z.infer<typeof Study>, "networks"> & { readonly networks: readonly string[] };
+export type StudyInput = z.input<typeof Study>;
+
+/** One setting in one network. */
+export interface Candidate {
+  readonly network: string;
+  readonly setting: string;
+  readonly plan: PlanInput;
+  readonly weather: readonly string[];
+}
+
+/** Throws UsageError that begins with `source`. */
+export function parseStudy(value: unknown, source: string): Study {
+  const given = parse(Study, value, source);
+  const study = { ...given, networks: networkNames(given, source) };
+  const { limits, goal } = study;
+  const used = [...Object.keys(limits), ...(goal === undefined ? [] : [goal])];
+  const { base, vary, networks: where } = study;
+  const listed = Object.values(study.settings).map((paths) => ({ shared: [base, paths], vary: { where } }));
+  const varied = Object.keys(vary).length === 0 ? [] : [{ shared: base, vary: { ...vary, "": where } }];
+  requireFewCells([...listed, ...varied], source);
+  const grid = combinations(study.vary).filter(({ name }) => name !== "");
+  const all = { ...study.settings, ...Object.fromEntries(grid.map((each) => [each.name, each.settings])) };
+  if (Object.keys(all).length === 0)
+    throw new UsageError(`${source}: settings: is empty; name the configurations to compare, or give "vary"`);
+  return { ...study, settings: all, metrics: [...new Set([...study.metrics, ...used])] };
+}
+
+function networkNames({ networks: listed, regions = {} }: z.infer<typeof Study>, source: string): string[] {
+  const own = Object.keys(regions);
+  const known = networksOf({ regions }).map(({ name }) => name);
+  const taken = own.find((name) => known.indexOf(name) !== known.lastIndexOf(name));
+  if (taken !== undefined)
+    throw new UsageError(`${source}: regions.${taken}: a built-in network has this name; choose another`);
+  for (const [i, name] of (listed ?? []).entries())
+    if (!known.includes(name))
+      throw new UsageError(
+        `${source}: networks.${i}: there is no network ${JSON.stringify(name)}; ${suggestion(name, known)}`,
+      );
+  const names = [...new Set([...(listed ?? []), ...own])];
+  return names.length > 0 ? names : ["lan"];
+}
+
+/** Network by network. Throws UsageError that names the configuration if its plan is invalid, or `require` refuses it. */
+export function candidatesOf(
+  study: Study,
+  require: (plan: PlanInput) => void,
+  complete: Complete = (plan) => plan,
+): readonly Candidate[] {
+  return study.networks.flatMap((name) => {
+    const { settings: shared, weather } = networksOf(study).find((each) => each.name === name) as Network;
+    return Object.entries(study.settings).map(([setting, paths]): Candidate => {
+      const source = `${study.name}, ${setting}`;
+      let plan = planOf([shared, study.base, paths], source, complete);
+      if ("seed" in plan) throw new UsageError(`${source}: seed: a study sets it; use "first" and "seeds"`);
+      parsePlan(plan, source);
+      try {
+        const { network: _, ...real } = plan;
+        const isSimulated = isDeterministic(complete({ ...real, faults: [] }));
+        if (!isSimulated && name !== "lan" && shared.network !== undefined)
+          throw new UsageError(`networks: ${name} is simulated; on a real cluster use lan, or regions`);
+        const whole = complete(isSimulated ? plan : real);
+        plan = { ...whole, faults: [...new Set([...parsePlan(whole).faults, ...weather])] };
+        require(plan);
+      } catch (error) {
+        throw error instanceof UsageError ? new UsageError(`${source}: ${error.message}`) : error;
+      }
+      return { network: name, setting, plan, weather };
+    });
+  });
+}

@@ -1,0 +1,40 @@
+/** The search of `faultline hunt` with a planted bug switched on. Of the bug it gets the name, and nothing of its table. */
+import type { Plan, PlanInput } from "../../../core/plan.ts";
+import type { Run } from "../../../core/runner/run.ts";
+import { builtins } from "../../registry.ts";
+import { resolve } from "../../run/resolve.ts";
+import { Hunter } from "../hunt/hunter.ts";
+import { spaceOf } from "../hunt/space.ts";
+import { breakdown, observe } from "../hunt/trial.ts";
+import type { Search } from "./hunt.ts";
+
+/**
+ * The trials of `faultline hunt --bug BUG --seed SEED --no-corpus --jobs 1`. "" is the build without a bug. A run that
+ * fails without the bug too is no find: its plan goes to `falseAlarm`, and the search goes on.
+ */
+export function blindSearch(
+  bug: string,
+  seed: number,
+  run: (plan: Plan) => Promise<Run>,
+  falseAlarm: (plan: PlanInput) => void,
+): Search {
+  const hunter = new Hunter(spaceOf(bug === "" ? {} : { bug }, builtins), seed);
+  return async () => {
+    const task = hunter.next();
+    const plan = resolve(task.plan);
+    try {
+      const finished = await run(plan);
+      hunter.absorb(task, observe(plan.workload, finished));
+      const isSuspect = bug !== "" && finished.result.validity === "invalid";
+      if (!isSuspect || (await run({ ...plan, bug: "" })).result.validity !== "invalid")
+        return { plan, seed, result: finished.result };
+      falseAlarm({ ...task.plan, bug: "" });
+      return { plan, seed, result: undefined };
+    } catch (error) {
+      // A bug may wreck a cluster so that a fault cannot be healed. That is no finding, and no reason to stop.
+      if (bug === "") throw error;
+      hunter.absorb(task, breakdown(error));
+      return { plan, seed, result: undefined };
+    }
+  };
+}

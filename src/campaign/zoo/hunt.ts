@@ -1,0 +1,90 @@
+/** A timed hunt: run after run with a planted bug, until a run fails, and on until clients alone could tell. */
+import type { Plan, PlanInput } from "../../../core/plan.ts";
+import { CRASH, type RunResult } from "../../../core/result.ts";
+import type { Run } from "../../../core/runner/run.ts";
+import { isSeen } from "../../../core/shrink/failure.ts";
+import { resolvePlan } from "../../../systems/plan.ts";
+
+/** What a hunt looks for, and where. */
+export interface Quarry {
+  /** "" for a build without a bug, in which nothing must be found. */
+  readonly name: string;
+  readonly workload: string;
+  /** What a plan has to say beyond the workload's name for the bug to be able to show. */
+  readonly plan?: PlanInput;
+}
+
+/** Makes the next run. `seed` is what repeats the search up to it; a run that says nothing of the bug has no result. */
+export type Search = () => Promise<{
+  readonly plan: Plan;
+  readonly seed: number;
+  readonly result: RunResult | undefined;
+}>;
+
+export interface HuntOptions {
+  /** CPU-seconds after which it is given up. */
+  readonly limit: number;
+  /** CPU-seconds, from the start on, for which it goes on once a run has failed, until clients alone could tell. */
+  readonly patience: number;
+  /** CPU-seconds used so far by this process. */
+  readonly cpu: () => number;
+}
+
+/** What it took to see a bug. */
+export interface Sighting {
+  readonly seeds: number;
+  readonly cpuSeconds: number;
+  readonly checkers: readonly string[];
+  readonly plan: Plan;
+  readonly seed: number;
+}
+
+export interface Hunt {
+  readonly seeds: number;
+  /** The runs that were valid; an unknown one clears no checker of false alarms. */
+  readonly valid: number;
+  readonly cpuSeconds: number;
+  /** The first failing run; undefined if there was none within the limit. */
+  readonly found: Sighting | undefined;
+  /** The first run in which a checker failed that sees only what clients saw; undefined if there was none in time. */
+  readonly seen: Sighting | undefined;
+}
+
+/** The swarm plan in which seed `seed` hunts for a bug. */
+export function huntingPlan({ name, workload, plan }: Quarry, seed: number): PlanInput {
+  return { ...plan, workload, bug: name, swarm: true, seed };
+}
+
+/** Seed after seed from `first` on, with the workload and faults of the bug's table. */
+export function aimedSearch(quarry: Quarry, first: number, run: (plan: Plan) => Promise<Run>): Search {
+  let next = first;
+  return async () => {
+    const plan = resolvePlan(huntingPlan(quarry, next++));
+    return { plan, seed: plan.seed, result: (await run(plan)).result };
+  };
+}
+
+/** At least one run is made, whatever the limit. */
+export async function hunt(search: Search, { limit, patience, cpu }: HuntOptions): Promise<Hunt> {
+  const start = cpu();
+  let found: Sighting | undefined;
+  let valid = 0;
+  for (let seeds = 1; ; seeds++) {
+    const { plan, seed, result } = await search();
+    if (result?.validity === "valid") valid++;
+    const checkers = result === undefined ? [] : failed(result);
+    const cpuSeconds = cpu() - start;
+    const sighting: Sighting | undefined =
+      checkers.length > 0 && cpuSeconds <= limit ? { seeds, cpuSeconds, checkers, plan, seed } : undefined;
+    found ??= sighting;
+    const seen = sighting !== undefined && checkers.some((checker) => isSeen(checker));
+    if (seen || cpuSeconds > (found === undefined ? limit : patience))
+      return { seeds, valid, cpuSeconds, found, seen: seen ? sighting : undefined };
+  }
+}
+
+function failed({ validity, verdicts }: RunResult): readonly string[] {
+  if (validity !== "invalid") return [];
+  const checkers = verdicts.filter((verdict) => verdict.validity === "invalid").map(({ checker }) => checker);
+  return checkers.length > 0 ? checkers : [CRASH];
+}

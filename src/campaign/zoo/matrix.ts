@@ -1,0 +1,105 @@
+/** From many hunts to a table that says how far the tester can be trusted. */
+import { type Estimate, estimate, median } from "../../../core/statistics.ts";
+import type { Hunt, Quarry } from "./hunt.ts";
+
+/** How small a failing run of a bug became. */
+export interface Bones {
+  readonly nodes: number;
+  readonly faults: number;
+  readonly operations: number;
+  readonly cpuSeconds: number;
+}
+
+export interface Row {
+  readonly bug: string;
+  readonly workload: string;
+  readonly starts: number;
+  /** Starts that found it within the limit. */
+  readonly found: number;
+  /** Starts in which clients alone could tell, of `asked` that went on until they could. */
+  readonly seen: number;
+  readonly asked: number;
+  /** Over all starts; a start that found nothing counts with what it used. */
+  readonly cpuSeconds: Estimate;
+  readonly seeds: Estimate;
+  /** A seed that shows it, to clients if any does. */
+  readonly seed: number | undefined;
+  /** The checker that must find it, and all that did. */
+  readonly expected: string;
+  readonly checkers: readonly string[];
+  readonly shrunk: Bones | undefined;
+}
+
+/** A build without a bug, or with a mutation that violates no guarantee, under the same plans: nothing must be found. */
+export interface Control {
+  readonly name: string;
+  readonly workload: string;
+  readonly seeds: number;
+  /** How many of these runs were valid. */
+  readonly valid: number;
+  readonly cpuSeconds: number;
+  /** A false alarm: the checkers that objected and the seed; undefined if all was well. */
+  readonly alarm: { readonly seed: number; readonly checkers: readonly string[] } | undefined;
+}
+
+export interface Score {
+  readonly bugs: number;
+  /** Bugs that every start found. */
+  readonly always: number;
+  /** Bugs that most starts found, and those that clients alone could tell in most. */
+  readonly mostly: number;
+  readonly mostlySeen: number;
+  /** Median over the bugs of their median CPU-seconds. */
+  readonly medianCpuSeconds: number;
+  readonly medianFaults: number;
+  readonly medianOperations: number;
+}
+
+/** The row of a bug after hunts of which the first `asked` went on until clients could tell. */
+export function row(
+  quarry: Quarry & { readonly checker: string },
+  hunts: readonly Hunt[],
+  asked: number,
+  shrunk: Bones | undefined,
+): Row {
+  const found = hunts.flatMap((hunt) => hunt.found ?? []);
+  const seen = hunts.slice(0, asked).flatMap((hunt) => hunt.seen ?? []);
+  return {
+    bug: quarry.name,
+    workload: (seen[0] ?? found[0])?.plan.workload ?? quarry.workload,
+    starts: hunts.length,
+    found: found.length,
+    seen: seen.length,
+    asked,
+    cpuSeconds: estimate(hunts.map((hunt) => (hunt.found ?? hunt).cpuSeconds)),
+    seeds: estimate(hunts.map((hunt) => (hunt.found ?? hunt).seeds)),
+    seed: (seen[0] ?? found[0])?.seed,
+    expected: quarry.checker,
+    checkers: [...new Set([...found, ...seen].flatMap(({ checkers }) => checkers))],
+    shrunk,
+  };
+}
+
+export function control(quarry: Quarry, { seeds, valid, cpuSeconds, found }: Hunt): Control {
+  const { name, workload } = quarry;
+  const alarm = found && { seed: found.seed, checkers: found.checkers };
+  return { name: name === "" ? "no bug" : name, workload, seeds, valid, cpuSeconds, alarm };
+}
+
+/** For a control without an alarm. */
+export function validRuns({ seeds, valid }: Pick<Control, "seeds" | "valid">): string {
+  return valid === seeds ? "all valid" : `${valid} valid, ${seeds - valid} unknown`;
+}
+
+export function score(rows: readonly Row[]): Score {
+  const bones = rows.flatMap(({ shrunk }) => shrunk ?? []);
+  return {
+    bugs: rows.length,
+    always: rows.filter(({ found, starts }) => found === starts).length,
+    mostly: rows.filter(({ found, starts }) => 2 * found > starts).length,
+    mostlySeen: rows.filter(({ seen, asked }) => 2 * seen > asked).length,
+    medianCpuSeconds: median(rows.map(({ cpuSeconds }) => cpuSeconds.median)),
+    medianFaults: median(bones.map(({ faults }) => faults)),
+    medianOperations: median(bones.map(({ operations }) => operations)),
+  };
+}
