@@ -1,4 +1,5 @@
 /** A run as it is stored: what reports and comparisons read. */
+import type { FileOperation } from "./call-site.ts";
 import type { ClusterEvent } from "./cluster.ts";
 import type { History } from "./history/history.ts";
 import type { NodeId } from "./history/op.ts";
@@ -13,6 +14,8 @@ export interface FinishedRun {
   readonly torn: boolean;
   readonly trace: readonly ClusterEvent[];
   readonly messages: readonly MessageRecord[];
+  /** Of guests in a run that failed, oldest first. A long run keeps its last ones. */
+  readonly files?: readonly FileOperation[];
   /** What members logged, oldest first; undefined where they were simulated. */
   readonly logs?: readonly { readonly node: NodeId; readonly lines: Iterable<LogLine> }[];
   /** Undefined if the tester died before the verdict. */

@@ -1,10 +1,12 @@
 /** What a run came to. Holds nothing that differs between two runs of one plan in the simulator. */
 
+import type { CallSite } from "./call-site.ts";
 import type { Validity, Verdict } from "./checker.ts";
 import type { Json, Nanos, Process } from "./history/op.ts";
 import type { Plan, PlanInput } from "./plan.ts";
 import type { AssertionSummary } from "./runtime/assertions.ts";
 import type { StandIn } from "./services.ts";
+import type { Decoded } from "./wire/decoded.ts";
 
 /** What one fault did in a run. `bites` counts its visible effects; 0 means it was injected in vain. */
 export interface FaultSummary {
@@ -63,6 +65,12 @@ export interface MessageRecord {
   readonly process?: Process;
   /** Of an answer: when the request had been sent that it belongs to. */
   readonly asked?: Nanos;
+  /** Of guests: the number of its TCP connection. */
+  readonly connection?: number;
+  /** Of guests, if its protocol is understood. `what` is then the message in full, with secrets masked. */
+  readonly decoded?: Decoded;
+  /** Of guests in a run that failed: the line that made it, if that is certain. */
+  readonly site?: CallSite;
 }
 
 export interface RunResult {
