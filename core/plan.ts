@@ -42,6 +42,20 @@ export const DockerOptions = z.strictObject({
   baseImage: z.string().min(1).optional(),
 });
 
+/** The machines of the backend `ssh`. Nothing of it is inert: a plan from data never chooses a host or a command. */
+export const SshOptions = z.strictObject({
+  hosts: z.array(z.string()).max(500).optional(),
+  /** Whom `ssh` logs in as. */
+  user: z.string().min(1).optional(),
+  /** What carries standard input and output to a host, in place of `ssh`: "docker exec -i". */
+  command: z.string().min(1).optional(),
+  /** Files and directories that go to the hosts, besides those that the nodes' commands name. */
+  copy: z.array(z.string().min(1)).optional(),
+  /** Where hosts exchange the packets of their nodes. */
+  udpPort: z.number().int().min(1).max(65_535).meta({ inert: false }).optional(),
+});
+export type SshOptions = z.infer<typeof SshOptions>;
+
 /** How clients ask again, within their `timeout`, what can be asked twice without harm. */
 export const RetryOptions = z.strictObject({
   /** Seconds without an answer until the first time; never if left out. */
@@ -142,6 +156,7 @@ export const PlanFields = z.strictObject({
   retry: RetryOptions.prefault({}),
   availability: AvailabilityOptions.prefault({}),
   docker: DockerOptions.prefault({}),
+  ssh: SshOptions.optional(),
   network: NetworkOptions.prefault({}),
   disk: DiskOptions.prefault({}),
   processor: ProcessorOptions.prefault({}),

@@ -103,6 +103,8 @@ const real = [
   "cluster/services/probes.ts",
   "cluster/processes/",
   "cluster/docker/",
+  "cluster/ssh/",
+  "cluster/attached/",
   "cluster/cpu-time.ts",
   "cluster/installation.ts",
 ];

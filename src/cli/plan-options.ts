@@ -56,7 +56,7 @@ export function addPlanOptions(command: Command): Command {
     .option("--fault-interval <time>", "mean time between two faults, such as 10s")
     .option("--target <name>", "which nodes faults hit: one, minority, majority, leaders, all, …")
     .addOption(systemOption())
-    .option("--place <name>", "backend: simulated, processes or docker")
+    .option("--place <name>", "backend: simulated, processes, docker, ssh or attached")
     .addOption(new AliasOption("--backend <name>", "--place"))
     .option("-n, --nodes <count>", "number of nodes, 1 to 9")
     .option("--concurrency <count>", "client threads, such as 10, or 2n for two per node")

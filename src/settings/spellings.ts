@@ -104,7 +104,7 @@ const TIMES = [
   "future.at",
 ];
 const NODES = PlanFields.shape.nodes.parse(undefined);
-const LISTS = ["regions.nodes", "regions.clients", "addons"];
+const LISTS = ["regions.nodes", "regions.clients", "addons", "ssh.hosts", "ssh.copy"];
 const NUMBERS = ["nodes", "rate", "seed", "budget"];
 
 /**
