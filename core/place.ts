@@ -2,6 +2,7 @@
 
 import type { Verdict } from "./checker.ts";
 import type { Ability, Cluster, ClusterEvent } from "./cluster.ts";
+import type { Coverage } from "./coverage.ts";
 import type { Nanos } from "./history/op.ts";
 import type { Plan } from "./plan.ts";
 import type { MessageRecord, NodeEnd } from "./result.ts";
@@ -58,6 +59,7 @@ export interface Observed {
   readonly trace: readonly ClusterEvent[];
   readonly messages: readonly MessageRecord[];
   readonly reached: { readonly [site: string]: number };
+  readonly coverage?: Coverage;
   readonly assertions?: AssertionLog;
   /** Events executed; 0 where that has no meaning. */
   readonly events: number;

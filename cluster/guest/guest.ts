@@ -246,6 +246,7 @@ export class Guest extends EventLoop {
   }
 
   override end(): void {
+    this.host.sources.counters.end(this);
     // Node would keep them, and with them the realm, and copy their stores into every promise.
     this.surroundings.scheduler.later(() => {
       for (const storage of this.storages) storage.disable();

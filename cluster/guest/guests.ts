@@ -36,9 +36,10 @@ const SENT = "sent";
 export class Guests {
   readonly machines: Machines;
   /** For `simulation.attach` to return. */
-  readonly hooks: Required<Pick<SimulationHooks, "run" | "close" | "systemCalls">> = {
+  readonly hooks: Required<Pick<SimulationHooks, "run" | "close" | "systemCalls" | "coverage">> = {
     run: (done, limit) => this.#run(done, limit),
     close: () => this.#close(),
+    coverage: () => this.#sources.counters.coverage,
     systemCalls: {
       subscribe: (listener) => {
         const { callListeners } = this.#surroundings;

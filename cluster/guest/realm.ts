@@ -5,7 +5,9 @@
 
 import { types } from "node:util";
 import vm from "node:vm";
+import { wrap } from "./current.ts";
 import { fixLocale } from "./locale.ts";
+import { withoutCounters } from "./modules/instrument.ts";
 import { patchRealmClocks } from "./patches/clocks.ts";
 
 const ERRORS = ["Error", "TypeError", "RangeError", "SyntaxError", "ReferenceError", "URIError", "EvalError"];
@@ -91,6 +93,8 @@ export class Realm {
         return this.#twins.get(prototype) ?? prototype;
       };
     }
+    // A program may run the source of a function elsewhere, as in a worker.
+    wrap(globals.Function.prototype, "toString", (real) => function () { return withoutCounters(real.call(this) as string); });
     Realm.virtualize(globals, random);
     for (const name of BINARY) this.define(name, Reflect.get(globalThis, name));
     for (const name of SHARED) this.defineLazily(name, () => Reflect.get(globalThis, name));

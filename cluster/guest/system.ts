@@ -49,6 +49,7 @@ export async function guestSystem(system: System, plan: Plan, watching: Watching
             startChild,
           }),
           systemCalls: guests.guests.hooks.systemCalls,
+          coverage: guests.guests.hooks.coverage,
           bootLog: (node) => guests.logs.latest(node)?.tail,
           checkedLogs: () => guests.logs.checked(),
           async run(isDone, limit) {

@@ -2,6 +2,7 @@
 
 import type { Verdict } from "../../core/checker.ts";
 import type { Abilities, ClusterEvent, DiskFault } from "../../core/cluster.ts";
+import type { Coverage } from "../../core/coverage.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { MessageFields, MessageRecord } from "../../core/result.ts";
@@ -136,6 +137,8 @@ export interface SimulationHooks
   run?(done: () => boolean, limit: Nanos): Promise<RunVerdict | "stuck">;
   /** For guests: what clients and probes get in place of the simulator's context. */
   context?(context: ClientContext): ClientContext;
+  /** For guests: which blocks of their code have run. */
+  coverage?(): Coverage;
   /** The last lines that a node has logged, for the error if it does not boot; undefined if it has no log. */
   bootLog?(node: NodeId): readonly string[] | undefined;
   /** What a pattern for fatal lines has found; undefined without one. All services' logs get one verdict. */

@@ -101,6 +101,7 @@ export class SimulatedStage<Api> implements Stage<Api> {
       trace: machines.trace,
       messages: machines.messages?.records ?? [],
       reached: machines.reached,
+      coverage: machines.hooks.coverage?.() ?? [],
       assertions: world.assertions,
       events: world.events,
       traceHash: world.traceHash,

@@ -10,6 +10,7 @@
 import { assertionPoints, assertionVerdicts } from "../assertions/verdict.ts";
 import { Budget, type Checker, type Verdict } from "../checker.ts";
 import { checkAll } from "../compose.ts";
+import type { Coverage } from "../coverage.ts";
 import type { Fault, Injector } from "../fault.ts";
 import { any } from "../generator/combinators.ts";
 import type { OpGenerator } from "../generator/generator.ts";
@@ -69,6 +70,8 @@ export interface Run {
   readonly result: RunResult;
   readonly trace: ReturnType<Stage<unknown>["observed"]>["trace"];
   readonly messages: ReturnType<Stage<unknown>["observed"]>["messages"];
+  /** Of guests in the simulator. */
+  readonly coverage?: Coverage;
 }
 
 /** Longest time, beyond the plan's duration, that setting up, recovering and final reads may take together. */
@@ -130,7 +133,8 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
       ...(standIns.length > 0 && { standIns }),
     };
     failed = result.validity === "invalid";
-    return { history, result, trace: observed.trace, messages: observed.messages };
+    const { trace, coverage = [] } = observed;
+    return { history, result, trace, messages: observed.messages, ...(coverage.length > 0 && { coverage }) };
   } finally {
     await stage.close(failed);
   }

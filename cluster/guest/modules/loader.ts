@@ -49,7 +49,7 @@ export class Loader {
       compile: (text, file) => {
         const code = this.#compile(file, text);
         if (code.format === "module") return { exports: this.#requireModule(file, code) };
-        return { wrapper: guest.evaluate(code.script) as Method };
+        return { wrapper: this.#instantiate(code) };
       },
       importFrom: (file) => this.#importFrom(file),
       register: (specifier) => {
@@ -218,6 +218,11 @@ export class Loader {
     }
   }
 
+  #instantiate({ script, blocks }: Compiled): Method {
+    const made = this.#guest.evaluate(script) as Method;
+    return blocks === undefined ? made : (made(this.#sources.counters.of(this.#guest, blocks)) as Method);
+  }
+
   /** Undefined unless it is an ES module. What cannot be compiled is left to `require`, whose hooks may know better. */
   #asModule(file: string): CompiledModule | undefined {
     if (/^node:|\.(json|node|cjs)$/.test(file)) return undefined;
@@ -283,7 +288,7 @@ export class Loader {
           resolve: (specifier: string) =>
             specifier.startsWith(".") ? new URL(specifier, urlOf(file)).href : urlOf(find(specifier)),
         },
-        instantiate: this.#guest.evaluate(code.script) as Method,
+        instantiate: this.#instantiate(code),
         dependency: (specifier) => this.#import(find(specifier)),
         dynamicImport: this.#importFrom(file),
         during: (body) => this.addons.during(file, body),

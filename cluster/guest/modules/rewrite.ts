@@ -7,6 +7,7 @@
  */
 import { type AnyNode, type Identifier, type Literal, type Program, parse } from "acorn";
 import { analyze, type Scope, type ScopeManager } from "eslint-scope";
+import { type Edit, Edited } from "./edited.ts";
 
 /** Stands for the keyword `import`, and is as long. */
 export const IMPORT = "$$load";
@@ -16,6 +17,8 @@ const DEFAULT = "$$default";
 export interface RewrittenModule {
   /** An expression. Its second line is the first of the source. */
   readonly code: string;
+  /** The source, as it stands in `code`. */
+  readonly body: Edited;
   /** Specifiers, in order. The function takes `import()`, a `Link` and their namespaces. */
   readonly requests: readonly string[];
   /** The names that it imports from each of `requests`. */
@@ -33,14 +36,12 @@ export interface Link {
   unbound<Value>(value: Value): Value;
 }
 
-type Edit = readonly [start: number, end: number, text: string];
-
 /** A CommonJS source whose `import()` calls `IMPORT`. Throws SyntaxError. */
-export function rewriteScript(source: string): string {
+export function rewriteScript(source: string): Edited {
   // Parsing is slow, and most such calls stand in comments, as types.
-  if (!/^(?![ \t]*(\/?\*|\/\/)).*\bimport\s*\(/m.test(source)) return source;
+  if (!/^(?![ \t]*(\/?\*|\/\/)).*\bimport\s*\(/m.test(source)) return new Edited(source, []);
   const options = { ecmaVersion: "latest", allowReturnOutsideFunction: true } as const;
-  return edited(source, survey(parse(source, options)).edits);
+  return new Edited(source, survey(parse(source, options)).edits);
 }
 
 /** Throws SyntaxError. */
@@ -91,13 +92,14 @@ class Rewriter {
     );
     const parameters = [IMPORT, LINK, ...this.#requests.map((_, i) => `$$${i}`)];
     const head = `${awaits ? "async " : ""}function* (${parameters}) {"use strict"; ${LINK}.exports({${getters}}); yield;`;
-    const generator = `(${head}\n${edited(this.#source, [...edits, ...this.#edits])}\n})`;
+    const body = new Edited(this.#source, [...edits, ...this.#edits]);
+    const generator = `(${head}\n${body.text}\n})`;
     // Code in a string cannot be rewritten, so it finds the imports in an enclosing scope.
     const imports = [...this.#imports].map(([name, expression]) => `get ${name}() { return ${expression}; }`);
     const code = evaluates
       ? `(function (${parameters}) { with ({__proto__: null, ${imports}}) return ${generator}(${parameters}); })`
       : generator;
-    return { code, requests: this.#requests, names: this.#names, stars: this.#stars, awaits };
+    return { code, body, requests: this.#requests, names: this.#names, stars: this.#stars, awaits };
   }
 
   #declare(node: AnyNode): void {
@@ -230,14 +232,4 @@ function importsInString(node: AnyNode): Edit[] {
 
 function nameOf(node: Identifier | Literal): string {
   return node.type === "Identifier" ? node.name : String(node.value);
-}
-
-function edited(source: string, edits: readonly Edit[]): string {
-  let text = "";
-  let done = 0;
-  for (const [start, end, replacement] of edits.toSorted((a, b) => a[0] - b[0] || a[1] - b[1])) {
-    text += source.slice(done, start) + replacement;
-    done = end;
-  }
-  return text + source.slice(done);
 }

@@ -1,8 +1,9 @@
-/** Frames of stacks, from the code that runs back to the code that was written. */
+/** Positions, from the code that runs back to the code that was written. */
 import { existsSync, readFileSync } from "node:fs";
 import { SourceMap, type SourceMapping } from "node:module";
 import { posix } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import type { Edited } from "./edited.ts";
 
 interface Mapping {
   readonly map: SourceMap;
@@ -16,26 +17,56 @@ const mappings = new Map<string, string | Mapping | undefined>();
 /** Errors whose stacks are mapped already. */
 export const mapped = new WeakSet<object>();
 
-/** `code` is what runs as `file`. */
+/** By file: what the loader has made of its JavaScript, last step first. */
+const rewritten = new Map<string, readonly Edited[]>();
+
+/** Lines count from 1, and columns from 0. */
+export interface SourcePosition {
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+}
+
+/** `code` is the JavaScript of `file`. */
 export function noteSourceMap(file: string, code: string): void {
   const at = code.lastIndexOf(MARK);
   mappings.set(file, at < 0 ? undefined : /^(\S+)\s*$/.exec(code.slice(at + MARK.length))?.[1]);
 }
 
+export function noteEdits(file: string, steps: readonly Edited[]): void {
+  rewritten.set(file, steps.toReversed());
+}
+
+/** Where the user wrote a position of a file's JavaScript; undefined if a compiler added that code. */
+export function writtenAt(position: SourcePosition): SourcePosition | undefined {
+  const { file, line, column } = position;
+  const mapping = mappingOf(file);
+  if (mapping === undefined) return position;
+  const entry = mapping.map.findEntry(line - 1, column) as SourceMapping | undefined;
+  // The nearest entry may be of an earlier line.
+  if (entry?.originalSource === undefined || entry.generatedLine !== line - 1) return undefined;
+  const url = new URL(entry.originalSource, mapping.base);
+  const source = url.protocol === "file:" ? fileURLToPath(url) : entry.originalSource;
+  return { file: source, line: entry.originalLine + 1, column: entry.originalColumn };
+}
+
+/** The position in a file's JavaScript of one in the code that runs. */
+export function unedited({ file, line, column }: SourcePosition): SourcePosition {
+  const steps = rewritten.get(file) ?? [];
+  return { file, line, column: steps.reduce((edited, step) => step.sourceColumn(line, edited), column) };
+}
+
 /** A frame is "function (file:line:column)" or "file:line:column". */
 export function mapFrame(frame: string): string {
   return frame.replace(
-    /(?<=^|\(|async )(?:file:\/\/)?(\/.*):(\d+):(\d+)(?=\)?$)/,
-    (place, file, line, column) => {
-      const mapping = mappingOf(file);
-      const entry = mapping?.map.findEntry(line - 1, column - 1) as SourceMapping | undefined;
-      // The nearest entry may be of an earlier line.
-      if (entry?.originalSource === undefined || entry.generatedLine !== line - 1) return place;
-      const url = new URL(entry.originalSource, mapping?.base);
-      const source = url.protocol === "file:" ? fileURLToPath(url) : entry.originalSource;
+    /(?<=^|\(|async )(file:\/\/)?(\/.*):(\d+):(\d+)(?=\)?$)/,
+    (_, scheme = "", file, line, column) => {
+      const compiled = unedited({ file, line: Number(line), column: column - 1 });
+      const written = writtenAt(compiled);
       // Packages rarely include the sources that their maps name.
-      if (file.includes("/node_modules/") && !existsSync(source)) return place;
-      return `${source}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
+      const isKnown = written !== undefined && (!file.includes("/node_modules/") || existsSync(written.file));
+      const at = isKnown ? written : compiled;
+      return `${at === compiled ? scheme : ""}${at.file}:${at.line}:${at.column + 1}`;
     },
   );
 }

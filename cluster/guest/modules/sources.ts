@@ -5,20 +5,26 @@ import { dirname, extname, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { Script } from "node:vm";
 import { resolve as resolveImport } from "import-meta-resolve";
+import type { Block } from "../../../core/coverage.ts";
 import type { Plan } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { current } from "../current.ts";
 import { unwatched } from "../watchdog.ts";
+import { Counters } from "./counters.ts";
+import type { Edited } from "./edited.ts";
+import { COUNTS, type Instrumented, instrument } from "./instrument.ts";
 import { IMPORT, type RewrittenModule, rewriteModule, rewriteScript } from "./rewrite.ts";
-import { noteSourceMap } from "./source-maps.ts";
+import { noteEdits, noteSourceMap } from "./source-maps.ts";
 import { type Dialect, isTypeScript, resolveAsRunner, transpile } from "./typescript.ts";
 
-export type CompiledModule = { readonly format: "module"; readonly script: Script } & Omit<
-  RewrittenModule,
-  "code"
->;
+interface Code {
+  readonly script: Script;
+  /** Of the user's own code. Its script gives a function that takes the counters, and returns what others give. */
+  readonly blocks: readonly Block[] | undefined;
+}
+export type CompiledModule = { readonly format: "module" } & Code & Omit<RewrittenModule, "code" | "body">;
 /** The script of CommonJS gives the function of Node's module wrapper, with `import()` as one more parameter. */
-export type Compiled = { readonly format: "commonjs"; readonly script: Script } | CompiledModule;
+export type Compiled = ({ readonly format: "commonjs" } & Code) | CompiledModule;
 
 /** By file. The version tells whether it has changed. */
 const texts = new Map<string, { readonly version: string; readonly text: string }>();
@@ -32,6 +38,7 @@ const PLAIN: Dialect = { runner: undefined, tsconfig: undefined };
 export class Sources {
   /** The packages and files whose native addons may be loaded. */
   readonly addons: readonly string[];
+  readonly counters = new Counters();
   /** Specifiers by the specifiers that they replace. */
   readonly #replacements: ReadonlyMap<string, string>;
   /** Files that have been looked at in this run. */
@@ -141,21 +148,24 @@ function compile(file: string, text: string, dialect: Dialect): Compiled {
   const ending = extname(file);
   const byEnding = ending[1] === "m" ? "module" : "commonjs";
   const type = /^\.[cm][jt]s$/.test(ending) ? byEnding : packageType(dirname(file));
-  const options = { filename: file, lineOffset: -1 };
   const javaScript = (format?: "cjs"): string => {
     const source = isTypeScript(file) ? transpile(file, text, dialect, format) : text;
     noteSourceMap(file, source);
     return source;
   };
   const asModule = (): Compiled => {
-    const { code, ...rest } = rewriteModule(javaScript());
-    return { format: "module", script: new Script(code, options), ...rest };
+    const source = javaScript();
+    const counted = instrument(file, source, "module");
+    const { code, body, ...rest } = rewriteModule(counted?.edited.text ?? source);
+    return { format: "module", ...codeOf(file, code, body, counted), ...rest };
   };
   // Runners turn imports into `require`, where Node would go by the syntax.
   const asScript = (): Compiled => {
     const source = javaScript(dialect.runner !== undefined || type === "commonjs" ? "cjs" : undefined);
+    const counted = instrument(file, source, "script");
+    const body = rewriteScript(counted?.edited.text ?? source);
     const head = `(function (exports, require, module, __filename, __dirname, ${IMPORT}) {`;
-    return { format: "commonjs", script: new Script(`${head}\n${rewriteScript(source)}\n})`, options) };
+    return { format: "commonjs", ...codeOf(file, `${head}\n${body.text}\n})`, body, counted) };
   };
   const attempts = type === "module" ? [asModule] : type === "commonjs" ? [asScript] : [asScript, asModule];
   let failure: unknown;
@@ -171,6 +181,13 @@ function compile(file: string, text: string, dialect: Dialect): Compiled {
   if (String(message).startsWith(file)) throw failure;
   const line = /^.*:(\d+)\n/.exec(String(stack))?.[1];
   throw new SyntaxError(`${file}${line === undefined ? "" : `:${line}`}: ${message}`);
+}
+
+/** `code` has `body` from its second line on. */
+function codeOf(file: string, code: string, body: Edited, counted: Instrumented | undefined): Code {
+  const script = new Script(counted ? `(${COUNTS}) => ${code}` : code, { filename: file, lineOffset: -1 });
+  noteEdits(file, counted ? [counted.edited, body] : [body]);
+  return { script, blocks: counted?.blocks };
 }
 
 function packageType(directory: string): string | undefined {
