@@ -1,6 +1,7 @@
 /** What a run came to. Holds nothing that differs between two runs of one plan in the simulator. */
 
 import type { CallSite } from "./call-site.ts";
+import type { Cause } from "./cause.ts";
 import type { Validity, Verdict } from "./checker.ts";
 import type { Json, Nanos, Process } from "./history/op.ts";
 import type { Plan, PlanInput } from "./plan.ts";
@@ -104,6 +105,8 @@ export interface RunResult {
   readonly standIns?: readonly (StandIn & { readonly service: string })[];
   /** Of a short script that failed in the simulator. */
   readonly contrasts?: Contrasts;
+  /** Of a shrunk run, and of the run that it was shrunk from. */
+  readonly cause?: Cause;
 }
 
 /** What other runs of the same script have shown. */

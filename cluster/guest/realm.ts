@@ -94,7 +94,14 @@ export class Realm {
       };
     }
     // A program may run the source of a function elsewhere, as in a worker.
-    wrap(globals.Function.prototype, "toString", (real) => function () { return withoutCounters(real.call(this) as string); });
+    wrap(
+      globals.Function.prototype,
+      "toString",
+      (real) =>
+        function () {
+          return withoutCounters(real.call(this) as string);
+        },
+    );
     Realm.virtualize(globals, random);
     for (const name of BINARY) this.define(name, Reflect.get(globalThis, name));
     for (const name of SHARED) this.defineLazily(name, () => Reflect.get(globalThis, name));

@@ -71,7 +71,7 @@ it("gives the lines of TypeScript, and nothing of what the compiler adds", async
         return sides;
       }`,
   });
-  expect(blocks).toEqual(["typed.cts 4-7 ×1", "typed.cts 4-7 unused ×0"]);
+  expect(blocks).toEqual(["typed.cts 1-7 ×1", "typed.cts 4-7 unused ×0"]);
 });
 
 it("counts nothing after the process has ended", async () => {

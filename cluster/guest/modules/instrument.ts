@@ -65,7 +65,9 @@ const BRANCHES: { readonly [type: string]: readonly string[] } = {
   LogicalExpression: ["right"],
   CatchClause: ["body"],
   TryStatement: ["finalizer"],
-  ...Object.fromEntries(["While", "DoWhile", "For", "ForIn", "ForOf"].map((x) => [`${x}Statement`, ["body"]])),
+  ...Object.fromEntries(
+    ["While", "DoWhile", "For", "ForIn", "ForOf"].map((x) => [`${x}Statement`, ["body"]]),
+  ),
 };
 
 class Instrumenter {
@@ -118,16 +120,13 @@ class Instrumenter {
 
   /** Visits a statement or an expression, with `count` before it. */
   #counted(node: AnyNode, count: string | undefined): void {
-    if (count === undefined) return this.#visit(node);
-    if (node.type === "BlockStatement") {
-      const directive = node.body.findLast((statement) => "directive" in statement);
-      this.#insert(directive?.end ?? node.start + 1, `;${count};`);
-      return this.#visit(node);
-    }
     const isStatement = /(Statement|Declaration)$/.test(node.type);
-    this.#insert(node.start, isStatement ? `{${count};` : `(${count},`);
+    const isEnclosed = count !== undefined && node.type !== "BlockStatement";
+    if (isEnclosed) this.#insert(node.start, isStatement ? `{${count};` : `(${count},`);
+    else if (count !== undefined && node.type === "BlockStatement")
+      this.#insert(node.body.findLast((each) => "directive" in each)?.end ?? node.start + 1, `;${count};`);
     this.#visit(node);
-    this.#insert(node.end, isStatement ? "}" : ")");
+    if (isEnclosed) this.#insert(node.end, isStatement ? "}" : ")");
   }
 
   /** Adds a block, and gives the expression that counts it. */
@@ -140,6 +139,8 @@ class Instrumenter {
     const isAtEnd = /^[\r\n]?$/.test(this.#source.charAt(last.end));
     const mapped = writtenAt({ file, line: to.line, column: to.column - Number(isAtEnd) });
     const end = mapped?.file === start.file && mapped.line >= start.line ? mapped : start;
+    // A function that maps to one token is the compiler's, such as the getter of an export.
+    if (name !== undefined && end.line === start.line && end.column === start.column) return undefined;
     const endColumn = isAtEnd ? Number.MAX_SAFE_INTEGER : end.column;
     const block = { ...start, endLine: end.line, endColumn };
     return `${COUNTS}[${this.blocks.push(name === undefined ? block : { ...block, name }) - 1}]++`;
