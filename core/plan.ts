@@ -87,6 +87,9 @@ export const UpgradeOptions = z.strictObject({
   rollback: inert(z.boolean()).default(false),
 });
 
+/** The nemesis's call with which a script ends as other runs do: with recovery, and the workload's final reads. */
+export const CONCLUDE = "conclude";
+
 /** One invocation of a scripted run. */
 export const ScriptedCall = z.strictObject({
   /** Seconds since the start, to the nanosecond. It waits for its thread if that is busy. */
@@ -98,6 +101,10 @@ export const ScriptedCall = z.strictObject({
   value: json.default(null),
 });
 export type ScriptedCall = z.infer<typeof ScriptedCall>;
+
+export function concludes(script: readonly ScriptedCall[]): boolean {
+  return script.some(({ thread, f }) => thread === undefined && f === CONCLUDE);
+}
 
 /** What every plan has. The options of its system stand beside these fields, under the name of that system. */
 export const PlanFields = z.strictObject({
@@ -142,7 +149,7 @@ export const PlanFields = z.strictObject({
       seed: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER),
     })
     .optional(),
-  /** Exactly these invocations, instead of what the workload and the faults would draw, and nothing after them. */
+  /** Exactly these invocations, instead of what the workload and the faults would draw. */
   script: inert(z.array(ScriptedCall)).optional(),
   /** For guests: by the name of a module, the file or package that is loaded in its place. */
   modules: z.record(z.string(), z.string().min(1)).optional(),

@@ -4,6 +4,7 @@
  */
 import type { Ability, Cluster } from "../core/cluster.ts";
 import type { Calls, Fault, Injector, Moment } from "../core/fault.ts";
+import type { Fields } from "../core/history/fault-spans.ts";
 import type { Json, Nanos } from "../core/history/op.ts";
 import type { Random } from "../core/runtime/random.ts";
 import { type Runtime, SECOND } from "../core/runtime/runtime.ts";
@@ -148,6 +149,13 @@ export function goOn(work: (over: () => boolean) => Promise<void>): () => Promis
     over = true;
     return done;
   };
+}
+
+/** Which of the events that it counts a fault hits. A script may give one number, or none for the first. */
+export function nthOf({ nth = 1 }: Fields): number[] {
+  const all = [nth].flat();
+  if (all.every((each) => Number.isInteger(each) && Number(each) > 0)) return all.map(Number);
+  throw new Error(`nth is ${JSON.stringify(nth)}; give a number from 1, or a list of them`);
 }
 
 /** Sum of all counters. */

@@ -8,6 +8,7 @@ import { wait } from "../../core/runtime/wait.ts";
 import { nodesOf } from "../../core/services.ts";
 import { optionsOf, type ServiceContext } from "../../core/system.ts";
 import { lockstepSystem, prepareLockstep } from "../lockstep/system.ts";
+import { PortClosed } from "../services/boot.ts";
 import { accepts } from "../services/probes.ts";
 import { type Service, servicesOf } from "../services/services.ts";
 import type { SimulatedSystem } from "../simulated/definition.ts";
@@ -84,7 +85,10 @@ function programOf(definition: System, guests: () => GuestNodes): Partial<Simula
   const listens = async ({ runtime, addressOf, port }: ServiceContext, node: string): Promise<void> => {
     // The runner makes its first probes before the simulation runs, when sockets are still real.
     await wait(runtime, 0);
-    if (port !== 0) await accepts(addressOf(node), port);
+    if (port === 0) return;
+    await accepts(addressOf(node), port).catch((error: unknown) => {
+      throw new PortClosed(port, error);
+    });
   };
   const exec = (node: string, command: readonly string[], timeout: number): Promise<void> =>
     runTool(guests().guests, { command, cwd: undefined, env: guests().launch(node).env }, timeout);

@@ -21,6 +21,13 @@ export async function inOrder<Each extends ServiceNodes>(
   await Promise.all(services.map(once));
 }
 
+/** A node's port refuses connections, which is the cause whichever step of the boot was waiting for it. */
+export class PortClosed extends Error {
+  constructor(port: number, cause: unknown) {
+    super(`does not listen on port ${port}: ${cause instanceof Error ? cause.message : String(cause)}`);
+  }
+}
+
 /** A node that never served proves nothing of the system: its set-up is wrong. `log` is the end of the node's. */
 export function bootFailure(
   system: string,

@@ -6,7 +6,7 @@ import { wait } from "../../core/runtime/wait.ts";
 import type { ServiceAddresses, ServiceNodes } from "../../core/services.ts";
 import type { ClientContext, ServiceContext } from "../../core/system.ts";
 import type { UsageError } from "../../core/usage-error.ts";
-import { bootFailure, inOrder } from "../services/boot.ts";
+import { bootFailure, inOrder, PortClosed } from "../services/boot.ts";
 import { addressesOf, contextIn, entryOf } from "../services/services.ts";
 import { abilitiesOf } from "./abilities.ts";
 import type { NodeHandle } from "./definition.ts";
@@ -129,7 +129,8 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
         this.#failing.delete(node);
         return;
       } catch (error) {
-        this.#failing.set(node, `${what}: ${error instanceof Error ? error.message : String(error)}`);
+        const reason = error instanceof Error ? error.message : String(error);
+        this.#failing.set(node, error instanceof PortClosed ? reason : `${what}: ${reason}`);
         await wait(this.#machines.runtime, PAUSE);
       }
     }

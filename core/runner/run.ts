@@ -32,7 +32,7 @@ import {
   type Signature,
 } from "../history/op.ts";
 import type { Place, Stage } from "../place.ts";
-import type { Plan, ScriptedCall } from "../plan.ts";
+import { CONCLUDE, concludes, type Plan, type ScriptedCall } from "../plan.ts";
 import { cameToItsEnd, type FaultSummary, type RunResult, withSignature } from "../result.ts";
 import { AssertionLog } from "../runtime/assertions.ts";
 import { SECOND } from "../runtime/runtime.ts";
@@ -220,6 +220,7 @@ class Recording<Api> {
     this.#enter("load");
     if (plan.script !== undefined) {
       await this.#driver.phase(scripted(plan.script));
+      if (concludes(plan.script) && !this.#condemned) await this.#conclude();
       this.#enter("end");
       this.#driver.close();
       return;
@@ -344,7 +345,11 @@ function scripted(calls: readonly ScriptedCall[]): OpGenerator {
     calls.map(({ at, thread, f, key, value }) => ({
       at: Math.round(at * SECOND),
       thread: thread ?? NEMESIS,
-      call: key === undefined ? { f, value } : { f, key, value },
+      call: {
+        f: thread === undefined && f === CONCLUDE ? IDLE : f,
+        ...(key !== undefined && { key }),
+        value,
+      },
     })),
   );
 }

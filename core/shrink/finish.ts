@@ -36,7 +36,8 @@ export async function finish(shrinking: Shrinking, isGiven: boolean): Promise<vo
   shrinking.allowed = SETTLED;
   await trigger(shrinking);
   await settle(shrinking);
-  await reduce(shrinking, SETTLED);
+  // Each run of services boots them all, and new times seldom make a call unnecessary.
+  if (shrinking.plan.services === undefined) await reduce(shrinking, SETTLED);
   await untangle(shrinking);
   await resetOptions(shrinking);
 }

@@ -1,30 +1,106 @@
 /**
- * A first stage where runs are costly: most failures need few faults, and the operations that these hit. Taking a fault
- * out together with the operations near it makes each further run cheaper.
+ * A first stage where runs are costly: most failures need one fault, and the operations that it hits. The run up to a
+ * given time repeats exactly, so a bisection finds the last fault that is needed. That fault is then tried alone.
  */
 import { faultCall } from "../history/fault-call.ts";
+import { type Fields, fields } from "../history/fault-spans.ts";
+import type { ScriptedCall } from "../plan.ts";
+import { SECOND } from "../runtime/runtime.ts";
 import { ddmin } from "./ddmin.ts";
-import { joined, type Unit, unitsOf } from "./script.ts";
-import { callsOf, type Shrinking, TOLERABLE } from "./shrinking.ts";
+import { proofOf } from "./failure.ts";
+import { joined, operationsOf, type Unit, unitsOf } from "./script.ts";
+import { callsOf, type Found, type Shrinking, TOLERABLE } from "./shrinking.ts";
 
 /** Seconds before and after the span of a fault from which operations are kept. */
 const NEAR = 0.5;
+/** Operations that are kept on each side of the moment at which a fault hit. */
+const CLOSEST = 2;
+/** With fewer operations before it, a fault that counts requests or calls has to hit an earlier one. */
+const EARLY_HITS = [1, 2, 3, 4];
+
+interface Parts {
+  readonly spans: readonly Unit[];
+  readonly operations: readonly ScriptedCall[];
+  /** What shows the failure: the recovery, and the operations of the witness. */
+  readonly ending: readonly ScriptedCall[];
+}
 
 export async function focus(shrinking: Shrinking): Promise<void> {
   if (callsOf(shrinking.plan) <= TOLERABLE) return;
-  const { faults, operations } = unitsOf(shrinking.plan.script ?? []);
-  const spans = faults.filter(([call]) => faultCall(call?.f ?? "").verb === "start");
-  // The last operation shows the failure, and needs the recovery before it.
-  const ending = [...faults.filter((unit) => !spans.includes(unit)), ...operations.slice(-1)];
+  await dropLaterFaults(shrinking);
+  const { spans, operations, ending } = partsOf(shrinking.best);
+  const last = spans.at(-1);
+  if (last === undefined) return;
+  for (const script of closeUps(shrinking.best, last)) if (await shrinking.acceptSeeds(script, 1)) return;
   const fails = (kept: readonly Unit[], seeds = 1): Promise<boolean> => {
-    const hit = operations.slice(0, -1).filter((unit) => kept.some((span) => isNear(unit, span)));
-    return shrinking.acceptSeeds(joined([...kept, ...hit, ...ending]), seeds);
+    const hit = operations.filter(({ at }) => kept.some((span) => isNear(at, span)));
+    return shrinking.acceptSeeds(joined([...kept, hit, ending]), seeds);
   };
-  // A race needs operations far from any fault, and then no guess is worth a run.
-  if (spans.length > 0 && (await fails(spans, 3))) await ddmin(spans, fails);
+  if (await fails([last], 2)) return;
+  // A race needs operations far from any fault, and then no further guess is worth a run.
+  if (spans.length > 1 && (await fails(spans, 2))) await ddmin(spans, fails);
 }
 
-function isNear([call]: Unit, [start, heal]: Unit): boolean {
-  const at = call?.at ?? 0;
-  return at >= (start?.at ?? 0) - NEAR && at <= (heal?.at ?? Number.POSITIVE_INFINITY) + NEAR;
+function partsOf({ plan, run, failure }: Found): Parts {
+  const { script = [] } = plan;
+  const { faults } = unitsOf(script);
+  const spans = faults.filter(([call]) => faultCall(call?.f ?? "").verb === "start");
+  const proof = new Set(proofOf(run, failure).map(({ invokeIndex }) => invokeIndex));
+  const became = operationsOf(plan, run.history);
+  const witness = script.filter((_, i) => proof.has(became[i]?.invokeIndex ?? -1));
+  const operations = script.filter((call) => call.thread !== undefined && !witness.includes(call));
+  return { spans, operations, ending: joined([...faults.filter((unit) => !spans.includes(unit)), witness]) };
+}
+
+/** Takes out the faults after the last one that is needed, and the operations after its span. */
+async function dropLaterFaults(shrinking: Shrinking): Promise<void> {
+  const { spans, operations, ending } = partsOf(shrinking.best);
+  let passes = 0;
+  let fails = spans.length;
+  while (fails - passes > 1) {
+    const middle = (passes + fails) >> 1;
+    const kept = spans.slice(0, middle);
+    const until = Math.max(...kept.map(endOf));
+    const earlier = operations.filter(({ at }) => at <= until);
+    if (await shrinking.acceptSeeds(joined([...kept, earlier, ending]), 1)) fails = middle;
+    else passes = middle;
+  }
+}
+
+/** Scripts of one fault and the few operations around the moment at which it hit, each aimed in another way. */
+function closeUps(found: Found, span: Unit): ScriptedCall[][] {
+  const { operations, ending } = partsOf(found);
+  const [start, ...heal] = span as [ScriptedCall, ...ScriptedCall[]];
+  const outcome = outcomeOf(found, start);
+  const before = operations.filter(({ at }) => at <= outcome.at).slice(-CLOSEST);
+  const after = operations.filter(({ at }) => at > outcome.at).slice(0, CLOSEST);
+  return aimsOf(fields(start.value), outcome.evidence).map((value) =>
+    joined([before, [{ ...start, value }, ...heal], after, ending]),
+  );
+}
+
+/** When the start of a fault completed, in seconds, and what it reported. */
+function outcomeOf(
+  { plan, run }: Found,
+  start: ScriptedCall,
+): { readonly at: number; readonly evidence: Fields } {
+  const position = (plan.script ?? []).filter(({ thread }) => thread === undefined).indexOf(start);
+  const completion = run.history.nemesis.filter(({ type }) => type !== "invoke")[position];
+  if (completion === undefined) return { at: start.at, evidence: {} };
+  return { at: completion.time / SECOND, evidence: fields(completion.value) };
+}
+
+function aimsOf(value: Fields, { afterSystemCall }: Fields): readonly Fields[] {
+  const { name, target, node } = fields(afterSystemCall ?? null);
+  const named = node && name && target !== undefined && { target: node, afterSystemCall: { name, target } };
+  if (!named && value.nth === undefined) return [value];
+  return EARLY_HITS.map((nth) => ({ ...value, ...named, nth: [nth] }));
+}
+
+function endOf([, heal]: Unit): number {
+  return (heal?.at ?? Infinity) + NEAR;
+}
+
+function isNear(at: number, span: Unit): boolean {
+  return at >= (span[0]?.at ?? 0) - NEAR && at <= endOf(span);
 }

@@ -1,6 +1,8 @@
 /** Makes a script of a failing run, and takes out of it every call and setting that the failure does not need. */
 import { fields } from "../history/fault-spans.ts";
 import { IDLE } from "../history/op.ts";
+import { CONCLUDE, type ScriptedCall } from "../plan.ts";
+import { SECOND } from "../runtime/runtime.ts";
 import { ddmin } from "./ddmin.ts";
 import { lastWitness } from "./failure.ts";
 import {
@@ -18,12 +20,13 @@ import { variations } from "./variations.ts";
 
 /** Seeds that it is worth to take out all there is. */
 const WORTH = 40;
-const WORTH_IF_COSTLY = 3;
+const WORTH_IF_COSTLY = 2;
 
 /** From a plan that draws what to do to one that says it, as far as the failure. */
 export async function toScript(shrinking: Shrinking): Promise<void> {
   const { plan, run, failure } = shrinking.best;
   const witness = lastWitness(run.result, failure);
+  if (shrinking.options.costly === true && (await toConcludingScript(shrinking, witness))) return;
   for (const end of witness === undefined ? [Infinity] : [witness, Infinity]) {
     const script = scriptOf(run.history, plan.concurrency, end);
     if (!(await shrinking.accept(scripted(plan, script)))) continue;
@@ -33,6 +36,20 @@ export async function toScript(shrinking: Shrinking): Promise<void> {
   }
   await cut(shrinking);
   await shrinking.acceptAny(portable(shrinking.plan, shrinking.best.run.history, shrinking.hints), SEEDS);
+}
+
+/**
+ * Where the final reads show the failure, they are left to the workload. As calls they would cost a run each to take out,
+ * and would not adapt to a smaller run.
+ */
+async function toConcludingScript(shrinking: Shrinking, witness: number | undefined): Promise<boolean> {
+  const { plan, run } = shrinking.best;
+  const { history, result } = run;
+  const { recovery = Infinity } = result.phases;
+  const end = history.events.find(({ time, type }) => time >= recovery && type === "invoke")?.index;
+  if (end === undefined || witness === undefined || witness < end) return false;
+  const conclusion = { at: recovery / SECOND, f: CONCLUDE, value: null };
+  return shrinking.accept(scripted(plan, [...scriptOf(history, plan.concurrency, end), conclusion]));
 }
 
 /** The shortest beginning of the script that fails, by bisection: what comes after the failure cannot matter. */
@@ -83,7 +100,7 @@ async function simplify(shrinking: Shrinking): Promise<boolean> {
       i
     ];
     if (variation === undefined) break;
-    if (!(await shrinking.acceptAny(variation.plan, SEEDS))) i++;
+    if (!(await shrinking.acceptAny(variation.plan, shrinking.plan.services === undefined ? SEEDS : 1))) i++;
   }
   return shrinking.best !== before;
 }
@@ -101,9 +118,13 @@ export async function thin(shrinking: Shrinking, least: number): Promise<void> {
 async function thinUnits(shrinking: Shrinking, kind: "faults" | "operations", least: number): Promise<void> {
   const { script } = shrinking.plan;
   if (script === undefined) return;
-  const units = unitsOf(script.filter(({ f }) => f !== IDLE));
-  const idle = script.filter(({ f }) => f === IDLE);
-  const rest: readonly Unit[] = [...(kind === "faults" ? units.operations : units.faults), idle];
+  const isEnd = ({ thread, f }: ScriptedCall): boolean =>
+    thread === undefined && (f === IDLE || f === CONCLUDE);
+  const units = unitsOf(script.filter((call) => !isEnd(call)));
+  const rest: readonly Unit[] = [
+    ...(kind === "faults" ? units.operations : units.faults),
+    script.filter(isEnd),
+  ];
   let left = units[kind].length;
   const fails = async (part: readonly Unit[]) => {
     // A script of few calls runs quickly even with guests, unless each run has to boot services.

@@ -2,7 +2,7 @@
 import { faultCall } from "../history/fault-call.ts";
 import type { History, Operation } from "../history/history.ts";
 import { type Json, NEMESIS } from "../history/op.ts";
-import type { Plan, ScriptedCall } from "../plan.ts";
+import { CONCLUDE, type Plan, type ScriptedCall } from "../plan.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import type { ShrinkHints } from "../workload.ts";
 
@@ -88,9 +88,9 @@ export function unitsOf(script: readonly ScriptedCall[]): {
   return { faults, operations };
 }
 
-/** The calls of all units by time; calls of one moment keep the order of the units. */
+/** The calls of all units by time; calls of one moment keep the order of the units, but the conclusion comes last. */
 export function joined(units: readonly Unit[]): ScriptedCall[] {
-  return units.flat().sort((a, b) => a.at - b.at);
+  return units.flat().sort((a, b) => a.at - b.at || Number(a.f === CONCLUDE) - Number(b.f === CONCLUDE));
 }
 
 /** The plan with a script, in the order of its times, and only the faults that it uses. */

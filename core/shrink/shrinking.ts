@@ -60,6 +60,8 @@ export class Shrinking {
   runs = 1;
   /** The part of the budget that the longest run took: none is begun with less left. */
   #costliest = 0;
+  /** Costly plans that have passed: the stages come back to the same ones. */
+  readonly #passed = new Set<string>();
 
   constructor(options: ShrinkOptions, failures: readonly Failure[], first: Found) {
     this.options = options;
@@ -117,12 +119,14 @@ export class Shrinking {
 
   /** The run of a plan, if it fails as the first one did. */
   async fail(plan: Plan, failures = this.failures): Promise<Found | undefined> {
-    if (this.isOver) return undefined;
+    const key = this.options.costly === true ? JSON.stringify(plan) : undefined;
+    if (this.isOver || (key !== undefined && this.#passed.has(key))) return undefined;
     this.runs++;
     try {
       const before = this.options.spent();
       const run = await this.options.run(plan);
       this.#costliest = Math.max(this.#costliest, this.options.spent() - before);
+      if (key !== undefined && run.result.validity !== "invalid") this.#passed.add(key);
       const failure = sameFailure(failures, run.result);
       if (this.needsSymptom && !hasSymptom(run.result)) return undefined;
       if (failure === undefined || isUnasked(run, failure) || (await this.#failsAnyway(plan, failure)))

@@ -4,9 +4,11 @@
  */
 import type { SystemCall, SystemCalls } from "../../core/cluster.ts";
 import type { FaultOptions } from "../../core/fault.ts";
+import { type Fields, fields } from "../../core/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../../core/runtime/runtime.ts";
+import { nthOf } from "../spans.ts";
 
 /** Other faults wait meanwhile. */
 const LONGEST_WAIT: Nanos = 2 * SECOND;
@@ -20,10 +22,21 @@ export function drawAim(random: Random, options: FaultOptions): { readonly [fiel
   return random.chance(1 / 4) ? { aimMs, atStartup: true } : { aimMs };
 }
 
+/** The call that a script names as `afterSystemCall`, which is how the history reports it. */
+export function namedCall(value: Fields): Aim["named"] {
+  if (value.afterSystemCall === undefined) return undefined;
+  const { name, target } = fields(value.afterSystemCall);
+  if (typeof name !== "string" || typeof target !== "string")
+    throw new Error('afterSystemCall needs a name and a target, as in {"name": "send", "target": "db-1"}');
+  return { call: { name, target }, nth: nthOf(value) };
+}
+
 export interface Aim {
   readonly victims: readonly NodeId[];
   readonly patience: Nanos;
   readonly random: Random;
+  /** A script's choice: the `nth` call of the kind of this one. */
+  readonly named?: { readonly call: Omit<SystemCall, "node">; readonly nth: readonly number[] } | undefined;
 }
 
 export interface Hit {
@@ -34,7 +47,7 @@ export interface Hit {
 /** Runs `strike` right after a call of a victim. Resolves to undefined if no call was chosen in time. */
 export function atSystemCall(
   calls: SystemCalls,
-  { victims, patience, random }: Aim,
+  { victims, patience, random, named }: Aim,
   runtime: Runtime,
   strike: (node: NodeId) => Promise<Json>,
 ): Promise<Hit | undefined> {
@@ -50,8 +63,13 @@ export function atSystemCall(
       const kind = kindOf(call);
       const nth = (counts.get(kind) ?? 0) + 1;
       counts.set(kind, nth);
-      const stream = random.fork(kind).fork(nth);
-      if (!stream.chance(chance / (nth * nth))) return;
+      const isChosen = named
+        ? kind === kindOf(named.call) && named.nth.includes(nth)
+        : random
+            .fork(kind)
+            .fork(nth)
+            .chance(chance / (nth * nth));
+      if (!isChosen) return;
       unsubscribe();
       timer.cancel();
       const hit = { call, effect: strike(call.node) };
@@ -62,6 +80,6 @@ export function atSystemCall(
 }
 
 /** Words with digits are serial numbers, ports or random suffixes. */
-function kindOf({ name, target }: SystemCall): string {
+function kindOf({ name, target }: Omit<SystemCall, "node">): string {
   return `${name} ${target.replace(/[a-z\d]+/gi, (word) => (/\d/.test(word) ? "#" : word))}`;
 }

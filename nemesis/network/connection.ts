@@ -11,7 +11,7 @@ import { CLIENTS } from "../../core/regions.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { sleep } from "../process/lifecycle.ts";
-import { type Damage, goOn, type SpanFault, spanFault, total } from "../spans.ts";
+import { type Damage, goOn, nthOf, type SpanFault, spanFault, total } from "../spans.ts";
 import { namesNodes } from "../targets.ts";
 import { drawEnds, type Ends, resolveEnds } from "./ends.ts";
 import { linksOf } from "./partition.ts";
@@ -37,13 +37,6 @@ function drawNth(random: Random): number[] {
 /** As often between `least` and twice that as between `most` and half of it. */
 function logUniform(random: Random, least: number, most: number): number {
   return Math.round(least * (most / least) ** random.next());
-}
-
-/** A script may give one number, or none for the first. */
-function nthOf({ nth = 1 }: Fields): number[] {
-  const all = [nth].flat();
-  if (all.every((each) => Number.isInteger(each) && Number(each) > 0)) return all.map(Number);
-  throw new Error(`nth is ${JSON.stringify(nth)}; give a number from 1, or a list of them`);
 }
 
 function delayOf({ delayMs = DELAY_MS }: Fields): number {

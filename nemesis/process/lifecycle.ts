@@ -4,7 +4,7 @@ import type { Fault, FaultOptions } from "../../core/fault.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../../core/runtime/runtime.ts";
-import { atSystemCall, drawAim } from "../aimed/system-calls.ts";
+import { atSystemCall, drawAim, namedCall } from "../aimed/system-calls.ts";
 import { compactionEvidence } from "../consensus/admin.ts";
 import { type Damage, goOn, type SpanFault, spanFault } from "../spans.ts";
 import { drawTarget, namesNodes, resolveTarget, type Target } from "../targets.ts";
@@ -93,7 +93,8 @@ function abrupt(
         await sleep(runtime, REBOOT);
         await heal();
       }
-      const aim = { victims, patience: Number(value.aimMs) * MILLISECOND, random: random.fork("aim") };
+      const patience = Number(value.aimMs) * MILLISECOND;
+      const aim = { victims, patience, random: random.fork("aim"), named: namedCall(value) };
       const hit = await atSystemCall(systemCalls, aim, runtime, (node) => down(cluster, node));
       const { evidence, heal } = await strike(hit && { [hit.call.node]: await hit.effect });
       const waitedMs = Math.round((runtime.clock.monotonic() - since) / MILLISECOND);

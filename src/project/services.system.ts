@@ -60,7 +60,7 @@ describe("two services", () => {
   it.each(["run", "hunt --jobs 1"])("%s ends with the cause if a port never opens", async (command) => {
     expect(await cli(`${command} --system ./system.ts --set mistake=wrong-port`)).toMatchObject({
       status: 254,
-      stderr: expect.stringMatching(/node api-1 .*ECONNREFUSED .*:8080/),
+      stderr: expect.stringMatching(/node api-1 .* does not listen on port 8080/),
     });
   });
 
@@ -73,11 +73,25 @@ describe("two services", () => {
 });
 
 describe("init service", () => {
-  const { home, cli, link } = folder();
+  const { home, cli, link, latest } = folder();
   beforeAll(async () => {
     expect((await cli("init service")).status).toBe(0);
     link("pg", "ioredis", "vitest");
   });
+
+  it.each(["kill --target worker", "lost-reply --target db"])(
+    "shrinks its mistake under %s to one fault",
+    async (fault) => {
+      const flags = "--set bug=true --duration 8 --rate 10 --fault-interval 1 --shrink-budget 300 --jobs 1";
+      expect(await cli(`sweep --no-swarm --seeds 1..10 --faults ${fault} ${flags}`)).toMatchObject({
+        status: 1,
+      });
+      const { script } = JSON.parse(latest("plan.json"));
+      expect(script.filter(({ f }) => f.startsWith("start-"))).toHaveLength(1);
+      expect(script.filter(({ f }) => f === "deposit").length).toBeLessThanOrEqual(3);
+      expect(script.at(-1).f).toBe("conclude");
+    },
+  );
 
   it("works from vitest", () => {
     writeFileSync(

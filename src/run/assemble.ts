@@ -7,7 +7,7 @@ import { entryOf, servicesOf } from "../../cluster/services/services.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Signature } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
-import type { Plan } from "../../core/plan.ts";
+import { concludes, type Plan } from "../../core/plan.ts";
 import { longestRoundTripMs } from "../../core/regions.ts";
 import type { Test } from "../../core/runner/run.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
@@ -134,7 +134,8 @@ export function checkersFor(plan: Plan, registry: Registry): readonly Checker[] 
   const bounded = outage !== undefined || recovery !== undefined;
   const asked = bounded ? [availability({ outage: nanos(outage), recovery: nanos(recovery) })] : [];
   if (script === undefined) return [...everyRun, ...asked, ...added];
-  const healed = script.some(({ thread, f }) => thread === undefined && f === "heal-all");
+  const healed =
+    concludes(script) || script.some(({ thread, f }) => thread === undefined && f === "heal-all");
   return [...(healed ? [liveness] : []), ...asked, ...added];
 }
 

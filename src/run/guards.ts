@@ -5,7 +5,7 @@ import { CALL_ACKNOWLEDGED, CALL_BEGUN, type Fault } from "../../core/fault.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { IDLE, type Json, type NodeId } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
-import { type Plan, type ScriptedCall, suggestion } from "../../core/plan.ts";
+import { CONCLUDE, type Plan, type ScriptedCall, suggestion } from "../../core/plan.ts";
 import { nodesOf, type ServiceNodes, servicesFor } from "../../core/services.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { parseGrudge, partitionShapes } from "../../nemesis/network/partition.ts";
@@ -110,6 +110,7 @@ function requireTarget(
 function requireScript(script: readonly ScriptedCall[], { concurrency, faults: names }: Plan): void {
   const known = [
     IDLE,
+    CONCLUDE,
     "heal-core",
     "heal-all",
     ...names.flatMap((name) => [`start-${name}`, `heal-${name}`]),
