@@ -24,7 +24,7 @@ export async function inOrder<Each extends ServiceNodes>(
 /** A node's port refuses connections, which is the cause whichever step of the boot was waiting for it. */
 export class PortClosed extends Error {
   constructor(port: number, cause: unknown) {
-    super(`does not listen on port ${port}: ${cause instanceof Error ? cause.message : String(cause)}`);
+    super(`has not opened its port ${port}: ${cause instanceof Error ? cause.message : String(cause)}`);
   }
 }
 

@@ -60,7 +60,7 @@ describe("two services", () => {
   it.each(["run", "hunt --jobs 1"])("%s ends with the cause if a port never opens", async (command) => {
     expect(await cli(`${command} --system ./system.ts --set mistake=wrong-port`)).toMatchObject({
       status: 254,
-      stderr: expect.stringMatching(/node api-1 .* does not listen on port 8080/),
+      stderr: expect.stringMatching(/node api-1 .* has not opened its port 8080/),
     });
   });
 
@@ -83,7 +83,7 @@ describe("init service", () => {
     "shrinks its mistake under %s to one fault",
     async (fault) => {
       const flags = "--set bug=true --duration 8 --rate 10 --fault-interval 1 --shrink-budget 300 --jobs 1";
-      expect(await cli(`sweep --no-swarm --seeds 1..10 --faults ${fault} ${flags}`)).toMatchObject({
+      expect(await cli(`sweep --no-swarm --seeds 10 --faults ${fault} ${flags}`)).toMatchObject({
         status: 1,
       });
       const { script } = JSON.parse(latest("plan.json"));
