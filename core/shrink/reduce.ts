@@ -100,7 +100,9 @@ async function simplify(shrinking: Shrinking): Promise<boolean> {
       i
     ];
     if (variation === undefined) break;
-    if (!(await shrinking.acceptAny(variation.plan, shrinking.plan.services === undefined ? SEEDS : 1))) i++;
+    // In a service, a fault hits the same call with any seed, while a race depends on the seed.
+    const seeds = shrinking.plan.services !== undefined && shrinking.plan.faults.length > 0 ? 1 : SEEDS;
+    if (!(await shrinking.acceptAny(variation.plan, seeds))) i++;
   }
   return shrinking.best !== before;
 }
