@@ -1,11 +1,13 @@
 /** What a hunt has found and covered: a fold over the results of its trials. */
 import { mergeAssertions } from "../../../core/assertions/summary.ts";
+import type { Validity } from "../../../core/checker.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import type { AssertionSummary } from "../../../core/runtime/assertions.ts";
 import type { Failure } from "../../../core/shrink/failure.ts";
+import { Sightings } from "../findings/sightings.ts";
+import type { Violation } from "../findings/signature.ts";
 import { signatureOf } from "../suite/trial.ts";
 import type { Draft } from "./draft.ts";
-import type { Violation } from "./signature.ts";
 import type { Breakdown, HuntResult, HuntTask, Observation, StoredFinding } from "./trial.ts";
 
 export interface Finding extends Violation {
@@ -47,7 +49,11 @@ export interface WorkloadTally {
   readonly faults: Map<string, { drawn: number; effective: number }>;
 }
 
-interface Sighting {
+/** How often a checker gave each verdict, and how many things it looked at when it decided. */
+export type CheckerTally = { [count in Validity | "checked"]: number };
+
+/** The trials of one signature. */
+interface Occurrence {
   readonly violation: Violation;
   readonly trials: number[];
   readonly workloads: Set<string>;
@@ -59,11 +65,13 @@ export class Ledger {
   readonly trials = { valid: 0, invalid: 0, unknown: 0, broken: 0 };
   readonly workloads = new Map<string, WorkloadTally>();
   readonly points = new Set<string>();
+  readonly checkers = new Map<string, CheckerTally>();
+  readonly sightings = new Sightings();
   assertions: readonly AssertionSummary[] = [];
   operations = 0;
   /** Of all histories together. */
   seconds = 0;
-  readonly #sightings = new Map<string, Sighting>();
+  readonly #occurrences = new Map<string, Occurrence>();
   readonly #broken = new Map<string, BrokenTrials>();
 
   get total(): number {
@@ -71,7 +79,7 @@ export class Ledger {
   }
 
   get signatures(): readonly string[] {
-    return [...this.#sightings.keys()];
+    return [...this.#occurrences.keys()];
   }
 
   get broken(): readonly BrokenTrials[] {
@@ -80,18 +88,21 @@ export class Ledger {
 
   /** Those of the first trial of each finding. */
   get failingDrafts(): readonly Draft[] {
-    return [...new Set([...this.#sightings.values()].map(({ task }) => task.draft))];
+    return [...new Set([...this.#occurrences.values()].map(({ task }) => task.draft))];
   }
 
-  /** In the order in which they were found. */
+  /** By signature alone, in the order in which they were found. The conclusion regroups them by their causes. */
   get findings(): readonly Finding[] {
-    const groups = new Map<string, Sighting[]>();
-    for (const sighting of this.#sightings.values()) {
-      const trials = sighting.trials.join();
-      groups.set(trials, [...(groups.get(trials) ?? []), sighting]);
+    const groups = new Map<string, Occurrence[]>();
+    for (const occurrence of this.#occurrences.values()) {
+      const trials = occurrence.trials.join();
+      groups.set(trials, [...(groups.get(trials) ?? []), occurrence]);
     }
     return [...groups.values()].map((group) => {
-      const [{ violation, trials, workloads, task, stored }, ...others] = group as [Sighting, ...Sighting[]];
+      const [{ violation, trials, workloads, task, stored }, ...others] = group as [
+        Occurrence,
+        ...Occurrence[],
+      ];
       return {
         ...violation,
         also: others.map((other) => other.violation),
@@ -120,17 +131,24 @@ export class Ledger {
     this.seconds += result.counts.virtualSeconds;
     if (result.validity === "unknown") tally.undecided = result.summary;
     else this.#cover(tally, result);
+    for (const { checker, validity, checked } of result.verdicts ?? []) {
+      const counts = this.checkers.get(checker) ?? { valid: 0, invalid: 0, unknown: 0, checked: 0 };
+      this.checkers.set(checker, counts);
+      counts[validity]++;
+      if (validity !== "unknown") counts.checked += checked;
+    }
+    this.sightings.add(this.total, task.draft.workload, task.plan, result);
     for (const violation of result.violations) {
-      const sighting = this.#sightings.get(violation.signature) ?? {
+      const occurrence = this.#occurrences.get(violation.signature) ?? {
         violation,
         trials: [],
         workloads: new Set(),
         task,
         stored: result.stored,
       };
-      this.#sightings.set(violation.signature, sighting);
-      sighting.trials.push(this.total);
-      sighting.workloads.add(task.draft.workload);
+      this.#occurrences.set(violation.signature, occurrence);
+      occurrence.trials.push(this.total);
+      occurrence.workloads.add(task.draft.workload);
     }
   }
 

@@ -1,7 +1,7 @@
 /** One trial of a hunt: a plan in, JSON out. It keeps no state, so any thread or machine can run it. */
 
 import { z } from "zod";
-import type { Validity } from "../../../core/checker.ts";
+import type { Validity, Verdict } from "../../../core/checker.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import type { FaultSummary, RunResult } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
@@ -11,9 +11,10 @@ import { isDeterministic } from "../../registry.ts";
 import { notRepeated } from "../../run/repeatability.ts";
 import { runInMemory, type StoredRun } from "../../run/stored-run.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
+import { type Violation, violationsOf } from "../findings/signature.ts";
+import { type Traits, traitsOf } from "../findings/traits.ts";
 import { Draft } from "./draft.ts";
 import { featuresOf } from "./features.ts";
-import { type Violation, violationsOf } from "./signature.ts";
 
 export interface HuntTask {
   readonly plan: PlanInput;
@@ -27,6 +28,9 @@ export interface HuntTask {
 export interface Observation extends Pick<RunResult, "summary" | "counts" | "assertions"> {
   readonly validity: Validity;
   readonly violations: readonly Violation[];
+  /** Of a run with violations. Like `verdicts`, it is missing in the journals of earlier releases. */
+  readonly traits?: Traits;
+  readonly verdicts?: readonly Pick<Verdict, "checker" | "validity" | "checked">[];
   readonly faults: readonly Pick<FaultSummary, "fault" | "starts" | "bites">[];
   /** By function, how often it succeeded. */
   readonly successes: { readonly [f: string]: number };
@@ -94,6 +98,8 @@ export function observe(workload: string, run: Run, log?: Iterable<string>): Obs
     counts,
     ...(assertions && { assertions }),
     violations: violationsOf(run.result),
+    ...(validity === "invalid" && { traits: traitsOf(run) }),
+    verdicts: run.result.verdicts.map(({ checker, validity, checked }) => ({ checker, validity, checked })),
     faults: faults.map(({ fault, starts, bites }) => ({ fault, starts, bites })),
     successes: Object.fromEntries(successes),
     points: Object.keys(reached),

@@ -1,8 +1,9 @@
-/** What tells one bug from another across runs, workloads and faults. */
+/** The name of a violation across runs, workloads and faults. */
 import { ASSERTIONS } from "../../../core/assertions/verdict.ts";
 import { CRASH, type RunResult } from "../../../core/result.ts";
 import { anomaliesOf, type Failure, isSeen, LIVENESS } from "../../../core/shrink/failure.ts";
 import { type Found, foundIn, signatureOf } from "../suite/trial.ts";
+import { sorted } from "./traits.ts";
 
 export interface Violation {
   /** "checker: anomaly"; a crash or a fatal log entry is named by its own signature. */
@@ -10,6 +11,8 @@ export interface Violation {
   /** The same as the shrinker knows it. */
   readonly failure: Failure;
   readonly summary: string;
+  /** The kinds of request that were served wrongly, if the checker names them. */
+  readonly requests?: readonly string[];
 }
 
 const LOGS = "logs";
@@ -30,7 +33,20 @@ export function violationsOf(result: RunResult): readonly Violation[] {
     signature: nameOf(found, result),
     failure: { checker: found.checker, anomaly: found.anomaly },
     summary: found.summary,
+    ...requestsOf(found, result),
   }));
+}
+
+/** Whether its signature names the place in the system's code: a crash, or a fatal log entry. */
+export function namesSite({ checker }: Failure): boolean {
+  return checker === CRASH || checker === LOGS;
+}
+
+function requestsOf({ checker, anomaly }: Failure, result: RunResult): Pick<Violation, "requests"> {
+  const requests = anomaliesOf(result, checker).flatMap(({ name, facts }) =>
+    name === anomaly && typeof facts?.request === "string" ? facts.request : [],
+  );
+  return requests.length === 0 ? {} : { requests: sorted(requests) };
 }
 
 function nameOf(found: Found, result: RunResult): string {

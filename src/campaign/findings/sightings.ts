@@ -1,0 +1,48 @@
+/** The failing trials of a campaign, folded: those with the same violation and the same traits are one sighting. */
+import type { PlanInput } from "../../../core/plan.ts";
+import type { StoredFinding } from "../hunt/trial.ts";
+import type { Violation } from "./signature.ts";
+import { NO_TRAITS, type Traits } from "./traits.ts";
+
+export interface Sighting {
+  readonly violation: Violation;
+  readonly traits: Traits;
+  readonly workload: string;
+  /** The numbers of the trials. */
+  readonly trials: number[];
+  /** Of the first few trials. */
+  readonly plans: [PlanInput, ...PlanInput[]];
+  /** The run of the first trial, if it was stored. */
+  readonly stored: StoredFinding | undefined;
+}
+
+interface Outcome {
+  readonly violations: readonly Violation[];
+  readonly traits?: Traits;
+  readonly stored?: StoredFinding;
+}
+
+const PLANS = 4;
+
+export class Sightings {
+  readonly #byKind = new Map<string, Sighting>();
+
+  get all(): readonly Sighting[] {
+    return [...this.#byKind.values()];
+  }
+
+  add(trial: number, workload: string, plan: PlanInput, outcome: Outcome): void {
+    const { violations, traits = NO_TRAITS } = outcome;
+    const isNew = ({ signature }: Violation): boolean =>
+      this.all.every(({ violation }) => violation.signature !== signature);
+    // A merge copies only these runs from its shards.
+    const stored = outcome.stored && violations.some(isNew) ? outcome.stored : undefined;
+    for (const violation of violations) {
+      const kind = JSON.stringify([violation.signature, violation.requests, workload, traits]);
+      const known = this.#byKind.get(kind);
+      if (known === undefined)
+        this.#byKind.set(kind, { violation, traits, workload, trials: [trial], plans: [plan], stored });
+      else if (known.trials.push(trial) <= PLANS) known.plans.push(plan);
+    }
+  }
+}

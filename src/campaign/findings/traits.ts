@@ -1,0 +1,52 @@
+/** What happened in a run, in the terms by which bugs of one signature are told apart. */
+import { faultSpans } from "../../../core/history/fault-spans.ts";
+import type { Run } from "../../../core/runner/run.ts";
+import { faults as builtinFaults } from "../../../nemesis/index.ts";
+import { type Outage, outagesOf } from "../../../reports/explain/outages.ts";
+
+/** Each list is sorted. */
+export interface Traits {
+  /** By their effect, so that a kill counts the same whichever fault made it: kill, power, pause, network, disk, clock, … */
+  readonly faults: readonly string[];
+  /** Those whose nodes were killed or paused. */
+  readonly services: readonly string[];
+  readonly functions: readonly string[];
+}
+
+export const NO_TRAITS: Traits = { faults: [], services: [], functions: [] };
+
+const EFFECTS: { readonly [cause in Outage["cause"]]: readonly string[] } = {
+  down: ["kill"],
+  killed: ["kill"],
+  stopped: ["kill"],
+  "power lost": ["kill", "power"],
+  paused: ["pause"],
+  crashed: [],
+  exited: [],
+};
+
+export function traitsOf(run: Pick<Run, "history" | "trace" | "result">): Traits {
+  const spans = faultSpans(run.history).filter(({ refused }) => refused === undefined);
+  const outages = spans.length === 0 ? [] : outagesOf(run);
+  return {
+    faults: sorted([
+      ...spans.flatMap(({ fault }) => effectOf(fault) ?? []),
+      ...outages.flatMap(({ cause }) => EFFECTS[cause]),
+      ...(run.trace.some(({ kind }) => kind === "fault-cut") ? ["network"] : []),
+    ]),
+    services: sorted(outages.flatMap(({ node }) => /^(.+)-\d+$/.exec(node)?.[1] ?? [])),
+    functions: sorted(run.history.client.map(({ f }) => f)),
+  };
+}
+
+/** Undefined for a fault that may kill, pause or isolate a node: the trace says what it did. */
+function effectOf(name: string): string | undefined {
+  const { needs = [] } = builtinFaults.find((fault) => fault.name === name) ?? {};
+  if (needs.includes("disks")) return "disk";
+  if (needs.includes("processes")) return undefined;
+  return needs.includes("links") ? "network" : name;
+}
+
+export function sorted(names: readonly string[]): string[] {
+  return [...new Set(names)].sort();
+}
