@@ -48,6 +48,7 @@ export interface Abilities {
   readonly events?: Events;
   readonly systemCalls?: SystemCalls;
   readonly recovery?: Recovery;
+  readonly commands?: Commands;
 }
 export type Ability = keyof Abilities;
 
@@ -63,6 +64,14 @@ export interface Processes {
   pause(node: NodeId): Promise<Json>;
   resume(node: NodeId): Promise<Json>;
   state(node: NodeId): "running" | "paused" | "dead";
+}
+
+/** Faults that the user has given a command for. */
+export interface Commands {
+  /** Runs it for one node, or for none. Rejects with NotInjectedError. */
+  inject(fault: string, node?: NodeId): Promise<Json>;
+  /** Does nothing unless it is in force. */
+  heal(fault: string, node?: NodeId): Promise<Json>;
 }
 
 export interface Power {
@@ -105,6 +114,8 @@ export interface Aim {
 }
 
 export interface Links {
+  /** Only the connections of clients can be delayed and reset: pairs with `CLIENTS` as one end. */
+  readonly onlyClients?: boolean;
   /** Injects a fault into each directed pair. Several faults on one pair combine. Returns a handle. */
   spoil(pairs: readonly (readonly [from: NodeId, to: NodeId])[], fault: LinkFault): Promise<LinkHandle>;
   /** Breaks the open connections between two nodes once, with a reset. */

@@ -73,6 +73,9 @@ export interface Fault {
   open(cluster: Cluster<unknown>, runtime: Runtime, calls?: Calls): Injector;
 }
 
+/** A start of a fault has failed, and left nothing in force. It does not count as an injection. */
+export class NotInjectedError extends Error {}
+
 export interface Injector {
   /** Performs `start-NAME`, or another function of the fault; resolves to evidence. */
   invoke(f: string, value: Json): Promise<Json>;

@@ -3,7 +3,8 @@
 import type { Verdict } from "./checker.ts";
 import type { Ability, Cluster, ClusterEvent } from "./cluster.ts";
 import type { Coverage } from "./coverage.ts";
-import type { Nanos } from "./history/op.ts";
+import type { Fault } from "./fault.ts";
+import type { Nanos, Op } from "./history/op.ts";
 import type { Plan } from "./plan.ts";
 import type { MessageRecord, NodeEnd } from "./result.ts";
 import type { AssertionLog } from "./runtime/assertions.ts";
@@ -20,6 +21,8 @@ export interface Place<Api> {
   abilities(plan: Plan): ReadonlySet<Ability>;
   /** Why something cannot be done there which can be done on other machines, and what would help. */
   lacks?(ability: Ability): string | undefined;
+  /** The form that a fault takes there. Text says why it is refused, whatever the abilities are. */
+  adapt?(fault: Fault): Fault | string;
   /** Its services, if there is more to say of them than the system does. */
   services?(plan: Plan): readonly ServiceNodes[];
   /** The kinds of events that nodes report there. Left out, faults may wait for any. */
@@ -46,10 +49,14 @@ export interface Stage<Api> {
    * system kept itself busy without end, or made no progress for `limit` nanoseconds.
    */
   drive(work: Promise<void>, limit: Nanos): Promise<string | undefined>;
+  /** An event as it is checked and stored: without the secrets that the backend knows. */
+  redact?(event: Op): Op;
   /** What the backend itself observed. Call it after the last `drive`. */
   observed(): Observed;
   /** Ends everything. What a failed run leaves behind is worth keeping. */
   close(failed: boolean): Promise<void>;
+  /** Sentences that go with the verdict. Call it after `close`. */
+  remarks?(): readonly string[];
 }
 
 export interface Observed {

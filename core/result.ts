@@ -19,6 +19,8 @@ export interface FaultSummary {
   readonly bites: number;
   /** How many waited so; missing if none did. */
   readonly idle?: number;
+  /** How many starts failed with `NotInjectedError`. They are not among `starts`; missing if none did. */
+  readonly failed?: number;
 }
 
 /** A node that ended by itself: an exception in its code, or an exit it chose. */
@@ -103,6 +105,8 @@ export interface RunResult {
   readonly nondeterminism?: string;
   /** The services that ran another program than their own. */
   readonly standIns?: readonly (StandIn & { readonly service: string })[];
+  /** What the backend says of the run, such as the endpoints that it was attached to. */
+  readonly remarks?: readonly string[];
   /** Of a short script that failed in the simulator. */
   readonly contrasts?: Contrasts;
   /** Of a shrunk run, and of the run that it was shrunk from. */
@@ -167,9 +171,10 @@ export function toothlessFaults(
   );
 }
 
-/** A sentence for each service that ran another program than its own. */
-export function standInNotes(result: Pick<RunResult, "standIns"> | undefined): string[] {
-  return (result?.standIns ?? []).map(
+/** The sentences that go with a verdict: which services ran another program than their own, and what the backend says. */
+export function remarksOf(result: Pick<RunResult, "standIns" | "remarks"> | undefined): string[] {
+  const standIns = (result?.standIns ?? []).map(
     ({ service, by, of }) => `${by} stood in for ${of} in service ${service}.`,
   );
+  return [...standIns, ...(result?.remarks ?? [])];
 }

@@ -3,6 +3,7 @@
  * declared by the part that uses it; `systems/define.ts` puts all parts together.
  */
 import { z } from "zod";
+import type { Endpoint } from "./endpoint.ts";
 import type { Nanos, NodeId, Process } from "./history/op.ts";
 import { type Plan, PlanFields, type PlanInput, parse } from "./plan.ts";
 import type { Network, Runtime } from "./runtime/runtime.ts";
@@ -28,6 +29,10 @@ export interface ClientContext<Options = unknown> {
   readonly network: Network | undefined;
   /** On real backends: reports one of the system's `clientEvents`, as an event of this node or of the leader. */
   report?(event: string, at?: "leader"): void;
+  /** On the backend `attached`: how to reach the node and log in, and the run's namespace. */
+  readonly endpoint?: Endpoint;
+  /** The same for all of `nodes`. */
+  readonly endpoints?: readonly Endpoint[];
 }
 
 /** The same, and where the services of the system are. `nodes` are those of the node's service. */

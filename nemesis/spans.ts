@@ -3,7 +3,7 @@
  * draws and how it breaks and heals; bookkeeping, evidence and the guaranteed heal are here.
  */
 import type { Ability, Cluster } from "../core/cluster.ts";
-import type { Calls, Fault, Injector, Moment } from "../core/fault.ts";
+import { type Calls, type Fault, type Injector, type Moment, NotInjectedError } from "../core/fault.ts";
 import type { Fields } from "../core/history/fault-spans.ts";
 import type { Json, Nanos } from "../core/history/op.ts";
 import type { Random } from "../core/runtime/random.ts";
@@ -143,7 +143,10 @@ export function awaitMoment(
  */
 export function goOn(work: (over: () => boolean) => Promise<void>): () => Promise<void> {
   let over = false;
-  const done = work(() => over);
+  const done = work(() => over).catch((error: unknown) => {
+    // What could not be injected needs no heal.
+    if (!(error instanceof NotInjectedError)) throw error;
+  });
   done.catch(() => undefined);
   return () => {
     over = true;

@@ -19,15 +19,15 @@ const FIRST = 1;
 const BEHIND = 101;
 
 export interface Fronts {
-  /** Of the run whose processes the members are. */
-  readonly mark: string;
-  readonly ports: readonly number[];
-  readonly members: readonly {
-    readonly node: NodeId;
-    /** Where others look for it, and where it is. */
-    readonly address: string;
-    readonly listen: string;
-  }[];
+  /** Of the run whose processes the nodes are. Without one, every caller is a client. */
+  readonly mark?: string;
+  /** Where callers look for a node, and where it is. A front's port 0 stands for any that is free. */
+  readonly routes: readonly { readonly node: NodeId; readonly front: Socket; readonly back: Socket }[];
+}
+
+interface Socket {
+  readonly host: string;
+  readonly port: number;
 }
 
 /** The answer to an order: what it did, in counts. */
@@ -60,8 +60,10 @@ export async function loopback(
   const [address, listen] = [at(FIRST), at(BEHIND)];
   if (ports === undefined || !proxied)
     return { address, inside: (_, command) => command, close: async () => {} };
-  const members = nodes.map((node) => ({ node, address: address(node), listen: listen(node) }));
-  const links = await ProxiedLinks.open({ mark, ports, members });
+  const routes = nodes.flatMap((node) =>
+    ports.map((port) => ({ node, front: { host: address(node), port }, back: { host: listen(node), port } })),
+  );
+  const links = await ProxiedLinks.open({ mark, routes });
   return {
     address,
     listen,
@@ -71,7 +73,9 @@ export async function loopback(
   };
 }
 
-class ProxiedLinks implements Links {
+export class ProxiedLinks implements Links {
+  /** Of the fronts, in the order of the routes. */
+  ports: readonly number[] = [];
   readonly #proxies: Worker;
   #next = 0;
   /** Orders are answered one after the other. */
@@ -83,7 +87,7 @@ class ProxiedLinks implements Links {
 
   static async open(fronts: Fronts): Promise<ProxiedLinks> {
     const links = new ProxiedLinks(fronts);
-    await once(links.#proxies, "message");
+    [links.ports] = await once(links.#proxies, "message");
     return links;
   }
 

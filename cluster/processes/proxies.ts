@@ -98,6 +98,7 @@ class Stream {
     for (const active of faultsOn(this.link)) {
       const { delay = 0, jitter = 0, loss = 0, rate = Number.POSITIVE_INFINITY } = active.fault;
       at += (delay + random.exponential(jitter)) / MILLISECOND;
+      if (delay > 0) active.count("delayed");
       const free = this.#last + 1_000 / rate;
       if (free > at) {
         at = free;
@@ -139,12 +140,13 @@ function isCut({ cut, hold, loss = 0 }: LinkFault): boolean {
 
 /** Which member has the other end of a connection to `port`. */
 function dialerOf({ remotePort = 0, localPort = 0 }: net.Socket): NodeId {
+  if (mark === undefined) return CLIENTS;
   const hex = (port: number): string => port.toString(16).toUpperCase().padStart(4, "0");
   const ends = new RegExp(`^ *\\d+: \\w+:${hex(remotePort)} \\w+:${hex(localPort)} (?:\\S+ +){6}(\\d+)`, "m");
   for (const table of ["tcp", "tcp6"]) {
     const inode = ends.exec(readProc(process.pid, `net/${table}`))?.[1];
     if (inode === undefined) continue;
-    for (const [pid, index] of tagged(mark)) if (hasOpen(pid, inode)) return members[index]?.node ?? CLIENTS;
+    for (const [pid, index] of tagged(mark)) if (hasOpen(pid, inode)) return nodes[index] ?? CLIENTS;
   }
   return CLIENTS;
 }
@@ -186,26 +188,25 @@ function obey(order: Order): Effects {
   return { sockets: broken.length / 2 };
 }
 
-const { mark, ports, members } = workerData as Fronts;
-await Promise.all(
-  members.flatMap(({ node, address, listen }) =>
-    ports.map((port) => {
-      const server = net.createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
-        const from = dialerOf(near);
-        // The kernel has accepted it already, so the caller sees a reset, as it does when the node is dead.
-        if (refuses(faultsOn(linkOf(from, node)))) return void near.resetAndDestroy();
-        const far = net.connect({ port, host: listen, allowHalfOpen: true, noDelay: true });
-        const requests = new Stream(from, node, "request", near, far);
-        const replies = new Stream(node, from, "reply", far, near);
-        requests.back = replies;
-        replies.back = requests;
-      });
-      return new Promise<void>((resolve, reject) => {
-        server.once("error", reject);
-        server.listen({ host: address, port, exclusive: true }, resolve);
-      });
-    }),
-  ),
+const { mark, routes } = workerData as Fronts;
+const nodes = [...new Set(routes.map(({ node }) => node))];
+const ports = await Promise.all(
+  routes.map(({ node, front, back }) => {
+    const server = net.createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
+      const from = dialerOf(near);
+      // The kernel has accepted it already, so the caller sees a reset, as it does when the node is dead.
+      if (refuses(faultsOn(linkOf(from, node)))) return void near.resetAndDestroy();
+      const far = net.connect({ ...back, allowHalfOpen: true, noDelay: true });
+      const requests = new Stream(from, node, "request", near, far);
+      const replies = new Stream(node, from, "reply", far, near);
+      requests.back = replies;
+      replies.back = requests;
+    });
+    return new Promise<number>((resolve, reject) => {
+      server.once("error", reject);
+      server.listen({ ...front, exclusive: true }, () => resolve((server.address() as net.AddressInfo).port));
+    });
+  }),
 );
 parentPort?.on("message", (order: Order) => parentPort?.postMessage(obey(order)));
-parentPort?.postMessage(0);
+parentPort?.postMessage(ports);

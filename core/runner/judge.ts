@@ -25,7 +25,7 @@ export function judge(
 /** What was asked for and not injected, each with its remedy. */
 function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly string[] {
   const vain = asked.filter(({ bites }) => bites === 0);
-  const unstarted = vain.filter(({ starts }) => starts === 0);
+  const unstarted = vain.filter(({ starts, failed }) => starts === 0 && failed === undefined);
   const say = (faults: readonly FaultSummary[], what: string): string[] =>
     faults.length === 0 ? [] : [`${faults.map(({ fault }) => fault).join(", ")} ${what}`];
   return [
@@ -36,6 +36,10 @@ function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly
     ...say(
       unstarted.filter(({ idle }) => idle !== undefined),
       "waited for an event that never came (add a fault or choose a workload that causes it, or raise --duration)",
+    ),
+    ...say(
+      vain.filter(({ starts, failed }) => starts === 0 && failed !== undefined),
+      "could not be injected (its command failed)",
     ),
     ...say(
       vain.filter(({ starts }) => starts > 0),

@@ -11,7 +11,7 @@ import { assertionPoints, assertionVerdicts } from "../assertions/verdict.ts";
 import { Budget, type Checker, type Verdict } from "../checker.ts";
 import { checkAll } from "../compose.ts";
 import type { Coverage } from "../coverage.ts";
-import type { Fault, Injector } from "../fault.ts";
+import { type Fault, type Injector, NotInjectedError } from "../fault.ts";
 import { any } from "../generator/combinators.ts";
 import type { OpGenerator } from "../generator/generator.ts";
 import { script } from "../generator/script.ts";
@@ -89,6 +89,7 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
   const watching = { messages, ...(remains === undefined ? {} : { remains }) };
   const stage = await test.place.boot(plan, watching, needs);
   let failed = true;
+  let finished: Run;
   try {
     const events: Op[] = [];
     const recorded = new Recording(test, stage, (event) => {
@@ -134,10 +135,18 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
     };
     failed = result.validity === "invalid";
     const { trace, coverage = [] } = observed;
-    return { history, result, trace, messages: observed.messages, ...(coverage.length > 0 && { coverage }) };
+    finished = {
+      history,
+      result,
+      trace,
+      messages: observed.messages,
+      ...(coverage.length > 0 && { coverage }),
+    };
   } finally {
     await stage.close(failed);
   }
+  const remarks = stage.remarks?.();
+  return remarks === undefined ? finished : { ...finished, result: { ...finished.result, remarks } };
 }
 
 /** A run that had to be given up: the system never came to the end of the plan. */
@@ -165,6 +174,7 @@ class Recording<Api> {
   readonly #healer: Healer;
   readonly #injectors = new Map<string, Injector>();
   readonly #starts = new Map<string, number>();
+  readonly #failures = new Map<string, number>();
   /** A guarantee was violated while the load went on, and the plan asked to stop then. */
   #condemned = false;
   readonly phases: { [phase: string]: Nanos } = {};
@@ -194,7 +204,7 @@ class Recording<Api> {
       },
       nemesis: (call) => this.#perform(call),
       record: (happened) => {
-        const event = announced(happened, test.faults);
+        const event = announced(stage.redact?.(happened) ?? happened, test.faults);
         record(event);
         calls.record(event);
         const { final } = this.phases;
@@ -296,8 +306,10 @@ class Recording<Api> {
     return this.#test.faults.map(({ name, colour }) => {
       const injector = this.#injectors.get(name) as Injector;
       const idle = injector.idle();
-      const starts = (this.#starts.get(name) as number) - idle;
-      return { fault: name, colour, starts, bites: injector.bites(), ...(idle > 0 && { idle }) };
+      const failed = this.#failures.get(name) ?? 0;
+      const starts = (this.#starts.get(name) as number) - idle - failed;
+      const summary = { fault: name, colour, starts, bites: injector.bites() };
+      return { ...summary, ...(idle > 0 && { idle }), ...(failed > 0 && { failed }) };
     });
   }
 
@@ -327,7 +339,13 @@ class Recording<Api> {
     const injector = this.#injectors.get(name || verb);
     if (injector === undefined) throw new Error(`no fault answers to ${call.f}`);
     if (verb === "start") this.#starts.set(name, (this.#starts.get(name) ?? 0) + 1);
-    return injector.invoke(call.f, call.value);
+    try {
+      return await injector.invoke(call.f, call.value);
+    } catch (error) {
+      if (verb === "start" && error instanceof NotInjectedError)
+        this.#failures.set(name, (this.#failures.get(name) ?? 0) + 1);
+      throw error;
+    }
   }
 }
 

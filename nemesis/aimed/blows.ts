@@ -1,5 +1,6 @@
 /** What an aimed fault does when its moment has come. */
 import type { Cluster } from "../../core/cluster.ts";
+import { NotInjectedError } from "../../core/fault.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import type { Runtime } from "../../core/runtime/runtime.ts";
@@ -94,7 +95,9 @@ export class Strikes {
     const outcomes = await Promise.allSettled(this.#struck);
     const counts = outcomes.map((outcome) => (outcome.status === "fulfilled" ? outcome.value : 0));
     this.#struck.splice(0, outcomes.length, ...counts.map((count) => Promise.resolve(count)));
-    for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
+    for (const outcome of outcomes)
+      if (outcome.status === "rejected" && !(outcome.reason instanceof NotInjectedError))
+        throw outcome.reason;
     return counts.reduce((sum, count) => sum + count, 0);
   }
 }

@@ -164,17 +164,21 @@ export const reset: Fault = spanFault({
   }),
   async begin(cluster, value, random, runtime) {
     const ends = value.target === undefined ? undefined : await resolveEnds(cluster, value, random, "either");
+    const { onlyClients = false } = linksOf(cluster);
     const next = (): readonly [NodeId, NodeId] | undefined => {
-      if (ends !== undefined) return random.shuffle(ends.pairs)[0];
+      if (ends !== undefined)
+        return random.shuffle(ends.pairs).find(([from]) => !onlyClients || from === CLIENTS);
       const [a, b] = random.shuffle(cluster.nodes) as [NodeId, NodeId?];
+      if (onlyClients) return [CLIENTS, a];
       return value.clients === true && random.chance(0.5) ? [CLIENTS, a] : b === undefined ? b : [a, b];
     };
     let resets = 0;
     const end = goOn(async (over) => {
       while (!over()) {
         const pair = next();
-        if (pair !== undefined) await resetBetween(cluster, pair);
-        resets++;
+        const broken = pair === undefined ? 0 : await resetBetween(cluster, pair);
+        // Nodes always have connections to each other, but a client may have none.
+        resets += onlyClients ? broken : 1;
         await sleep(runtime, Number(value.everyMs) * MILLISECOND);
       }
     });

@@ -2,6 +2,7 @@
 import type { Ability, LinkFault } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
+import { CLIENTS } from "../../core/regions.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { spanFault, total } from "../spans.ts";
@@ -49,7 +50,9 @@ function packetFault(
     async begin(cluster, value, random) {
       const victims = await resolveTarget(String(value.target), cluster, random);
       const oneWay = value.oneWay === true;
-      const handle = await linksOf(cluster).spoil(around(cluster.nodes, victims, oneWay), fault(value));
+      const links = linksOf(cluster);
+      const pairs = around(links.onlyClients ? [...victims, CLIENTS] : cluster.nodes, victims, oneWay);
+      const handle = await links.spoil(pairs, fault(value));
       return {
         evidence: { ...value, nodes: victims },
         async heal() {

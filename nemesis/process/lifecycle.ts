@@ -1,6 +1,6 @@
 /** Faults of processes: killed, stopped, frozen, restarted, and machines that lose their power. */
 import type { Cluster, Processes } from "../../core/cluster.ts";
-import type { Fault, FaultOptions } from "../../core/fault.ts";
+import { type Fault, type FaultOptions, NotInjectedError } from "../../core/fault.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../../core/runtime/runtime.ts";
@@ -36,7 +36,13 @@ async function outage(
   const ability = processes(cluster);
   const hit = victims.filter((node) => node in done || ability.state(node) === "running");
   const effects = { ...done };
-  for (const node of hit) if (!(node in done)) effects[node] = await down(ability, node);
+  try {
+    for (const node of hit) if (!(node in done)) effects[node] = await down(ability, node);
+  } catch (error) {
+    // A start that fails has no heal.
+    if (error instanceof NotInjectedError) for (const node of Object.keys(effects)) await up(ability, node);
+    throw error;
+  }
   return {
     evidence: { nodes: hit, effects },
     bites: () => hit.length,

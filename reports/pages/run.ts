@@ -3,7 +3,7 @@
 import { attempt } from "../../core/attempt.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import { standInNotes } from "../../core/result.ts";
+import { remarksOf } from "../../core/result.ts";
 import { type ChartInput, charts, drawn } from "../charts/charts.ts";
 import { spacetimeSection } from "../charts/spacetime.ts";
 import type { Explainer } from "../explain/explainer.ts";
@@ -59,7 +59,7 @@ export async function renderReport(run: FinishedRun, options: ReportOptions): Pr
   const plan = source === undefined ? attempt("the plan", () => planSection(run, options), omit) : undefined;
   const parts = [
     details?.firstScreen ?? verdictScreen(run, options),
-    standInNotes(run.result).map((note) => html`<p class="muted">${shortened(note, 400)}</p>`),
+    remarksOf(run.result).map((note) => html`<p class="muted">${shortened(note, 400)}</p>`),
     [...omissions].map((sentence) => html`<p role="alert">${shortened(sentence, 600)}</p>`),
     details?.sections ?? section("checkers", "Checkers", verdictTable(run), { isOpen: true }),
     plan,

@@ -5,7 +5,7 @@ import { stdout } from "node:process";
 import pc from "picocolors";
 import { commonestError } from "../../checkers/progress/stats.ts";
 import type { Verdict } from "../../core/checker.ts";
-import { standInNotes } from "../../core/result.ts";
+import { remarksOf } from "../../core/result.ts";
 import { counted } from "../../reports/html/format.ts";
 import { isDeterministic } from "../registry.ts";
 import { storedHeadline } from "../run/run-report.ts";
@@ -56,7 +56,7 @@ export function printResult(run: RunSummary, headline = headlineOf(run)): void {
     ...stack.map((frame) => `    at ${printable(frame)}`),
     ...(isVerbose() ? verdictLines(run, headline) : failedLine(result.verdicts)),
     ...(common ? [`commonest error, ${counted(common.count, "time")}: ${printable(common.error)}`] : []),
-    ...standInNotes(result).map((note) => pc.dim(printable(note))),
+    ...remarksOf(result).map((note) => pc.dim(printable(note))),
     ...(result.nondeterminism?.split("\n") ?? []).map((line) => pc.yellow(printable(line))),
     `faults: ${faults.map(({ fault, starts }) => `${fault} x${starts}`).join(", ") || "none"}`,
     `seed ${plan.seed}: ${counted(operations, "operation")} in ${virtualSeconds} ${unit}${early}${succeeded === undefined ? "" : `; ${succeeded} succeeded`}`,

@@ -26,12 +26,15 @@ const SERVICE_FAULTS: readonly string[] = ["kill", "pause", "partition", "lost-r
  * `input`, and for a system that is not native what it leaves open: the system's defaults, else the first backend that runs it, a
  * workload that it has a client for, and those of the usual faults that can be injected there. Throws UsageError.
  */
-export function withDefaults(input: PlanInput, registry: Registry): PlanInput {
-  const system = systemOf(input, registry);
+export function withDefaults(stated: PlanInput, registry: Registry): PlanInput {
+  const system = systemOf(stated, registry);
+  const place =
+    stated.place ?? system.defaults?.place ?? (isNative(system) ? undefined : defaultPlace(system, registry));
+  const input = registry.backends.find(({ name }) => name === place)?.complete?.(stated, system) ?? stated;
   if (isNative(system)) return withServices(input, system);
   const given: PlanInput = {
     ...(system.services && SERVICE_DEFAULTS),
-    place: defaultPlace(system, registry),
+    place,
     workload: workloadsFor(system, registry).find(({ name }) => name !== "none")?.name,
     ...merged(system.defaults ?? {}, input),
     system: system.name,

@@ -38,6 +38,7 @@ const ResultOutline = z.object({
   reached: z.record(text, count),
   counts: z.object({ operations: count }),
   phases: z.record(text, count),
+  remarks: z.array(text).optional(),
 });
 
 const probes = { occurred: count, aborted: count, blocked: count, isolated: count };

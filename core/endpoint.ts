@@ -1,0 +1,31 @@
+/** A node of a cluster that somebody else runs, as its clients see it (docs/attached.md). */
+
+export interface Endpoint {
+  /** What to connect to: the host and port of the URL, or those of a proxy if the run has link faults. */
+  readonly address: string;
+  readonly port: number;
+  /** A connection string for a driver: the URL with the login, `address` and `port`. */
+  readonly url: string;
+  /** The host and port as they were given, for a `Host` header. */
+  readonly authority: string;
+  /** Of the URL, without a slash at its end: a base path, or a database. */
+  readonly path: string;
+  readonly user: string | undefined;
+  readonly password: string | undefined;
+  /** For every HTTP request. */
+  readonly headers: { readonly [name: string]: string };
+  /** Undefined if connections are plain. */
+  readonly tls: EndpointTls | undefined;
+  /** Unique to the run, such as `faultline_3fa85f64d1c2`. The names of all that clients create begin with it. */
+  readonly namespace: string;
+}
+
+/** Options for Node's `tls.connect`. They check the certificate against the URL's host, also behind a proxy. */
+export interface EndpointTls {
+  readonly ca?: string;
+  readonly cert?: string;
+  readonly key?: string;
+  readonly servername?: string;
+  readonly rejectUnauthorized: boolean;
+  checkServerIdentity(name: string, certificate: object): Error | undefined;
+}
