@@ -40,7 +40,7 @@ function bundlePackage(): void {
       "src/arbitrary.ts",
       "checkers/index.ts",
       "src/cli/*main.ts",
-      "src/cli/*-worker.ts",
+      "src/**/*-worker.ts",
     ],
     external: libraries.filter((name) => !INLINED.includes(name)),
     splitting: true,

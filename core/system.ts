@@ -49,6 +49,10 @@ export interface ServiceContext<Options = unknown, Name extends string = string>
 export interface Bug {
   readonly name: string;
   readonly summary: string;
+  /** The workload that exposes it. With this or `plan`, `hunt BUG` and `zoo` aim at it; without, they hunt it blind. */
+  readonly workload?: string;
+  /** What else a plan needs for it to show: faults, nodes, options. */
+  readonly plan?: PlanInput;
 }
 
 export interface SystemBase<Options = unknown> {

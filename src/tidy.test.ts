@@ -113,7 +113,9 @@ const real = [
 const application = [
   "src/cli/",
   "src/campaign/executor/",
-  "src/campaign/hunt/from-code.ts",
+  ...["engine", "lifecycle", "hunt/campaign", "suite/campaign", "zoo/trial"].map(
+    (file) => `src/campaign/${file}.ts`,
+  ),
   "src/etcd/",
   "src/project/",
   "src/run/stored-run.ts",
@@ -194,7 +196,7 @@ describe("the tree", () => {
       "src/arbitrary.ts",
       "src/cli/main.ts",
       "src/cli/kv-main.ts",
-      "src/cli/trial-worker.ts",
+      "src/campaign/trial-worker.ts",
       "cluster/processes/proxies.ts",
       "cluster/processes/reaper.ts",
       "cluster/fuse/server.ts",

@@ -1,8 +1,15 @@
-/** Every kind of trial that threads and workers can run. */
+/** The kinds of trial that may come from a queue. */
 
 import type { TrialKind } from "./executor/executor.ts";
 import { huntTrial } from "./hunt/trial.ts";
 import { realSuiteTrial, suiteTrial } from "./suite/trial-kind.ts";
 import { sweepTrial } from "./sweep/trial.ts";
+import { tuneTrial } from "./tune/trial.ts";
 
-export const trialKinds: readonly TrialKind[] = [sweepTrial, suiteTrial, realSuiteTrial, huntTrial];
+export const trialKinds: readonly TrialKind[] = [
+  sweepTrial,
+  suiteTrial,
+  realSuiteTrial,
+  huntTrial,
+  tuneTrial,
+];

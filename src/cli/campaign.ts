@@ -1,166 +1,163 @@
-/** What hunt, sweep and suite share: the flags that spread them over machines, and the directory that they resume from. */
+/** What the commands of campaigns share: their flags as a session, and its events as text. */
 
-import { basename } from "node:path";
-import { stderr, stdout } from "node:process";
+import { env, stderr, stdout } from "node:process";
 import type { Command } from "commander";
-import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { cellsOf, parseSuite, type Suite } from "../campaign/suite/suite.ts";
-import { difference, fingerprintOf, projectDifference } from "../project/fingerprint.ts";
-import { Gate } from "../run/gate/gate.ts";
+import { counted } from "../../reports/html/format.ts";
+import { QUEUE_TIMEOUT } from "../campaign/executor/open.ts";
+import { parseAddress, type QueueAddress } from "../campaign/executor/queue/connection.ts";
+import type { Progress } from "../campaign/progress.ts";
+import type { CampaignEvent, Session } from "../campaign/session.ts";
 import { quote } from "../run/repeat-line.ts";
 import { parseShard, shardName } from "../settings/shard.ts";
-import { type Campaign, CampaignDirectory } from "../store/campaign-directory.ts";
+import { seconds } from "../settings/spellings.ts";
+import { CampaignDirectory } from "../store/campaign-directory.ts";
 import { linkedFolder } from "../store/run-files.ts";
-import { SuiteDirectory } from "../store/suite-directory.ts";
-import { QUEUE_TIMEOUT, type QueueFlags, queueAddress, requireQueue } from "./executor.ts";
 import { gate } from "./gate.ts";
-import { project } from "./project.ts";
+import { warnIfGiven } from "./idle-flags.ts";
+import { abortOnSignal } from "./interrupt.ts";
+import { givenOptions, jobsOf } from "./plan-options.ts";
+import { project, sources } from "./project.ts";
+import { budgetOf, printShrunk, type ShrinkFlags, shrinkingLine } from "./shrink.ts";
+import { Status } from "./status.ts";
 import { warn } from "./terminal.ts";
 
-export interface CampaignFlags extends QueueFlags {
+export interface CampaignFlags extends ShrinkFlags {
+  readonly queue?: string;
+  readonly queueTimeout?: string;
   readonly shard?: string;
   readonly resume?: string;
   readonly jobs?: string;
-  readonly store: string;
 }
 
 /** Flags that say how a campaign is run, not what: they may change when it is resumed. */
-const OF_EXECUTION = [
-  "resume",
-  "allow",
-  "queue",
-  "queueTimeout",
-  "jobs",
-  "system",
-  "shrinkBudget",
-  "store",
-  "json",
-  "verbose",
-];
+const OF_EXECUTION =
+  "allow config jobs json page queue queueTimeout resume shrinkBudget store system verbose";
 
-export function addCampaignOptions(command: Command, resume: string): Command {
+const password = env.FAULTLINE_QUEUE_PASSWORD;
+// Systems under test inherit the environment, and their logs are kept.
+delete env.FAULTLINE_QUEUE_PASSWORD;
+
+/** Throws UsageError. */
+export function queueAddress(url: string): QueueAddress {
+  return parseAddress(url, password);
+}
+
+export function addQueueOptions(command: Command): Command {
   return command
     .option("--queue <url>", "run the trials on workers (faultline worker), through redis://host:port")
     .option(
       "--queue-timeout <time>",
-      `fail after this long without the queue or a matching worker (default: ${QUEUE_TIMEOUT})`,
-    )
+      `fail after this long without the queue or a matching worker (default: ${QUEUE_TIMEOUT}s)`,
+    );
+}
+
+export function addShardOptions(
+  command: Command,
+  resume = "resume one that had --queue or --shard",
+): Command {
+  return command
     .option("--shard <part>", "run one shard of the trials, such as 2/8; faultline merge joins the shards")
     .option("--resume <directory>", resume);
 }
 
-/** The directory of a new campaign; none if it has neither queue nor shard. Throws UsageError. */
-export async function beginCampaign(
-  command: Campaign["command"],
-  settings: Campaign["settings"],
-  flags: CampaignFlags,
-): Promise<CampaignDirectory | undefined> {
-  const shard = flags.shard === undefined ? undefined : parseShard(flags.shard);
-  await requireQueue(flags);
-  if (shard === undefined && flags.queue === undefined) return undefined;
-  const started = new Date().toISOString();
-  const campaign = {
-    version: 1,
-    command,
-    started,
-    shard,
-    fingerprint: fingerprintOf(project()),
-    settings,
-  } as const;
-  const directory = CampaignDirectory.create(flags.store, campaign);
-  announceResume(resumeLine(command, directory.path, flags));
-  return directory;
+/** The seconds of `--budget`. Throws UsageError. */
+export function timeBudget({ budget }: { readonly budget?: string }): { readonly budget?: number } {
+  if (budget === undefined) return {};
+  const time = seconds("--budget", budget);
+  if (time <= 0) throw new UsageError(`--budget: ${budget} must be more than 0, such as 10m`);
+  return { budget: time };
 }
 
-/** The directory that `--resume` names. `mayChange` are further flags that the command takes then. Throws UsageError. */
-export async function resumeCampaign(
+/**
+ * The flags of a command with `--resume`, whose store is that of the directory. `mayChange` are further flags that the
+ * command takes then. Throws UsageError.
+ */
+export function resumedFlags(
   command: Command,
   path: string,
   mayChange: readonly string[] = [],
-): Promise<CampaignDirectory> {
-  const given = command.options.filter(
-    (option) => command.getOptionValueSource(option.attributeName()) === "cli",
-  );
-  const fixed = given.find((option) => ![...OF_EXECUTION, ...mayChange].includes(option.attributeName()));
+): CampaignFlags {
+  const given = givenOptions(command);
+  const free = [...OF_EXECUTION.split(" "), ...mayChange];
+  const fixed = given.find((option) => !free.includes(option.attributeName()));
   if (fixed !== undefined)
     throw new UsageError(
       `${fixed.long}: a ${command.name()} that is resumed keeps its settings; leave it out`,
     );
-  const directory = CampaignDirectory.open(path);
-  const { command: its, shard, fingerprint } = directory.campaign;
-  if (its !== command.name())
-    throw new UsageError(`${path} belongs to a ${its}; run npx faultline ${its} --resume ${quote(path)}`);
-  const sides = [
-    [`the ${its}`, fingerprint],
-    ["this command", fingerprintOf(project())],
-  ] as const;
-  // A merge takes the shard's word for the project that its results are about.
-  const refusal = shard === undefined ? undefined : projectDifference(...sides);
-  if (refusal !== undefined) throw new UsageError(`${path} was started with ${refusal}`);
-  const other = difference(...sides);
-  if (other !== undefined) warn(`${path} was started with ${other}`);
-  if (!given.some(({ long }) => long === "--store")) {
-    const link = linkedFolder(directory.store);
-    if (link !== undefined)
-      throw new UsageError(
-        `${link} is a link, which could lead out of the store of ${path}; if you trust it, add --store ${quote(directory.store)}`,
-      );
-    command.setOptionValue("store", directory.store);
-  }
-  await requireQueue(command.opts());
-  return directory;
-}
-
-export function resumeLine(command: string, path: string, { queue }: QueueFlags): string {
-  return `npx faultline ${command} --resume ${quote(path)}${flagsToRead(path)}${queue === undefined ? "" : ` --queue ${quote(queueAddress(queue).shown)}`}`;
-}
-
-/** What a command needs in order to take up the campaign or suite in `path`: the system's file, and allowances. */
-function flagsToRead(path: string): string {
-  const [file] = Object.values(project().systemFiles ?? {});
-  const campaign = CampaignDirectory.isAt(path) ? CampaignDirectory.open(path).campaign : undefined;
-  const plans =
-    campaign === undefined || campaign.command === "suite"
-      ? plansOf(
-          campaign === undefined ? SuiteDirectory.open(path).suite : parseSuite(campaign.settings, path),
-        )
-      : [campaign.settings.input as PlanInput];
-  const flags = [
-    ...(file === undefined ? [] : [`--system ${quote(file)}`]),
-    ...new Gate(project()).flagsFor(plans),
-  ];
-  return flags.map((flag) => ` ${flag}`).join("");
-}
-
-/** A suite that was begun before, fit to be run. Throws UsageError. */
-export function openSuite(path: string): SuiteDirectory {
-  const directory = SuiteDirectory.open(path);
-  gate().require(plansOf(directory.suite), path);
-  return directory;
-}
-
-/** As they are written: to complete a plan is to give it to its system's code. */
-function plansOf(suite: Suite): readonly PlanInput[] {
-  return cellsOf(suite, () => {}).map(({ plan }) => plan);
-}
-
-/** At the start: a process that is killed has no last word. */
-export function announceResume(line: string): void {
-  stderr.write(`if interrupted, resume with ${line}\n`);
-}
-
-/** For `ExecutorOptions`. */
-export function lineageOf(path: string, started: string): string {
-  return `${basename(path)} ${started}`;
-}
-
-/** Marks the campaign as finished, and says that a shard's verdict is not the campaign's. */
-export function finishCampaign(directory: CampaignDirectory | undefined): void {
-  directory?.finish();
-  const shard = directory?.campaign.shard;
-  if (directory !== undefined && shard !== undefined)
-    stdout.write(
-      `shard ${shardName(shard)} is in ${directory.path}; npx faultline merge${flagsToRead(directory.path)} gives the verdict of all\n`,
+  if (!CampaignDirectory.isAt(path) || given.some(({ long }) => long === "--store")) return command.opts();
+  const { store } = CampaignDirectory.open(path);
+  const link = linkedFolder(store);
+  if (link !== undefined)
+    throw new UsageError(
+      `${link} is a link, which could lead out of the store of ${path}; if you trust it, add --store ${quote(store)}`,
     );
+  return { ...command.opts<CampaignFlags>(), store };
+}
+
+/** The session that the flags ask for. `show` prints the events that are not common to all campaigns. Throws UsageError. */
+export function sessionOf<Own extends { readonly kind: string } = never>(
+  flags: CampaignFlags,
+  show?: (event: Own) => void,
+): Session<Own> {
+  const { store, queue, jobs, shard, shrinkBudget } = flags;
+  const timeout = seconds("--queue-timeout", flags.queueTimeout);
+  if (queue === undefined) warnIfGiven({ "--queue-timeout": timeout }, "there is no --queue");
+  else if (timeout !== undefined && timeout < 3)
+    throw new UsageError(`--queue-timeout: ${flags.queueTimeout} is too short; at least 3s`);
+  else warnIfGiven({ "--jobs": jobs }, "with --queue, each worker has its own");
+  const interruption = new AbortController();
+  return {
+    project: project(),
+    sources: sources(),
+    gate: gate(),
+    store,
+    jobs: jobs === undefined ? undefined : jobsOf(flags),
+    queue: queue === undefined ? undefined : { address: queueAddress(queue), timeout },
+    shard: shard === undefined ? undefined : parseShard(shard),
+    shrinkBudget: shrinkBudget === undefined ? undefined : budgetOf(flags),
+    signal: interruption.signal,
+    notify: listener(flags, interruption, show as (event: unknown) => void),
+  };
+}
+
+function listener(
+  { queue, shard, resume }: CampaignFlags,
+  interruption: AbortController,
+  show?: (event: unknown) => void,
+): (event: unknown) => void {
+  const status = new Status();
+  let deaf = (): void => {};
+  return (reported) => {
+    const event = reported as CampaignEvent;
+    if (event.kind !== "progress" && event.kind !== "shrinking") status.clear();
+    if (event.kind === "progress") status.update(() => progressLine(event));
+    else if (event.kind === "shrinking")
+      status.update(() => shrinkingLine(event.best, event.cpuSeconds, event.budget));
+    else if (event.kind === "warning") warn(event.message);
+    else if (event.kind === "started") {
+      deaf = abortOnSignal(interruption);
+      // At the start: a process that is killed has no last word.
+      if (event.resume !== undefined && resume === undefined && (queue ?? shard) !== undefined)
+        stderr.write(`if interrupted, resume with ${event.resume}\n`);
+    } else if (event.kind === "stopped") deaf();
+    else if (event.kind === "shrunk") {
+      if (event.finding !== undefined) stdout.write(`\nfinding ${event.finding}: `);
+      printShrunk(event.run);
+    } else if (event.kind === "shard-finished")
+      stdout.write(
+        `shard ${shardName(event.shard)} is in ${event.path}; ${event.merge} gives the verdict of all\n`,
+      );
+    else show?.(event);
+  };
+}
+
+function progressLine({ done, planned, invalid, broken, seconds: elapsed, secondsLeft }: Progress): string {
+  return [
+    planned === undefined ? counted(done, "trial") : `${done} of ${planned} trials`,
+    `${invalid} invalid`,
+    ...(broken > 0 ? [`${broken} broken`] : []),
+    `${Math.round(elapsed)} s`,
+    ...(secondsLeft === undefined ? [] : [`about ${Math.round(secondsLeft)} s left`]),
+  ].join("  ");
 }

@@ -14,8 +14,7 @@ import type { Case, ModelCase } from "./check-case.ts";
 import { withHelp } from "./check-jobs.ts";
 import { type CheckerSource, checkersOf } from "./check-source.ts";
 import type { CheckFlags } from "./history-flags.ts";
-import { number } from "./plan-options.ts";
-import { jobsOf } from "./sweep.ts";
+import { jobsOf, number } from "./plan-options.ts";
 
 export interface Checked {
   readonly validity: Validity;

@@ -311,7 +311,7 @@ describe("a failure", () => {
     const broken = (...flags: string[]) => faultline(["zoo", "txn-sees-own-puts", ...flags]);
     expect(broken("--json", join(home, "no", "such"))).toMatchObject({
       code: 254,
-      err: expect.stringMatching(/--json: .* cannot be written: ENOENT/),
+      err: expect.stringMatching(/--json: .* cannot be written \(ENOENT\)/),
       out: "",
     });
     expect(broken("--require", "101")).toMatchObject({

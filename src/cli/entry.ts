@@ -4,10 +4,12 @@
  */
 
 import { stderr, stdout } from "node:process";
+import { Writable } from "node:stream";
 import { inspect } from "node:util";
 import { type Command, CommanderError } from "commander";
 import pc from "picocolors";
 import { UsageError } from "../../core/usage-error.ts";
+import { Interrupted } from "../campaign/progress.ts";
 import { reportOmissionsTo } from "../run/best-effort.ts";
 import { fileProblem } from "./file-errors.ts";
 import { heedRepeats } from "./repeated-flags.ts";
@@ -52,6 +54,14 @@ export async function runProgram(root: Command): Promise<void> {
   process.exitCode = await exitCode(root);
 }
 
+/** Ends the process once its output is written, whatever timer, socket or thread a system's code has left behind. */
+export async function exitNow(): Promise<never> {
+  // `--json` has replaced the stream's own `write`.
+  for (const stream of [stdout, stderr].filter(({ writableLength }) => writableLength > 0))
+    await new Promise((flushed) => Writable.prototype.write.call(stream, "", "utf8", flushed));
+  process.exit();
+}
+
 async function exitCode(root: Command): Promise<number> {
   try {
     await root.parseAsync();
@@ -66,6 +76,10 @@ async function exitCode(root: Command): Promise<number> {
 }
 
 function failed(error: unknown): number {
+  if (error instanceof Interrupted) {
+    stderr.write(`${error.message}\n`);
+    return Number(error.cause);
+  }
   const message = error instanceof UsageError ? error.message : fileProblem(error);
   if (message === undefined) return broken(error);
   const short = message.length > 2 * KEPT ? `${message.slice(0, KEPT)} … ${message.slice(-KEPT)}` : message;

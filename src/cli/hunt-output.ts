@@ -1,7 +1,6 @@
 /** A blind hunt on a terminal. */
 import pc from "picocolors";
 import { counted } from "../../reports/html/format.ts";
-import type { Hunter } from "../campaign/hunt/hunter.ts";
 import type { BrokenTrials, Finding } from "../campaign/hunt/ledger.ts";
 import { UNDECLARED } from "../campaign/hunt/space.ts";
 import type { Covered, HuntCoverage, HuntSummary } from "../campaign/hunt/summary.ts";
@@ -14,18 +13,6 @@ import { printable } from "./terminal.ts";
 /** Names in one list, and characters of one explanation; the report and `--json` have all. */
 const NAMED = 24;
 const EXPLAINED = 400;
-
-export function progressLine({ ledger, coverage }: Hunter, elapsed: number, budget: number): string {
-  const of = Number.isFinite(budget) ? ` of ${Math.round(budget)}` : "";
-  return [
-    `${Math.round(elapsed)}${of} s`,
-    counted(ledger.total, "trial"),
-    counted(ledger.operations, "operation"),
-    counted(coverage.features, "feature"),
-    counted(ledger.findings.length, "finding"),
-    ...(ledger.trials.broken > 0 ? [`${ledger.trials.broken} broken`] : []),
-  ].join("  ");
-}
 
 /** Everything but the verdict. */
 export function summaryText(summary: HuntSummary, cpuSeconds: number, project: Project): string {

@@ -1,42 +1,51 @@
-/** `faultline hunt`: any violation in any system, or a planted bug where its table says that it can show. */
+/** `faultline hunt`: any violation in any system, or a planted bug where it is known to show. */
 
 import { stdout } from "node:process";
-import { Command, Option } from "commander";
+import { Command } from "commander";
 import pc from "picocolors";
 import { UsageError } from "../../core/usage-error.ts";
-import { plantedBugs } from "../../systems/raftkv/bugs/catalogue.ts";
-import { huntingPlan } from "../campaign/zoo/hunt.ts";
-import { builtins, lookUp, systemOf } from "../registry.ts";
-import { RunDirectory } from "../store/run-directory.ts";
-import { addCampaignOptions, resumeCampaign } from "./campaign.ts";
-import { type BlindFlags, huntBlind, resumeHunt } from "./hunt-blind.ts";
-import { addJsonOption, addVerboseOption, printJson } from "./output.ts";
-import { addPlanOptions, natural, storeOption } from "./plan-options.ts";
-import { openProject } from "./project.ts";
+import { counted } from "../../reports/html/format.ts";
+import { AIMED_SEEDS, aimedAt } from "../campaign/hunt/aimed.ts";
+import { hunts } from "../campaign/hunt/campaign.ts";
+import type { HuntEvent } from "../campaign/hunt/conclusion.ts";
+import { type HuntSummary, huntExitCode } from "../campaign/hunt/summary.ts";
+import { resume, start } from "../campaign/lifecycle.ts";
+import { isAimed, type Planted, plantedIn, systemWith } from "../campaign/zoo/quarry.ts";
+import {
+  addQueueOptions,
+  addShardOptions,
+  type CampaignFlags,
+  resumedFlags,
+  sessionOf,
+  timeBudget,
+} from "./campaign.ts";
+import { summaryText, verdictLine } from "./hunt-output.ts";
+import { addJsonOption, addVerboseOption, draftJson, printJson } from "./output.ts";
+import {
+  addPlanOptions,
+  givenOptions,
+  natural,
+  type PlanFlags,
+  planInput,
+  storeOption,
+} from "./plan-options.ts";
+import { project } from "./project.ts";
 import { shrinkOption } from "./shrink.ts";
-import { jobsOf, sweepAndConclude } from "./sweep.ts";
+import { runSweep } from "./sweep.ts";
+import { printable } from "./terminal.ts";
 
-interface HuntFlags extends BlindFlags {
+interface HuntFlags extends PlanFlags, CampaignFlags {
+  readonly trials?: string;
+  readonly keepGoing?: boolean;
+  readonly corpus: boolean;
   readonly all?: boolean;
   readonly seeds?: string;
   readonly first?: string;
 }
 
 /** The flags of a hunt that is aimed at a planted bug. Any other makes it blind. */
-const AIMED = [
-  "allow",
-  "bug",
-  "all",
-  "seeds",
-  "first",
-  "jobs",
-  "queue",
-  "queueTimeout",
-  "shard",
-  "shrinkBudget",
-  "store",
-  "verbose",
-];
+const AIMED =
+  "all allow bug first jobs json queue queueTimeout seed seeds shard shrinkBudget store system verbose";
 /** Flags of plans that a hunt has no use for, or uses otherwise. */
 const REPLACED = ["budget", "swarm", "seed", "bug"];
 
@@ -65,49 +74,40 @@ export function huntCommand(): Command {
     .option("--trials <count>", "stop after this many trials")
     .option("--keep-going", "do not stop at the first finding")
     .option("--jobs <count>", "parallel trials (default: one per core; more on real clusters)")
-    .option("-s, --seed <number>", "random seed of the hunt")
+    .option("-s, --seed <number>", "random seed of the hunt; the first seed of an aimed one")
     .option("--no-corpus", "neither read nor write the corpus in the store");
-  addJsonOption(
-    addVerboseOption(command),
-    new Option("--json [file]", "write findings and coverage as JSON to the file, or to stdout"),
-  );
+  addJsonOption(addVerboseOption(command), { isGreedy: true });
   for (const option of addPlanOptions(new Command()).options)
     if (!REPLACED.includes(option.attributeName())) command.addOption(option);
-  return addCampaignOptions(command, "resume a hunt that had --queue or --shard")
+  return addShardOptions(addQueueOptions(command))
     .option("--bug <name>", "same as the argument")
     .option(
       "--blind",
-      "switch the bug on, but do not aim at it; implied by --budget and the other flags above",
+      "switch the bug on, but do not aim at it; implied by --budget, --trials and plan flags",
     )
     .option("--all", "aim at every planted bug in turn")
-    .option("--seeds <count>", "number of seeds of an aimed hunt (default: 1000)")
+    .option("--seeds <count>", `number of seeds of an aimed hunt (default: ${AIMED_SEEDS})`)
     .option("--first <seed>", "the first seed of an aimed hunt (default: 0)")
     .addOption(shrinkOption())
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
     .action(async (name: string | undefined, flags: HuntFlags) => {
-      if (flags.resume !== undefined) {
+      const path = flags.resume;
+      if (path !== undefined) {
         if (name !== undefined)
           throw new UsageError(`${name}: a hunt that is resumed keeps its bug; leave it out`);
-        await openProject(command);
-        return resumeHunt(await resumeCampaign(command, flags.resume, ["budget", "trials"]), flags);
+        const session = sessionOf(resumedFlags(command, path, ["budget", "trials"]), showHunt);
+        const limits = flags.budget === undefined && flags.trials === undefined ? {} : limitsOf(flags);
+        return printJson(finishHunt(await resume(hunts, path, session, limits)));
       }
       const ways = [name, flags.bug, flags.all].filter((way) => way !== undefined).length;
       if (ways > 1) throw new UsageError("hunt: name one planted bug (faultline list bugs), or give --all");
-      const given = command.options.filter(
-        (each) => command.getOptionValueSource(each.attributeName()) === "cli",
+      const named = [name ?? flags.bug ?? []].flat();
+      const blinding = givenOptions(command).find(
+        (option) => !AIMED.split(" ").includes(option.attributeName()),
       );
-      // Only a blind hunt writes a file.
-      const aimed = flags.json === true ? [...AIMED, "json"] : AIMED;
-      const blinding = given.find((option) => !aimed.includes(option.attributeName()));
-      const bug = name ?? flags.bug;
-      if (ways === 1 && blinding === undefined) {
-        if (flags.all && flags.shard !== undefined)
-          throw new UsageError("--shard: --all runs a separate hunt for each bug; name one bug instead");
-        // Workers and merges load the project that they are started in.
-        if (isSpread(flags)) await openProject(command);
-        return huntAimed(bug, flags);
-      }
+      if (ways === 1 && blinding === undefined)
+        return huntAimed(plantedIn(systemWith(named, flags.system, project()), named), flags);
       if (flags.all)
         throw new UsageError(
           `${blinding?.long}: --all aims at each planted bug; to hunt them all blind, use faultline zoo --blind`,
@@ -116,32 +116,79 @@ export function huntCommand(): Command {
         throw new UsageError(
           "--seeds and --first are for a hunt that is aimed at a bug; use --trials and --seed",
         );
-      await openProject(command);
-      await huntBlind({ ...command.opts<HuntFlags>(), ...(bug !== undefined && { bug }) });
+      printJson(await huntBlind({ ...flags, ...(named[0] !== undefined && { bug: named[0] }) }));
     });
 }
 
-const isSpread = ({ queue, shard }: HuntFlags): boolean => queue !== undefined || shard !== undefined;
+function limitsOf(flags: HuntFlags): {
+  readonly budget: number | undefined;
+  readonly trials: number | undefined;
+} {
+  return { budget: timeBudget(flags).budget, trials: natural("--trials", flags.trials, 1) };
+}
 
-/** At one bug, or at all. */
-async function huntAimed(name: string | undefined, flags: HuntFlags): Promise<void> {
-  const bugs = name === undefined ? plantedBugs : [lookUp("bug", name, plantedBugs)];
-  const first = natural("--first", flags.first ?? "0", 0);
-  const count = natural("--seeds", flags.seeds ?? "1000", 1);
-  RunDirectory.requireWritable(flags.store);
-  const seeds = { first, count, jobs: jobsOf(flags), stopsAt: ["invalid"] } as const;
-  const system = isSpread(flags) ? { system: systemOf({}, builtins).name } : {};
+async function huntBlind(flags: HuntFlags): Promise<HuntSummary | undefined> {
+  const { budget: _, keepGoing = false, corpus, ...planFlags } = flags;
+  const { seed, ...input } = planInput(planFlags);
+  const settings = { input, seed, ...limitsOf(flags), keepGoing, corpus };
+  return finishHunt(await start(hunts, settings, sessionOf(flags, showHunt)));
+}
+
+/** A bug that does not say what exposes it is hunted blind, with as many trials as it would have had seeds. */
+async function huntAimed(bugs: readonly Planted[], flags: HuntFlags): Promise<void> {
+  if (flags.all && flags.shard !== undefined)
+    throw new UsageError("--shard: --all runs a separate hunt for each bug; name one bug instead");
+  if (flags.seed !== undefined && flags.first !== undefined)
+    throw new UsageError("--seed and --first both give the first seed; leave one out");
+  const first = natural("--first", flags.first, 0) ?? natural("--seed", flags.seed, 0);
+  const seeds = natural("--seeds", flags.seeds, 1);
   const missed: string[] = [];
-  const sweeps: object[] = [];
+  const outcomes: object[] = [];
   for (const bug of bugs) {
-    if (flags.all) stdout.write(`\n${pc.bold(bug.name)}: ${bug.mutation}\n`);
-    const { seed: _, ...input } = huntingPlan(bug, first);
-    sweeps.push({ bug: bug.name, ...(await sweepAndConclude({ ...input, ...system }, seeds, flags)) });
+    if (flags.all) stdout.write(`\n${pc.bold(printable(bug.name))}: ${printable(bug.summary)}\n`);
+    const unaimed = {
+      ...flags,
+      system: bug.system,
+      bug: bug.name,
+      seed: first?.toString(),
+      trials: flags.seeds,
+    };
+    const outcome = isAimed(bug)
+      ? await runSweep(aimedAt(bug, { first, seeds }, project()), flags)
+      : await huntBlind(unaimed as HuntFlags);
+    outcomes.push({ bug: bug.name, ...outcome });
     if (process.exitCode !== FOUND) missed.push(bug.name);
   }
-  printJson(flags.all ? sweeps : sweeps[0]);
+  printJson(flags.all ? outcomes : outcomes[0]);
   if (!flags.all) return;
-  const rest = missed.length === 0 ? "" : `; not ${missed.join(", ")}`;
+  const rest = missed.length === 0 ? "" : `; not ${printable(missed.join(", "))}`;
   stdout.write(`\n${bugs.length - missed.length} of ${bugs.length} bugs found${rest}\n`);
   if (missed.length < bugs.length) process.exitCode = FOUND;
+}
+
+/** Prints the verdict and sets the exit code. */
+export function finishHunt(summary: HuntSummary | undefined): HuntSummary | undefined {
+  stdout.write(summary === undefined ? "this shard has no trials\n" : verdictLine(summary));
+  process.exitCode = summary === undefined ? 0 : huntExitCode(summary);
+  return summary;
+}
+
+export function showHunt(event: HuntEvent): void {
+  if (event.kind === "hunting") {
+    const { system, place, bug, workloads, faults, seed, recalled } = event;
+    stdout.write(
+      `hunting in ${system} (${place})${bug ? `, blind to its bug ${printable(bug)}` : ""}: ${counted(workloads.length, "workload")}, ` +
+        `${counted(faults.length, "fault")}, ${event.jobs === undefined ? "on a queue" : counted(event.jobs, "job")}, seed ${seed}${recalled > 0 ? `, ${counted(recalled, "plan")} in the corpus` : ""}\n`,
+    );
+  } else if (event.kind === "found") {
+    const { seconds, signatures, report = "" } = event;
+    stdout.write(
+      `found after ${Math.round(seconds)} s: ${pc.red(printable(signatures.join("; ")))}  ${report}\n`,
+    );
+  } else {
+    stdout.write(summaryText(event.summary, event.cpuSeconds, project()));
+    // Shrinking takes long, and may be interrupted.
+    draftJson(event.summary);
+    if (event.isInterrupted) printJson(finishHunt(event.summary));
+  }
 }

@@ -9,16 +9,25 @@ const CODES = { SIGINT: 130, SIGTERM: 143 } as const;
  * process without a word, as it does where nothing is left to say.
  */
 export function onInterrupt(message: () => string): () => void {
-  const signals = Object.keys(CODES) as (keyof typeof CODES)[];
-  const handlers = signals.map((signal) => {
-    const handler = (): void => {
-      stderr.write(`${message()}\n`);
-      process.exit(CODES[signal]);
-    };
-    process.on(signal, handler);
-    return () => process.removeListener(signal, handler);
+  return listen((code) => {
+    stderr.write(`${message()}\n`);
+    process.exit(code);
   });
+}
+
+/** The same for a campaign, which ends by itself: the first signal aborts `controller`, with its exit code as the reason. */
+export function abortOnSignal(controller: AbortController): () => void {
+  const deaf = listen((code) => {
+    deaf();
+    controller.abort(code);
+  });
+  return deaf;
+}
+
+function listen(heard: (code: number) => void): () => void {
+  const handler = (signal: keyof typeof CODES): void => heard(CODES[signal]);
+  for (const signal of Object.keys(CODES)) process.on(signal, handler);
   return () => {
-    for (const remove of handlers) remove();
+    for (const signal of Object.keys(CODES)) process.off(signal, handler);
   };
 }

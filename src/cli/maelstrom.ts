@@ -9,10 +9,10 @@ import type { PlanInput } from "../../core/plan.ts";
 import { exitCode, type RunResult } from "../../core/result.ts";
 import { failuresOf } from "../../core/shrink/failure.ts";
 import { NETWORK, PROTOCOL } from "../../systems/maelstrom/verdicts.ts";
+import { sweepSettings } from "../campaign/sweep/campaign.ts";
 import { isDeterministic } from "../registry.ts";
 import { quote } from "../run/repeat-line.ts";
 import type { StoredRun } from "../run/stored-run.ts";
-import { RunDirectory } from "../store/run-directory.ts";
 import { execute } from "./execute.ts";
 import {
   addMaelstromOptions,
@@ -24,10 +24,10 @@ import {
 import { addVerboseOption } from "./output.ts";
 import { complete, natural, storeOption } from "./plan-options.ts";
 import { printResult } from "./print.ts";
-import { openProject } from "./project.ts";
+import { openProject, project } from "./project.ts";
 import { serveCommand } from "./serve.ts";
 import { type ShrinkFlags, shrinkFailure, shrinkOption } from "./shrink.ts";
-import { jobsOf, requireRunnable, sweepAndConclude } from "./sweep.ts";
+import { runSweep } from "./sweep.ts";
 import { printable } from "./terminal.ts";
 
 interface TestFlags extends MaelstromFlags, ShrinkFlags {
@@ -87,15 +87,8 @@ async function runOnce(asked: PlanInput, flags: TestFlags): Promise<void> {
 }
 
 async function runMany({ seed = 0, ...input }: PlanInput, count: number, flags: TestFlags): Promise<void> {
-  const isSimulated = isDeterministic(complete(input));
-  RunDirectory.requireWritable(flags.store);
-  requireRunnable(input);
-  const jobs = isSimulated || flags.jobs !== undefined ? jobsOf(flags) : 1;
-  await sweepAndConclude(
-    input,
-    { first: seed, count, jobs, stopsAt: ["invalid", "unknown"], keep: !isSimulated },
-    flags,
-  );
+  const settings = sweepSettings({ swarm: false, ...input }, { first: seed, seeds: count }, project());
+  await runSweep({ ...settings, input }, isDeterministic(complete(input)) ? flags : { jobs: "1", ...flags });
 }
 
 function evidenceOf(

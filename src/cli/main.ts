@@ -7,7 +7,7 @@ import { compareCommand } from "./compare.ts";
 import { compatCommand } from "./compat.ts";
 import { demoCommand } from "./demo.ts";
 import { doctorCommand } from "./doctor.ts";
-import { runProgram } from "./entry.ts";
+import { exitNow, runProgram } from "./entry.ts";
 import { exportCommand } from "./export.ts";
 import { futuresCommand } from "./futures.ts";
 import { huntCommand } from "./hunt.ts";
@@ -61,10 +61,11 @@ root.commandsGroup("Get started:").helpCommand(true);
 
 /** Commands that never run a project's code, and those that are about the built-in store alone. */
 const WITHOUT_CODE = ["init", "compare", "compat", "export", "preflight", "kv"];
-const BUILT_IN = ["demo", "repro", "hunt", "zoo"];
+const BUILT_IN = ["demo", "repro"];
 root.hook("preSubcommand", (_, command) => {
   if (BUILT_IN.includes(command.name())) ignoreProject();
   else if (!WITHOUT_CODE.includes(command.name())) command.hook("preAction", () => openProject(command));
 });
 
 await runProgram(root);
+await exitNow();

@@ -1,21 +1,18 @@
-/** `faultline merge`: the verdict of a hunt, sweep or suite from its shards. */
+/** `faultline merge`: the verdict of a campaign from its shards. */
 
 import { Command } from "commander";
-import { fingerprintOf } from "../project/fingerprint.ts";
-import { RunDirectory } from "../store/run-directory.ts";
-import { findShards } from "../store/shards.ts";
+import { mergeShards, type OwnEvent } from "../campaign/merge.ts";
+import { type CampaignFlags, sessionOf } from "./campaign.ts";
 import { allowOption } from "./gate.ts";
-import type { OutputFlags } from "./hunt-blind.ts";
-import { mergeHunt } from "./hunt-merge.ts";
-import { warnIfGiven } from "./idle-flags.ts";
-import { addVerboseOption } from "./output.ts";
+import { finishHunt, showHunt } from "./hunt.ts";
+import { addJsonOption, addPageOption, addVerboseOption, printJson } from "./output.ts";
 import { storeOption } from "./plan-options.ts";
-import { project, systemOption } from "./project.ts";
+import { systemOption } from "./project.ts";
 import { shrinkOption } from "./shrink.ts";
-import { mergeSuite } from "./suite-merge.ts";
-import { mergeSweep } from "./sweep.ts";
-import { warn } from "./terminal.ts";
-import { requireWritable } from "./zoo.ts";
+import { finishSuite } from "./suite.ts";
+import { finishSweep, showSweep } from "./sweep.ts";
+import { finishTuning } from "./tune.ts";
+import { finishZoo, showZoo } from "./zoo.ts";
 
 const EXAMPLES = `
 Examples:
@@ -25,29 +22,27 @@ Examples:
 
 It exits as the command would have without --shard, or with 254 if a shard is missing, unfinished, duplicated or from another campaign.`;
 
-const mergers = { hunt: mergeHunt, sweep: mergeSweep, suite: mergeSuite };
-
 export function mergeCommand(): Command {
-  return addVerboseOption(new Command("merge"))
-    .description("join the shards of a hunt, sweep or suite into one verdict")
+  return addPageOption(addJsonOption(addVerboseOption(new Command("merge"))))
+    .description("join the shards of a hunt, sweep, suite, tuning or zoo into one verdict")
     .argument("<directories...>", "the stores of the shards, or a directory that holds them")
-    .option("--json <file>", "write the findings and coverage of a hunt as JSON")
     .addOption(systemOption())
     .addOption(allowOption())
     .addOption(shrinkOption())
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
-    .action(async (paths: readonly string[], flags: OutputFlags & { readonly json?: string }) => {
-      const here = fingerprintOf(project());
-      const shards = findShards(paths, here);
-      RunDirectory.requireWritable(flags.store);
-      const { command, fingerprint } = shards[0].campaign;
-      if (fingerprint.build !== here.build)
-        warn(
-          `the shards were made by another build, ${fingerprint.build}; their seeds may give other runs here`,
-        );
-      if (command === "hunt") requireWritable("json", flags.json);
-      else warnIfGiven({ "--json": flags.json }, `these are shards of a ${command}`);
-      await mergers[command](shards, flags);
+    .action(async (paths: readonly string[], flags: CampaignFlags) => {
+      const { command, outcome } = await mergeShards(paths, sessionOf(flags, show));
+      if (command === "hunt") printJson(finishHunt(outcome));
+      else if (command === "sweep") printJson(finishSweep(outcome));
+      else if (command === "suite") finishSuite(outcome);
+      else if (command === "tune") finishTuning(outcome);
+      else finishZoo(outcome);
     });
+}
+
+function show(event: OwnEvent): void {
+  if (event.kind === "swept" || event.kind === "kept") showSweep(event);
+  else if (event.kind === "row" || event.kind === "control") showZoo(event);
+  else showHunt(event);
 }

@@ -1,5 +1,6 @@
 /** Plans from the command line: flags over a YAML file over defaults. */
 
+import { availableParallelism } from "node:os";
 import { type Command, Option } from "commander";
 import { z } from "zod";
 import type { SystemOfServices } from "../../cluster/services/definition.ts";
@@ -44,6 +45,8 @@ export interface PlanFlags {
 }
 
 export { seconds };
+
+const MOST_JOBS = 256;
 
 const collect = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value];
 
@@ -155,11 +158,27 @@ export function number(flag: string, text: string | undefined): number | undefin
 }
 
 /** The whole number that a flag gives. Throws UsageError if it is less than `least`. */
-export function natural(flag: string, text: string, least: number): number {
+export function natural(flag: string, text: string, least: number): number;
+export function natural(flag: string, text: string | undefined, least: number): number | undefined;
+export function natural(flag: string, text: string | undefined, least: number): number | undefined {
+  if (text === undefined) return undefined;
   const value = Number(text);
   if (!Number.isSafeInteger(value) || value < least)
     throw new UsageError(`${flag}: ${text} is not a whole number of at least ${least}`);
   return value;
+}
+
+/** Threads or processes to work on. Throws UsageError. */
+export function jobsOf({ jobs }: { readonly jobs?: string }): number {
+  const count = natural("--jobs", jobs, 1) ?? availableParallelism();
+  if (jobs !== undefined && count > MOST_JOBS)
+    throw new UsageError(`--jobs: ${count} is too many; at most ${MOST_JOBS}`);
+  return count;
+}
+
+/** Those on the command line. */
+export function givenOptions(command: Command): readonly Option[] {
+  return command.options.filter((option) => command.getOptionValueSource(option.attributeName()) === "cli");
 }
 
 /** The path and value of a `--set`. An option of the system may be named without the system, `bug=true` for

@@ -8,7 +8,8 @@ import { builtins, isNative, systemOf } from "../registry.ts";
 import { type Allowance, parseAllowance } from "../run/gate/allowance.ts";
 
 const INHERITED = "faultline: the project's files";
-let current: Project = await loadProject((getEnvironmentData(INHERITED) as Sources | undefined) ?? {});
+let loaded = (getEnvironmentData(INHERITED) as Sources | undefined) ?? {};
+let current: Project = await loadProject(loaded);
 
 let allowed: readonly Allowance[] = [];
 
@@ -21,6 +22,10 @@ export function project(): Project {
   return current;
 }
 
+export function sources(): Sources {
+  return loaded;
+}
+
 export function systemOption(): Option {
   return new Option(
     "--system <name>",
@@ -28,22 +33,15 @@ export function systemOption(): Option {
   );
 }
 
-/** The `base` of a suite or study, with the system that it is about: the flag's, its own, or the project's first. */
-export function withSystem<Base extends object>(base: Base, flag: string | undefined): Base {
-  const implied = systemOf({}, current);
-  if (flag !== undefined) return { ...base, system: flag };
-  return implied === systemOf({}, builtins) ? base : { system: implied.name, ...base };
-}
-
 /** Loads the config of the working directory, and the file that `--system` names: the flag is that system's name from then on. */
 export async function openProject(command: Command): Promise<void> {
   const system = command.getOptionValue("system") as string | undefined;
   const systemFile = system !== undefined && isFile(system) ? system : undefined;
-  const sources: Sources = { configFile: findConfig("."), systemFile };
-  current = await loadProject(sources);
+  loaded = { configFile: findConfig("."), systemFile };
+  current = await loadProject(loaded);
   const texts = (command.getOptionValue("allow") as readonly string[] | undefined) ?? [];
   allowed = texts.map((text) => parseAllowance(text, current));
-  setEnvironmentData(INHERITED, { ...sources });
+  setEnvironmentData(INHERITED, { ...loaded });
   if (systemFile !== undefined) command.setOptionValue("system", systemOf({}, current).name);
 }
 

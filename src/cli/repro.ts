@@ -5,6 +5,7 @@ import { Argument, Command, Option } from "commander";
 import pc from "picocolors";
 import type { PlanInput } from "../../core/plan.ts";
 import { lookUp } from "../registry.ts";
+import { requireRunnable } from "../run/resolve.ts";
 import type { StoredRun } from "../run/stored-run.ts";
 import { scenarios } from "../scenarios/index.ts";
 import {
@@ -24,7 +25,7 @@ import { printItems } from "./list.ts";
 import { addJsonOption, printJson } from "./output.ts";
 import { natural, storeOption } from "./plan-options.ts";
 import { runJson } from "./print.ts";
-import { requireRunnable } from "./sweep.ts";
+import { project } from "./project.ts";
 import { printable } from "./terminal.ts";
 
 interface ReproFlags {
@@ -73,7 +74,7 @@ interface Shown extends StoredRun {
 async function reproduce(scenario: Scenario, flags: ReproFlags): Promise<number> {
   const forms = flags.only === undefined ? formsOf(scenario) : [flags.only];
   const plans = forms.map((form) => ({ form, plan: withFlags(planOf(scenario, form), flags) }));
-  for (const { plan } of plans) requireRunnable(plan);
+  for (const { plan } of plans) requireRunnable(plan, project());
   stdout.write(`${pc.bold(scenario.name)}: ${scenario.summary}\n\n${scenario.story}\n\n`);
   const shown: Shown[] = [];
   for (const { form, plan } of plans)

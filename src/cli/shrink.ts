@@ -5,10 +5,16 @@ import { Command, Option } from "commander";
 import pc from "picocolors";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import { exitCode } from "../../core/result.ts";
-import type { Failure } from "../../core/shrink/failure.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { systemOf } from "../registry.ts";
-import { extent, isCostly, isShrinkable, scriptLines, shrinkAndStore } from "../run/shrunk-run.ts";
+import {
+  extent,
+  isShrinkable,
+  SHRINK_BUDGET,
+  type ShrunkRun,
+  scriptLines,
+  shrinkAndStore,
+  usualShrinkBudget,
+} from "../run/shrunk-run.ts";
 import type { StoredRun } from "../run/stored-run.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { allowOption, simulatedPlan } from "./gate.ts";
@@ -30,14 +36,11 @@ export interface ShrinkFlags {
   readonly shrinkBudget?: string;
 }
 
-/** CPU-seconds. A cluster of guests needs many seeds for each step; a service's failure hardly depends on the seed. */
-const BUDGET = { usual: 60, guests: 300, services: 30 };
-
 /** How long a failing run is shrunk. */
 export function shrinkOption(): Option {
   return new Option(
     "--shrink-budget <seconds>",
-    `CPU-seconds for shrinking a failing run; 0 to skip (default: ${BUDGET.usual}; ${BUDGET.guests} for Node programs)`,
+    `CPU-seconds for shrinking a failing run; 0 to skip (default: ${SHRINK_BUDGET.usual}; ${SHRINK_BUDGET.guests} for Node programs)`,
   ).argParser((shrinkBudget) => {
     // Refused before the run, not when it has failed.
     budgetOf({ shrinkBudget });
@@ -71,21 +74,22 @@ export async function shrinkFailure(
   return isShrinkable(found) && budgetOf(flags) > 0 ? shrinkAndKeep(found.plan, flags) : undefined;
 }
 
-/** Shrinks a plan, runs what is left with everything kept, and prints it. Failures in `ignored` do not count. */
-export async function shrinkAndKeep(
-  plan: Plan,
-  flags: ShrinkFlags,
-  ignored: readonly Failure[] = [],
-): Promise<StoredRun> {
+/** Shrinks a plan, runs what is left with everything kept, and prints it. */
+export async function shrinkAndKeep(plan: Plan, flags: ShrinkFlags): Promise<StoredRun> {
   const budget = budgetOf(flags, [plan]);
   const status = new Status();
-  const shrunk = await shrinkAndStore(
-    plan,
-    project(),
-    { store: flags.store, budget, ignored },
-    (best, spent) =>
-      status.update(() => `shrinking  ${spent.toFixed(0)} of ${budget} CPU-seconds  ${extent(best)}`),
+  const shrunk = await shrinkAndStore(plan, project(), { store: flags.store, budget }, (best, spent) =>
+    status.update(() => shrinkingLine(best, spent, budget)),
   ).finally(() => status.clear());
+  printShrunk(shrunk);
+  return shrunk;
+}
+
+export function shrinkingLine(best: Plan, cpuSeconds: number, budget: number): string {
+  return `shrinking  ${cpuSeconds.toFixed(0)} of ${budget} CPU-seconds  ${extent(best)}`;
+}
+
+export function printShrunk(shrunk: ShrunkRun): void {
   const { checker, anomaly } = shrunk.failure;
   stdout.write(
     `${pc.bold("Shrunk")} to ${extent(shrunk.plan)} in ${shrunk.runs} runs, ${shrunk.cpuSeconds.toFixed(1)} CPU-seconds: ${pc.red(printable(`${anomaly} (${checker})`))}\n`,
@@ -94,7 +98,6 @@ export async function shrinkAndKeep(
   for (const line of new Set([headlineOf(shrunk), ...details])) stdout.write(`  ${printable(line)}\n`);
   for (const line of scriptLines(shrunk.plan)) stdout.write(`  ${printable(line)}\n`);
   stdout.write(`  report: ${shrunk.report}\n  repeat: ${pc.bold(shrunk.repeat)}\n`);
-  return shrunk;
 }
 
 /** Throws UsageError. */
@@ -102,10 +105,7 @@ export function budgetOf(
   { shrinkBudget }: Pick<ShrinkFlags, "shrinkBudget">,
   plans: readonly PlanInput[] = [],
 ): number {
-  const costly = plans.filter((plan) => isCostly(plan, project()));
-  const ofGuests = costly.some((plan) => systemOf(plan, project()).services === undefined);
-  const usual = BUDGET[ofGuests ? "guests" : costly.length > 0 ? "services" : "usual"];
-  const budget = number("--shrink-budget", shrinkBudget) ?? usual;
+  const budget = number("--shrink-budget", shrinkBudget) ?? usualShrinkBudget(plans, project());
   if (budget < 0)
     throw new UsageError(`--shrink-budget: ${shrinkBudget} is less than 0; give 0 to skip shrinking`);
   return budget;

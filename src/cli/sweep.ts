@@ -1,42 +1,26 @@
 /** `faultline sweep`: many seeds on all cores, until one fails or all have passed. */
 
-import { availableParallelism } from "node:os";
-import { dirname } from "node:path";
 import { stdout } from "node:process";
 import { Command } from "commander";
-import type { PlanInput } from "../../core/plan.ts";
-import { settingsOf } from "../../core/search/hints.ts";
-import type { PairRun } from "../../core/search/pairs.ts";
+import pc from "picocolors";
+import type { Pair } from "../../core/search/pairs.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import type { SeedResult } from "../campaign/sweep/trial.ts";
+import { counted } from "../../reports/html/format.ts";
+import { resume, start } from "../campaign/lifecycle.ts";
+import { SEEDS, type SweepSettings, sweepSettings, sweeps } from "../campaign/sweep/campaign.ts";
+import { type SweepEvent, type SweepSummary, sweepExitCode } from "../campaign/sweep/conclusion.ts";
+import { RUNS_PER_PAIR } from "../campaign/sweep/pairs.ts";
 import { isDeterministic } from "../registry.ts";
-import { assemble } from "../run/assemble.ts";
-import { resolve, withDefaults } from "../run/resolve.ts";
-import type { CampaignDirectory } from "../store/campaign-directory.ts";
-import { RunDirectory } from "../store/run-directory.ts";
-import type { Shards } from "../store/shards.ts";
 import { AliasOption } from "./alias-option.ts";
-import {
-  addCampaignOptions,
-  beginCampaign,
-  type CampaignFlags,
-  finishCampaign,
-  lineageOf,
-  resumeCampaign,
-} from "./campaign.ts";
-import { openExecutor } from "./executor.ts";
-import { onInterrupt } from "./interrupt.ts";
-import { addJsonOption, addVerboseOption, printJson } from "./output.ts";
+import { addQueueOptions, addShardOptions, type CampaignFlags, resumedFlags, sessionOf } from "./campaign.ts";
+import { addJsonOption, addVerboseOption, isVerbose, printJson } from "./output.ts";
 import { addPlanOptions, natural, type PlanFlags, planInput, storeOption } from "./plan-options.ts";
+import { printResult, runJson } from "./print.ts";
 import { project } from "./project.ts";
-import { withRunsIn } from "./shard-runs.ts";
-import { type ShrinkFlags, shrinkOption } from "./shrink.ts";
-import { Status } from "./status.ts";
-import { concludeSweep, NO_SEEDS, type SweepSummary } from "./sweep-conclusion.ts";
-import { planPairs, RUNS_PER_PAIR } from "./sweep-pairs.ts";
-import { Sweep, type SweepSettings, sweepSettings, type Tried } from "./sweep-seeds.ts";
+import { shrinkOption } from "./shrink.ts";
+import { printable } from "./terminal.ts";
 
-interface SweepFlags extends PlanFlags, ShrinkFlags, CampaignFlags {
+interface SweepFlags extends PlanFlags, CampaignFlags {
   readonly seeds?: string;
   readonly pairs?: boolean;
   readonly first: string;
@@ -45,12 +29,8 @@ interface SweepFlags extends PlanFlags, ShrinkFlags, CampaignFlags {
   readonly requireSites?: boolean;
 }
 
-type Range = Omit<SweepSettings, "input"> & { readonly jobs: number };
-
-const SEEDS = 200;
-const MOST_JOBS = 256;
-/** Milliseconds between two looks at how far the workers are. */
-const REFRESH = 250;
+/** Pairs that a line names. */
+const NAMED = 8;
 
 const EXAMPLES = `
 Each seed picks random sizes, settings and faults (swarm testing). Flags fix them; --no-swarm fixes all.
@@ -81,149 +61,73 @@ export function sweepCommand(): Command {
       "exit 2 unless every coverage point is reached (faultline list coverage-points)",
     )
     .addOption(new AliasOption("--require-coverage", "--require-sites"));
-  addJsonOption(addVerboseOption(command));
-  return addCampaignOptions(command, "resume a sweep that had --queue or --shard")
+  return addShardOptions(addQueueOptions(addJsonOption(addVerboseOption(command))))
     .addOption(shrinkOption())
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
     .action(async (flags: SweepFlags) => {
       if (flags.resume !== undefined) {
-        const directory = await resumeCampaign(command, flags.resume);
-        const settings = sweepSettings(directory);
-        requireRunnable(settings.input);
-        const sweep = new Sweep(settings, pairsOf(settings), directory);
-        return printJson(await runSweep(sweep, directory, jobsOf(flags), flags));
+        const session = sessionOf(resumedFlags(command, flags.resume), showSweep);
+        return printJson(finishSweep(await resume(sweeps, flags.resume, session)));
       }
       if (flags.seed !== undefined)
         throw new UsageError("--seed: a sweep chooses its seeds; use --first and --seeds");
-      if (flags.guided && flags.swarm === false)
-        throw new UsageError("--guided needs swarm testing: leave --no-swarm out");
-      if (flags.guided && flags.pairs)
-        throw new UsageError("--guided picks its own faults: leave --pairs out");
-      const asked = planInput(flags);
-      const isSimulated = isDeterministic(withDefaults({ ...asked, faults: [] }, project()));
-      const input: PlanInput = { ...asked, swarm: flags.swarm ?? isSimulated };
-      RunDirectory.requireWritable(flags.store);
-      requireRunnable(input);
-      const first = natural("--first", flags.first, 0);
-      const count = natural("--seeds", flags.seeds ?? String(flags.pairs ? RUNS_PER_PAIR : SEEDS), 1);
-      // A short run with dense faults may leave too little to check: the other runs of its pair are still worth making.
-      const stopsAt = flags.keepGoing
-        ? []
-        : flags.pairs
-          ? (["invalid"] as const)
-          : (["invalid", "unknown"] as const);
-      const { guided, requireSites } = flags;
-      const runsPerPair = flags.pairs ? count : undefined;
-      const range = { first, count, stopsAt, keep: !isSimulated, guided, runsPerPair, requireSites };
-      printJson(await sweepAndConclude(input, { ...range, jobs: jobsOf(flags) }, flags));
+      const { guided, pairs, keepGoing, requireSites } = flags;
+      const range = { first: natural("--first", flags.first, 0), seeds: natural("--seeds", flags.seeds, 1) };
+      const choices = { ...range, guided, pairs, keepGoing, requireSites };
+      printJson(await runSweep(sweepSettings(planInput(flags), choices, project()), flags));
     });
 }
 
-function pairsOf({ input, first, runsPerPair }: SweepSettings): readonly PairRun[] | undefined {
-  return runsPerPair === undefined
-    ? undefined
-    : planPairs(input, { first, count: runsPerPair }, requireRunnable);
+/** Sweeps on the terminal, sets the exit code, and gives what `--json` prints. */
+export async function runSweep(settings: SweepSettings, flags: CampaignFlags): Promise<object | undefined> {
+  return finishSweep(await start(sweeps, settings, sessionOf(flags, showSweep)));
 }
 
-/** Threads or processes to work on. Throws UsageError. */
-export function jobsOf({ jobs }: { readonly jobs?: string }): number {
-  if (jobs === undefined) return availableParallelism();
-  const count = natural("--jobs", jobs, 1);
-  if (count > MOST_JOBS) throw new UsageError(`--jobs: ${count} is too many; at most ${MOST_JOBS}`);
-  return count;
+export function finishSweep(summary: SweepSummary | undefined): object | undefined {
+  if (summary === undefined) return void stdout.write("this shard has no seeds\n");
+  const { run, shrunk } = summary;
+  process.exitCode = sweepExitCode(summary);
+  return { ...summary, run: run && runJson(run), shrunk: shrunk && runJson(shrunk) };
 }
 
-/** Sweeps, with progress on the terminal, says what came of it, and keeps and shrinks the first failure. */
-export async function sweepAndConclude(
-  input: PlanInput,
-  { jobs, ...range }: Range,
-  flags: ShrinkFlags & CampaignFlags,
-): Promise<SweepSummary> {
-  const asked = { input, ...range };
-  const pairs = pairsOf(asked);
-  const settings = { ...asked, count: pairs?.length ?? asked.count };
-  const directory = await beginCampaign("sweep", settings, flags);
-  return runSweep(new Sweep(settings, pairs, directory), directory, jobs, flags);
+export function showSweep(event: SweepEvent): void {
+  if (event.kind === "swept") return void stdout.write(`${summaryLines(event.summary).join("\n")}\n`);
+  stdout.write(`\nseed ${event.run.plan.seed}, found by ${event.checkers.join(", ") || "no checker"}:\n`);
+  printResult(event.run);
 }
 
-async function runSweep(
-  sweep: Sweep,
-  directory: CampaignDirectory | undefined,
-  jobs: number,
-  flags: ShrinkFlags & CampaignFlags,
-): Promise<SweepSummary> {
-  const { planned } = sweep;
-  const lineage = directory && lineageOf(directory.path, directory.campaign.started);
-  const executor = await openExecutor({ ...flags, jobs, lineage });
-  const status = new Status();
-  const started = Date.now();
-  const resumed = sweep.tried.length;
-  const deaf = onInterrupt(() => {
-    status.clear();
-    const { tried } = sweep;
-    if (tried.length === 0) return "interrupted before the first seeds were done";
-    const bad = tried.filter((result) => result.validity !== "valid").map((result) => result.seed);
-    return `interrupted after ${tried.length} of ${planned} seeds: ${bad.length === 0 ? "all valid" : `not valid: ${bad.join(", ")}`}`;
-  });
-  const show = (): void =>
-    status.update(() => progressLine(sweep.tried, resumed, planned, Date.now() - started));
-  const showing = setInterval(show, REFRESH);
-  try {
-    await sweep.run(executor);
-  } finally {
-    clearInterval(showing);
-    deaf();
-    status.clear();
-    await executor.close();
-  }
-  if (planned === 0) stdout.write("this shard has no seeds\n");
-  const summary = planned === 0 ? NO_SEEDS : await concludeSweep(sweep, flags);
-  finishCampaign(directory);
-  return summary;
+function summaryLines(summary: SweepSummary): readonly string[] {
+  const { validity, seeds, operations, succeeded, seconds, cpuSeconds, findings, unreached, reason } =
+    summary;
+  const { vacuousRuns, neverInjected, points, sometimes, pairs } = summary.coverage;
+  const total = seeds.valid + seeds.invalid + seeds.unknown;
+  const never =
+    unreached.length > 0 && (reason !== undefined || isVerbose()) ? `; never: ${unreached.join(", ")}` : "";
+  const valid = `${pc.green(pc.bold("VALID"))}  no violation in any run${seeds.unknown > 0 ? " that could be checked" : ""}`;
+  return [
+    `${counted(total, "seed")}: ${seeds.valid} valid, ${seeds.invalid} invalid, ${seeds.unknown} unknown`,
+    `${counted(operations, "operation")} in ${Math.round(seconds)} ${isDeterministic(summary) ? "virtual " : ""}seconds, ${succeeded} succeeded, ${cpuSeconds.toFixed(1)} CPU-seconds`,
+    vacuousRuns > 0 && `${counted(vacuousRuns, "run")} in which a fault never took effect`,
+    neverInjected.length > 0 && `drawn, but never injected: ${neverInjected.join(", ")}`,
+    pairs !== undefined &&
+      `${counted(pairs.pairs, "pair")} of faults, ${pairs.pairs - pairs.unknown.length - pairs.apart.length} with a valid run in which both took effect`,
+    pairsLine(pairs?.apart, "in whose valid runs at most one did"),
+    pairsLine(pairs?.unknown, "without a valid run"),
+    points > 0 && `${points - unreached.length} of ${points} coverage points reached${never}`,
+    sometimes.count > 0 && `${sometimes.met} of ${sometimes.count} sometimes assertions were true`,
+    findings.length > 0 && `\n${counted(findings.length, "finding")}:`,
+    ...findings.map(
+      ({ failure: { checker, anomaly }, seeds: own }) =>
+        `  ${checker}: ${printable(anomaly)}  (${own.length === 1 ? "seed" : `${own.length} seeds, first`} ${own[0]})`,
+    ),
+    validity === "valid" && (reason === undefined ? valid : `vacuous: ${printable(reason)}`),
+    total === 0 && `${pc.yellow(pc.bold("UNKNOWN"))}  no seed was run; raise --budget`,
+  ].filter((line) => line !== false);
 }
 
-export async function mergeSweep(shards: Shards, flags: ShrinkFlags): Promise<void> {
-  const settings = sweepSettings(shards[0]);
-  const pairs = pairsOf(settings);
-  if (pairs !== undefined && pairs.length !== settings.count)
-    throw new UsageError(
-      "this machine supports other faults than the machines of the shards; merge on one of those",
-    );
-  const tried: Tried[] = [];
-  let cpuSeconds = 0;
-  for (const shard of shards) {
-    const sweep = new Sweep(settings, pairs, shard);
-    if (!sweep.isComplete)
-      throw new UsageError(
-        `${shard.path}: trials.jsonl lacks seeds; complete it with npx faultline sweep --resume ${shard.path}`,
-      );
-    cpuSeconds += sweep.cpuSeconds;
-    for (const seed of sweep.tried) {
-      const { kept, validity } = seed;
-      const runs =
-        kept === undefined || validity === "valid"
-          ? []
-          : [{ path: dirname(kept.report), repeat: kept.repeat }];
-      tried.push(await withRunsIn(flags.store, shard, seed, runs));
-    }
-  }
-  await concludeSweep({ settings, pairs, tried, cpuSeconds }, flags);
-}
-
-/** Throws UsageError if what is set can be no run at all, whichever part of it a seed draws. */
-export function requireRunnable(input: PlanInput): void {
-  const frame = { ...input, faults: input.faults ?? [] };
-  // A seed that draws a fault also draws the options that it needs.
-  const drawn = resolve({ ...frame, seed: 0 }, project(), { allFaults: true });
-  const options = { [drawn.system]: settingsOf(drawn, drawn.system) };
-  assemble(resolve({ ...frame, ...options, swarm: false }, project()), project());
-}
-
-function progressLine(done: readonly SeedResult[], resumed: number, count: number, elapsed: number): string {
-  const perSecond = (done.length - resumed) / (elapsed / 1_000);
-  const virtual = done.reduce((sum, result) => sum + result.counts.virtualSeconds, 0);
-  const failures = done.filter((result) => result.validity === "invalid").length;
-  const left = done.length === resumed ? "?" : Math.round((count - done.length) / perSecond);
-  return `${done.length} of ${count} seeds  ${perSecond.toFixed(1)} seeds/s  ${Math.round(virtual)} virtual seconds  ${failures} violations  about ${left} s left`;
+function pairsLine(some: readonly Pair[] | undefined, what: string): string | false {
+  if (some === undefined || some.length === 0) return false;
+  const names = some.slice(0, NAMED).map((pair) => pair.join("+"));
+  return `  ${some.length} ${what}: ${names.join(", ")}${some.length > NAMED ? ", …" : ""}`;
 }

@@ -1,22 +1,22 @@
-/** `faultline worker`: runs the trials that hunts, sweeps and suites put into a queue. */
+/** `faultline worker`: runs the trials that campaigns put into a queue. */
 
 import { stdout } from "node:process";
 import { Command } from "commander";
 import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import { reasonOf } from "../campaign/executor/executor.ts";
-import { workerPool } from "../campaign/executor/pool.ts";
+import { TRIAL_WORKER } from "../campaign/executor/open.ts";
+import { closePool, workerPool } from "../campaign/executor/pool.ts";
 import { connect } from "../campaign/executor/queue/connection.ts";
 import { QueueWorker } from "../campaign/executor/queue/worker.ts";
 import { trialKinds } from "../campaign/trial-kinds.ts";
 import { seconds } from "../settings/spellings.ts";
 import { wholeBuild } from "../store/build.ts";
 import { RunDirectory } from "../store/run-directory.ts";
-import { queueAddress } from "./executor.ts";
+import { queueAddress } from "./campaign.ts";
 import { allowOption } from "./gate.ts";
-import { storeOption } from "./plan-options.ts";
-import { allowances, project, systemOption } from "./project.ts";
-import { jobsOf } from "./sweep.ts";
+import { jobsOf, storeOption } from "./plan-options.ts";
+import { allowances, project, sources, systemOption } from "./project.ts";
 import { printable } from "./terminal.ts";
 
 interface WorkerFlags {
@@ -39,7 +39,7 @@ Examples:
 
 export function workerCommand(): Command {
   return new Command("worker")
-    .description("run the trials that hunt, sweep and suite send with --queue")
+    .description("run the trials that hunt, sweep, suite and tune send with --queue")
     .requiredOption("--queue <url>", "the Redis or Valkey server: redis://host:port, or rediss:// for TLS")
     .option("--jobs <count>", "parallel trials (default: one per core)")
     .addOption(systemOption())
@@ -56,7 +56,7 @@ async function work(flags: WorkerFlags): Promise<void> {
   if (lease < 1 || lease > 3_600) throw new UsageError(`--lease: ${flags.lease} is not between 1s and 1h`);
   RunDirectory.requireWritable(flags.store);
   const connection = await connect(queueAddress(flags.queue));
-  const pool = workerPool("trial-worker", jobs);
+  const pool = workerPool(TRIAL_WORKER, jobs);
   const log = (message: string): void => void stdout.write(`${printable(message)}\n`);
   // An error between two trials, in what one left behind; the pool replaces the thread.
   pool.on("error", (error) => log(`a thread ended: ${reasonOf(error)}`));
@@ -67,7 +67,7 @@ async function work(flags: WorkerFlags): Promise<void> {
     jobs,
     store: flags.store,
     leaseMs: Math.round(lease * 1_000),
-    carryOut: (assignment, signal) => pool.run(assignment, { signal }),
+    carryOut: (assignment, signal) => pool.run({ ...assignment, sources: sources() }, { signal }),
     log,
   });
   const stop = signalled().then(() =>
@@ -78,9 +78,7 @@ async function work(flags: WorkerFlags): Promise<void> {
     `worker ${worker.name}, Faultline ${wholeBuild()}, ${counted(jobs, "job")}: waiting for trials at ${connection.shown}`,
   );
   await worker.serve(stop, abandon);
-  await pool.destroy();
-  // BullMQ's connections would wait for a server that is gone.
-  process.exit(0);
+  await closePool(pool);
 }
 
 /** Resolves at the next SIGINT or SIGTERM, or after `ms`. */

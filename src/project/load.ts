@@ -2,6 +2,7 @@
 
 import { existsSync, statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
+import { code } from "../../cluster/installation.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { maelstromCommand } from "../../systems/maelstrom/system.ts";
@@ -73,7 +74,8 @@ async function loadSystem(given: string): Promise<SystemDefinition> {
 async function importDefault<Value>(file: string, expected: string): Promise<Value> {
   const [{ createJiti }, faultline, checkers] = await Promise.all([
     import("jiti"),
-    import("../index.ts"),
+    // By its path: the package itself loads projects.
+    import(new URL(`src/index${code.extension}`, code.root).href),
     import("../../checkers/index.ts"),
   ]);
   // The file gets this very installation, whether or not its folder has one.

@@ -25,10 +25,14 @@ export function repeatLine(input: PlanInput, directory: Stored, project: Project
   const { system: _, ...rest } = input;
   const place = isNative(system) ? undefined : defaultPlace(system, project);
   const flags = planFlags(rest, { place, ...withServices(system.defaults ?? {}, system), system: name });
+  return ["npx faultline run", ...systemFlags(name, project), flags].join(" ").trimEnd();
+}
+
+/** The words that choose this system of the project. */
+export function systemFlags(system: string | undefined, project: Project): readonly string[] {
+  const name = system ?? systemOf({}, project).name;
   const isImplied = name === parsePlan({}).system && project.configFile === undefined;
-  return ["npx faultline run", ...(isImplied ? [] : ["--system", quote(file ?? name)]), flags]
-    .join(" ")
-    .trimEnd();
+  return isImplied ? [] : ["--system", quote(project.systemFiles?.[name] ?? name)];
 }
 
 /** A `command` that reads the plan of a stored run, with what it needs besides: the system's file, and allowances. */

@@ -3,6 +3,7 @@
 import { withServices } from "../../cluster/services/settings.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
+import { settingsOf } from "../../core/search/hints.ts";
 import { drawSwarm, type SwarmOptions } from "../../core/search/swarm.ts";
 import { optionsOf } from "../../core/system.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
@@ -16,7 +17,7 @@ import {
   workloadOf,
   workloadsFor,
 } from "../registry.ts";
-import { faultsFor } from "./assemble.ts";
+import { assemble, faultsFor } from "./assemble.ts";
 
 /** Services recover in a second or two, and each of their operations costs more than one of a store. */
 const SERVICE_DEFAULTS: PlanInput = { duration: 20, faultInterval: 2 };
@@ -73,6 +74,26 @@ export function resolve(input: PlanInput, registry = builtins, drawing: SwarmOpt
   const workloadOptions = { ...system.workloadDefaults?.(workload.name, options), ...plan.workloadOptions };
   // With these and the client's kind, the run can be checked where the system's code is missing.
   return withBuiltinOptions({ ...plan, workloadOptions, client: clientOf(workload), [system.name]: options });
+}
+
+/** Throws UsageError if what is set can be no run at all, whichever part of it a seed draws. */
+export function requireRunnable(input: PlanInput, registry = builtins): void {
+  const frame = { ...input, faults: input.faults ?? [] };
+  // A seed that draws a fault also draws the options that it needs.
+  const drawn = resolve({ ...frame, seed: 0 }, registry, { allFaults: true });
+  const options = { [drawn.system]: settingsOf(drawn, drawn.system) };
+  assemble(resolve({ ...frame, ...options, swarm: false }, registry), registry);
+}
+
+/** The `base` of a suite or study, with the system that it is about: the one `named`, its own, or the project's first. */
+export function withSystem<Base extends object>(
+  base: Base,
+  named: string | undefined,
+  registry: Registry,
+): Base {
+  const implied = systemOf({}, registry);
+  if (named !== undefined) return { ...base, system: named };
+  return implied === systemOf({}, builtins) ? base : { system: implied.name, ...base };
 }
 
 /** Groups of settings are merged field by field; the workload's options go with the workload they were written for. */

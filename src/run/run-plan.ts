@@ -66,14 +66,15 @@ export async function assertValid<Options>(
   }
 }
 
-/** Throws UsageError. */
+/** A project that is `loaded` takes the place of the config. Throws UsageError. */
 export function prepare<Options>(
   { system, options, ...plan }: PlanRequest<Options>,
   { config = {} }: RunOptions,
+  loaded?: Project,
 ): { readonly input: PlanInput; readonly project: Project } {
   const given = typeof system === "object" ? [system as SystemDefinition] : [];
   const others = (config.systems ?? []).filter(({ name }) => name !== given[0]?.name);
-  const project = projectOf({ ...config, systems: [...given, ...others] }, "config");
+  const project = loaded ?? projectOf({ ...config, systems: [...given, ...others] }, "config");
   const { name } = systemOf(typeof system === "string" ? { system } : {}, project);
   const input = { ...plan, system: name, ...(options === undefined ? {} : { [name]: options }) };
   parsePlan(input);

@@ -50,6 +50,16 @@ export function isCostly(plan: Pick<PlanInput, "system">, project: Project): boo
   return !simulatedBackend.runs(systemOf(plan, project));
 }
 
+/** CPU-seconds. A cluster of guests needs many seeds for each step; a service's failure hardly depends on the seed. */
+export const SHRINK_BUDGET = { usual: 60, guests: 300, services: 30 };
+
+/** CPU-seconds for shrinking these plans, unless the user says otherwise. */
+export function usualShrinkBudget(plans: readonly PlanInput[], project: Project): number {
+  const costly = plans.filter((plan) => isCostly(plan, project));
+  const ofGuests = costly.some((plan) => systemOf(plan, project).services === undefined);
+  return SHRINK_BUDGET[ofGuests ? "guests" : costly.length > 0 ? "services" : "usual"];
+}
+
 /** Shrinks for at most `budget` CPU-seconds. Throws UsageError if the plan does not fail. */
 export async function shrinkAndStore(
   plan: Plan,

@@ -25,3 +25,8 @@ export function parseShard(text: string): Shard {
 export function shardName({ index, count }: Shard): string {
   return `${index}/${count}`;
 }
+
+/** How many of `trials` a shard gets, if they are dealt out in turn. */
+export function shareOf(trials: number, { index, count }: Shard): number {
+  return Math.max(0, Math.ceil((trials - index + 1) / count));
+}

@@ -1,5 +1,5 @@
 /**
- * A hunt or sweep that can be resumed, or a shard of any campaign, on disk: `STORE/campaigns/COMMAND-TIME[-2of8]/`.
+ * A campaign that has a queue or a shard, on disk: `STORE/campaigns/COMMAND-TIME[-2of8]/`.
  *
  *   campaign.json  what is run, which shard of it, and by which build and project
  *   trials.jsonl   what came of each trial, written when it is over
@@ -28,7 +28,7 @@ const DEPTH = 4;
 
 const Campaign = z.object({
   version: z.literal(1),
-  command: z.enum(["hunt", "sweep", "suite"]),
+  command: z.enum(["hunt", "sweep", "suite", "tune", "zoo"]),
   started: z.iso.datetime(),
   shard: Shard.optional(),
   fingerprint: Fingerprint,

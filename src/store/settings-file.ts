@@ -1,5 +1,5 @@
 /** Files of settings: plans, suites and studies. */
-import { closeSync, openSync, readSync } from "node:fs";
+import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { UsageError } from "../../core/usage-error.ts";
 import { LIMITS, mebibytes } from "../settings/limits.ts";
 import { parseSettings } from "../settings/text.ts";
@@ -10,6 +10,18 @@ export function readSettings(path: string, expected: string): Record<string, unk
   if (typeof value !== "object" || value === null || Array.isArray(value))
     throw new UsageError(`${path}: ${expected}`);
   return { ...value };
+}
+
+/** The same for a suite or study that is none of the `builtin` ones. `fields` are those that it must have. */
+export function readNamed(
+  kind: string,
+  path: string,
+  builtin: readonly { readonly name: string }[],
+  fields: string,
+): Record<string, unknown> {
+  if (existsSync(path) || /[./]/.test(path)) return readSettings(path, `a ${kind} is a map with ${fields}`);
+  const names = builtin.map(({ name }) => name).join(", ");
+  throw new UsageError(`${path}: no such ${kind}; there are ${names}, or name a file`);
 }
 
 /** The text of a file or a pipe of bounded size. Throws UsageError. */

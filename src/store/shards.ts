@@ -54,9 +54,7 @@ function shardsBelow(path: string): readonly CampaignDirectory[] {
   if (!existsSync(path) || !statSync(path).isDirectory()) throw new UsageError(`${path}: no such directory`);
   const shards = CampaignDirectory.find(path).filter(({ campaign }) => campaign.shard !== undefined);
   if (shards.length === 0)
-    throw new UsageError(
-      `${path}: holds no shard; name the store of a hunt, sweep or suite that ran with --shard`,
-    );
+    throw new UsageError(`${path}: holds no shard; name the store of a command that ran with --shard`);
   return shards;
 }
 

@@ -43,7 +43,7 @@ const ResultOutline = z.object({
 
 const probes = { occurred: count, aborted: count, blocked: count, isolated: count };
 
-const TrialOutline = z.object({
+export const TrialOutline = z.object({
   cell: text,
   seed: count,
   status: z.enum([...validity.options, "broken"]),

@@ -1,4 +1,4 @@
-/** The seam between what decides which trials to run (sweep, suite, hunt) and what runs them (threads, a queue). */
+/** The seam between what decides which trials to run (a campaign) and what runs them (threads, a queue). */
 
 import type { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";

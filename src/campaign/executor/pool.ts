@@ -1,26 +1,45 @@
-/** Worker threads of a command. */
+/** Worker threads or processes. */
 import Tinypool from "tinypool";
 import { program } from "../../../cluster/installation.ts";
 
-const pools: Tinypool[] = [];
+/** How long workers get to end. A thread that is blocked in a system call never does. */
+const CLOSING_MS = 3_000;
+
+const pools = new Set<Tinypool>();
 
 // Tinypool would wait for ever for a thread in which a system's code has called process.exit.
 process.on("worker", (thread) => {
   const id = thread.threadId;
   thread.once("exit", (code) => {
-    if (pools.some(({ threads }) => threads.some(({ threadId }) => threadId === id)))
+    if ([...pools].some(({ threads }) => threads.some(({ threadId }) => threadId === id)))
       thread.emit("error", new Error(`a worker thread was ended by process.exit(${code})`));
   });
 });
 
-/** `worker` is the name of a file in `src/cli`. */
-export function workerPool(worker: string, jobs: number): Tinypool {
+/** `worker` is the path of an entry point, without its extension. */
+export function workerPool(
+  worker: string,
+  jobs: number,
+  runtime: "worker_threads" | "child_process" = "worker_threads",
+): Tinypool {
   const pool = new Tinypool({
-    filename: program(`src/cli/${worker}`),
+    filename: program(worker),
+    runtime,
     minThreads: jobs,
     maxThreads: jobs,
     resourceLimits: { maxYoungGenerationSizeMb: 64 },
   });
-  pools.push(pool);
+  pools.add(pool);
   return pool;
+}
+
+/** Abandons the tasks that are under way. */
+export function closePool(pool: Tinypool): Promise<void> {
+  pools.delete(pool);
+  return new Promise((resolve) => {
+    // The timer also keeps Node alive: Tinypool holds no reference to an idle process while it waits for its end.
+    const timer = setTimeout(resolve, CLOSING_MS);
+    const closed = (): void => resolve(clearTimeout(timer));
+    pool.destroy().then(closed, closed);
+  });
 }

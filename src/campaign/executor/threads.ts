@@ -1,11 +1,9 @@
 /** Trials on worker threads of this process. */
 
-import type Tinypool from "tinypool";
-import { cpuClock } from "../../../cluster/cpu-time.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import type { Project } from "../../project/config.ts";
 import { runAndStore, runAndStoreIf } from "../../run/stored-run.ts";
-import type { Executor, TrialKind } from "./executor.ts";
+import type { TrialKind } from "./executor.ts";
 import type { RunNames } from "./moved-run.ts";
 
 /** What a thread is sent. */
@@ -26,20 +24,6 @@ export interface Completion {
 /** A run directory that a trial made. */
 export interface KeptRun extends RunNames {
   readonly input: PlanInput;
-}
-
-/** The threads of `pool` call `carryOut`. */
-export function threadExecutor(pool: Tinypool, store: string): Executor {
-  return {
-    machines: 1,
-    async run(kind, task) {
-      const { result }: Completion = await pool.run({ kind: kind.name, task, store } satisfies Assignment);
-      return JSON.parse(result);
-    },
-    saturate: (step) => inLanes(pool.options.maxThreads, step),
-    cpuSeconds: cpuClock(),
-    close: () => pool.destroy(),
-  };
 }
 
 /** `Executor.saturate` for a fixed number of workers. */

@@ -6,7 +6,6 @@ import { projectOf } from "../../project/config.ts";
 import { builtins, workloadsFor } from "../../registry.ts";
 import { faultsFor } from "../../run/assemble.ts";
 import { resolve } from "../../run/resolve.ts";
-import { conductHunt } from "./conduct.ts";
 import { Hunter, type Memory } from "./hunter.ts";
 import { spaceOf, UNDECLARED } from "./space.ts";
 import { summarize } from "./summary.ts";
@@ -177,34 +176,5 @@ describe("the verdict", () => {
     expect(verdict({}, 6, ["kill", "pause", "power"])).toBe("unknown");
     expect(verdict({}, 6, ["kill"])).toBe("valid");
     expect(verdict({ faults: ["kill", "pause"] }, 6, ["kill"])).toBe("unknown");
-  });
-
-  it("is unknown if the only trial is given up", async () => {
-    const hunter = new Hunter(spaceFor(), 1);
-    const overdue = new AbortController();
-    const executor = {
-      run: () => new Promise<never>(() => queueMicrotask(() => overdue.abort())),
-      async saturate(step: () => Promise<boolean>) {
-        while (await step());
-      },
-    };
-    const remaining = () => (overdue.signal.aborted ? 0 : 1);
-    await conductHunt(hunter, executor, { remaining, trials: 9, keepGoing: true, overdue: overdue.signal });
-    expect(summarize(hunter)).toMatchObject({ validity: "unknown", trials: { unknown: 1, valid: 0 } });
-  });
-
-  it("is broken if the harness fails, which ends a hunt that gets nowhere", async () => {
-    const hunter = new Hunter(spaceFor(), 1);
-    const executor = {
-      run: () => Promise.reject(new Error("out of order")),
-      async saturate(step: () => Promise<boolean>) {
-        while (await step());
-      },
-    };
-    await conductHunt(hunter, executor, { remaining: () => 1, trials: 100, keepGoing: true });
-    expect(summarize(hunter)).toMatchObject({
-      validity: "broken",
-      broken: [{ summary: "out of order", trials: 3 }],
-    });
   });
 });

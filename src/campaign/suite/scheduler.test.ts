@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { PlanInput } from "../../../core/plan.ts";
 import { ExecutorError } from "../executor/executor.ts";
 import { inLanes } from "../executor/threads.ts";
-import { conduct, type Hands } from "./scheduler.ts";
+import { type Hands, schedule } from "./scheduler.ts";
 import { type Cell, shardOf } from "./suite.ts";
 import { canonical } from "./summary.ts";
 import type { Attempt, Trial } from "./trial.ts";
@@ -56,10 +56,17 @@ class Bench implements Hands {
   }
 }
 
-const jobs = (count: number, machines = 1) => ({
-  machines,
-  saturate: (step: () => Promise<boolean>) => inLanes(count, step),
-});
+const jobs = (count: number, machines = 1) => ({ count, machines });
+
+function conduct(cells: readonly Cell[], done: readonly Trial[], hands: Hands, { executor, budget }) {
+  const next = schedule(cells, done, hands, executor);
+  return inLanes(executor.count, async () => {
+    const trial = hands.elapsed() < budget ? next() : undefined;
+    await trial;
+    return trial !== undefined;
+  });
+}
+
 const all = { executor: jobs(1), budget: Number.POSITIVE_INFINITY };
 
 describe("the trials of a suite", () => {
@@ -244,7 +251,7 @@ it("gives a hunt most trials of each round, with the plans that it draws, and te
     record: () => {},
     elapsed: () => 0,
   };
-  const executor = { machines: 1, saturate: (step: () => Promise<boolean>) => inLanes(1, step) };
+  const executor = jobs(1);
   await conduct([{ ...cell("h", 150), hunt: true }, cell("a", 2)], [], hands, { executor, budget: 1 });
   expect(plans.flatMap(({ workload }, i) => (workload === "drawn" ? [] : [i]))).toEqual([100, 151]);
   expect(absorbed).toEqual(Array(150).fill(observation));

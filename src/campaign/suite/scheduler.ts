@@ -28,12 +28,6 @@ export interface Hands {
   elapsed(): number;
 }
 
-export interface ConductOptions {
-  readonly executor: Pick<Executor, "saturate" | "machines">;
-  /** Milliseconds after which no trial is begun. */
-  readonly budget: number;
-}
-
 interface Outcome {
   readonly attempt: Attempt;
   readonly kept?: Kept;
@@ -50,13 +44,16 @@ interface Due {
 /** Trials that a simulated hunt gets in each round, in which every other cell gets one. */
 const HUNT_TURNS = 100;
 
-/** Runs what `done` does not hold yet, or holds as broken. Never rejects for what a trial does, but with ExecutorError. */
-export async function conduct(
+/**
+ * A function that begins the next trial which `done` lacks, or holds as broken, if one is due. Its promise rejects only
+ * with ExecutorError.
+ */
+export function schedule(
   cells: readonly Cell[],
   done: readonly Trial[],
   hands: Hands,
-  { executor, budget }: ConductOptions,
-): Promise<void> {
+  executor: Pick<Executor, "machines">,
+): () => Promise<void> | undefined {
   const judged = done.filter(({ status }) => status !== "broken");
   const over = new Set(judged.map(({ cell, seed }) => `${cell} ${seed}`));
   const runner = new TrialRunner(judged, hands);
@@ -74,17 +71,13 @@ export async function conduct(
     if (queue !== undefined) queue.head = queue.rest.next().value;
     return due;
   };
-  await executor.saturate(async () => {
-    const trial = hands.elapsed() < budget ? take() : undefined;
-    if (trial === undefined) return false;
-    if (isSimulated(trial.cell)) await runner.simulated(trial);
-    else {
-      clusters++;
-      await runner.real(trial);
-      clusters--;
-    }
-    return true;
-  });
+  return () => {
+    const trial = take();
+    if (trial === undefined) return undefined;
+    if (isSimulated(trial.cell)) return runner.simulated(trial);
+    clusters++;
+    return runner.real(trial).finally(() => clusters--);
+  };
 }
 
 /** One at a time: a suite with a budget may plan far more trials than fit into memory. */

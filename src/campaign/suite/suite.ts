@@ -124,3 +124,8 @@ function eachOnce(vary: Matrix["vary"]): Matrix["vary"] {
   ];
   return Object.fromEntries(Object.entries(vary).map(([path, values]) => [path, once(values)]));
 }
+
+/** As they are written: to complete a plan is to give it to its system's code. */
+export function plansOf(suite: Suite): readonly PlanInput[] {
+  return cellsOf(suite, () => {}).map(({ plan }) => plan);
+}

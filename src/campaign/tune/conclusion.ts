@@ -240,3 +240,8 @@ export function measure(metric: string, { figures: known }: Pick<Rated, "figures
   const { unit } = metricOf(metric);
   return `${figure(known[metric]?.value ?? Number.NaN)}${unit.startsWith("/") ? unit : ` ${unit}`}`;
 }
+
+/** 2 if the study has a goal, and no configuration is within its limits. */
+export function tuneExitCode({ study, rated }: Conclusion): number {
+  return study.goal !== undefined && !rated.some(({ standing }) => standing === "best") ? 2 : 0;
+}

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { UsageError } from "../../../core/usage-error.ts";
-import { requireRunnable } from "../../cli/sweep.ts";
+import { requireRunnable } from "../../run/resolve.ts";
 import { builtinStudies } from "./builtin.ts";
 import { candidatesOf, parseStudy, type StudyInput } from "./study.ts";
 

@@ -112,3 +112,8 @@ export function candidatesOf(
     });
   });
 }
+
+/** As they are written: to complete a plan is to give it to its system's code. */
+export function plansOf(study: Study): readonly PlanInput[] {
+  return Object.values(study.settings).map((paths) => planOf([study.base, paths], study.name));
+}

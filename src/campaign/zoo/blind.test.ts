@@ -13,7 +13,7 @@ it("counts a failing run as a find only if it passes without the bug", async () 
     return { history: new History([]), trace: [], result } as unknown as Run;
   };
   const alarms: PlanInput[] = [];
-  const search = blindSearch("vote-twice", 1, run, (plan) => alarms.push(plan));
+  const search = blindSearch({ name: "vote-twice" }, 1, run, (plan) => alarms.push(plan));
   expect(await search()).toMatchObject({ plan: { bug: "vote-twice" }, result: { validity: "invalid" } });
   fails = () => true;
   expect((await search()).result).toBeUndefined();

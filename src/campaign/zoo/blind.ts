@@ -7,21 +7,23 @@ import { Hunter } from "../hunt/hunter.ts";
 import { spaceOf } from "../hunt/space.ts";
 import { breakdown, observe } from "../hunt/trial.ts";
 import type { Search } from "./hunt.ts";
+import type { Quarry } from "./quarry.ts";
 
 /**
  * The trials of `faultline hunt --bug BUG --seed SEED --no-corpus --jobs 1`. "" is the build without a bug. A run that
  * fails without the bug too is no find: its plan goes to `falseAlarm`, and the search goes on.
  */
 export function blindSearch(
-  bug: string,
+  { system, name: bug }: Quarry,
   seed: number,
   run: (plan: Plan) => Promise<Run>,
   falseAlarm: (plan: PlanInput) => void,
+  registry = builtins,
 ): Search {
-  const hunter = new Hunter(spaceOf(bug === "" ? {} : { bug }, builtins), seed);
+  const hunter = new Hunter(spaceOf({ ...(system && { system }), ...(bug && { bug }) }, registry), seed);
   return async () => {
     const task = hunter.next();
-    const plan = resolve(task.plan);
+    const plan = resolve(task.plan, registry);
     try {
       const finished = await run(plan);
       hunter.absorb(task, observe(plan.workload, finished));

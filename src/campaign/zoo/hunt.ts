@@ -3,16 +3,9 @@ import type { Plan, PlanInput } from "../../../core/plan.ts";
 import { CRASH, type RunResult } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { isSeen } from "../../../core/shrink/failure.ts";
-import { resolvePlan } from "../../../systems/plan.ts";
-
-/** What a hunt looks for, and where. */
-export interface Quarry {
-  /** "" for a build without a bug, in which nothing must be found. */
-  readonly name: string;
-  readonly workload: string;
-  /** What a plan has to say beyond the workload's name for the bug to be able to show. */
-  readonly plan?: PlanInput;
-}
+import { builtins } from "../../registry.ts";
+import { resolve } from "../../run/resolve.ts";
+import type { Quarry } from "./quarry.ts";
 
 /** Makes the next run. `seed` is what repeats the search up to it; a run that says nothing of the bug has no result. */
 export type Search = () => Promise<{
@@ -50,16 +43,27 @@ export interface Hunt {
   readonly seen: Sighting | undefined;
 }
 
-/** The swarm plan in which seed `seed` hunts for a bug. */
-export function huntingPlan({ name, workload, plan }: Quarry, seed: number): PlanInput {
-  return { ...plan, workload, bug: name, swarm: true, seed };
+/** The plan whose seeds hunt for a bug. */
+export function huntingPlan({ system, name, workload, plan }: Quarry): PlanInput {
+  return {
+    ...plan,
+    ...(system && { system }),
+    ...(workload && { workload }),
+    bug: name,
+    swarm: plan?.swarm ?? true,
+  };
 }
 
 /** Seed after seed from `first` on, with the workload and faults of the bug's table. */
-export function aimedSearch(quarry: Quarry, first: number, run: (plan: Plan) => Promise<Run>): Search {
+export function aimedSearch(
+  quarry: Quarry,
+  first: number,
+  run: (plan: Plan) => Promise<Run>,
+  registry = builtins,
+): Search {
   let next = first;
   return async () => {
-    const plan = resolvePlan(huntingPlan(quarry, next++));
+    const plan = resolve({ ...huntingPlan(quarry), seed: next++ }, registry);
     return { plan, seed: plan.seed, result: (await run(plan)).result };
   };
 }

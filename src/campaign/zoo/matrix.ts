@@ -1,6 +1,10 @@
 /** From many hunts to a table that says how far the tester can be trusted. */
+import type { PlanInput } from "../../../core/plan.ts";
 import { type Estimate, estimate, median } from "../../../core/statistics.ts";
-import type { Hunt, Quarry } from "./hunt.ts";
+import type { Hunt } from "./hunt.ts";
+import type { Planted, Quarry } from "./quarry.ts";
+
+const ANY = "any workload";
 
 /** How small a failing run of a bug became. */
 export interface Bones {
@@ -24,7 +28,7 @@ export interface Row {
   readonly seeds: Estimate;
   /** A seed that shows it, to clients if any does. */
   readonly seed: number | undefined;
-  /** The checker that must find it, and all that did. */
+  /** The checker that must find it, if the bug names one, and all that did. */
   readonly expected: string;
   readonly checkers: readonly string[];
   readonly shrunk: Bones | undefined;
@@ -55,6 +59,34 @@ export interface Score {
   readonly medianOperations: number;
 }
 
+/** What the zoo came to. */
+export interface Zoo {
+  readonly system: string;
+  /** The hunts knew nothing of what exposes a bug. */
+  readonly blind: boolean;
+  readonly bugs: readonly Planted[];
+  /** CPU-seconds after which a start was given up. */
+  readonly limit: number;
+  /** The percentage of the bugs that most starts had to find. */
+  readonly require: number;
+  readonly rows: readonly Row[];
+  readonly controls: readonly Control[];
+  /** Plans of blind hunts that failed without their bug too. */
+  readonly falseAlarms: readonly PlanInput[];
+  readonly score: Score;
+}
+
+export function isEnough({ score, require }: Zoo): boolean {
+  return 100 * score.mostly >= require * score.bugs;
+}
+
+/** 1 for too few finds or a false alarm, 2 if the controls checked nothing. */
+export function zooExitCode(zoo: Zoo): number {
+  const { controls, falseAlarms } = zoo;
+  if (!isEnough(zoo) || falseAlarms.length > 0 || controls.some(({ alarm }) => alarm !== undefined)) return 1;
+  return controls.length > 0 && controls.every(({ valid }) => valid === 0) ? 2 : 0;
+}
+
 /** The row of a bug after hunts of which the first `asked` went on until clients could tell. */
 export function row(
   quarry: Quarry & { readonly checker: string },
@@ -66,7 +98,7 @@ export function row(
   const seen = hunts.slice(0, asked).flatMap((hunt) => hunt.seen ?? []);
   return {
     bug: quarry.name,
-    workload: (seen[0] ?? found[0])?.plan.workload ?? quarry.workload,
+    workload: (seen[0] ?? found[0])?.plan.workload ?? quarry.workload ?? ANY,
     starts: hunts.length,
     found: found.length,
     seen: seen.length,
@@ -81,7 +113,7 @@ export function row(
 }
 
 export function control(quarry: Quarry, { seeds, valid, cpuSeconds, found }: Hunt): Control {
-  const { name, workload } = quarry;
+  const { name, workload = quarry.plan?.workload ?? ANY } = quarry;
   const alarm = found && { seed: found.seed, checkers: found.checkers };
   return { name: name === "" ? "no bug" : name, workload, seeds, valid, cpuSeconds, alarm };
 }

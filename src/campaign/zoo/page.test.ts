@@ -6,7 +6,7 @@ import { renderZoo } from "./page.ts";
 const bugs = ["found-bug", "missed-bug"].map((name) => ({
   name,
   area: "commit",
-  mutation: `what ${name} does to <entries>`,
+  summary: `what ${name} does to <entries>`,
   reference: "paper",
 }));
 const row = (bug: string, found: number): Row => ({

@@ -3,23 +3,7 @@
 import { htmlDocument } from "../../../reports/html/document.ts";
 import { type Html, html } from "../../../reports/html/html.ts";
 import { styleSheet } from "../../../reports/html/style.ts";
-import { type Control, type Row, type Score, validRuns } from "./matrix.ts";
-
-export interface Zoo {
-  /** The hunts knew nothing of the bugs' table. */
-  readonly blind?: boolean;
-  readonly bugs: readonly {
-    readonly name: string;
-    readonly area: string;
-    readonly mutation: string;
-    readonly reference: string;
-  }[];
-  /** CPU-seconds after which a start was given up. */
-  readonly limit: number;
-  readonly rows: readonly Row[];
-  readonly controls: readonly Control[];
-  readonly score: Score;
-}
+import { type Control, type Row, type Score, validRuns, type Zoo } from "./matrix.ts";
 
 export function renderZoo(zoo: Zoo): string {
   const { score, controls } = zoo;
@@ -81,7 +65,7 @@ function bugRow(
 ): Html {
   const { median, low, high } = cpuSeconds;
   const verdict = found === starts ? "valid" : 2 * found > starts ? "unknown" : "invalid";
-  return html`<tr><td><details><summary><code>${bug}</code></summary>${about?.mutation} <span class="muted">(${about?.area}; ${about?.reference}; workload ${workload})</span></details></td>
+  return html`<tr><td><details><summary><code>${bug}</code></summary>${about?.summary} <span class="muted">(${[about?.area, about?.reference, `workload ${workload}`].filter(Boolean).join("; ")})</span></details></td>
 <td class="num"><span class="badge ${verdict}">${found}/${starts}</span></td><td class="num">${seen}/${asked}</td>
 <td class="num">${median.toFixed(1)} <span class="muted">[${low.toFixed(1)}..${high.toFixed(1)}]</span></td><td class="num">${seeds.median}</td><td class="num">${seed ?? ""}</td>
 <td>${shrunk === undefined ? "" : `${shrunk.nodes} nodes, ${shrunk.faults} faults, ${shrunk.operations} operations`}</td>

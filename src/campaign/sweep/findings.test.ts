@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { findingLine, findings } from "./findings.ts";
+import { findings } from "./findings.ts";
 
 const stale = { checker: "linearizable", anomaly: "stale read" };
 const split = { checker: "raft-invariants", anomaly: "election-safety" };
@@ -15,10 +15,6 @@ it("makes one finding of all seeds with one signature, the most frequent first",
   expect(found).toEqual([
     { failure: stale, seeds: [3, 7] },
     { failure: split, seeds: [9] },
-  ]);
-  expect(found.map(findingLine)).toEqual([
-    "  linearizable: stale read  (2 seeds, first 3)\n",
-    "  raft-invariants: election-safety  (seed 9)\n",
   ]);
 });
 

@@ -1,0 +1,103 @@
+import { afterEach, expect, it, vi } from "vitest";
+import { builtins } from "../registry.ts";
+import { Gate } from "../run/gate/gate.ts";
+import { WHOLE } from "../settings/shard.ts";
+import { conduct, type Engine, type Journal } from "./engine.ts";
+import { hunts } from "./hunt/campaign.ts";
+import { Interrupted } from "./progress.ts";
+import type { Session } from "./session.ts";
+
+afterEach(() => vi.useRealTimers());
+
+const session: Session = { project: builtins, gate: new Gate(builtins), store: "store", notify: () => {} };
+
+/** Counts to `planned`, a trial for each number. */
+function counting(planned: number, trial: (n: number) => Promise<void> = async () => {}) {
+  const seen: number[] = [];
+  return {
+    plans: [],
+    get tally() {
+      return { done: seen.length, planned, invalid: 0, broken: 0 };
+    },
+    absorb: (n: number) => void seen.push(n),
+    next: ({ record }: Engine<number>) =>
+      seen.length < planned ? trial(seen.length).then(() => record(seen.length)) : undefined,
+    conclude: async () => seen,
+  };
+}
+
+function journal(seconds = 0): Journal<number> & { entries: number[]; isFinished: boolean } {
+  return {
+    path: "campaign",
+    started: "",
+    resume: "the command",
+    entries: [],
+    isFinished: false,
+    replay(ledger) {
+      for (const entry of this.entries) ledger.absorb(entry);
+      return { seconds, cpuSeconds: 0 };
+    },
+    append(entry) {
+      this.entries.push(entry);
+    },
+    finish() {
+      this.isFinished = true;
+    },
+  };
+}
+
+it("does not wait for a trial when it is interrupted, nor record it, and resumes to the same end", async () => {
+  const [written, interruption] = [journal(), new AbortController()];
+  let release = () => {};
+  const stuck = counting(4, async (n) => {
+    if (n < 2) return;
+    interruption.abort("why");
+    await new Promise<void>((resolve) => {
+      release = resolve;
+    });
+  });
+  const error = await conduct(stuck, { ...session, signal: interruption.signal }, written).catch((e) => e);
+  expect(error).toBeInstanceOf(Interrupted);
+  expect(error).toMatchObject({ progress: { done: 2, planned: 4 }, resume: "the command", cause: "why" });
+  release();
+  await new Promise(setImmediate);
+  expect(written).toMatchObject({ entries: [0, 1], isFinished: false });
+  expect(await conduct(counting(4), session, written)).toEqual([0, 1, 2, 3]);
+  expect(written).toMatchObject({ entries: [0, 1, 2, 3], isFinished: true });
+});
+
+it("counts the time before an interruption towards the budget", async () => {
+  expect(await conduct({ ...counting(4), budget: 100 }, session, journal(100))).toEqual([]);
+});
+
+/** Gives a hunt of the built-in store an executor that does `run`, until no trial is due. */
+async function huntWith(run: () => Promise<never>, remaining = () => 1) {
+  const settings = { input: { workload: "set" }, seed: 1, keepGoing: true, corpus: false };
+  const hunt = hunts.open(settings, { ...session, store: process.cwd() }, { started: "", shard: WHOLE });
+  const spent = () => ({ seconds: 0, cpuSeconds: 0 });
+  const engine = { executor: { run, machines: 1 }, spent, remaining, record: (e) => hunt.absorb(e) };
+  for (
+    let trial = hunt.next(engine);
+    trial !== undefined;
+    trial = remaining() > 0 ? hunt.next(engine) : undefined
+  )
+    await trial;
+  return hunt.conclude(spent());
+}
+
+it("gives up a hunt's simulated trial long after the budget, as unknown", async () => {
+  vi.useFakeTimers();
+  const hunting = huntWith(
+    () => new Promise(() => {}),
+    () => 0,
+  );
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(await hunting).toMatchObject({ validity: "unknown", trials: { unknown: 1, valid: 0 } });
+});
+
+it("ends a hunt whose first trials all break", async () => {
+  expect(await huntWith(() => Promise.reject(new Error("out of order")))).toMatchObject({
+    validity: "broken",
+    broken: [{ summary: "out of order", trials: 3 }],
+  });
+});

@@ -1,0 +1,138 @@
+/**
+ * The engine of every campaign. A source hands trials to an executor. What comes of them is appended to a journal and
+ * folded into a ledger, from which the conclusion is drawn. To resume is to fold the journal again before going on.
+ */
+import { randomUUID } from "node:crypto";
+import { basename } from "node:path";
+import type { Executor } from "./executor/executor.ts";
+import { type Needs, openExecutor } from "./executor/open.ts";
+import { Interrupted, type Progress, type Tally } from "./progress.ts";
+import type { Session } from "./session.ts";
+
+export interface Spent {
+  readonly seconds: number;
+  readonly cpuSeconds: number;
+}
+
+export interface Ledger<Entry, Outcome> {
+  absorb(entry: Entry): void;
+  conclude(spent: Spent): Promise<Outcome>;
+}
+
+/** What the engine gives a source to run a trial with. */
+export interface Engine<Entry> {
+  readonly executor: Pick<Executor, "run" | "machines">;
+  spent(): Spent;
+  /** Seconds until the budget ends. */
+  remaining(): number;
+  /** Appends the entry to the journal, and has the ledger absorb it. */
+  record(entry: Entry): void;
+}
+
+export interface Campaign<Entry, Outcome> extends Ledger<Entry, Outcome>, Needs {
+  /** Seconds after which no trial is begun. */
+  readonly budget?: number | undefined;
+  readonly tally: Tally;
+  /** Called when the journal has been absorbed. */
+  start?(engine: Engine<Entry>): void;
+  /** Begins the next trial, if one is due, and resolves when it is recorded. */
+  next(engine: Engine<Entry>): Promise<void> | undefined;
+  /** The same for trials that an interruption left open. They run whatever the budget. */
+  reopen?(engine: Engine<Entry>): Promise<void> | undefined;
+  /** Writes what must outlast the process besides the journal. Called every minute, and at the end. */
+  save?(): void;
+  /** Called in place of `conclude`. */
+  interrupted?(spent: Spent): void;
+}
+
+export interface Journal<Entry> {
+  readonly path: string;
+  /** ISO 8601. */
+  readonly started: string;
+  /** The command that resumes it. */
+  readonly resume: string;
+  /** Has `ledger` absorb the entries so far, and gives what they took. */
+  replay(ledger: Pick<Ledger<Entry, unknown>, "absorb">): Spent;
+  append(entry: Entry): void;
+  /** Called after the conclusion. */
+  finish(): void;
+}
+
+/** Milliseconds. */
+const REPORTING = 250;
+const SAVING = 60_000;
+
+/** Runs a campaign to its conclusion. Rejects with Interrupted if the session's signal is aborted first. */
+export async function conduct<Entry, Outcome>(
+  campaign: Campaign<Entry, Outcome>,
+  session: Session,
+  journal?: Journal<Entry>,
+): Promise<Outcome> {
+  const before = journal?.replay(campaign) ?? { seconds: 0, cpuSeconds: 0 };
+  const resumed = campaign.tally.done;
+  await session.confirm?.(campaign.plans);
+  const lineage = journal === undefined ? randomUUID() : `${basename(journal.path)} ${journal.started}`;
+  const executor = await openExecutor(session, campaign, lineage);
+  const started = Date.now();
+  const seconds = (): number => before.seconds + (Date.now() - started) / 1_000;
+  let isOver = false;
+  const engine: Engine<Entry> = {
+    executor,
+    spent: () => ({ seconds: seconds(), cpuSeconds: before.cpuSeconds + executor.cpuSeconds() }),
+    remaining: () => (campaign.budget ?? Number.POSITIVE_INFINITY) - seconds(),
+    record(entry) {
+      // An abandoned trial is still due.
+      if (isOver) return;
+      journal?.append(entry);
+      campaign.absorb(entry);
+    },
+  };
+  const progress = (): Progress => {
+    const { tally } = campaign;
+    const each = (seconds() - before.seconds) / (tally.done - resumed);
+    const byTrials = ((tally.planned ?? Number.POSITIVE_INFINITY) - tally.done) * each;
+    const left = Math.max(0, Math.min(byTrials, engine.remaining()));
+    return { ...tally, seconds: seconds(), secondsLeft: Number.isFinite(left) ? left : undefined };
+  };
+  const step = async (): Promise<boolean> => {
+    if (isOver) return false;
+    const trial = campaign.reopen?.(engine) ?? (engine.remaining() > 0 ? campaign.next(engine) : undefined);
+    await trial;
+    return trial !== undefined;
+  };
+  const timers = [
+    setInterval(() => session.notify({ kind: "progress", ...progress() }), REPORTING),
+    setInterval(() => campaign.save?.(), SAVING),
+  ];
+  let spent: Spent;
+  try {
+    session.notify({ kind: "started", resume: journal?.resume });
+    campaign.start?.(engine);
+    await untilAborted(() => executor.saturate(step), session.signal);
+    spent = engine.spent();
+  } finally {
+    isOver = true;
+    for (const timer of timers) clearInterval(timer);
+    campaign.save?.();
+    await executor.close();
+    session.notify({ kind: "stopped" });
+  }
+  if (session.signal?.aborted) {
+    campaign.interrupted?.(spent);
+    throw new Interrupted(progress(), journal?.resume, session.signal.reason);
+  }
+  const outcome = await campaign.conclude(spent);
+  journal?.finish();
+  return outcome;
+}
+
+function untilAborted(work: () => Promise<void>, signal: AbortSignal | undefined): Promise<void> {
+  return new Promise((resolve, reject) => {
+    if (signal?.aborted) return resolve();
+    const abort = (): void => resolve();
+    signal?.addEventListener("abort", abort, { once: true });
+    work()
+      .then(resolve, reject)
+      .finally(() => signal?.removeEventListener("abort", abort));
+  });
+}

@@ -1,0 +1,185 @@
+/** The campaigns as functions. They print nothing: what happens on the way goes to `onEvent`. */
+import type { PlanInput } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { loadProject } from "../project/load.ts";
+import { parseAllowance } from "../run/gate/allowance.ts";
+import { Gate } from "../run/gate/gate.ts";
+import { type PlanRequest, prepare, type RunOptions } from "../run/run-plan.ts";
+import { parseShard } from "../settings/shard.ts";
+import { parseAddress } from "./executor/queue/connection.ts";
+import { hunts } from "./hunt/campaign.ts";
+import type { HuntSummary } from "./hunt/summary.ts";
+import { resume, start } from "./lifecycle.ts";
+import { type Merged, mergeShards, type OwnEvent } from "./merge.ts";
+import type { CampaignEvent as CommonEvent, Session } from "./session.ts";
+import { resumeSuite, startSuite } from "./suite/campaign.ts";
+import type { SuiteOutcome } from "./suite/conclusion.ts";
+import { type SuiteChoices, suiteOf } from "./suite/named.ts";
+import type { SuiteInput } from "./suite/suite.ts";
+import { type SweepChoices, sweepSettings, sweeps } from "./sweep/campaign.ts";
+import type { SweepSummary } from "./sweep/conclusion.ts";
+import { type TuneChoices, tuneSettings, tunings } from "./tune/campaign.ts";
+import type { Conclusion } from "./tune/conclusion.ts";
+import type { StudyInput } from "./tune/study.ts";
+import { type ZooChoices, zooSettings, zoos } from "./zoo/campaign.ts";
+import type { Zoo } from "./zoo/matrix.ts";
+
+export type CampaignEvent = CommonEvent | OwnEvent;
+
+export interface CampaignOptions extends RunOptions {
+  /** The project's config as a file, in place of `config`. Trials then run on worker threads, which load it too. */
+  readonly configFile?: string;
+  /** Trials at a time. With `configFile`, one per core by default; without, only a hunt's real clusters overlap. */
+  readonly jobs?: number;
+  /** CPU-seconds for shrinking each simulated finding; 3 by default, 0 for none. */
+  readonly shrinkBudget?: number;
+  /** The URL of a queue whose workers run the trials. */
+  readonly queue?: string;
+  /** Runs one shard, such as "2/8". */
+  readonly shard?: string;
+  /** The directory of a campaign to continue, with the settings that it began with. */
+  readonly resume?: string;
+  /** Values that a resumed or merged campaign may have, as for `--allow`. */
+  readonly allow?: readonly string[];
+  /** Abandons the trials. The campaign then rejects with {@link Interrupted}. */
+  readonly signal?: AbortSignal;
+  /** Gets progress, warnings and findings as they come. By default, warnings go to `process.emitWarning`. */
+  readonly onEvent?: (event: CampaignEvent) => void;
+}
+
+export interface HuntOptions extends CampaignOptions {
+  /** Seconds after which no trial is begun; 60 by default, none if `trials` is given. */
+  readonly budget?: number;
+  /** Trials after which it ends. */
+  readonly trials?: number;
+  /** Do not stop at the first finding. */
+  readonly keepGoing?: boolean;
+  /** Whether the corpus in the store is read and written; true by default. */
+  readonly corpus?: boolean;
+}
+
+export type SweepOptions = CampaignOptions & SweepChoices;
+/** `budget` is in seconds. */
+export type SuiteOptions = CampaignOptions & SuiteChoices & { readonly budget?: number };
+export type TuneOptions = Omit<CampaignOptions, "shard"> & TuneChoices;
+export type ZooOptions = Omit<CampaignOptions, "queue" | "shard"> & ZooChoices;
+
+/**
+ * Looks for any violation. What `request` sets stays fixed, and its `seed` is that of the hunt. Rejects with UsageError
+ * if the system cannot be run.
+ */
+export async function hunt<Options>(
+  request: PlanRequest<Options> = {},
+  options: HuntOptions = {},
+): Promise<HuntSummary> {
+  const { session, input: asked } = await open(options, request);
+  const { seed, ...input } = asked;
+  const { keepGoing = false, corpus = true } = options;
+  const trials = options.trials === Number.POSITIVE_INFINITY ? Number.MAX_SAFE_INTEGER : options.trials;
+  const budget = options.budget ?? (trials === undefined ? 60 : undefined);
+  return whole(
+    options.resume === undefined
+      ? start(hunts, { input, seed, budget, trials, keepGoing, corpus }, session)
+      : resume(hunts, options.resume, session, (options.budget ?? trials) ? { budget, trials } : {}),
+  );
+}
+
+/** Runs one plan with many seeds, from its own on, until one is not valid. That run is stored and shrunk. */
+export async function sweep<Options>(
+  request: PlanRequest<Options> = {},
+  options: SweepOptions = {},
+): Promise<SweepSummary> {
+  const { session, input: asked } = await open(options, request);
+  const { seed, ...input } = asked;
+  return whole(
+    options.resume === undefined
+      ? start(sweeps, sweepSettings(input, { first: seed, ...options }, session.project), session)
+      : resume(sweeps, options.resume, session, budgetIn(options)),
+  );
+}
+
+/** Runs a matrix of plans and seeds: a suite, its file, or the name of a built-in one. */
+export async function suite(given: string | SuiteInput, options: SuiteOptions = {}): Promise<SuiteOutcome> {
+  const { session } = await open(options);
+  if (options.resume !== undefined) return resumeSuite(options.resume, session, options.budget);
+  return startSuite(suiteOf(given, options, session.project), session, options.budget);
+}
+
+/** Compares configurations under the same seeds: a study, its file, or the name of a built-in one. */
+export async function tune(given: string | StudyInput, options: TuneOptions = {}): Promise<Conclusion> {
+  const { session } = await open(options);
+  return whole(
+    options.resume === undefined
+      ? start(tunings, tuneSettings(given, options, session.project), session)
+      : resume(tunings, options.resume, session, budgetIn(options)),
+  );
+}
+
+/** Mutation testing: hunts the planted bugs of a system, and says how many are found. */
+export async function zoo(options: ZooOptions = {}): Promise<Zoo> {
+  const { session } = await open(options);
+  return whole(
+    options.resume === undefined
+      ? start(zoos, zooSettings(options, session.project), session)
+      : resume(zoos, options.resume, session),
+  );
+}
+
+/** Joins the shards at or below `paths`, and concludes as the campaign would have in one piece. */
+export async function merge(
+  paths: readonly string[],
+  options: Omit<CampaignOptions, "jobs" | "queue" | "shard" | "resume" | "signal"> = {},
+): Promise<Merged> {
+  return mergeShards(paths, (await open(options)).session);
+}
+
+function budgetIn({ budget }: { readonly budget?: number | undefined }): { readonly budget?: number } {
+  return budget === undefined ? {} : { budget };
+}
+
+async function whole<Outcome>(campaign: Promise<Outcome | undefined>): Promise<Outcome> {
+  const outcome = await campaign;
+  if (outcome === undefined) throw new UsageError("this shard has no result of its own; merge the shards");
+  return outcome;
+}
+
+/** The least value of each option that is a whole number. */
+const LEAST = { jobs: 1, trials: 1, seeds: 1, starts: 1, first: 0, seed: 0 };
+
+/** Rejects with UsageError. */
+async function open<Options>(
+  options: CampaignOptions,
+  request: PlanRequest<Options> = {},
+): Promise<{ readonly session: Session<OwnEvent>; readonly input: PlanInput }> {
+  const { store = "store", configFile, shrinkBudget = 3, queue, shard, allow = [], signal } = options;
+  for (const [name, value] of Object.entries(options)) {
+    const least = LEAST[name as keyof typeof LEAST];
+    if (value === undefined || (name === "trials" && value === Number.POSITIVE_INFINITY)) continue;
+    if (least !== undefined && !(Number.isSafeInteger(value) && value >= least))
+      throw new UsageError(`${name}: ${value} is not a whole number of at least ${least}`);
+    if (["budget", "limit"].includes(name) && !(value > 0))
+      throw new UsageError(`${name}: ${value} is not a number above 0`);
+  }
+  if (configFile !== undefined && (options.config !== undefined || typeof request.system === "object"))
+    throw new UsageError("configFile: worker threads know only that file; put config and the system into it");
+  const sources = configFile === undefined ? undefined : { configFile };
+  const { input, project } = prepare(request, options, sources && (await loadProject(sources)));
+  const warn = (event: CampaignEvent): unknown =>
+    event.kind === "warning" && process.emitWarning(event.message);
+  const session: Session<OwnEvent> = {
+    project,
+    sources,
+    gate: new Gate(
+      project,
+      allow.map((text) => parseAllowance(text, project)),
+    ),
+    store,
+    jobs: options.jobs ?? (sources === undefined ? 1 : undefined),
+    queue: queue === undefined ? undefined : { address: parseAddress(queue) },
+    shard: shard === undefined ? undefined : parseShard(shard),
+    shrinkBudget: Math.max(0, shrinkBudget),
+    signal,
+    notify: options.onEvent ?? warn,
+  };
+  return { session, input };
+}

@@ -1,0 +1,16 @@
+/** A hunt that is aimed at a planted bug: a sweep of the workload and plan that are known to expose it. */
+import type { Registry } from "../../registry.ts";
+import { type SweepChoices, type SweepSettings, sweepSettings } from "../sweep/campaign.ts";
+import { huntingPlan } from "../zoo/hunt.ts";
+import type { Quarry } from "../zoo/quarry.ts";
+
+export const AIMED_SEEDS = 1_000;
+
+/** Throws UsageError. */
+export function aimedAt(
+  bug: Quarry,
+  { first, seeds = AIMED_SEEDS }: SweepChoices,
+  project: Registry,
+): SweepSettings {
+  return { ...sweepSettings(huntingPlan(bug), { first, seeds }, project), stopsAt: ["invalid"] };
+}

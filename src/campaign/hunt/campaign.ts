@@ -1,0 +1,296 @@
+/** A hunt as a campaign. Each trial is drawn from the results before it, so its task is recorded when it is begun. */
+
+import { availableParallelism } from "node:os";
+import { z } from "zod";
+import type { PlanInput } from "../../../core/plan.ts";
+import { seededRandom } from "../../../core/runtime/random.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { isDeterministic, lookUp, systemOf } from "../../registry.ts";
+import { shareOf } from "../../settings/shard.ts";
+import { RunDirectory } from "../../store/run-directory.ts";
+import type { Campaign, Engine, Spent } from "../engine.ts";
+import { ExecutorError } from "../executor/executor.ts";
+import { jobsIn } from "../executor/open.ts";
+import type { CampaignKind, Joint, Origin, Part } from "../lifecycle.ts";
+import type { Tally } from "../progress.ts";
+import type { Session } from "../session.ts";
+import { concludeHunt, type HuntEvent } from "./conclusion.ts";
+import { Hunter } from "./hunter.ts";
+import { type Space, spaceOf } from "./space.ts";
+import { StoredCorpus } from "./stored-corpus.ts";
+import { type HuntSummary, summarize } from "./summary.ts";
+import { breakdown, type HuntResult, type HuntTask, huntTrial, type Observation } from "./trial.ts";
+
+const HuntFields = z.object({
+  seed: z.number().int().min(0).optional(),
+  /** Seconds. */
+  budget: z.number().positive().optional(),
+  trials: z.number().int().min(1).optional(),
+  keepGoing: z.boolean(),
+  corpus: z.boolean(),
+});
+export type HuntSettings = z.infer<typeof HuntFields> & { readonly input: PlanInput };
+
+/** What a shard's machine could draw from. */
+type StoredSpace = Pick<Space, "place" | "workloads" | "leftOut"> & { readonly faults: readonly string[] };
+
+type Entry =
+  | { readonly space: StoredSpace }
+  | { readonly trial: number; readonly task: HuntTask }
+  | ({ readonly trial: number; readonly result: HuntResult } & Spent);
+
+/** Seconds, unless a budget or a number of trials is given. */
+const BUDGET = { simulated: 60, real: 600 };
+/** Real clusters mostly wait; with many more than this, they would starve each other. */
+const REAL_JOBS_PER_CORE = 1.5;
+const MOST_REAL_JOBS = 12;
+/** Seconds after the budget until a simulated trial is given up: nodes that keep each other busy can take minutes. */
+const GRACE = 60;
+const LONGEST_TIMER_MS = 0x7fff_ffff;
+/** If the first so many trials all break, so will the others. */
+const HOPELESS = 3;
+const SEEDS = 1_000_000_000;
+
+const ABANDONED: Observation = {
+  validity: "unknown",
+  summary: "still running long after the budget had ended",
+  counts: { operations: 0, events: 0, virtualSeconds: 0 },
+  violations: [],
+  faults: [],
+  successes: {},
+  points: [],
+  features: [],
+};
+
+const named = z.array(z.object({ name: z.string() }));
+
+export const hunts: CampaignKind<HuntSettings, Entry, HuntSummary, HuntEvent> = {
+  command: "hunt",
+  settings: (directory, gate) =>
+    directory.settings(HuntFields.extend({ input: gate.schema(directory.path) })),
+  outline: (plan) =>
+    z.union([
+      z.object({ trial: z.number(), task: huntTrial.task(plan) }),
+      z.object({
+        trial: z.number(),
+        task: z.never().optional(),
+        result: z.object({ validity: z.enum(["valid", "invalid", "unknown", "broken"]) }),
+        seconds: z.number(),
+        cpuSeconds: z.number(),
+      }),
+      z.object({
+        task: z.never().optional(),
+        space: z.object({ place: z.string(), workloads: named, leftOut: named, faults: z.array(z.string()) }),
+      }),
+    ]),
+  open(settings, session, origin) {
+    const space = spaceOf(settings.input, session.project);
+    RunDirectory.requireWritable(session.store);
+    return new Hunt(settings, session, space, origin);
+  },
+  join(settings, session, shards): Joint<Entry, HuntSummary> {
+    const space = spaceOfAll(settings.input, shards.map(spaceIn), session);
+    const corpus = settings.corpus ? new StoredCorpus(space, session) : undefined;
+    const hunter = new Hunter(space, settings.seed ?? seedOf(settings, shards[0] as Origin));
+    const trials = new OpenTrials(hunter);
+    return {
+      absorb: (entry) => trials.absorb(entry),
+      // Only the first run of a finding is shown.
+      runsOf(entry) {
+        if (!("result" in entry) || entry.result.validity === "broken") return [];
+        const { stored, violations } = entry.result;
+        const isNew = violations.some(({ signature }) => !hunter.ledger.signatures.includes(signature));
+        return stored !== undefined && isNew ? [{ path: stored.directory, repeat: stored.repeat }] : [];
+      },
+      conclude({ cpuSeconds }) {
+        corpus?.remember(hunter);
+        return concludeHunt(summarize(hunter), session, cpuSeconds);
+      },
+    };
+  },
+};
+
+/** Pairs each result with its task. */
+class OpenTrials {
+  readonly tasks = new Map<number, HuntTask>();
+  readonly #hunter: Hunter | undefined;
+  space: StoredSpace | undefined;
+
+  constructor(hunter?: Hunter) {
+    this.#hunter = hunter;
+  }
+
+  absorb(entry: Entry): void {
+    if ("task" in entry) this.tasks.set(entry.trial, entry.task);
+    else if ("result" in entry) {
+      const task = this.tasks.get(entry.trial);
+      this.tasks.delete(entry.trial);
+      if (task !== undefined) this.#hunter?.absorb(task, entry.result);
+    } else this.space = entry.space;
+  }
+}
+
+class Hunt implements Campaign<Entry, HuntSummary | undefined> {
+  readonly plans: readonly PlanInput[];
+  readonly budget: number | undefined;
+  readonly jobs: number | undefined;
+  readonly #settings: HuntSettings;
+  readonly #session: Session<HuntEvent>;
+  readonly #corpus: StoredCorpus | undefined;
+  readonly #recalled: number;
+  readonly #hunter: Hunter;
+  readonly #open: OpenTrials;
+  readonly #planned: number | undefined;
+  readonly #seeds = new Set<number>();
+  #interrupted: (readonly [number, HuntTask])[] = [];
+  #begun = 0;
+
+  constructor(settings: HuntSettings, session: Session<HuntEvent>, space: Space, origin: Origin) {
+    const { input, budget, trials, corpus } = settings;
+    this.plans = [input];
+    this.budget = budget ?? (trials ? undefined : BUDGET[space.deterministic ? "simulated" : "real"]);
+    const realJobs = Math.min(MOST_REAL_JOBS, Math.ceil(REAL_JOBS_PER_CORE * availableParallelism()));
+    this.jobs = space.deterministic ? undefined : (session.jobs ?? realJobs);
+    this.#settings = settings;
+    this.#session = session;
+    this.#planned = trials && shareOf(trials, origin.shard);
+    this.#corpus = corpus ? new StoredCorpus(space, session) : undefined;
+    const memory = this.#corpus?.recall(origin.shard);
+    this.#recalled = memory === undefined ? 0 : memory.failing.length + memory.useful.length;
+    this.#hunter = new Hunter(space, seedOf(settings, origin), memory);
+    this.#open = new OpenTrials(this.#hunter);
+  }
+
+  get tally(): Tally {
+    const { total, trials } = this.#hunter.ledger;
+    return { done: total, planned: this.#planned, invalid: trials.invalid, broken: trials.broken };
+  }
+
+  absorb(entry: Entry): void {
+    this.#open.absorb(entry);
+    if (!("task" in entry)) return;
+    this.#begun = Math.max(this.#begun, entry.trial);
+    this.#seeds.add(entry.task.draft.seed);
+  }
+
+  start({ record }: Engine<Entry>): void {
+    const { space, seed } = this.#hunter;
+    const { system, place, workloads, leftOut, fixed } = space;
+    const faults = space.faults.map(({ name }) => name);
+    this.#hunter.resume(this.#begun, this.#seeds);
+    this.#interrupted = [...this.#open.tasks];
+    if (this.#open.space === undefined) record({ space: { place, workloads, leftOut, faults } });
+    this.#session.notify({
+      kind: "hunting",
+      system: system.name,
+      place,
+      bug: fixed.bug || undefined,
+      workloads: workloads.map(({ name }) => name),
+      faults,
+      seed,
+      recalled: this.#recalled,
+      jobs: this.#session.queue ? undefined : jobsIn(this.#session, this),
+    });
+  }
+
+  reopen(engine: Engine<Entry>): Promise<void> | undefined {
+    const open = this.#interrupted.shift();
+    return open && this.#run(...open, engine);
+  }
+
+  next(engine: Engine<Entry>): Promise<void> | undefined {
+    const { ledger, space } = this.#hunter;
+    const isFound = !this.#settings.keepGoing && ledger.trials.invalid > 0;
+    const isHopeless = ledger.trials.broken === ledger.total && ledger.total >= HOPELESS;
+    if (isFound || isHopeless || this.#begun >= (this.#planned ?? Number.POSITIVE_INFINITY)) return undefined;
+    const trial = this.#begun + 1;
+    const task = this.#hunter.next(space.deterministic ? undefined : engine.remaining());
+    engine.record({ trial, task });
+    return this.#run(trial, task, engine);
+  }
+
+  async #run(trial: number, task: HuntTask, engine: Engine<Entry>): Promise<void> {
+    const { ledger, space } = this.#hunter;
+    const running = engine.executor.run(huntTrial, task).catch((error: unknown) => {
+      if (error instanceof ExecutorError) throw error;
+      return breakdown(error);
+    });
+    const patience = space.deterministic ? Math.max(0, engine.remaining()) + GRACE : Number.POSITIVE_INFINITY;
+    const result = await abandonedAfter(1_000 * patience, running);
+    const known = new Set(ledger.signatures);
+    engine.record({ trial, result, ...engine.spent() });
+    const signatures = ledger.signatures.filter((each) => !known.has(each));
+    if (result.validity !== "invalid" || signatures.length === 0 || !this.#settings.keepGoing) return;
+    const { seconds } = engine.spent();
+    this.#session.notify({ kind: "found", signatures, seconds, report: result.stored?.report });
+  }
+
+  save(): void {
+    this.#corpus?.remember(this.#hunter);
+  }
+
+  interrupted({ cpuSeconds }: Spent): void {
+    this.#session.notify({
+      kind: "hunted",
+      summary: summarize(this.#hunter),
+      cpuSeconds,
+      isInterrupted: true,
+    });
+  }
+
+  async conclude({ cpuSeconds }: Spent): Promise<HuntSummary | undefined> {
+    const { broken, trials, total } = this.#hunter.ledger;
+    if (broken[0]?.refused && trials.broken === total) throw new UsageError(broken[0].summary);
+    return this.#planned === 0 ? undefined : concludeHunt(summarize(this.#hunter), this.#session, cpuSeconds);
+  }
+}
+
+function abandonedAfter(ms: number, running: Promise<HuntResult>): Promise<HuntResult> {
+  if (ms > LONGEST_TIMER_MS) return running;
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => resolve(ABANDONED), ms).unref();
+    running.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}
+
+/** Each shard has its own. Without a seed, the time of the start stands in for it. */
+function seedOf(settings: HuntSettings, { started, shard }: Origin): number {
+  const seed = settings.seed ?? Date.parse(started) % SEEDS;
+  return shard.count === 1 ? seed : seededRandom(seed).fork("shard").fork(shard.index).below(SEEDS);
+}
+
+/** Throws UsageError if the shard lacks trials. */
+function spaceIn(part: Part<Entry>): StoredSpace {
+  const open = new OpenTrials();
+  part.replay(open);
+  if (open.space === undefined || open.tasks.size > 0) throw part.incomplete();
+  return open.space;
+}
+
+/** What any shard could draw. */
+function spaceOfAll(input: PlanInput, spaces: readonly StoredSpace[], { project }: Session): Space {
+  const once = <T extends { readonly name: string }>(items: readonly T[]): T[] => [
+    ...new Map(items.map((item) => [item.name, item])).values(),
+  ];
+  const workloads = once(spaces.flatMap((space) => space.workloads));
+  const faults = once(
+    spaces.flatMap((space) => space.faults.map((name) => lookUp("fault", name, project.faults))),
+  );
+  const { place: named = "", leftOut = [] } = spaces[0] ?? {};
+  // It names a folder of the corpus.
+  const place = lookUp("backend", named, project.backends).name;
+  return {
+    registry: project,
+    system: systemOf(input, project),
+    place,
+    deterministic: isDeterministic({ place }),
+    fixed: input,
+    workloads,
+    faults,
+    namedFaults: input.faults !== undefined,
+    nodes: [],
+    leftOut: leftOut.filter(
+      ({ kind, name }) => !(kind === "fault" ? faults : workloads).some((each) => each.name === name),
+    ),
+  };
+}

@@ -1,0 +1,40 @@
+/** The corpus in the store. No verdict depends on it, so trouble with it is only a warning. */
+import { counted } from "../../../reports/html/format.ts";
+import { WHOLE } from "../../settings/shard.ts";
+import { CorpusDirectory } from "../../store/corpus-directory.ts";
+import { reasonOf } from "../executor/executor.ts";
+import type { Session } from "../session.ts";
+import type { Hunter, Memory } from "./hunter.ts";
+import type { Space } from "./space.ts";
+
+export class StoredCorpus {
+  readonly #directory: CorpusDirectory;
+  readonly #warn: (message: string) => void;
+
+  constructor({ system, place }: Space, session: Session) {
+    this.#directory = new CorpusDirectory(session.store, system.name, place);
+    this.#warn = (message) => session.notify({ kind: "warning", message });
+  }
+
+  /** Shards that have the same corpus repeat different drafts of it. */
+  recall({ index, count } = WHOLE): Memory | undefined {
+    const { path } = this.#directory;
+    const isOwn = ({ seed }: { readonly seed: number }): boolean => seed % count === index - 1;
+    try {
+      const { failing, useful, damaged } = this.#directory.read();
+      if (damaged.length > 0) this.#warn(`${path}: skipped ${counted(damaged.length, "damaged file")}`);
+      return { failing: failing.filter(isOwn), useful: useful.filter(isOwn) };
+    } catch (error) {
+      this.#warn(`${path}: cannot be read (${reasonOf(error)}); the hunt starts without a corpus`);
+      return undefined;
+    }
+  }
+
+  remember({ memory }: Hunter): void {
+    try {
+      this.#directory.write(memory);
+    } catch (error) {
+      this.#warn(`the corpus was not saved: ${reasonOf(error)}`);
+    }
+  }
+}

@@ -1,0 +1,250 @@
+/** How a campaign of any kind is started, resumed, and merged from its shards. */
+import { realpathSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import type { z } from "zod";
+import type { PlanInput } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { difference, fingerprintOf, projectDifference } from "../project/fingerprint.ts";
+import { Gate } from "../run/gate/gate.ts";
+import { quote } from "../run/repeat-line.ts";
+import { type Shard, WHOLE } from "../settings/shard.ts";
+import { CampaignDirectory, type Campaign as Stored } from "../store/campaign-directory.ts";
+import { RunDirectory } from "../store/run-directory.ts";
+import type { Shards } from "../store/shards.ts";
+import { type Campaign, conduct, type Journal, type Ledger, type Spent } from "./engine.ts";
+import { adoptRun, type Move, parseMoved, type RunNames } from "./executor/moved-run.ts";
+import { requireQueue } from "./executor/open.ts";
+import type { Session } from "./session.ts";
+
+/** Sweep, hunt, zoo or tune. Its functions throw UsageError, and write nothing. */
+export interface CampaignKind<Settings, Entry, Outcome, Event = never>
+  extends Merging<Settings, Entry, Outcome, Event> {
+  /** A shard may have no outcome of its own. */
+  open(settings: Settings, session: Session<Event>, origin: Origin): Campaign<Entry, Outcome | undefined>;
+}
+
+/** A suite has only this part: it starts and resumes from a directory of its own. */
+export interface Merging<Settings, Entry, Outcome, Event = never> {
+  readonly command: Stored["command"];
+  /** Those that the directory was created with, past the gate. */
+  settings(directory: CampaignDirectory, gate: Gate): Settings;
+  /** What the ledger takes for granted of an entry. `plan` is the gate's schema. */
+  outline(plan: z.ZodType<PlanInput>): z.ZodType;
+  /** The ledger of all shards together. This machine may lack what is needed to run their trials. */
+  join(
+    settings: Settings,
+    session: Session<Event>,
+    shards: readonly Part<Entry>[],
+  ): Joint<Entry, Outcome | undefined>;
+}
+
+export interface Origin {
+  /** ISO 8601. */
+  readonly started: string;
+  readonly shard: Shard;
+}
+
+/** A shard that is merged. */
+export interface Part<Entry> extends Origin, Pick<Journal<Entry>, "path" | "replay"> {
+  /** Why it cannot be merged, if it lacks trials. */
+  incomplete(): UsageError;
+}
+
+export interface Joint<Entry, Outcome> extends Ledger<Entry, Outcome> {
+  /** The runs of an entry that the conclusion will show. They are copied into the store before it is absorbed. */
+  runsOf?(entry: Entry): readonly RunNames[];
+}
+
+type Recording = Pick<Merging<unknown, unknown, unknown>, "outline">;
+
+/** With a queue or a shard, the trials are recorded. Rejects with UsageError before anything is written. */
+export async function start<Settings extends Stored["settings"], Entry, Outcome, Event>(
+  kind: CampaignKind<Settings, Entry, Outcome, Event>,
+  settings: Settings,
+  session: Session<Event>,
+): Promise<Outcome | undefined> {
+  const { shard, queue } = session;
+  const started = new Date().toISOString();
+  const campaign = kind.open(settings, session, { started, shard: shard ?? WHOLE });
+  await requireQueue(session);
+  if (shard === undefined && queue === undefined) return conduct(campaign, session);
+  const directory = createDirectory(kind.command, settings, session, started);
+  return conduct(campaign, session, journalIn(directory, kind, campaign.plans, session));
+}
+
+export function createDirectory(
+  command: Stored["command"],
+  settings: Stored["settings"],
+  { project, store, shard }: Session,
+  started: string,
+): CampaignDirectory {
+  const fingerprint = fingerprintOf(project);
+  return CampaignDirectory.create(store, { version: 1, command, started, shard, fingerprint, settings });
+}
+
+/** `changes` replace settings that it began with. Rejects with UsageError. */
+export async function resume<Settings, Entry, Outcome, Event>(
+  kind: CampaignKind<Settings, Entry, Outcome, Event>,
+  path: string,
+  session: Session<Event>,
+  changes: Partial<Settings> = {},
+): Promise<Outcome | undefined> {
+  const directory = reopenDirectory(kind.command, path, session);
+  const settings = { ...kind.settings(directory, session.gate), ...changes };
+  const campaign = kind.open(settings, session, originOf(directory));
+  await requireQueue(session);
+  return conduct(campaign, session, journalIn(directory, kind, campaign.plans, session));
+}
+
+/** Throws UsageError. */
+export function reopenDirectory(command: string, path: string, session: Session): CampaignDirectory {
+  const directory = CampaignDirectory.open(path);
+  const { command: its, shard, fingerprint } = directory.campaign;
+  if (its !== command)
+    throw new UsageError(`${path} belongs to a ${its}; run npx faultline ${its} --resume ${quote(path)}`);
+  const sides = [
+    [`the ${its}`, fingerprint],
+    ["this command", fingerprintOf(session.project)],
+  ] as const;
+  // A merge takes the shard's word for the project that its results are about.
+  const refusal = shard === undefined ? undefined : projectDifference(...sides);
+  if (refusal !== undefined) throw new UsageError(`${path} was started with ${refusal}`);
+  const other = difference(...sides);
+  if (other !== undefined) session.notify({ kind: "warning", message: `${path} was started with ${other}` });
+  return directory;
+}
+
+/** Concludes as the campaign would have in one piece. Rejects with UsageError. */
+export async function merge<Settings, Entry, Outcome, Event>(
+  kind: Merging<Settings, Entry, Outcome, Event>,
+  shards: Shards,
+  session: Session<Event>,
+): Promise<Outcome> {
+  RunDirectory.requireWritable(session.store);
+  const { build } = shards[0].campaign.fingerprint;
+  if (build !== fingerprintOf(session.project).build) {
+    const message = `the shards were made by another build, ${build}; their seeds may give other runs here`;
+    session.notify({ kind: "warning", message });
+  }
+  const parts = shards.map(
+    (shard): Part<Entry> => ({
+      ...originOf(shard),
+      path: shard.path,
+      replay: (ledger) => replay(entriesIn<Entry>(shard, kind, session), ledger),
+      incomplete: () =>
+        new UsageError(
+          `${shard.path}: trials.jsonl lacks trials; complete it with npx faultline ${kind.command} --resume ${quote(shard.path)}`,
+        ),
+    }),
+  );
+  const joint = kind.join(kind.settings(shards[0], session.gate), session, parts);
+  const total = { seconds: 0, cpuSeconds: 0 };
+  for (const shard of shards) {
+    let spent = NOTHING;
+    for (const entry of entriesIn<Entry>(shard, kind, session)) {
+      spent = spentAt(entry) ?? spent;
+      joint.absorb(await withRuns(entry, joint.runsOf?.(entry) ?? [], shard, session));
+    }
+    total.seconds += spent.seconds;
+    total.cpuSeconds += spent.cpuSeconds;
+  }
+  return (await joint.conclude(total)) as Outcome;
+}
+
+const NOTHING: Spent = { seconds: 0, cpuSeconds: 0 };
+
+function originOf({ campaign: { started, shard = WHOLE } }: CampaignDirectory): Origin {
+  return { started, shard };
+}
+
+function entriesIn<Entry>(directory: CampaignDirectory, kind: Recording, { gate }: Session): Iterable<Entry> {
+  return directory.trials(kind.outline(gate.schema(directory.path)));
+}
+
+/** An entry that ends a trial says what the campaign had taken by then. */
+function spentAt(entry: unknown): Spent | undefined {
+  const { seconds = 0, cpuSeconds } = entry as Partial<Spent>;
+  return cpuSeconds === undefined ? undefined : { seconds, cpuSeconds };
+}
+
+function replay<Entry>(entries: Iterable<Entry>, ledger: { absorb(entry: Entry): void }): Spent {
+  let spent = NOTHING;
+  for (const entry of entries) {
+    ledger.absorb(entry);
+    spent = spentAt(entry) ?? spent;
+  }
+  return spent;
+}
+
+function journalIn<Entry>(
+  directory: CampaignDirectory,
+  kind: Recording,
+  plans: readonly PlanInput[],
+  session: Session,
+): Journal<Entry> {
+  const { path, campaign } = directory;
+  return {
+    path,
+    started: campaign.started,
+    resume: resumeLine(campaign.command, path, plans, session),
+    replay: (ledger) => replay(entriesIn<Entry>(directory, kind, session), ledger),
+    append: (entry) => directory.append(entry),
+    finish: () => finishDirectory(directory, plans, session),
+  };
+}
+
+export function finishDirectory(
+  directory: CampaignDirectory,
+  plans: readonly PlanInput[],
+  session: Session,
+): void {
+  directory.finish();
+  const { shard } = directory.campaign;
+  const line = `npx faultline merge${flagsToRead(plans, session)}`;
+  if (shard !== undefined)
+    session.notify({ kind: "shard-finished", shard, path: directory.path, merge: line });
+}
+
+export function resumeLine(
+  command: string,
+  path: string,
+  plans: readonly PlanInput[],
+  session: Pick<Session, "project" | "queue">,
+): string {
+  const queue = session.queue === undefined ? "" : ` --queue ${quote(session.queue.address.shown)}`;
+  return `npx faultline ${command} --resume ${quote(path)}${flagsToRead(plans, session)}${queue}`;
+}
+
+/** What a command needs in order to take up a campaign of these plans: the system's file, and allowances. */
+function flagsToRead(plans: readonly PlanInput[], { project }: Pick<Session, "project">): string {
+  const files = Object.values(project.systemFiles ?? {}).map((file) => `--system ${quote(file)}`);
+  return [...files, ...new Gate(project).flagsFor(plans)].map((flag) => ` ${flag}`).join("");
+}
+
+/** `entry` of `shard`, with its `runs` in the session's store. Throws UsageError if one is missing. */
+async function withRuns<Entry>(
+  entry: Entry,
+  runs: readonly RunNames[],
+  shard: CampaignDirectory,
+  session: Session,
+): Promise<Entry> {
+  const moves: Move[] = [];
+  for (const from of runs) {
+    // The shard's store may have been moved or renamed since.
+    const path = join(shard.store, basename(dirname(from.path)), basename(from.path));
+    // Neither `..` nor a link may lead out of the store.
+    if (
+      RunDirectory.find(path) === undefined ||
+      dirname(dirname(realpathSync(path))) !== realpathSync(shard.store)
+    )
+      throw new UsageError(
+        `${path} is missing, a run of the shard in ${shard.path}; a merge needs the whole store of each shard`,
+      );
+    moves.push(
+      resolve(shard.store) === resolve(session.store)
+        ? { from, to: { path, repeat: from.repeat.replaceAll(from.path, () => path) } }
+        : await adoptRun(path, from, session),
+    );
+  }
+  return moves.length === 0 ? entry : parseMoved(JSON.stringify(entry), moves);
+}

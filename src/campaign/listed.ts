@@ -1,0 +1,59 @@
+/** A campaign whose trials are all known before the first: the source and the ledger of tune and zoo. */
+import { z } from "zod";
+import { type Shard, shareOf, WHOLE } from "../settings/shard.ts";
+import type { Engine, Spent } from "./engine.ts";
+import type { TrialKind } from "./executor/executor.ts";
+import type { Part } from "./lifecycle.ts";
+import type { Tally } from "./progress.ts";
+
+/** `trial` counts from 0. */
+export type Listed<Result> = { readonly trial: number; readonly result: Result } & Spent;
+
+export function listedOutline(result: z.ZodType): z.ZodType {
+  return z.object({ trial: z.number().int().min(0), result, seconds: z.number(), cpuSeconds: z.number() });
+}
+
+export abstract class ListedTrials<Task, Result> {
+  protected readonly results = new Map<number, Result>();
+  protected readonly shard: Shard;
+  protected abstract readonly kind: TrialKind<Task, Result>;
+  /** The number of trials in all shards. */
+  protected abstract readonly count: number;
+  #next: number;
+
+  constructor(shard: Shard = WHOLE) {
+    this.shard = shard;
+    this.#next = shard.index - 1;
+  }
+
+  protected abstract taskAt(trial: number): Task;
+
+  get tally(): Tally {
+    return { done: this.results.size, planned: shareOf(this.count, this.shard), invalid: 0, broken: 0 };
+  }
+
+  absorb({ trial, result }: Listed<Result>): void {
+    this.results.set(trial, result);
+  }
+
+  next({ executor, record, spent }: Engine<Listed<Result>>): Promise<void> | undefined {
+    while (this.results.has(this.#next)) this.#next += this.shard.count;
+    const trial = this.#next;
+    if (trial >= this.count) return undefined;
+    this.#next += this.shard.count;
+    return executor
+      .run(this.kind, this.taskAt(trial))
+      .then((result) => record({ trial, result, ...spent() }));
+  }
+
+  /** Throws UsageError unless each shard has all of its trials. */
+  requireAll(shards: readonly Part<Listed<Result>>[]): this {
+    for (const part of shards) {
+      const done = new Set<number>();
+      part.replay({ absorb: ({ trial }) => done.add(trial) });
+      for (let trial = part.shard.index - 1; trial < this.count; trial += part.shard.count)
+        if (!done.has(trial)) throw part.incomplete();
+    }
+    return this;
+  }
+}

@@ -1,0 +1,44 @@
+/** The verdict of a campaign of any kind from its shards. */
+import { fingerprintOf } from "../project/fingerprint.ts";
+import { findShards } from "../store/shards.ts";
+import { hunts } from "./hunt/campaign.ts";
+import type { HuntEvent } from "./hunt/conclusion.ts";
+import type { HuntSummary } from "./hunt/summary.ts";
+import { merge } from "./lifecycle.ts";
+import type { Session } from "./session.ts";
+import { suiteShards } from "./suite/campaign.ts";
+import type { SuiteOutcome } from "./suite/conclusion.ts";
+import { sweeps } from "./sweep/campaign.ts";
+import type { SweepEvent, SweepSummary } from "./sweep/conclusion.ts";
+import { tunings } from "./tune/campaign.ts";
+import type { Conclusion } from "./tune/conclusion.ts";
+import { type ZooEvent, zoos } from "./zoo/campaign.ts";
+import type { Zoo } from "./zoo/matrix.ts";
+
+/** What only one kind of campaign reports. */
+export type OwnEvent = HuntEvent | SweepEvent | ZooEvent;
+
+export type Merged =
+  | { readonly command: "hunt"; readonly outcome: HuntSummary }
+  | { readonly command: "sweep"; readonly outcome: SweepSummary }
+  | { readonly command: "suite"; readonly outcome: SuiteOutcome }
+  | { readonly command: "tune"; readonly outcome: Conclusion }
+  | { readonly command: "zoo"; readonly outcome: Zoo };
+
+/** Of the shards at or below `paths`. Rejects with UsageError. */
+export async function mergeShards(paths: readonly string[], session: Session<OwnEvent>): Promise<Merged> {
+  const shards = findShards(paths, fingerprintOf(session.project));
+  const { command } = shards[0].campaign;
+  switch (command) {
+    case "hunt":
+      return { command, outcome: await merge(hunts, shards, session) };
+    case "sweep":
+      return { command, outcome: await merge(sweeps, shards, session) };
+    case "suite":
+      return { command, outcome: await merge(suiteShards, shards, session) };
+    case "tune":
+      return { command, outcome: await merge(tunings, shards, session) };
+    case "zoo":
+      return { command, outcome: await merge(zoos, shards, session) };
+  }
+}

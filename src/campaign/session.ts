@@ -1,0 +1,66 @@
+/** How a campaign is run, as opposed to what it runs, and what it reports on the way. */
+
+import type { Plan, PlanInput } from "../../core/plan.ts";
+import type { Failure } from "../../core/shrink/failure.ts";
+import type { Project } from "../project/config.ts";
+import type { Sources } from "../project/load.ts";
+import type { Gate } from "../run/gate/gate.ts";
+import { type ShrunkRun, shrinkAndStore, usualShrinkBudget } from "../run/shrunk-run.ts";
+import type { Shard } from "../settings/shard.ts";
+import type { QueueAddress } from "./executor/queue/connection.ts";
+import type { Progress } from "./progress.ts";
+
+/** `Own` are the events that only one kind of campaign has. */
+export interface Session<Own = never> {
+  readonly project: Project;
+  /** The files from which worker threads load the project. Without them, trials run in the calling thread. */
+  readonly sources?: Sources | undefined;
+  /** For the plans in a directory that is resumed or merged. */
+  readonly gate: Gate;
+  readonly store: string;
+  /** Trials at a time; by default one per core. */
+  readonly jobs?: number | undefined;
+  /** `timeout` is in seconds. */
+  readonly queue?: { readonly address: QueueAddress; readonly timeout?: number | undefined } | undefined;
+  readonly shard?: Shard | undefined;
+  /** CPU-seconds for each finding. */
+  readonly shrinkBudget?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** Awaited before the first trial; rejects to refuse the campaign. */
+  confirm?(plans: readonly PlanInput[]): Promise<void>;
+  notify(event: CampaignEvent | Own): void;
+}
+
+/** What every campaign reports. */
+export type CampaignEvent =
+  | { readonly kind: "warning"; readonly message: string }
+  /** Trials begin. `resume` is the command that continues them, if they are recorded. */
+  | { readonly kind: "started"; readonly resume: string | undefined }
+  | ({ readonly kind: "progress" } & Progress)
+  /** No more trials run. What follows does not heed the signal. */
+  | { readonly kind: "stopped" }
+  | { readonly kind: "shrinking"; readonly best: Plan; readonly cpuSeconds: number; readonly budget: number }
+  /** `finding` counts from 1, if the campaign has a list of findings. */
+  | { readonly kind: "shrunk"; readonly run: ShrunkRun; readonly finding?: number | undefined }
+  /** `merge` is the command that gives the verdict of all shards. */
+  | { readonly kind: "shard-finished"; readonly shard: Shard; readonly path: string; readonly merge: string };
+
+interface Shrinking {
+  readonly budget?: number | undefined;
+  readonly ignored?: readonly Failure[];
+  readonly finding?: number;
+}
+
+/** Shrinks a failing plan into the store, and reports how that goes. */
+export async function shrinkIn(
+  session: Session,
+  plan: Plan,
+  { budget = usualShrinkBudget([plan], session.project), ignored = [], finding }: Shrinking,
+): Promise<ShrunkRun> {
+  const { project, store } = session;
+  const run = await shrinkAndStore(plan, project, { store, budget, ignored }, (best, cpuSeconds) =>
+    session.notify({ kind: "shrinking", best, cpuSeconds, budget }),
+  );
+  session.notify({ kind: "shrunk", run, finding });
+  return run;
+}

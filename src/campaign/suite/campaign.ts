@@ -1,0 +1,217 @@
+/** A suite as a campaign. Its trials are always recorded, in a directory that later nights compare themselves with. */
+
+import type { PlanInput } from "../../../core/plan.ts";
+import { hashLabel } from "../../../core/runtime/random.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import type { Gate } from "../../run/gate/gate.ts";
+import { requireRunnable, withDefaults } from "../../run/resolve.ts";
+import { runAndStore } from "../../run/stored-run.ts";
+import { CampaignDirectory } from "../../store/campaign-directory.ts";
+import { TrialOutline } from "../../store/stored-json.ts";
+import { SuiteDirectory } from "../../store/suite-directory.ts";
+import { type Campaign, conduct, type Engine } from "../engine.ts";
+import { requireQueue } from "../executor/open.ts";
+import { Hunter } from "../hunt/hunter.ts";
+import { spaceOf } from "../hunt/space.ts";
+import { StoredCorpus } from "../hunt/stored-corpus.ts";
+import { createDirectory, finishDirectory, type Merging, reopenDirectory, resumeLine } from "../lifecycle.ts";
+import type { Tally } from "../progress.ts";
+import type { Session } from "../session.ts";
+import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
+import { type Hands, schedule } from "./scheduler.ts";
+import { type Cell, cellsOf, isSimulated, plansOf, type Suite, shardOf } from "./suite.ts";
+import { canonical } from "./summary.ts";
+import type { Trial } from "./trial.ts";
+import { keptOf, realSuiteTrial, suiteTrial } from "./trial-kind.ts";
+
+/** `budget` is in seconds. Rejects with UsageError before anything is written. */
+export async function startSuite(suite: Suite, session: Session, budget?: number): Promise<SuiteOutcome> {
+  const cells = await runnableCells(suite, session);
+  const now = new Date();
+  const part = session.shard && createDirectory("suite", suite, session, now.toISOString());
+  const directory = part
+    ? SuiteDirectory.createAt(part.path, suite, part.campaign.started)
+    : SuiteDirectory.create(session.store, suite, now);
+  return conductSuite(directory, part, cells, session, budget);
+}
+
+/** Also runs the trials again that hit an internal error. Rejects with UsageError. */
+export async function resumeSuite(path: string, session: Session, budget?: number): Promise<SuiteOutcome> {
+  const part = CampaignDirectory.isAt(path) ? reopenDirectory("suite", path, session) : undefined;
+  const directory = openSuite(path, session.gate);
+  return conductSuite(directory, part, await runnableCells(directory.suite, session), session, budget);
+}
+
+function openSuite(path: string, gate: Gate): SuiteDirectory {
+  const directory = SuiteDirectory.open(path);
+  gate.require(plansOf(directory.suite), path);
+  return directory;
+}
+
+async function runnableCells(suite: Suite, session: Session): Promise<readonly Cell[]> {
+  const { project } = session;
+  const cells = cellsOf(
+    suite,
+    (plan) => requireRunnable(plan, project),
+    (plan) => withDefaults(plan, project),
+  );
+  if (session.jobs !== undefined && !cells.some(isSimulated))
+    session.notify({ kind: "warning", message: "--jobs has no effect: real clusters run one at a time" });
+  await requireQueue(session);
+  return cells;
+}
+
+function conductSuite(
+  directory: SuiteDirectory,
+  part: CampaignDirectory | undefined,
+  cells: readonly Cell[],
+  session: Session,
+  budget: number | undefined,
+): Promise<SuiteOutcome> {
+  const { path, started } = directory;
+  const own = part?.campaign.shard === undefined ? cells : shardOf(cells, part.campaign.shard);
+  const campaign = new SuiteRun(directory, own, session, budget);
+  return conduct(campaign, session, {
+    path,
+    started,
+    resume: resumeLine("suite", path, campaign.plans, session),
+    replay(ledger) {
+      const trials = directory.trials();
+      for (const trial of trials) ledger.absorb(trial);
+      return {
+        seconds: trials.reduce((most, { elapsed }) => Math.max(most, elapsed), 0) / 1_000,
+        cpuSeconds: 0,
+      };
+    },
+    append: (trial) => directory.append(trial),
+    finish: () => part && finishDirectory(part, campaign.plans, session),
+  });
+}
+
+const keyOf = ({ cell, seed }: Trial): string => `${cell} ${seed}`;
+
+class SuiteRun implements Campaign<Trial, SuiteOutcome> {
+  readonly plans: readonly PlanInput[];
+  readonly budget: number | undefined;
+  readonly #directory: SuiteDirectory;
+  readonly #cells: readonly Cell[];
+  readonly #session: Session;
+  readonly #trials = new Map<string, Trial>();
+  readonly #counts = { valid: 0, invalid: 0, unknown: 0, broken: 0 };
+  readonly #hunts = new Map<string, { readonly hunter: Hunter; readonly corpus: StoredCorpus }>();
+  next: () => Promise<void> | undefined = () => undefined;
+
+  constructor(
+    directory: SuiteDirectory,
+    cells: readonly Cell[],
+    session: Session,
+    budget: number | undefined,
+  ) {
+    this.plans = plansOf(directory.suite);
+    this.budget = budget;
+    this.#directory = directory;
+    this.#cells = cells;
+    this.#session = session;
+  }
+
+  get tally(): Tally {
+    const planned = this.#cells.reduce(
+      (sum, { seeds, impossible }) => sum + (impossible ? 0 : seeds.length),
+      0,
+    );
+    return { done: this.#trials.size, planned, invalid: this.#counts.invalid, broken: this.#counts.broken };
+  }
+
+  absorb(trial: Trial): void {
+    const earlier = this.#trials.get(keyOf(trial));
+    if (earlier !== undefined) this.#counts[earlier.status]--;
+    this.#counts[trial.status]++;
+    this.#trials.set(keyOf(trial), trial);
+  }
+
+  start({ executor, record, spent }: Engine<Trial>): void {
+    const { project, store, queue } = this.#session;
+    const done = [...this.#trials.values()];
+    const hands: Hands = {
+      simulate: (plan) => executor.run(suiteTrial, plan),
+      perform: async (plan) => keptOf(await runAndStore(plan, project, store)),
+      ...(queue !== undefined && { performElsewhere: (plan) => executor.run(realSuiteTrial, plan) }),
+      hunter: (cell) => this.#hunter(cell, done.length),
+      record,
+      elapsed: () => Math.round(1_000 * spent().seconds),
+    };
+    this.next = schedule(this.#cells, done, hands, executor);
+  }
+
+  /** `done` counts the trials before an interruption: a hunt that goes on must not begin with the same ones. */
+  #hunter({ id, plan, seeds }: Cell, done: number): Hunter {
+    const begun = this.#hunts.get(id);
+    if (begun !== undefined) return begun.hunter;
+    const space = spaceOf(plan, this.#session.project);
+    const corpus = new StoredCorpus(space, this.#session);
+    const hunter = new Hunter(space, hashLabel(done, `${id} ${seeds.first}`), corpus.recall());
+    this.#hunts.set(id, { hunter, corpus });
+    return hunter;
+  }
+
+  save(): void {
+    for (const { hunter, corpus } of this.#hunts.values()) corpus.remember(hunter);
+  }
+
+  async conclude(): Promise<SuiteOutcome> {
+    return concludeSuite(this.#directory, this.#cells, [...this.#trials.values()], this.#session);
+  }
+}
+
+/** The shards become one suite directory, as if it had run in one piece. */
+export const suiteShards: Merging<Suite, Trial, SuiteOutcome> = {
+  command: "suite",
+  settings: ({ path }, gate) => openSuite(path, gate).suite,
+  outline: () => TrialOutline,
+  join(suite, session, shards) {
+    const parts = shards.map((shard) => {
+      const directory = SuiteDirectory.open(shard.path);
+      const [summary, trials] = [directory.summary(), directory.trials()];
+      if (summary === undefined)
+        throw new UsageError(
+          `${shard.path} has no summary.json; write it again with npx faultline suite --resume ${shard.path}`,
+        );
+      if (summary.done !== trials.length) throw shard.incomplete();
+      return { cells: summary.cells, trials };
+    });
+    const recorded = parts.flatMap(({ trials }) => trials);
+    const tried = new Set(recorded.map(({ cell }) => cell));
+    // What could be run is for the shards' machines to say, not for this one.
+    const leftOut = new Map(
+      parts
+        .flatMap(({ cells }) => cells)
+        .flatMap(({ id, impossible }) =>
+          impossible === undefined || tried.has(id) ? [] : [[id, { impossible }]],
+        ),
+    );
+    const cells = cellsOf(
+      suite,
+      () => {},
+      (plan) => withDefaults(plan, session.project),
+    ).map((cell) => ({ ...cell, ...leftOut.get(cell.id) }));
+    const shown = new Set(canonical(cells, recorded).flatMap((trial) => (trial.run ? keyOf(trial) : [])));
+    const adopted: Trial[] = [];
+    return {
+      absorb: (trial) => adopted.push(trial),
+      runsOf(trial) {
+        const paths = [trial, ...(trial.failures ?? [])].flatMap(({ run }) => run ?? []);
+        return [...new Set(shown.has(keyOf(trial)) ? paths : [])].map((path) => ({
+          path,
+          repeat: trial.repeat ?? "",
+        }));
+      },
+      async conclude() {
+        const started = new Date(Math.min(...shards.map((shard) => Date.parse(shard.started))));
+        const merged = SuiteDirectory.create(session.store, suite, started);
+        const trials = canonical(cells, adopted);
+        for (const trial of trials) merged.append(trial);
+        return concludeSuite(merged, cells, trials, session);
+      },
+    };
+  },
+};

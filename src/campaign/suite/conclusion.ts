@@ -1,0 +1,44 @@
+/** What a suite leaves when its trials are over: its summary, its page, and files for build servers. */
+import { relative, resolve } from "node:path";
+import { bestEffort } from "../../run/best-effort.ts";
+import { CampaignDirectory } from "../../store/campaign-directory.ts";
+import type { SuiteDirectory } from "../../store/suite-directory.ts";
+import { resumeLine } from "../lifecycle.ts";
+import type { Session } from "../session.ts";
+import { renderJUnit, renderMarkdown } from "./ci-output.ts";
+import { renderSuite } from "./page.ts";
+import { type Cell, plansOf } from "./suite.ts";
+import { type SuiteSummary, summarize } from "./summary.ts";
+import type { Trial } from "./trial.ts";
+
+export interface SuiteOutcome extends SuiteSummary {
+  readonly directory: string;
+  /** The paths of index.html and summary.md, unless they could not be written. */
+  readonly page: string | undefined;
+  readonly markdown: string | undefined;
+  /** The command that runs the trials that are left. */
+  readonly resume: string;
+}
+
+export function concludeSuite(
+  directory: SuiteDirectory,
+  cells: readonly Cell[],
+  trials: readonly Trial[],
+  session: Session,
+): SuiteOutcome {
+  const { path, suite, started } = directory;
+  // The neighbours of a shard are not its earlier nights.
+  const earlier = CampaignDirectory.isAt(path) ? [] : directory.earlier();
+  const summary = summarize(suite, cells, trials, started, earlier);
+  directory.writeSummary(summary);
+  const linkTo = (run: string): string => encodeURI(relative(path, resolve(run)));
+  const plans = plansOf(suite);
+  // A page is sent around, so it does not name the queue.
+  const resume = resumeLine("suite", path, plans, { project: session.project });
+  const page = bestEffort("the page", () =>
+    directory.write("index.html", renderSuite({ summary, earlier, linkTo, resume })),
+  );
+  bestEffort("junit.xml", () => directory.write("junit.xml", renderJUnit(summary)));
+  const markdown = bestEffort("summary.md", () => directory.write("summary.md", renderMarkdown(summary)));
+  return { ...summary, directory: path, page, markdown, resume: resumeLine("suite", path, plans, session) };
+}

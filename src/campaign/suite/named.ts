@@ -1,0 +1,50 @@
+/** The suite that a name or a file stands for. */
+import { UsageError } from "../../../core/usage-error.ts";
+import { builtins, isDeterministic, type Registry, systemOf, workloadsFor } from "../../registry.ts";
+import { withDefaults, withSystem } from "../../run/resolve.ts";
+import { readNamed } from "../../store/settings-file.ts";
+import { builtinSuiteFor, builtinSuites } from "./builtin.ts";
+import { isolationSuite } from "./isolation.ts";
+import { parseSuite, type Suite, type SuiteInput } from "./suite.ts";
+
+export interface SuiteChoices {
+  /** The system that it is about, in place of its own. */
+  readonly system?: string | undefined;
+  /** Added to every seed. */
+  readonly first?: number | undefined;
+}
+
+/** Throws UsageError. */
+export function suiteOf(given: string | SuiteInput, choices: SuiteChoices, project: Registry): Suite {
+  const { system, first = 0 } = choices;
+  const builtin = builtinSuites.find(({ name }) => name === given);
+  const written = (): unknown =>
+    typeof given === "string" ? readNamed("suite", given, builtinSuites, "a name and matrices") : given;
+  const suite = parseSuite(
+    builtin === undefined ? written() : fitted(builtin, system, project),
+    typeof given === "string" ? given : "suite",
+  );
+  return {
+    ...suite,
+    base: builtin === undefined ? withSystem(suite.base, system, project) : suite.base,
+    matrices: suite.matrices.map((matrix) => ({ ...matrix, first: matrix.first + first })),
+  };
+}
+
+function fitted(builtin: SuiteInput, named: string | undefined, project: Registry): SuiteInput {
+  const system = systemOf({ system: named }, project);
+  if (builtin.name === "isolation") {
+    if (system.clients.transaction !== undefined) return isolationSuite([system]);
+    if (named === undefined) return builtin;
+    throw new UsageError(
+      `suite isolation needs the client transaction, which system ${system.name} lacks; add it to its clients, or leave --system out`,
+    );
+  }
+  if (system === systemOf({}, builtins))
+    return { ...builtin, base: withSystem(builtin.base ?? {}, named, project) };
+  const workloads = workloadsFor(system, project)
+    .filter((each) => each.swarm?.weight !== 0)
+    .map((each) => each.name);
+  const swarm = isDeterministic(withDefaults({ system: system.name, faults: [] }, project));
+  return builtinSuiteFor(builtin.name, system.name, { workloads, swarm });
+}

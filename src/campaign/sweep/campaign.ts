@@ -1,0 +1,230 @@
+/** A sweep as a campaign: seed after seed of one plan, until one fails or all have passed. */
+
+import { dirname } from "node:path";
+import { z } from "zod";
+import type { Plan, PlanInput } from "../../../core/plan.ts";
+import { Guidance } from "../../../core/search/guidance.ts";
+import type { PairRun } from "../../../core/search/pairs.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { isDeterministic, type Registry } from "../../registry.ts";
+import { requireRunnable, resolve, withDefaults } from "../../run/resolve.ts";
+import { type Shard, shareOf, WHOLE } from "../../settings/shard.ts";
+import { RunDirectory } from "../../store/run-directory.ts";
+import type { Campaign, Engine, Spent } from "../engine.ts";
+import type { RunNames } from "../executor/moved-run.ts";
+import type { CampaignKind } from "../lifecycle.ts";
+import type { Tally } from "../progress.ts";
+import type { Session } from "../session.ts";
+import { concludeSweep, type SweepEvent, type SweepSummary, type Tried } from "./conclusion.ts";
+import { planPairs, RUNS_PER_PAIR } from "./pairs.ts";
+import { type Attempt, sweepTrial } from "./trial.ts";
+
+const validity = z.enum(["valid", "invalid", "unknown"]);
+
+const SweepFields = z.object({
+  first: z.number().int().min(0),
+  count: z.number().int().min(1),
+  /** Seconds. */
+  budget: z.number().positive().optional(),
+  /** After a result like one of these, no later seeds are begun. */
+  stopsAt: z.array(validity).readonly(),
+  /** Keep every run, since none can be had again. */
+  keep: z.boolean().optional(),
+  /** Vary plans that came to rare states. What a seed does then depends on those before it. */
+  guided: z.boolean().optional(),
+  /** If so, the sweep makes these runs for each pair of faults, `count` in all, instead of the seeds of one plan. */
+  runsPerPair: z.number().int().min(1).optional(),
+  requireSites: z.boolean().optional(),
+});
+export type SweepSettings = z.infer<typeof SweepFields> & { readonly input: PlanInput };
+
+export interface SweepChoices {
+  /** How many seeds; 200 by default, no limit with `budget`, and with `pairs` 6 for each pair. */
+  readonly seeds?: number | undefined;
+  /** The first seed; 0 by default. */
+  readonly first?: number | undefined;
+  /** Seconds after which no seed is begun. */
+  readonly budget?: number | undefined;
+  /** Do not stop at the first seed that is not valid. */
+  readonly keepGoing?: boolean | undefined;
+  /** Mutate the plans that reached rare states. */
+  readonly guided?: boolean | undefined;
+  /** Short runs for every pair of faults. */
+  readonly pairs?: boolean | undefined;
+  /** The sweep is vacuous unless every coverage point is reached. */
+  readonly requireSites?: boolean | undefined;
+}
+
+interface Entry extends Attempt, Spent {
+  readonly input: PlanInput;
+}
+
+export const SEEDS = 200;
+/** The count of a sweep that only its budget ends. */
+const UNLIMITED = 1_000_000_000;
+/** Seeds per task: enough to hide the cost of handing it over, few enough to stop soon. */
+const CHUNK = 4;
+
+/** Simulated plans are drawn by each seed, unless they say `swarm: false`. Throws UsageError. */
+export function sweepSettings(asked: PlanInput, choices: SweepChoices, project: Registry): SweepSettings {
+  const { first = 0, budget, keepGoing, guided, pairs, requireSites } = choices;
+  if (guided && asked.swarm === false)
+    throw new UsageError("--guided needs swarm testing: leave --no-swarm out");
+  if (guided && pairs) throw new UsageError("--guided picks its own faults: leave --pairs out");
+  const isSimulated = isDeterministic(withDefaults({ ...asked, faults: [] }, project));
+  const input = { ...asked, swarm: asked.swarm ?? isSimulated };
+  requireRunnable(input, project);
+  const count = choices.seeds ?? (pairs ? RUNS_PER_PAIR : budget === undefined ? SEEDS : UNLIMITED);
+  // A short run with dense faults may leave too little to check: the other runs of its pair are still worth making.
+  const stopsAt = keepGoing ? [] : pairs ? (["invalid"] as const) : (["invalid", "unknown"] as const);
+  const runsPerPair = pairs ? count : undefined;
+  const settings = {
+    input,
+    first,
+    count,
+    budget,
+    stopsAt,
+    keep: !isSimulated,
+    guided,
+    runsPerPair,
+    requireSites,
+  };
+  return { ...settings, count: pairsOf(settings, project)?.length ?? count };
+}
+
+export const sweeps: CampaignKind<SweepSettings, Entry, SweepSummary, SweepEvent> = {
+  command: "sweep",
+  settings: (directory, gate) =>
+    directory.settings(SweepFields.extend({ input: gate.schema(directory.path) })),
+  outline: (plan) =>
+    z.object({
+      input: plan,
+      cells: z.array(z.string()),
+      seconds: z.number().optional(),
+      cpuSeconds: z.number(),
+      result: z.object({
+        seed: z.number(),
+        validity,
+        counts: z.object({}),
+        faults: z.array(z.object({})),
+        reached: z.object({}),
+      }),
+    }),
+  open(settings, session, { shard }) {
+    RunDirectory.requireWritable(session.store);
+    requireRunnable(settings.input, session.project);
+    return new Sweep(settings, session, pairsOf(settings, session.project), shard);
+  },
+  join(settings, session, shards) {
+    const pairs = pairsOf(settings, session.project);
+    if (pairs !== undefined && pairs.length !== settings.count)
+      throw new UsageError(
+        "this machine supports other faults than the machines of the shards; merge on one of those",
+      );
+    for (const part of settings.budget === undefined ? shards : []) {
+      const sweep = new Sweep(settings, session, pairs, part.shard);
+      part.replay(sweep);
+      if (!sweep.isComplete) throw part.incomplete();
+    }
+    return new Sweep(settings, session, pairs, WHOLE);
+  },
+};
+
+function pairsOf(
+  { input, first, runsPerPair }: SweepSettings,
+  project: Registry,
+): readonly PairRun[] | undefined {
+  return runsPerPair === undefined ? undefined : planPairs(input, { first, count: runsPerPair }, project);
+}
+
+class Sweep implements Campaign<Entry, SweepSummary | undefined> {
+  readonly plans: readonly PlanInput[];
+  readonly budget: number | undefined;
+  readonly #settings: SweepSettings;
+  readonly #session: Session<SweepEvent>;
+  readonly #pairs: readonly PairRun[] | undefined;
+  readonly #shard: Shard;
+  readonly #guidance: Guidance | undefined;
+  readonly #tried = new Map<number, Tried>();
+  readonly #due = this.#dueSeeds();
+  /** No seed from this one on is begun. */
+  #end: number;
+  #invalid = 0;
+
+  constructor(
+    settings: SweepSettings,
+    session: Session<SweepEvent>,
+    pairs: readonly PairRun[] | undefined,
+    shard: Shard,
+  ) {
+    const { input, budget, guided, first, count } = settings;
+    this.plans = [input];
+    this.budget = budget;
+    this.#settings = settings;
+    this.#session = session;
+    this.#pairs = pairs;
+    this.#shard = shard;
+    this.#guidance = guided ? new Guidance(input, (each) => resolve(each, session.project)) : undefined;
+    this.#end = first + count;
+  }
+
+  get tally(): Tally {
+    const { count } = this.#settings;
+    const planned = count === UNLIMITED ? undefined : shareOf(count, this.#shard);
+    return { done: this.#tried.size, planned, invalid: this.#invalid, broken: 0 };
+  }
+
+  get isComplete(): boolean {
+    return this.#dueSeeds().next().done === true;
+  }
+
+  next({ executor, record, spent }: Engine<Entry>): Promise<void> | undefined {
+    const { input, first, stopsAt, keep = false } = this.#settings;
+    const inputs: PlanInput[] = [];
+    while (inputs.length < (keep || this.budget !== undefined ? 1 : CHUNK)) {
+      const seed = this.#due.next().value;
+      if (seed === undefined) break;
+      inputs.push(this.#pairs?.[seed - first]?.input ?? this.#guidance?.next(seed) ?? { ...input, seed });
+    }
+    if (inputs.length === 0) return undefined;
+    const task = { inputs, stopsAt, cells: this.#guidance !== undefined, keep };
+    return executor.run(sweepTrial, task).then((attempts) => {
+      for (const [i, attempt] of attempts.entries())
+        record({ ...attempt, input: inputs[i] as PlanInput, ...spent() });
+    });
+  }
+
+  absorb({ input, result, cells }: Entry): void {
+    this.#guidance?.learn(input as Plan, cells);
+    this.#tried.set(result.seed, { ...result, input });
+    if (result.validity === "invalid") this.#invalid++;
+    if (!this.#settings.stopsAt.includes(result.validity)) return;
+    const index = this.#pairs?.findIndex((run) => run.input.seed === result.seed);
+    this.#end = Math.min(this.#end, index === undefined ? result.seed : this.#settings.first + index);
+  }
+
+  runsOf({ result: { kept, validity } }: Entry): readonly RunNames[] {
+    return kept && validity !== "valid" ? [{ path: dirname(kept.report), repeat: kept.repeat }] : [];
+  }
+
+  /**
+   * Simulated seeds after the failure that ends a sweep are left out: how many of them were under way depends on the
+   * number of jobs, workers or shards. Real runs all count, since they cannot be had again.
+   */
+  async conclude({ cpuSeconds }: Spent): Promise<SweepSummary | undefined> {
+    if (this.tally.planned === 0) return undefined;
+    const { input, keep, stopsAt, requireSites = false } = this.#settings;
+    const sorted = [...this.#tried.values()].sort((a, b) => a.seed - b.seed);
+    const isCut = !keep && stopsAt.includes("invalid");
+    const last = isCut ? sorted.findIndex(({ validity }) => validity === "invalid") : -1;
+    const results = last < 0 ? sorted : sorted.slice(0, last + 1);
+    return concludeSweep({ input, requireSites, pairs: this.#pairs, results, cpuSeconds }, this.#session);
+  }
+
+  /** The runs of pairs are numbered like seeds, but have their own: those that would not draw the pair are skipped. */
+  *#dueSeeds(): Generator<number, undefined> {
+    const { first } = this.#settings;
+    for (let seed = first + this.#shard.index - 1; seed < this.#end; seed += this.#shard.count)
+      if (!this.#tried.has(this.#pairs?.[seed - first]?.input.seed ?? seed)) yield seed;
+  }
+}

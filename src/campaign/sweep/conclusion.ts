@@ -1,0 +1,135 @@
+/** What a sweep comes to. Its first failure is kept and shrunk. */
+import { describeUnmet, mergeAssertions, unmetAssertions } from "../../../core/assertions/summary.ts";
+import type { Validity } from "../../../core/checker.ts";
+import type { Plan, PlanInput } from "../../../core/plan.ts";
+import { toothlessFaults } from "../../../core/result.ts";
+import { type PairCoverage, type PairRun, pairCoverage } from "../../../core/search/pairs.ts";
+import { sitesOf } from "../../../systems/raftkv/coverage-points.ts";
+import { builtins, isDeterministic, type Registry, systemOf } from "../../registry.ts";
+import { resolve } from "../../run/resolve.ts";
+import { isShrinkable } from "../../run/shrunk-run.ts";
+import { type RunSummary, runAndStore, type StoredRun } from "../../run/stored-run.ts";
+import { type Session, shrinkIn } from "../session.ts";
+import { unreachedSites } from "./coverage.ts";
+import { findings, type SweepFinding } from "./findings.ts";
+import type { SeedResult } from "./trial.ts";
+
+/** What a seed came to, and what was run with it. */
+export type Tried = SeedResult & { readonly input: PlanInput };
+
+export interface SweepSummary {
+  /** Unknown also if no seed was run. */
+  readonly validity: Validity;
+  /** A fault never took effect, or an assertion or a required coverage point was never reached. */
+  readonly vacuous: boolean;
+  /** Why it is vacuous. */
+  readonly reason?: string | undefined;
+  readonly place: string;
+  readonly seeds: { readonly [validity in Validity]: number };
+  readonly operations: number;
+  readonly succeeded: number;
+  /** Of all histories together: virtual in the simulator. */
+  readonly seconds: number;
+  readonly cpuSeconds: number;
+  readonly findings: readonly SweepFinding[];
+  /** Coverage points that no seed reached. */
+  readonly unreached: readonly string[];
+  readonly coverage: SweepCoverage;
+  /** The first run that was not valid, and what it shrank to. */
+  readonly run?: RunSummary;
+  readonly shrunk?: StoredRun;
+}
+
+export interface SweepCoverage {
+  /** Valid runs in which a fault never took effect. */
+  readonly vacuousRuns: number;
+  /** Faults that seeds drew, but that were never injected. */
+  readonly neverInjected: readonly string[];
+  /** How many coverage points there are: only the simulated built-in store has any. */
+  readonly points: number;
+  /** How many `sometimes` assertions there are, and how many were true. */
+  readonly sometimes: { readonly count: number; readonly met: number };
+  readonly pairs?: Omit<PairCoverage, "excused"> | undefined;
+}
+
+export type SweepEvent =
+  /** The summary before a failure is run again. */
+  | { readonly kind: "swept"; readonly summary: SweepSummary }
+  | { readonly kind: "kept"; readonly run: RunSummary; readonly checkers: readonly string[] };
+
+interface Swept {
+  readonly input: PlanInput;
+  readonly requireSites: boolean;
+  readonly pairs: readonly PairRun[] | undefined;
+  /** By seed. */
+  readonly results: readonly Tried[];
+  readonly cpuSeconds: number;
+}
+
+export async function concludeSweep(swept: Swept, session: Session<SweepEvent>): Promise<SweepSummary> {
+  const { input, pairs, results, cpuSeconds } = swept;
+  const { project, store, shrinkBudget } = session;
+  const sum = (of: (result: Tried) => number): number => results.reduce((all, each) => all + of(each), 0);
+  const count = (validity: Validity): number => sum((result) => Number(result.validity === validity));
+  const plan = resolve({ ...input, swarm: false, faults: [] }, project);
+  const { excused, ...ofPairs } = pairCoverage(pairs ?? [], pairs === undefined ? [] : results);
+  const worst =
+    results.find(({ validity }) => validity === "invalid") ??
+    results.find(({ validity, seed }) => validity === "unknown" && !excused.has(seed));
+  const { reason, unreached, coverage } = coverageOf(swept, plan, project);
+  const summary: SweepSummary = {
+    validity: worst?.validity ?? (results.length === 0 ? "unknown" : "valid"),
+    vacuous: reason !== undefined,
+    reason,
+    place: plan.place,
+    seeds: { valid: count("valid"), invalid: count("invalid"), unknown: count("unknown") },
+    operations: sum(({ counts }) => counts.operations),
+    succeeded: sum(({ counts }) => counts.succeeded ?? 0),
+    seconds: sum(({ counts }) => counts.virtualSeconds),
+    cpuSeconds,
+    findings: findings(results),
+    unreached,
+    coverage: { ...coverage, pairs: pairs && ofPairs },
+  };
+  session.notify({ kind: "swept", summary });
+  if (worst === undefined) return summary;
+  const elsewhere = isDeterministic(plan) ? undefined : worst.kept;
+  const here = elsewhere === undefined ? await runAndStore(worst.input, project, store) : undefined;
+  const run = (here ?? elsewhere) as RunSummary;
+  session.notify({ kind: "kept", run, checkers: worst.found });
+  if (here === undefined || !isShrinkable(here) || shrinkBudget === 0) return { ...summary, run };
+  return { ...summary, run, shrunk: await shrinkIn(session, here.plan, { budget: shrinkBudget }) };
+}
+
+export function sweepExitCode({ validity, vacuous }: SweepSummary): number {
+  return { valid: vacuous ? 2 : 0, invalid: 1, unknown: 2 }[validity];
+}
+
+function coverageOf(
+  { input, requireSites, pairs, results }: Swept,
+  plan: Plan,
+  project: Registry,
+): Pick<SweepSummary, "reason" | "unreached" | "coverage"> {
+  // The faults of a pair are requested, not random.
+  const toothless = toothlessFaults(results, pairs === undefined ? input : { faults: input.faults });
+  const hasPoints = systemOf(plan, project) === systemOf({}, builtins) && isDeterministic(plan);
+  const unreached = hasPoints ? unreachedSites(plan.workload, results).map(({ name }) => name) : [];
+  const assertions = mergeAssertions(results.map((result) => result.assertions));
+  const unmet = unmetAssertions(assertions).map(describeUnmet);
+  const sometimes = assertions.filter(({ kind }) => kind === "sometimes");
+  const reason = [
+    toothless.length > 0 &&
+      `${toothless.join(", ")} never took effect in any run; raise --seeds or --duration`,
+    unmet.length > 0 && `${unmet.join("; ")} in any run; raise --seeds, or add faults that lead there`,
+    requireSites &&
+      (unreached.length > 0 || !hasPoints) &&
+      "not every coverage point was reached; raise --seeds",
+  ].find((line) => line !== false);
+  const coverage = {
+    vacuousRuns: results.filter(({ validity, vacuous }) => validity === "valid" && vacuous).length,
+    neverInjected: toothlessFaults(results, {}).filter((fault) => !toothless.includes(fault)),
+    points: hasPoints ? sitesOf(plan.workload).length : 0,
+    sometimes: { count: sometimes.length, met: sometimes.filter(({ passed }) => passed > 0).length },
+  };
+  return { reason, unreached, coverage };
+}

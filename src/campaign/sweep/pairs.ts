@@ -1,0 +1,53 @@
+/** The runs of a sweep over all pairs of faults. */
+
+import type { PlanInput } from "../../../core/plan.ts";
+import { type PairRun, pairRuns } from "../../../core/search/pairs.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import type { Registry } from "../../registry.ts";
+import { requireRunnable, resolve } from "../../run/resolve.ts";
+
+/** Between them they have single keys, transactions, watches, leases and locks. */
+const WORKLOADS = ["register", "watch", "lock", "append", "registry", "kv"] as const;
+export const RUNS_PER_PAIR = WORKLOADS.length;
+/** All runs are planned before the first is made. */
+const MOST_RUNS_PER_PAIR = 200;
+
+/**
+ * The runs for all pairs of the faults that `input` names, or else of all that a correct system survives.
+ * Throws UsageError.
+ */
+export function planPairs(
+  input: PlanInput,
+  { first, count }: { readonly first: number; readonly count: number },
+  project: Registry,
+): readonly PairRun[] {
+  if (input.script !== undefined)
+    throw new UsageError("--pairs: a script starts its own faults; leave one of the two out");
+  if (count > MOST_RUNS_PER_PAIR)
+    throw new UsageError(
+      `--seeds: with --pairs it counts the runs of each pair; at most ${MOST_RUNS_PER_PAIR}`,
+    );
+  const runnable = (change: PlanInput): boolean => {
+    try {
+      requireRunnable({ ...input, ...change }, project);
+      return true;
+    } catch (error) {
+      if (error instanceof UsageError) return false;
+      throw error;
+    }
+  };
+  const possible = project.faults.filter(({ name }) => runnable({ faults: [name] }));
+  const chosen = possible
+    .filter(({ name, destructive }) => input.faults?.includes(name) ?? destructive !== true)
+    .map((fault) => (possible.some(({ name }) => name === fault.provokedBy) ? fault : { name: fault.name }));
+  if (chosen.length < 2)
+    throw new UsageError("--pairs needs at least two faults; name more, or leave --faults out");
+  const apt = input.workload === undefined ? WORKLOADS.filter((workload) => runnable({ workload })) : [];
+  return pairRuns(input, {
+    faults: chosen,
+    workloads: apt.length > 0 ? apt : [resolve(input, project).workload],
+    runsPerPair: count,
+    firstSeed: first,
+    drawn: (each) => resolve(each, project).faults,
+  });
+}

@@ -1,0 +1,16 @@
+/** What a worker thread or process of an executor does. */
+import type { Project } from "../project/config.ts";
+import { loadProject, type Sources } from "../project/load.ts";
+import { type Assignment, type Completion, carryOut } from "./executor/threads.ts";
+import { trialKinds } from "./trial-kinds.ts";
+import { zooTrial } from "./zoo/trial.ts";
+
+// A process would go on with its trial after its parent was killed.
+process.once("disconnect", () => process.exit());
+
+let project: Project | undefined;
+
+export default async function work(task: Assignment & { readonly sources: Sources }): Promise<Completion> {
+  project ??= await loadProject(task.sources);
+  return carryOut(task, [...trialKinds, zooTrial], project);
+}

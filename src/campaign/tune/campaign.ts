@@ -1,0 +1,183 @@
+/** A study as a campaign: every candidate with every seed, seed by seed. */
+import { z } from "zod";
+import type { PlanInput } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { builtins, isDeterministic, type Registry, systemOf } from "../../registry.ts";
+import { requireRunnable, withDefaults, withSystem } from "../../run/resolve.ts";
+import type { Shard } from "../../settings/shard.ts";
+import { readNamed } from "../../store/settings-file.ts";
+import { type Campaign, conduct } from "../engine.ts";
+import type { CampaignKind } from "../lifecycle.ts";
+import { type Listed, ListedTrials, listedOutline } from "../listed.ts";
+import type { Session } from "../session.ts";
+import { builtinStudies } from "./builtin.ts";
+import { type Conclusion, conclude, type Rated, type Reading, type Standing } from "./conclusion.ts";
+import { type Candidate, candidatesOf, parseStudy, plansOf, type Study, type StudyInput } from "./study.ts";
+import { type TuneTask, tuneTrial } from "./trial.ts";
+
+/** `budget` is in seconds. */
+export type TuneSettings = { readonly study: Study; readonly budget: number };
+
+export interface TuneChoices {
+  /** The system that it is about, in place of its own. */
+  readonly system?: string | undefined;
+  /** Runs of each configuration in each network, in place of the study's. */
+  readonly seeds?: number | undefined;
+  /** The first seed, in place of the study's. */
+  readonly first?: number | undefined;
+  /** Seconds after which no run is begun; 600 by default. */
+  readonly budget?: number | undefined;
+}
+
+/** How the best are run in real time, and how often: long enough for a few faults. */
+const CONFIRMATION: PlanInput = { duration: 40, faultInterval: 10, rate: 20 };
+export const CONFIRMING_RUNS = 3;
+const ORDER: readonly Standing[] = ["best", "as good", "worse"];
+
+/** `given` may be the name of a built-in study, or a file. Throws UsageError. */
+export function tuneSettings(
+  given: string | StudyInput,
+  choices: TuneChoices,
+  project: Registry,
+): TuneSettings {
+  const study = studyOf(given, choices.system, project);
+  const { seeds = study.seeds, first = study.first, budget = 600 } = choices;
+  return { study: { ...study, seeds, first }, budget };
+}
+
+function studyOf(given: string | StudyInput, system: string | undefined, project: Registry): Study {
+  const builtin = builtinStudies.find(({ name }) => name === given);
+  const source = typeof given === "string" ? given : "study";
+  if (builtin === undefined) {
+    const shape = "a name, a question and settings";
+    const study = parseStudy(
+      source === given ? readNamed("study", source, builtinStudies, shape) : given,
+      source,
+    );
+    return { ...study, base: withSystem(study.base, system, project) };
+  }
+  const own = String(builtin.base?.system ?? systemOf({}, builtins).name);
+  if (system !== undefined && system !== own)
+    throw new UsageError(
+      `--system: study ${source} tests ${own}; write a study for ${system} (see docs/tuning.md)`,
+    );
+  const isImplied = systemOf({}, project).name === own;
+  return parseStudy(isImplied ? builtin : { ...builtin, base: { ...builtin.base, system: own } }, source);
+}
+
+/** A shard has no conclusion: all candidates must be compared on the same seeds. */
+export const tunings: CampaignKind<TuneSettings, Listed<Reading>, Conclusion> = {
+  command: "tune",
+  settings(directory, gate) {
+    const stored = directory.settings(z.object({ study: z.unknown(), budget: z.number() }));
+    const study = parseStudy(stored.study, directory.path);
+    gate.require(plansOf(study), directory.path);
+    return { study, budget: stored.budget };
+  },
+  outline: () => {
+    const samples = z.record(z.string(), z.object({ value: z.number() }));
+    return listedOutline(z.object({ seed: z.number(), validity: z.string(), summary: z.string(), samples }));
+  },
+  open(settings, session, { shard }) {
+    const candidates = candidatesIn(settings.study, session, (plan) =>
+      requireRunnable(plan, session.project),
+    );
+    const tuning = new Tuning(settings, candidates, shard);
+    if (tuning.jobs === 1 && session.jobs !== undefined)
+      session.notify({ kind: "warning", message: "--jobs has no effect: real clusters run one at a time" });
+    return tuning;
+  },
+  join: (settings, session) =>
+    new Tuning(
+      settings,
+      candidatesIn(settings.study, session, () => {}),
+    ),
+};
+
+function candidatesIn(
+  study: Study,
+  { project }: Session,
+  require: (plan: PlanInput) => void,
+): readonly Candidate[] {
+  return candidatesOf(study, require, (plan) => withDefaults(plan, project));
+}
+
+class Tuning
+  extends ListedTrials<TuneTask, Reading>
+  implements Campaign<Listed<Reading>, Conclusion | undefined>
+{
+  readonly plans: readonly PlanInput[];
+  readonly budget: number | undefined;
+  readonly jobs: number | undefined;
+  protected readonly kind = tuneTrial;
+  protected readonly count: number;
+  readonly #study: Study;
+  readonly #candidates: readonly Candidate[];
+
+  constructor({ study, budget }: TuneSettings, candidates: readonly Candidate[], shard?: Shard) {
+    super(shard);
+    this.plans = plansOf(study);
+    this.budget = budget;
+    // Real clusters beside each other would measure each other.
+    this.jobs = candidates.every(({ plan }) => isDeterministic(plan)) ? undefined : 1;
+    this.count = candidates.length * study.seeds;
+    this.#study = study;
+    this.#candidates = candidates;
+  }
+
+  protected taskAt(trial: number): TuneTask {
+    const { length } = this.#candidates;
+    const { plan, weather } = this.#candidates[trial % length] as Candidate;
+    return {
+      plan,
+      weather,
+      seed: this.#study.first + Math.floor(trial / length),
+      wanted: this.#study.metrics,
+    };
+  }
+
+  /** Where the budget ended the study early, the seeds that not all candidates had are left out. */
+  async conclude(): Promise<Conclusion | undefined> {
+    if (this.shard.count > 1) return undefined;
+    const { length } = this.#candidates;
+    let done = 0;
+    while (done < this.count && this.results.has(done)) done++;
+    const seeds = Math.floor(done / length);
+    if (seeds < 2)
+      throw new UsageError(
+        `--budget: ran out after ${done} of ${this.count} runs, and a result needs two seeds; raise it, or make the study smaller`,
+      );
+    const measured = this.#candidates.map((candidate, i) => ({
+      ...candidate,
+      readings: Array.from({ length: seeds }, (_, seed) => this.results.get(seed * length + i) as Reading),
+    }));
+    return conclude(this.#study, measured);
+  }
+}
+
+/** Runs the two best of each network on a real backend, which has regions but no simulated latency or loss. */
+export async function* confirmations(
+  { study, rated }: Conclusion,
+  place: string,
+  session: Session,
+): AsyncGenerator<Rated> {
+  const chosen = new Map(
+    study.networks
+      .flatMap((network) => bestTwo(rated, network))
+      .map((one) => [one.plan.regions === undefined ? one.setting : `${one.setting} (${one.network})`, one]),
+  );
+  for (const [setting, { plan, network }] of chosen) {
+    const { network: _, ...rest } = plan;
+    const candidate = { network, setting, plan: { ...rest, ...CONFIRMATION, place }, weather: [] };
+    const alone = { ...study, networks: [network], limits: {}, seeds: CONFIRMING_RUNS };
+    const tuning = new Tuning({ study: alone, budget: Number.POSITIVE_INFINITY }, [candidate]);
+    yield* (await conduct(tuning, { ...session, queue: undefined }))?.rated ?? [];
+  }
+}
+
+function bestTwo(rated: readonly Rated[], network: string): readonly Rated[] {
+  return rated
+    .filter((one) => one.network === network && ORDER.includes(one.standing))
+    .sort((a, b) => ORDER.indexOf(a.standing) - ORDER.indexOf(b.standing))
+    .slice(0, 2);
+}

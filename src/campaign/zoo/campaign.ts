@@ -1,0 +1,198 @@
+/** The zoo as a campaign: every planted bug hunted from several starts, then the same plans without a bug. */
+import { z } from "zod";
+import type { PlanInput } from "../../../core/plan.ts";
+import { hashLabel } from "../../../core/runtime/random.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { type Registry, systemOf } from "../../registry.ts";
+import { requireRunnable } from "../../run/resolve.ts";
+import type { Shard } from "../../settings/shard.ts";
+import type { Campaign } from "../engine.ts";
+import { spaceOf } from "../hunt/space.ts";
+import type { CampaignKind } from "../lifecycle.ts";
+import { type Listed, ListedTrials, listedOutline } from "../listed.ts";
+import type { Session } from "../session.ts";
+import { huntingPlan } from "./hunt.ts";
+import { type Control, control, type Row, row, score, type Zoo } from "./matrix.ts";
+import { equivalentsIn, isAimed, type Planted, plantedIn, type Quarry, systemWith } from "./quarry.ts";
+import { type ZooResult, type ZooTask, zooTrial } from "./trial.ts";
+
+const ZooSettings = z.object({
+  system: z.string(),
+  /** None for all. */
+  bugs: z.array(z.string()).readonly(),
+  blind: z.boolean(),
+  seed: z.number().int().min(0),
+  starts: z.number().int().min(1),
+  limit: z.number().positive(),
+  shrinkBudget: z.number().min(0),
+  control: z.number().min(0),
+  /** Percent. */
+  require: z.number().min(0).max(100),
+});
+type ZooSettings = z.infer<typeof ZooSettings>;
+
+export interface ZooChoices {
+  /** By default the project's first if it declares bugs, else the built-in store. */
+  readonly system?: string | undefined;
+  /** Their names; all by default. */
+  readonly bugs?: readonly string[] | undefined;
+  /** Know nothing of the workload and plan that expose a bug. */
+  readonly blind?: boolean | undefined;
+  /** Independent starts for each bug; 10 by default, blind 1. */
+  readonly starts?: number | undefined;
+  readonly seed?: number | undefined;
+  /** CPU-seconds for each start; 60 by default. */
+  readonly limit?: number | undefined;
+  /** CPU-seconds for shrinking what the first start found; 60 by default, blind 0. */
+  readonly shrinkBudget?: number | undefined;
+  /** CPU-seconds for each plan without a bug; 20 by default, 0 for no controls. */
+  readonly control?: number | undefined;
+  /** The percentage of the bugs that most starts must find; 0 by default. */
+  readonly require?: number | undefined;
+}
+
+/** A bug's row is whole, or a control is. They come in the order of the table. */
+export type ZooEvent =
+  | {
+      readonly kind: "row";
+      readonly position: number;
+      readonly row: Row;
+      readonly isBlind: boolean;
+      readonly falseAlarms: readonly PlanInput[];
+    }
+  | { readonly kind: "control"; readonly control: Control };
+
+/** Between the first seeds of two starts: no start reaches the next. */
+const STRIDE = 100_000;
+/** Starts that go on until clients could tell. Where they cannot, each takes all its time. */
+const ASKED = 3;
+
+/** Throws UsageError. */
+export function zooSettings(choices: ZooChoices, project: Registry): ZooSettings {
+  const { bugs = [], blind = false, seed = 0, limit = 60, control = 20, require = 0 } = choices;
+  const { starts = blind ? 1 : 10, shrinkBudget = blind ? 0 : 60 } = choices;
+  if (require > 100)
+    throw new UsageError(`--require: ${require} is more than 100 %; give a percentage, such as 95`);
+  const system = systemWith(bugs, choices.system, project).name;
+  return { system, bugs, blind, seed, starts, limit, shrinkBudget, control, require };
+}
+
+/** A shard has no conclusion: it holds only some starts of each bug. */
+export const zoos: CampaignKind<ZooSettings, Listed<ZooResult>, Zoo, ZooEvent> = {
+  command: "zoo",
+  settings: (directory) => directory.settings(ZooSettings),
+  outline() {
+    const effort = z.object({ seeds: z.number(), cpuSeconds: z.number() });
+    const sighting = effort.extend({ checkers: z.array(z.string()), plan: z.object({}) }).optional();
+    return listedOutline(
+      effort.extend({ found: sighting, seen: sighting, falseAlarms: z.array(z.object({})) }),
+    );
+  },
+  open(settings, session, { shard }) {
+    const zoo = new ZooRun(settings, session, shard);
+    for (const plan of zoo.plans)
+      if (plan.bug === undefined) spaceOf(plan, session.project);
+      else requireRunnable(plan, session.project);
+    return zoo;
+  },
+  join: (settings, session, shards) => new ZooRun(settings, session).requireAll(shards),
+};
+
+class ZooRun
+  extends ListedTrials<ZooTask, ZooResult>
+  implements Campaign<Listed<ZooResult>, Zoo | undefined>
+{
+  readonly plans: readonly PlanInput[];
+  readonly isTimed = true;
+  protected readonly kind = zooTrial;
+  protected readonly count: number;
+  readonly #settings: ZooSettings;
+  readonly #session: Session<ZooEvent>;
+  readonly #bugs: readonly Planted[];
+  /** Those of the bugs, then those of the controls. */
+  readonly #quarries: readonly Quarry[];
+  readonly #rows: Row[] = [];
+  readonly #controls: Control[] = [];
+
+  constructor(settings: ZooSettings, session: Session<ZooEvent>, shard?: Shard) {
+    super(shard);
+    const { bugs, blind, starts } = settings;
+    const system = systemOf(settings, session.project);
+    const known = ({ name, workload, plan }: Quarry): Quarry => ({
+      system: system.name,
+      name,
+      ...(!blind && { ...(workload && { workload }), ...(plan && { plan }) }),
+    });
+    this.#settings = settings;
+    this.#session = session;
+    this.#bugs = plantedIn(system, bugs);
+    // Equivalent mutants are controls for the whole score, not for single bugs.
+    const sound = [
+      ...this.#bugs.map((bug) => ({ ...bug, name: "" })),
+      ...(bugs.length ? [] : equivalentsIn(system)),
+    ];
+    const controls = new Map(sound.map(known).map((each) => [JSON.stringify(each), each]));
+    this.#quarries = [...this.#bugs.map(known), ...(settings.control === 0 ? [] : controls.values())];
+    this.count = this.#quarries.length + this.#bugs.length * (starts - 1);
+    const unaimed = this.#quarries.some((quarry) => !isAimed(quarry)) ? [{ system: system.name }] : [];
+    this.plans = [...this.#quarries.filter(isAimed).map((quarry) => huntingPlan(quarry)), ...unaimed];
+  }
+
+  protected taskAt(trial: number): ZooTask {
+    const { seed, starts, limit, shrinkBudget, control } = this.#settings;
+    const rest = trial - this.#bugs.length * starts;
+    const start = rest < 0 ? trial % starts : 0;
+    const quarry = this.#quarries[rest < 0 ? Math.floor(trial / starts) : this.#bugs.length + rest] as Quarry;
+    // Blind hunts with one seed would make the same trials, so that one lucky start would count for every bug.
+    const first = seed + start * STRIDE + (isAimed(quarry) ? 0 : hashLabel(0, quarry.name) % STRIDE);
+    if (rest >= 0) return { quarry, first, limit: control, patience: 0, shrinkBudget: 0 };
+    const patience = start < ASKED && isAimed(quarry) ? limit : 0;
+    return { quarry, first, limit, patience, shrinkBudget: start === 0 ? shrinkBudget : 0 };
+  }
+
+  override absorb(entry: Listed<ZooResult>): void {
+    super.absorb(entry);
+    while (this.#report());
+  }
+
+  /** Adds the next line of the table, if its trials are done. */
+  #report(): boolean {
+    const { starts } = this.#settings;
+    const bug = this.#bugs[this.#rows.length];
+    const first = this.#rows.length * starts + this.#controls.length;
+    const wanted = bug === undefined ? 1 : starts;
+    const results = Array.from({ length: wanted }, (_, i) => this.results.get(first + i) ?? []).flat();
+    if (first >= this.count || results.length < wanted) return false;
+    const { quarry } = this.taskAt(first);
+    if (bug === undefined) {
+      const one = control(quarry, results[0] as ZooResult);
+      this.#controls.push(one);
+      this.#session.notify({ kind: "control", control: one });
+    } else {
+      const asked = isAimed(quarry) ? Math.min(starts, ASKED) : starts;
+      const one = row({ ...quarry, checker: bug.checker ?? "" }, results, asked, results[0]?.shrunk);
+      const falseAlarms = results.flatMap((each) => each.falseAlarms);
+      const position = this.#rows.push(one) - 1;
+      this.#session.notify({ kind: "row", position, row: one, isBlind: !isAimed(quarry), falseAlarms });
+    }
+    return true;
+  }
+
+  async conclude(): Promise<Zoo | undefined> {
+    if (this.shard.count > 1) return undefined;
+    const { system, blind, limit, require } = this.#settings;
+    const falseAlarms = [...this.results.values()].flatMap((each) => each.falseAlarms);
+    const [rows, controls] = [this.#rows, this.#controls];
+    return {
+      system,
+      blind,
+      limit,
+      require,
+      bugs: this.#bugs,
+      rows,
+      controls,
+      falseAlarms,
+      score: score(rows),
+    };
+  }
+}

@@ -1,0 +1,59 @@
+/** A trial of the zoo: one start of a timed hunt. It needs a process to itself, because CPU time is counted by process. */
+import { z } from "zod";
+import { cpuClock } from "../../../cluster/cpu-time.ts";
+import type { Plan, PlanInput } from "../../../core/plan.ts";
+import { type Run, run } from "../../../core/runner/run.ts";
+import { shrink } from "../../../core/shrink/shrink.ts";
+import { isDeterministic, systemOf, workloadOf } from "../../registry.ts";
+import { assemble } from "../../run/assemble.ts";
+import { withDefaults } from "../../run/resolve.ts";
+import { isCostly } from "../../run/shrunk-run.ts";
+import type { TrialKind } from "../executor/executor.ts";
+import { blindSearch } from "./blind.ts";
+import { aimedSearch, type Hunt, hunt, huntingPlan } from "./hunt.ts";
+import type { Bones } from "./matrix.ts";
+import { isAimed, type Quarry } from "./quarry.ts";
+
+export interface ZooTask {
+  readonly quarry: Quarry;
+  readonly first: number;
+  /** CPU-seconds. */
+  readonly limit: number;
+  readonly patience: number;
+  /** CPU-seconds for shrinking what was found; 0 for none. */
+  readonly shrinkBudget: number;
+}
+
+export interface ZooResult extends Hunt {
+  readonly shrunk?: Bones;
+  /** Plans of a blind hunt that fail without the bug too. */
+  readonly falseAlarms: readonly PlanInput[];
+}
+
+export const zooTrial: TrialKind<ZooTask, ZooResult> = {
+  name: "zoo",
+  task: () => z.never(),
+  async run({ quarry, first, limit, patience, shrinkBudget }, { project }) {
+    const play = (plan: Plan): Promise<Run> =>
+      run(assemble(plan, project), { record: () => {}, messages: false });
+    const isSimulated = isDeterministic(withDefaults(huntingPlan(quarry), project));
+    // A real cluster mostly waits.
+    const cpu = isSimulated ? cpuClock() : (): number => performance.now() / 1_000;
+    const falseAlarms: PlanInput[] = [];
+    const search = isAimed(quarry)
+      ? aimedSearch(quarry, first, play, project)
+      : blindSearch(quarry, first, play, (plan) => falseAlarms.push(plan), project);
+    const hunted = { ...(await hunt(search, { limit, patience, cpu })), falseAlarms };
+    const found = (hunted.seen ?? hunted.found)?.plan;
+    if (found === undefined || shrinkBudget === 0 || !isSimulated) return hunted;
+    const spent = cpuClock();
+    const { plan, size } = await shrink(found, {
+      run: play,
+      system: systemOf(found, project),
+      workload: workloadOf(found, project),
+      costly: isCostly(found, project),
+      spent: () => spent() / shrinkBudget,
+    });
+    return { ...hunted, shrunk: { nodes: plan.nodes, ...size, cpuSeconds: spent() } };
+  },
+};
