@@ -14,7 +14,7 @@ export interface CallSite {
 export interface FileOperation {
   readonly time: Nanos;
   readonly node: NodeId;
-  /** "open" (which created the file), "write", "truncate", "fsync", "rename", "link", "unlink", "mkdir", … */
+  /** "create", "write", "truncate", "fsync", "rename", "link", "unlink", "mkdir", … */
   readonly call: string;
   /** From the node's data directory, if it is below it. Of a rename, the new name. */
   readonly path: string;

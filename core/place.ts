@@ -1,5 +1,6 @@
 /** A place: where a system runs. Simulated, as processes, in containers. */
 
+import type { FileOperation } from "./call-site.ts";
 import type { Verdict } from "./checker.ts";
 import type { Ability, Cluster, ClusterEvent } from "./cluster.ts";
 import type { Coverage } from "./coverage.ts";
@@ -35,6 +36,8 @@ export interface Place<Api> {
 export interface Watching {
   /** Every message between hosts, for the space-time diagram. */
   readonly messages: boolean;
+  /** With the messages: the file operations of guests, and the line behind each of both. It slows the run down. */
+  readonly callSites?: boolean;
   /** A directory for what members leave behind, where they do: logs, and data if the run failed. Made if needed. */
   readonly remains?: string;
 }
@@ -65,6 +68,7 @@ export interface Observed {
   readonly nodeEnds: readonly NodeEnd[];
   readonly trace: readonly ClusterEvent[];
   readonly messages: readonly MessageRecord[];
+  readonly files?: readonly FileOperation[];
   readonly reached: { readonly [site: string]: number };
   readonly coverage?: Coverage;
   readonly assertions?: AssertionLog;

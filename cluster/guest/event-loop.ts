@@ -17,6 +17,7 @@ import {
 import { UsageError } from "../../core/usage-error.ts";
 import type { Addresses } from "./addresses.ts";
 import type { SocketFiles } from "./fs/sockets.ts";
+import type { GuestRecorder } from "./recording/recorder.ts";
 import type { Scheduler } from "./scheduler.ts";
 import type { Agenda } from "./threads/agenda.ts";
 
@@ -42,6 +43,8 @@ export interface Surroundings {
   sent(from: string, to: string, bytes: Uint8Array): void;
   /** Faults that wait for a system call. */
   readonly callListeners: Set<(call: SystemCall) => void>;
+  /** Only in a run that records call sites. */
+  recorder?: GuestRecorder;
 }
 
 export interface LoopRuntime extends Runtime {
@@ -123,8 +126,9 @@ export class EventLoop {
   }
 
   /** A system call has had an effect outside the process. A fault may end the process here, before its next call. */
-  called(name: string, target: string): void {
-    const { callListeners } = this.surroundings;
+  called(name: string, target: string, renamedFrom?: string): void {
+    const { callListeners, recorder } = this.surroundings;
+    recorder?.called(this.runtime.node, name, target, renamedFrom);
     if (callListeners.size === 0 || !this.alive) return;
     for (const listener of callListeners) listener({ node: this.runtime.node, name, target });
   }

@@ -306,8 +306,6 @@ describe("the network", () => {
   });
 
   it.each([
-    ["POST /a HTTP/1.1\r\nHost: n1\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}", "POST /a {}"],
-    ["HTTP/1.1 404 Not Found\r\nDate: today\r\n\r\n", "404 Not Found"],
     ["*1\r\n$4\r\nPING\r\n", "*1 $4 PING"],
     ["\0\x01\x02\x03a", "5 bytes"],
   ])("shows %j in a few words", (text, words) => {

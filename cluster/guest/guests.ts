@@ -18,6 +18,7 @@ import { EventLoop, type LoopRuntime, type Surroundings } from "./event-loop.ts"
 import { Guest, type GuestEnd, type GuestHandlers, type GuestHost, type GuestProgram } from "./guest.ts";
 import { Sources } from "./modules/sources.ts";
 import { patchNode } from "./patches/index.ts";
+import type { GuestRecorder } from "./recording/recorder.ts";
 import { Scheduler } from "./scheduler.ts";
 import { placeOf, programFrames } from "./stack.ts";
 import { Thread } from "./threads/thread.ts";
@@ -121,6 +122,11 @@ export class Guests {
     for (const { loader } of this.#living) if (loader.addons.missed !== undefined) throw loader.addons.missed;
   }
 
+  /** To be called before any guest starts. */
+  recordCalls(recorder: GuestRecorder): void {
+    this.#surroundings.recorder = recorder;
+  }
+
   /** Makes the run reject. */
   abort(error: unknown): void {
     this.#surroundings.scheduler.abort(error);
@@ -162,6 +168,7 @@ export class Guests {
       },
     });
     this.#living.add(guest);
+    this.#surroundings.recorder?.started(guest);
     processes.add(guest);
     return guest;
   }
@@ -199,6 +206,7 @@ export class Guests {
   /** Sockets of clients are destroyed, so that pools which outlive the run let go of them. */
   async #close(): Promise<void> {
     const clients = this.#clients;
+    this.#surroundings.recorder?.calls.stop();
     if (clients === undefined) return;
     const { scheduler } = this.#surroundings;
     await scheduler.slice(clients, () => {

@@ -33,6 +33,8 @@ export async function guestSystem(system: System, plan: Plan, watching: Watching
   const names = nodesOf(plan);
   const addressOf = (node: string): string => addressAt(names.indexOf(node));
   const startChild: StartChild = (settings, handlers) => startTool(guests.guests, settings, handlers);
+  // Loaded late: a search keeps no messages.
+  const recording = watching.messages ? await import("./recording/record.ts") : undefined;
   const host: SimulatedSystem = {
     name: system.name,
     ...(system.options && { options: system.options }),
@@ -42,6 +44,7 @@ export async function guestSystem(system: System, plan: Plan, watching: Watching
       describe: (message, protocol) => describeBytes(message, protocol, system.simulation?.describe),
       attach(simulation) {
         guests = new GuestNodes(simulation, system);
+        recording?.record(guests.guests, system, watching);
         return {
           context: (context): ContextWithGuests => ({
             ...context,

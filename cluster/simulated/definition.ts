@@ -49,6 +49,8 @@ export interface SimulationSettings<Options = unknown> {
   describe?(message: unknown, protocol: string): string | undefined;
   /** A message as data, for the system's explainer and its `diagram`. Called only in runs that keep their messages. */
   fields?(message: unknown, protocol: string): MessageFields | undefined;
+  /** Of guests that speak gRPC: their schema as a `FileDescriptorSet` in base64, for the names of fields in the diagram. */
+  readonly protobuf?: string;
   /** Pairs requests with their responses in the diagram. */
   correlate?(message: unknown, protocol: string): Correlation | undefined;
   /** Whether a client's message costs the time of `processor.requestMs`; all do by default. */

@@ -1,8 +1,10 @@
 /** The messages of a run in a few words each, for the space-time diagram. */
+import type { FileOperation } from "../../core/call-site.ts";
+import type { Observed } from "../../core/place.ts";
 import type { MessageRecord } from "../../core/result.ts";
 import { heapLimit } from "../heap.ts";
 import type { SimulationSettings } from "./definition.ts";
-import type { SimulatedNetwork } from "./network.ts";
+import type { Passage, SimulatedNetwork } from "./network.ts";
 import { RequestTracker } from "./request-tracking.ts";
 import { correlateRpc, describeRpc } from "./rpc.ts";
 
@@ -13,7 +15,22 @@ const LENGTH = 60;
 /** Fields that usually say what a message is. */
 const TAGS: readonly string[] = ["type", "kind", "method", "op", "f"];
 
+/** Makes messages of the segments of byte streams. */
+export interface Recorder {
+  /** The messages that a segment completes; undefined if it is to be described like any other message. */
+  read(passage: Passage): readonly MessageRecord[] | undefined;
+  /** The run is over. Its `messages` are those that were never completed. */
+  finish(): { readonly messages: readonly MessageRecord[]; readonly files: readonly FileOperation[] };
+}
+
+/** Appends to a list of which only the last `count` items matter. */
+export function keepLast<Item>(list: Item[], item: Item, count = KEPT): void {
+  if (list.length >= count * 2) list.splice(0, count);
+  list.push(item);
+}
+
 export class MessageLog {
+  recorder: Recorder | undefined;
   readonly requests: RequestTracker;
   readonly #records: MessageRecord[] = [];
 
@@ -23,9 +40,11 @@ export class MessageLog {
     );
     network.onMessage((passage) => {
       const { from, to, protocol, message, sentAt, deliveredAt } = passage;
-      if (this.#records.length >= KEPT * 2) this.#records.splice(0, KEPT);
+      const decoded = this.recorder?.read(passage);
+      for (const record of decoded ?? []) keepLast(this.#records, record);
+      if (decoded !== undefined) return;
       const fields = settings.fields?.(message, protocol);
-      this.#records.push({
+      keepLast(this.#records, {
         from,
         to,
         what: settings.describe?.(message, protocol) ?? describeMessage(message, protocol),
@@ -41,8 +60,11 @@ export class MessageLog {
     return this.#records.at(-1);
   }
 
-  get records(): readonly MessageRecord[] {
-    return this.#records.slice(-KEPT);
+  /** To be called when the run is over. */
+  finish(): Pick<Observed, "messages" | "files"> {
+    const { messages = [], files = [] } = this.recorder?.finish() ?? {};
+    for (const record of messages) keepLast(this.#records, record);
+    return { messages: this.#records.slice(-KEPT), ...(files.length > 0 && { files }) };
   }
 }
 

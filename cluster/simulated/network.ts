@@ -66,6 +66,8 @@ export interface Passage {
   readonly message: unknown;
   /** The end that had dialled; undefined for a datagram. */
   readonly connection: object | undefined;
+  /** The end that sent it. */
+  readonly sender?: object | undefined;
   readonly sentAt: Nanos;
   /** Undefined: it was dropped. */
   readonly deliveredAt: Nanos | undefined;
@@ -291,14 +293,15 @@ export class SimulatedNetwork {
     message: unknown,
     sentAt: Nanos,
     arrived: boolean,
-    connection?: object,
+    sender?: End,
   ): void {
     const passage: Passage = {
       from: link.from,
       to: link.to,
       protocol: protocol.name,
       message: this.options.codec ? protocol.decode(message as Uint8Array) : message,
-      connection,
+      connection: sender?.dialler,
+      sender,
       sentAt,
       deliveredAt: arrived ? this.world.now : undefined,
     };

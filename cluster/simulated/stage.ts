@@ -99,7 +99,7 @@ export class SimulatedStage<Api> implements Stage<Api> {
       verdicts: machines.verdicts(),
       nodeEnds: ends.sort((a, b) => a.time - b.time),
       trace: machines.trace,
-      messages: machines.messages?.records ?? [],
+      ...(machines.messages?.finish() ?? { messages: [] }),
       reached: machines.reached,
       coverage: machines.hooks.coverage?.() ?? [],
       assertions: world.assertions,

@@ -506,6 +506,6 @@ export class Pipe {
 
   #tap(message: unknown, sentAt: Nanos, arrived: boolean): void {
     if (this.#network.tapped && typeof message !== "symbol")
-      this.#network.tap(this.link, this.source.protocol, message, sentAt, arrived, this.source.dialler);
+      this.#network.tap(this.link, this.source.protocol, message, sentAt, arrived, this.source);
   }
 }

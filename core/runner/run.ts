@@ -8,6 +8,7 @@
  */
 
 import { assertionPoints, assertionVerdicts } from "../assertions/verdict.ts";
+import type { FileOperation } from "../call-site.ts";
 import { Budget, type Checker, type Verdict } from "../checker.ts";
 import { checkAll } from "../compose.ts";
 import type { Coverage } from "../coverage.ts";
@@ -59,6 +60,7 @@ export interface Sink {
   /** Takes each event before anything follows from it. */
   record(event: Op): void;
   readonly messages: boolean;
+  readonly callSites?: boolean;
   /** A directory for what members leave behind. */
   readonly remains?: string;
   /** Called when all events are recorded and checking begins, which may take long without a pause. */
@@ -70,6 +72,8 @@ export interface Run {
   readonly result: RunResult;
   readonly trace: ReturnType<Stage<unknown>["observed"]>["trace"];
   readonly messages: ReturnType<Stage<unknown>["observed"]>["messages"];
+  /** Of guests, if call sites were recorded. */
+  readonly files?: readonly FileOperation[];
   /** Of guests in the simulator. */
   readonly coverage?: Coverage;
 }
@@ -83,10 +87,10 @@ const SETUPS = 30;
 
 export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
   const { plan, workload } = test;
-  const { messages, remains } = sink;
+  const { messages, callSites = false, remains } = sink;
   const needs = new Set(test.faults.flatMap((fault) => fault.needs));
   if (plan.regions !== undefined) needs.add("packets");
-  const watching = { messages, ...(remains === undefined ? {} : { remains }) };
+  const watching = { messages, callSites, ...(remains === undefined ? {} : { remains }) };
   const stage = await test.place.boot(plan, watching, needs);
   let failed = true;
   let finished: Run;
@@ -134,12 +138,13 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
       ...(standIns.length > 0 && { standIns }),
     };
     failed = result.validity === "invalid";
-    const { trace, coverage = [] } = observed;
+    const { trace, files, coverage = [] } = observed;
     finished = {
       history,
       result,
       trace,
       messages: observed.messages,
+      ...(files && { files }),
       ...(coverage.length > 0 && { coverage }),
     };
   } finally {

@@ -154,5 +154,8 @@ describe("the service on etcd", () => {
       status: 1,
       stdout: expect.stringContaining(`"${property}" does not hold`),
     });
+    expect(latest("messages.jsonl")).toMatch(
+      /KV\/Put \{key: \\"flags\/.*"text":"[^"]*\\"PUT\\"\) return etcd\.put/,
+    );
   });
 });

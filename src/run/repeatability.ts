@@ -10,7 +10,7 @@ import {
 import { hasEndlessLoop } from "../../cluster/simulated/program-crash.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
-import { run } from "../../core/runner/run.ts";
+import { type Run, run } from "../../core/runner/run.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { isDeterministic, type Registry, systemOf } from "../registry.ts";
 import { assemble } from "./assemble.ts";
@@ -36,19 +36,21 @@ export async function firstDifference(plan: Plan, registry: Registry): Promise<s
   return `${divergence.description}. Just before, in both:${before.join("")}`;
 }
 
-/** Guests were not written for the simulator, so their run is made again. A difference is recorded in the result. */
-export async function withRepeatability(
-  result: RunResult,
-  plan: Plan,
-  registry: Registry,
-): Promise<RunResult> {
-  if (!isDeterministic(plan) || simulatedBackend.runs(systemOf(plan, registry))) return result;
-  if (result.validity !== "invalid" && result.counts.events > CHEAP) return result;
-  if (hasEndlessLoop(result)) return result;
-  if ((await run(assemble(plan, registry), UNRECORDED)).result.traceHash === result.traceHash) return result;
+/**
+ * Guests were not written for the simulator, so their run is made again. A difference is recorded in the result. The
+ * replay of a failure takes the call sites, and its messages replace those of the first run.
+ */
+export async function replayed(first: Run, plan: Plan, registry: Registry): Promise<Run> {
+  const { result } = first;
+  const hasFailed = result.validity === "invalid";
+  if (!isDeterministic(plan) || simulatedBackend.runs(systemOf(plan, registry))) return first;
+  if ((!hasFailed && result.counts.events > CHEAP) || hasEndlessLoop(result)) return first;
+  const again = await run(assemble(plan, registry), { ...UNRECORDED, messages: hasFailed, callSites: true });
+  const { messages, files = [] } = again;
+  if (again.result.traceHash === result.traceHash) return hasFailed ? { ...first, messages, files } : first;
   const difference = (await firstDifference(plan, registry)) ?? "the first run differs from all later ones.";
   const nondeterminism = `nondeterminism: this seed does not repeat: ${difference}`;
-  return { ...result, nondeterminism, notes: [...result.notes, nondeterminism] };
+  return { ...first, result: { ...result, nondeterminism, notes: [...result.notes, nondeterminism] } };
 }
 
 /** The error for a stored run that came out otherwise than an earlier one: the system's mistake if a leak was found. */

@@ -13,7 +13,7 @@ import type { Untrusted } from "../store/stored-json.ts";
 import { assemble } from "./assemble.ts";
 import { bestEffort } from "./best-effort.ts";
 import { repeatLine } from "./repeat-line.ts";
-import { withRepeatability } from "./repeatability.ts";
+import { replayed } from "./repeatability.ts";
 import { resolve } from "./resolve.ts";
 import { storeReport } from "./run-report.ts";
 
@@ -99,7 +99,8 @@ async function runInto(
     directory.writeTrace(first.trace, first.messages);
     // The verdict is safe before more runs are made, which may be interrupted.
     directory.writeResult(first.result);
-    const finished = { ...first, result: await withRepeatability(first.result, plan, project) };
+    const finished = await replayed(first, plan, project);
+    if (finished.files !== undefined) directory.writeCallSites(finished.messages, finished.files);
     if (finished.result !== first.result) directory.writeResult(finished.result);
     const experiments = {
       run: (other: PlanInput) => runInMemory(other, project),
@@ -111,7 +112,7 @@ async function runInto(
       !hasEndlessLoop(finished.result) &&
       (await bestEffort("the variations of the script", () => contrasts(plan, finished, experiments)));
     if (found) directory.writeResult({ ...finished.result, contrasts: found });
-    await storeReport(directory, project, { command: repeat, known: first });
+    await storeReport(directory, project, { command: repeat, known: finished });
     return { ...finished, plan, directory, report: `${directory.path}/report.html`, repeat };
   } catch (error) {
     if (error instanceof UsageError) throw error;

@@ -35,6 +35,7 @@ const PARTS: { readonly [path: string]: string } = {
   "history.jsonl": "the journal: what clients and the nemesis asked and learnt",
   "trace.jsonl": "the nodes' internal events",
   "messages.jsonl": "messages between hosts",
+  "files.jsonl": "file operations of guests",
   "result.json": "verdicts and evidence",
   "report.html": "the report",
 };

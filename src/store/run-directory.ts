@@ -7,6 +7,7 @@
  *   history.jsonl  the journal, written while the run goes on
  *   trace.jsonl    what nodes traced: elections, commits, snapshots, fault spans
  *   messages.jsonl messages between hosts, where the place can see them
+ *   files.jsonl    what guests did to their files, if the run failed
  *   members/       what members left behind, where they are processes: n1.log, …, and n1/, … if the run failed
  *   result.json    verdicts and evidence; missing if the run did not finish
  *   report.html    the report
@@ -30,6 +31,7 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { z } from "zod";
 import { hasRoomFor, MEGABYTE } from "../../cluster/heap.ts";
 import { TRACE_DROPPED } from "../../cluster/simulated/trace-limit.ts";
+import type { FileOperation } from "../../core/call-site.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { History } from "../../core/history/history.ts";
@@ -53,6 +55,7 @@ const FILES = {
   history: "history.jsonl",
   trace: "trace.jsonl",
   messages: "messages.jsonl",
+  files: "files.jsonl",
   members: "members",
   result: "result.json",
   report: "report.html",
@@ -159,6 +162,12 @@ export class RunDirectory {
     if (messages.length > 0) writeLines(this.file("messages"), messages);
   }
 
+  /** What a replay has recorded. Its messages replace the earlier ones. */
+  writeCallSites(messages: readonly MessageRecord[], files: readonly FileOperation[]): void {
+    if (messages.length > 0) writeLines(this.file("messages"), messages);
+    if (files.length > 0) writeLines(this.file("files"), files);
+  }
+
   writeResult(result: RunResult): void {
     writeWhole(this.file("result"), `${JSON.stringify(result, null, 2)}\n`);
   }
@@ -206,7 +215,7 @@ export class RunDirectory {
   /** Throws UsageError, also if a part does not fit in the heap. */
   read(known: RunParts = {}): FinishedRun {
     const { history, torn } = known.history ? { history: known.history, torn: false } : this.readJournal();
-    const optional = <T>(name: "trace" | "messages"): readonly T[] =>
+    const optional = <T>(name: "trace" | "messages" | "files"): readonly T[] =>
       existsSync(this.file(name)) ? (readValues(this.file(name)) as readonly T[]) : [];
     const plan = this.plan();
     const result = existsSync(this.file("result")) ? readResult(this.file("result")) : undefined;
@@ -216,6 +225,7 @@ export class RunDirectory {
       torn,
       trace: known.trace ?? optional<ClusterEvent>("trace"),
       messages: known.messages ?? optional<MessageRecord>("messages"),
+      ...(existsSync(this.file("files")) && { files: optional<FileOperation>("files") }),
       ...(existsSync(this.file("members")) ? { logs: this.#logs() } : {}),
       result,
     };

@@ -11,7 +11,7 @@ export interface Caller {
   readonly alive: boolean;
   readonly umask: number;
   /** The process may be dead afterwards. */
-  called(name: string, target: string): void;
+  called(name: string, target: string, renamedFrom?: string): void;
   refuse(what: string, remedy: string): never;
 }
 
@@ -128,7 +128,7 @@ export class FileTree {
     this.#move(from, to, node);
     if (replaced !== undefined) this.#unlinked(replaced);
     this.volume.notify("move-self", undefined, node);
-    this.#caller.called("rename", to.path);
+    this.#caller.called("rename", to.path, from.path);
   }
 
   change(syscall: string, node: Vnode, { dentry, path }: Named, attributes: Attributes): void {

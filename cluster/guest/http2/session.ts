@@ -2,6 +2,7 @@
 import { FrameType, PREFACE } from "../../../core/http2/frames.ts";
 import type { Method } from "../current.ts";
 import type { EventLoop } from "../event-loop.ts";
+import { tcpHandleOf } from "../patches/tcp.ts";
 import { type Carrier, carrierOf, divertReads, endReads, type Read } from "../stream-handle.ts";
 import { Connection, words } from "./connection.ts";
 import { type Binding, CALLBACKS, fieldsOf, type HeaderList } from "./native.ts";
@@ -79,6 +80,7 @@ export class Session {
       this.receive(read);
       return true;
     });
+    this.#record(0);
     socket._read(0);
   }
 
@@ -92,6 +94,7 @@ export class Session {
     const stream = this.#connection.create();
     if (typeof stream === "number") return stream;
     stream.isHeadRequest = fieldsOf(headers).some(([name, value]) => name === ":method" && value === "HEAD");
+    this.#record(stream.id());
     stream.respond(headers, options);
     return stream;
   }
@@ -224,6 +227,13 @@ export class Session {
 
   get #flags(): number {
     return this.fields[this.#connection.binding.kBitfield] as number;
+  }
+
+  /** Stream 0 is the connection. */
+  #record(stream: number): void {
+    const { loop, socket } = this.#connection;
+    const end = tcpHandleOf(socket)?.end;
+    if (end !== undefined) loop.surroundings.recorder?.openedStream(end, stream);
   }
 
   #receiveNext(): boolean {

@@ -33,6 +33,11 @@ export function noteSourceMap(file: string, code: string): void {
   mappings.set(file, at < 0 ? undefined : /^(\S+)\s*$/.exec(code.slice(at + MARK.length))?.[1]);
 }
 
+/** Whether a guest has loaded it. */
+export function isLoaded(file: string): boolean {
+  return mappings.has(file);
+}
+
 export function noteEdits(file: string, steps: readonly Edited[]): void {
   rewritten.set(file, steps.toReversed());
 }

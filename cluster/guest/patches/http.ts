@@ -5,7 +5,7 @@ import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { current, intercept, symbolOf } from "../current.ts";
 import { fetchOn } from "../fetch/fetch.ts";
 import { FETCH_CLASSES, undiciOf } from "../fetch/undici.ts";
-import { TcpHandle } from "./tcp.ts";
+import { tcpHandleOf } from "./tcp.ts";
 
 interface Outgoing extends http.OutgoingMessage {
   _header: string;
@@ -75,7 +75,7 @@ function patchConnectionLists(): void {
   };
   server.close();
   const prototype = Object.getPrototypeOf(connections) as typeof connections;
-  const age = (parser: Parser): number => connectionOf(parser)?.serial ?? -1;
+  const age = (parser: Parser): number => tcpHandleOf(parser.socket)?.serial ?? -1;
   for (const name of ["all", "idle", "active"])
     intercept(prototype, name, function (_, args, real) {
       return (real.apply(this, args) as Parser[]).sort((a, b) => age(a) - age(b));
@@ -84,17 +84,11 @@ function patchConnectionLists(): void {
     const [headersMs, requestMs] = timeouts as [number, number];
     return this.active().filter((parser) => {
       const { incoming } = parser;
-      const since = connectionOf(parser)?.unansweredSince;
+      const since = tcpHandleOf(parser.socket)?.unansweredSince;
       if (since === undefined) return false;
       const ms = (loop.runtime.clock.monotonic() - since) / MILLISECOND;
       const lacksHeaders = incoming === null || incoming.complete;
       return (lacksHeaders && headersMs > 0 && ms > headersMs) || (requestMs > 0 && ms > requestMs);
     });
   });
-}
-
-/** Under TLS, the connection is the parent of the socket's handle. */
-function connectionOf({ socket }: Parser): TcpHandle | undefined {
-  const handle: unknown = Object(socket?._handle)._parent ?? socket?._handle;
-  return handle instanceof TcpHandle ? handle : undefined;
 }

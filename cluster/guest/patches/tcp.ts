@@ -166,6 +166,11 @@ export class TcpHandle extends NetworkHandle {
     return Reflect.get(this, OWNER) as Socket | undefined;
   }
 
+  /** Its end of the connection. */
+  get end(): End | undefined {
+    return this.#end;
+  }
+
   override holds(): boolean {
     return this.#connected !== undefined || this.#writes.length > 0 || (super.holds() && this.#awaitsData);
   }
@@ -235,6 +240,7 @@ export class TcpHandle extends NetworkHandle {
       else this.loop.immediate(() => this.#refuseWrites());
       return void (fits ? done() : this.write(bytes, done));
     }
+    if (this.#end !== undefined) this.loop.surroundings.recorder?.wrote(this.#end, bytes.length);
     const rest = this.#writes.length > 0 ? bytes : this.#offer(bytes);
     this.loop.called("send", this.#end?.peer ?? "");
     if (rest === undefined) done();
@@ -426,6 +432,7 @@ export class TcpHandle extends NetworkHandle {
 
   #arrive(item: Buffer | "FIN" | Code): void {
     if (this.#gotEnd) return;
+    this.loop.surroundings.recorder?.calls.forgetCause();
     if (typeof item === "string") this.#gotEnd = true;
     else {
       this.unansweredSince ??= this.loop.runtime.clock.monotonic();
@@ -476,6 +483,12 @@ export class TcpHandle extends NetworkHandle {
     parser?.remove?.();
     parser?.close?.();
   }
+}
+
+/** Under TLS, the connection is the parent of the socket's handle. */
+export function tcpHandleOf(socket: { readonly _handle: unknown } | null | undefined): TcpHandle | undefined {
+  const handle: unknown = Object(socket?._handle)._parent ?? socket?._handle;
+  return handle instanceof TcpHandle ? handle : undefined;
 }
 
 export function systemError(code: Code, syscall: string, detail = ""): Error {

@@ -6,6 +6,7 @@ import { defineService, type SharedService } from "../../define.ts";
 import { authTokenOf } from "../../etcd/flags.ts";
 import { memberFlags, PORTS } from "../../etcd/members.ts";
 import { EtcdOptions } from "../../etcd/options.ts";
+import { descriptors } from "../../etcd/protocol/generated/descriptors.ts";
 import { real } from "../real.ts";
 
 /** In the JSON gateway, numbers of 64 bits are text. */
@@ -28,6 +29,7 @@ export function etcdStandIn(given: Partial<EtcdOptions>): SharedService {
         ...flags,
       ],
     }),
+    simulation: { protobuf: descriptors },
     ports: PORTS,
     ready: "/health",
     leads,

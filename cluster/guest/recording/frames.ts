@@ -1,0 +1,97 @@
+/** The user's innermost line on the stack, and the packages that it has called. */
+import { readFileSync } from "node:fs";
+import { sep } from "node:path";
+import { fileURLToPath } from "node:url";
+import type { CallSite } from "../../../core/call-site.ts";
+import { cut, finished } from "../../../core/wire/text.ts";
+import { built } from "../../installation.ts";
+import { isLoaded, unedited, writtenAt } from "../modules/source-maps.ts";
+
+export interface Stack {
+  /** The same object for the same line. */
+  readonly site: CallSite | undefined;
+  /** Whether the site is the innermost frame of all, the simulator's and Node's hooks aside. */
+  readonly isInnermost: boolean;
+  readonly packages: readonly string[];
+}
+
+const DEPTH = 50;
+const LONGEST_LINE = 160;
+const INSTALLATION = fileURLToPath(built);
+const PACKAGE = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/;
+/** Parts of Node that keep what they are given, and write it later. */
+const QUEUEING = /^node:(?:internal\/deps\/(undici)|_(http)_(?:client|agent)|internal\/(fs)\/streams)/;
+const HOOKS = /^node:(internal\/)?(async_hooks|promise_hooks)/;
+
+export class StackReader {
+  /** By position: the user's line, the name of a package, or undefined for anything else. */
+  readonly #frames = new Map<string, CallSite | string | undefined>();
+  readonly #sites = new Map<string, CallSite>();
+  readonly #lines = new Map<string, readonly string[]>();
+
+  /** The stack below the latest call of `top`. */
+  read(top: (...args: never[]) => unknown): Stack {
+    const packages: string[] = [];
+    let isInnermost = true;
+    for (const frame of framesBelow(top)) {
+      const file = frame.getFileName();
+      if (file === "faultline:slice" || frame.isAsync()) break;
+      const found = file ? this.#classify(file, frame) : undefined;
+      if (typeof found === "object") return { site: found, isInnermost, packages };
+      if (found !== undefined) packages.push(found);
+      if (file && !HOOKS.test(file)) isInnermost = false;
+    }
+    return { site: undefined, isInnermost: false, packages };
+  }
+
+  #classify(file: string, frame: NodeJS.CallSite): CallSite | string | undefined {
+    const [line, column] = [frame.getLineNumber() ?? 0, (frame.getColumnNumber() ?? 1) - 1];
+    const key = `${file}:${line}:${column}`;
+    if (!this.#frames.has(key)) this.#frames.set(key, this.#written(file, line, column));
+    return this.#frames.get(key);
+  }
+
+  #written(file: string, line: number, column: number): CallSite | string | undefined {
+    if (!isLoaded(file)) return QUEUEING.exec(file)?.slice(1).join("");
+    if (file.startsWith(INSTALLATION)) return undefined;
+    // Only the map of a bundle tells its packages from the user's code.
+    const at = PACKAGE.test(file) ? { file, line } : writtenAt(unedited({ file, line, column }));
+    if (at === undefined) return undefined;
+    return PACKAGE.exec(at.file)?.[1] ?? this.#site(at.file, at.line);
+  }
+
+  #site(file: string, line: number): CallSite {
+    if (!this.#lines.has(file)) this.#lines.set(file, linesOf(file));
+    const key = `${file}:${line}`;
+    const site = this.#sites.get(key) ?? {
+      file: file.replace(process.cwd() + sep, ""),
+      line,
+      text: cut(finished(this.#lines.get(file)?.[line - 1]?.slice(0, 1_000) ?? ""), LONGEST_LINE),
+    };
+    this.#sites.set(key, site);
+    return site;
+  }
+}
+
+function framesBelow(top: (...args: never[]) => unknown): readonly NodeJS.CallSite[] {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  const holder: { stack?: NodeJS.CallSite[] } = {};
+  try {
+    Object.assign(Error, {
+      prepareStackTrace: (_: Error, frames: unknown) => frames,
+      stackTraceLimit: DEPTH,
+    });
+    Error.captureStackTrace(holder, top);
+    return holder.stack ?? [];
+  } finally {
+    Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  }
+}
+
+function linesOf(file: string): string[] {
+  try {
+    return readFileSync(file, "utf8").split("\n");
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,153 @@
+/**
+ * The messages of one TCP connection, out of its bytes. The protocol is recognised from the client's first bytes. From
+ * the first byte that is not understood, the rest of the connection stays bytes.
+ */
+import type { Decoded } from "./decoded.ts";
+import { Http1Parser } from "./http1.ts";
+import { Http2Parser } from "./http2.ts";
+import type { Output, Parser, Side } from "./parser.ts";
+import { PostgresParser } from "./postgres.ts";
+import type { Schemas } from "./protobuf.ts";
+import { RespParser } from "./resp.ts";
+import { finished, summaryOf } from "./text.ts";
+
+export interface Message<Tag> {
+  /** That of its last byte. */
+  readonly tag: Tag;
+  readonly what: string;
+  readonly decoded?: Decoded;
+  /** The HTTP/2 stream that it opens. */
+  readonly stream?: number | undefined;
+}
+
+/** What the conversations of a run share. */
+export interface Listener<Tag> {
+  readonly schemas: Schemas;
+  nextExchange(): number;
+  heard(message: Message<Tag>): void;
+}
+
+/** A longer message is not waited for. */
+const LONGEST = 16 * 1024 * 1024;
+/** Of a TLS record: type, version (2), length (2). */
+const TLS_HEADER = 5;
+const TLS_DATA = 23;
+
+/** How each protocol begins, and what the beginning of that looks like. */
+const OPENINGS = {
+  http2: [/^PRI \* HTTP\/2/, /^PRI \* HTTP\/$/],
+  http1: [/^[A-Z-]+ \S+ HTTP\/1\.[01]\r/, /^[A-Z-]{1,20}( [/*h]\S*( [HTP/.01]*)?| )?$/],
+  resp: [/^\*\d+\r\n\$/, /^\*\d*\r?\n?$/],
+  postgres: [/^\0\0..(\0\cC\0.|\cD\xd2\cV[./0])/s, /^\0(\0.{0,5})?$/s],
+  tls: [/^\cV\cC.{3}\{/s, /^\cV(\cC.{0,3})?$/s],
+} as const;
+/** An HTTP/2 server sends its settings without waiting for the client. */
+const SETTINGS = /^\0(\0(.(\cD.*)?)?)?$/s;
+
+export class Conversation<Tag> {
+  readonly #listener: Listener<Tag>;
+  readonly #unread: Record<Side, Buffer> = { client: Buffer.alloc(0), server: Buffer.alloc(0) };
+  readonly #tags: { [side in Side]?: Tag } = {};
+  #side: Side = "client";
+  #parser: Parser | "none" | undefined;
+  /** What TLS carries. */
+  #inner: Conversation<Tag> | undefined;
+
+  constructor(listener: Listener<Tag>) {
+    this.#listener = listener;
+  }
+
+  /** The next bytes from `side`. The messages that they complete get `tag`. */
+  push(side: Side, bytes: Buffer, tag: Tag): void {
+    const earlier = this.#unread[side];
+    this.#unread[side] = earlier.length === 0 ? bytes : Buffer.concat([earlier, bytes]);
+    this.#tags[side] = tag;
+    try {
+      const wasKnown = this.#parser !== undefined;
+      this.#read(side);
+      if (!wasKnown && side === "client") this.#read("server");
+    } catch {
+      this.#parser = "none";
+    }
+    if (this.#parser === "none" || this.#unread[side].length > LONGEST) this.end();
+  }
+
+  get isWithinMessage(): boolean {
+    return (
+      this.#unread.client.length + this.#unread.server.length > 0 || this.#inner?.isWithinMessage === true
+    );
+  }
+
+  /** What is left of incomplete messages becomes bytes. */
+  end(): void {
+    // Those of a known protocol may be half of a login.
+    const isPrivate = typeof this.#parser === "object";
+    this.#parser = "none";
+    this.#inner?.end();
+    for (const side of ["client", "server"] as const) {
+      const bytes = this.#unread[side];
+      this.#side = side;
+      this.#unread[side] = Buffer.alloc(0);
+      if (bytes.length > 0) this.#say(isPrivate ? `${bytes.length} bytes of a message` : summaryOf(bytes));
+    }
+  }
+
+  #read(side: Side): void {
+    this.#side = side;
+    while (this.#unread[side].length > 0) {
+      this.#parser ??= this.#recognise();
+      const parser = this.#parser;
+      const taken = typeof parser === "object" ? parser.read(side, this.#unread[side]) : 0;
+      if (taken === 0) return;
+      this.#unread[side] = this.#unread[side].subarray(taken);
+      if (typeof parser === "object" && parser.isOver) this.#parser = undefined;
+    }
+  }
+
+  /** Undefined if it takes more bytes to tell. */
+  #recognise(): Parser | "none" | undefined {
+    const start = this.#unread.client.toString("latin1", 0, 16_384);
+    const answer = this.#unread.server.toString("latin1", 0, 9);
+    const name = Object.entries(OPENINGS).find(([, [whole]]) => whole.test(start))?.[0];
+    const output = this.#output;
+    if (name === "http1") return new Http1Parser(output);
+    if (name === "http2") return new Http2Parser(output, this.#listener.schemas);
+    if (name === "resp") return new RespParser(output);
+    if (name === "postgres") return new PostgresParser(output);
+    if (name === "tls") return { read: (side, bytes) => this.#unwrap(side, bytes) };
+    const mayBegin = start === "" || Object.values(OPENINGS).some(([, part]) => part.test(start));
+    return mayBegin && (answer === "" || SETTINGS.test(answer)) ? undefined : "none";
+  }
+
+  /** The simulator's TLS has real records around plain text. */
+  #unwrap(side: Side, bytes: Buffer): number {
+    const end = bytes.length < TLS_HEADER ? Infinity : TLS_HEADER + bytes.readUInt16BE(3);
+    if (bytes.length < end) return 0;
+    this.#inner ??= new Conversation(this.#listener);
+    if (bytes[0] === TLS_DATA)
+      this.#inner.push(side, bytes.subarray(TLS_HEADER, end), this.#tags[side] as Tag);
+    else this.#say(bytes[0] === TLS_DATA - 1 ? "TLS handshake" : "TLS alert");
+    return end;
+  }
+
+  readonly #output: Output = {
+    request: ({ protocol, operation, text, isRoutine, stream }) => {
+      const exchange = this.#listener.nextExchange();
+      const request = { protocol, operation: finished(operation), exchange, ...(isRoutine && { isRoutine }) };
+      this.#say(finished(text), { decoded: { ...request, role: "request" }, stream });
+      return request;
+    },
+    response: (to, text, isError) => {
+      const request =
+        typeof to === "string"
+          ? { protocol: to, operation: "", exchange: this.#listener.nextExchange() }
+          : to;
+      this.#say(finished(text), { decoded: { ...request, role: "response", ...(isError && { isError }) } });
+    },
+    note: (text) => this.#say(finished(text)),
+  };
+
+  #say(what: string, details: Pick<Message<Tag>, "decoded" | "stream"> = {}): void {
+    this.#listener.heard({ tag: this.#tags[this.#side] as Tag, what, ...details });
+  }
+}

@@ -1,0 +1,53 @@
+/** Messages as text for a report, which is sent around: short, and without secrets. */
+
+export const MASK = "*".repeat(3);
+/** Characters of a message. */
+const LONGEST = 400;
+/** Bytes of a body or a value that are looked at. */
+export const LOOKED_AT = 2_000;
+
+const SECRET =
+  /pass(?:word|wd|phrase)|requirepass|masterauth|secret|api[-_]?key|authorization|cookie|credential/i;
+/** A shorter token is a fencing token, which the reader needs. */
+const SHORTEST_TOKEN = 16;
+/** A name and its value in JSON, a query, a form or a header. The value may be cut off. */
+const PAIR = new RegExp(
+  `((?:${SECRET.source}|token)[\\w-]{0,20})(\\\\?["']?\\s?[:=]\\s?)(\\\\?"(?:[^"\\\\]|\\\\.)*"?|'[^']*'?|\\*{3}|(?:Bearer |Basic )?[^\\s&,;}\\]]+)`,
+  "gi",
+);
+
+export function namesSecret(text: string): boolean {
+  return SECRET.test(text);
+}
+
+/** `value`, unless its name says that it is secret. */
+export function unlessSecret(name: string, value: string): string {
+  return namesSecret(name) || (/token/i.test(name) && value.length >= SHORTEST_TOKEN) ? MASK : value;
+}
+
+/** In one line, masked, and cut. */
+export function finished(text: string): string {
+  const line = text
+    .replace(/\s+/g, " ")
+    .trim()
+    .replace(PAIR, (_, name, sign, value) => `${name}${sign}${unlessSecret(name, value)}`)
+    .replace(/(:\/\/[^\s/:@]*:)[^\s/@]+@/g, `$1${MASK}@`);
+  return cut(line, LONGEST);
+}
+
+export function cut(text: string, length: number): string {
+  return text.length > length ? `${text.slice(0, length - 1)}…` : text;
+}
+
+/** Text as it is, and of binary data the length. `bytes` may be only the first of `length`. */
+export function textOf(bytes: Buffer, length = bytes.length): string {
+  const text = bytes.toString("utf8", 0, LOOKED_AT);
+  const unreadable = /(?!\s)[\p{Cc}\uFFFD]/gu;
+  if ((text.match(unreadable)?.length ?? 0) > text.length / 4) return `${length} bytes`;
+  return text.replace(unreadable, "·");
+}
+
+/** Bytes that are not understood, in a few words. */
+export function summaryOf(bytes: Buffer): string {
+  return cut(finished(textOf(bytes)), 100) || `${bytes.length} bytes`;
+}
