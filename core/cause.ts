@@ -16,7 +16,7 @@ export interface Cause {
   /** On a real cluster: new runs of the shrunk plan. */
   readonly repeated?: Tally;
   /** In the simulator. Its times are those of the shrunk run. */
-  readonly futures?: { readonly proved: number; readonly moments: readonly Moment[] };
+  readonly futures?: { readonly proved: number; readonly moments: readonly Moment[] } | undefined;
   /** Of guests, if any lines stand out. */
   readonly suspects?: Suspects;
 }

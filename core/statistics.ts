@@ -74,6 +74,24 @@ export function likelier(
   };
 }
 
+/**
+ * How likely it is that chance alone makes something at least as rare in `a`, compared with `b`, as it was: Fisher's
+ * exact test, one-sided.
+ */
+export function byChance(
+  a: { readonly times: number; readonly tries: number },
+  b: { readonly times: number; readonly tries: number },
+): number {
+  const logChoose = (n: number, k: number): number =>
+    k === 0 ? 0 : Array.from({ length: k }, (_, i) => Math.log((n - i) / (k - i))).reduce((x, y) => x + y);
+  const times = a.times + b.times;
+  const all = logChoose(a.tries + b.tries, times);
+  let sum = 0;
+  for (let inA = Math.max(0, times - b.tries); inA <= a.times; inA++)
+    sum += Math.exp(logChoose(a.tries, inA) + logChoose(b.tries, times - inA) - all);
+  return sum;
+}
+
 const RESAMPLES = 1_000;
 
 /**

@@ -115,7 +115,10 @@ async function experiment(
 }
 
 /** Whether a run breaks no promise, and the checker that had objected could judge it. */
-function isPassed({ result: { validity, verdicts } }: Run, { checker }: Failure): boolean {
+export function isPassed(
+  { result: { validity, verdicts } }: Pick<Run, "result">,
+  { checker }: Failure,
+): boolean {
   const isJudged = verdicts.some((each) => each.checker === checker && each.validity === "valid");
   return validity !== "invalid" && (checker === CRASH || isJudged);
 }

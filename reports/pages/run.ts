@@ -19,6 +19,7 @@ import { PICTURE_STYLE } from "../picture/style.ts";
 import { timelineData } from "../timeline/data.ts";
 import { select } from "../timeline/selection.ts";
 import { script, timelineSection } from "../timeline/timeline.ts";
+import { causeSection } from "./cause.ts";
 import { checkersSection, verdictTable } from "./checkers.ts";
 import { coverageSection } from "./coverage-section.ts";
 import { faultsSection } from "./faults.ts";
@@ -115,6 +116,7 @@ async function detailsOf(
       story ? firstScreen(run, scene, story, options, colourOf) : summaryScreen(run, options, colourOf),
     ),
     sections: [
+      await part("the cause", () => causeSection(run, scene)),
       story ? part("the story", () => storySection(run, story)) : charted,
       prefix &&
         part("the linearization", () => {

@@ -5,6 +5,7 @@ import type { Failure } from "../../core/shrink/failure.ts";
 import type { Project } from "../project/config.ts";
 import type { Sources } from "../project/load.ts";
 import type { Gate } from "../run/gate/gate.ts";
+import type { RunLocation } from "../run/run-report.ts";
 import { type ShrunkRun, shrinkAndStore, usualShrinkBudget } from "../run/shrunk-run.ts";
 import type { Shard } from "../settings/shard.ts";
 import type { QueueAddress } from "./executor/queue/connection.ts";
@@ -49,16 +50,17 @@ interface Shrinking {
   readonly budget?: number | undefined;
   readonly ignored?: readonly Failure[];
   readonly finding?: number;
+  readonly original: RunLocation | undefined;
 }
 
 /** Shrinks a failing plan into the store, and reports how that goes. */
 export async function shrinkIn(
   session: Session,
   plan: Plan,
-  { budget = usualShrinkBudget([plan], session.project), ignored = [], finding }: Shrinking,
+  { budget = usualShrinkBudget([plan], session.project), ignored = [], finding, original }: Shrinking,
 ): Promise<ShrunkRun> {
   const { project, store } = session;
-  const run = await shrinkAndStore(plan, project, { store, budget, ignored }, (best, cpuSeconds) =>
+  const run = await shrinkAndStore(plan, project, { store, budget, ignored, original }, (best, cpuSeconds) =>
     session.notify({ kind: "shrinking", best, cpuSeconds, budget }),
   );
   session.notify({ kind: "shrunk", run, finding });

@@ -506,7 +506,7 @@ describe("a mistake", () => {
     [["run", "--place", "moon"], /backend moon is unknown/],
     [["run", "-n", "0"], /nodes: 0 is too small; it must be at least 1/],
     [["run", "-d", "soon"], /--duration: soon is not a time; write 250ms, 60s, 5m or 1h/],
-    [["run", "--shrink-budget", "soon"], /--shrink-budget: soon is not a number/],
+    [["run", "--shrink-budget", "soon"], /--shrink-budget: soon is not a time/],
     [["run", "-s", "x"], /--seed: x is not a number/],
     [["run", "-s", "-1"], /seed: -1 is too small/],
     [["run", "--set", "nonsense"], /--set: nonsense has no value; write path=value/],

@@ -1,23 +1,18 @@
 /** `faultline futures`: from when on a failing simulated run could not be saved any more. */
 
-import { join } from "node:path";
 import { stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
-import { cpuClock } from "../../cluster/cpu-time.ts";
-import type { Plan } from "../../core/plan.ts";
-import { run } from "../../core/runner/run.ts";
+import { bounds, rate } from "../../core/shrink/futures.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { bounds, explore, type Futures, rate } from "../futures/futures.ts";
-import { happened, renderFutures, rise, tellRise } from "../futures/page.ts";
-import { assemble } from "../run/assemble.ts";
-import { repeatLine } from "../run/repeat-line.ts";
+import { tellRise } from "../../reports/explain/cause.ts";
+import { exploreAndStore, type StoredFutures } from "../run/futures.ts";
+import { seconds } from "../settings/spellings.ts";
 import { RunDirectory } from "../store/run-directory.ts";
-import { writeWhole } from "../store/run-files.ts";
 import { allowOption, simulatedPlan } from "./gate.ts";
-import { number } from "./plan-options.ts";
 import { project, systemOption } from "./project.ts";
 import { Status } from "./status.ts";
+import { printable } from "./terminal.ts";
 
 const EXAMPLES = `
 Examples:
@@ -40,46 +35,22 @@ export function futuresCommand(): Command {
     .action(async (path: string, { cpuBudget }: { readonly cpuBudget: string }) => {
       const directory = RunDirectory.open(path);
       const plan = simulatedPlan(directory, "can be branched");
-      const budget = number("--cpu-budget", cpuBudget) ?? 0;
+      const budget = seconds("--cpu-budget", cpuBudget);
       if (budget <= 0) throw new UsageError(`--cpu-budget: ${cpuBudget} must be more than 0, such as 60`);
-      const futures = await explored(plan, budget);
-      const finished = directory.read();
-      const page = join(directory.path, "futures.html");
-      writeWhole(page, await renderFutures(futures, finished, repeatLine(plan, directory, project())));
+      const status = new Status();
+      const futures = await exploreAndStore(plan, directory, project(), budget, (moments, spent) =>
+        status.update(() => {
+          const drawn = moments.reduce((sum, { futures }) => sum + futures, 0);
+          return `${drawn} futures of ${moments.length} moments  ${spent.toFixed(0)} of ${budget} CPU-seconds`;
+        }),
+      ).finally(() => status.clear());
       print(futures);
-      const { from, to } = rise(futures.moments);
-      const happenings = happened(finished, from.at, to.at);
-      stdout.write(`${pc.bold(tellRise(futures))}\n`);
-      if (happenings.length > SHOWN) stdout.write(`  … ${happenings.length - SHOWN} more before\n`);
-      for (const { at, who, what } of happenings.slice(-SHOWN))
-        stdout.write(`  ${at.toFixed(3).padStart(9)} s  ${who.padEnd(10)}  ${what}\n`);
-      stdout.write(`  page: ${page}\n`);
     });
 }
 
-async function explored(failing: Plan, budget: number): Promise<Futures> {
-  const status = new Status();
-  const spent = cpuClock();
-  try {
-    return await explore(failing, {
-      run: (plan) => run(assemble(plan, project()), { record: () => {}, messages: false }),
-      spent: () => spent() / budget,
-      progress: (moments) => {
-        const drawn = moments.reduce((sum, { futures }) => sum + futures, 0);
-        status.update(
-          () =>
-            `${drawn} futures of ${moments.length} moments  ${spent().toFixed(0)} of ${budget} CPU-seconds`,
-        );
-      },
-    });
-  } finally {
-    status.clear();
-  }
-}
-
-function print({ failure, proved, moments }: Futures): void {
+function print({ failure, proved, moments, happenings, page }: StoredFutures): void {
   stdout.write(
-    `Probability of ${pc.red(`${failure.anomaly} (${failure.checker})`)}, seen at ${proved.toFixed(3)} s, if the run is reseeded at each moment\n`,
+    `Probability of ${pc.red(printable(`${failure.anomaly} (${failure.checker})`))}, seen at ${proved.toFixed(3)} s, if the run is reseeded at each moment\n`,
   );
   for (const moment of moments) {
     const [low, high] = bounds(moment).map((share) => Math.round(100 * share));
@@ -90,4 +61,9 @@ function print({ failure, proved, moments }: Futures): void {
       `  ${moment.at.toFixed(3).padStart(9)} s  ${share} ${pc.dim(interval)} of ${moment.futures}  ${pc.red(bar)}\n`,
     );
   }
+  stdout.write(`${pc.bold(tellRise(moments))}\n`);
+  if (happenings.length > SHOWN) stdout.write(`  … ${happenings.length - SHOWN} more before\n`);
+  for (const { at, who, what } of happenings.slice(-SHOWN))
+    stdout.write(`  ${at.toFixed(3).padStart(9)} s  ${printable(`${who.padEnd(10)}  ${what}`)}\n`);
+  stdout.write(`  page: ${page}\n`);
 }

@@ -18,7 +18,12 @@ export function gate(): Gate {
   return new Gate(project(), allowances());
 }
 
-/** The plan of a stored run, fit to be run again. `can` continues "only simulated runs". Throws UsageError. */
+/** The plan of a stored run, fit to be run again. Throws UsageError. */
+export function admittedPlan(directory: RunDirectory): Plan {
+  return gate().admit(directory.plan(), directory.path);
+}
+
+/** The same for a simulated run. `can` continues "only simulated runs". Throws UsageError. */
 export function simulatedPlan(directory: RunDirectory, can: string): Plan {
   const plan = directory.plan();
   if (!isDeterministic(plan))

@@ -1,11 +1,15 @@
-/** `faultline shrink`: a failing simulated run, made as small as it gets and still failing in the same way. */
+/** `faultline shrink`: a failing run, made as small as it gets and still failing in the same way. */
 
 import { stdout } from "node:process";
 import { Command, Option } from "commander";
 import pc from "picocolors";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import { exitCode } from "../../core/result.ts";
-import { UsageError } from "../../core/usage-error.ts";
+import { tellCause } from "../../reports/explain/cause.ts";
+import { counted } from "../../reports/html/format.ts";
+import { isDeterministic } from "../registry.ts";
+import { RERUN_BUDGET, rerunAndStore } from "../run/rerun.ts";
+import type { RunLocation } from "../run/run-report.ts";
 import {
   extent,
   isShrinkable,
@@ -16,10 +20,11 @@ import {
   usualShrinkBudget,
 } from "../run/shrunk-run.ts";
 import type { StoredRun } from "../run/stored-run.ts";
+import { seconds } from "../settings/spellings.ts";
 import { RunDirectory } from "../store/run-directory.ts";
-import { allowOption, simulatedPlan } from "./gate.ts";
+import { admittedPlan, allowOption } from "./gate.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "./output.ts";
-import { number, storeOption } from "./plan-options.ts";
+import { storeOption } from "./plan-options.ts";
 import { headlineOf, runJson } from "./print.ts";
 import { project, systemOption } from "./project.ts";
 import { Status } from "./status.ts";
@@ -29,7 +34,9 @@ const EXAMPLES = `
 Examples:
   npx faultline shrink                                        the newest run
   npx faultline shrink store/register/2030-01-31-020000-seed7 a given run
-  npx faultline shrink --shrink-budget 300                    for up to five CPU-minutes`;
+  npx faultline shrink --shrink-budget 300                    for up to five CPU-minutes
+
+A run of a real cluster is shrunk by running it again, and the budget is real time (default: ${RERUN_BUDGET} seconds).`;
 
 export interface ShrinkFlags {
   readonly store: string;
@@ -40,7 +47,7 @@ export interface ShrinkFlags {
 export function shrinkOption(): Option {
   return new Option(
     "--shrink-budget <seconds>",
-    `CPU-seconds for shrinking a failing run; 0 to skip (default: ${SHRINK_BUDGET.usual}; ${SHRINK_BUDGET.guests} for Node programs)`,
+    `CPU-seconds for shrinking a failing run; 0 to skip (default: ${SHRINK_BUDGET.usual}; ${SHRINK_BUDGET.guests} for Node programs, ${SHRINK_BUDGET.services} for services)`,
   ).argParser((shrinkBudget) => {
     // Refused before the run, not when it has failed.
     budgetOf({ shrinkBudget });
@@ -50,7 +57,7 @@ export function shrinkOption(): Option {
 
 export function shrinkCommand(): Command {
   return addJsonOption(addVerboseOption(new Command("shrink")))
-    .description("minimize a failing simulated run: fewer nodes, clients, faults and operations")
+    .description("minimize a failing run, and find out which faults it needs")
     .argument("[run]", "run directory", "store/latest")
     .addOption(systemOption())
     .addOption(allowOption())
@@ -58,28 +65,34 @@ export function shrinkCommand(): Command {
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
     .action(async (path: string, flags: ShrinkFlags) => {
-      const plan = simulatedPlan(RunDirectory.open(path), "can be shrunk");
+      const directory = RunDirectory.open(path);
+      const plan = admittedPlan(directory);
       RunDirectory.requireWritable(flags.store);
-      const shrunk = await shrinkAndKeep(plan, flags);
-      printJson(runJson(shrunk));
-      process.exitCode = exitCode(shrunk.result);
+      const shrunk = await (isDeterministic(plan)
+        ? shrinkAndKeep(plan, flags, { report: directory.file("report") })
+        : rerun(plan, directory, flags));
+      printJson(shrunk ? runJson(shrunk) : { validity: "unknown" });
+      process.exitCode = exitCode(shrunk?.result ?? { validity: "unknown", vacuous: false });
     });
 }
 
 /** Shrinks what `executed` found, if it is a simulated failure, the budget allows it and it is not a script already. */
 export async function shrinkFailure(
-  found: Pick<StoredRun, "plan" | "result">,
+  found: Pick<StoredRun, "plan" | "result" | "report" | "repeat">,
   flags: ShrinkFlags,
 ): Promise<StoredRun | undefined> {
-  return isShrinkable(found) && budgetOf(flags) > 0 ? shrinkAndKeep(found.plan, flags) : undefined;
+  return isShrinkable(found) && budgetOf(flags) > 0 ? shrinkAndKeep(found.plan, flags, found) : undefined;
 }
 
 /** Shrinks a plan, runs what is left with everything kept, and prints it. */
-export async function shrinkAndKeep(plan: Plan, flags: ShrinkFlags): Promise<StoredRun> {
+async function shrinkAndKeep(plan: Plan, flags: ShrinkFlags, original: RunLocation): Promise<StoredRun> {
   const budget = budgetOf(flags, [plan]);
   const status = new Status();
-  const shrunk = await shrinkAndStore(plan, project(), { store: flags.store, budget }, (best, spent) =>
-    status.update(() => shrinkingLine(best, spent, budget)),
+  const shrunk = await shrinkAndStore(
+    plan,
+    project(),
+    { store: flags.store, budget, original },
+    (best, spent) => status.update(() => shrinkingLine(best, spent, budget)),
   ).finally(() => status.clear());
   printShrunk(shrunk);
   return shrunk;
@@ -89,15 +102,41 @@ export function shrinkingLine(best: Plan, cpuSeconds: number, budget: number): s
   return `shrinking  ${cpuSeconds.toFixed(0)} of ${budget} CPU-seconds  ${extent(best)}`;
 }
 
+/** Shrinks a run of a real cluster, and prints it. Undefined if it did not fail again. */
+async function rerun(
+  plan: Plan,
+  directory: RunDirectory,
+  flags: ShrinkFlags,
+): Promise<StoredRun | undefined> {
+  const budget = seconds("--shrink-budget", flags.shrinkBudget) ?? RERUN_BUDGET;
+  const status = new Status();
+  const found = await rerunAndStore(
+    plan,
+    directory,
+    project(),
+    { store: flags.store, budget },
+    (tried, spent) =>
+      status.update(() => `shrinking  ${spent.toFixed(0)} of ${budget} seconds  trying ${extent(tried)}`),
+  ).finally(() => status.clear());
+  const effort = `${counted(found.runs, "run")}, ${found.seconds.toFixed(0)} seconds`;
+  if (found.shrunk !== undefined) printRun(found.shrunk, effort);
+  else stdout.write(`${pc.yellow(pc.bold("Not shrunk"))}: it did not fail again in ${effort}\n`);
+  return found.shrunk;
+}
+
 export function printShrunk(shrunk: ShrunkRun): void {
-  const { checker, anomaly } = shrunk.failure;
-  stdout.write(
-    `${pc.bold("Shrunk")} to ${extent(shrunk.plan)} in ${shrunk.runs} runs, ${shrunk.cpuSeconds.toFixed(1)} CPU-seconds: ${pc.red(printable(`${anomaly} (${checker})`))}\n`,
-  );
-  const details = isVerbose() ? [shrunk.result.summary] : [];
-  for (const line of new Set([headlineOf(shrunk), ...details])) stdout.write(`  ${printable(line)}\n`);
-  for (const line of scriptLines(shrunk.plan)) stdout.write(`  ${printable(line)}\n`);
-  stdout.write(`  report: ${shrunk.report}\n  repeat: ${pc.bold(shrunk.repeat)}\n`);
+  printRun(shrunk, `${shrunk.runs} runs, ${shrunk.cpuSeconds.toFixed(1)} CPU-seconds`);
+}
+
+function printRun(shrunk: StoredRun & Pick<ShrunkRun, "failure">, effort: string): void {
+  const { plan, result, failure, report, repeat } = shrunk;
+  const name = pc.red(printable(`${failure.anomaly} (${failure.checker})`));
+  stdout.write(`${pc.bold("Shrunk")} to ${extent(plan)} in ${effort}: ${name}\n`);
+  const headlines = new Set([headlineOf(shrunk), ...(isVerbose() ? [result.summary] : [])]);
+  for (const line of [...headlines, ...scriptLines(plan), ...(result.cause ? tellCause(result.cause) : [])])
+    stdout.write(`  ${printable(line)}\n`);
+  const again = isDeterministic(plan) ? "repeat" : "rerun (not deterministic)";
+  stdout.write(`  report: ${report}\n  ${again}: ${pc.bold(repeat)}\n`);
 }
 
 /** Throws UsageError. */
@@ -105,8 +144,5 @@ export function budgetOf(
   { shrinkBudget }: Pick<ShrinkFlags, "shrinkBudget">,
   plans: readonly PlanInput[] = [],
 ): number {
-  const budget = number("--shrink-budget", shrinkBudget) ?? usualShrinkBudget(plans, project());
-  if (budget < 0)
-    throw new UsageError(`--shrink-budget: ${shrinkBudget} is less than 0; give 0 to skip shrinking`);
-  return budget;
+  return seconds("--shrink-budget", shrinkBudget) ?? usualShrinkBudget(plans, project());
 }

@@ -60,7 +60,7 @@ export async function assertValid<Options>(
     if (!repeats && exitCode(found.result) === 0) continue;
     const shrunk =
       shrinkBudget > 0 && isShrinkable(found)
-        ? await shrinkAndStore(found.plan, project, { store, budget: shrinkBudget })
+        ? await shrinkAndStore(found.plan, project, { store, budget: shrinkBudget, original: found })
         : undefined;
     throw new AssertionError({ message: describe(found, shrunk), stackStartFn: assertValid });
   }

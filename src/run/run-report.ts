@@ -1,18 +1,24 @@
 /** The report of a stored run, made to be sent: it holds the run's plan, and no path of this machine. */
+import { dirname } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { TOO_LARGE } from "../../cluster/heap.ts";
 import { attempt } from "../../core/attempt.ts";
+import type { Cause } from "../../core/cause.ts";
 import type { Verdict } from "../../core/checker.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
+import type { Plan } from "../../core/plan.ts";
 import { findingOf } from "../../reports/explain/explain.ts";
 import type { Explainer } from "../../reports/explain/explainer.ts";
 import { renderReport } from "../../reports/pages/run.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import type { Project } from "../project/config.ts";
 import { explainerOf, isDeterministic } from "../registry.ts";
 import { readLines } from "../store/history-file.ts";
 import { fromHere, localPaths, portableCommand } from "../store/local-paths.ts";
 import { digestOf, RECORD_VERSION, type RunRecord } from "../store/report-file.ts";
 import { RunDirectory, type RunParts } from "../store/run-directory.ts";
+import { readResult } from "../store/stored-json.ts";
 import { bestEffort, reportOmission } from "./best-effort.ts";
 import { quote, repeatLine, storedRunLine } from "./repeat-line.ts";
 
@@ -62,6 +68,27 @@ export async function storeReport(
   await bestEffort("the report", async () =>
     directory.writeReport(await runReport(directory, project, options)),
   );
+}
+
+/** Where a stored run is, and the line that repeats it if that is known. */
+export interface RunLocation {
+  readonly report: string;
+  readonly repeat?: string;
+}
+
+/** Adds `cause` to the result and the report of a run, if a run of `plan` is stored there: a worker's may be elsewhere. */
+export async function storeCause(
+  { report, repeat }: RunLocation,
+  plan: Plan,
+  cause: Cause,
+  project: Project,
+): Promise<void> {
+  await bestEffort(`the cause in ${report}`, async () => {
+    const directory = RunDirectory.find(dirname(report));
+    if (directory === undefined || !isDeepStrictEqual(directory.plan(), parsePlan(plan))) return;
+    directory.writeResult({ ...readResult(directory.file("result")), cause });
+    await storeReport(directory, project, { command: repeat });
+  });
 }
 
 /** The finding of a stored run in one line; with `verdicts`, of those. Undefined if there is none, or after a warning. */

@@ -14,8 +14,11 @@ import { counted } from "../../reports/html/format.ts";
 import type { Project } from "../project/config.ts";
 import { isDeterministic, systemOf, workloadOf } from "../registry.ts";
 import { assemble } from "./assemble.ts";
+import { bestEffort } from "./best-effort.ts";
+import { Experiments } from "./causes.ts";
 import { notRepeated } from "./repeatability.ts";
-import { runAndStore, type StoredRun } from "./stored-run.ts";
+import { type RunLocation, storeCause } from "./run-report.ts";
+import { runAndStoreShrunk, type StoredRun } from "./stored-run.ts";
 
 export interface ShrunkRun extends StoredRun {
   /** What it has in common with the run it came from. */
@@ -30,10 +33,14 @@ interface Shrinking {
   readonly budget: number;
   /** Anomalies that do not count: an easier bug in the same run would take the place of the one that is wanted. */
   readonly ignored?: readonly Failure[];
+  /** The stored run of the plan, which gets the cause too. */
+  readonly original?: RunLocation | undefined;
 }
 
 /** Calls listed of a shrunk run; the plan has all. */
 const SHOWN = 20;
+/** What the experiments get: this part of the budget is kept for them, and they use no more than so many CPU-seconds. */
+const EXPERIMENTS = { part: 1 / 4, seconds: 15 };
 
 /** A script is as small as its author wanted it. */
 export function isShrinkable({ plan, result }: Pick<StoredRun, "plan" | "result">): boolean {
@@ -60,36 +67,50 @@ export function usualShrinkBudget(plans: readonly PlanInput[], project: Project)
   return SHRINK_BUDGET[ofGuests ? "guests" : costly.length > 0 ? "services" : "usual"];
 }
 
-/** Shrinks for at most `budget` CPU-seconds. Throws UsageError if the plan does not fail. */
+/** Shrinks, and looks for the cause, for at most `budget` CPU-seconds. Throws UsageError if the plan does not fail. */
 export async function shrinkAndStore(
   plan: Plan,
   project: Project,
-  { store, budget, ignored = [] }: Shrinking,
+  { store, budget, ignored = [], original }: Shrinking,
   progress?: (best: Plan, cpuSeconds: number) => void,
 ): Promise<ShrunkRun> {
   const spent = cpuClock();
+  const costly = isCostly(plan, project);
+  // Runs of a system that is written for the simulator are a hundred times as cheap.
+  const reserved = Math.min(budget * EXPERIMENTS.part, EXPERIMENTS.seconds) / (costly ? 1 : 4);
+  const experiments = new Experiments(async (candidate) =>
+    without(ignored, await run(assemble(candidate, project), { record: () => {}, messages: false })),
+  );
   let best = plan;
   const {
     plan: small,
     failure,
     runs,
   } = await shrink(plan, {
-    run: async (candidate) =>
-      without(ignored, await run(assemble(candidate, project), { record: () => {}, messages: false })),
+    run: (candidate) => experiments.run(candidate),
     system: systemOf(plan, project),
     workload: workloadOf(plan, project),
-    costly: isCostly(plan, project),
+    costly,
     spent: () => {
       progress?.(best, spent());
-      return spent() / budget;
+      return spent() / (budget - reserved);
     },
     progress: (smaller) => {
       best = smaller;
     },
   });
+  const end = Math.min(budget, spent() + EXPERIMENTS.seconds);
+  const cause = await bestEffort("the experiments", () =>
+    experiments.causeOf(small, failure, () => {
+      progress?.(small, spent());
+      return end - spent();
+    }),
+  );
   const cpuSeconds = spent();
-  const stored = await runAndStore(small, project, store);
+  const stored = await runAndStoreShrunk(small, project, store, cause);
   if (!shows(stored.result, failure)) throw notRepeated(stored.result, "the shrunk run did not fail again");
+  // The moments of the futures are those of the shrunk run.
+  if (cause && original) await storeCause(original, plan, { ...cause, futures: undefined }, project);
   return { ...stored, failure, runs, cpuSeconds };
 }
 

@@ -1,6 +1,7 @@
 /** Runs one plan with everything a person wants kept: journal, trace, result, report. */
 
 import { hasEndlessLoop } from "../../cluster/simulated/program-crash.ts";
+import type { Cause } from "../../core/cause.ts";
 import type { Op } from "../../core/history/op.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import { type Run, run } from "../../core/runner/run.ts";
@@ -55,6 +56,16 @@ export async function runAndStore(
   return (await runInto(input, project, store, { follow })) as StoredRun;
 }
 
+/** The same for a shrunk plan, with what experiments have shown. */
+export async function runAndStoreShrunk(
+  plan: Plan,
+  project: Project,
+  store: string,
+  cause: Cause | undefined,
+): Promise<StoredRun> {
+  return (await runInto(plan, project, store, { cause })) as StoredRun;
+}
+
 /** The same, but the directory is removed, and `latest` left alone, unless the finished run is `wanted`. */
 export function runAndStoreIf(
   input: PlanInput,
@@ -66,6 +77,7 @@ export function runAndStoreIf(
 }
 
 interface Following {
+  readonly cause?: Cause | undefined;
   readonly follow?: ((plan: Plan, directory: RunDirectory) => Progress) | undefined;
   readonly wanted?: (run: Run, directory: RunDirectory) => boolean;
 }
@@ -74,7 +86,7 @@ async function runInto(
   input: PlanInput,
   project: Project,
   store: string,
-  { follow, wanted }: Following,
+  { follow, wanted, cause }: Following,
 ): Promise<StoredRun | undefined> {
   const plan = resolve(input, project);
   const test = assemble(plan, project);
@@ -99,7 +111,11 @@ async function runInto(
     directory.writeTrace(first.trace, first.messages);
     // The verdict is safe before more runs are made, which may be interrupted.
     directory.writeResult(first.result);
-    const finished = await replayed(first, plan, project);
+    const finished = await replayed(
+      cause ? { ...first, result: { ...first.result, cause } } : first,
+      plan,
+      project,
+    );
     if (finished.files !== undefined) directory.writeCallSites(finished.messages, finished.files);
     if (finished.result !== first.result) directory.writeResult(finished.result);
     const experiments = {

@@ -24,6 +24,25 @@ const list = <Shape extends z.ZodRawShape>(shape: Shape) => z.array(z.object(sha
 const faults = list({ fault: text, starts: count, bites: count });
 const failure = { checker: text, anomaly: text };
 
+const tally = z.object({ runs: count, failed: count });
+
+const CauseOutline = z.object({
+  failure: z.object(failure),
+  faults: list({ fault: text, with: tally, without: tally, isNeeded: z.boolean() }),
+  removed: z.array(text),
+  repeated: tally.optional(),
+  futures: z
+    .object({ proved: count, moments: list({ at: count, futures: count, failed: count }).min(2) })
+    .optional(),
+  suspects: z
+    .object({
+      failing: count,
+      passing: count,
+      blocks: list({ file: text, line: count, source: z.array(text), passing: count }),
+    })
+    .optional(),
+});
+
 const ResultOutline = z.object({
   validity,
   summary: text,
@@ -39,6 +58,7 @@ const ResultOutline = z.object({
   counts: z.object({ operations: count }),
   phases: z.record(text, count),
   remarks: z.array(text).optional(),
+  cause: CauseOutline.optional(),
 });
 
 const probes = { occurred: count, aborted: count, blocked: count, isolated: count };

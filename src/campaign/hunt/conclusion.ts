@@ -57,7 +57,12 @@ async function withShrunkRuns(summary: HuntSummary, session: Session): Promise<r
   const budget = shrinkBudget ?? Math.max(LEAST_SHRINKING, share);
   const shrunk: Finding[] = [];
   for (const [i, finding] of findings.entries()) {
-    const shrinking = { budget, ignored: foreignFailures(finding, findings), finding: i + 1 };
+    const shrinking = {
+      budget,
+      ignored: foreignFailures(finding, findings),
+      finding: i + 1,
+      original: finding.stored,
+    };
     const run = await shrinkIn(session, resolve(finding.plan, project), shrinking);
     shrunk.push({ ...finding, shrunk: locationOf(run) });
   }

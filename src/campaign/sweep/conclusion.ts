@@ -98,7 +98,11 @@ export async function concludeSweep(swept: Swept, session: Session<SweepEvent>):
   const run = (here ?? elsewhere) as RunSummary;
   session.notify({ kind: "kept", run, checkers: worst.found });
   if (here === undefined || !isShrinkable(here) || shrinkBudget === 0) return { ...summary, run };
-  return { ...summary, run, shrunk: await shrinkIn(session, here.plan, { budget: shrinkBudget }) };
+  return {
+    ...summary,
+    run,
+    shrunk: await shrinkIn(session, here.plan, { budget: shrinkBudget, original: here }),
+  };
 }
 
 export function sweepExitCode({ validity, vacuous }: SweepSummary): number {

@@ -3,32 +3,25 @@
  * anew from that moment on. Where the likelihood rises lies what made the failure inevitable; what comes before did
  * not matter, and what comes after only showed it.
  */
-import type { Plan } from "../../core/plan.ts";
-import type { Run } from "../../core/runner/run.ts";
-import { type Failure, failureOf, lastWitness, shows } from "../../core/shrink/failure.ts";
-import { likelihood } from "../../core/statistics.ts";
-import { UsageError } from "../../core/usage-error.ts";
+import type { Moment } from "../cause.ts";
+import type { Plan } from "../plan.ts";
+import type { Run } from "../runner/run.ts";
+import { likelihood } from "../statistics.ts";
+import { UsageError } from "../usage-error.ts";
+import { type Failure, failureOf, lastWitness, shows } from "./failure.ts";
 
 export interface ExploreOptions {
   /** Runs a plan in the simulator. */
   readonly run: (plan: Plan) => Promise<Run>;
   /** The part of the budget that is used up, asked before every run but those of the first pass. */
   readonly spent: () => number;
-  /** Called with what is known after every run. */
+  /** Called with what is known before every run. */
   readonly progress?: (moments: readonly Moment[]) => void;
-}
-
-/** A moment of a run, how many futures were drawn from there on, and how many of them failed as the run did. */
-export interface Moment {
-  /** Seconds since the start. */
-  readonly at: number;
-  readonly futures: number;
-  readonly failed: number;
 }
 
 export interface Futures {
   readonly failure: Failure;
-  /** When the failure was proved, in seconds: the last operation of its witness, or else the end of the run. */
+  /** When the failure was proved, in seconds. */
   readonly proved: number;
   /** In the order of time, from 0 to `proved`. */
   readonly moments: readonly Moment[];
@@ -42,6 +35,8 @@ const SLACK_PART = 0.25;
 /** Futures of each moment, and those of them that are drawn before it is known where the likelihood rises. */
 const FUTURES = 20;
 const FIRST = 8;
+/** None of so many futures against all of so many comes about by chance once in twenty times. */
+export const FEWEST = 3;
 /** The stretch in which the likelihood rises is halved no further than to this part of the run. */
 const FINEST = 1 / 1024;
 
@@ -55,51 +50,80 @@ export async function explore(plan: Plan, options: ExploreOptions): Promise<Futu
   if (failure === undefined) throw new UsageError("the run has no violation; name a run that failed");
   const proved = provedAt(first, failure);
   const base = await shortened(plan, failure, proved, options);
-  const moments: Moment[] = Array.from({ length: STRETCHES + 1 }, (_, i) => ({
-    at: (proved * i) / STRETCHES,
-    futures: 0,
-    failed: 0,
-  }));
-  /** One future more of the moment at a position. */
-  const draw = async (position: number): Promise<void> => {
-    const { at, futures, failed } = moments[position] as Moment;
-    const future = { at, seed: futures + 1 };
-    const { result } = await options.run({ ...base, future });
-    moments[position] = { at, futures: futures + 1, failed: failed + (shows(result, failure) ? 1 : 0) };
-    options.progress?.(moments);
-  };
-  const used = (): boolean => options.spent() >= 1;
-  /** Futures of all moments in turn, until each has as many. */
-  const fill = async (futures: number): Promise<void> => {
-    for (let pass = 1; pass <= futures; pass++)
-      for (const [position, moment] of moments.entries())
-        if (moment.futures < pass && (pass === 1 || !used())) await draw(position);
-  };
-  await fill(FIRST);
-  while (!used()) {
-    const after = steepest(moments);
-    const [from, to] = [moments[after - 1] as Moment, moments[after] as Moment];
-    if (rate(to) <= rate(from) || to.at - from.at < proved * FINEST) break;
-    moments.splice(after, 0, { at: (from.at + to.at) / 2, futures: 0, failed: 0 });
-    for (let i = 0; i < FUTURES && (i === 0 || !used()); i++) await draw(after);
-  }
-  await fill(FUTURES);
-  return { failure, proved, moments };
+  let isBounded = false;
+  const curve: Curve = new Curve(
+    Array.from({ length: STRETCHES + 1 }, (_, i) => (proved * i) / STRETCHES),
+    async (future) => {
+      if (isBounded && options.spent() >= 1) return undefined;
+      options.progress?.(curve.moments);
+      return shows((await options.run({ ...base, future })).result, failure);
+    },
+  );
+  await curve.fill(1);
+  isBounded = true;
+  await curve.fill(FIRST);
+  await curve.bisect(FUTURES, proved * FINEST);
+  await curve.fill(FUTURES);
+  return { failure, proved, moments: curve.moments };
 }
 
-/** The position of the moment before which the likelihood rises most; of several, the first. */
-export function steepest(moments: readonly Moment[]): number {
-  let best = 1;
-  const rise = (position: number) =>
-    rate(moments[position] as Moment) - rate(moments[position - 1] as Moment);
-  for (let position = 2; position < moments.length; position++)
-    if (rise(position) > rise(best)) best = position;
-  return best;
+/** Whether the run fails with this future; undefined if the budget is used up. */
+export type Draw = (future: NonNullable<Plan["future"]>) => Promise<boolean | undefined>;
+
+/** The likelihood of a failure over the time of its run, measured one future at a time. */
+export class Curve {
+  readonly #draw: Draw;
+  readonly #moments: Moment[];
+
+  constructor(times: readonly number[], draw: Draw) {
+    this.#draw = draw;
+    this.#moments = [...new Set(times)].map((at) => ({ at, futures: 0, failed: 0 }));
+  }
+
+  /** Those that have a future, in the order of time. */
+  get moments(): Moment[] {
+    return this.#moments.filter(({ futures }) => futures > 0).sort((a, b) => a.at - b.at);
+  }
+
+  /** Futures of all moments in turn, until each has as many. */
+  async fill(futures: number): Promise<void> {
+    for (let pass = 1; pass <= futures; pass++)
+      for (const position of this.#moments.keys()) await this.#raise(position, pass);
+  }
+
+  /** Halves the stretch in which the likelihood rises most, down to `finest` seconds. */
+  async bisect(futures: number, finest: number): Promise<void> {
+    while (this.moments.length > 1) {
+      const { from, to } = rise(this.moments);
+      if (rate(to) <= rate(from) || to.at - from.at < finest) return;
+      const position = this.#moments.push({ at: (from.at + to.at) / 2, futures: 0, failed: 0 }) - 1;
+      if (!(await this.#raise(position, futures))) return;
+    }
+  }
+
+  /** False if the budget ended before the moment had `wanted` futures. */
+  async #raise(position: number, wanted: number): Promise<boolean> {
+    const { at, futures, failed } = this.#moments[position] as Moment;
+    if (futures >= wanted) return true;
+    const fails = await this.#draw({ at, seed: futures + 1 });
+    if (fails === undefined) return false;
+    this.#moments[position] = { at, futures: futures + 1, failed: failed + Number(fails) };
+    return this.#raise(position, wanted);
+  }
+}
+
+/** The two neighbouring moments between which the likelihood rises most; of several pairs, the first. */
+export function rise(moments: readonly Moment[]): { readonly from: Moment; readonly to: Moment } {
+  const pairs = moments.slice(1).map((to, i) => ({ from: moments[i] as Moment, to }));
+  return pairs.reduce((best, pair) =>
+    rate(pair.to) - rate(pair.from) > rate(best.to) - rate(best.from) ? pair : best,
+  );
 }
 
 /** Whether two likelihoods differ by more than so few futures can make them differ by chance. */
 export function areApart(less: Moment, more: Moment): boolean {
-  return bounds(less)[1] < bounds(more)[0];
+  const isSharp = rate(less) === 0 && rate(more) === 1 && Math.min(less.futures, more.futures) >= FEWEST;
+  return isSharp || bounds(less)[1] < bounds(more)[0];
 }
 
 /** The first moment from which on, at each that was tried, at least half of the futures failed. */
@@ -136,7 +160,8 @@ async function shortened(
   return shows(again.result, failure) && provedAt(again, failure) === proved ? short : plan;
 }
 
-function provedAt({ history, result }: Run, failure: Failure): number {
+/** In seconds: the last operation of its witness, or else the end of the run. */
+export function provedAt({ history, result }: Pick<Run, "history" | "result">, failure: Failure): number {
   const witness = lastWitness(result, failure);
   const crash = result.nodeEnds.find(({ kind }) => kind === "crash");
   const time =

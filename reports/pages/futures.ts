@@ -1,12 +1,14 @@
 /** How likely a failure still was from each moment of its run on, as a page; and what happened where that changed. */
 
 import type { FinishedRun } from "../../core/finished-run.ts";
+import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import { NEMESIS } from "../../core/history/op.ts";
-import { type Chart, chartLook, drawn, type Spec } from "../../reports/charts/charts.ts";
-import { htmlDocument } from "../../reports/html/document.ts";
-import { Html, html, shown } from "../../reports/html/html.ts";
-import { styleSheet } from "../../reports/html/style.ts";
-import { areApart, bounds, type Futures, type Moment, noReturn, rate, steepest } from "./futures.ts";
+import { bounds, type Futures, rate, rise } from "../../core/shrink/futures.ts";
+import { type Chart, chartLook, drawn, type Spec } from "../charts/charts.ts";
+import { tellRise } from "../explain/cause.ts";
+import { htmlDocument } from "../html/document.ts";
+import { Html, html, shown } from "../html/html.ts";
+import { styleSheet } from "../html/style.ts";
 
 /** Something that happened in a run. */
 export interface Happening {
@@ -18,16 +20,17 @@ export interface Happening {
 
 /** Rows shown of a stretch: its last, which are nearest to what they led to. */
 const MOST_HAPPENINGS = 60;
+const MOST_MARKS = 12;
 
 export async function renderFutures(futures: Futures, run: FinishedRun, repeat: string): Promise<string> {
   const { failure, moments } = futures;
-  const [svg = ""] = await drawn([chart(futures)]);
+  const [svg = ""] = await drawn([likelihoodChart(futures)]);
   const { from, to } = rise(moments);
   const happenings = happened(run, from.at, to.at);
   const body = html`
 <header class="invalid">
 <h1>When was it lost?</h1>
-<p>${tellRise(futures)}</p>
+<p>${tellRise(moments)}</p>
 <p class="muted">The failure: ${failure.anomaly} (${failure.checker}), proved at ${time(futures.proved)}. For each moment, the run was reseeded there, ${Math.max(...moments.map((moment) => moment.futures))} times at most. The run: <code>${repeat}</code></p>
 </header>
 <section>
@@ -62,27 +65,6 @@ ${moments.map(
   return htmlDocument({ title: "When was it lost?", style: styleSheet([]), body });
 }
 
-/** The two neighbouring moments between which the likelihood rises most. */
-export function rise(moments: readonly Moment[]): { readonly from: Moment; readonly to: Moment } {
-  const at = steepest(moments);
-  return { from: moments[at - 1] as Moment, to: moments[at] as Moment };
-}
-
-/** In a sentence or two: whether a moment decided, which, and from when on it was lost. */
-export function tellRise({ moments }: Futures): string {
-  const { from, to } = rise(moments);
-  const [first, last] = [moments[0], moments.at(-1)] as [Moment, Moment];
-  const lost = noReturn(moments);
-  if (!areApart(from, to))
-    return lost === first
-      ? `No moment stands out: ${percent(rate(first))} of the futures fail even if the run is reseeded at its start.`
-      : `No moment stands out: the likelihood goes from ${percent(rate(first))} to ${percent(rate(last))} bit by bit.`;
-  const told = `The likelihood rises most between ${time(from.at)} and ${time(to.at)}: from ${percent(rate(from))} to ${percent(rate(to))}.`;
-  if (lost === undefined)
-    return `${told} There is no point of no return: even at the end, most futures go well.`;
-  return lost === first ? told : `${told} From ${time(lost.at)} on, most futures fail.`;
-}
-
 /** What nodes, faults and clients did after `from` and until `to`, in seconds. */
 export function happened({ history, trace }: FinishedRun, from: number, to: number): Happening[] {
   const within = ({ time }: { readonly time: number }) => time / 1e9 > from && time / 1e9 <= to;
@@ -101,7 +83,15 @@ export function happened({ history, trace }: FinishedRun, from: number, to: numb
   return [...inside, ...outside].sort((a, b) => a.at - b.at);
 }
 
-function chart({ moments, proved }: Futures): Chart {
+/** `spans` are marked where they begin. */
+export function likelihoodChart(
+  { moments, proved }: Omit<Futures, "failure">,
+  spans: readonly FaultSpan[] = [],
+): Chart {
+  const starts = spans
+    .map(({ fault, from }) => ({ fault, second: from / 1e9 }))
+    .filter(({ second }) => second <= proved)
+    .slice(-MOST_MARKS);
   const values = moments.map((moment) => {
     const [low, high] = bounds(moment);
     return { second: moment.at, percent: 100 * rate(moment), low: 100 * low, high: 100 * high };
@@ -126,6 +116,17 @@ function chart({ moments, proved }: Futures): Chart {
       height: 260,
       data: { values },
       layer: [
+        {
+          data: { values: starts },
+          encoding: { x },
+          layer: [
+            { mark: { type: "rule", color: "var(--muted)", strokeDash: [4, 3] } },
+            {
+              mark: { type: "text", color: "var(--muted)", angle: 270, baseline: "bottom", dy: -4 },
+              encoding: { text: { field: "fault" } },
+            },
+          ],
+        },
         {
           mark: { type: "area", color: "var(--fail)", opacity: 0.18 },
           encoding: { x, y: y("low"), y2: { field: "high" } },

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import type { Plan } from "../../core/plan.ts";
-import { type Run, run } from "../../core/runner/run.ts";
-import { seededRandom } from "../../core/runtime/random.ts";
-import { UsageError } from "../../core/usage-error.ts";
+import { assemble } from "../../src/run/assemble.ts";
 import { resolvePlan } from "../../systems/plan.ts";
-import { assemble } from "../run/assemble.ts";
-import { areApart, explore, noReturn, steepest } from "./futures.ts";
+import type { Plan } from "../plan.ts";
+import { type Run, run } from "../runner/run.ts";
+import { seededRandom } from "../runtime/random.ts";
+import { UsageError } from "../usage-error.ts";
+import { areApart, explore, noReturn, rise } from "./futures.ts";
 
 const play = async (plan: Plan): Promise<Run> => run(assemble(plan), { record: () => {}, messages: false });
 /** So many runs: a budget that is the same on every machine. */
@@ -59,12 +59,11 @@ describe("moments", () => {
     for (const part of [0.3, 0.77]) {
       const lost = part * proved;
       const { moments } = await explore(plan, within(1_000, model(lost)));
-      const after = steepest(moments);
-      const [from, to] = [moments[after - 1], moments[after]] as const;
-      expect(from?.at).toBeLessThan(lost);
-      expect(to?.at).toBeGreaterThanOrEqual(lost);
-      expect((to?.at ?? 0) - (from?.at ?? 0)).toBeLessThan(proved / 500);
-      expect(areApart(from as never, to as never)).toBe(true);
+      const { from, to } = rise(moments);
+      expect(from.at).toBeLessThan(lost);
+      expect(to.at).toBeGreaterThanOrEqual(lost);
+      expect(to.at - from.at).toBeLessThan(proved / 500);
+      expect(areApart(from, to)).toBe(true);
       expect(noReturn(moments)).toBe(to);
     }
   });

@@ -1,0 +1,79 @@
+/**
+ * Experiments on a shrunk run in the simulator: which faults it needs, and when its failure became inevitable.
+ *
+ * Each is a future of the run (see futures.ts), and few of them serve both questions. A future has none of the script's
+ * faults that have not begun yet, so the moments on both sides of the last fault compare runs without it and with it.
+ */
+import type { Cause } from "../cause.ts";
+import type { Plan } from "../plan.ts";
+import type { Run } from "../runner/run.ts";
+import { type Failure, sameFailure } from "./failure.ts";
+import { Curve, FEWEST, provedAt } from "./futures.ts";
+import {
+  counting,
+  evidenceOf,
+  injectedBy,
+  injectedIn,
+  NO_RUNS,
+  withoutFault,
+  withoutInjections,
+} from "./needed-faults.ts";
+import type { Found } from "./shrinking.ts";
+
+/** Futures of each moment, where the budget lasts. */
+const FUTURES = 10;
+/** Seconds: the resolution of the report's times. */
+const INSTANT = 0.001;
+
+/** Runs a plan in the simulator; undefined if the budget does not allow it. */
+export type Experiment = (plan: Plan) => Promise<Run | undefined>;
+
+/** The most telling runs come first, so the budget can end at any time. */
+export async function experimentOn(
+  { plan, run, failure }: Found,
+  experiment: Experiment,
+): Promise<Pick<Cause, "faults" | "futures">> {
+  const fails = remembering(experiment, failure);
+  const injections = plan.script?.filter((call) => injectedBy(call) !== undefined) ?? [];
+  const proved = provedAt(run, failure);
+  const last = injections.findLast(({ at }) => at < proved)?.at;
+  const curve = new Curve([...(last === undefined ? [] : [last + INSTANT, last]), 0, proved], (future) =>
+    fails({ ...withoutInjections(plan, ({ at }) => at >= future.at), future }),
+  );
+  const arms = injectedIn(plan, run.result).map((fault) => {
+    const first = injections.find((call) => injectedBy(call) === fault);
+    return { fault, at: first?.at ?? 0, step: first ? INSTANT : 0, with: NO_RUNS, without: NO_RUNS };
+  });
+  const compare = async (runs: number): Promise<void> => {
+    for (let seed = 1; seed <= runs; seed++)
+      for (const arm of arms.filter(({ without }) => without.runs < seed)) {
+        const { fault, at, step } = arm;
+        arm.with = counting(arm.with, await fails({ ...plan, future: { at: at + step, seed } }));
+        arm.without = counting(
+          arm.without,
+          await fails({ ...withoutFault(plan, fault), future: { at, seed } }),
+        );
+      }
+  };
+  await compare(FEWEST);
+  await curve.fill(FEWEST);
+  await curve.bisect(FEWEST, Math.max(2 * INSTANT, proved / 256));
+  await compare(FUTURES);
+  await curve.fill(FUTURES);
+  const { moments } = curve;
+  return {
+    faults: arms.map((arm) => evidenceOf(arm.fault, arm.with, arm.without)),
+    ...(moments.length > 1 && { futures: { proved, moments } }),
+  };
+}
+
+/** Whether a plan fails in the same way. None is run twice, and what is known costs no budget. */
+function remembering(experiment: Experiment, failure: Failure): (plan: Plan) => Promise<boolean | undefined> {
+  const known = new Map<string, boolean>();
+  return async (plan) => {
+    const key = JSON.stringify(plan);
+    const run = known.has(key) ? undefined : await experiment(plan);
+    if (run !== undefined) known.set(key, sameFailure([failure], run.result) !== undefined);
+    return known.get(key);
+  };
+}

@@ -1,0 +1,68 @@
+/** What experiments have shown of the cause of a failure, in sentences that say on how many runs they rest. */
+import type { Cause, FaultEvidence, Moment, Suspects } from "../../core/cause.ts";
+import { areApart, noReturn, rate, rise } from "../../core/shrink/futures.ts";
+import { at, counted, listed } from "../html/format.ts";
+
+/** For a terminal. */
+export function tellCause(cause: Cause): string[] {
+  const { futures, suspects } = cause;
+  return [
+    ...tellFaults(cause),
+    ...(futures === undefined ? [] : [tellRise(futures.moments)]),
+    ...(suspects?.blocks.map(
+      (block) => `Suspect: ${block.file}:${block.line} ${tellRuns(suspects, block)}.`,
+    ) ?? []),
+  ];
+}
+
+export function tellFaults({ faults, removed, repeated }: Cause): string[] {
+  const run = repeated === undefined ? "the shrunk run fails" : "a run failed";
+  const without = removed.length === 0 ? "any" : listed(removed);
+  return [
+    ...(repeated?.runs
+      ? [`The shrunk plan fails in ${repeated.failed} of ${counted(repeated.runs, "new run")}.`]
+      : []),
+    ...faults.map(tellFault),
+    ...(faults.length === 0 ? [`Needs no fault: ${run} without ${without}.`] : []),
+    ...(faults.length > 0 && removed.length > 0
+      ? [`Does not need ${without}: ${run} without ${removed.length > 1 ? "them" : "it"}.`]
+      : []),
+  ];
+}
+
+function tellFault({ fault, with: having, without, isNeeded }: FaultEvidence): string {
+  if (without.runs === 0) return `May need ${fault}: the budget left no run to check that.`;
+  const runs = `fails in ${having.failed} of ${counted(having.runs, "run")} with it, and in ${without.failed} of ${without.runs} without`;
+  if (without.failed > 0) return `Does not need ${fault}: ${runs}.`;
+  return isNeeded ? `Needs ${fault}: ${runs}.` : `May need ${fault}: ${runs}, which may be chance.`;
+}
+
+/** In a sentence or two: whether a moment decided, which, and from when on it was lost. Needs two moments. */
+export function tellRise(moments: readonly Moment[]): string {
+  const { from, to } = rise(moments);
+  const [first, last] = [moments[0], moments.at(-1)] as [Moment, Moment];
+  const lost = noReturn(moments);
+  if (!areApart(from, to))
+    return lost === first
+      ? `No moment stands out: ${share(first)} futures fail even if the run is reseeded at ${when(first)}.`
+      : `No moment stands out: ${share(first)} futures fail from ${when(first)}, and ${share(last)} from ${when(last)}.`;
+  if (rate(to) === 1 && moments.every((moment) => moment.at < to.at || rate(moment) === 1))
+    return `Inevitable from ${when(to)}: ${share(to)} futures fail from there, and ${share(from)} from ${when(from)}.`;
+  const told = `The likelihood rises most between ${when(from)} and ${when(to)}: from ${share(from)} futures to ${share(to)}.`;
+  if (lost === undefined)
+    return `${told} There is no point of no return: even at the end, most futures go well.`;
+  return lost === first ? told : `${told} From ${when(lost)} on, most futures fail.`;
+}
+
+/** How often a suspect block ran. */
+export function tellRuns({ failing, passing }: Suspects, block: Suspects["blocks"][number]): string {
+  return `ran in ${failing} of ${counted(failing, "failing run")}, and in ${block.passing} of ${passing} passing`;
+}
+
+export function when(moment: Pick<Moment, "at">): string {
+  return at(moment.at * 1e9);
+}
+
+function share({ failed, futures }: Moment): string {
+  return `${failed} of ${futures}`;
+}

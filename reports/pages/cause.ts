@@ -1,0 +1,37 @@
+/** The section "Cause": what running the failure again, with changes, has shown. */
+import type { Cause, Suspects } from "../../core/cause.ts";
+import type { FinishedRun } from "../../core/finished-run.ts";
+import { drawn } from "../charts/charts.ts";
+import { tellFaults, tellRise, tellRuns } from "../explain/cause.ts";
+import type { Scene } from "../explain/scene.ts";
+import { Html, html, shortened } from "../html/html.ts";
+import { section } from "../html/section.ts";
+import { likelihoodChart } from "./futures.ts";
+
+export async function causeSection({ result }: FinishedRun, scene: Scene): Promise<Html | undefined> {
+  const cause = result?.cause;
+  if (cause === undefined) return undefined;
+  const { failure, futures, suspects } = cause;
+  return section(
+    "cause",
+    "Cause",
+    html`<p class="muted">Found by running the shrunk run again with changes, and looking for ${shortened(failure.anomaly, 200)} (${failure.checker}).</p>
+<h3>Faults</h3><ul>${tellFaults(cause).map((sentence) => html`<li>${sentence}</li>`)}</ul>
+${suspects && suspectLines(suspects)}${futures && (await likelihood(futures, scene))}`,
+  );
+}
+
+function suspectLines(suspects: Suspects): Html {
+  return html`<h3>Suspect lines</h3>${suspects.blocks.map((block) => {
+    const { file, line, source } = block;
+    const numbered = source.map((text, i) => `${String(line + i).padStart(4)}  ${shortened(text, 200)}`);
+    return html`<p><code>${file}:${line}</code> <span class="muted">${tellRuns(suspects, block)}</span></p><pre>${numbered.join("\n")}</pre>`;
+  })}`;
+}
+
+async function likelihood(futures: NonNullable<Cause["futures"]>, { spans }: Scene): Promise<Html> {
+  const [svg = ""] = await drawn([likelihoodChart(futures, spans)]);
+  const runs = futures.moments.reduce((sum, moment) => sum + moment.futures, 0);
+  return html`<h3>When it became inevitable</h3><p>${tellRise(futures.moments)}</p>
+<figure><div class="chart">${new Html(svg)}</div><figcaption class="muted">A future is this run up to a moment, then with another seed and without the script's later faults. ${runs} futures in all; the band is the 95 % interval.</figcaption></figure>`;
+}

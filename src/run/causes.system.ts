@@ -1,0 +1,22 @@
+import { readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { expect, it } from "vitest";
+import { journal } from "./testing/journal.ts";
+
+it("says which fault a failure needs, when it became inevitable, and which line is suspect", async () => {
+  const { home, command } = journal();
+  const { stdout } = await command("run", "--seed", "1", "--shrink-budget", "6", "--json");
+  const { shrunk, directory } = JSON.parse(stdout);
+  const { faults, removed, futures, suspects } = shrunk.cause;
+  expect(faults).toMatchObject([{ fault: "kill", isNeeded: true, without: { failed: 0 } }]);
+  expect(removed).toEqual(["pause"]);
+  const kill = shrunk.plan.script.find(({ f }) => f === "start-kill").at;
+  for (const moment of futures.moments) expect(moment.failed).toBe(moment.at > kill ? moment.futures : 0);
+  expect(suspects.blocks.flatMap(({ source }) => source).join()).toContain("elements.shift()");
+  expect(suspects.blocks.length).toBeLessThan(3);
+
+  const page = (run: string): string => readFileSync(join(resolve(home, run), "report.html"), "utf8");
+  expect(page(shrunk.directory)).toMatch(/Needs kill.*server\.mjs:8.*percent of futures that fail/s);
+  expect(page(directory)).toMatch(/Needs kill.*server\.mjs:8/s);
+  expect(page(directory)).not.toContain("percent of futures that fail");
+});

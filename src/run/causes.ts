@@ -1,0 +1,78 @@
+/** The cause of a simulated failure, from the runs that shrinking makes anyway and a few more. */
+import { relative } from "node:path";
+import type { Cause, Suspects } from "../../core/cause.ts";
+import type { Plan } from "../../core/plan.ts";
+import type { Run } from "../../core/runner/run.ts";
+import { experimentOn } from "../../core/shrink/cause.ts";
+import type { Failure } from "../../core/shrink/failure.ts";
+import { injectedIn } from "../../core/shrink/needed-faults.ts";
+import { Neighbours, type SuspectBlocks } from "../../core/shrink/suspects.ts";
+import { readText } from "../store/settings-file.ts";
+
+/** Lines that are kept of a suspect block. */
+const QUOTED = 4;
+
+export class Experiments {
+  readonly #run: (plan: Plan) => Promise<Run>;
+  readonly #neighbours = new Neighbours();
+  /** For as long as the shrinker holds on to the plan. */
+  readonly #runs = new WeakMap<Plan, Run>();
+  /** The kinds of faults of the first run. */
+  #injected: readonly string[] | undefined;
+
+  constructor(run: (plan: Plan) => Promise<Run>) {
+    this.#run = run;
+  }
+
+  /** Runs a plan, and learns from it. */
+  async run(plan: Plan): Promise<Run> {
+    const run = await this.#run(plan);
+    this.#injected ??= injectedIn(plan, run.result);
+    this.#neighbours.add(run);
+    this.#runs.set(plan, run);
+    return run;
+  }
+
+  /** Of the shrunk `plan`. Begins no run that is likely to take more CPU-seconds than are `left`. */
+  async causeOf(plan: Plan, failure: Failure, left: () => number): Promise<Cause> {
+    const run = this.#runs.get(plan) ?? (await this.run(plan));
+    let cost = 0;
+    const { faults, futures } = await experimentOn({ plan, run, failure }, async (varied) => {
+      const before = left();
+      if (before <= cost) return undefined;
+      const tried = await this.run(varied);
+      cost = before - left();
+      return tried;
+    });
+    const removed = (this.#injected ?? []).filter((kind) => faults.every(({ fault }) => fault !== kind));
+    const suspects = this.#neighbours.suspects(run, failure);
+    return {
+      failure,
+      faults,
+      removed,
+      ...(futures && { futures }),
+      ...(suspects && { suspects: quoted(suspects) }),
+    };
+  }
+}
+
+function quoted({ blocks, ...runs }: SuspectBlocks): Suspects {
+  return {
+    ...runs,
+    blocks: blocks.map(({ block: { file, line, endLine }, passing }) => ({
+      file: relative(process.cwd(), file),
+      line,
+      source: linesOf(file).slice(line - 1, Math.min(endLine, line - 1 + QUOTED)),
+      passing,
+    })),
+  };
+}
+
+/** None of a file that only a source map names. */
+function linesOf(file: string): string[] {
+  try {
+    return readText(file).split(/\r?\n/);
+  } catch {
+    return [];
+  }
+}

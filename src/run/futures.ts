@@ -1,0 +1,39 @@
+/** The futures of a stored run, and their page in its directory. */
+import { join } from "node:path";
+import { cpuClock } from "../../cluster/cpu-time.ts";
+import type { Moment } from "../../core/cause.ts";
+import type { Plan } from "../../core/plan.ts";
+import { explore, type Futures, rise } from "../../core/shrink/futures.ts";
+import { type Happening, happened, renderFutures } from "../../reports/pages/futures.ts";
+import type { Project } from "../project/config.ts";
+import type { RunDirectory } from "../store/run-directory.ts";
+import { writeWhole } from "../store/run-files.ts";
+import { repeatLine } from "./repeat-line.ts";
+import { runInMemory } from "./stored-run.ts";
+
+export interface StoredFutures extends Futures {
+  /** In the stretch in which the likelihood rises most. */
+  readonly happenings: readonly Happening[];
+  readonly page: string;
+}
+
+/** `plan` is that of `directory`, as the gate has admitted it. `budget` is in CPU-seconds. Throws UsageError. */
+export async function exploreAndStore(
+  plan: Plan,
+  directory: RunDirectory,
+  project: Project,
+  budget: number,
+  progress?: (moments: readonly Moment[], cpuSeconds: number) => void,
+): Promise<StoredFutures> {
+  const spent = cpuClock();
+  const futures = await explore(plan, {
+    run: (future) => runInMemory(future, project),
+    spent: () => spent() / budget,
+    progress: (moments) => progress?.(moments, spent()),
+  });
+  const finished = directory.read();
+  const page = join(directory.path, "futures.html");
+  writeWhole(page, await renderFutures(futures, finished, repeatLine(plan, directory, project)));
+  const { from, to } = rise(futures.moments);
+  return { ...futures, happenings: happened(finished, from.at, to.at), page };
+}

@@ -1,0 +1,69 @@
+/** A failure of a real cluster, made smaller by running again, and stored with its report. */
+import { uptime } from "node:process";
+import { isDeepStrictEqual } from "node:util";
+import type { Plan } from "../../core/plan.ts";
+import { failuresOf, LIVENESS, sameFailure } from "../../core/shrink/failure.ts";
+import { shrinkByRerunning } from "../../core/shrink/rerun.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import type { Project } from "../project/config.ts";
+import type { RunDirectory } from "../store/run-directory.ts";
+import { storeCause } from "./run-report.ts";
+import type { ShrunkRun } from "./shrunk-run.ts";
+import { runAndStoreIf, type StoredRun } from "./stored-run.ts";
+
+/** Seconds of real time. */
+export const RERUN_BUDGET = 600;
+
+export interface Reruns {
+  readonly runs: number;
+  readonly seconds: number;
+  /** Undefined if no run failed again. */
+  readonly shrunk: Omit<ShrunkRun, "runs" | "cpuSeconds"> | undefined;
+}
+
+/** `plan` is that of `original`, as the gate has admitted it. Of the new runs, only the shrunk one stays. Throws UsageError. */
+export async function rerunAndStore(
+  plan: Plan,
+  original: RunDirectory,
+  project: Project,
+  { store, budget }: { readonly store: string; readonly budget: number },
+  progress?: (tried: Plan, seconds: number) => void,
+): Promise<Reruns> {
+  const { history, result } = original.read({ trace: [], messages: [] });
+  const [failure, ...others] = result === undefined ? [] : failuresOf(result);
+  if (result === undefined || failure === undefined)
+    throw new UsageError("the run has no violation: there is nothing to shrink");
+  // One mistake has several symptoms, and chance decides which a run shows.
+  const failures = [failure, ...others.filter(({ checker }) => !LIVENESS.has(checker))];
+  const began = uptime();
+  const elapsed = (): number => uptime() - began;
+  const failed = new Map<Plan, StoredRun>();
+  let runs = 0;
+  const { plan: small, cause } = await shrinkByRerunning(plan, { history, result }, failure, {
+    async fails(tried) {
+      progress?.(tried, elapsed());
+      const kept = await runAndStoreIf(tried, project, store, (run) => !!sameFailure(failures, run.result));
+      runs++;
+      if (kept !== undefined) failed.set({ ...tried, seed: plan.seed }, kept);
+      return kept !== undefined;
+    },
+    elapsed,
+    budget,
+  });
+  if (runs === 0)
+    throw new UsageError(
+      `--shrink-budget: ${budget} seconds are too few to repeat a run of ${plan.duration} seconds; give it time for twenty runs`,
+    );
+  const [, shrunk] = [...failed].findLast(([tried]) => isDeepStrictEqual(tried, small)) ?? [];
+  if (failed.size > 0) (shrunk?.directory ?? original).pointLatest(store);
+  for (const other of failed.values()) if (other !== shrunk) other.directory.remove();
+  if (shrunk === undefined) return { runs, seconds: elapsed(), shrunk };
+  const shown = sameFailure(failures, shrunk.result) ?? failure;
+  await storeCause(shrunk, shrunk.plan, { ...cause, failure: shown }, project);
+  await storeCause({ report: original.file("report") }, plan, cause, project);
+  return {
+    runs,
+    seconds: elapsed(),
+    shrunk: { ...shrunk, result: { ...shrunk.result, cause }, failure: shown },
+  };
+}
