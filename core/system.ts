@@ -79,18 +79,36 @@ export interface SystemBase<Options = unknown> {
 
 /** The options of `system` in a plan, with their defaults. Throws UsageError. */
 export function optionsOf<Options>(system: SystemBase<Options>, plan: PlanInput, source = "plan"): Options {
-  const { name, options = z.strictObject({}) } = system;
-  const given = (plan as { readonly [field: string]: unknown })[name] ?? {};
-  return parse(z.object({ [name]: strictly(options) }), { [name]: given }, source)[name] as Options;
+  const given = (plan as { readonly [field: string]: unknown })[system.name] ?? {};
+  return parseOptions(system.name, system.options, given, source) as Options;
+}
+
+const NO_OPTIONS = z.object({});
+/** By schema and name. zod compiles each new schema, which costs more than a short run. */
+const fieldSchemas = new WeakMap<z.ZodType, Map<string, z.ZodType<{ readonly [name: string]: unknown }>>>();
+
+/** Parses `given` strictly, as the field `name` of `source`. Throws UsageError. */
+export function parseOptions(
+  name: string,
+  options: z.ZodType | undefined = NO_OPTIONS,
+  given: unknown,
+  source: string,
+): unknown {
+  const byName = fieldSchemas.get(options) ?? new Map();
+  const schema = byName.get(name) ?? z.object({ [name]: strictly(options) });
+  fieldSchemas.set(options, byName.set(name, schema));
+  return parse<{ readonly [name: string]: unknown }>(schema, { [name]: given }, source)[name];
 }
 
 /** A schema that refuses unknown fields: a misspelt option must not pass for its default. */
-export function strictly(options: z.ZodType): z.ZodType {
+function strictly(options: z.ZodType): z.ZodType {
   return options instanceof z.ZodObject && options.def.catchall === undefined ? options.strict() : options;
 }
 
+const LooseFields = PlanFields.loose();
+
 /** An input that was checked before, with every default filled in. Throws UsageError. */
 export function completePlan(input: PlanInput, system: SystemBase): Plan {
-  const fields = parse(PlanFields.loose(), { ...input, system: system.name }, "plan");
+  const fields = parse(LooseFields, { ...input, system: system.name }, "plan");
   return { ...fields, [system.name]: optionsOf(system, input) } as unknown as Plan;
 }

@@ -3,9 +3,11 @@
  * Node's modules make their values in the tester's realm. What tells the two apart is patched here.
  */
 
+import { Stream } from "node:stream";
 import { types } from "node:util";
 import vm from "node:vm";
 import { wrap } from "./current.ts";
+import { reshaped } from "./hidden-classes.ts";
 import { fixLocale } from "./locale.ts";
 import { withoutCounters } from "./modules/instrument.ts";
 import { patchRealmClocks } from "./patches/clocks.ts";
@@ -102,6 +104,10 @@ export class Realm {
           return withoutCounters(real.call(this) as string);
         },
     );
+    // express gives each request and response another prototype.
+    const { setPrototypeOf } = globals.Object;
+    globals.Object.setPrototypeOf = (value, prototype) =>
+      value instanceof Stream ? reshaped(value, prototype) : setPrototypeOf(value, prototype);
     Realm.virtualize(globals, random);
     for (const name of BINARY) this.define(name, Reflect.get(globalThis, name));
     for (const name of SHARED) this.defineLazily(name, () => Reflect.get(globalThis, name));

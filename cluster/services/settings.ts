@@ -1,8 +1,7 @@
 /** The field `services` of a plan: for each service, its replicas and its own options. */
-import { z } from "zod";
-import { type Plan, type PlanInput, parse, suggestion } from "../../core/plan.ts";
+import { type Plan, type PlanInput, suggestion } from "../../core/plan.ts";
 import { nodesOf } from "../../core/services.ts";
-import { strictly } from "../../core/system.ts";
+import { parseOptions } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { ServiceBase, SystemOfServices } from "./definition.ts";
 
@@ -43,8 +42,7 @@ function settingsOf(
   given: NonNullable<PlanInput["services"]>[string] = {},
 ): Settings {
   const { replicas = service.replicas ?? 1, ...options } = given;
-  const schema = z.object({ [name]: strictly(service.options ?? z.object({})) });
-  const parsed = parse(schema, { [name]: { ...service.settings, ...options } }, "services")[name];
+  const parsed = parseOptions(name, service.options, { ...service.settings, ...options }, "services");
   // Through JSON, as a stored plan would be: an option that is undefined is left out.
   return { replicas, ...JSON.parse(JSON.stringify(parsed)) };
 }

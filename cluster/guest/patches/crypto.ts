@@ -61,11 +61,14 @@ export function getRandomValues(array: Uint8Array): Uint8Array {
   return crypto.webcrypto.getRandomValues(array);
 }
 
+const uuidBytes = Buffer.alloc(16);
+
 function uuid(loop: EventLoop): string {
-  const bytes = filled(loop, Buffer.alloc(16));
+  const bytes = filled(loop, uuidBytes);
   bytes[6] = ((bytes[6] as number) & 0x0f) | 0x40;
   bytes[8] = ((bytes[8] as number) & 0x3f) | 0x80;
-  return bytes.toString("hex").replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
+  const hex = bytes.toString("hex");
+  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`;
 }
 
 function patchKeys(): void {

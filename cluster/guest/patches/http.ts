@@ -1,6 +1,6 @@
 /** The places where `http` reads a native clock, and the clients' `fetch`. */
 import http from "node:http";
-import type { Socket } from "node:net";
+import { Socket } from "node:net";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { current, intercept, symbolOf } from "../current.ts";
 import { fetchOn } from "../fetch/fetch.ts";
@@ -30,11 +30,12 @@ export function patchHttp(): void {
     return undefined;
   });
   patchConnectionLists();
-  intercept(http.IncomingMessage.prototype, "_addHeaderLines", function (loop, args, real) {
-    real.apply(this, args);
-    const { headers } = this;
-    if (headers instanceof Object) Object.setPrototypeOf(headers, loop.globals.Object.prototype);
-  });
+  if (new http.IncomingMessage(new Socket()).headers instanceof Object)
+    intercept(http.IncomingMessage.prototype, "_addHeaderLines", function (loop, args, real) {
+      // Node fills the object that it finds. A complete message gets its trailers.
+      if (!this.complete) this.headers = new loop.globals.Object() as http.IncomingHttpHeaders;
+      real.apply(this, args);
+    });
   intercept(globalThis, "fetch", fetchOn);
   for (const name of FETCH_CLASSES) patchFetchClass(name);
 }

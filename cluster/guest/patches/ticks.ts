@@ -4,16 +4,19 @@ import { current, intercept, type Method, wrap } from "../current.ts";
 
 /** Reasons by promise. Node reports them before our ticks have run, which may still handle them. */
 export const rejections = new Map<unknown, unknown>();
+const settled = Promise.resolve();
 
 export function patchTicks(): void {
-  intercept(process, "nextTick", (loop, args, real) => {
-    const callback = args.shift();
-    if (typeof callback !== "function") real.call(process, callback);
+  // A request takes a dozen ticks, so this does without the arrays of `intercept`.
+  wrap(process, "nextTick", (real) => (callback, ...args) => {
+    const { loop } = current;
+    if (loop === undefined || typeof callback !== "function") real.call(process, callback, ...args);
     else if (loop.alive) loop.ticks.push(loop.bound(() => callback(...args)));
   });
-  intercept(globalThis, "queueMicrotask", (loop, [callback], real) =>
-    real.call(globalThis, typeof callback === "function" ? () => loop.guarded(callback as Method) : callback),
-  );
+  intercept(globalThis, "queueMicrotask", (loop, [callback], real) => {
+    if (typeof callback !== "function") real.call(globalThis, callback);
+    else void settled.then(() => loop.guarded(callback as Method));
+  });
   wrap(
     process,
     "emit",

@@ -6,6 +6,7 @@ import timers from "node:timers";
 import { MILLISECOND, type Timer } from "../../../core/runtime/runtime.ts";
 import { current, intercept, type Method, wrap } from "../current.ts";
 import type { EventLoop, Handle } from "../event-loop.ts";
+import { reshaped } from "../hidden-classes.ts";
 
 const CALLBACK = Symbol("callback");
 const VIRTUAL = Symbol("virtual");
@@ -168,7 +169,8 @@ export function patchTimers(): void {
     const controller = new AbortController();
     const abort = loop.bound(() => controller.abort(timeoutError()));
     loop.timer(Math.max(1, ms as number) * MILLISECOND, () => loop.run(abort));
-    return controller.signal;
+    // Node 20 makes a signal by changing the prototype of an EventTarget.
+    return reshaped(controller.signal, AbortSignal.prototype);
   });
 }
 
