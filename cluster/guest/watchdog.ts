@@ -10,6 +10,7 @@ const LIMIT_MS = 6_000;
 /** The same for a process that is starting, and may have to compile or initialize much. */
 const STARTUP_LIMIT_MS = 30_000;
 const SAMPLE_MS = 250;
+const POLL_MS = 50;
 const INTERRUPT = "faultline.interrupt";
 
 /** The cells that both threads share. */
@@ -27,13 +28,14 @@ function usedMs() {
 
 let watched = {};
 setInterval(() => {
-  const event = Atomics.load(state, ${EVENT});
-  if (event !== watched.event || state[${LIMIT}] === 0) return void (watched = { event, spent: 0 });
+  // Read once: the end of a slice sets the limit to 0 at any moment.
+  const [event, limit] = [Atomics.load(state, ${EVENT}), Atomics.load(state, ${LIMIT})];
+  if (event !== watched.event || limit === 0) return void (watched = { event, spent: 0 });
   const used = usedMs();
   // After a late sample, it is unknown how much of the time was excused.
   if (state[${EXCUSED}] === 0) watched.spent += Math.min(used - (watched.used ?? used), ${2 * SAMPLE_MS});
   watched.used = used;
-  if (watched.spent < state[${LIMIT}] || watched.seen) return;
+  if (watched.spent < limit || watched.seen) return;
   watched.seen = true;
   interrupt(event);
 }, ${SAMPLE_MS});
@@ -42,36 +44,48 @@ function interrupt(event) {
   const session = new (require("node:inspector").Session)();
   session.connectToMainThread();
   const urls = new Map();
-  const poll = setInterval(() => {
-    if (Atomics.load(state, ${EVENT}) === event) return;
-    clearInterval(poll);
-    session.disconnect();
-  }, 50);
-  let post = (method, params) => session.post(method, params, (_, result) => heard({ result }));
-  const heard = ({ method, params, result }) => {
+  let isOver = false;
+  let post = (method, params, replied) => session.post(method, params, (_, result) => replied?.(result));
+  const heard = ({ method, params }) => {
     if (method === "Debugger.scriptParsed") urls.set(params.scriptId, params.url);
-    if (result?.result) post("Debugger.resume", { terminateOnResume: result.result.value === true });
-    if (method !== "Debugger.paused") return;
+    if (method !== "Debugger.paused" || isOver) return;
     const frames = params.callFrames.slice(0, 100).map(({ functionName, location: { scriptId, lineNumber, columnNumber } }) => {
       const place = urls.get(scriptId) + ":" + (lineNumber + 1) + ":" + (columnNumber + 1);
       return functionName === "" ? place : functionName + " (" + place + ")";
     });
-    post("Runtime.evaluate", { expression: 'globalThis[Symbol.for("${INTERRUPT}")](...' + JSON.stringify([event, frames]) + ")" });
+    const expression = 'globalThis[Symbol.for("${INTERRUPT}")](...' + JSON.stringify([event, frames]) + ")";
+    post("Runtime.evaluate", { expression }, (reply) => {
+      if (!isOver) post("Debugger.resume", { terminateOnResume: reply?.result.value === true });
+    });
   };
   const pause = () => {
     post("Debugger.enable");
     post("Debugger.setBlackboxPatterns", { patterns: ["^node:", "/cluster/guest/(?!testdata)"] });
     post("Debugger.pause");
+    const poll = setInterval(() => {
+      if (Atomics.load(state, ${EVENT}) === event) return;
+      clearInterval(poll);
+      isOver = true;
+      // A thread would stay paused for ever if the session ended while its pause is under way.
+      post("Debugger.disable", {}, () => setImmediate(() => session.disconnect()));
+    }, ${POLL_MS});
   };
   if (threadId === 0) {
     session.on("inspectorNotification", heard);
     return pause();
   }
-  session.on("NodeWorker.receivedMessageFromWorker", ({ params }) => heard(JSON.parse(params.message)));
+  const awaited = [];
+  session.on("NodeWorker.receivedMessageFromWorker", ({ params }) => {
+    const message = JSON.parse(params.message);
+    if (message.id === undefined) heard(message);
+    else awaited[message.id]?.(message.result);
+  });
   session.on("NodeWorker.attachedToWorker", ({ params: { sessionId, workerInfo } }) => {
     if (!workerInfo.title.startsWith("[worker " + threadId + "]")) return;
-    post = (method, params) =>
-      session.post("NodeWorker.sendMessageToWorker", { sessionId, message: JSON.stringify({ id: 1, method, params }) });
+    post = (method, params, replied) => {
+      const id = awaited.push(replied) - 1;
+      session.post("NodeWorker.sendMessageToWorker", { sessionId, message: JSON.stringify({ id, method, params }) });
+    };
     pause();
   });
   session.post("NodeWorker.enable", { waitForDebuggerOnStart: false });
