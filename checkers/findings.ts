@@ -6,6 +6,7 @@
  */
 import { attempt } from "../core/attempt.ts";
 import type { Anomaly, Facts, Verdict } from "../core/checker.ts";
+import type { Operation } from "../core/history/history.ts";
 import type { Json, NodeId, Process } from "../core/history/op.ts";
 
 /** Anomalies of one name that are told in words. */
@@ -14,6 +15,8 @@ const TOLD_PER_NAME = 5;
 export class Findings {
   readonly anomalies: Anomaly[] = [];
   readonly #counts = new Map<string, number>();
+  /** The last event of each witness that was given to `add`, reported or not. */
+  readonly #culprits = new Set<number | undefined>();
 
   /**
    * `explain` is called only if the anomaly is reported. With `facts`, the witness begins with the operation that is
@@ -26,6 +29,7 @@ export class Findings {
     explain: () => string,
     facts?: Facts,
   ): void {
+    this.#culprits.add(witness.at(-1));
     this.tell(name, guarantee, () => ({
       witness,
       ...explained(() => ({ explanation: explain() })),
@@ -58,7 +62,8 @@ export class Findings {
 
   /**
    * Invalid if anything was found; else unknown if nothing was checked or `doubt` says why it is not sure;
-   * else valid. `unit` is the plural of what `checked` counts.
+   * else valid. `unit` is the plural of what `checked` counts. `reads` are the operations that were each checked on
+   * their own, by invocation: an anomaly of one then names the last that was right.
    */
   verdict(
     checker: string,
@@ -66,10 +71,15 @@ export class Findings {
     unit: string,
     options: {
       readonly doubt?: string | undefined;
+      readonly reads?: readonly Operation[];
       readonly evidence?: { readonly [field: string]: Json };
     } = {},
   ): Verdict {
-    const base = { checker, checked, anomalies: this.anomalies };
+    const base = {
+      checker,
+      checked,
+      anomalies: this.anomalies.map((each) => this.#withLastRight(each, options.reads)),
+    };
     const evidence = { ...options.evidence, ...(this.none ? {} : { anomalies: this.counts }) };
     if (!this.none) {
       const told = Object.entries(this.counts).map(([name, count]) => `${name} (${count})`);
@@ -85,6 +95,34 @@ export class Findings {
     if (options.doubt !== undefined) return { ...base, validity: "unknown", reason: options.doubt, evidence };
     return { ...base, validity: "valid", reason: `nothing wrong; ${unit} checked: ${checked}`, evidence };
   }
+
+  #withLastRight(anomaly: Anomaly, reads: readonly Operation[] = []): Anomaly {
+    const culprit = reads.find(({ completeIndex }) => completeIndex === anomaly.facts?.culprit);
+    const right =
+      culprit && lastRight(reads, culprit, ({ completeIndex }) => this.#culprits.has(completeIndex));
+    return right ? { ...anomaly, facts: { ...anomaly.facts, lastRight: right.completeIndex } } : anomaly;
+  }
+}
+
+/**
+ * The last of `reads` that made the same request as `culprit`, completed before it began, and was right. A node that is
+ * never wrong does not count: it says nothing of when another one went wrong.
+ */
+export function lastRight<Read extends Operation>(
+  reads: readonly Read[],
+  culprit: Read,
+  isWrong: (read: Read) => boolean,
+): Read | undefined {
+  const requestOf = ({ f, key, input }: Read): string => JSON.stringify([f, key, input]);
+  const request = requestOf(culprit);
+  const nodes = new Set(reads.flatMap((read) => (isWrong(read) ? [read.node] : [])));
+  return reads.findLast(
+    (read) =>
+      read.completeIndex < culprit.invokeIndex &&
+      nodes.has(read.node) &&
+      requestOf(read) === request &&
+      !isWrong(read),
+  );
 }
 
 /** An anomaly stands even if its explanation fails; that failure is then the explanation. */

@@ -15,6 +15,8 @@ export interface Facts {
   readonly culprit?: number | undefined;
   /** An event of the operation that the culprit contradicts. */
   readonly against?: number | undefined;
+  /** An event of the last operation before the culprit that still saw the right state. */
+  readonly lastRight?: number | undefined;
   /** The node on which it was seen, if no client saw it. */
   readonly node?: NodeId | undefined;
   readonly [field: string]: Json | undefined;

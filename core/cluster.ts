@@ -14,7 +14,7 @@ export interface Cluster<Api> {
    * Opens a connection of its own to exactly one node: no failover, no retry. `process` says whose it is, for places
    * that can follow what becomes of a request.
    */
-  api(node: NodeId, process?: Process): Api;
+  api(node: NodeId, process?: Process, servedBy?: (node: NodeId) => void): Api;
   /** Members that believe to lead, newest term first; empty if none is known. */
   leaders(): Promise<readonly NodeId[]>;
   readonly can: Abilities;

@@ -27,6 +27,11 @@ export interface ClientContext<Options = unknown> {
   readonly runtime: Runtime;
   /** The simulator's network; undefined on real backends. */
   readonly network: Network | undefined;
+  /**
+   * A client that follows a redirect or a failover names the node that its requests go to from now on. Completions in
+   * the history then have that node, and reports draw the operations on it.
+   */
+  servedBy?(node: NodeId): void;
   /** On real backends: reports one of the system's `clientEvents`, as an event of this node or of the leader. */
   report?(event: string, at?: "leader"): void;
   /** On the backend `attached`: how to reach the node and log in, and the run's namespace. */

@@ -344,7 +344,7 @@ function anomaliesIn(source: string): string[] {
   const places = [
     ...source.matchAll(/\badd\(\s*((?:[^,"]*"[^"]*")+)[^,"]*,/g),
     ...source.matchAll(/\bname: ("[^"]* [^"]*")/g),
-    ...source.matchAll(/\bfound\(\s*("[^"]*")/g),
+    ...source.matchAll(/\b(?:found|findings\.tell)\(\s*("[^"]*")/g),
     ...source.matchAll(/\bconst name =\s([^;]*);/g),
   ];
   return places

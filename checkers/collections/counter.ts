@@ -48,6 +48,7 @@ export function counterChecker({ linearizable, settle }: CounterCheckerOptions):
       const acknowledged = adds.filter((add) => add.type === "ok").length;
       return findings.verdict("counter", reads.length, linearizable ? "reads" : "last reads", {
         doubt: acknowledged === 0 ? "no add succeeded, so no read could miss one" : undefined,
+        reads,
         evidence: { adds: acknowledged, unknown: adds.length - acknowledged, widestInterval: widest },
       });
     },

@@ -9,11 +9,11 @@
  * Where reads may lag behind, everybody must have caught up in the end: an element is lost if anybody's last read
  * lacks it.
  */
-import type { Checker } from "../../core/checker.ts";
+import type { Anomaly, Checker, Facts } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { Delays } from "../delays.ts";
-import { Findings, who } from "../findings.ts";
+import { Findings, lastRight, who } from "../findings.ts";
 import { lastReads } from "./last-reads.ts";
 
 export type SetSignature = {
@@ -32,7 +32,6 @@ export interface SetCheckerOptions {
 type Add = OperationOf<SetSignature, "add">;
 type Read = OperationOf<SetSignature, "read">;
 type Answered = Read & { readonly type: "ok" };
-type Fate = "stable" | "stale" | "lost";
 
 /** What became of one element. */
 interface Element {
@@ -47,6 +46,14 @@ interface Element {
   /** Of the same reads: the first and the last invoked that lack it. */
   firstAbsent: Read | undefined;
   lastAbsent: Read | undefined;
+  /** The first of them that lacks it and began after `present` had completed. */
+  firstGone: Answered | undefined;
+}
+
+/** `gone` is the read that proves it. */
+interface Loss {
+  readonly element: Element;
+  readonly gone: Answered;
 }
 
 class Elements {
@@ -64,6 +71,7 @@ class Elements {
         present: undefined,
         firstAbsent: undefined,
         lastAbsent: undefined,
+        firstGone: undefined,
       };
       this.#byValue.set(value, element);
     }
@@ -117,6 +125,7 @@ export function setChecker({ linearizable, settle }: SetCheckerOptions): Checker
       const missing = linearizable ? undefined : missingIn(last, elements.all);
 
       let judged = 0;
+      const losses: Loss[] = [];
       for (const element of elements.all) {
         if (element.add === undefined || element.add.type === "fail") continue;
         if (element.present === undefined && element.lastAbsent === undefined) {
@@ -124,15 +133,24 @@ export function setChecker({ linearizable, settle }: SetCheckerOptions): Checker
           continue;
         }
         judged++;
-        const fate =
-          missing === undefined
-            ? judgeAbsence(element, findings)
-            : judgeArrival(element, missing.get(element), findings);
+        const gone = missing === undefined ? element.firstGone : missing.get(element);
+        if (gone !== undefined) losses.push({ element, gone });
+        const fate = gone !== undefined ? "lost" : element.firstAbsent === undefined ? "stable" : "stale";
+        if (fate === "stale" && linearizable) reportStale(element, findings);
         counts[fate]++;
         const { knownTime, present, lastAbsent } = element;
         if (fate === "lost") untilLost.add(Math.max(0, (present?.completeTime ?? knownTime) - knownTime));
         else untilStable.add(Math.max(0, (lastAbsent?.invokeTime ?? knownTime) - knownTime));
       }
+
+      // The earliest proof first, and of those the tightest.
+      losses.sort(
+        (a, b) => a.gone.completeIndex - b.gone.completeIndex || b.element.knownAt - a.element.knownAt,
+      );
+      for (const loss of losses)
+        findings.tell("lost element", "set: nothing acknowledged is lost", () =>
+          lossOf(loss, linearizable ? reads : undefined, { affected: losses.length, outOf: judged }),
+        );
 
       const when = linearizable ? "" : " after all adds had ended";
       const doubt = last.length === 0 ? `no read succeeded${when}, so no loss could show` : undefined;
@@ -209,9 +227,12 @@ function noteAbsences(elements: readonly Element[], reads: readonly Answered[]):
     for (let i = 0; i < length; i++) {
       const element = known[i] as Element;
       if (values.has(element.value)) {
-        if (element.present === undefined || read.completeIndex > element.present.completeIndex)
+        if (element.present === undefined || read.completeIndex > element.present.completeIndex) {
           element.present = read;
+          element.firstGone = undefined;
+        }
       } else {
+        if (read.invokeIndex > (element.present?.completeIndex ?? -1)) element.firstGone ??= read;
         element.firstAbsent ??= read;
         element.lastAbsent = read;
       }
@@ -231,35 +252,39 @@ function missingIn(last: readonly Answered[], elements: readonly Element[]): Rea
   return missing;
 }
 
-function judgeArrival(element: Element, missing: Answered | undefined, findings: Findings): Fate {
-  if (missing === undefined) return element.firstAbsent === undefined ? "stable" : "stale";
-  findings.add(
-    "lost element",
-    "set: nothing acknowledged is lost",
-    [element.knownAt, missing.invokeIndex, missing.completeIndex],
-    () => `Element ${element.value} was ${origin(element)}, yet the last read by ${who(missing)} lacks it.`,
-    { element: element.value },
-  );
-  return "lost";
+/** `reads` are given if every read must have all that is known. */
+function lossOf(
+  { element, gone }: Loss,
+  reads: readonly Answered[] | undefined,
+  extent: Facts,
+): Omit<Anomaly, "name" | "guarantee"> {
+  const { value, knownAt } = element;
+  const later = reads?.filter(({ invokeIndex }) => invokeIndex > knownAt) ?? [];
+  const seen = lastRight(later, gone, ({ output }) => !output.includes(value));
+  const how =
+    reads === undefined
+      ? `, yet the last read by ${who(gone)} lacks it`
+      : seen === undefined
+        ? `; the read by ${who(gone)} lacks it, and so does every later one`
+        : ` and read by ${who(seen)}; the read by ${who(gone)} lacks it, and so does every later one`;
+  const had = seen?.output ?? [];
+  const left = new Set(gone.output);
+  const isWiped = had.length > 1 && !had.some((each) => left.has(each));
+  return {
+    witness: [knownAt, seen?.completeIndex ?? knownAt, gone.invokeIndex, gone.completeIndex],
+    explanation: `Element ${value} was ${origin(element)}${how}.`,
+    facts: {
+      element: value,
+      lastRight: seen?.completeIndex,
+      ...extent,
+      ...(isWiped && { wiped: had.length }),
+    },
+  };
 }
 
-function judgeAbsence(element: Element, findings: Findings): Fate {
-  const { value, knownAt, present, firstAbsent, lastAbsent } = element;
-  if (firstAbsent === undefined || lastAbsent === undefined) return "stable";
-
-  if (present === undefined || lastAbsent.invokeIndex > present.completeIndex) {
-    findings.add(
-      "lost element",
-      "set: nothing acknowledged is lost",
-      [knownAt, present?.completeIndex ?? knownAt, lastAbsent.invokeIndex, lastAbsent.completeIndex],
-      () =>
-        present === undefined
-          ? `Element ${value} was ${origin(element)}, yet no read that began later has it; the last to lack it was by ${who(lastAbsent)}.`
-          : `Element ${value} was ${origin(element)} and last seen by ${who(present)}; then it vanished: the read by ${who(lastAbsent)} lacks it.`,
-      { element: value },
-    );
-    return "lost";
-  }
+function reportStale(element: Element, findings: Findings): void {
+  const { value, knownAt, present, firstAbsent } = element;
+  if (firstAbsent === undefined || present === undefined) return;
   findings.add(
     "stale read",
     "set: linearizability",
@@ -268,7 +293,6 @@ function judgeAbsence(element: Element, findings: Findings): Fate {
       `Element ${value} was ${origin(element)} before ${who(firstAbsent)} began a read that lacks it; ${who(present)} read it again later.`,
     { element: value },
   );
-  return "stale";
 }
 
 /** How it became known. */

@@ -89,6 +89,7 @@ export const totalQueue: Checker<QueueSignature> = {
       ? Number.POSITIVE_INFINITY
       : history.byFunction("dequeue").filter((dequeue) => dequeue.type === "info").length;
     counts.excused = Math.min(gone.length, excuse);
+    const acknowledged = history.byFunction("enqueue").filter(({ type }) => type === "ok").length;
     for (const enqueue of gone.length > excuse ? gone : [])
       findings.add(
         "lost element",
@@ -96,7 +97,7 @@ export const totalQueue: Checker<QueueSignature> = {
         [enqueue.completeIndex, lastDrain.invokeIndex, lastDrain.completeIndex],
         () =>
           `Element ${JSON.stringify(enqueue.input)} was enqueued by ${who(enqueue)}, yet nobody ever dequeued it and the last ${lastDrain.f}, by ${who(lastDrain)}, did not find it${excuse > 0 ? `; ${gone.length} elements are missing, and only ${excuse} dequeues had an unknown outcome` : ""}.`,
-        { element: enqueue.input },
+        { element: enqueue.input, ...(excuse === 0 && { affected: gone.length, outOf: acknowledged }) },
       );
     return findings.verdict("total-queue", counts.dequeued, "elements", {
       doubt:

@@ -79,6 +79,9 @@ export function deliveryChecker(name: string, guarantee: Guarantee, within: Nano
       const writes = history.client.filter(({ f }) => f !== FINAL);
       const delivered = read.output as Delivered;
       const problems = problemsOf(writes, delivered, guarantee);
+      const checked = new Set(writes.map(({ input }) => input)).size;
+      const affected = new Map<string, number>();
+      for (const { name } of problems) affected.set(name, (affected.get(name) ?? 0) + 1);
       for (const { name: anomaly, id, attempts, count, isPermanent, explanation } of problems) {
         if (!isPermanent && quiet < within) continue;
         findings.add(
@@ -91,10 +94,16 @@ export function deliveryChecker(name: string, guarantee: Guarantee, within: Nano
             completeIndex,
           ]),
           () => `${explanation}${isPermanent ? "" : `, with no progress for ${seconds(quiet)}`}.`,
-          { id, count, against: attempts[0]?.invokeIndex, ...(!isPermanent && { quietNs: quiet }) },
+          {
+            id,
+            count,
+            affected: affected.get(anomaly),
+            outOf: Math.max(checked, affected.get(anomaly) ?? 0),
+            against: attempts[0]?.invokeIndex,
+            ...(!isPermanent && { quietNs: quiet }),
+          },
         );
       }
-      const checked = new Set(writes.map(({ input }) => input)).size;
       const doubt =
         problems.length > 0
           ? tooEarly(last, within)

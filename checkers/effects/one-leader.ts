@@ -40,7 +40,9 @@ export const oneLeader: Checker = {
       );
       break;
     }
-    const verdict = findings.verdict("one-leader", checked, "terms");
+    const verdict = findings.verdict("one-leader", checked, "terms", {
+      reads: history.client.filter(({ type }) => type === "ok"),
+    });
     return checked > 0
       ? verdict
       : { ...verdict, reason: "no leader sent { term, after }, so nothing was tested" };

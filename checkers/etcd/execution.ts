@@ -330,7 +330,7 @@ export class Execution {
       this.#compareAll({ low: rank, high: rank + 1 }, 1, told.previous === null ? [] : [told.previous]);
     if (lease !== "" && !this.#leases.isUsable(lease, this.#revision)) {
       this.refused = true;
-      const what = () => `puts ${key} under lease ${lease}, which does not exist then`;
+      const what = () => `puts ${key} under lease ${lease}, which by the other responses does not exist then`;
       this.#found("put under a missing lease", LEASES, what, this.#leases.dependsOn(lease));
     }
     if (!this.#writes) return;

@@ -90,7 +90,10 @@ export class Leases {
     if (record.f === "revoke") {
       const usable = this.#isUsable(lease, deadline);
       this.end(lease);
-      if (!usable) return found("revocation of a missing lease", `lease ${lease} did not exist`);
+      if (!usable) {
+        const what = `by the other responses, lease ${lease} was not granted yet or already revoked; the history does not show which response is wrong`;
+        return found("revocation of a missing lease", what);
+      }
       const [rank] = keys;
       if (rank === undefined) return undefined;
       const what = `${this.#store.keyspace.keys[rank]} was attached to lease ${lease} and was not deleted with it`;
@@ -99,7 +102,7 @@ export class Leases {
     }
     if (this.#store.lease(lease).alive) {
       if (keys.length > 0 || !this.#mayEnd(lease, deadline))
-        return found("lease granted twice", `lease ${lease} existed already`);
+        return found("lease granted twice", `by the other responses, lease ${lease} existed already`);
       const { grants, revokes } = this.#store.lease(lease);
       this.#store.setLease(lease, { alive: false, grants, revokes: revokes + 1 });
     }

@@ -120,8 +120,50 @@ interface Inquiry {
   anomaly(violation: Violation): Anomaly;
 }
 
-/** As one of a register if possible. */
+/** Its anomaly is about the first operation that is not linearizable, where that is known: later ones may follow from it. */
 function inquiryOf<S extends Signature, State, In, Out>(
+  model: Model<State, In, Out>,
+  subject: Subject<S, State, In, Out>,
+): Inquiry {
+  const whole = plainInquiry(model, subject);
+  return {
+    ...whole,
+    anomaly(violation) {
+      const found = whole.anomaly(violation);
+      const first = found.prefix?.next[0]?.event;
+      if (first === undefined || found.witness.includes(first)) return found;
+      const cut = plainInquiry(model, { ...subject, operations: until(model, subject.operations, first) });
+      const decided = cut.decide(new Budget(WITNESS_STEPS));
+      const earlier = decided.kind === "violation" ? cut.anomaly(decided) : found;
+      const isBetter =
+        earlier.witness.includes(first) && earlier.witness.length <= Math.max(READABLE, found.witness.length);
+      return isBetter ? { ...earlier, ...(found.prefix && { prefix: found.prefix }) } : found;
+    },
+  };
+}
+
+/** Events of a witness that a reader can follow. */
+const READABLE = 16;
+
+/** The history as it was when the operation had completed that was invoked at `event`. */
+function until<State, In, Out>(
+  model: Model<State, In, Out>,
+  operations: ObjectHistory<In, Out>,
+  event: number,
+): ObjectHistory<In, Out> {
+  const actions = operations.actions();
+  const end = actions.find(({ invoked }) => invoked === event)?.completed ?? event;
+  const begun = actions.filter(({ invoked }) => invoked < end);
+  return listed(
+    model,
+    begun.map((action) =>
+      action.completed > end ? { ...action, completed: PENDING, output: undefined } : action,
+    ),
+  );
+}
+
+/** As one of a register if possible. */
+function plainInquiry<S extends Signature, State, In, Out>(
   model: Model<State, In, Out>,
   subject: Subject<S, State, In, Out>,
 ): Inquiry {

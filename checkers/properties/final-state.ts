@@ -55,6 +55,7 @@ export function finalStateChecker(property: FinalProperty, functions: Functions,
           property: guarantee,
           value: shown(read.output),
           error: message || undefined,
+          writes: counts || undefined,
           quietNs: quiet,
         },
       );

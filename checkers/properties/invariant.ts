@@ -1,5 +1,6 @@
 /** A user's invariant: it holds for every response, on its own. */
 import type { Checker } from "../../core/checker.ts";
+import type { Operation } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
 import { called, type Property, shown, violation } from "./property.ts";
@@ -22,11 +23,11 @@ function invariantChecker(title: string, invariants: readonly Invariant[]): Chec
     name: title,
     check(history) {
       const findings = new Findings();
-      let checked = 0;
+      const reads: Operation[] = [];
       for (const operation of history.client) {
         const invariant = invariants.find(({ f }) => f === operation.f);
         if (invariant === undefined || operation.type !== "ok") continue;
-        checked++;
+        reads.push(operation);
         const { f, input, output, invokeIndex, completeIndex } = operation;
         const message = violation(invariant, output, input);
         if (message === undefined) continue;
@@ -40,7 +41,12 @@ function invariantChecker(title: string, invariants: readonly Invariant[]): Chec
           { against: undefined, property, f, value: shown(output), error: message || undefined },
         );
       }
-      return findings.verdict(title, checked, `responses of ${invariants.map(({ f }) => f).join(", ")}`);
+      return findings.verdict(
+        title,
+        reads.length,
+        `responses of ${invariants.map(({ f }) => f).join(", ")}`,
+        { reads },
+      );
     },
   };
 }

@@ -8,7 +8,7 @@
  */
 import type { Checker } from "../../core/checker.ts";
 import { isObject } from "../../core/history/formats/fields.ts";
-import type { History, OperationOf } from "../../core/history/history.ts";
+import type { History, Operation, OperationOf } from "../../core/history/history.ts";
 import { Findings, who } from "../findings.ts";
 import { show } from "../models/value.ts";
 import { visitPrecedents } from "../precedence.ts";
@@ -79,6 +79,7 @@ export function bankChecker(options: BankCheckerOptions): Checker<BankSignature>
         transferred.length === 0 ? "no transfer succeeded, so no total could go wrong" : undefined;
       return findings.verdict("bank", reads.length, "reads", {
         doubt,
+        reads: reads as readonly Operation[],
         evidence: {
           transfers: transferred.length,
           reads: reads.length,

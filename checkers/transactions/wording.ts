@@ -32,7 +32,7 @@ export function showOp(op: MicroOp): string {
 export function whoRan(table: TransactionTable, t: number): string {
   const { columns } = table.history;
   const row = table.rows[t] as number;
-  const node = [columns.invokeNode[row], columns.completeNode[row]].find((n) => n !== NONE);
+  const node = [columns.completeNode[row], columns.invokeNode[row]].find((n) => n !== NONE);
   const name = who({
     process: table.process[t] as number,
     node: node === undefined ? undefined : columns.nodes[node],

@@ -49,9 +49,12 @@ export class RealCluster<Api> implements Cluster<Api> {
     return boot(this.#nodes, this.#probes);
   }
 
-  api(node: NodeId, process?: Process): Api {
+  api(node: NodeId, process?: Process, servedBy?: (node: NodeId) => void): Api {
     const { plan, options } = this.#nodes;
-    const context = this.#probes.context(node, Math.round(plan.timeout * SECOND), process);
+    const context = {
+      ...this.#probes.context(node, Math.round(plan.timeout * SECOND), process),
+      ...(servedBy && { servedBy }),
+    };
     // Clients belong to the system, whichever service they talk to.
     return this.#connect(this.services === undefined ? context : { ...context, plan, options });
   }

@@ -43,8 +43,8 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
   }
 
   /** Clients belong to the system, whichever service they talk to. */
-  api(node: NodeId, process?: Process): Api {
-    return this.#connect(this.#context(node, process, this.#machines));
+  api(node: NodeId, process?: Process, servedBy?: (node: NodeId) => void): Api {
+    return this.#connect({ ...this.#context(node, process, this.#machines), ...(servedBy && { servedBy }) });
   }
 
   /** A node's handle knows even while the node is paused or cut off; `leads` has to ask it over the network. */

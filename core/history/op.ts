@@ -50,7 +50,7 @@ interface EventFields {
   readonly time: Nanos;
   readonly process: Process;
   readonly key?: string;
-  /** The member that was asked, where there is one. */
+  /** The node of the client; in a completion, the node that served it, if the client reported another. */
   readonly node?: NodeId;
 }
 

@@ -6,6 +6,7 @@ interface OperationFields<F extends string, In> {
   readonly f: F;
   readonly key: string | undefined;
   readonly process: Process;
+  /** The node that served it: that of the completion, else that of the invocation. */
   readonly node: NodeId | undefined;
   /** The value of the invocation. */
   readonly input: In;
@@ -41,7 +42,7 @@ const OPEN = "no completion";
 export function operationAt(c: Columns, row: number): Operation {
   const ok = c.type[row] === 0;
   const open = c.completeIndex[row] === NONE;
-  const node = c.invokeNode[row] === NONE ? c.completeNode[row] : c.invokeNode[row];
+  const node = c.completeNode[row] === NONE ? c.invokeNode[row] : c.completeNode[row];
   return {
     f: c.functions[c.f[row] as number],
     key: c.keys[c.key[row] as number],

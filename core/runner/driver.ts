@@ -139,7 +139,11 @@ export class Driver {
     worker.prepare(process);
     const { node } = worker;
     this.#record(this.#event(process, node, call, "invoke", call.value));
-    worker.invoke(call, (outcome) => this.#complete(process, call, outcome, node), this.#abandon);
+    worker.invoke(
+      call,
+      (outcome) => this.#complete(process, call, outcome, worker.servedBy ?? node),
+      this.#abandon,
+    );
   }
 
   #complete(process: Process, call: Call, outcome: Outcome, node?: NodeId): void {

@@ -29,7 +29,6 @@ import {
   NEMESIS,
   type NodeId,
   type Op,
-  type Process,
   type Signature,
 } from "../history/op.ts";
 import type { Place, Stage } from "../place.ts";
@@ -203,9 +202,12 @@ class Recording<Api> {
       runtime: stage.runtime,
       concurrency: plan.concurrency,
       timeout: Math.round((plan.timeout + 1) * SECOND),
-      open: (process: Process) => {
+      open: (process, servedBy) => {
         const node = nodes[(process % plan.concurrency) % nodes.length] as NodeId;
-        return { client: workload.open(stage.cluster.api(node, process), process, stage.runtime), node };
+        return {
+          client: workload.open(stage.cluster.api(node, process, servedBy), process, stage.runtime),
+          node,
+        };
       },
       nemesis: (call) => this.#perform(call),
       record: (happened) => {

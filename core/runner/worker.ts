@@ -7,8 +7,11 @@ import { UsageError } from "../usage-error.ts";
 
 export interface WorkerOptions {
   readonly runtime: Runtime;
-  /** Opens the client of a new process. */
-  readonly open: (process: Process) => { readonly client: Client<Signature>; readonly node: NodeId };
+  /** Opens the client of a new process, which may call `servedBy` when it turns to another node. */
+  readonly open: (
+    process: Process,
+    servedBy: (node: NodeId) => void,
+  ) => { readonly client: Client<Signature>; readonly node: NodeId };
   /** How long to wait for a handler before the outcome counts as unknown. */
   readonly timeout: Nanos;
 }
@@ -28,7 +31,9 @@ export class Worker {
   #process: Process | undefined;
   #client: Client<Signature> | undefined;
   #abort: AbortController | undefined;
+  /** The node that the client was opened for, and the one that it has said that its requests go to. */
   node: NodeId | undefined;
+  servedBy: NodeId | undefined;
 
   constructor(options: WorkerOptions) {
     this.#options = options;
@@ -38,8 +43,11 @@ export class Worker {
   prepare(process: Process): void {
     if (this.#process === process) return;
     this.close();
-    const opened = this.#options.open(process);
     this.#process = process;
+    this.servedBy = undefined;
+    const opened = this.#options.open(process, (node) => {
+      if (this.#process === process) this.servedBy = node;
+    });
     this.#client = opened.client;
     this.node = opened.node;
     this.#abort = new AbortController();

@@ -1,83 +1,35 @@
-/** What else was going on, for any system: faults, leaders and restarts. These are facts, and none is called the cause. */
-import { type FaultSpan, moatOf, strings } from "../../core/history/fault-spans.ts";
-import { UNNAMED_FAULT } from "../../core/history/formats/jepsen-faults.ts";
-import type { Nanos, NodeId } from "../../core/history/op.ts";
-import { at, listed } from "../html/format.ts";
-import { hasTimes } from "../picture/diagram.ts";
-import { faultLabel, victimsOf } from "./fault-effects.ts";
-import { outsideOf } from "./faults.ts";
+/** What else was going on, for any system: leaders, restarts and messages. These are facts, and none is called the cause. */
+import type { NodeId } from "../../core/history/op.ts";
+import { at, listed, where } from "../html/format.ts";
 import type { NodeEvent } from "./finding.ts";
 import { type Leadership, type Overlap, overlapsOf } from "./leadership.ts";
 import type { Outage } from "./outages.ts";
 import type { Candidate } from "./steps.ts";
-import { factsOf, type Recording, type Violation } from "./violation.ts";
-
-/** How long before a violation something may have ended and still be mentioned. */
-export const SHORTLY: Nanos = 5e9;
-
-type Subject = Violation<Recording>;
-
-/** The nodes that served the witness, or on which the violation was seen. */
-export function nodesOf(violation: Subject): NodeId[] {
-  const { node, nodes } = factsOf(violation);
-  const served = violation.witness.flatMap((operation) => operation.node ?? []);
-  return [...new Set([...served, ...(node === undefined ? [] : [node]), ...strings(nodes)])];
-}
-
-/** Faults that took effect during the violation or shortly before, the most relevant first; else the last one before. */
-export function faultsNear(violation: Subject): FaultSpan[] {
-  const { run, scene, from, until } = violation;
-  const moat = moatOf(run.history);
-  const concerned = nodesOf(violation);
-  const earlier = scene.spans
-    .map((span) => outsideOf(moat, span))
-    .filter((span) => span.from <= until && span.refused === undefined && span.bites !== 0)
-    .sort((a, b) => b.until - a.until);
-  const weight = (span: FaultSpan): number =>
-    Number(victimsOf(span).some((node) => concerned.includes(node))) + Number(span.until >= from);
-  const near = earlier.filter((span) => span.until >= from - SHORTLY).sort((a, b) => weight(b) - weight(a));
-  return near.length > 0 ? near : earlier.slice(0, 1);
-}
-
-export function faultSteps(violation: Subject, faults: readonly FaultSpan[]): Candidate[] {
-  const { run, scene, from, until } = violation;
-  const isTimed = faults.length > 0 && hasTimes(run.history);
-  const steps = faults.map((span, i): Candidate => {
-    const [begun, ended] = [at(span.from), at(span.until)];
-    const when =
-      begun === ended ? `at ${begun}` : span.until > until ? `from ${begun}` : `from ${begun} to ${ended}`;
-    const time = isTimed ? ` ${when}` : "";
-    const label = faultLabel(span, scene.nodes);
-    return {
-      text: label === UNNAMED_FAULT ? `The nemesis is active${time}.` : `Fault${time}: ${label}.`,
-      at: [{ fault: span.index }],
-      time: span.from,
-      rank: i === 0 ? 1.5 : i === 1 || span.until >= from ? 4 + i : Number.POSITIVE_INFINITY,
-    };
-  });
-  const moat = moatOf(run.history);
-  if (moat === undefined || moat.from > until || moat.until < from || moat.core.length >= scene.nodes.length)
-    return steps;
-  const text = `From ${at(moat.from)}, recovery is tested with only ${listed(moat.core)}.`;
-  return [...steps, { text, time: moat.from, rank: 2 }];
-}
+import { CLIENTS } from "./subject.ts";
+import { concernedIn, isCausedBy, MOST_DRAWN, type Suspects } from "./suspects.ts";
+import { clipped } from "./values.ts";
+import type { Recording, Violation } from "./violation.ts";
+import { SHORTLY } from "./window.ts";
 
 /** Nodes that led at once during the violation or shortly before. */
-export function allRivals({ scene, from, until }: Subject): Overlap[] {
+export function allRivals({ scene, from, until }: Violation<Recording>): Overlap[] {
   return overlapsOf(
     scene.leaderships.filter((leadership) => leadership.from <= until && leadership.until >= from - SHORTLY),
   );
 }
 
 /** The last two of them; two of one term first. */
-export function rivalsOf(violation: Subject): Overlap | undefined {
+export function rivalsOf(violation: Violation<Recording>): Overlap | undefined {
   const pairs = allRivals(violation);
   const ofOneTerm = pairs.find(({ older, newer }) => older.term === newer.term && older.term > 0);
   return ofOneTerm ?? pairs.findLast((pair) => pair.until >= violation.from);
 }
 
 /** Whether one operation of the witness was served on the side of each leader, the older one's while it led. */
-export function isSplit({ scene, witness }: Subject, { older, newer, from, until }: Overlap): boolean {
+export function isSplit(
+  { scene, witness }: Violation<Recording>,
+  { older, newer, from, until }: Overlap,
+): boolean {
   const cuts = scene.spans
     .filter((span) => span.from <= until && span.until >= from)
     .flatMap(({ cut }) => cut);
@@ -93,20 +45,36 @@ export function isSplit({ scene, witness }: Subject, { older, newer, from, until
   return servedBy(older, newer) && servedBy(newer, older);
 }
 
-export function leaderSteps(violation: Subject, rivals: Overlap | undefined): Candidate[] {
-  const { scene, from, until } = violation;
+export function leaderSteps(violation: Violation<Recording>, rivals: Overlap | undefined): Candidate[] {
+  const { scene, window, from, until } = violation;
+  const since = window.lastRight ? window.from : from - SHORTLY;
   const recent = scene.leaderships
-    .filter((leadership) => leadership.from <= until && leadership.until >= from)
+    .filter(
+      (leadership) =>
+        leadership.from <= window.until && leadership.until >= Math.min(from, window.from, until),
+    )
     .slice(-2);
+  // Without terms, a node that restarts and leads again has not been promoted.
+  const isChange = (leadership: Leadership): boolean => {
+    const previous = scene.leaderships[scene.leaderships.indexOf(leadership) - 1];
+    return (
+      leadership.isElected !== false &&
+      (leadership.term > 0
+        ? previous !== undefined
+        : previous?.node !== leadership.node && leadership.from > 0)
+    );
+  };
   const single = recent
     .filter((leadership) => leadership !== rivals?.older && leadership !== rivals?.newer)
     .map(
       (leadership): Candidate => ({
-        text: `${leadership.node} becomes leader${leadership.term > 0 ? ` of term ${leadership.term}` : ""}.`,
+        text: beginningOf(leadership),
         time: leadership.from,
         rank:
-          leadership.from >= from - SHORTLY && leadership !== scene.leaderships[0]
-            ? 3.5
+          leadership.from >= since && isChange(leadership)
+            ? leadership.term > 0
+              ? 3.5
+              : 1.4
             : violation.witness.length === 0
               ? 9
               : Number.POSITIVE_INFINITY,
@@ -116,28 +84,55 @@ export function leaderSteps(violation: Subject, rivals: Overlap | undefined): Ca
   if (rivals === undefined) return single;
   const { older, newer } = rivals;
   const isOneTerm = older.term === newer.term;
-  const text = isOneTerm
-    ? `Two leaders: ${older.node} and ${newer.node} both lead${older.term > 0 ? ` term ${older.term}` : ""}.`
-    : `Two leaders: ${newer.node} wins term ${newer.term} while ${older.node} still leads term ${older.term}.`;
+  const text =
+    newer.term === 0 && newer.isElected !== false
+      ? `Two leaders: ${newer.node} is promoted at ${at(newer.from)} while ${older.node} still leads.`
+      : isOneTerm
+        ? `Two leaders: ${older.node} and ${newer.node} both lead${older.term > 0 ? ` term ${older.term}` : ""}.`
+        : `Two leaders: ${newer.node} ${newer.isElected === false ? "leads" : "wins"} term ${newer.term} while ${older.node} still leads term ${older.term}.`;
   const conflict = isOneTerm && older.term > 0 ? "same term" : undefined;
   const rank = conflict !== undefined || isSplit(violation, rivals) ? 0.5 : 2.5;
   return [{ text, time: rivals.from, rank, events: [elected(newer), elected(older)], conflict }, ...single];
+}
+
+function beginningOf({ node, term, from, isElected }: Leadership): string {
+  if (isElected === false)
+    return `${node} is seen as leader${term > 0 ? ` of term ${term}` : ""} at ${at(from)}.`;
+  return term > 0
+    ? `${node} becomes leader of term ${term}.`
+    : `${node} is promoted to leader at ${at(from)}.`;
 }
 
 export function elected({ node, term, from }: Leadership): NodeEvent {
   return { node, time: from, kind: "elected", label: term > 0 ? `leader, term ${term}` : "leader" };
 }
 
-/** The last outage of each node that is concerned. One that a fault's step already names is only marked. */
-export function outageSteps(violation: Subject, faults: readonly FaultSpan[]): Candidate[] {
-  const { scene, from, until } = violation;
-  const near = scene.outages.filter((outage) => outage.from <= until && outage.until >= from - SHORTLY);
-  const isNamed = ({ node, from: time }: Outage): boolean =>
-    faults.some((span) => span.nodes.includes(node) && span.from <= time && time <= span.doneBy);
-  return nodesOf(violation).flatMap((node): Candidate[] => {
-    const outage = near.findLast(
-      (each) => each.node === node && (each.cause !== "crashed" || each.from < until),
+/**
+ * The outage of each node concerned that no fault's step states: a crash, or a blow of a fault that is aimed at events.
+ * One that a step states is only marked, and one by a fault that is no suspect is left out.
+ */
+export function outageSteps(violation: Violation<Recording>, { inWindow, likeliest }: Suspects): Candidate[] {
+  const { scene, window, until } = violation;
+  const since =
+    inWindow.length > 0 || window.lastRight ? window.from : Math.min(window.from, violation.from - SHORTLY);
+  const causeOf = ({ node, from }: Outage) => scene.spans.find((span) => isCausedBy(span, node, from));
+  const near = scene.outages.filter((outage) => {
+    const cause = causeOf(outage);
+    if (outage.from > window.until || (outage.cause === "crashed" && outage.from >= until)) return false;
+    if (cause?.nodes.includes(outage.node))
+      return likeliest.length <= MOST_DRAWN && likeliest.some(({ index }) => index === cause.index);
+    // What a stored run does not attribute to a fault is no suspect either, unless the node ended by itself.
+    const isOwn = outage.cause === "crashed" || outage.cause === "exited";
+    return (
+      outage.until >= since &&
+      (cause === undefined
+        ? isOwn || inWindow.every((span) => likeliest.includes(span))
+        : likeliest.some(({ index }) => index === cause.index))
     );
+  });
+  return [...new Set(concernedIn(violation))].flatMap((node): Candidate[] => {
+    const own = near.filter((each) => each.node === node);
+    const outage = own.findLast(({ kind }) => kind === "down") ?? own.at(-1);
     if (outage === undefined) return [];
     const isOver = outage.until <= until;
     const back = outage.kind === "paused" ? "resumes" : "restarts";
@@ -145,13 +140,52 @@ export function outageSteps(violation: Subject, faults: readonly FaultSpan[]): C
       ? { node, time: outage.until, kind: outage.kind === "paused" ? "other" : "restart", label: back }
       : { node, time: outage.from, kind: "down", label: outage.cause };
     const text = `${node} ${CAUSES[outage.cause]} at ${at(outage.from)}${isOver ? ` and ${back} at ${at(outage.until)}` : ""}.`;
-    return [
-      { text, time: outage.from, rank: isNamed(outage) ? Number.POSITIVE_INFINITY : 2.2, events: [event] },
-    ];
+    const rank = causeOf(outage)?.nodes.includes(node) ? Number.POSITIVE_INFINITY : 2.2;
+    return [{ text, time: outage.from, rank, events: [event] }];
   });
 }
 
-const CAUSES: { readonly [cause in Outage["cause"]]: string } = {
+/** What the messages show of an id: that one was delivered again, or that the last one was lost. */
+export function messageSteps({ window: { subject, messages, repeated } }: Violation<Recording>): Candidate[] {
+  const last = repeated?.at(-1) ?? messages.findLast(({ from, to }) => from !== CLIENTS && to !== CLIENTS);
+  if (subject?.isId !== true || last === undefined || (repeated === undefined && last.arrived !== null))
+    return [];
+  const what = clipped(last.decoded?.role === "request" ? last.decoded.operation : last.what, MESSAGE_LENGTH);
+  const line = last.site === undefined ? "" : ` (${where(last.site)})`;
+  if (repeated === undefined) {
+    const events: NodeEvent[] = [{ node: last.from, time: last.sent, kind: "other", label: "message lost" }];
+    return [
+      {
+        text: `${last.from} sends ${what} to ${last.to}${line}, and it is lost.`,
+        time: last.sent,
+        rank: 0.7,
+        events,
+      },
+    ];
+  }
+  const senders = listed([...new Set(repeated.map(({ from }) => from))]);
+  const events = repeated.map(
+    ({ to, arrived }, i): NodeEvent => ({
+      node: to,
+      time: arrived ?? 0,
+      kind: "other",
+      label: i === 0 ? "receives it" : "again",
+    }),
+  );
+  const times = repeated.length === 2 ? "twice" : `${repeated.length} times`;
+  return [
+    {
+      text: `${last.to} receives ${what} ${times} from ${senders}${line}.`,
+      time: last.arrived ?? 0,
+      rank: 0.7,
+      events: events.toReversed(),
+    },
+  ];
+}
+
+const MESSAGE_LENGTH = 44;
+
+export const CAUSES: { readonly [cause in Outage["cause"]]: string } = {
   down: "goes down",
   killed: "is killed",
   stopped: "is stopped",

@@ -1,4 +1,5 @@
 /** The part of a finding that the history alone shows: the operations of the witness, and how they contradict each other. */
+import { FINAL } from "../../checkers/properties/settling.ts";
 import { type Anomaly, familyOf, type Verdict } from "../../core/checker.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
@@ -6,11 +7,12 @@ import type { Json, Nanos } from "../../core/history/op.ts";
 import { capital, lasting, listed, sentence } from "../html/format.ts";
 import type { Edge, FindingOperation, Ref } from "./finding.ts";
 import type { Headline } from "./headline.ts";
-import { callOf, linesOf, resultOf } from "./operations.ts";
+import { callOf, linesOf, presenceOf, resultOf } from "./operations.ts";
 import type { Candidate } from "./steps.ts";
 import { clipped, filled, literal, wordCount } from "./values.ts";
 import type { Recording, Violation } from "./violation.ts";
 import { watchLabel } from "./watches.ts";
+import { operationAt } from "./window.ts";
 
 export interface Contradiction {
   readonly operations: readonly FindingOperation[];
@@ -21,6 +23,7 @@ export interface Contradiction {
 }
 
 const MOST_OPERATIONS = 8;
+const MOST_BETWEEN = 4;
 const STEP_LENGTH = 44;
 const STATE_LENGTH = 16;
 
@@ -37,6 +40,8 @@ const EDGES: { readonly [title: string]: readonly [kind: Edge["kind"], ...labels
   "Stale read": MISSED,
   "Lost write": MISSED,
   "Lost update": MISSED,
+  "Lost effect": ["missed", "no effect"],
+  "Duplicate effect": ["conflict", "{count} effects"],
   "Causal reverse": MISSED,
   "Causality violation": MISSED,
   "Read-your-writes violation": MISSED,
@@ -52,23 +57,27 @@ const EDGES: { readonly [title: string]: readonly [kind: Edge["kind"], ...labels
 };
 
 export function contradictionOf(violation: Violation<Recording>, title: string): Contradiction {
-  const { anomaly, verdict, witness } = violation;
+  const { anomaly, verdict, witness, window } = violation;
   const cycle = cycleOf(verdict, anomaly);
   const inCycle = cycle && ofCycle(cycle, violation, title);
   if (inCycle !== undefined) return inCycle;
   const { facts = {} } = anomaly;
-  const culprit = operationAt(witness, facts.culprit ?? anomaly.prefix?.next[0]?.event);
-  const other = operationAt(witness, facts.against);
-  const update = culprit && other === undefined ? lastUpdate(violation, culprit) : undefined;
-  const against = update?.operation ?? (other === culprit ? undefined : other);
+  const { culprit, lastRight, origin, between, subject } = window;
+  const update = culprit && facts.against === undefined ? lastUpdate(violation, culprit) : undefined;
+  const against = update?.operation ?? window.against;
   const last = culprit ?? witness.at(-1);
-  const ranked = [...new Set([last, against, ...witness.toReversed()])].filter((each) => each !== undefined);
+  // The final state is read again and again.
+  const rest = witness.filter(({ f }) => f !== FINAL).toReversed();
+  const few = between.length > MOST_BETWEEN ? [] : between;
+  const ranked = [...new Set([last, against, lastRight, origin, ...few, ...rest])].filter(
+    (each) => each !== undefined,
+  );
   const shown = ranked.slice(0, MOST_OPERATIONS).sort((a, b) => a.invokeIndex - b.invokeIndex);
   const keys = [facts.key, facts.keys].flat().filter((key) => key !== undefined) as Json[];
   const labelOf = (operation: Operation, length?: number) =>
     watchLabel(violation.run.history, anomaly, operation, length) ?? {
       call: callOf(operation, keys, length),
-      result: resultOf(operation, keys, length),
+      result: (subject && presenceOf(operation, subject, facts)) ?? resultOf(operation, keys, length),
     };
   // A witness has the invocation of the culprit, and only the completion of the other, if their order in time matters.
   const isOrdered =
@@ -79,29 +88,48 @@ export function contradictionOf(violation: Violation<Recording>, title: string):
   const steps = ranked.slice(0, 4).map((operation, i): Candidate => {
     const label = labelOf(operation, STEP_LENGTH);
     const isLater =
-      isOrdered && operation === culprit && against !== undefined && precedes(against, operation);
+      isOrdered &&
+      lastRight === undefined &&
+      operation === culprit &&
+      against !== undefined &&
+      precedes(against, operation);
     const after = isLater
       ? `, invoked after ${against.process === operation.process ? "its" : `process ${against.process}'s`} ${against.f} completed`
       : "";
+    const mark = operation === lastRight ? ", still right" : "";
     return {
       text: sentence(
-        `${actor(operation)}: ${label.call}${label.result === "ok" && label.call.includes("→") ? "" : ` → ${label.result}`}${after}`,
+        `${actor(operation)}: ${label.call}${label.result === "ok" && label.call.includes("→") ? "" : ` → ${label.result}`}${after}${mark}`,
       ),
       at: [refTo(operation)],
       time: "time" in label && label.time !== undefined ? label.time : endOf(operation),
       rank:
         i === 0 || (i === 1 && (against !== undefined || anomaly.facts !== undefined || witness.length === 2))
           ? 0
-          : i + 1,
+          : operation === origin
+            ? 1.7
+            : i + 1,
     };
   });
+  if (between.length > MOST_BETWEEN) steps.push(countStep(between));
   return {
     operations: shown.map((operation) => labelled(operation, labelOf(operation))),
     edges:
       against && culprit
         ? [{ ...edgeOf(against, culprit, title, anomaly), ...update?.edge }]
-        : unnamedEdges(shown, last, anomaly),
+        : lastRight && culprit
+          ? [{ from: refTo(lastRight), to: refTo(culprit), kind: "missed", label: "goes wrong" }]
+          : unnamedEdges(shown, last, anomaly),
     steps,
+  };
+}
+
+function countStep(between: readonly Operation[]): Candidate {
+  const functions = [...new Set(between.map(({ f }) => f))];
+  return {
+    text: `${between.length}${functions.length === 1 ? ` ${functions[0]}` : ""} operations ran in between.`,
+    time: endOf(between[0] as Operation),
+    rank: 3,
   };
 }
 
@@ -232,10 +260,6 @@ function labelled(
 ): FindingOperation {
   const { call, result } = label;
   return { index: operation.invokeIndex, ...label, label: result === "ok" ? call : `${call} → ${result}` };
-}
-
-function operationAt(witness: readonly Operation[], event: number | undefined): Operation | undefined {
-  return witness.find(({ invokeIndex, completeIndex }) => event === invokeIndex || event === completeIndex);
 }
 
 /** An operation of unknown outcome may take effect at any later time. */

@@ -5,15 +5,7 @@ import { strings } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import { CRASH } from "../../core/result.ts";
 import { at, sentence } from "../html/format.ts";
-import {
-  allRivals,
-  faultSteps,
-  faultsNear,
-  isSplit,
-  leaderSteps,
-  outageSteps,
-  rivalsOf,
-} from "./circumstances.ts";
+import { allRivals, isSplit, leaderSteps, messageSteps, outageSteps, rivalsOf } from "./circumstances.ts";
 import { contradictionOf } from "./contradiction.ts";
 import type { Explainer, Explanation } from "./explainer.ts";
 import { faultLabel, victimsOf } from "./fault-effects.ts";
@@ -21,13 +13,13 @@ import type { Finding, NodeEvent } from "./finding.ts";
 import { type Headline, headlineOf, titleOfTwoLeaders } from "./headline.ts";
 import { sceneOf } from "./scene.ts";
 import { type Candidate, chosen } from "./steps.ts";
+import { faultSteps, MOST_DRAWN, suspectsOf } from "./suspects.ts";
 import { clipped, firstWords, wordCount } from "./values.ts";
 import { factsOf, type Recording, type Violation, violationOf } from "./violation.ts";
 
 /** Of the headline and the steps together. */
 const WORDS = 76;
 const EXPLANATION_WORDS = 30;
-const MOST_FAULTS = 3;
 
 /** Undefined if no invalid verdict names an anomaly, and no node crashed. A `Story` has it as `finding`. */
 export function findingOf(run: FinishedRun, explainer: Explainer = {}): Finding | undefined {
@@ -57,13 +49,15 @@ export function findingIn(
   const split = hasTwoSides ? titleOfTwoLeaders(anomaly, glossary) : undefined;
   const title = own.title ?? split ?? said.title;
   const headline = own.headline ?? `${title}: ${said.clause}`;
-  const faults = faultsNear(violation).slice(0, MOST_FAULTS);
+  const suspects = suspectsOf(violation, said.title);
+  const faults = suspects.likeliest.length > MOST_DRAWN ? [] : suspects.likeliest;
   const causes =
     own.steps ?? own.causes?.map((text) => ({ text: firstWords(text, EXPLANATION_WORDS), time: from })) ?? [];
   const { steps, events, edges } = chosen(
     [
-      ...faultSteps(violation, faults),
-      ...outageSteps(violation, faults),
+      ...faultSteps(violation, suspects),
+      ...outageSteps(violation, suspects),
+      ...messageSteps(violation),
       ...leaderSteps(violation, rivals),
       ...causes.map((cause, i) => ({ ...cause, rank: i === 0 ? 1 : 0.9 + i })),
       ...contradiction.steps,
@@ -100,7 +94,7 @@ export function findingIn(
  */
 function conclusion(violation: Violation<Recording>, { title, isWhole, isConcrete }: Headline): Candidate[] {
   const { anomaly, witness, until } = violation;
-  const { node, nodes, against } = factsOf(violation);
+  const { node, nodes, against, property } = factsOf(violation);
   const where = witness.length > 0 ? [] : node === undefined ? strings(nodes) : [node];
   const kind = anomaly.name === CRASH ? "crash" : "violation";
   const events = where.map(
@@ -111,7 +105,12 @@ function conclusion(violation: Violation<Recording>, { title, isWhole, isConcret
       ? []
       : [{ text: `Detected on ${where.join(", ")} at ${at(until)}.`, time: until, rank: 0, events }];
   const isLong = wordCount(anomaly.explanation) > EXPLANATION_WORDS;
-  if (isConcrete === true && witness.length > 0 && (isLong || (against !== undefined && witness.length > 1)))
+  const isRestated = isLong || property !== undefined || violation.window.lastRight !== undefined;
+  if (
+    isConcrete === true &&
+    witness.length > 0 &&
+    (isRestated || (against !== undefined && witness.length > 1))
+  )
     return [];
   const text = sentence(firstWords(anomaly.explanation, EXPLANATION_WORDS));
   const last = witness.at(-1);

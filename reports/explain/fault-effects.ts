@@ -20,7 +20,9 @@ export function victimsOf({ nodes, cut, did, healed }: FaultSpan): NodeId[] {
 export function faultLabel({ fault, nodes: hit, cut, did }: FaultSpan, nodes: readonly NodeId[]): string {
   if (cut.length > 0) return `${fault} ${cutLabel(cut, nodes)}`;
   const { kind, victim = null, to } = fields(did);
-  const name = typeof kind === "string" ? `${fault} (${kind})` : fault;
+  // "power on n1" would say the opposite.
+  const plainName = fault === "power" ? "power loss" : fault;
+  const name = typeof kind === "string" ? `${plainName} (${kind})` : plainName;
   const victims = hit.length > 0 ? hit : strings([victim]);
   if (victims.length === 0) return typeof to === "string" ? `${name} to ${to}` : name;
   const isAll = victims.length > 2 && nodes.every((node) => victims.includes(node));

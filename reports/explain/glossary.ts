@@ -46,7 +46,7 @@ const EVENT = "the event of[ {key} at] revision {revision}";
 /** By the checkers' names, from severe to mild. A title alone takes its clause from the checker's explanation. */
 const ANOMALIES: { readonly [name: string]: Wording } = {
   "duplicate effect": ["Duplicate effect", "{id} took effect {count} times"],
-  "lost effect": ["Lost effect", "{id} has no effect after {quietNs} without progress"],
+  "lost effect": ["Lost effect", "{id} never took effect"],
   "effect without commit": ["Effect without commit", "{id} has an effect, but no committed row"],
   "effect of a failed write": ["Effect of a failed write", "{id} has an effect, although its write failed"],
   "unexpected effect": ["Unexpected effect", "{id} has an effect, but no client asked for it"],
@@ -60,7 +60,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "wrong final state": [
     "Wrong final state",
     "{property} does not hold: {error}",
-    "{property} does not hold for the state {value}",
+    "{property} does not hold for the state {value}[ ({writes})]",
   ],
   "two holders at once": HOLDERS,
   "two holders at once, or a token that went back": [
@@ -105,7 +105,11 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
     "the log holds an acknowledged {request} with other {fields} than were sent",
     "an acknowledged {request} is not in the log as it was sent",
   ],
-  "lost element": ["Lost write", "element {element} is missing from the last read"],
+  "lost element": [
+    "Lost write",
+    "element {element} vanished with all {wiped} elements of the set",
+    "element {element} is gone",
+  ],
   "missed event": [
     "Lost watch event",
     "a watch never received the {change} of {key} at revision {revision}",

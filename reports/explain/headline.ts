@@ -20,12 +20,23 @@ const LONG = 150;
 const FIRST_WORDS = 12;
 const DIVERGED: readonly string[] = ["Duplicate revision", "Divergent history", "Replica divergence"];
 
+/** It says how much is affected, and whether the checker only inferred what happened. */
+export function headlineOf(anomaly: Anomaly, own: Explainer["anomalies"]): Headline {
+  const { title, clause, ...rest } = plainHeadline(anomaly, own);
+  const { inferred, affected, outOf } = anomaly.facts ?? {};
+  if (inferred === true) return { title: "Wrong response", clause: `one explanation is that ${clause}` };
+  if (typeof affected !== "number" || typeof outOf !== "number" || outOf < 2)
+    return { title, clause, ...rest };
+  const share = affected === outOf ? `all ${outOf}` : `${affected} of ${outOf}`;
+  return { title, clause: `${clause} (${share} ${title.startsWith("Lost") ? "lost" : "affected"})`, ...rest };
+}
+
 /**
  * The first clause of the glossary for which the anomaly has values; else the checker's explanation if it is short;
  * else a clause without values; else the beginning of the explanation. What an observer says of a node is more exact
  * than the glossary, so it comes first if it is short.
  */
-export function headlineOf(anomaly: Anomaly, own: Explainer["anomalies"]): Headline {
+function plainHeadline(anomaly: Anomaly, own: Explainer["anomalies"]): Headline {
   const { facts = {}, explanation } = anomaly;
   const [title, ...clauses] = wordingFor(anomaly, own);
   const fitting = clauses.flatMap((clause) => filled(clause, facts) ?? []);

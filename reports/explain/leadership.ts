@@ -9,6 +9,8 @@ export interface Leadership {
   readonly term: number;
   readonly from: Nanos;
   readonly until: Nanos;
+  /** False if `from` is only when it was first seen: by a probe, or when the run began. */
+  readonly isElected?: boolean;
   readonly end: "gave up" | "ended" | "taken down" | "fell silent" | "end of run";
 }
 
@@ -35,10 +37,11 @@ export function leadersOf(run: Traced, end: Nanos, roleOf: RoleOf = () => undefi
   const outages = outagesOf(run).filter(({ kind }) => kind === "down");
   const goesOn = ({ node, from }: Leadership, time: Nanos): boolean =>
     !outages.some((outage) => outage.node === node && outage.until > from && outage.from < time);
+  const loaded = trace.find(({ kind }) => kind === "phase-load")?.time ?? -1;
   for (const event of trace) {
     const role = roleOf(event) ?? logged(event);
     if (role === undefined) continue;
-    const { node, time } = event;
+    const { node, time, kind } = event;
     const position = open.get(node);
     const current = position === undefined ? undefined : leaderships[position];
     // A log may show one leadership in many lines.
@@ -48,7 +51,15 @@ export function leadersOf(run: Traced, end: Nanos, roleOf: RoleOf = () => undefi
     open.delete(node);
     if (!role.leads) continue;
     open.set(node, leaderships.length);
-    leaderships.push({ node, term: role.term, from: time, until: Math.max(time, end), end: "end of run" });
+    const seen = kind === "role" && time <= loaded && { isElected: false };
+    leaderships.push({
+      node,
+      term: role.term,
+      from: time,
+      until: Math.max(time, end),
+      end: "end of run",
+      ...seen,
+    });
   }
   return (leaderships.length > 0 ? leaderships : probed(trace)).map((leadership) => {
     // A line of a log may be read only after its node has gone down.
@@ -66,18 +77,23 @@ export function leadersOf(run: Traced, end: Nanos, roleOf: RoleOf = () => undefi
   });
 }
 
-/** Without logs: from the first to the last probe that found a node leading a term. Without terms, nothing is known between probes. */
+/**
+ * Without roles in the logs: from the first to the last probe that found a node leading a term, and each logged
+ * promotion. Without terms, nothing is known between them.
+ */
 function probed(trace: readonly ClusterEvent[]): Leadership[] {
   const leaderships = new Map<string, Leadership>();
   for (const { kind, node, time, detail } of trace) {
-    if (kind !== "seen-leading") continue;
-    const term = Number(detail.term);
+    const isElected = kind === "logged" && detail.event === "become-leader";
+    if (kind !== "seen-leading" && !isElected) continue;
+    const term = Number(detail.term ?? 0);
     const name = `${node} ${term > 0 ? term : -time}`;
     leaderships.set(name, {
       node,
       term,
       from: leaderships.get(name)?.from ?? time,
       until: time,
+      isElected,
       end: "fell silent",
     });
   }

@@ -1,7 +1,9 @@
 /** Labels for operations of any workload: the values that an anomaly is about come first, and the rest is cut. */
+import type { Facts } from "../../core/checker.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
+import type { Subject } from "./subject.ts";
 import { clipped, literal } from "./values.ts";
 
 export const CALL_LENGTH = 28;
@@ -46,6 +48,26 @@ export function resultOf(operation: Operation, keys: readonly Json[], length = R
       ? input !== null || VOID.includes(f)
       : f !== "read" && JSON.stringify(output) === JSON.stringify(input);
   return isEcho || isTransaction(input) ? "ok" : clipped(summary(output, keys, length, true), length) || "ok";
+}
+
+/** Of a result that lists elements or ids, whether it has the one in question: "without 28", "effects: id-7 ×2". */
+export function presenceOf(
+  { output = null }: Operation,
+  { words: [word] }: Subject,
+  facts: Facts,
+): string | undefined {
+  if (word === undefined || (facts.element === undefined && facts.id === undefined)) return undefined;
+  const isList = (value: Json): value is readonly Json[] =>
+    Array.isArray(value) && !value.some((item) => typeof item === "object");
+  const among = (list: readonly Json[]): string => {
+    const count = list.filter((item) => String(item) === word).length;
+    return count === 0 ? `without ${word}` : `with ${word}${count > 1 ? ` ×${count}` : ""}`;
+  };
+  if (isList(output)) return output.length <= 4 ? undefined : `${output.length} items, ${among(output)}`;
+  const lists = Object.entries(fields(output)).flatMap(([name, list]) =>
+    isList(list) ? `${name} ${among(list)}` : [],
+  );
+  return lists.length === 0 ? undefined : lists.join(", ");
 }
 
 function isTransaction(value: Json | undefined): value is readonly (readonly Json[])[] {

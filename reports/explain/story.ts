@@ -6,7 +6,6 @@ import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { IDLE } from "../../core/history/op.ts";
 import { at, sentence } from "../html/format.ts";
-import { faultsNear } from "./circumstances.ts";
 import { tellContrasts } from "./contrasts.ts";
 import { findingIn } from "./explain.ts";
 import type { Explainer, Explanation } from "./explainer.ts";
@@ -15,6 +14,7 @@ import type { Finding } from "./finding.ts";
 import { definitionOf } from "./guarantees.ts";
 import { headlineOf } from "./headline.ts";
 import type { Scene } from "./scene.ts";
+import { suspectsOf } from "./suspects.ts";
 import { listedOperations, type Violation, violationOf } from "./violation.ts";
 
 /** Its `witness` is the whole proof, with what is related to the checker's. */
@@ -48,7 +48,7 @@ export function tellStory(
   const definition = definitionOf(anomaly.guarantee);
   const chapters = [
     { title: "What the checker found", sentences: own.observed ?? [sentence(anomaly.explanation)] },
-    { title: "Faults", sentences: areFaultsKnown ? faults(violation) : [] },
+    { title: "Faults", sentences: areFaultsKnown ? faults(violation, finding.title) : [] },
     { title: "Inside the cluster", sentences: own.causes ?? [] },
     { title: "Consequences", sentences: own.effects ?? [] },
     { title: "What it depends on", sentences: tellContrasts(run, proof) },
@@ -74,10 +74,11 @@ export function tellStory(
   };
 }
 
-function faults(violation: Violation): string[] {
+function faults(violation: Violation, title: string): string[] {
   const { run, scene } = violation;
   if (run.history.nemesis.every(({ f }) => f === IDLE)) return ["The nemesis injected no fault."];
-  return faultsNear(violation)
+  const { inWindow, likeliest } = suspectsOf(violation, title);
+  return [...new Set([...likeliest, ...inWindow])]
     .slice(0, MOST_FAULTS)
     .sort((a, b) => a.from - b.from)
     .map((span) => `From ${at(span.from)} to ${at(span.until)}: ${tellSpan(span, scene.nodes)}.`);

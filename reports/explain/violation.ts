@@ -9,10 +9,13 @@ import { type Certificate, certify } from "../certificate/certificate.ts";
 import { severity } from "./glossary.ts";
 import type { Scene } from "./scene.ts";
 import { heardAt } from "./watches.ts";
+import { type Window, windowOf } from "./window.ts";
 
 /** What is enough to explain a violation: a history from elsewhere has no more. */
-export interface Recording extends Pick<FinishedRun, "history" | "trace"> {
-  readonly result: Pick<RunResult, "verdicts" | "nodeEnds"> | undefined;
+export interface Recording
+  extends Pick<FinishedRun, "history" | "trace">,
+    Partial<Pick<FinishedRun, "plan" | "messages" | "files">> {
+  readonly result: Pick<RunResult, "verdicts" | "nodeEnds" | "cause"> | undefined;
 }
 
 export interface Violation<Run extends Recording = FinishedRun> {
@@ -29,6 +32,7 @@ export interface Violation<Run extends Recording = FinishedRun> {
    */
   readonly from: Nanos;
   readonly until: Nanos;
+  readonly window: Window;
 }
 
 /**
@@ -58,7 +62,8 @@ export function violationOf<Run extends Recording>(
     ...witness.map((op) => Math.min(heardAt(op, anomaly.time) ?? op.completeTime, end)),
   ].reduce((latest, time) => Math.max(latest, time), from);
   const certificate = certify(run.history, verdict, anomaly);
-  return { run, scene, anomaly, verdict, witness, certificate, from, until };
+  const window = windowOf(run, anomaly, witness, { from, until });
+  return { run, scene, anomaly, verdict, witness, certificate, from, until, window };
 }
 
 /** When a checker that looks inside the cluster saw what it found. */
@@ -78,11 +83,11 @@ export function factsOf({ anomaly, verdict }: Pick<Violation, "anomaly" | "verdi
 const FEW = 16;
 
 /**
- * The operations that a report lists. The proof is the witness, those `related` to it, and what a certificate needs,
- * such as the grant of a lease. The rest are all others, if they are few: in a shrunk run, each has its part.
+ * The operations that a report lists. The proof is the witness, those `related` to it, those of its window, and what a
+ * certificate needs, such as the grant of a lease. The rest are all others, if they are few: in a shrunk run, each has its part.
  */
 export function listedOperations(
-  { run, witness, certificate }: Violation,
+  { run, witness, certificate, window }: Violation,
   related: readonly Operation[] = [],
 ): { readonly proof: readonly Operation[]; readonly rest: readonly Operation[] } {
   const { client } = run.history;
@@ -90,7 +95,12 @@ export function listedOperations(
   const timed = certificate?.order === "time" ? certificate.operations : [];
   const invoked = new Set(timed.map((operation) => operation.invoked));
   const needed = client.filter(({ invokeIndex }) => invoked.has(invokeIndex));
-  const proof = [...new Set([...related, ...witness, ...needed])].sort(
+  const around = [
+    window.origin ?? [],
+    window.lastRight ?? [],
+    window.between.length > FEW ? [] : window.between,
+  ].flat();
+  const proof = [...new Set([...related, ...witness, ...needed, ...around])].sort(
     (a, b) => a.invokeIndex - b.invokeIndex,
   );
   return { proof, rest: client.length > FEW ? [] : client.filter((operation) => !proof.includes(operation)) };
@@ -106,6 +116,7 @@ function strongest(
   for (const verdict of verdicts) {
     if (verdict.validity !== "invalid") continue;
     for (const anomaly of verdict.anomalies) {
+      if (verdict.anomalies.some((other) => comesFirst(other, anomaly))) continue;
       const rank = [
         precedence(anomaly),
         severity(anomaly.name),
@@ -116,6 +127,14 @@ function strongest(
     }
   }
   return best;
+}
+
+/** Of two anomalies of one name, the later may be a mere consequence. The earlier must have a proof that can be read. */
+function comesFirst({ name, witness }: Anomaly, other: Anomaly): boolean {
+  const isReadable = witness.length <= Math.max(FEW, other.witness.length);
+  return (
+    name === other.name && isReadable && (witness.at(-1) ?? Number.NaN) < (other.witness.at(-1) ?? Number.NaN)
+  );
 }
 
 function before(a: readonly number[], b: readonly number[]): boolean {

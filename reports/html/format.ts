@@ -1,4 +1,5 @@
 /** Times and spans of time as a person reads them. */
+import type { CallSite } from "../../core/call-site.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 
@@ -44,6 +45,11 @@ export function capital(text: string): string {
 /** "process 3's read" */
 export function whose({ process, f }: Pick<Operation, "process" | "f">): string {
   return `process ${process}'s ${f}`;
+}
+
+/** "server.mjs:25" */
+export function where({ file, line }: CallSite): string {
+  return `${file.slice(file.lastIndexOf("/") + 1)}:${line}`;
 }
 
 /** With a capital and a full stop. */

@@ -55,7 +55,9 @@ it("names a part that cannot be made, and keeps the others", async () => {
     { ...run, messages },
     { repeat: "", onOmission: (what) => omitted.push(what) },
   );
-  expect(omitted).toEqual([expect.stringContaining("Could not make the space-time diagram")]);
+  expect(omitted).toEqual(
+    ["the life", "the space-time diagram"].map((part) => expect.stringContaining(part)),
+  );
   for (const part of ["Could not make the space-time diagram", "Stale read", 'id="timeline"'])
     expect(page).toContain(part);
 });

@@ -24,6 +24,7 @@ import { checkersSection, verdictTable } from "./checkers.ts";
 import { coverageSection } from "./coverage-section.ts";
 import { faultsSection } from "./faults.ts";
 import { firstScreen } from "./first-screen.ts";
+import { lifeSection } from "./life.ts";
 import { logSection } from "./log-section.ts";
 import type { Origin } from "./origin.ts";
 import { planSection } from "./plan.ts";
@@ -117,6 +118,7 @@ async function detailsOf(
     ),
     sections: [
       await part("the cause", () => causeSection(run, scene)),
+      story && part("the life of its subject", () => lifeSection(run, story)),
       story ? part("the story", () => storySection(run, story)) : charted,
       prefix &&
         part("the linearization", () => {

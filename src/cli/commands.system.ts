@@ -88,7 +88,7 @@ it("demonstrates a cluster that survives and one that does not", () => {
   expect(out).toMatch(/^identical, event for event: \d+ events/m);
   expect(code).toBe(0);
   const reports = new Set([...out.matchAll(/\S+\/report\.html/g)].map(([report]) => report));
-  expect(out).toMatch(/^Shrunk to \d+ nodes, \d+ faults?, \d+ operations? in/m);
+  expect(out).toMatch(/^Shrunk to \d+ nodes, \d+ faults?, \d+ operations? in.*\n {2}Split brain: /m);
   expect(reports.size).toBe(3);
   for (const report of reports) expect(existsSync(join(home, report))).toBe(true);
 });

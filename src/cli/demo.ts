@@ -7,11 +7,12 @@ import { Command } from "commander";
 import pc from "picocolors";
 import type { PlanInput } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
+import { failuresOf } from "../../core/shrink/failure.ts";
 import { execute } from "./execute.ts";
 import { storeOption } from "./plan-options.ts";
 import { printResult } from "./print.ts";
 import { replayRun } from "./replay.ts";
-import { shrinkFailure } from "./shrink.ts";
+import { shrinkAndKeep } from "./shrink.ts";
 import { Status } from "./status.ts";
 import { tryPlan } from "./trial.ts";
 
@@ -23,6 +24,8 @@ const CLEAN: PlanInput = {
   seed: 1,
 };
 const BROKEN: PlanInput = { ...CLEAN, bug: "quorum-half" };
+/** The anomaly by which clients see that two leaders accepted writes. */
+const SPLIT_BRAIN = "two writes share a revision";
 /** CPU-seconds for shrinking. */
 const SHRINK_BUDGET = "15";
 /** Seeds tried before the hunt is given up. */
@@ -65,8 +68,9 @@ async function demonstrate(store: string): Promise<boolean> {
   stdout.write(`${pc.green("identical, event for event")}: ${replay.events} events\n`);
 
   heading("\n4. Shrink it to a minimal failure.");
-  const small = await shrinkFailure(broken, { store, shrinkBudget: SHRINK_BUDGET });
-  if (small === undefined) return failed("the failing run did not shrink");
+  // A stale read takes fewer operations, and would replace the split brain.
+  const others = failuresOf(broken.result).filter(({ anomaly }) => anomaly !== SPLIT_BRAIN);
+  const small = await shrinkAndKeep(broken.plan, { store, shrinkBudget: SHRINK_BUDGET }, others);
 
   heading("\nOpen the reports in a browser. The last line repeats the failure.");
   for (const { directory } of [clean, broken, small]) stdout.write(`  ${directory.path}/report.html\n`);
@@ -93,9 +97,7 @@ async function hunt(): Promise<number | undefined> {
 }
 
 function seenByClients(result: RunResult): boolean {
-  return result.verdicts.some(
-    ({ checker, validity }) => checker === "linearizable" && validity === "invalid",
-  );
+  return failuresOf(result).some(({ anomaly }) => anomaly === SPLIT_BRAIN);
 }
 
 function heading(text: string): void {

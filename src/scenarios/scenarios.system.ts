@@ -1,15 +1,27 @@
 /** The scenarios of real servers, in each of their forms: the broken one fails as its story says, the right one does not. */
 import { describe, expect, it } from "vitest";
+import type { FinishedRun } from "../../core/finished-run.ts";
+import { findingOf } from "../../reports/explain/explain.ts";
 import { builtins } from "../registry.ts";
 import { runInMemory } from "../run/stored-run.ts";
 import { scenarios } from "./index.ts";
 import { formsOf, isSimulated, planOf, runForm } from "./scenario.ts";
 
+/** The old primary acknowledged the write, and the read that lacks it was served by a node whose promotion is a step. */
+function expectFailover(run: FinishedRun): void {
+  const steps = findingOf(run)?.steps.map(({ text }) => text) ?? [];
+  const reader = steps.at(-1)?.match(/ on (n[23]): read /)?.[1];
+  expect(steps).toEqual(
+    expect.arrayContaining(
+      [" on n1: add ", "partition", `${reader} is promoted`].map((part) => expect.stringContaining(part)),
+    ),
+  );
+}
+
 describe.each(scenarios.filter((scenario) => !isSimulated(scenario)))("$name", (scenario) => {
   it.each(formsOf(scenario))("%s", async (form) => {
-    const { result, code } = await runForm(scenario, form, () =>
-      runInMemory(planOf(scenario, form), builtins),
-    );
-    expect(code, result.summary).toBe(0);
+    const run = await runForm(scenario, form, () => runInMemory(planOf(scenario, form), builtins));
+    expect(run.code, run.result.summary).toBe(0);
+    if (form === "broken" && scenario.name.includes("failover")) expectFailover({ ...run, torn: false });
   });
 });

@@ -46,6 +46,7 @@ class Failover {
 
   async connect(context: Context): Promise<Connection> {
     const node = this.primary;
+    context.servedBy?.(node);
     const connection = await connect(context.addressOf(node), context.timeoutMs);
     const close = (): void => {
       this.#toFirst.delete(connection);

@@ -42,10 +42,15 @@ export class Primary {
   }
 
   async #locate(): Promise<RedisConnection> {
-    if (this.#sentinel === undefined) return this.#server;
-    const host = await primaryOf(this.#sentinel).catch((error: Error) => {
-      throw new DefiniteError(`Sentinel: ${error.message}`);
-    });
+    const { nodes, addressOf, servedBy } = this.#context;
+    const host =
+      this.#sentinel === undefined
+        ? this.#server.host
+        : await primaryOf(this.#sentinel).catch((error: Error) => {
+            throw new DefiniteError(`Sentinel: ${error.message}`);
+          });
+    const primary = nodes.find((node) => addressOf(node) === host);
+    if (primary !== undefined) servedBy?.(primary);
     if (host !== this.#server.host && !this.#closed) {
       this.#server.close();
       this.#server = new RedisConnection(host, PORT, this.#context.timeoutMs);

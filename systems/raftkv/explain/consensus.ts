@@ -1,11 +1,12 @@
 /** What the trace and the messages show of roles, votes and invariants. */
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
-import { elected, SHORTLY } from "../../../reports/explain/circumstances.ts";
+import { elected } from "../../../reports/explain/circumstances.ts";
 import type { Cause } from "../../../reports/explain/explainer.ts";
 import { headlineOf } from "../../../reports/explain/headline.ts";
 import type { RoleOf } from "../../../reports/explain/leadership.ts";
 import { clipped } from "../../../reports/explain/values.ts";
 import { factsOf, momentOf, type Violation } from "../../../reports/explain/violation.ts";
+import { SHORTLY } from "../../../reports/explain/window.ts";
 import { anomalies } from "./glossary.ts";
 
 const ROLES: ReadonlyMap<string, string> = new Map([

@@ -59,17 +59,17 @@ export const apiChecker: Checker<ApiSignature> = {
         forkBefore(observation, observations, search) ??
         forbiddenBefore(observation, observations, search, history);
       const [closest] = search.closest(unknown, ceilings[i] as number, (state) => distance(compare(state)));
-      const { name, detail } = fork?.mismatch ?? (compare(closest as State).mismatch as Mismatch);
+      const seen = compare(closest as State).mismatch as Mismatch;
+      const { name } = fork?.mismatch ?? seen;
+      // That an earlier write would explain the response does not prove that it was applied.
+      const cause = fork && ` One explanation, which the history does not prove: ${fork.mismatch.detail}.`;
       const witness = [fork?.operation, operation].flatMap((one) =>
         one ? [one.invokeIndex, one.completeIndex] : [],
       );
-      findings.add(
-        name,
-        GUARANTEE,
-        witness,
-        () => `${describe(operation)}: ${detail}.`,
-        factsOf(fork?.operation ?? operation),
-      );
+      findings.add(name, GUARANTEE, witness, () => `${describe(operation)}: ${seen.detail}.${cause ?? ""}`, {
+        ...factsOf(fork?.operation ?? operation),
+        ...(fork && { inferred: true }),
+      });
       const adopted = (state: State) => {
         const { mismatch, after } = compare(state);
         return mismatch?.name === name ? after : undefined;
@@ -239,7 +239,7 @@ function forkBefore(
     const since = observations.slice(i, search.length);
     const forks = search.statesBefore(i).map((state) => since.reduce(replayElsewhere, state));
     if (forks.every((state) => failed.compare(state).mismatch !== undefined)) continue;
-    const detail = `the response includes an earlier write: ${describe(operation)} and was refused with "${error}"`;
+    const detail = `${describe(operation)}, which was refused with "${error}" and applied nevertheless`;
     return { mismatch: { name: "refused transaction applied", detail }, operation };
   }
   return undefined;
@@ -269,7 +269,7 @@ function forbiddenBefore(
       )
         continue;
       const { name } = accepted(state, request, user, errors.required).mismatch as Mismatch;
-      const detail = `the response includes an earlier write that had to be refused with "${errors.required[0]}": ${describe(operation)}`;
+      const detail = `${describe(operation)}, which was applied instead of being refused with "${errors.required[0]}"`;
       return { mismatch: { name, detail }, operation };
     }
   }

@@ -1,0 +1,237 @@
+/** Which faults the steps name: those in the window that evidence singles out, or else how many there were. */
+import type { Cause } from "../../core/cause.ts";
+import { type FaultSpan, fields, moatOf, strings } from "../../core/history/fault-spans.ts";
+import { UNNAMED_FAULT } from "../../core/history/formats/jepsen-faults.ts";
+import type { Nanos, NodeId } from "../../core/history/op.ts";
+import { CRASH } from "../../core/result.ts";
+import { at, counted, listed, where } from "../html/format.ts";
+import { hasTimes } from "../picture/diagram.ts";
+import { faultLabel, victimsOf } from "./fault-effects.ts";
+import { outsideOf } from "./faults.ts";
+import type { Outage } from "./outages.ts";
+import { type DataLoss, dataLosses, unsyncedWrite } from "./power-loss.ts";
+import type { Scene } from "./scene.ts";
+import type { Candidate } from "./steps.ts";
+import { literal } from "./values.ts";
+import { factsOf, type Recording, type Violation } from "./violation.ts";
+import { SHORTLY } from "./window.ts";
+
+export interface Suspects {
+  /** The faults that took effect in the window, by time. */
+  readonly inWindow: readonly FaultSpan[];
+  /** Those with the strongest evidence, or all; if the window has none, the last one before it. */
+  readonly likeliest: readonly FaultSpan[];
+}
+
+/** More faults with equal evidence share one step. */
+const MOST_NAMED = 2;
+export const MOST_DRAWN = 3;
+/** Titles of violations in which something that was there is gone. */
+const LOSSES: readonly string[] = ["Lost write", "Lost increment", "Stale read", "Non-monotonic read"];
+
+export function suspectsOf(violation: Violation<Recording>, title: string): Suspects {
+  const { run, scene, window } = violation;
+  const moat = moatOf(run.history);
+  const earlier = scene.spans
+    .map((span) => outsideOf(moat, span))
+    .filter((span) => struckAt(span, scene) <= window.until && tookEffect(span));
+  const inWindow = earlier.filter(({ until }) => until >= window.from);
+  const cause = causeOf(violation);
+  if (cause?.faults.length === 0) return { inWindow, likeliest: [] };
+  // Shrinking has removed the faults that it could.
+  if (run.plan?.script !== undefined && earlier.length <= MOST_NAMED) return { inWindow, likeliest: earlier };
+  const kept = inWindow.filter(({ fault }) => !cause?.removed.includes(fault));
+  const open = kept.length > 0 ? kept : inWindow;
+  if (inWindow.length === 0) {
+    const before = earlier.filter(({ until }) => !window.isBounded || until >= window.from - SHORTLY);
+    return {
+      inWindow,
+      likeliest: window.lastRight ? [] : before.toSorted((a, b) => a.until - b.until).slice(-1),
+    };
+  }
+  const weights = open.map(weigher(violation, LOSSES.includes(title)));
+  const most = Math.max(...weights);
+  // That a fault hit a node concerned is no reason to hide the only other one.
+  const isOpen = most < 2 && open.length <= MOST_NAMED;
+  return { inWindow, likeliest: open.filter((_, i) => isOpen || weights[i] === most) };
+}
+
+/** A fault on processes may have found no victim, and was not healed if the run ended first. */
+export function tookEffect({ refused, bites, did, nodes }: FaultSpan): boolean {
+  return refused === undefined && bites !== 0 && !("effects" in fields(did) && nodes.length === 0);
+}
+
+/** What experiments have shown, if they were about this violation. */
+function causeOf({ run, verdict, anomaly }: Violation<Recording>): Cause | undefined {
+  const cause = run.result?.cause;
+  const isSame =
+    cause?.failure.checker === verdict.checker &&
+    (cause.failure.anomaly === anomaly.name || verdict.checker === CRASH);
+  return isSame ? cause : undefined;
+}
+
+/** 3: it destroyed data. 2: it did something that is part of the violation. 1: it hit a node concerned. */
+function weigher(violation: Violation<Recording>, isLoss: boolean): (span: FaultSpan) => number {
+  const { scene, window, witness } = violation;
+  const isInside = (time: Nanos): boolean => time >= window.from && time <= window.until;
+  const concerned = concernedIn(violation);
+  const served = witness.map(({ node }) => node);
+  const losses = lossesIn(violation);
+  const ends = scene.outages.filter(
+    ({ kind, node, from }) => kind === "down" && from <= window.until && concerned.includes(node),
+  );
+  const elections = scene.leaderships.filter(({ from, isElected }) => isElected !== false && isInside(from));
+  const dropped = window.subject?.isId ? window.messages.filter(({ arrived }) => arrived === null) : [];
+  return (span) => {
+    const victims = victimsOf(span);
+    const hits = (node: NodeId, time: Nanos): boolean =>
+      victims.includes(node) && time >= span.from && time <= span.until;
+    if (isLoss && losses.some((loss) => isCausedBy(span, loss.node, loss.time))) return 3;
+    const isPart =
+      losses.some((loss) => isCausedBy(span, loss.node, loss.time)) ||
+      // A real process ends a little after its kill is traced.
+      (isLoss &&
+        ends.some(
+          ({ node, from }) => isCausedBy(span, node, from) && Math.max(from, span.doneBy) >= window.from,
+        )) ||
+      span.cut.some((pair) => pair.every((node) => served.includes(node))) ||
+      elections.some((election) => {
+        const previous = scene.leaderships.findLast(
+          ({ node, from }) => node !== election.node && from < election.from,
+        );
+        return previous !== undefined && hits(previous.node, election.from);
+      }) ||
+      dropped.some(({ from, to, sent }) => hits(from, sent) || hits(to, sent));
+    // A fault that names no victims may have hit anybody.
+    return isPart ? 2 : Number(victims.length === 0 || victims.some((node) => concerned.includes(node)));
+  };
+}
+
+/** Whether a node went down or was paused at `time` by this fault: when it began, or at a moment that it aimed at. */
+export function isCausedBy(span: FaultSpan, node: NodeId, time: Nanos): boolean {
+  if (time < span.from) return false;
+  return span.nodes.includes(node)
+    ? time <= span.doneBy
+    : time <= span.until && strings(fields(span.healed).struck).includes(node);
+}
+
+/** When it took effect: a kill may have waited for its moment. */
+export function struckAt(span: FaultSpan, scene: Scene): Nanos {
+  return outageBy(span, scene)?.from ?? span.from;
+}
+
+function outageBy(span: FaultSpan, { outages }: Scene): Outage | undefined {
+  return outages.find(({ node, from }) => span.nodes.includes(node) && isCausedBy(span, node, from));
+}
+
+/** The nodes that served the witness, showed the violation or led. With services, all: those that clients talk to rarely have the data. */
+export function concernedIn(violation: Violation<Recording>): readonly NodeId[] {
+  const { run, scene, window } = violation;
+  const named = window.subject?.isId ? window.messages.flatMap(({ from, to }) => [from, to]) : [];
+  if (run.plan?.services !== undefined && window.repeated === undefined) return scene.nodes;
+  const leaders = scene.leaderships.filter(({ from, until }) => from <= window.until && until >= window.from);
+  const { node, nodes } = factsOf(violation);
+  const seen = [...violation.witness, { node }, ...leaders].flatMap((each) => each.node ?? []);
+  return [...seen, ...strings(nodes), ...named];
+}
+
+export function lossesIn({ run, scene, window }: Violation<Recording>): DataLoss[] {
+  return dataLosses(run, scene.spans).filter(({ time }) => time >= window.from && time <= window.until);
+}
+
+export function faultSteps(violation: Violation<Recording>, { inWindow, likeliest }: Suspects): Candidate[] {
+  const { run, scene, window, from, until } = violation;
+  const others = inWindow.filter((span) => !likeliest.includes(span)).length;
+  const steps =
+    likeliest.length > MOST_NAMED
+      ? [sharedStep(violation, likeliest, others)]
+      : likeliest.map((span, i) =>
+          faultStep(violation, span, i === 0 ? 0.8 : 1.6, i === likeliest.length - 1 ? others : 0),
+        );
+  if (likeliest.length === 0 && scene.spans.length > 0) {
+    const time = window.until - 1;
+    if (causeOf(violation)?.faults.length === 0)
+      steps.push({ text: "It also fails without any fault.", time: Number.MAX_SAFE_INTEGER, rank: 1.5 });
+    else if (window.isBounded) steps.push({ text: "No fault took effect in between.", time, rank: 2.4 });
+  }
+  const moat = moatOf(run.history);
+  if (moat === undefined || moat.from > until || moat.until < from || moat.core.length >= scene.nodes.length)
+    return steps;
+  const text = `From ${at(moat.from)}, recovery is tested with only ${listed(moat.core)}.`;
+  return [...steps, { text, time: moat.from, rank: 2 }];
+}
+
+function faultStep(
+  violation: Violation<Recording>,
+  span: FaultSpan,
+  rank: number,
+  others: number,
+): Candidate {
+  const { run, scene, window } = violation;
+  // How long a node stays down is in the picture.
+  const isInstant = outageBy(span, scene)?.kind === "down" || at(span.from) === at(span.until);
+  const begun = struckAt(span, scene);
+  const when = isInstant
+    ? `at ${at(begun)}`
+    : `from ${at(begun)}${span.until > window.until ? "" : ` to ${at(span.until)}`}`;
+  const time = hasTimes(run.history) ? ` ${when}` : "";
+  const label = faultLabel(span, scene.nodes);
+  const kind = span.until < window.from ? "Earlier fault" : "Fault";
+  const notes = [
+    ...(isNeeded(violation, span.fault) ? ["needed, by experiment"] : []),
+    ...(others > 0 ? [`${counted(others, "other fault")} in this window`] : []),
+  ];
+  const rest = notes.length === 0 ? "" : ` (${notes.join("; ")})`;
+  const text =
+    label === UNNAMED_FAULT
+      ? `The nemesis is active${time}`
+      : `${kind}${time}: ${label}${effectOf(violation, span)}`;
+  return { text: `${text}${rest}.`, at: [{ fault: span.index }], time: begun, rank };
+}
+
+function isNeeded(violation: Violation<Recording>, fault: string): boolean {
+  return causeOf(violation)?.faults.some((each) => each.fault === fault && each.isNeeded) === true;
+}
+
+/** What a power loss took, or else the system call that the fault followed. */
+function effectOf(violation: Violation<Recording>, span: FaultSpan): string {
+  const { run, scene } = violation;
+  const own = dataLosses(run, scene.spans).filter(({ node, time }) => isCausedBy(span, node, time));
+  const losses = own.filter(
+    ({ time }) => span.nodes.length > 0 || (time >= violation.window.from && time <= violation.window.until),
+  );
+  const loss = losses.find(({ files }) => files.length > 0) ?? losses[0];
+  if (loss !== undefined) {
+    const alike = new Set(losses.filter(({ text }) => text === loss.text).map(({ node }) => node));
+    const site = unsyncedWrite(loss, run.files);
+    const on = alike.size === victimsOf(span).length ? "" : ` on ${listed([...alike])}`;
+    return `; ${loss.text}${on}${site ? `, written without fsync at ${where(site)}` : ""}`;
+  }
+  const { node, name, target } = fields(fields(span.did).afterSystemCall ?? null);
+  if (typeof name !== "string" || node === undefined) return "";
+  return `, right after ${span.nodes.length > 1 ? `${node}'s` : "its"} ${name} ${name === "send" ? "to" : "of"} ${literal(target ?? null)}`;
+}
+
+function sharedStep(violation: Violation<Recording>, spans: readonly FaultSpan[], others: number): Candidate {
+  const { scene } = violation;
+  const needed = [...new Set(spans.map(({ fault }) => fault))].filter((fault) => isNeeded(violation, fault));
+  const verdict =
+    needed.length > 0
+      ? `By experiment, it needs ${listed(needed)}.`
+      : "The history does not show which matters.";
+  const kinds = [...new Set(spans.map(({ fault }) => fault))].map((kind) => {
+    const [only, ...more] = spans.filter(({ fault }) => fault === kind);
+    return more.length > 0
+      ? `${kind} ×${more.length + 1}`
+      : spans.length > MOST_DRAWN
+        ? kind
+        : faultLabel(only as FaultSpan, scene.nodes);
+  });
+  const shown = kinds.length > 5 ? [...kinds.slice(0, 4), "…"] : kinds;
+  return {
+    text: `${spans.length + others} faults lie in this window${others > 0 ? ", among them" : ":"} ${shown.join(", ")}. ${verdict}`,
+    at: spans.length > MOST_DRAWN ? [] : spans.map(({ index }) => ({ fault: index })),
+    time: spans[0]?.from ?? 0,
+    rank: 1.5,
+  };
+}

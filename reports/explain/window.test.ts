@@ -1,0 +1,194 @@
+import { describe, expect, it } from "vitest";
+import { counterChecker } from "../../checkers/collections/counter.ts";
+import { setChecker } from "../../checkers/collections/set.ts";
+import { asCalled, linearizable } from "../../checkers/linearizable/checker.ts";
+import { register } from "../../checkers/models/register.ts";
+import { invariantCheckers } from "../../checkers/properties/invariant.ts";
+import { type Anomaly, Budget, type Checker } from "../../core/checker.ts";
+import type { FinishedRun } from "../../core/finished-run.ts";
+import { parseHistory } from "../../core/history/notation.ts";
+import { event } from "../testdata/trace.ts";
+import { findingOf } from "./explain.ts";
+import { lifeOf } from "./life.ts";
+import { sceneOf } from "./scene.ts";
+import { type Story, tellStory } from "./story.ts";
+
+type Script = readonly (readonly string[])[];
+const set = setChecker({ linearizable: true });
+
+/** An operation that takes a tenth of a second. */
+const op = (seconds: number, node: string, f: string, input: unknown, output: unknown = null): string[] => [
+  `${seconds}s 0@${node} invoke ${f} ${JSON.stringify(input)}`,
+  `${seconds}100ms 0@${node} ok ${f} ${JSON.stringify(output)}`,
+];
+/** A fault that lasts half a second. */
+const fault = (seconds: number, name: string, node = "n1"): string[] => [
+  `${seconds}s nemesis invoke start-${name} {}`,
+  `${seconds}s nemesis ok start-${name} {"nodes":["${node}"]}`,
+  `${seconds}500ms nemesis invoke heal-${name} {}`,
+  `${seconds}500ms nemesis ok heal-${name} {"bites":1}`,
+];
+const outage = (seconds: number, kind: string, detail = {}) => [
+  event(seconds, "n1", kind, detail),
+  event(seconds + 0.5, "n1", kind === "pause" ? "resume" : "start"),
+];
+
+function runOf(checker: object, script: Script, more: Partial<FinishedRun> = {}, result = {}): FinishedRun {
+  const history = parseHistory(script.flat().join("\n"));
+  const verdicts = [(checker as Checker).check(history, new Budget(1e6))];
+  return {
+    plan: {},
+    history,
+    trace: [],
+    messages: [],
+    result: { verdicts, nodeEnds: [], ...result },
+    ...more,
+  } as never;
+}
+const stepsOf = (run: FinishedRun): string[] => findingOf(run)?.steps.map(({ text }) => text) ?? [];
+const finds = (anomaly: Partial<Anomaly>) => ({
+  check: () => ({
+    checker: "c",
+    validity: "invalid",
+    anomalies: [{ guarantee: "g", explanation: "", ...anomaly }],
+  }),
+});
+
+describe("a lost element", () => {
+  const added = [op(1, "n1", "add", 1), op(2, "n1", "add", 2)];
+  const gone = [op(9, "n1", "read", null, [1]), fault(10, "pause"), op(11, "n1", "read", null, [1])];
+
+  it("is lost between the last read that has it and the first that lacks it", () => {
+    const script = [
+      ...added,
+      fault(3, "kill"),
+      op(4, "n1", "read", null, [1, 2]),
+      fault(5, "pause"),
+      fault(6, "kill"),
+      ...gone,
+    ];
+    const trace = [outage(3, "kill"), outage(5, "pause"), outage(6, "kill"), outage(10, "pause")].flat();
+    const run = runOf(set, script, { trace });
+    expect(findingOf(run)).toMatchObject({
+      headline: expect.stringContaining("(1 of 2 lost)"),
+      until: 9.1e9,
+    });
+    expect(stepsOf(run)).toEqual([
+      expect.stringContaining("add 2"),
+      expect.stringContaining("read → [1 2]"),
+      "Fault at 6.000 s: kill on n1 (1 other fault in this window).",
+      expect.stringContaining("read → [1]"),
+    ]);
+  });
+
+  it("says so if all is lost", () => {
+    const run = runOf(set, [...added, op(3, "n1", "read", null, [1, 2]), op(4, "n1", "read", null, [])]);
+    expect(findingOf(run)?.headline).toContain("(all 2 lost)");
+  });
+
+  it("blames none of several faults with equal evidence", () => {
+    const script = [...added, fault(3, "kill"), fault(4, "kill"), fault(5, "kill"), ...gone];
+    const trace = [3, 4, 5].flatMap((seconds) => outage(seconds, "kill"));
+    expect(stepsOf(runOf(set, script, { trace }))[1]).toMatch(/^3 faults .* kill ×3.* does not show which/);
+  });
+
+  it("blames only the power loss that took something, with the line that wrote it", () => {
+    const script = [...added, fault(3, "power"), fault(4, "power"), fault(5, "power"), ...gone];
+    const trace = [3, 4, 5].flatMap((seconds) =>
+      outage(seconds, "power-lost", seconds === 4 ? { lostPages: 1, files: ["db.json"] } : {}),
+    );
+    const files = [
+      {
+        time: 2.01e9,
+        node: "n1",
+        call: "write",
+        path: "db.new",
+        site: { file: "src/db.js", line: 7, text: "" },
+      },
+      { time: 2.02e9, node: "n1", call: "rename", path: "db.json", from: "db.new" },
+    ];
+    const run = runOf(set, script, { trace, files });
+    expect(stepsOf(run)[1]).toMatch(/at 4.000 s: power loss on n1; db.json lost a page.* db.js:7/);
+    const story = tellStory(run, sceneOf(run)) as Story;
+    const life = lifeOf(story, story.witness, story.finding.title).events.map(({ text }) => text);
+    expect(life.join("; ")).toMatch(
+      /^write db.new; rename db.new → db.json; .*add 2.*db.json lost a page.*read → \[1\]$/,
+    );
+  });
+
+  it("blames no kind of fault that shrinking has removed", () => {
+    const script = [...added, fault(3, "slowdown"), fault(4, "reset"), fault(5, "clock"), ...gone];
+    const failure = { checker: "set", anomaly: "lost element" };
+    const cause = { failure, faults: [{ fault: "reset", isNeeded: true }], removed: ["slowdown", "clock"] };
+    expect(stepsOf(runOf(set, script, {}, { cause }))[1]).toMatch(/: reset on n1 \(needed/);
+    const needless = stepsOf(runOf(set, script, {}, { cause: { ...cause, faults: [] } }));
+    expect(needless.filter((text) => text.includes("ault"))).toEqual(["It also fails without any fault."]);
+  });
+
+  it("is not cleared by a read on a node that never loses it", () => {
+    const script = [...added, fault(3, "kill"), op(4, "n2", "read", null, [1, 2]), ...gone];
+    expect(stepsOf(runOf(set, script, { trace: outage(3, "kill") }))[1]).toContain("kill on n1");
+  });
+});
+
+it.each([
+  ["a counter", counterChecker({ linearizable: true })],
+  ["an invariant", invariantCheckers([{ f: "read", name: "small", where: "", check: (n) => n !== 5 }])[0]],
+])("has the operations since %s was last right", (_, checker) => {
+  const before = [op(1, "n1", "add", 1), fault(2, "kill"), op(3, "n1", "read", null, 1)];
+  const run = runOf(checker as object, [...before, op(4, "n1", "add", 2), op(5, "n1", "read", null, 5)]);
+  expect(stepsOf(run).join(" ")).toMatch(
+    /^[^.]*read → 1, still right\. [^.]*add 2 → ok\. No fault [^.]*\. [^.]*read → 5\.$/,
+  );
+});
+
+it("is the first stale read, not the last", () => {
+  const reads = [2, 3, 4].map((seconds) => op(seconds, "n1", "read", null, null));
+  const run = runOf(linearizable(register(), asCalled), [op(1, "n1", "write", 1), ...reads]);
+  expect(findingOf(run)?.operations.map(({ index }) => index)).toEqual([0, 2]);
+});
+
+it("has the write of the value that a compare-and-set should not have found", () => {
+  const script = [op(1, "n1", "write", 140), op(2, "n1", "write", 141), op(3, "n1", "cas", [140, 142], true)];
+  const facts = { against: 2, culprit: 4, value: 140, newerValue: 141 };
+  const run = runOf(finds({ name: "cas that should have failed", witness: [2, 4], facts }), script);
+  expect(stepsOf(run)[0]).toContain("write 140");
+});
+
+it("is between the two deliveries of a duplicate", () => {
+  const script = [
+    op(1, "n1", "submit", "id-1"),
+    fault(2, "kill"),
+    fault(4, "pause"),
+    op(9, "n1", "final", null, {}),
+  ];
+  const send = (seconds: number, id: string) => ({
+    from: "n1",
+    to: "mail",
+    what: `POST /send/${id}`,
+    sent: seconds * 1e9,
+    arrived: seconds * 1e9 + 1,
+  });
+  const facts = { id: "id-1", count: 2, against: 0, culprit: 11 };
+  const messages = [send(1.5, "id-1"), send(3, "id-1"), send(5, "id-10")];
+  const steps = stepsOf(
+    runOf(finds({ name: "duplicate effect", witness: [0, 11], facts }), script, { messages }),
+  );
+  expect(steps.join(" ")).toMatch(/kill on n1\. mail receives POST \/send\/id-1 twice/);
+});
+
+it("states a checker's inference as one explanation", () => {
+  const run = runOf(finds({ name: "lost element", witness: [0], facts: { element: 1, inferred: true } }), [
+    op(1, "n1", "add", 1),
+  ]);
+  expect(findingOf(run)?.headline).toMatch(/^Wrong response: one explanation is that/);
+});
+
+it.each([
+  ["a probe", event(1.5, "n2", "seen-leading", { term: 2 }), false],
+  ["a logged promotion", event(1.5, "n2", "logged", { event: "become-leader" }), true],
+])("knows whether %s is an election", (_, second, isElection) => {
+  const trace = [event(0, "n1", "seen-leading", { term: 1 }), second];
+  const steps = stepsOf(runOf(set, [op(1, "n1", "add", 1), op(2, "n2", "read", null, [])], { trace }));
+  expect(steps.some((text) => text.includes("leader"))).toBe(isElection);
+});
