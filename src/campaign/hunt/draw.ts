@@ -1,4 +1,5 @@
 /** From choices to a plan. Who makes the choices, and by what, is up to the `Chooser`. */
+import { simulatedBackend } from "../../../cluster/simulated/backend.ts";
 import type { Fault } from "../../../core/fault.ts";
 import { NetworkOptions, type PlanInput } from "../../../core/plan.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
@@ -43,6 +44,14 @@ const SIMULATED: Load = {
   mostOperations: 10_000,
   intervals: [0.5, 1, 1, 2, 2, 4, 8],
 };
+/** An operation of a guest costs ten times one of a simulated store, and it is faults that find most bugs. */
+const GUESTS: Load = {
+  durations: { values: [5, 10, 20, 40, 100, 400], weights: [1, 2, 1.5, 0.4, 0.08, 0.01] },
+  short: 10,
+  rates: { values: [1, 3, 10, 20, 50, 300], weights: [0.7, 1.5, 2.5, 2, 0.7, 0.5] },
+  mostOperations: 500,
+  intervals: [0.5, 0.5, 1, 1, 2, 4],
+};
 /**
  * An operation of a service costs a hundred times one of a simulated store, and its timeouts are tens of seconds. A
  * restart loads all its packages again, and repairs what an earlier fault has left stuck.
@@ -65,7 +74,8 @@ const REAL: Load = {
 
 export function loadOf({ deterministic, system }: Space): Load {
   if (!deterministic) return REAL;
-  return system.services === undefined ? SIMULATED : SIMULATED_SERVICES;
+  if (system.services !== undefined) return SIMULATED_SERVICES;
+  return simulatedBackend.runs(system) ? SIMULATED : GUESTS;
 }
 
 export function drawPlan(space: Space, workload: WorkloadChoice, seed: number, chooser: Chooser): PlanInput {

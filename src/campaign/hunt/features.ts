@@ -1,8 +1,10 @@
 /**
  * What a run reached, as a set of hashes. It needs nothing from the system: every run has a history, and events,
- * coverage points and logs refine the picture where there are any.
+ * coverage points, code and logs refine the picture where there are any.
  */
+import { basename } from "node:path";
 import type { ClusterEvent } from "../../../core/cluster.ts";
+import type { Coverage } from "../../../core/coverage.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json } from "../../../core/history/op.ts";
 import type { Run } from "../../../core/runner/run.ts";
@@ -18,7 +20,7 @@ const MOST_TEMPLATES = 300;
 
 export function featuresOf(
   workload: string,
-  { history, trace, result }: Pick<Run, "history" | "trace" | "result">,
+  { history, trace, result, coverage = [] }: Pick<Run, "history" | "trace" | "result" | "coverage">,
   log: Iterable<string> = [],
 ): readonly number[] {
   const features = new Set<number>();
@@ -29,6 +31,7 @@ export function featuresOf(
   addEvents(features, trace, faults);
   for (const [point, count] of Object.entries(result.reached))
     features.add(hashLabel(hashLabel(1, point), magnitude(count)));
+  addBlocks(features, coverage);
   addLog(features, log);
   return [...features];
 }
@@ -116,6 +119,17 @@ function addEvents(features: Set<number>, trace: readonly ClusterEvent[], faults
     features.add(hashLabel(event, last.get(node) ?? 0));
     last.set(node, event);
     for (const fault of faults.at(time)) features.add(hashLabel(event, fault));
+  }
+}
+
+/** Each block of a guest's own code that ran, with the order of magnitude of its count. */
+function addBlocks(features: Set<number>, coverage: Coverage): void {
+  for (const { blocks, counts } of coverage) {
+    // The directory differs between the machines of one hunt.
+    const file = hashLabel(5, basename(blocks[0]?.file ?? ""));
+    counts.forEach((count, block) => {
+      if (count > 0) features.add(hashLabel(hashLabel(file, block), magnitude(count)));
+    });
   }
 }
 

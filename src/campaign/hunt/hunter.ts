@@ -13,6 +13,7 @@ import { choiceKey, Effort, faultKey, workloadKey } from "./effort.ts";
 import { Ledger } from "./ledger.ts";
 import { applies, type Space, type WorkloadChoice, whyRefused } from "./space.ts";
 import type { HuntResult, HuntTask, Observation } from "./trial.ts";
+import { linesOf, type Unreached, type UnreachedLines, unreachedInBoth } from "./unreached.ts";
 
 /** Share of the trials that vary a draft of the corpus, and of its choices that they draw anew. */
 const VARIED = 0.3;
@@ -45,6 +46,7 @@ export class Hunter {
   /** By workload: what its finished trials were charged, and how many are under way. */
   readonly #spent = new Map<string, number>();
   readonly #running = new Map<string, number>();
+  #unreached: Unreached = {};
   #cost = 0;
   #issued = 0;
   #lastGrowth = 0;
@@ -60,6 +62,11 @@ export class Hunter {
   /** Distinct features so far, and the number of the last trial that added one. */
   get coverage(): { readonly features: number; readonly lastGrowth: number } {
     return { features: this.#corpus.features, lastGrowth: this.#lastGrowth };
+  }
+
+  /** The lines of guests' own code that no trial has run, in the files that some trial has loaded. */
+  get unreached(): readonly UnreachedLines[] {
+    return linesOf(this.#unreached);
   }
 
   get memory(): Memory {
@@ -104,6 +111,7 @@ export class Hunter {
     );
     this.#running.set(draft.workload, Math.max(0, (this.#running.get(draft.workload) ?? 0) - 1));
     this.#cost += cost;
+    if (ran && result.unreached) this.#unreached = unreachedInBoth(this.#unreached, result.unreached);
     if (discovered.length === 0) return;
     this.#lastGrowth = this.ledger.total;
     if (result.validity !== "invalid") this.#corpus.add({ draft, discovered, cost });

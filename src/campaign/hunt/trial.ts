@@ -15,6 +15,7 @@ import { type Violation, violationsOf } from "../findings/signature.ts";
 import { type Traits, traitsOf } from "../findings/traits.ts";
 import { Draft } from "./draft.ts";
 import { featuresOf } from "./features.ts";
+import { type Unreached, unreachedOf } from "./unreached.ts";
 
 export interface HuntTask {
   readonly plan: PlanInput;
@@ -36,6 +37,8 @@ export interface Observation extends Pick<RunResult, "summary" | "counts" | "ass
   readonly successes: { readonly [f: string]: number };
   readonly points: readonly string[];
   readonly features: readonly number[];
+  /** Of guests. */
+  readonly unreached?: Unreached;
   /** If it showed a violation that was not known. */
   readonly stored?: StoredFinding;
 }
@@ -104,6 +107,7 @@ export function observe(workload: string, run: Run, log?: Iterable<string>): Obs
     successes: Object.fromEntries(successes),
     points: Object.keys(reached),
     features: featuresOf(workload, run, log),
+    ...(run.coverage && { unreached: unreachedOf(run.coverage) }),
   };
 }
 

@@ -1,0 +1,79 @@
+/** The lines of the user's code that no trial has run. */
+import { relative } from "node:path";
+import type { Block, Coverage } from "../../../core/coverage.ts";
+
+/** From a position up to another, each as `line * COLUMNS + column`. */
+type Range = readonly [from: number, to: number];
+const COLUMNS = 10_000;
+
+/** For each file that was loaded, by its path from the working directory: what did not run, in order. */
+export type Unreached = { readonly [file: string]: readonly Range[] };
+
+export interface UnreachedLines {
+  readonly file: string;
+  readonly line: number;
+  readonly endLine: number;
+}
+
+export function unreachedOf(coverage: Coverage): Unreached {
+  const files = new Map<string, { missed: Range[]; entered: number[] }>();
+  for (const { blocks, counts } of coverage)
+    for (const [i, block] of blocks.entries()) {
+      const file = files.get(block.file) ?? { missed: [], entered: [] };
+      files.set(block.file, file);
+      if (counts[i] === 0) file.missed.push(rangeOf(block));
+      else file.entered.push(rangeOf(block)[0]);
+    }
+  return Object.fromEntries(
+    [...files].map(([file, { missed, entered }]) => {
+      // A function may be called though the code around its declaration never ran.
+      const whole = merged(missed).filter(([from, to]) => !entered.some((at) => from < at && at < to));
+      return [relative(".", file), whole];
+    }),
+  );
+}
+
+/** What is unreached in both. A file that one of them has not loaded stays as the other has it. */
+export function unreachedInBoth(a: Unreached, b: Unreached): Unreached {
+  const both = Object.entries(b).map(([file, ranges]) => {
+    const others = Object.hasOwn(a, file) ? a[file] : undefined;
+    return [file, others === undefined ? ranges : intersection(ranges, others)];
+  });
+  return { ...a, ...Object.fromEntries(both) };
+}
+
+export function linesOf(unreached: Unreached): readonly UnreachedLines[] {
+  const lineAt = (position: number): number => Math.floor(position / COLUMNS);
+  return Object.keys(unreached)
+    .sort()
+    .flatMap((file) =>
+      merged((unreached[file] ?? []).map(([from, to]) => [lineAt(from), lineAt(to)])).map(
+        ([line, endLine]) => ({ file, line, endLine }),
+      ),
+    );
+}
+
+function rangeOf({ line, column, endLine, endColumn }: Block): Range {
+  return [
+    line * COLUMNS + Math.min(column, COLUMNS - 1),
+    endLine * COLUMNS + Math.min(endColumn, COLUMNS - 1),
+  ];
+}
+
+function merged(ranges: readonly Range[]): Range[] {
+  const result: [number, number][] = [];
+  for (const [from, to] of ranges.toSorted((a, b) => a[0] - b[0])) {
+    const last = result.at(-1);
+    if (last !== undefined && from <= last[1]) last[1] = Math.max(last[1], to);
+    else result.push([from, to]);
+  }
+  return result;
+}
+
+function intersection(a: readonly Range[], b: readonly Range[]): Range[] {
+  return a.flatMap(([from, to]) =>
+    b.flatMap(([start, end]): Range[] =>
+      start < to && from < end ? [[Math.max(from, start), Math.min(to, end)]] : [],
+    ),
+  );
+}
