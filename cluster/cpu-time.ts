@@ -1,4 +1,4 @@
-/** The processor time that runs cost: that of this process, and that of the servers which its simulations have run. */
+/** The processor time that runs cost: that of this process, and that of the servers and nodes that it has run on this machine. */
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 
 const KEY = "faultline.serverCpu";

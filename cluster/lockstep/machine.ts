@@ -6,13 +6,13 @@ import type { Random } from "../../core/runtime/random.ts";
 import type { Clock } from "../../core/runtime/runtime.ts";
 import { countServerCpu } from "../cpu-time.ts";
 import type { Command } from "../real/definition.ts";
-import { signal } from "../real/proc.ts";
+import { cpuSeconds, signal } from "../real/proc.ts";
 import { quoted } from "../shell.ts";
 import { Connections } from "./connections.ts";
 import type { Server } from "./definition.ts";
 import { lockstepLibrary } from "./preload/library.ts";
 import { encodeClock, FD } from "./preload/protocol.ts";
-import { cpuSeconds, serverProcesses } from "./process-tree.ts";
+import { serverProcesses } from "./process-tree.ts";
 import { preloading, reportStatus, Sandbox } from "./sandbox.ts";
 import { Threads } from "./threads.ts";
 

@@ -2,9 +2,6 @@
 import fs from "node:fs";
 import { readProc } from "../real/proc.ts";
 
-/** The unit of CPU times in /proc. */
-const TICKS_PER_SECOND = 100;
-
 function childrenOf(pid: number): number[] {
   return readProc(pid, `task/${pid}/children`).split(" ").filter(Boolean).map(Number);
 }
@@ -32,22 +29,4 @@ export function threadsOf(pid: number): string[] {
   } catch {
     return [];
   }
-}
-
-/** What these processes have used, with the children that they have reaped. */
-export function cpuSeconds(pids: readonly number[]): number {
-  let seconds = 0;
-  for (const pid of pids) {
-    const stat = readProc(pid, "stat");
-    const [user = 0, system = 0, ...reaped] = stat
-      .slice(stat.lastIndexOf(")") + 2)
-      .split(" ")
-      .slice(11, 15)
-      .map(Number);
-    // Many processes use less than a tick; the scheduler counts the main thread's nanoseconds.
-    const exact = Number(readProc(pid, "schedstat").split(" ")[0]) / 1e9;
-    seconds += Math.max(exact, (user + system) / TICKS_PER_SECOND);
-    for (const ticks of reaped) seconds += ticks / TICKS_PER_SECOND;
-  }
-  return seconds;
 }

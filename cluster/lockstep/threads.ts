@@ -8,9 +8,9 @@ import type { Nanos } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { statusOf } from "../real/proc.ts";
+import { cpuSeconds, statusOf } from "../real/proc.ts";
 import { channelName, encodeReply, REPORT, type Report, SYS, type SystemCall } from "./preload/protocol.ts";
-import { cpuSeconds, outerPid, serverProcesses, threadsOf } from "./process-tree.ts";
+import { outerPid, serverProcesses, threadsOf } from "./process-tree.ts";
 import type { Sandbox } from "./sandbox.ts";
 
 /** The server's first process. A shell has the pid before it. */

@@ -6,6 +6,7 @@ import { expect, it, onTestFinished } from "vitest";
 import type { Processes } from "../../core/cluster.ts";
 import { completePlan } from "../../core/system.ts";
 import postgres from "../../examples/postgres/postgres.ts";
+import { cpuClock } from "../cpu-time.ts";
 import type { RealSystem } from "../real/definition.ts";
 import { processBackend } from "./backend.ts";
 
@@ -20,6 +21,29 @@ it.each([
   [{ init: [["false"]], command: ["sleep", 60] }, /ended at boot \(init false: exit code 1\)/],
 ])("says why %j does not boot", async (program, message) => {
   await expect(boot({ name: "broken", ports: [7000], program: () => program })).rejects.toThrow(message);
+});
+
+it("runs prepare once and init for each cluster, and counts the nodes' CPU time", async () => {
+  const uuid = "cat /proc/sys/kernel/random/uuid";
+  const serve = `while (process.cpuUsage().user < 1e6);
+    const read = (file) => fs.readFileSync(file, "utf8") + fs.statSync(file).mode;
+    http.createServer((_, response) => response.end(JSON.stringify(["data/a", "b"].map(read)))).listen(7001, process.argv[1])`;
+  const program = ({ listen }) => ({
+    prepare: [["sh", "-c", `mkdir data && ${uuid} >data/a && chmod 750 data/a`]],
+    init: [["sh", "-c", `${uuid} >b`]],
+    command: [process.execPath, "-e", serve, listen],
+  });
+  const files = async () => {
+    const stage = await boot({ name: "prepared", ports: [7001], program });
+    const response = fetch(`http://${stage.cluster.api("n1")}:7001`).then((each) => each.json());
+    return response.finally(() => stage.close(false));
+  };
+  const [spent, own] = [cpuClock(), process.cpuUsage()];
+  const [first, second] = [await files(), await files()];
+  expect(second[0]).toBe(first[0]);
+  expect(second[1]).not.toBe(first[1]);
+  const { user, system } = process.cpuUsage(own);
+  expect(spent() - (user + system) / 1e6).toBeGreaterThan(1.9);
 });
 
 it("PostgreSQL commits nothing while paused, restarts after a kill, and leaves no shared memory", async () => {

@@ -36,7 +36,7 @@ export async function syncDirectory(directory: string): Promise<void> {
 }
 
 /** The innermost first. */
-async function treeOf(directory: string): Promise<string[]> {
+export async function treeOf(directory: string): Promise<string[]> {
   const paths: string[] = [];
   for (const entry of await fs.readdir(directory, { withFileTypes: true })) {
     const path = join(directory, entry.name);

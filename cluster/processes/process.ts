@@ -4,14 +4,16 @@ import fs from "node:fs";
 import { join } from "node:path";
 import { SDK_FILE, sdkEnvironment } from "../../core/assertions/antithesis.ts";
 import type { Json } from "../../core/history/op.ts";
+import { countServerCpu } from "../cpu-time.ts";
 import type { Launch } from "../real/launch.ts";
 import type { Member, MemberOptions, MemberSpec } from "../real/machines.ts";
 import { directoryOf } from "../real/mark.ts";
-import { signal, statusOf } from "../real/proc.ts";
+import { cpuSeconds, signal, statusOf } from "../real/proc.ts";
 import { until } from "../real/process-set.ts";
 import { noteSharedMemory } from "../real/shared-memory.ts";
 import { createDirectory, handOver, syncDirectory } from "./directory.ts";
 import { type Host, runCommand, type Session, type Started, startCommand } from "./host.ts";
+import { keepPrepared, restorePrepared } from "./prepared.ts";
 import { type User, userOf } from "./user.ts";
 
 /** How long a node may take to end when it is asked to. */
@@ -36,6 +38,8 @@ interface Life {
   /** It was told to end. */
   expected: boolean;
   paused: boolean;
+  /** Its CPU-seconds that were counted. */
+  counted: number;
   /** Once it is ending: resolves to the number of processes that were killed. */
   ending: Promise<number> | undefined;
 }
@@ -98,6 +102,7 @@ export class ProcessMember implements Member {
     const life = this.#life;
     if (life === undefined) return "was not running";
     life.expected = true;
+    this.#countCpu(life);
     const { stopSignal } = life.session.launch;
     const groups = life.commands.flatMap(({ child }) => child.pid ?? []);
     for (const group of groups) signal(-group, stopSignal);
@@ -148,30 +153,34 @@ export class ProcessMember implements Member {
       booted: Promise.resolve(),
       expected: false,
       paused: false,
+      counted: 0,
       ending: undefined,
     };
     this.#incarnations++;
-    life.booted = this.#boot(life).catch((error: Error) => this.#failed(life, error.message));
+    life.booted = this.#boot(life, given).catch((error: Error) => this.#failed(life, error.message));
     return life;
   }
 
-  async #boot(life: Life): Promise<void> {
-    if (life.session.launch.createDirectory) await this.#prepare(life);
+  /** `given` is the launch without the variables that name directories of this run. */
+  async #boot(life: Life, given: Launch): Promise<void> {
+    if (life.session.launch.createDirectory) await this.#prepare(life, given);
     for (const { exit } of this.#run(life, life.session.launch.commands))
       void exit.then((how) => this.#failed(life, how));
     await Promise.all(life.commands.map(({ running }) => running));
   }
 
-  async #prepare(life: Life): Promise<void> {
+  async #prepare(life: Life, given: Launch): Promise<void> {
     const { launch, user, cwd: directory } = life.session;
     this.#unfinished ||= !fs.existsSync(directory);
     if (this.#unfinished) await createDirectory(directory, launch.files);
+    const isRestored = this.#unfinished && (await restorePrepared(directory, given));
     if (user !== undefined) await handOver(directory, user);
     if (!this.#unfinished) return;
-    for (const command of launch.init) {
+    for (const [i, command] of [...launch.init.entries()].slice(isRestored ? launch.prepared : 0)) {
       const how = await this.#run(life, [command])[0]?.exit;
       if (how !== 0)
         throw new Error(`init ${command[0]}: ${typeof how === "number" ? `exit code ${how}` : how}`);
+      if (i + 1 === launch.prepared) await keepPrepared(directory, given);
     }
     if (this.#options.volatile) await syncDirectory(directory);
     // Syncs mean nothing on a disk that has lost its power.
@@ -189,6 +198,13 @@ export class ProcessMember implements Member {
     }
   }
 
+  /** Called before processes end, when /proc still has their times. */
+  #countCpu(life: Life): void {
+    const more = Math.max(0, cpuSeconds(this.pids()) - life.counted);
+    life.counted += more;
+    countServerCpu(more);
+  }
+
   /** One of its commands has ended, or could not be started. */
   #failed(life: Life, how: number | string): void {
     if (!life.expected) void this.#end(life, how);
@@ -201,6 +217,7 @@ export class ProcessMember implements Member {
       noteSharedMemory(directoryOf(mark), () => processes.pids());
       // One that is only being started may not have joined the others yet.
       await Promise.all(life.commands.map(({ running }) => running));
+      this.#countCpu(life);
       const killed = await processes.kill();
       for (const { child } of life.commands) child.kill("SIGKILL");
       await Promise.all([life.booted, ...life.commands.map(({ exit }) => exit)]);

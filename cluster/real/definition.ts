@@ -40,7 +40,12 @@ export interface Program {
   readonly command?: Command;
   /** Several processes. They are killed and paused together, and if one ends, the node does. */
   readonly commands?: readonly Command[];
-  /** Run in order before the first start: `initdb`, say. If they are interrupted, the directory is recreated. */
+  /**
+   * Like `init`, and before it, for commands whose result depends neither on the run nor on the path of the directory:
+   * `initdb`, say. On `processes`, a campaign runs them once and copies what they made.
+   */
+  readonly prepare?: readonly Command[];
+  /** Run in order before the first start. If they are interrupted, the directory is recreated. */
   readonly init?: readonly Command[];
   /** Written once, before `init`, by their paths in the node's directory. */
   readonly files?: { readonly [path: string]: string };

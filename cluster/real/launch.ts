@@ -21,6 +21,7 @@ const Path = z.string().refine((path) => !isAbsolute(path) && !/^\.\.?(?:\/|$)/.
 const ProgramFields = z.strictObject({
   command: Words.optional(),
   commands: z.array(Words).default([]),
+  prepare: z.array(Words).default([]),
   init: z.array(Words).default([]),
   files: z.record(Path, z.string(), "expected texts by relative paths in the node's directory").default({}),
   setup: z.array(Words).default([]),
@@ -34,7 +35,10 @@ const ProgramFields = z.strictObject({
 });
 
 /** A `Program` whose `command` is among its `commands`. These are empty where an image's own command is meant. */
-export type Launch = Readonly<Omit<z.output<typeof ProgramFields>, "command">>;
+export type Launch = Readonly<Omit<z.output<typeof ProgramFields>, "command" | "prepare">> & {
+  /** How many of the first commands of `init` are the program's `prepare`. */
+  readonly prepared?: number;
+};
 
 export function nodeContext(
   system: RealSystem,
@@ -89,7 +93,12 @@ export function launchOf(
     // Such as the URL of a service whose name is misspelt.
     throw error instanceof TypeError ? new UsageError(`${what}: ${error.message}`, { cause: error }) : error;
   }
-  const { command, commands, ...rest } = parse(ProgramFields, program, what);
+  const { command, commands, prepare, init, ...others } = parse(ProgramFields, program, what);
+  const rest = {
+    ...others,
+    init: [...prepare, ...init],
+    ...(prepare.length > 0 && { prepared: prepare.length }),
+  };
   if (!rest.createDirectory && rest.init.length + Object.keys(rest.files).length > 0)
     throw new UsageError(`${what}: files and init need the node's directory; leave out createDirectory`);
   const launch = { ...rest, commands: command === undefined ? commands : [command, ...commands] };

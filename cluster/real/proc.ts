@@ -1,6 +1,9 @@
 /** What /proc says of processes. A process may end at any moment, so nothing here throws. */
 import fs from "node:fs";
 
+/** The unit of CPU times in /proc. */
+const TICKS_PER_SECOND = 100;
+
 export interface Status {
   /** As the kernel abbreviates it: R, S, D, T, Z, … */
   readonly state: string;
@@ -59,4 +62,22 @@ export function signal(pid: number, name: NodeJS.Signals): void {
   } catch {
     // It has ended, or is not ours to signal: whoever waits for the effect finds out.
   }
+}
+
+/** What these processes have used, with the children that they have reaped. */
+export function cpuSeconds(pids: readonly number[]): number {
+  let seconds = 0;
+  for (const pid of pids) {
+    const stat = readProc(pid, "stat");
+    const [user = 0, system = 0, ...reaped] = stat
+      .slice(stat.lastIndexOf(")") + 2)
+      .split(" ")
+      .slice(11, 15)
+      .map(Number);
+    // Many processes use less than a tick; the scheduler counts the main thread's nanoseconds.
+    const exact = Number(readProc(pid, "schedstat").split(" ")[0]) / 1e9;
+    seconds += Math.max(exact, (user + system) / TICKS_PER_SECOND);
+    for (const ticks of reaped) seconds += ticks / TICKS_PER_SECOND;
+  }
+  return seconds;
 }

@@ -1,4 +1,5 @@
 /** What a worker thread or process of an executor does. */
+import type { MessagePort } from "node:worker_threads";
 import type { Project } from "../project/config.ts";
 import { loadProject, type Sources } from "../project/load.ts";
 import { type Assignment, type Completion, carryOut } from "./executor/threads.ts";
@@ -10,7 +11,9 @@ process.once("disconnect", () => process.exit());
 
 let project: Project | undefined;
 
-export default async function work(task: Assignment & { readonly sources: Sources }): Promise<Completion> {
+export default async function work(
+  task: Assignment & { readonly sources: Sources; readonly port?: MessagePort },
+): Promise<Completion> {
   project ??= await loadProject(task.sources);
-  return carryOut(task, [...trialKinds, zooTrial], project);
+  return carryOut(task, [...trialKinds, zooTrial], project, () => task.port?.postMessage("checking"));
 }

@@ -72,8 +72,9 @@ export function runAndStoreIf(
   project: Project,
   store: string,
   wanted: (run: Run, directory: RunDirectory) => boolean,
+  checking: () => void = () => {},
 ): Promise<StoredRun | undefined> {
-  return runInto(input, project, store, { wanted });
+  return runInto(input, project, store, { wanted, follow: () => ({ record() {}, judging: checking }) });
 }
 
 interface Following {

@@ -30,13 +30,10 @@ const UNTIL_IT_WORKS = ["sh", "-c", 'until "$@"; do sleep 0.3; done', "sh"];
 export function program(node: NodeContext<PostgresOptions>): Program {
   const { id, listen, directory, nodes, backend, options } = node;
   const bin = backend === "docker" ? "" : binOf(options);
-  const init: Command =
-    id === 1
-      ? initdb(bin)
-      : [
-          ...[...UNTIL_IT_WORKS, join(bin, "pg_basebackup"), "--no-sync", "--checkpoint=fast"],
-          ...["--write-recovery-conf", `--host=${nodes[0].address}`, `--port=${PORT}`, ...CLUSTER],
-        ];
+  const backup: Command = [
+    ...[...UNTIL_IT_WORKS, join(bin, "pg_basebackup"), "--no-sync", "--checkpoint=fast"],
+    ...["--write-recovery-conf", `--host=${nodes[0].address}`, `--port=${PORT}`, ...CLUSTER],
+  ];
   const settings = {
     listen_addresses: listen,
     port: PORT,
@@ -61,7 +58,7 @@ export function program(node: NodeContext<PostgresOptions>): Program {
       "hba.conf": "host all all all trust\nhost replication all all trust\n",
       ...Object.fromEntries(scripts),
     },
-    init: scripts.length > 0 ? [init, apply] : [init],
+    ...(id === 1 ? { prepare: [initdb(bin)], init: scripts.length > 0 ? [apply] : [] } : { init: [backup] }),
     command: [join(bin, "postgres"), "-D", "data", ...flagsOf(settings)],
     stopSignal: STOP_SIGNAL,
   };

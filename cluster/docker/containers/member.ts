@@ -3,9 +3,10 @@ import fs from "node:fs";
 import { Writable } from "node:stream";
 import type Docker from "dockerode";
 import type { Json } from "../../../core/history/op.ts";
+import { countServerCpu } from "../../cpu-time.ts";
 import type { Launch } from "../../real/launch.ts";
 import type { MemberOptions } from "../../real/machines.ts";
-import { allPids } from "../../real/proc.ts";
+import { allPids, cpuSeconds } from "../../real/proc.ts";
 import { Collected, drain, launch, reasonOf, statusOf } from "../daemon/engine.ts";
 import type { Casing } from "./casing.ts";
 
@@ -198,6 +199,7 @@ export class ContainerMember {
       if (life === undefined) return "was not running";
       const evidence = this.#evidence();
       life.expected = true;
+      countServerCpu(cpuSeconds(this.pids()));
       // Docker thaws what it signals. Podman refuses to stop what is frozen, and may wait for ever to kill it.
       if (life.paused && this.#casing.parts.daemon.engine === "Podman") await life.container.unpause();
       await unlessOver(life.container, how(life.container));

@@ -1,15 +1,17 @@
 /** Where a campaign's trials run: in the calling thread, on worker threads, or on the workers of a queue. */
 
 import { availableParallelism } from "node:os";
+import { MessageChannel } from "node:worker_threads";
 import { cpuClock } from "../../../cluster/cpu-time.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { defaultPlace } from "../../run/resolve.ts";
 import type { Session } from "../session.ts";
-import type { Executor } from "./executor.ts";
+import type { Executor, TrialKind } from "./executor.ts";
+import { Lanes } from "./lanes.ts";
 import { closePool, workerPool } from "./pool.ts";
 import { connect } from "./queue/connection.ts";
 import { Coordinator } from "./queue/coordinator.ts";
-import { type Assignment, type Completion, carryOut, inLanes } from "./threads.ts";
+import { type Assignment, type Completion, carryOut } from "./threads.ts";
 
 export const TRIAL_WORKER = "src/campaign/trial-worker";
 /** Seconds. */
@@ -21,18 +23,24 @@ export interface Needs {
   readonly plans: readonly PlanInput[];
   /** Trials at a time, in place of the session's. */
   readonly jobs?: number | undefined;
+  /** Trials run real clusters, so the next one may boot while one is checked. */
+  readonly overlaps?: boolean;
   /** Whether each trial needs a process to itself, to measure its CPU time. */
   readonly isTimed?: boolean;
 }
 
 /** Trials at a time on this machine. Simulations cannot share a thread, nor runs a cluster that is already there. */
-export function jobsIn({ project, sources, jobs = availableParallelism() }: Session, needs: Needs): number {
-  const isShared = (plan: PlanInput): boolean => {
+export function jobsIn(session: Session, needs: Needs): number {
+  const { sources, jobs = availableParallelism() } = session;
+  return isShared(session, needs) ? 1 : (needs.jobs ?? (sources === undefined ? 1 : jobs));
+}
+
+function isShared({ project }: Session, { plans }: Needs): boolean {
+  return plans.some((plan) => {
     const system = project.systems.find(({ name }) => name === (plan.system ?? name));
     const place = plan.place ?? system?.defaults?.place ?? (system && defaultPlace(system, project));
     return project.backends.some((backend) => backend.name === place && backend.isShared);
-  };
-  return needs.plans.some(isShared) ? 1 : (needs.jobs ?? (sources === undefined ? 1 : jobs));
+  });
 }
 
 /** For a campaign to call before it writes anything. Rejects with UsageError if the queue cannot be reached. */
@@ -48,17 +56,24 @@ export async function openExecutor(session: Session, needs: Needs, lineage: stri
     const options = { project, store, lineage, timeoutMs: 1_000 * (queue.timeout ?? QUEUE_TIMEOUT), warn };
     return new Coordinator(await connect(queue.address), options);
   }
-  const jobs = jobsIn(session, needs);
-  const pool = sources && workerPool(TRIAL_WORKER, jobs, needs.isTimed ? "child_process" : "worker_threads");
+  const lanes = new Lanes(jobsIn(session, needs), needs.overlaps === true && !isShared(session, needs));
+  const runtime = needs.isTimed ? "child_process" : "worker_threads";
+  const pool = sources && workerPool(TRIAL_WORKER, lanes.count, runtime);
+  const run = (kind: TrialKind, task: unknown, checking: () => void): Promise<Completion> => {
+    const assignment: Assignment = { kind: kind.name, task, store };
+    if (pool === undefined) return carryOut(assignment, [kind], project, checking);
+    if (!needs.overlaps) return pool.run({ ...assignment, sources });
+    const { port1, port2: port } = new MessageChannel();
+    port1.once("message", checking).unref();
+    return pool.run({ ...assignment, sources, port }, { transferList: [port] }).finally(() => port1.close());
+  };
   return {
     machines: 1,
     async run(kind, task) {
-      const assignment: Assignment = { kind: kind.name, task, store };
-      const { result }: Completion = await (pool?.run({ ...assignment, sources }) ??
-        carryOut(assignment, [kind], project));
-      return JSON.parse(result);
+      const release = lanes.occupy();
+      return JSON.parse((await run(kind, task, release).finally(release)).result);
     },
-    saturate: (step) => inLanes(jobs, step),
+    saturate: (step) => lanes.saturate(step),
     cpuSeconds: cpuClock(),
     close: async () => pool && closePool(pool),
   };

@@ -26,19 +26,12 @@ export interface KeptRun extends RunNames {
   readonly input: PlanInput;
 }
 
-/** `Executor.saturate` for a fixed number of workers. */
-export async function inLanes(count: number, step: () => Promise<boolean>): Promise<void> {
-  const lane = async (): Promise<void> => {
-    while (await step());
-  };
-  await Promise.all(Array.from({ length: count }, lane));
-}
-
-/** A thread's side. */
+/** A thread's side. `checking` is called when a run of `keepIf` no longer needs its cluster. */
 export async function carryOut(
   { kind: name, task, store }: Assignment,
   kinds: readonly TrialKind[],
   project: Project,
+  checking?: () => void,
 ): Promise<Completion> {
   const kind = kinds.find((each) => each.name === name);
   if (kind === undefined) throw new Error(`no kind of trial is called ${name}`);
@@ -51,7 +44,7 @@ export async function carryOut(
       return run;
     },
     async keepIf(plan, wanted) {
-      const run = await runAndStoreIf(plan, project, store, wanted);
+      const run = await runAndStoreIf(plan, project, store, wanted, checking);
       if (run !== undefined) kept.push({ path: run.directory.path, repeat: run.repeat, input: plan });
       return run;
     },

@@ -134,6 +134,7 @@ class Hunt implements Campaign<Entry, HuntSummary | undefined> {
   readonly plans: readonly PlanInput[];
   readonly budget: number | undefined;
   readonly jobs: number | undefined;
+  readonly overlaps: boolean;
   readonly #settings: HuntSettings;
   readonly #session: Session<HuntEvent>;
   readonly #corpus: StoredCorpus | undefined;
@@ -151,6 +152,7 @@ class Hunt implements Campaign<Entry, HuntSummary | undefined> {
     this.budget = budget ?? (trials ? undefined : BUDGET[space.deterministic ? "simulated" : "real"]);
     const realJobs = Math.min(MOST_REAL_JOBS, Math.ceil(REAL_JOBS_PER_CORE * availableParallelism()));
     this.jobs = space.deterministic ? undefined : (session.jobs ?? realJobs);
+    this.overlaps = !space.deterministic;
     this.#settings = settings;
     this.#session = session;
     this.#planned = trials && shareOf(trials, origin.shard);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { PlanInput } from "../../../core/plan.ts";
 import { ExecutorError } from "../executor/executor.ts";
-import { inLanes } from "../executor/threads.ts";
+import { Lanes } from "../executor/lanes.ts";
 import { type Hands, schedule } from "./scheduler.ts";
 import { type Cell, shardOf } from "./suite.ts";
 import { canonical } from "./summary.ts";
@@ -60,7 +60,7 @@ const jobs = (count: number, machines = 1) => ({ count, machines });
 
 function conduct(cells: readonly Cell[], done: readonly Trial[], hands: Hands, { executor, budget }) {
   const next = schedule(cells, done, hands, executor);
-  return inLanes(executor.count, async () => {
+  return new Lanes(executor.count).saturate(async () => {
     const trial = hands.elapsed() < budget ? next() : undefined;
     await trial;
     return trial !== undefined;
