@@ -47,6 +47,8 @@ export interface Abilities {
   readonly backups?: Backups;
   readonly events?: Events;
   readonly systemCalls?: SystemCalls;
+  /** Messages, syncs and new lines of logs, as far as the backend sees them: core/activity.ts. */
+  readonly activity?: SystemCalls;
   readonly recovery?: Recovery;
   readonly commands?: Commands;
 }

@@ -6,8 +6,8 @@ import type { RunResult } from "../core/result.ts";
 import { run } from "../core/runner/run.ts";
 import { assemble, faultsFor } from "../src/run/assemble.ts";
 import { resolvePlan } from "../systems/plan.ts";
+import { swarm } from "../systems/raftkv/search.ts";
 import { faults } from "./index.ts";
-import { connectionFaults } from "./network/connection.ts";
 import { spanFault } from "./spans.ts";
 
 /** What makes a fault possible to see where the default plan would hide it. */
@@ -123,16 +123,14 @@ describe("a leader that is made deaf while it hands over", () => {
   });
 });
 
-it("a swarm draws every fault that the simulator has, but those of connections and those beyond what raft can survive", () => {
+it("a swarm draws every fault that the simulator has, but those that it excepts and those beyond what raft can survive", () => {
   const plans = Array.from({ length: 150 }, (_, seed) =>
     resolvePlan({ swarm: true, seed, workload: "lease" }),
   );
   const { can } = faultsFor(resolvePlan({}));
   expect([...beyond]).toEqual(["lying-sync", "truncate"]);
   expect(new Set(plans.flatMap((plan) => plan.faults))).toEqual(
-    new Set(
-      can.filter((name) => !beyond.has(name) && !connectionFaults.some((fault) => fault.name === name)),
-    ),
+    new Set(can.filter((name) => !beyond.has(name) && !swarm.allFaultsExcept.includes(name))),
   );
 });
 

@@ -1,6 +1,7 @@
 /** The faults by name. */
 
 import type { Fault } from "../core/fault.ts";
+import { ioHunt } from "./aimed/activity.ts";
 import { callFaults } from "./aimed/calls.ts";
 import { clock } from "./clock/skew.ts";
 import { adminFaults } from "./consensus/admin.ts";
@@ -42,6 +43,7 @@ export const faults: readonly Fault[] = [
   depose,
   ...triggeredFaults,
   ...callFaults,
+  ioHunt,
   quota,
   upgrade,
 ];

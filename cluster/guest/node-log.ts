@@ -68,6 +68,7 @@ export class NodeLogs {
   add(node: NodeId, life: Life, line: string): void {
     this.#machines.world.trace(node, LOG, { line });
     if (line === "") return;
+    this.#machines.newLogLines.add(node, line);
     life.lines++;
     if (life.tail.push(line.slice(0, QUOTED)) > SHOWN) life.tail.shift();
     const patterns = this.#patterns.get(node);

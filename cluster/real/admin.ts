@@ -33,7 +33,7 @@ export function abilitiesOf(system: RealSystem, plan: Plan): Ability[] {
   const met = NEEDS.filter(([, operations]) => operations.every((name) => admin[name] !== undefined));
   const events: Ability[] = eventsOf(system).length > 0 ? ["events"] : [];
   const upgrades: Ability[] = plan.upgrade === undefined ? [] : ["upgrades"];
-  return ["processes", "recovery", ...events, ...upgrades, ...met.map(([ability]) => ability)];
+  return ["processes", "recovery", "activity", ...events, ...upgrades, ...met.map(([ability]) => ability)];
 }
 
 export type AdminAbilities = Abilities & { readonly quotas?: NodeQuotas };
@@ -61,6 +61,7 @@ export function adminAbilities(nodes: Nodes, probes: Probes): AdminAbilities {
     },
     members,
     events: nodes.events,
+    activity: nodes.events.activity,
     quotas: new NodeQuotas(nodes, probes, admin.quota),
     upgrades: upgradesOf(nodes, probes),
     snapshots: {

@@ -100,6 +100,8 @@ describe.concurrent("a system of a user's", () => {
     // This round draws a kill, halfway through the call.
     ["call-hunt", "writes-in-place", { whom: "called", holdMs: 1, round: 4 }],
     ["event-hunt", "snapshot-in-place", strike],
+    // This round draws a kill at the line that announces the snapshot.
+    ["io-hunt", "snapshot-in-place", { ...strike, round: 0 }],
     ["defragment-hunt", "defragment-races", strike],
     ["quota", "full-acknowledges", { target: "all", room: 0 }],
   ])("%s finds %s, and nothing without it", async (fault, bug, value) => {

@@ -1,6 +1,7 @@
 /** The events of real nodes: lines of their logs, heard as they are written, and what their clients report. */
 import fs from "node:fs";
-import type { ClusterEvent, Events } from "../../core/cluster.ts";
+import { NewLogLines } from "../../core/activity.ts";
+import type { ClusterEvent, Events, SystemCalls } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { RealSystem, Role } from "./definition.ts";
@@ -26,6 +27,8 @@ export class NodeEvents implements Events {
   counts: { [kind: string]: number } = {};
   readonly #runtime: RealRuntime;
   readonly #logs = new Map<NodeId, NodeLog>();
+  readonly #unread = new Map<NodeId, NodeLog>();
+  readonly #newLogLines = new NewLogLines();
   readonly #watchers: fs.FSWatcher[] = [];
   readonly #subscriptions = new Set<Subscription>();
   readonly #roles = new Map<NodeId, Role>();
@@ -36,7 +39,22 @@ export class NodeEvents implements Events {
     this.#runtime = runtime;
   }
 
-  follow(node: NodeId, log: NodeLog): void {
+  /** A log without patterns is read only once a fault waits for new lines. */
+  add(node: NodeId, log: NodeLog, hasPatterns: boolean): void {
+    if (hasPatterns) this.#follow(node, log);
+    else this.#unread.set(node, log);
+  }
+
+  readonly activity: SystemCalls = {
+    subscribe: (listener) => {
+      for (const [node, log] of this.#unread) this.#follow(node, log);
+      this.#unread.clear();
+      this.#catchUp();
+      return this.#newLogLines.subscribe(listener);
+    },
+  };
+
+  #follow(node: NodeId, log: NodeLog): void {
     this.#logs.set(node, log);
     fs.appendFileSync(log.file, "");
     try {
@@ -81,7 +99,9 @@ export class NodeEvents implements Events {
   }
 
   #read(node: NodeId, log: NodeLog): void {
-    for (const kind of log.newEvents((role) => this.#traceRole(node, role))) {
+    const lines = log.newLines();
+    for (const line of lines) this.#newLogLines.add(node, line);
+    for (const kind of log.eventsIn(lines, (role) => this.#traceRole(node, role))) {
       if (kind === "become-leader") this.#elected = node;
       // Not under its own kind: explainers would expect the details that the simulator's events have.
       this.#runtime.tell(node, "logged", { event: kind });

@@ -49,8 +49,8 @@ export class NodeLog {
     return life?.excused === true;
   }
 
-  /** The kinds of events in the lines that were completed since the last call, in their order. Changes of role go to `onRole`. */
-  newEvents(onRole?: (role: Role) => void): string[] {
+  /** The lines that were completed since the last call. */
+  newLines(): string[] {
     const size = fs.statSync(this.file, { throwIfNoEntry: false })?.size ?? 0;
     if (size <= this.#followed) return [];
     const bytes = Buffer.allocUnsafe(size - this.#followed);
@@ -59,8 +59,12 @@ export class NodeLog {
     fs.closeSync(file);
     const whole = bytes.subarray(0, read).lastIndexOf(NEWLINE) + 1;
     this.#followed += whole;
+    return bytes.toString("utf8", 0, whole).split("\n").slice(0, -1);
+  }
+
+  /** The kinds of events in `lines`, in their order. Changes of role go to `onRole`. */
+  eventsIn(lines: readonly string[], onRole?: (role: Role) => void): string[] {
     const patterns = Object.entries(this.#patterns.events ?? {});
-    const lines = bytes.toString("utf8", 0, whole).split("\n").slice(0, -1);
     for (const role of lines.flatMap((line) => this.#patterns.role?.(line) ?? [])) onRole?.(role);
     return lines.flatMap((line) =>
       patterns.filter(([, pattern]) => match(pattern, line) !== undefined).map(([kind]) => kind),

@@ -112,7 +112,7 @@ export class Nodes {
       const service = serviceAt(this.services, name);
       const patterns = service.definition.logs;
       const log = new NodeLog(join(logs, `${name}.log`), patterns);
-      if (patterns?.events !== undefined || patterns?.role !== undefined) this.events.follow(name, log);
+      this.events.add(name, log, patterns?.events !== undefined || patterns?.role !== undefined);
       const ended = (how: number | string): void => {
         const reason = `ended by itself (${how}): ${log.lastWords()}`;
         if (this.#supervise(name)) log.excuse();

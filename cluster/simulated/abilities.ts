@@ -2,6 +2,7 @@
 import type { Abilities, ClusterEvent, LinkFault, LinkHandle, Recovery } from "../../core/cluster.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { activityOf } from "./activity.ts";
 import type { Host } from "./host.ts";
 import type { Machines } from "./machines.ts";
 import { CLIENTS, type Injection } from "./network.ts";
@@ -86,6 +87,7 @@ class Injector {
             machines.service(node).lacks?.power === undefined ? this.#powerOff(host) : this.#kill(host),
           ),
       },
+      activity: activityOf(machines),
       packets: true,
       connections: true,
       links: {

@@ -1,5 +1,6 @@
 /** The machines of one simulated cluster with its system on them, and what was seen there. */
 
+import { NewLogLines } from "../../core/activity.ts";
 import type { Anomaly, Verdict } from "../../core/checker.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
@@ -55,6 +56,7 @@ export class Machines implements Simulation {
   readonly hooks: SimulationHooks;
   readonly services: readonly SimulatedService[];
   readonly calm: CalmTracker;
+  readonly newLogLines = new NewLogLines();
   readonly #machines = new Map<NodeId, Machine>();
   readonly #reached = new Map<string, number>();
   readonly #violations = new Map<string, Anomaly>();

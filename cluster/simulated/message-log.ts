@@ -74,6 +74,12 @@ export function describeMessage(message: unknown, protocol: string): string {
   return text.length > LENGTH ? `${text.slice(0, LENGTH - 1)}…` : text || protocol;
 }
 
+/** The tag of a message, such as "append", or else its protocol. */
+export function kindOfMessage(message: unknown, protocol: string): string {
+  const tag = TAGS.find((name) => typeof Object(message)[name] === "string");
+  return tag === undefined ? protocol : Object(message)[tag];
+}
+
 function fieldsOf(message: unknown): string {
   if (typeof message === "string") return message;
   if (typeof message !== "object" || message === null || Symbol.iterator in message) return brief(message);

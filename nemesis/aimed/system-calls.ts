@@ -80,6 +80,6 @@ export function atSystemCall(
 }
 
 /** Words with digits are serial numbers, ports or random suffixes. */
-function kindOf({ name, target }: Omit<SystemCall, "node">): string {
+export function kindOf({ name, target }: Omit<SystemCall, "node">): string {
   return `${name} ${target.replace(/[a-z\d]+/gi, (word) => (/\d/.test(word) ? "#" : word))}`;
 }

@@ -41,12 +41,12 @@ it("a crash has the same signature whatever its numbers, and another if it comes
 
 it("an event is heard once, when its line is complete", () => {
   const log = logOf('{"msg":"1f became leader at term 2"}', '{"msg":"saved snap');
-  expect(log.newEvents()).toEqual(["become-leader"]);
+  expect(log.eventsIn(log.newLines())).toEqual(["become-leader"]);
   fs.appendFileSync(log.file, 'shot"}\n');
-  expect([log.newEvents(), log.newEvents()]).toEqual([["snapshot-saved"], []]);
+  expect([log.eventsIn(log.newLines()), log.eventsIn(log.newLines())]).toEqual([["snapshot-saved"], []]);
   // As 3.6 and 3.7 put it.
   fs.appendFileSync(log.file, '{"msg":"saved snapshot to disk"}\n');
-  expect(log.newEvents()).toEqual(["snapshot-saved"]);
+  expect(log.eventsIn(log.newLines())).toEqual(["snapshot-saved"]);
 });
 
 it("3.7 gets no experimental flag, and feature gates for switches", () => {

@@ -89,7 +89,7 @@ export const mariadb = defineSystem({
   logs: { fatal: /\[FATAL\]|got signal \d+|Assertion failure|Assertion .* failed/ },
   clients: sqlClients(database),
   swarm: {
-    faults: ["kill", "stop", "pause", "clock", "power", "call-hunt", "ack-hunt"],
+    faults: ["kill", "stop", "pause", "clock", "power", "call-hunt", "ack-hunt", "io-hunt"],
     options: { isolation: LEVELS, snapshotIsolation: [false, true] },
   },
 });

@@ -57,7 +57,7 @@ export const postgres = defineSystem<PostgresOptions>({
   leads: async (context) => failoverOf(context).primary === context.node,
   clients: sqlClients(database),
   swarm: {
-    faults: ["kill", "stop", "pause", "clock", "partition", "power", "call-hunt", "ack-hunt"],
+    faults: ["kill", "stop", "pause", "clock", "partition", "power", "call-hunt", "ack-hunt", "io-hunt"],
     nodes: [1, 1, 2],
     options: { isolation: LEVELS },
   },

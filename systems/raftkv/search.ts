@@ -8,7 +8,7 @@ import { RaftKvOptions } from "./options.ts";
 
 export const swarm: SwarmHints<RaftKvOptions> = {
   // It survives these too. Its peers' streams carry no replies, so they would only take the turns of faults that reach Raft.
-  allFaultsExcept: ["lost-request", "lost-reply", "late-reply", "slowdown", "outage"],
+  allFaultsExcept: ["lost-request", "lost-reply", "late-reply", "slowdown", "outage", "io-hunt"],
   nodes: [3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 1, 2, 7],
   points: sites,
   // Where nothing has a lease, none ever expires.

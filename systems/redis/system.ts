@@ -41,6 +41,7 @@ export const redis = defineSystem({
       "disk-slow",
       "ack-hunt",
       "call-hunt",
+      "io-hunt",
     ],
     // Keys expire by the wall clock.
     notFor: { clock: ["lock"] },

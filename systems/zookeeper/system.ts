@@ -36,7 +36,7 @@ export const zookeeper = defineSystem<ZooKeeperOptions>({
   swarm: {
     faults: [
       ...["partition", "one-way", "flapping", "delay", "loss", "hold", "reset", "clock", "disk-slow"],
-      ...["kill", "pause", "stop", "rolling-restart", "leader-hunt", "ack-hunt", "call-hunt"],
+      ...["kill", "pause", "stop", "rolling-restart", "leader-hunt", "ack-hunt", "call-hunt", "io-hunt"],
     ],
     nodes: [3, 3, 3, 5],
     options: { snapCount: [100, 100_000], sessionTimeoutMs: [2_000, 4_000] },

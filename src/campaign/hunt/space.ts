@@ -66,7 +66,7 @@ export const UNDECLARED = "not declared in swarm.faults";
 
 const SIZES = { simulated: [3, 3, 3, 3, 5, 5, 4, 7], real: [3, 3, 3, 3, 5] };
 /** The usual faults at better moments: whatever survives those survives these. */
-const AIMED_AT_CALLS = ["call-hunt", "ack-hunt"];
+const AIMED = ["call-hunt", "ack-hunt", "io-hunt"];
 /** Draws after which a workload or fault counts as impossible with what is fixed. */
 const ATTEMPTS = 8;
 
@@ -177,7 +177,7 @@ function withFaults(space: Space, named: readonly string[] | undefined): Space {
     return { ...space, faults };
   }
   const plain = system.services ? OF_SERVICES : deterministic ? USUAL : parsePlan({}).faults;
-  const usual = [...plain, ...REGIONAL, ...AIMED_AT_CALLS];
+  const usual = [...plain, ...REGIONAL, ...AIMED];
   const survived = survivedFaults(system, registry.faults, usual);
   for (const name of survived) lookUp("fault", name, registry.faults);
   const sample = {

@@ -1,0 +1,31 @@
+/** The activity of simulated nodes. Nothing is observed while no fault listens. */
+import type { SystemCall, SystemCalls } from "../../core/cluster.ts";
+import type { Machines } from "./machines.ts";
+import { kindOfMessage } from "./message-log.ts";
+
+export function activityOf(machines: Machines): SystemCalls {
+  return {
+    subscribe(listener) {
+      const { nodes, links, world, hooks, newLogLines } = machines;
+      const report = (call: SystemCall): void => {
+        listener(call);
+        world.touch();
+      };
+      // The system calls of guests include their syncs and sends, whose bytes have no kind.
+      const ends = hooks.systemCalls
+        ? [hooks.systemCalls.subscribe(report), newLogLines.subscribe(report)]
+        : [
+            links.onMessage(({ to, message, protocol, deliveredAt }) => {
+              if (deliveredAt !== undefined && nodes.includes(to))
+                report({ node: to, name: "receive", target: kindOfMessage(message, protocol) });
+            }),
+            ...nodes.map((node) =>
+              machines.disk(node).onDurable((target) => report({ node, name: "fsync", target })),
+            ),
+          ];
+      return () => {
+        for (const end of ends) end();
+      };
+    },
+  };
+}
