@@ -1,5 +1,4 @@
 /** What a worker thread or process of an executor does. */
-import type { MessagePort } from "node:worker_threads";
 import type { Project } from "../project/config.ts";
 import { loadProject, type Sources } from "../project/load.ts";
 import { type Assignment, type Completion, carryOut } from "./executor/threads.ts";
@@ -12,7 +11,7 @@ process.once("disconnect", () => process.exit());
 let project: Project | undefined;
 
 export default async function work(
-  task: Assignment & { readonly sources: Sources; readonly port?: MessagePort },
+  task: Assignment & { readonly sources: Sources; readonly port?: { postMessage(text: string): void } },
 ): Promise<Completion> {
   project ??= await loadProject(task.sources);
   return carryOut(task, [...trialKinds, zooTrial], project, () => task.port?.postMessage("checking"));
