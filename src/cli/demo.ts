@@ -70,7 +70,7 @@ async function demonstrate(store: string): Promise<boolean> {
   heading("\n4. Shrink it to a minimal failure.");
   // A stale read takes fewer operations, and would replace the split brain.
   const others = failuresOf(broken.result).filter(({ anomaly }) => anomaly !== SPLIT_BRAIN);
-  const small = await shrinkAndKeep(broken.plan, { store, shrinkBudget: SHRINK_BUDGET }, others);
+  const small = await shrinkAndKeep(broken.plan, { store, shrinkBudget: SHRINK_BUDGET }, broken, others);
 
   heading("\nOpen the reports in a browser. The last line repeats the failure.");
   for (const { directory } of [clean, broken, small]) stdout.write(`  ${directory.path}/report.html\n`);

@@ -84,14 +84,19 @@ export async function shrinkFailure(
   return isShrinkable(found) && budgetOf(flags) > 0 ? shrinkAndKeep(found.plan, flags, found) : undefined;
 }
 
-/** Shrinks a plan, runs what is left with everything kept, and prints it. */
-async function shrinkAndKeep(plan: Plan, flags: ShrinkFlags, original: RunLocation): Promise<StoredRun> {
+/** Shrinks a plan, runs what is left with everything kept, and prints it. Failures in `ignored` do not count. */
+export async function shrinkAndKeep(
+  plan: Plan,
+  flags: ShrinkFlags,
+  original: RunLocation,
+  ignored: readonly Failure[] = [],
+): Promise<StoredRun> {
   const budget = budgetOf(flags, [plan]);
   const status = new Status();
   const shrunk = await shrinkAndStore(
     plan,
     project(),
-    { store: flags.store, budget, original },
+    { store: flags.store, budget, original, ignored },
     (best, spent) => status.update(() => shrinkingLine(best, spent, budget)),
   ).finally(() => status.clear());
   printShrunk(shrunk);
