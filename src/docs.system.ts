@@ -165,7 +165,10 @@ describe.each(real ? [] : ["docs/cli.md"])("%s", (page) => {
         item.includes(`#${title.toLowerCase().replaceAll(" ", "-")}`),
       );
       if (table !== undefined) return flagsOf(under(table)).filter((flag) => !names.includes(nameOf(flag)));
-      return names.map((name) => described.find((flag) => nameOf(flag) === name) ?? name);
+      return names.flatMap((name) => {
+        const forms = described.filter((flag) => nameOf(flag) === name);
+        return forms.length > 0 ? forms : name;
+      });
     });
   }
 

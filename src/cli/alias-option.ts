@@ -13,3 +13,8 @@ export class AliasOption extends Option {
     return this.#original.attributeName();
   }
 }
+
+/** An alias that a release had. The help sets it apart, below the flags. */
+export function olderSpelling(flags: string, original: string): Option {
+  return new AliasOption(flags, original).helpGroup("Older spellings:");
+}

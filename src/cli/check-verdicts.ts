@@ -9,12 +9,11 @@ import type { History } from "../../core/history/history.ts";
 import { withoutStarved } from "../../core/runner/starvation.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
-import { parsePlan } from "../../systems/plan.ts";
 import type { Case, ModelCase } from "./check-case.ts";
 import { withHelp } from "./check-jobs.ts";
 import { type CheckerSource, checkersOf } from "./check-source.ts";
 import type { CheckFlags } from "./history-flags.ts";
-import { jobsOf, number } from "./plan-options.ts";
+import { budgetIn, jobsOf } from "./plan-options.ts";
 
 export interface Checked {
   readonly validity: Validity;
@@ -26,25 +25,41 @@ export interface Checked {
 /** Other readings are tried on histories up to so many operations, with so many steps each. */
 const HINTS = { operations: 50_000, steps: 200_000 };
 
+/** With a budget in time: the steps of the first attempt, and by how much they grow at most. */
+const FIRST_STEPS = 200_000;
+const GROWTH = 8;
+
 /** Throws UsageError. */
 export async function checkCase(given: Case, flags: CheckFlags): Promise<Checked> {
-  const budget = number("--budget", flags.budget);
-  if (budget !== undefined) parsePlan({ budget }, "--budget");
-  const steps = budget ?? given.budget;
+  const { steps, time } = budgetIn(flags);
   const jobs = jobsOf(flags);
-  const check = async (work: Case): Promise<readonly Verdict[]> => {
-    const helped = await withHelp(work, steps, jobs);
+  if (time === undefined) return checkWithin(given, new Budget(steps ?? given.budget), jobs);
+  // Searches count steps. They begin anew with more, as long as that fits into the time and takes them further.
+  const [end, most] = [Date.now() + 1_000 * time, steps ?? Number.MAX_SAFE_INTEGER];
+  for (let [total, spent] = [Math.min(FIRST_STEPS, most), -1]; ; ) {
+    const [budget, started] = [new Budget(total), Date.now()];
+    const checked = await checkWithin(given, budget, jobs);
+    const growth = Math.min(GROWTH, most / total, (end - Date.now()) / (Date.now() - started + 1));
+    if (checked.validity !== "unknown" || growth <= 1 || total - budget.left === spent) return checked;
+    [total, spent] = [Math.floor(total * growth), total - budget.left];
+  }
+}
+
+/** `budget` is charged what the first reading of the history took. */
+async function checkWithin(given: Case, budget: Budget, jobs: number): Promise<Checked> {
+  const check = async (work: Case, steps: Budget): Promise<readonly Verdict[]> => {
+    const helped = await withHelp(work, steps.total, jobs);
     return work.claimed === undefined
-      ? checkAll(helped, work.history, new Budget(steps))
-      : checkClaimed(work, helped, new Budget(steps));
+      ? checkAll(helped, work.history, steps)
+      : checkClaimed(work, helped, steps);
   };
   const { model, history } = given;
-  let verdicts = withoutStarved(await check(given), history, given.run?.trace ?? []);
+  let verdicts = withoutStarved(await check(given, budget), history, given.run?.trace ?? []);
   if (model !== undefined) {
     let verdict = verdicts[0] as Verdict;
     if (model.origin.nil === "ambiguous" && model.nilReads > 0 && verdict.validity !== "valid") {
       const source = sourceOf(model, { nilIsUnknown: true });
-      const [lenient] = await check({ ...given, source, checkers: checkersOf(source) });
+      const [lenient] = await check({ ...given, source, checkers: checkersOf(source) }, new Budget(budget.total));
       verdict = underBothMeanings(verdict, lenient as Verdict, model.nilReads);
     }
     verdicts = [withDoubts(verdict, model, history)];

@@ -1,4 +1,6 @@
 /** `faultline check FILE`: checks a history: a run of ours, or what was recorded by anybody. */
+import { olderSpelling } from "./alias-option.ts";
+import { addJsonOption, pageOption, printJson } from "./output.ts";
 import { stdout } from "node:process";
 import { Command } from "commander";
 import type { Verdict } from "../../core/checker.ts";
@@ -20,12 +22,12 @@ const EXAMPLES = `
 Examples:
   npx faultline check store/latest                       the latest test in a store of Faultline, Jepsen or Maelstrom
   npx faultline check history.edn --model cas-register   a history that Jepsen recorded
-  npx faultline check ops.csv --report ops.html          by the model that its functions suggest, with a page
+  npx faultline check ops.csv --page ops.html            by the model that its functions suggest, with a page
   npx faultline check history.jsonl --workload register  a journal, by the checkers of a workload`;
 
 interface Flags extends CheckFlags {
-  readonly json?: boolean;
-  readonly report?: string;
+  readonly json?: string | true;
+  readonly page?: string;
 }
 
 export function checkCommand(): Command {
@@ -36,17 +38,18 @@ export function checkCommand(): Command {
       "run directory, store, history in JSON, EDN or CSV, or Jepsen's log; - for standard input",
     )
     .addHelpText("after", EXAMPLES);
-  return withCheckFlags(command)
-    .option("--report <file>", "also write a page with the timeline and the witness")
-    .option("--json", "print the verdicts as JSON")
+  return addJsonOption(withCheckFlags(command))
+    .addOption(pageOption())
+    .addOption(olderSpelling("--report <file>", "--page"))
     .action(guardingHeap(check));
 }
 
 async function check(path: string, flags: Flags): Promise<void> {
   requireFlags(flags);
   const input = openHistory(path, flags);
-  const { report } = flags;
-  if (report !== undefined) requireOtherFile(report, "--report", input.name);
+  const { page: report } = flags;
+  if (report !== undefined) requireOtherFile(report, "--page", input.name);
+  if (typeof flags.json === "string") requireOtherFile(flags.json, "--json", input.name);
   const given = caseOf(input, flags);
   const print = (lines: readonly string[]): void => {
     if (flags.json !== true) for (const line of lines) stdout.write(`${printable(line)}\n`);
@@ -54,9 +57,8 @@ async function check(path: string, flags: Flags): Promise<void> {
   print(given.about);
   const checked = await checkCase(given, flags);
   const { validity, verdicts, hints } = checked;
-  if (flags.json === true)
-    stdout.write(`${JSON.stringify({ validity, about: [...given.about, ...hints], verdicts })}\n`);
-  else printVerdicts(verdicts);
+  printJson({ validity, about: [...given.about, ...hints], verdicts });
+  if (flags.json !== true) printVerdicts(verdicts);
   settle(exitCode({ validity, vacuous: given.run?.result?.vacuous ?? false }));
   const headline =
     flags.json !== true && validity === "invalid" ? headlineOf(input, given, verdicts) : undefined;
@@ -66,7 +68,7 @@ async function check(path: string, flags: Flags): Promise<void> {
   await bestEffort("the report", async () => {
     const isOwn = input.run !== undefined && (flags.model ?? flags.workload) === undefined;
     const page = isOwn ? await runPage(input.run, report) : await historyPage(path, given, checked, flags);
-    writePage(report, page, "--report", input.name);
+    writePage(report, page, "--page", input.name);
     print([`report: ${report}`]);
   });
 }

@@ -265,7 +265,7 @@ describe("a failure", () => {
     expect(Number(nodes)).toBeLessThanOrEqual(3);
     expect(Number(faults) + Number(operations)).toBeLessThanOrEqual(10);
     const small = [latest("history.jsonl"), latest("result.json")];
-    const line = /Shrunk[\s\S]*repeat: npx faultline (run -c \S+)/.exec(out)?.[1] as string;
+    const line = /Shrunk[\s\S]*repeat: npx faultline (run --plan \S+)/.exec(out)?.[1] as string;
     expect(faultline(line.split(" ")).code).toBe(1);
     expect([latest("history.jsonl"), latest("result.json")]).toEqual(small);
   });

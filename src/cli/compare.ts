@@ -1,20 +1,12 @@
 /** `faultline compare A B`: two runs, suites or tunings side by side, and whether the second is worse. */
 
-import { existsSync, statSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
 import { stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
-import { UsageError } from "../../core/usage-error.ts";
-import { type Comparison, comparison, conclusion } from "../compare/comparison.ts";
+import { type Comparison, conclusion } from "../compare/comparison.ts";
 import { renderComparison, told, WORDS } from "../compare/page.ts";
-import { compareRuns } from "../compare/runs.ts";
-import { compareSuites, type FinishedSuite } from "../compare/suites.ts";
-import { compareTunings, parseTuning } from "../compare/tunings.ts";
-import { bestEffort } from "../run/best-effort.ts";
-import { RunDirectory } from "../store/run-directory.ts";
-import { readJson } from "../store/stored-json.ts";
-import { SuiteDirectory } from "../store/suite-directory.ts";
+import { compare } from "../compare/stored.ts";
+import { addJsonOption, addPageOption, printJson, printPage } from "./output.ts";
 
 const EXAMPLES = `
 Examples:
@@ -24,73 +16,19 @@ Examples:
 
 Exit codes: 0 B is not worse than A, 1 it is.`;
 
-interface CompareFlags {
-  readonly json?: string;
-  readonly page?: string;
-}
-
 export function compareCommand(): Command {
-  return new Command("compare")
+  return addPageOption(addJsonOption(new Command("compare")))
     .description("compare two runs, suites or tunings; exit 1 if the second is worse")
     .argument("<a>", "run or suite directory, or the file of tune --json")
     .argument("<b>", "another of the same kind")
-    .option("--json <file>", "write the comparison as JSON")
-    .option("--page <file>", "write it as an HTML page")
     .addHelpText("after", EXAMPLES)
-    .action((a: string, b: string, flags: CompareFlags) => {
+    .action((a: string, b: string) => {
       const found = compare(a, b);
-      if (flags.json !== undefined) write("--json", flags.json, `${JSON.stringify(found, null, 2)}\n`);
-      bestEffort(
-        "the page",
-        () => flags.page !== undefined && write("--page", flags.page, renderComparison(found)),
-      );
       print(found);
+      printJson(found);
+      printPage(() => renderComparison(found));
       process.exitCode = found.worse ? 1 : 0;
     });
-}
-
-function compare(a: string, b: string): Comparison {
-  const [kind, other] = [kindOf(a), kindOf(b)];
-  if (kind !== other)
-    throw new UsageError(`${a} and ${b}: ${kind} and ${other} cannot be compared; name two of a kind`);
-  switch (kind) {
-    case "suites":
-      return comparison(kind, a, b, compareSuites(suiteOf(a), suiteOf(b)));
-    case "tunings":
-      return comparison(kind, a, b, compareTunings(tuningOf(a), tuningOf(b)));
-    case "runs":
-      return comparison(kind, a, b, compareRuns(RunDirectory.open(a).read(), RunDirectory.open(b).read()));
-  }
-}
-
-function kindOf(path: string): Comparison["kind"] {
-  if (SuiteDirectory.isAt(path)) return "suites";
-  // Of a run, any file will do.
-  const isFile = existsSync(path) && statSync(path).isFile();
-  return isFile && RunDirectory.find(dirname(path)) === undefined ? "tunings" : "runs";
-}
-
-function suiteOf(path: string): FinishedSuite {
-  const directory = SuiteDirectory.open(path);
-  const summary = directory.summary();
-  if (summary === undefined)
-    throw new UsageError(
-      `${path}: the suite is unfinished; resume it with npx faultline suite --resume ${path}`,
-    );
-  return { summary, trials: directory.trials() };
-}
-
-function tuningOf(path: string) {
-  return parseTuning(readJson(path), `${path}: expected what npx faultline tune --json wrote`);
-}
-
-function write(flag: string, path: string, text: string): void {
-  try {
-    writeFileSync(path, text);
-  } catch (error) {
-    const reason = (error as NodeJS.ErrnoException).code ?? String(error);
-    throw new UsageError(`${flag}: ${path} cannot be written (${reason}); name another file`);
-  }
 }
 
 const colours = { same: pc.dim, other: pc.yellow, better: pc.green, worse: pc.red } as const;

@@ -1,6 +1,5 @@
 /** `faultline compat OLD NEW`: what two versions of etcd answer differently, and how fast. */
 
-import { writeFileSync } from "node:fs";
 import { stderr, stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
@@ -20,10 +19,8 @@ import {
   verdictOf,
 } from "../etcd/differential/page.ts";
 import { sidesOf } from "../etcd/differential/sides.ts";
-import { bestEffort } from "../run/best-effort.ts";
 import { seconds } from "../settings/spellings.ts";
-import { requireWritable } from "./file-errors.ts";
-import { addJsonOption, printJson } from "./output.ts";
+import { addJsonOption, addPageOption, printJson, printPage } from "./output.ts";
 import { natural, planInput } from "./plan-options.ts";
 import { printable } from "./terminal.ts";
 
@@ -47,12 +44,11 @@ interface CompatFlags {
   readonly seed: string;
   readonly duration: string;
   readonly set?: readonly string[];
-  readonly page?: string;
 }
 
 export function compatCommand(): Command {
   const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
-  return addJsonOption(new Command("compat"))
+  return addPageOption(addJsonOption(new Command("compat")))
     .description("send the same requests to two versions of etcd, and report what differs")
     .argument("<old>", "a binary or an image of etcd, or raftkv")
     .argument("<new>", "another")
@@ -62,7 +58,6 @@ export function compatCommand(): Command {
     .option("-s, --seed <number>", "random seed of the first sequence", "0")
     .option("-d, --duration <time>", "how long to measure latency and throughput; 0 for not at all", "15s")
     .option("--set <path=value>", "an option of etcd for both, such as etcd.authToken=jwt", collect)
-    .option("--page <file>", "also write the comparison as an HTML page")
     .addHelpText("after", EXAMPLES)
     .action(compat);
 }
@@ -78,7 +73,6 @@ async function compat(old: string, next: string, flags: CompatFlags): Promise<vo
     seconds: seconds("--duration", flags.duration),
   };
   const sides = sidesOf([old, next], { ...settingsOf(flags), place: flags.place });
-  if (flags.page !== undefined) requireWritable("--page", flags.page);
   const comparison = await compareVersions(sides, effort, (phase) => {
     if (stderr.isTTY) stderr.write(pc.dim(`comparing ${phase}…\n`));
   });
@@ -86,12 +80,7 @@ async function compat(old: string, next: string, flags: CompatFlags): Promise<vo
   print(comparison);
   printJson({ verdict, ...comparison });
   process.exitCode = EXIT_CODES[verdict];
-  const { page } = flags;
-  if (page === undefined) return;
-  bestEffort("the page", () => {
-    writeFileSync(page, renderPage(comparison));
-    stdout.write(`\npage: ${printable(page)}\n`);
-  });
+  printPage(() => renderPage(comparison));
 }
 
 function settingsOf({ set = [] }: CompatFlags): PlanInput {

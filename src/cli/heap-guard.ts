@@ -27,15 +27,15 @@ type Message =
   | { readonly exitCode: number };
 
 const guard = workerData === GUARDED ? parentPort : null;
+if (guard !== null) forwardOutput();
 
 /** The action of a command whose first argument is a history. */
 export function guardingHeap<Flags>(
   action: (path: string, flags: Flags) => void | Promise<void>,
 ): (path: string, flags: Flags, command: Command) => Promise<void> {
   return async (path, flags, { parent }) => {
-    if (guard !== null) forwardOutput();
     // A command without a parent was not started by the command line, which a worker would run again.
-    else if (parent !== null && mayFillHeap(path))
+    if (guard === null && parent !== null && mayFillHeap(path))
       return runInWorker(isStandardInput(path) ? "standard input" : path);
     return action(path, flags);
   };

@@ -1,5 +1,6 @@
 /** The flags that say how a history is read and checked, which `check`, `report` and `export` share. */
 
+import { stepsOption } from "./plan-options.ts";
 import { type Command, Option } from "commander";
 import type { ReadOptions } from "../../core/history/formats/recorder.ts";
 import { AliasOption } from "./alias-option.ts";
@@ -18,6 +19,7 @@ export interface CheckFlags extends ReadFlags {
   readonly init?: string;
   readonly consistency?: string;
   readonly budget?: string;
+  readonly steps?: string;
   readonly jobs?: string;
 }
 
@@ -55,7 +57,8 @@ export function withCheckFlags(command: Command): Command {
       .option("--consistency <models>", "consistency models of transactions (default: strict-serializable)")
       .addOption(new AliasOption("--consistency-models <models>", "--consistency")),
   )
-    .option("--budget <steps>", "steps each checker may take")
+    .option("--budget <time>", "how long the checkers may search before a verdict is unknown")
+    .addOption(stepsOption())
     .option("--jobs <count>", "worker threads for long searches (default: one per core)");
 }
 

@@ -45,7 +45,7 @@ interface HuntFlags extends PlanFlags, CampaignFlags {
 
 /** The flags of a hunt that is aimed at a planted bug. Any other makes it blind. */
 const AIMED =
-  "all allow bug first jobs json queue queueTimeout seed seeds shard shrinkBudget store system verbose";
+  "all allow bug config first jobs json queue queueTimeout seed seeds shard shrinkBudget store system verbose";
 /** Flags of plans that a hunt has no use for, or uses otherwise. */
 const REPLACED = ["budget", "swarm", "seed", "bug"];
 

@@ -17,7 +17,7 @@ import { listCommand } from "./list.ts";
 import { maelstromCommand } from "./maelstrom.ts";
 import { mergeCommand } from "./merge.ts";
 import { preflightCommand } from "./preflight.ts";
-import { ignoreProject, openProject } from "./project.ts";
+import { configOption, ignoreProject, openProject } from "./project.ts";
 import { replayCommand } from "./replay.ts";
 import { reportCommand } from "./report.ts";
 import { reproCommand } from "./repro.ts";
@@ -62,9 +62,12 @@ root.commandsGroup("Get started:").helpCommand(true);
 /** Commands that never run a project's code, and those that are about the built-in store alone. */
 const WITHOUT_CODE = ["init", "compare", "compat", "export", "preflight", "kv"];
 const BUILT_IN = ["demo", "repro"];
+for (const command of root.commands.filter((each) => ![...WITHOUT_CODE, ...BUILT_IN].includes(each.name()))) {
+  command.hook("preAction", () => openProject(command));
+  if (command.commands.length === 0) command.addOption(configOption());
+}
 root.hook("preSubcommand", (_, command) => {
   if (BUILT_IN.includes(command.name())) ignoreProject();
-  else if (!WITHOUT_CODE.includes(command.name())) command.hook("preAction", () => openProject(command));
 });
 
 await runProgram(root);

@@ -1,5 +1,6 @@
 /** Plans from the command line: flags over a YAML file over defaults. */
 
+import { isCode } from "../project/load.ts";
 import { availableParallelism } from "node:os";
 import { type Command, Option } from "commander";
 import { z } from "zod";
@@ -21,7 +22,7 @@ import { project, systemOption } from "./project.ts";
 import { warn } from "./terminal.ts";
 
 export interface PlanFlags {
-  readonly config?: string;
+  readonly plan?: string;
   readonly workload?: string;
   readonly faults?: string;
   readonly faultInterval?: string;
@@ -36,6 +37,7 @@ export interface PlanFlags {
   readonly seed?: string;
   readonly bug?: string;
   readonly budget?: string;
+  readonly steps?: string;
   readonly failFast?: boolean;
   readonly swarm?: boolean;
   readonly nodeVersion?: readonly string[];
@@ -47,13 +49,15 @@ export interface PlanFlags {
 export { seconds };
 
 const MOST_JOBS = 256;
+/** A plan counts steps, so that its verdict is the same on every machine. */
+const STEPS_PER_SECOND = 1_000_000;
 
 const collect = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value];
 
 /** Adds the flags that describe a run. Everything a plan holds can also be set by `--set path=value`. */
-export function addPlanOptions(command: Command): Command {
+export function addPlanOptions(command: Command, budget = "about how long the checkers may search before a verdict is unknown"): Command {
   return command
-    .option("-c, --config <file>", "plan as YAML or JSON, or the report of a run; flags override it")
+    .option("--plan <file>", "plan as YAML or JSON, or the report of a run; flags override it")
     .option("-w, --workload <name>", "workload (faultline list workloads)")
     .option("-f, --faults <names>", "faults, separated by commas, or none (faultline list faults)")
     .option("--fault-interval <time>", "mean time between two faults, such as 10s")
@@ -68,7 +72,8 @@ export function addPlanOptions(command: Command): Command {
     .option("--timeout <time>", "client request timeout")
     .option("-s, --seed <number>", "random seed; in the simulator, the same seed repeats the same run")
     .option("--bug <name>", "enable a planted bug (faultline list bugs)")
-    .option("--budget <steps>", "steps a checker may take before its verdict is unknown")
+    .option("--budget <time>", budget)
+    .addOption(stepsOption())
     .option("--fail-fast", "stop soon after the first violation")
     .option("--node-version <node=version>", "a binary or image for one node, such as n2=/opt/etcd", collect)
     .option("--upgrade-to <version>", "add the fault upgrade: replace the nodes by this binary or image")
@@ -76,6 +81,19 @@ export function addPlanOptions(command: Command): Command {
     .addOption(new Option("--swarm", "pick sizes, settings and faults at random from the seed"))
     .option("--set <path=value>", "any other plan field, such as raftkv.preVote=false", collect)
     .addOption(allowOption());
+}
+
+export function stepsOption(): Option {
+  return new Option("--steps <count>", "the checkers' limit in steps, which is the same on every machine");
+}
+
+/** What `--budget` and `--steps` say where a bare number of `--budget` is steps. `time` is in seconds. Throws UsageError. */
+export function budgetIn({ budget, steps }: Pick<PlanFlags, "budget" | "steps">): { readonly steps?: number | undefined; readonly time?: number } {
+  if (budget === undefined) return { steps: natural("--steps", steps, 1) };
+  if (/^-?[\d.]+$/.test(budget)) return { steps: natural("--steps", steps, 1) ?? natural("--budget", budget, 1) };
+  const time = seconds("--budget", budget);
+  if (time <= 0) throw new UsageError(`--budget: ${budget} must be more than 0, such as 10m`);
+  return { steps: natural("--steps", steps, 1), time };
 }
 
 /** Where runs are kept. */
@@ -86,7 +104,7 @@ export function storeOption(): Option {
 /** What the flags and the file say, nothing added. Throws UsageError. */
 export function planInput(flags: PlanFlags): PlanInput {
   const { file, isData }: ReturnType<typeof settingsIn> =
-    flags.config === undefined ? { file: {}, isData: false } : settingsIn(flags.config);
+    flags.plan === undefined ? { file: {}, isData: false } : settingsIn(flags.plan);
   const given: Record<string, unknown> = {};
   const put = (field: string, value: unknown): void => {
     if (value !== undefined) given[field] = value;
@@ -103,7 +121,8 @@ export function planInput(flags: PlanFlags): PlanInput {
   put("timeout", seconds("--timeout", flags.timeout));
   put("seed", number("--seed", flags.seed));
   put("bug", flags.bug);
-  put("budget", number("--budget", flags.budget));
+  const { steps, time } = budgetIn(flags);
+  put("budget", steps ?? (time && Math.ceil(time * STEPS_PER_SECOND)));
   put("failFast", flags.failFast);
   put("swarm", flags.swarm);
   put("upgrade.to", flags.upgradeTo);
@@ -114,19 +133,19 @@ export function planInput(flags: PlanFlags): PlanInput {
   );
   const assignments = (flags.set ?? []).map((setting) => assignment(setting, system));
   const layers = [file, given, ...assignments.map(([path, value]) => ({ [path]: value }))];
-  const input = planOf(layers, flags.config ?? "plan", complete);
+  const input = planOf(layers, flags.plan ?? "plan", complete);
   if (flags.upgradeTo !== undefined && (input.faults === undefined || Array.isArray(input.faults)))
     input.faults = [...new Set([...(input.faults ?? []), "upgrade"])];
   if (flags.rollback === true && Object(input.upgrade).to === undefined)
     throw new UsageError("--rollback: there is no upgrade to roll back; add --upgrade-to VERSION");
   if (flags.concurrency !== undefined)
     input.concurrency = threads("--concurrency", flags.concurrency, nodesOf(input, complete));
-  parsePlan({ system: system?.name, ...input }, flags.config ?? "plan");
+  parsePlan({ system: system?.name, ...input }, flags.plan ?? "plan");
   const own = [...Object.entries(given), ...assignments];
   const plan: PlanInput = isData
     ? gate()
         .allowing(own)
-        .admit(input, flags.config ?? "plan")
+        .admit(input, flags.plan ?? "plan")
     : input;
   const paths = assignments.map(([path]) => path);
   for (const sentence of idleFlags(flags, paths, plan, project())) warn(sentence);
@@ -135,6 +154,7 @@ export function planInput(flags: PlanFlags): PlanInput {
 
 /** What a file of settings holds. The plan of a report or of a run directory is data, and not the user's own word. */
 function settingsIn(given: string): { readonly file: Record<string, unknown>; readonly isData: boolean } {
+  if (isCode(given)) throw new UsageError(`--plan: ${given} is code, not a plan; for a project's config, use --config`);
   const path = locateReport(given);
   const page = readPage(path);
   if (page !== undefined) return { file: { ...recordIn(page, path).plan }, isData: true };

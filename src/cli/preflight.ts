@@ -1,14 +1,12 @@
 /** `faultline preflight`: is a running etcd cluster set up well? */
 
-import fs from "node:fs";
 import { stderr, stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
 import { renderPreflight } from "../etcd/preflight/page.ts";
 import { type CheckResult, label, type PreflightResult } from "../etcd/preflight/result.ts";
-import { bestEffort } from "../run/best-effort.ts";
-import { requireWritable } from "./file-errors.ts";
-import { addJsonOption, printJson } from "./output.ts";
+import { olderSpelling } from "./alias-option.ts";
+import { addJsonOption, addPageOption, printJson, printPage } from "./output.ts";
 import { addPreflightOptions, type PreflightFlags, preflightOptions } from "./preflight-flags.ts";
 import { printable, warn } from "./terminal.ts";
 
@@ -26,20 +24,15 @@ const MARKS = { pass: "+", warn: "!", "not-checked": "?", fail: "x" } as const;
 
 export function preflightCommand(): Command {
   const command = new Command("preflight").description("examine a running etcd cluster before it goes live");
-  return addJsonOption(addPreflightOptions(command).option("--report <file>", "write an HTML report"))
+  return addPageOption(addJsonOption(addPreflightOptions(command)))
+    .addOption(olderSpelling("--report <file>", "--page"))
     .addHelpText("after", EXAMPLES)
     .action(async (flags: PreflightFlags) => {
-      const report = flags.report as string | undefined;
-      if (report !== undefined) requireWritable("--report", report);
       const result = await examine(flags);
       if (result.leftBehind !== undefined) warn(result.leftBehind);
       stdout.write(`\n${COLOURS[result.status](pc.bold(label(result.status)))}  ${result.summary}\n`);
       printJson(result);
-      if (report !== undefined)
-        bestEffort("the report", () => {
-          fs.writeFileSync(report, renderPreflight(result));
-          stdout.write(`  report: ${printable(report)}\n`);
-        });
+      printPage(() => renderPreflight(result));
       process.exitCode = EXIT_CODES[result.status];
     });
 }

@@ -1,9 +1,12 @@
 /** The project of this command: loaded once before its action, and again by each worker thread that it starts. */
 
+import { existsSync } from "node:fs";
+import { relative } from "node:path";
+import { UsageError } from "../../core/usage-error.ts";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 import { type Command, Option } from "commander";
 import type { Project } from "../project/config.ts";
-import { BUILTIN_PREFIX, findConfig, isFile, loadProject, type Sources } from "../project/load.ts";
+import { BUILTIN_PREFIX, findConfig, isCode, isFile, loadProject, type Sources } from "../project/load.ts";
 import { builtins, isNative, systemOf } from "../registry.ts";
 import { type Allowance, parseAllowance } from "../run/gate/allowance.ts";
 
@@ -33,11 +36,29 @@ export function systemOption(): Option {
   );
 }
 
-/** Loads the config of the working directory, and the file that `--system` names: the flag is that system's name from then on. */
+export function configOption(): Option {
+  return new Option("-c, --config <file>", "the project's config (default: faultline.config.ts, if there is one)");
+}
+
+/** A file that is no code is a plan, where the command takes one. Throws UsageError. */
+function configIn(command: Command): string | undefined {
+  const given: string | undefined = command.getOptionValue("config");
+  if (given !== undefined && isCode(given)) {
+    if (!existsSync(given)) throw new UsageError(`--config: ${given}: there is no such file; correct the path`);
+    return relative(".", given);
+  }
+  if (given === undefined) return findConfig(".");
+  if (!command.options.some(({ long }) => long === "--plan") || command.getOptionValue("plan") !== undefined)
+    throw new UsageError(`--config: ${given} is not a project's config; name a file such as faultline.config.ts`);
+  command.setOptionValueWithSource("plan", given, "cli");
+  return findConfig(".");
+}
+
+/** Loads the project's config, and the file that `--system` names: the flag is that system's name from then on. */
 export async function openProject(command: Command): Promise<void> {
   const system = command.getOptionValue("system") as string | undefined;
   const systemFile = system !== undefined && isFile(system) ? system : undefined;
-  loaded = { configFile: findConfig("."), systemFile };
+  loaded = { configFile: configIn(command), systemFile };
   current = await loadProject(loaded);
   const texts = (command.getOptionValue("allow") as readonly string[] | undefined) ?? [];
   allowed = texts.map((text) => parseAllowance(text, current));

@@ -52,7 +52,7 @@ it("replays a report in an empty folder, and says why it cannot", async () => {
     stdout: expect.stringMatching(/^DIFFERENT.*\n {2}was: .*another build, 0\.0\.9/s),
   });
   for (const [text, error] of [
-    [edited({ plan: { ...plan, place: "docker" } }), /real cluster.*run -c report\.html/],
+    [edited({ plan: { ...plan, place: "docker" } }), /real cluster.*run --plan report\.html/],
     [edited({ plan: { ...plan, system: "ledger" } }), /system ledger is unknown.*--system/],
     ["notes", /neither a report/],
   ] as const)

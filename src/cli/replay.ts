@@ -113,7 +113,7 @@ async function replayStored(path: string): Promise<Replay> {
 async function replayReport({ plan: received, history, result }: RunRecord, path: string): Promise<Replay> {
   if (!isDeterministic(received))
     throw new UsageError(
-      `${path}: this run was on a real cluster (${received.place}), and only simulated runs repeat byte for byte; run its plan again with: npx faultline run -c ${quote(path)}`,
+      `${path}: this run was on a real cluster (${received.place}), and only simulated runs repeat byte for byte; run its plan again with: npx faultline run --plan ${quote(path)}`,
     );
   const plan = gate().admit(received, path);
   const now = await remember(plan, result === undefined ? history.events : undefined);

@@ -1,5 +1,6 @@
 /** `faultline report RUN`: the page of a stored run, rendered anew, or of a history of any origin. */
 
+import { olderSpelling } from "./alias-option.ts";
 import { lstatSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { stdout } from "node:process";
@@ -25,7 +26,7 @@ import { project } from "./project.ts";
 import { printable, warn } from "./terminal.ts";
 
 interface Flags extends CheckFlags {
-  readonly output?: string;
+  readonly page?: string;
   readonly around?: string;
 }
 
@@ -40,6 +41,7 @@ const DECISIVE = [
   "keys",
   "ignore",
   "budget",
+  "steps",
 ] as const;
 
 /** Files that stand for the run whose directory they are in. */
@@ -51,7 +53,8 @@ export function reportCommand(): Command {
   const command = new Command("report")
     .description("write the HTML report of a stored run, or of any history that check reads")
     .argument("[run]", "run directory, or any history that check reads", "store/latest")
-    .option("-o, --output <file>", "output file (default: in the run directory, or FILE.html)")
+    .option("--page <file>", "where to write it (default: in the run directory, or FILE.html)")
+    .addOption(olderSpelling("-o, --output <file>", "--page"))
     .option("--around <time>", "for a run too long for one page, show the operations around this time: 95s");
   return withCheckFlags(command).action(guardingHeap(report));
 }
@@ -63,18 +66,18 @@ async function report(path: string, flags: Flags): Promise<void> {
   const inRun = OF_RUN.test(basename(path)) && RunDirectory.find(dirname(path)) !== undefined;
   const input = openHistory(inRun ? dirname(path) : path, flags);
   const { run, name } = input;
-  const output = flags.output ?? run?.file("report") ?? pageBeside(name);
-  const flag = flags.output === undefined ? undefined : "--output";
+  const output = flags.page ?? run?.file("report") ?? pageBeside(name);
+  const flag = flags.page === undefined ? undefined : "--page";
   if (run !== undefined && (flags.model ?? flags.workload) === undefined) {
     warnOfUnused(
       flags,
-      ["init", "consistency", "nil", "budget", "jobs"],
+      ["init", "consistency", "nil", "budget", "steps", "jobs"],
       "a run's report has its recorded verdicts",
     );
     writePage(output, await runPage(run, output, around), flag, name);
   } else {
-    if (run !== undefined && flags.output === undefined)
-      throw new UsageError("--output: name a file, so that the run keeps its own report");
+    if (run !== undefined && flags.page === undefined)
+      throw new UsageError("--page: name a file, so that the run keeps its own report");
     const given = caseOf(input, flags);
     const page = await historyPage(path, given, await checkCase(given, flags), flags, around);
     writePage(output, page, flag, name);
@@ -142,7 +145,7 @@ export function requireOtherFile(output: string, flag: string, history: string):
  * that may have come from anybody, is written through. Throws UsageError.
  */
 export function writePage(output: string, page: string, given: string | undefined, history: string): void {
-  const flag = given ?? "--output";
+  const flag = given ?? "--page";
   requireOtherFile(output, flag, history);
   try {
     if (given === undefined || isLinkBeside(output, history)) writeWhole(output, page);

@@ -13,7 +13,7 @@ Examples:
   npx faultline run                                         five nodes, the default faults, a random seed
   npx faultline run -w kv -f partition,kill -n 3 -d 5m      three nodes for five virtual minutes
   npx faultline run -w watch --swarm -s 42                  random sizes, settings and faults from seed 42
-  npx faultline run -c plan.yaml --set raftkv.preVote=false a plan from a file, with one setting changed`;
+  npx faultline run --plan p.yaml --set raftkv.preVote=false a plan from a file, with one setting changed`;
 
 export function runCommand(): Command {
   const command = new Command("run").description(

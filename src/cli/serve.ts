@@ -43,11 +43,13 @@ export function serveCommand(): Command {
         import("@hono/node-server"),
         import("../serve/app.ts"),
       ]);
+      const { configFile } = project();
       const files = Object.values(project().systemFiles ?? {});
       const replays = new Replays([
         execPath,
         program("src/cli/main"),
         "replay",
+        ...(configFile === undefined ? [] : ["--config", configFile]),
         ...files.flatMap((file) => ["--system", file]),
         ...allow.flatMap((text) => ["--allow", text]),
       ]);

@@ -14,7 +14,7 @@ import { isDeterministic } from "../registry.ts";
 import { AliasOption } from "./alias-option.ts";
 import { addQueueOptions, addShardOptions, type CampaignFlags, resumedFlags, sessionOf } from "./campaign.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "./output.ts";
-import { addPlanOptions, natural, type PlanFlags, planInput, storeOption } from "./plan-options.ts";
+import { addPlanOptions, budgetIn, natural, type PlanFlags, planInput, storeOption } from "./plan-options.ts";
 import { printResult, runJson } from "./print.ts";
 import { project } from "./project.ts";
 import { shrinkOption } from "./shrink.ts";
@@ -45,7 +45,7 @@ export function sweepCommand(): Command {
   const command = new Command("sweep").description(
     "run one test with many seeds, on all cores, until one fails",
   );
-  addPlanOptions(command)
+  addPlanOptions(command, "start no seed after this time; there is then no limit on their number")
     .option("--no-swarm", "run the plan as it is; only the seed varies")
     .option(
       "--seeds <count>",
@@ -66,16 +66,18 @@ export function sweepCommand(): Command {
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
     .action(async (flags: SweepFlags) => {
+      const { time: budget } = budgetIn(flags);
       if (flags.resume !== undefined) {
-        const session = sessionOf(resumedFlags(command, flags.resume), showSweep);
-        return printJson(finishSweep(await resume(sweeps, flags.resume, session)));
+        const session = sessionOf(resumedFlags(command, flags.resume, budget ? ["budget"] : []), showSweep);
+        return printJson(finishSweep(await resume(sweeps, flags.resume, session, budget ? { budget } : {})));
       }
       if (flags.seed !== undefined)
         throw new UsageError("--seed: a sweep chooses its seeds; use --first and --seeds");
       const { guided, pairs, keepGoing, requireSites } = flags;
+      const { budget: _, ...withoutTime } = flags;
       const range = { first: natural("--first", flags.first, 0), seeds: natural("--seeds", flags.seeds, 1) };
-      const choices = { ...range, guided, pairs, keepGoing, requireSites };
-      printJson(await runSweep(sweepSettings(planInput(flags), choices, project()), flags));
+      const choices = { ...range, budget, guided, pairs, keepGoing, requireSites };
+      printJson(await runSweep(sweepSettings(planInput(budget ? withoutTime : flags), choices, project()), flags));
     });
 }
 

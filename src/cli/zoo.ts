@@ -1,5 +1,7 @@
 /** `faultline zoo`: every planted bug hunted from several starts, and a score that says how far the tester can be trusted. */
 
+import { olderSpelling } from "./alias-option.ts";
+import { seconds } from "../settings/spellings.ts";
 import { stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
@@ -18,7 +20,7 @@ import {
 import { renderZoo } from "../campaign/zoo/page.ts";
 import { isAimed } from "../campaign/zoo/quarry.ts";
 import { planFlags, quote, systemFlags } from "../run/repeat-line.ts";
-import { addShardOptions, type CampaignFlags, resumedFlags, sessionOf } from "./campaign.ts";
+import { addShardOptions, type CampaignFlags, resumedFlags, sessionOf, timeBudget } from "./campaign.ts";
 import { addJsonOption, addPageOption, printJson, printPage } from "./output.ts";
 import { natural, storeOption } from "./plan-options.ts";
 import { project, systemOption } from "./project.ts";
@@ -29,7 +31,7 @@ interface ZooFlags extends CampaignFlags {
   readonly blind?: boolean;
   readonly starts?: string;
   readonly seed: string;
-  readonly limit: string;
+  readonly budget?: string;
   readonly require: string;
   readonly control: string;
 }
@@ -51,7 +53,7 @@ export function zooCommand(): Command {
     .option("--blind", "hunt as faultline hunt does, knowing nothing of a bug's workload and faults")
     .option("--starts <count>", "independent starts for each bug (default: 10; blind, 1)")
     .option("--seed <number>", "random seed", "0")
-    .option("--limit <seconds>", "CPU-seconds for each start", "60")
+    .option("--budget <time>", "CPU time for each start (default: 1m)")
     .option(
       "--shrink-budget <seconds>",
       "CPU-seconds for shrinking what the first start found; 0 for none (default: 60; blind, 0)",
@@ -60,6 +62,7 @@ export function zooCommand(): Command {
     .option("--require <percent>", "exit 1 unless this share of the bugs are found by most starts", "0")
     .option("--control <seconds>", "CPU-seconds for each plan without a bug; 0 for no controls", "20");
   return addShardOptions(addPageOption(addJsonOption(command, { isGreedy: true })), "resume a shard")
+    .addOption(olderSpelling("--limit <seconds>", "--budget"))
     .addOption(systemOption())
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
@@ -71,9 +74,9 @@ export function zooCommand(): Command {
       const numbers = {
         seed: natural("--seed", flags.seed, 0),
         starts: natural("--starts", flags.starts, 1),
-        limit: natural("--limit", flags.limit, 1),
-        shrinkBudget: natural("--shrink-budget", flags.shrinkBudget, 0),
-        control: natural("--control", flags.control, 0),
+        budget: timeBudget(flags).budget,
+        shrinkBudget: seconds("--shrink-budget", flags.shrinkBudget),
+        control: seconds("--control", flags.control),
         require: natural("--require", flags.require, 0),
       };
       const settings = zooSettings({ system, bugs, blind, ...numbers }, project());

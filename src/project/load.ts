@@ -33,6 +33,10 @@ export function findConfig(directory: string): string | undefined {
   return found[0] === undefined ? undefined : join(directory, found[0]);
 }
 
+export function isCode(path: string): boolean {
+  return /\.[cm]?[jt]s$/.test(path);
+}
+
 /** Whether `--system` names a file: the name of a system has neither dot nor slash. */
 export function isFile(system: string): boolean {
   return (

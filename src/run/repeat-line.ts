@@ -21,7 +21,7 @@ export function repeatLine(input: PlanInput, directory: Stored, project: Project
   const system = project.systems.find((each) => each.name === name);
   // Flags leave out what is at its default, which only the system's code knows.
   if (input.script !== undefined || system === undefined || file !== project.systemFiles?.[name])
-    return storedRunLine(`run -c ${quote(`${directory.path}/plan.json`)}`, input, directory, project);
+    return storedRunLine(`run --plan ${quote(`${directory.path}/plan.json`)}`, input, directory, project);
   const { system: _, ...rest } = input;
   const place = isNative(system) ? undefined : defaultPlace(system, project);
   const flags = planFlags(rest, { place, ...withServices(system.defaults ?? {}, system), system: name });
@@ -32,14 +32,19 @@ export function repeatLine(input: PlanInput, directory: Stored, project: Project
 export function systemFlags(system: string | undefined, project: Project): readonly string[] {
   const name = system ?? systemOf({}, project).name;
   const isImplied = name === parsePlan({}).system && project.configFile === undefined;
-  return isImplied ? [] : ["--system", quote(project.systemFiles?.[name] ?? name)];
+  return isImplied ? [] : [...configFlags(project), "--system", quote(project.systemFiles?.[name] ?? name)];
+}
+
+/** None for the config that is found without a flag. */
+export function configFlags({ configFile }: Project): readonly string[] {
+  return configFile === undefined || /^faultline\.config\.m?[jt]s$/.test(configFile) ? [] : ["--config", quote(configFile)];
 }
 
 /** A `command` that reads the plan of a stored run, with what it needs besides: the system's file, and allowances. */
 export function storedRunLine(command: string, plan: PlanInput, directory: Stored, project: Project): string {
   const file = project.systemFiles?.[plan.system ?? systemOf(plan, project).name] ?? directory.systemFile?.();
   const system = file === undefined ? [] : ["--system", quote(file)];
-  return ["npx faultline", command, ...system, ...new Gate(project).flagsFor([plan])].join(" ");
+  return ["npx faultline", command, ...configFlags(project), ...system, ...new Gate(project).flagsFor([plan])].join(" ");
 }
 
 /** The flags that say the same as `input`: paste them behind `faultline run` to repeat it. `defaults` are the system's. */
@@ -61,12 +66,12 @@ export function planFlags(given: PlanInput, defaults: PlanInput = {}): string {
     "concurrency",
     "rate",
     "bug",
-    "budget",
     "seed",
   ] as const) {
     const value = name === "nodes" && defaults.services !== undefined ? undefined : rest[name];
     if (value !== undefined && value !== "") words.push(`--${name}`, quote(String(value)));
   }
+  if (rest.budget !== undefined) words.push("--steps", `${rest.budget}`);
   if (rest.client !== undefined) words.push("--set", quote(`client=${rest.client}`));
   if (failFast === true) words.push("--fail-fast");
   if (swarm === true) words.push("--swarm");

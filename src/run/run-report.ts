@@ -42,7 +42,7 @@ export function runReport(
   const isBrief = !directory.hasRoomToRender();
   const missing = isBrief ? ["history"] : (run.omitted ?? []);
   const { plan } = stored;
-  const verb = isDeterministic(plan) ? "replay" : "run -c";
+  const verb = isDeterministic(plan) ? "replay" : "run --plan";
   const fromFile = portableCommand(
     storedRunLine(`${verb} ${quote(fromHere(file))}`, plan, directory, project),
   );

@@ -42,7 +42,7 @@ export interface ZooChoices {
   readonly starts?: number | undefined;
   readonly seed?: number | undefined;
   /** CPU-seconds for each start; 60 by default. */
-  readonly limit?: number | undefined;
+  readonly budget?: number | undefined;
   /** CPU-seconds for shrinking what the first start found; 60 by default, blind 0. */
   readonly shrinkBudget?: number | undefined;
   /** CPU-seconds for each plan without a bug; 20 by default, 0 for no controls. */
@@ -69,7 +69,7 @@ const ASKED = 3;
 
 /** Throws UsageError. */
 export function zooSettings(choices: ZooChoices, project: Registry): ZooSettings {
-  const { bugs = [], blind = false, seed = 0, limit = 60, control = 20, require = 0 } = choices;
+  const { bugs = [], blind = false, seed = 0, budget: limit = 60, control = 20, require = 0 } = choices;
   const { starts = blind ? 1 : 10, shrinkBudget = blind ? 0 : 60 } = choices;
   if (require > 100)
     throw new UsageError(`--require: ${require} is more than 100 %; give a percentage, such as 95`);

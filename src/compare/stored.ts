@@ -1,0 +1,48 @@
+/** Compares what is stored at two paths: runs, suites or tunings. */
+import { existsSync, statSync } from "node:fs";
+import { dirname } from "node:path";
+import { UsageError } from "../../core/usage-error.ts";
+import { RunDirectory } from "../store/run-directory.ts";
+import { readJson } from "../store/stored-json.ts";
+import { SuiteDirectory } from "../store/suite-directory.ts";
+import { type Comparison, comparison } from "./comparison.ts";
+import { compareRuns } from "./runs.ts";
+import { compareSuites, type FinishedSuite } from "./suites.ts";
+import { compareTunings, parseTuning } from "./tunings.ts";
+
+/** Throws UsageError. */
+export function compare(a: string, b: string): Comparison {
+  const [kind, other] = [kindOf(a), kindOf(b)];
+  if (kind !== other)
+    throw new UsageError(`${a} and ${b}: ${kind} and ${other} cannot be compared; name two of a kind`);
+  switch (kind) {
+    case "suites":
+      return comparison(kind, a, b, compareSuites(suiteOf(a), suiteOf(b)));
+    case "tunings":
+      return comparison(kind, a, b, compareTunings(tuningOf(a), tuningOf(b)));
+    case "runs":
+      return comparison(kind, a, b, compareRuns(RunDirectory.open(a).read(), RunDirectory.open(b).read()));
+  }
+}
+
+function kindOf(path: string): Comparison["kind"] {
+  if (SuiteDirectory.isAt(path)) return "suites";
+  // Of a run, any file will do.
+  const isFile = existsSync(path) && statSync(path).isFile();
+  return isFile && RunDirectory.find(dirname(path)) === undefined ? "tunings" : "runs";
+}
+
+function suiteOf(path: string): FinishedSuite {
+  const directory = SuiteDirectory.open(path);
+  const summary = directory.summary();
+  if (summary === undefined)
+    throw new UsageError(
+      `${path}: the suite is unfinished; resume it with npx faultline suite --resume ${path}`,
+    );
+  return { summary, trials: directory.trials() };
+}
+
+function tuningOf(path: string) {
+  return parseTuning(readJson(path), `${path}: expected what npx faultline tune --json wrote`);
+}
+
