@@ -7,8 +7,8 @@
 
 import { Budget } from "../core/checker.ts";
 import { checkAll } from "../core/compose.ts";
-import { withHelp } from "../src/cli/check-jobs.ts";
-import { checkersOf } from "../src/cli/check-source.ts";
+import { withHelp } from "../src/check/jobs.ts";
+import { checkersOf } from "../src/check/source.ts";
 import { closedLoop } from "./closed-loop.ts";
 
 const STEPS = 1_000_000_000;

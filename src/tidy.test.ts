@@ -116,6 +116,7 @@ const application = [
   ...["engine", "lifecycle", "hunt/campaign", "suite/campaign", "zoo/trial"].map(
     (file) => `src/campaign/${file}.ts`,
   ),
+  "src/check/",
   "src/compare/stored.ts",
   "src/etcd/",
   "src/project/",

@@ -157,8 +157,7 @@ async function open<Options>(
     if (value === undefined || (name === "trials" && value === Number.POSITIVE_INFINITY)) continue;
     if (least !== undefined && !(Number.isSafeInteger(value) && value >= least))
       throw new UsageError(`${name}: ${value} is not a whole number of at least ${least}`);
-    if (name === "budget" && !(value > 0))
-      throw new UsageError(`${name}: ${value} is not a number above 0`);
+    if (name === "budget" && !(value > 0)) throw new UsageError(`${name}: ${value} is not a number above 0`);
   }
   if (configFile !== undefined && (options.config !== undefined || typeof request.system === "object"))
     throw new UsageError("configFile: worker threads know only that file; put config and the system into it");

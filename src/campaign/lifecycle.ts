@@ -218,7 +218,9 @@ export function resumeLine(
 /** What a command needs in order to take up a campaign of these plans: the system's file, and allowances. */
 function flagsToRead(plans: readonly PlanInput[], { project }: Pick<Session, "project">): string {
   const files = Object.values(project.systemFiles ?? {}).map((file) => `--system ${quote(file)}`);
-  return [...configFlags(project), ...files, ...new Gate(project).flagsFor(plans)].map((flag) => ` ${flag}`).join("");
+  return [...configFlags(project), ...files, ...new Gate(project).flagsFor(plans)]
+    .map((flag) => ` ${flag}`)
+    .join("");
 }
 
 /** `entry` of `shard`, with its `runs` in the session's store. Throws UsageError if one is missing. */

@@ -9,7 +9,7 @@ import { isDivisible } from "../../core/checker.ts";
 import { History } from "../../core/history/history.ts";
 import type { Json, Op } from "../../core/history/op.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
-import { checkersOf } from "./check-source.ts";
+import { checkersOf } from "../check/source.ts";
 
 const main = fileURLToPath(new URL("../../dist/src/cli/main.js", import.meta.url));
 const KEYS = ["a", "b", "c", "d"];

@@ -1,21 +1,23 @@
 /** `faultline check FILE`: checks a history: a run of ours, or what was recorded by anybody. */
-import { olderSpelling } from "./alias-option.ts";
-import { addJsonOption, pageOption, printJson } from "./output.ts";
+
 import { stdout } from "node:process";
 import { Command } from "commander";
 import type { Verdict } from "../../core/checker.ts";
 import { exitCode } from "../../core/result.ts";
 import { findingOfHistory } from "../../reports/explain/explain.ts";
+import { type Case, caseOf, requireFlags } from "../check/case.ts";
+import { type HistoryInput, openHistory } from "../check/input.ts";
+import { historyPage, requireOtherFile, writePage } from "../check/page.ts";
+import type { CheckFlags } from "../check/request.ts";
+import { checkCase } from "../check/verdicts.ts";
 import { bestEffort } from "../run/best-effort.ts";
-import { storedHeadline } from "../run/run-report.ts";
-import { type Case, caseOf, requireFlags } from "./check-case.ts";
-import { checkCase } from "./check-verdicts.ts";
+import { runReport, storedHeadline } from "../run/run-report.ts";
+import { olderSpelling } from "./alias-option.ts";
 import { guardingHeap, settle } from "./heap-guard.ts";
-import { type CheckFlags, withCheckFlags } from "./history-flags.ts";
-import { type HistoryInput, openHistory } from "./history-input.ts";
+import { limitsOf, requestOf, withCheckFlags } from "./history-flags.ts";
+import { addJsonOption, pageOption, printJson } from "./output.ts";
 import { printHeadline, printVerdicts } from "./print.ts";
 import { project } from "./project.ts";
-import { historyPage, requireOtherFile, runPage, writePage } from "./report.ts";
 import { printable } from "./terminal.ts";
 
 const EXAMPLES = `
@@ -44,7 +46,8 @@ export function checkCommand(): Command {
     .action(guardingHeap(check));
 }
 
-async function check(path: string, flags: Flags): Promise<void> {
+async function check(path: string, asked: Flags): Promise<void> {
+  const flags = requestOf(asked);
   requireFlags(flags);
   const input = openHistory(path, flags);
   const { page: report } = flags;
@@ -55,7 +58,7 @@ async function check(path: string, flags: Flags): Promise<void> {
     if (flags.json !== true) for (const line of lines) stdout.write(`${printable(line)}\n`);
   };
   print(given.about);
-  const checked = await checkCase(given, flags);
+  const checked = await checkCase(given, limitsOf(flags), flags);
   const { validity, verdicts, hints } = checked;
   printJson({ validity, about: [...given.about, ...hints], verdicts });
   if (flags.json !== true) printVerdicts(verdicts);
@@ -67,7 +70,9 @@ async function check(path: string, flags: Flags): Promise<void> {
   if (report === undefined) return;
   await bestEffort("the report", async () => {
     const isOwn = input.run !== undefined && (flags.model ?? flags.workload) === undefined;
-    const page = isOwn ? await runPage(input.run, report) : await historyPage(path, given, checked, flags);
+    const page = isOwn
+      ? await runReport(input.run, project(), { file: report })
+      : await historyPage(path, given, checked, flags);
     writePage(report, page, "--page", input.name);
     print([`report: ${report}`]);
   });

@@ -1,36 +1,20 @@
-/** `faultline export RUN`: a history in the format of other tools. Checking the export gives the same verdict. */
+/** `faultline export RUN`: a history in the format of other tools. */
+
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { stdout } from "node:process";
 import { Command, Option } from "commander";
-import { JepsenPrinter } from "../../core/history/formats/edn-print.ts";
-import { ORIGIN_FIELD, type Origin } from "../../core/history/formats/origin.ts";
-import type { History } from "../../core/history/history.ts";
-import type { Json, Op } from "../../core/history/op.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import type { RunDirectory } from "../store/run-directory.ts";
+import { ownHistory, printers } from "../check/export.ts";
+import { openHistory } from "../check/input.ts";
+import { type CheckFlags, warnOfUnused } from "../check/request.ts";
 import { guardingHeap } from "./heap-guard.ts";
-import { type ReadFlags, warnOfUnused, withReadFlags } from "./history-flags.ts";
-import { openHistory } from "./history-input.ts";
+import { requestOf, withReadFlags } from "./history-flags.ts";
 import { warn } from "./terminal.ts";
-
-const printers: { readonly [format: string]: (origin: Origin) => (event: Op) => string } = {
-  edn: (origin) => {
-    const printer = new JepsenPrinter(origin);
-    return (event) => printer.print(event);
-  },
-  jsonl: (origin) => {
-    // A run is exported as its journal is, and other journals have nothing to add.
-    const { nil, ...rest } = origin;
-    const isPlain = origin.plan !== undefined || (nil === "empty" && Object.keys(rest).length === 0);
-    return (event) =>
-      `${JSON.stringify(event.index > 0 || isPlain ? event : { ...event, [ORIGIN_FIELD]: origin })}\n`;
-  },
-};
 
 /** Characters written at once. */
 const BLOCK = 1 << 16;
 
-interface Flags extends ReadFlags {
+interface Flags extends CheckFlags {
   readonly format: string;
   readonly output?: string;
 }
@@ -48,7 +32,8 @@ export function exportCommand(): Command {
   return withReadFlags(command).action(guardingHeap(exportHistory));
 }
 
-function exportHistory(path: string, flags: Flags): void {
+function exportHistory(path: string, asked: Flags): void {
+  const flags = requestOf(asked);
   const input = openHistory(path, flags);
   for (const note of input.notes) warn(note);
   if (input.run !== undefined) warnOfUnused(flags, ["nil"], "in a run, nil means empty");
@@ -65,29 +50,6 @@ function exportHistory(path: string, flags: Flags): void {
   }
   write(block);
   close();
-}
-
-function ownHistory(run: RunDirectory): {
-  readonly history: History;
-  readonly origin: Origin;
-  readonly torn: boolean;
-} {
-  const { history, torn, plan: whole } = run.read({ trace: [], messages: [] });
-  const { workload, workloadOptions, client, nodes, concurrency, timeout, seed } = whole;
-  const plan = {
-    workload,
-    workloadOptions: workloadOptions as Json,
-    ...(client && { client }),
-    nodes,
-    concurrency,
-    timeout,
-    seed,
-  };
-  return {
-    history,
-    torn,
-    origin: { nil: "empty", plan, ...(history.columns.unfinished && { unfinished: true }) },
-  };
 }
 
 function target(path: string | undefined): { write(text: string): void; close(): void } {

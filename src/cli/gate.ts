@@ -30,8 +30,3 @@ export function simulatedPlan(directory: RunDirectory, can: string): Plan {
     throw new UsageError(`${directory.path}: only simulated runs ${can}; this one ran on ${plan.place}`);
   return gate().admit(plan, directory.path);
 }
-
-/** A project's workload is code too, and checking a stored history gives it the stored options. Throws UsageError. */
-export function requireWorkloadOptions({ system, workload, workloadOptions }: Plan, source: string): void {
-  gate().require([{ system, workload, workloadOptions }], source);
-}

@@ -1,27 +1,13 @@
 /** The flags that say how a history is read and checked, which `check`, `report` and `export` share. */
 
-import { stepsOption } from "./plan-options.ts";
 import { type Command, Option } from "commander";
-import type { ReadOptions } from "../../core/history/formats/recorder.ts";
+import type { CheckFlags, CheckRequest } from "../check/request.ts";
+import type { CheckLimits } from "../check/verdicts.ts";
 import { AliasOption } from "./alias-option.ts";
-import { allowOption } from "./gate.ts";
-import { systemOption } from "./project.ts";
+import { allowOption, gate } from "./gate.ts";
+import { budgetIn, jobsOf, stepsOption } from "./plan-options.ts";
+import { project, sources, systemOption } from "./project.ts";
 import { warn } from "./terminal.ts";
-
-export interface ReadFlags extends ReadOptions {
-  readonly nil?: "empty" | "unknown" | undefined;
-}
-
-export interface CheckFlags extends ReadFlags {
-  readonly system?: string;
-  readonly workload?: string;
-  readonly model?: string;
-  readonly init?: string;
-  readonly consistency?: string;
-  readonly budget?: string;
-  readonly steps?: string;
-  readonly jobs?: string;
-}
 
 export function withReadFlags(command: Command): Command {
   return command
@@ -62,7 +48,12 @@ export function withCheckFlags(command: Command): Command {
     .option("--jobs <count>", "worker threads for long searches (default: one per core)");
 }
 
-/** Warns of each of these flags that is given. */
-export function warnOfUnused(flags: CheckFlags, names: readonly (keyof CheckFlags)[], why: string): void {
-  for (const name of names) if (flags[name] !== undefined) warn(`--${name} has no effect: ${why}`);
+/** The flags, with this command's project and terminal. */
+export function requestOf<Flags extends CheckFlags>(flags: Flags): Flags & CheckRequest {
+  return { ...flags, project: project(), sources: sources(), gate: gate(), warn };
+}
+
+/** Throws UsageError. */
+export function limitsOf(flags: CheckFlags): CheckLimits {
+  return { ...budgetIn(flags), jobs: jobsOf(flags) };
 }

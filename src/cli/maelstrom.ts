@@ -1,4 +1,5 @@
 /** `faultline maelstrom`: Maelstrom's command line, for nodes that speak its protocol. */
+
 import { randomInt } from "node:crypto";
 import { argv, stdout } from "node:process";
 import { Command } from "commander";
@@ -13,14 +14,9 @@ import { sweepSettings } from "../campaign/sweep/campaign.ts";
 import { isDeterministic } from "../registry.ts";
 import { quote } from "../run/repeat-line.ts";
 import type { StoredRun } from "../run/stored-run.ts";
+import { type MaelstromFlags, maelstromInput } from "../settings/maelstrom.ts";
 import { execute } from "./execute.ts";
-import {
-  addMaelstromOptions,
-  type MaelstromFlags,
-  maelstromInput,
-  programOf,
-  refuseDashes,
-} from "./maelstrom-flags.ts";
+import { addMaelstromOptions, programOf, refuseDashes } from "./maelstrom-flags.ts";
 import { addVerboseOption } from "./output.ts";
 import { complete, natural, storeOption } from "./plan-options.ts";
 import { printResult } from "./print.ts";
@@ -28,7 +24,7 @@ import { openProject, project } from "./project.ts";
 import { serveCommand } from "./serve.ts";
 import { type ShrinkFlags, shrinkFailure, shrinkOption } from "./shrink.ts";
 import { runSweep } from "./sweep.ts";
-import { printable } from "./terminal.ts";
+import { printable, warn } from "./terminal.ts";
 
 interface TestFlags extends MaelstromFlags, ShrinkFlags {
   readonly testCount?: string;
@@ -58,7 +54,7 @@ export function maelstromCommand(): Command {
     .action(async (args: readonly string[], flags: TestFlags) => {
       test.setOptionValue("system", programOf(flags.bin, args));
       await openProject(test);
-      const input = maelstromInput(flags);
+      const input = maelstromInput(flags, complete, warn);
       const count = natural("--test-count", flags.testCount ?? "1", 1);
       await (count === 1 ? runOnce(input, flags) : runMany(input, count, flags));
     });

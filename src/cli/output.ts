@@ -34,6 +34,7 @@ export function addJsonOption(command: Command, { isGreedy = false } = {}): Comm
     })
     .hook("preAction", () => {
       const json: unknown = command.getOptionValue("json");
+      writeJson = undefined;
       jsonFile = typeof json === "string" ? json : undefined;
       if (jsonFile !== undefined) requireWritable("--json", jsonFile);
       if (json !== true) return;

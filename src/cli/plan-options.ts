@@ -1,6 +1,5 @@
 /** Plans from the command line: flags over a YAML file over defaults. */
 
-import { isCode } from "../project/load.ts";
 import { availableParallelism } from "node:os";
 import { type Command, Option } from "commander";
 import { z } from "zod";
@@ -8,8 +7,10 @@ import type { SystemOfServices } from "../../cluster/services/definition.ts";
 import { PlanFields, type PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { parsePlan } from "../../systems/plan.ts";
+import { isCode } from "../project/load.ts";
 import { systemOf } from "../registry.ts";
 import { withDefaults } from "../run/resolve.ts";
+import { natural, number } from "../settings/numbers.ts";
 import { faultList, nodesOf, planOf, seconds, threads } from "../settings/spellings.ts";
 import { parseSettings } from "../settings/text.ts";
 import { locateReport, readPage, recordIn } from "../store/report-file.ts";
@@ -46,7 +47,7 @@ export interface PlanFlags {
   readonly set?: readonly string[];
 }
 
-export { seconds };
+export { natural, number, seconds };
 
 const MOST_JOBS = 256;
 /** A plan counts steps, so that its verdict is the same on every machine. */
@@ -55,7 +56,10 @@ const STEPS_PER_SECOND = 1_000_000;
 const collect = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value];
 
 /** Adds the flags that describe a run. Everything a plan holds can also be set by `--set path=value`. */
-export function addPlanOptions(command: Command, budget = "about how long the checkers may search before a verdict is unknown"): Command {
+export function addPlanOptions(
+  command: Command,
+  budget = "about how long the checkers may search before a verdict is unknown",
+): Command {
   return command
     .option("--plan <file>", "plan as YAML or JSON, or the report of a run; flags override it")
     .option("-w, --workload <name>", "workload (faultline list workloads)")
@@ -88,9 +92,13 @@ export function stepsOption(): Option {
 }
 
 /** What `--budget` and `--steps` say where a bare number of `--budget` is steps. `time` is in seconds. Throws UsageError. */
-export function budgetIn({ budget, steps }: Pick<PlanFlags, "budget" | "steps">): { readonly steps?: number | undefined; readonly time?: number } {
+export function budgetIn({ budget, steps }: Pick<PlanFlags, "budget" | "steps">): {
+  readonly steps?: number | undefined;
+  readonly time?: number;
+} {
   if (budget === undefined) return { steps: natural("--steps", steps, 1) };
-  if (/^-?[\d.]+$/.test(budget)) return { steps: natural("--steps", steps, 1) ?? natural("--budget", budget, 1) };
+  if (/^-?[\d.]+$/.test(budget))
+    return { steps: natural("--steps", steps, 1) ?? natural("--budget", budget, 1) };
   const time = seconds("--budget", budget);
   if (time <= 0) throw new UsageError(`--budget: ${budget} must be more than 0, such as 10m`);
   return { steps: natural("--steps", steps, 1), time };
@@ -154,7 +162,8 @@ export function planInput(flags: PlanFlags): PlanInput {
 
 /** What a file of settings holds. The plan of a report or of a run directory is data, and not the user's own word. */
 function settingsIn(given: string): { readonly file: Record<string, unknown>; readonly isData: boolean } {
-  if (isCode(given)) throw new UsageError(`--plan: ${given} is code, not a plan; for a project's config, use --config`);
+  if (isCode(given))
+    throw new UsageError(`--plan: ${given} is code, not a plan; for a project's config, use --config`);
   const path = locateReport(given);
   const page = readPage(path);
   if (page !== undefined) return { file: { ...recordIn(page, path).plan }, isData: true };
@@ -168,24 +177,6 @@ function nodeVersion(text: string): readonly [string, string] {
   if (version === undefined)
     throw new UsageError(`--node-version: ${text} names no node and version; write n2=BINARY, or an image`);
   return [`nodeVersions.${node}`, version];
-}
-
-/** The number that a flag gives. Throws UsageError. */
-export function number(flag: string, text: string | undefined): number | undefined {
-  if (text === undefined) return undefined;
-  if (!/^-?\d+(\.\d+)?$/.test(text)) throw new UsageError(`${flag}: ${text} is not a number`);
-  return Number(text);
-}
-
-/** The whole number that a flag gives. Throws UsageError if it is less than `least`. */
-export function natural(flag: string, text: string, least: number): number;
-export function natural(flag: string, text: string | undefined, least: number): number | undefined;
-export function natural(flag: string, text: string | undefined, least: number): number | undefined {
-  if (text === undefined) return undefined;
-  const value = Number(text);
-  if (!Number.isSafeInteger(value) || value < least)
-    throw new UsageError(`${flag}: ${text} is not a whole number of at least ${least}`);
-  return value;
 }
 
 /** Threads or processes to work on. Throws UsageError. */

@@ -2,9 +2,9 @@
 
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
-import { UsageError } from "../../core/usage-error.ts";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 import { type Command, Option } from "commander";
+import { UsageError } from "../../core/usage-error.ts";
 import type { Project } from "../project/config.ts";
 import { BUILTIN_PREFIX, findConfig, isCode, isFile, loadProject, type Sources } from "../project/load.ts";
 import { builtins, isNative, systemOf } from "../registry.ts";
@@ -37,19 +37,25 @@ export function systemOption(): Option {
 }
 
 export function configOption(): Option {
-  return new Option("-c, --config <file>", "the project's config (default: faultline.config.ts, if there is one)");
+  return new Option(
+    "-c, --config <file>",
+    "the project's config (default: faultline.config.ts, if there is one)",
+  );
 }
 
 /** A file that is no code is a plan, where the command takes one. Throws UsageError. */
 function configIn(command: Command): string | undefined {
   const given: string | undefined = command.getOptionValue("config");
   if (given !== undefined && isCode(given)) {
-    if (!existsSync(given)) throw new UsageError(`--config: ${given}: there is no such file; correct the path`);
+    if (!existsSync(given))
+      throw new UsageError(`--config: ${given}: there is no such file; correct the path`);
     return relative(".", given);
   }
   if (given === undefined) return findConfig(".");
   if (!command.options.some(({ long }) => long === "--plan") || command.getOptionValue("plan") !== undefined)
-    throw new UsageError(`--config: ${given} is not a project's config; name a file such as faultline.config.ts`);
+    throw new UsageError(
+      `--config: ${given} is not a project's config; name a file such as faultline.config.ts`,
+    );
   command.setOptionValueWithSource("plan", given, "cli");
   return findConfig(".");
 }

@@ -77,7 +77,9 @@ export function sweepCommand(): Command {
       const { budget: _, ...withoutTime } = flags;
       const range = { first: natural("--first", flags.first, 0), seeds: natural("--seeds", flags.seeds, 1) };
       const choices = { ...range, budget, guided, pairs, keepGoing, requireSites };
-      printJson(await runSweep(sweepSettings(planInput(budget ? withoutTime : flags), choices, project()), flags));
+      printJson(
+        await runSweep(sweepSettings(planInput(budget ? withoutTime : flags), choices, project()), flags),
+      );
     });
 }
 

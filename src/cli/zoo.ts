@@ -1,7 +1,5 @@
 /** `faultline zoo`: every planted bug hunted from several starts, and a score that says how far the tester can be trusted. */
 
-import { olderSpelling } from "./alias-option.ts";
-import { seconds } from "../settings/spellings.ts";
 import { stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
@@ -20,6 +18,8 @@ import {
 import { renderZoo } from "../campaign/zoo/page.ts";
 import { isAimed } from "../campaign/zoo/quarry.ts";
 import { planFlags, quote, systemFlags } from "../run/repeat-line.ts";
+import { seconds } from "../settings/spellings.ts";
+import { olderSpelling } from "./alias-option.ts";
 import { addShardOptions, type CampaignFlags, resumedFlags, sessionOf, timeBudget } from "./campaign.ts";
 import { addJsonOption, addPageOption, printJson, printPage } from "./output.ts";
 import { natural, storeOption } from "./plan-options.ts";

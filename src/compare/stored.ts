@@ -45,4 +45,3 @@ function suiteOf(path: string): FinishedSuite {
 function tuningOf(path: string) {
   return parseTuning(readJson(path), `${path}: expected what npx faultline tune --json wrote`);
 }
-

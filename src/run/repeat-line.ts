@@ -37,14 +37,22 @@ export function systemFlags(system: string | undefined, project: Project): reado
 
 /** None for the config that is found without a flag. */
 export function configFlags({ configFile }: Project): readonly string[] {
-  return configFile === undefined || /^faultline\.config\.m?[jt]s$/.test(configFile) ? [] : ["--config", quote(configFile)];
+  return configFile === undefined || /^faultline\.config\.m?[jt]s$/.test(configFile)
+    ? []
+    : ["--config", quote(configFile)];
 }
 
 /** A `command` that reads the plan of a stored run, with what it needs besides: the system's file, and allowances. */
 export function storedRunLine(command: string, plan: PlanInput, directory: Stored, project: Project): string {
   const file = project.systemFiles?.[plan.system ?? systemOf(plan, project).name] ?? directory.systemFile?.();
   const system = file === undefined ? [] : ["--system", quote(file)];
-  return ["npx faultline", command, ...configFlags(project), ...system, ...new Gate(project).flagsFor([plan])].join(" ");
+  return [
+    "npx faultline",
+    command,
+    ...configFlags(project),
+    ...system,
+    ...new Gate(project).flagsFor([plan]),
+  ].join(" ");
 }
 
 /** The flags that say the same as `input`: paste them behind `faultline run` to repeat it. `defaults` are the system's. */
@@ -58,16 +66,7 @@ export function planFlags(given: PlanInput, defaults: PlanInput = {}): string {
   if (faultInterval !== undefined) words.push("--fault-interval", `${faultInterval}s`);
   if (duration !== undefined) words.push("--duration", `${duration}s`);
   if (timeout !== undefined) words.push("--timeout", `${timeout}s`);
-  for (const name of [
-    "system",
-    "place",
-    "target",
-    "nodes",
-    "concurrency",
-    "rate",
-    "bug",
-    "seed",
-  ] as const) {
+  for (const name of ["system", "place", "target", "nodes", "concurrency", "rate", "bug", "seed"] as const) {
     const value = name === "nodes" && defaults.services !== undefined ? undefined : rest[name];
     if (value !== undefined && value !== "") words.push(`--${name}`, quote(String(value)));
   }

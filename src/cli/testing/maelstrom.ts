@@ -3,8 +3,11 @@ import { fileURLToPath } from "node:url";
 import { Command } from "commander";
 import type { Run } from "../../../core/runner/run.ts";
 import { runInMemory } from "../../run/stored-run.ts";
-import { addMaelstromOptions, maelstromInput, programOf } from "../maelstrom-flags.ts";
+import { maelstromInput } from "../../settings/maelstrom.ts";
+import { addMaelstromOptions, programOf } from "../maelstrom-flags.ts";
+import { complete } from "../plan-options.ts";
 import { openProject, project } from "../project.ts";
+import { warn } from "../terminal.ts";
 
 const root = new URL(import.meta.url.endsWith(".ts") ? "../../../" : "../../../../", import.meta.url);
 
@@ -16,7 +19,7 @@ export async function runLine(bin: string, line: string): Promise<Run> {
   const command = addMaelstromOptions(new Command().exitOverride().argument("[arguments...]"));
   command.parse(["--bin", bin, ...line.split(" ")], { from: "user" });
   await openProject(command.setOptionValue("system", programOf(bin, command.args)));
-  return runInMemory(maelstromInput(command.opts()), project());
+  return runInMemory(maelstromInput(command.opts(), complete, warn), project());
 }
 
 const broadcast = "-w broadcast --time-limit 20";

@@ -1,10 +1,11 @@
-/** What a path on the command line holds: a run of ours, or a history of any origin. */
+/** What a path holds: a run of ours, or a history of any origin. */
+
 import { journal } from "../../core/history/formats/format.ts";
 import { isStandardInput } from "../store/file-pieces.ts";
 import { type HistoryFile, readHistory } from "../store/history-file.ts";
 import { locateHistory } from "../store/history-location.ts";
 import { RunDirectory } from "../store/run-directory.ts";
-import { type ReadFlags, warnOfUnused } from "./history-flags.ts";
+import { type CheckRequest, warnOfUnused } from "./request.ts";
 
 export interface HistoryInput {
   /** What messages call it. */
@@ -17,7 +18,7 @@ export interface HistoryInput {
 }
 
 /** Throws UsageError. */
-export function openHistory(path: string, flags: ReadFlags): HistoryInput {
+export function openHistory(path: string, flags: CheckRequest): HistoryInput {
   const { path: file, directory, others = 0 } = locateHistory(path);
   const run = directory === undefined ? undefined : RunDirectory.find(directory);
   const notes =

@@ -9,17 +9,23 @@ import type { History } from "../../core/history/history.ts";
 import { withoutStarved } from "../../core/runner/starvation.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
-import type { Case, ModelCase } from "./check-case.ts";
-import { withHelp } from "./check-jobs.ts";
-import { type CheckerSource, checkersOf } from "./check-source.ts";
-import type { CheckFlags } from "./history-flags.ts";
-import { budgetIn, jobsOf } from "./plan-options.ts";
+import type { Case, ModelCase } from "./case.ts";
+import { withHelp } from "./jobs.ts";
+import type { CheckRequest } from "./request.ts";
+import { type CheckerSource, checkersOf } from "./source.ts";
 
 export interface Checked {
   readonly validity: Validity;
   readonly verdicts: readonly Verdict[];
   /** Flags with which an invalid history is valid. */
   readonly hints: readonly string[];
+}
+
+export interface CheckLimits {
+  readonly steps?: number | undefined;
+  /** Seconds. */
+  readonly time?: number;
+  readonly jobs: number;
 }
 
 /** Other readings are tried on histories up to so many operations, with so many steps each. */
@@ -30,15 +36,17 @@ const FIRST_STEPS = 200_000;
 const GROWTH = 8;
 
 /** Throws UsageError. */
-export async function checkCase(given: Case, flags: CheckFlags): Promise<Checked> {
-  const { steps, time } = budgetIn(flags);
-  const jobs = jobsOf(flags);
-  if (time === undefined) return checkWithin(given, new Budget(steps ?? given.budget), jobs);
+export async function checkCase(
+  given: Case,
+  { steps, time, jobs }: CheckLimits,
+  request: CheckRequest,
+): Promise<Checked> {
+  if (time === undefined) return checkWithin(given, new Budget(steps ?? given.budget), jobs, request);
   // Searches count steps. They begin anew with more, as long as that fits into the time and takes them further.
   const [end, most] = [Date.now() + 1_000 * time, steps ?? Number.MAX_SAFE_INTEGER];
   for (let [total, spent] = [Math.min(FIRST_STEPS, most), -1]; ; ) {
     const [budget, started] = [new Budget(total), Date.now()];
-    const checked = await checkWithin(given, budget, jobs);
+    const checked = await checkWithin(given, budget, jobs, request);
     const growth = Math.min(GROWTH, most / total, (end - Date.now()) / (Date.now() - started + 1));
     if (checked.validity !== "unknown" || growth <= 1 || total - budget.left === spent) return checked;
     [total, spent] = [Math.floor(total * growth), total - budget.left];
@@ -46,9 +54,14 @@ export async function checkCase(given: Case, flags: CheckFlags): Promise<Checked
 }
 
 /** `budget` is charged what the first reading of the history took. */
-async function checkWithin(given: Case, budget: Budget, jobs: number): Promise<Checked> {
+async function checkWithin(
+  given: Case,
+  budget: Budget,
+  jobs: number,
+  { project, sources }: CheckRequest,
+): Promise<Checked> {
   const check = async (work: Case, steps: Budget): Promise<readonly Verdict[]> => {
-    const helped = await withHelp(work, steps.total, jobs);
+    const helped = await withHelp({ ...work, project, sources }, steps.total, jobs);
     return work.claimed === undefined
       ? checkAll(helped, work.history, steps)
       : checkClaimed(work, helped, steps);
@@ -59,7 +72,10 @@ async function checkWithin(given: Case, budget: Budget, jobs: number): Promise<C
     let verdict = verdicts[0] as Verdict;
     if (model.origin.nil === "ambiguous" && model.nilReads > 0 && verdict.validity !== "valid") {
       const source = sourceOf(model, { nilIsUnknown: true });
-      const [lenient] = await check({ ...given, source, checkers: checkersOf(source) }, new Budget(budget.total));
+      const [lenient] = await check(
+        { ...given, source, checkers: checkersOf(source) },
+        new Budget(budget.total),
+      );
       verdict = underBothMeanings(verdict, lenient as Verdict, model.nilReads);
     }
     verdicts = [withDoubts(verdict, model, history)];

@@ -1,9 +1,13 @@
 /** What a worker thread of a check does: settles what is to be said about one object. */
+
 import { isDivisible } from "../../core/checker.ts";
 import { type Excerpt, historyOf } from "../../core/history/excerpt.ts";
-import { type CheckerSource, checkersOf } from "./check-source.ts";
+import type { Project } from "../project/config.ts";
+import { loadProject, type Sources } from "../project/load.ts";
+import { type CheckerSource, checkersOf } from "./source.ts";
 
 export interface SettleTask {
+  readonly sources: Sources;
   readonly source: CheckerSource;
   /** Position among the checkers of the source. */
   readonly checker: number;
@@ -13,8 +17,18 @@ export interface SettleTask {
   readonly steps: number;
 }
 
-export default function settle({ source, checker, object, excerpt, steps }: SettleTask): unknown {
-  const own = checkersOf(source)[checker];
+let project: Project | undefined;
+
+export default async function settle({
+  sources,
+  source,
+  checker,
+  object,
+  excerpt,
+  steps,
+}: SettleTask): Promise<unknown> {
+  project ??= await loadProject(sources);
+  const own = checkersOf(source, project)[checker];
   if (own === undefined || !isDivisible(own)) throw new Error(`checker ${checker} cannot be helped`);
   return own.settlement(historyOf(excerpt), object, steps);
 }

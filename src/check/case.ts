@@ -22,11 +22,9 @@ import { clientOf, isDeterministic, lookUp, workloadOf } from "../registry.ts";
 import { checkersOfPlan } from "../run/assemble.ts";
 import type { HistoryFile } from "../store/history-file.ts";
 import type { RunDirectory } from "../store/run-directory.ts";
-import { type CheckerSource, checkersOf } from "./check-source.ts";
-import { requireWorkloadOptions } from "./gate.ts";
-import { type CheckFlags, warnOfUnused } from "./history-flags.ts";
-import type { HistoryInput } from "./history-input.ts";
-import { project } from "./project.ts";
+import type { HistoryInput } from "./input.ts";
+import { type CheckRequest, warnOfUnused } from "./request.ts";
+import { type CheckerSource, checkersOf } from "./source.ts";
 
 export interface Case {
   readonly name: string;
@@ -53,11 +51,11 @@ export interface ModelCase {
 const TORN = "The file ends in the middle of a line: its writer died. Everything before it is checked.";
 
 /** Throws UsageError for flags that are wrong whatever the history is. */
-export function requireFlags(flags: CheckFlags): void {
+export function requireFlags(flags: CheckRequest): void {
   const { workload, model, consistency, init } = flags;
   if (workload !== undefined && model !== undefined)
     throw new UsageError("--model: the workload has its own checkers; give --model or --workload, not both");
-  if (workload !== undefined) lookUp("workload", workload, project().workloads);
+  if (workload !== undefined) lookUp("workload", workload, flags.project.workloads);
   if (model !== undefined) lookUp("model", model, specifications);
   if (consistency !== undefined) consistencyOf(consistency);
   initOf(init);
@@ -70,7 +68,7 @@ function consistencyOf(text: string): string {
 }
 
 /** Throws UsageError. */
-export function caseOf(input: HistoryInput, flags: CheckFlags): Case {
+export function caseOf(input: HistoryInput, flags: CheckRequest): Case {
   const { run, name } = input;
   const named = flags.workload !== undefined || flags.model !== undefined;
   if (run !== undefined && !named) return ownCase(input, run, flags);
@@ -80,13 +78,13 @@ export function caseOf(input: HistoryInput, flags: CheckFlags): Case {
   if (mayBeLock && hasHolds(file.history))
     return workloadCase(input, file, parsePlan({ workload: "lock", client: "lock", faults: [] }), flags);
   if (workload !== undefined) {
-    const [only, another] = project().workloads.filter(({ name }) => name === workload);
+    const [only, another] = flags.project.workloads.filter(({ name }) => name === workload);
     const client =
       run?.plan().client ??
       clientOf(
         only !== undefined && another === undefined
           ? only
-          : workloadOf({ workload, system: system ?? parsePlan({}).system }, project()),
+          : workloadOf({ workload, system: system ?? parsePlan({}).system }, flags.project),
       );
     return workloadCase(input, file, parsePlan({ workload, client, faults: [] }), flags);
   }
@@ -116,13 +114,13 @@ function hasHolds(history: History): boolean {
   );
 }
 
-function ownCase({ name, notes }: HistoryInput, directory: RunDirectory, flags: CheckFlags): Case {
+function ownCase({ name, notes }: HistoryInput, directory: RunDirectory, flags: CheckRequest): Case {
   warnOfModelFlags(flags);
   // Only the trace of a real cluster bears on verdicts: it shows when the machine was starved.
   const run = directory.read({ messages: [], ...(isDeterministic(directory.plan()) && { trace: [] }) });
   const { plan, history, torn, result } = run;
-  requireWorkloadOptions(plan, name);
-  const { workload, others } = checkersOfPlan(plan, project());
+  requireWorkloadOptions(plan, name, flags);
+  const { workload, others } = checkersOfPlan(plan, flags.project);
   return {
     name,
     history,
@@ -134,12 +132,21 @@ function ownCase({ name, notes }: HistoryInput, directory: RunDirectory, flags: 
   };
 }
 
-function warnOfModelFlags(flags: CheckFlags): void {
+/** A project's workload is code too, and checking a stored history gives it the stored options. Throws UsageError. */
+function requireWorkloadOptions(
+  { system, workload, workloadOptions }: Plan,
+  source: string,
+  { gate }: CheckRequest,
+): void {
+  gate.require([{ system, workload, workloadOptions }], source);
+}
+
+function warnOfModelFlags(flags: CheckRequest): void {
   if (flags.init !== undefined) throw new UsageError("--init: say of which model, with --model");
   warnOfUnused(flags, ["consistency", "nil"], "a workload's checkers are fixed; name a --model instead");
 }
 
-function workloadCase(input: HistoryInput, file: HistoryFile, plan: Plan, flags: CheckFlags): Case {
+function workloadCase(input: HistoryInput, file: HistoryFile, plan: Plan, flags: CheckRequest): Case {
   const { history } = file;
   const { workload } = plan;
   const isOwn = input.run?.plan().workload === workload || file.origin.plan?.["workload"] === workload;
@@ -154,13 +161,13 @@ function workloadCase(input: HistoryInput, file: HistoryFile, plan: Plan, flags:
     throw new UsageError(`${input.name}: ${wrong}; ${remedy}`);
   }
   warnOfModelFlags(flags);
-  requireWorkloadOptions(plan, input.name);
+  requireWorkloadOptions(plan, input.name, flags);
   const source = { plan };
   return {
     name: input.name,
     history,
     source,
-    checkers: checkersOf(source),
+    checkers: checkersOf(source, flags.project),
     budget: plan.budget,
     about: about(input, file, `workload ${workload}`),
     ...(!isOwn && { claimed: workload }),
@@ -172,7 +179,7 @@ interface Choice {
   readonly why: string;
 }
 
-function modelFor(history: History, origin: Origin, flags: CheckFlags): Choice | undefined {
+function modelFor(history: History, origin: Origin, flags: CheckRequest): Choice | undefined {
   if (flags.model !== undefined)
     return { specification: lookUp("model", flags.model, specifications), why: "" };
   const recorded = specifications.find(({ name }) => name === origin.model);
@@ -189,7 +196,7 @@ function modelCase(
   input: HistoryInput,
   file: HistoryFile,
   { specification, why }: Choice,
-  flags: CheckFlags,
+  flags: CheckRequest,
 ): Case {
   const { origin } = file;
   const history = translated(specification, file.history);
@@ -221,7 +228,7 @@ function modelCase(
     name: input.name,
     history,
     source,
-    checkers: checkersOf(source),
+    checkers: checkersOf(source, flags.project),
     budget: parsePlan({}).budget,
     about: [
       ...about(input, file, `model ${name}${why}`),

@@ -1,15 +1,17 @@
 /** Shares the work of checkers that decide objects separately among threads. */
-import Tinypool from "tinypool";
-import { program } from "../../cluster/installation.ts";
+
 import { type Checker, type Divisible, isDivisible, type Judgement } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
-import { type CheckerSource, checkersOf } from "./check-source.ts";
+import { closePool, workerPool } from "../campaign/executor/pool.ts";
+import { inLanes } from "../campaign/executor/threads.ts";
 import type { SettleTask } from "./check-worker.ts";
+import type { CheckRequest } from "./request.ts";
+import { type CheckerSource, checkersOf } from "./source.ts";
 
 /** Steps that are taken before threads are started: some tenths of a second. */
 const PATIENCE = 200_000;
 
-interface Work {
+interface Work extends Partial<Pick<CheckRequest, "project" | "sources">> {
   readonly history: History;
   readonly source: CheckerSource;
   /** Those of the source come first. */
@@ -19,7 +21,7 @@ interface Work {
 /** The same checkers, some of which know already what they will find: their verdicts are the same as without help. */
 export async function withHelp(work: Work, steps: number, jobs: number): Promise<readonly Checker[]> {
   if (jobs < 2) return work.checkers;
-  const divisible = checkersOf(work.source).length;
+  const divisible = checkersOf(work.source, work.project).length;
   const helped: Checker[] = [];
   for (const [i, checker] of work.checkers.entries()) {
     const share = Math.floor(steps / work.checkers.length);
@@ -51,35 +53,25 @@ async function help(checker: Divisible, share: Share): Promise<Checker> {
   return { name: checker.name, check: (_, budget) => judgement.verdict(budget) };
 }
 
-async function settle(judgement: Judgement, { source, position, share, jobs }: Share): Promise<void> {
+async function settle(
+  judgement: Judgement,
+  { sources = {}, source, position, share, jobs }: Share,
+): Promise<void> {
   const { open, size } = judgement;
   const threads = Math.min(jobs, open.length);
-  const pool = new Tinypool({
-    filename: program("src/cli/check-worker"),
-    minThreads: threads,
-    maxThreads: threads,
-  });
+  const pool = workerPool("src/check/check-worker", threads);
+  const steps = Math.floor(share / size);
   let next = 0;
-  const lane = async (): Promise<void> => {
-    for (let part = open[next++]; part !== undefined; part = open[next++]) {
-      const steps = Math.floor(share / size);
-      const task: SettleTask = {
-        source,
-        checker: position,
-        object: part.object,
-        excerpt: part.excerpt(),
-        steps,
-      };
-      try {
-        judgement.settle(part.object, await pool.run(task));
-      } catch {
-        // What nobody settles is checked here in the end, which reports the error.
-      }
+  await inLanes(threads, async () => {
+    const part = open[next++];
+    if (part === undefined) return false;
+    const { object } = part;
+    const task: SettleTask = { sources, source, checker: position, object, excerpt: part.excerpt(), steps };
+    try {
+      judgement.settle(object, await pool.run(task));
+    } catch {
+      // What nobody settles is checked here in the end, which reports the error.
     }
-  };
-  try {
-    await Promise.all(Array.from({ length: threads }, lane));
-  } finally {
-    await pool.destroy();
-  }
+    return true;
+  }).finally(() => closePool(pool));
 }

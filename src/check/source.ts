@@ -3,16 +3,15 @@
 import { type Conventions, specifications } from "../../checkers/catalogue/catalogue.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Plan } from "../../core/plan.ts";
-import { lookUp } from "../registry.ts";
+import { builtins, lookUp } from "../registry.ts";
 import { checkersOfPlan } from "../run/assemble.ts";
-import { project } from "./project.ts";
 
 export type CheckerSource =
   | { readonly plan: Plan }
   | { readonly model: string; readonly conventions: Conventions };
 
 /** Those of the plan's workload, or that of the model. */
-export function checkersOf(source: CheckerSource): readonly Checker[] {
-  if ("plan" in source) return checkersOfPlan(source.plan, project()).workload;
+export function checkersOf(source: CheckerSource, project = builtins): readonly Checker[] {
+  if ("plan" in source) return checkersOfPlan(source.plan, project).workload;
   return [lookUp("model", source.model, specifications).checker(source.conventions)];
 }

@@ -1,0 +1,111 @@
+/** The page of a history of any origin, and where a page may be written. */
+import { lstatSync, realpathSync, statSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { withFaultNames } from "../../core/history/formats/jepsen-faults.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import type { RunResult } from "../../core/result.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { renderReport } from "../../reports/pages/run.ts";
+import { hasTimes } from "../../reports/picture/diagram.ts";
+import { parsePlan } from "../../systems/plan.ts";
+import { quote } from "../run/repeat-line.ts";
+import { writeWhole } from "../store/run-files.ts";
+import type { Case } from "./case.ts";
+import type { CheckRequest } from "./request.ts";
+import type { Checked } from "./verdicts.ts";
+
+/** Flags that a verdict depends on. */
+const DECISIVE = [
+  "workload",
+  "model",
+  "init",
+  "consistency",
+  "nil",
+  "order",
+  "keys",
+  "ignore",
+  "budget",
+  "steps",
+] as const;
+
+const NO_TIMES = "The history has no times. Those on this page only show the order of events.";
+
+/** The page of a history that has no plan, no trace and no messages. */
+export function historyPage(
+  path: string,
+  { name, history, about }: Case,
+  { validity, verdicts, hints }: Checked,
+  flags: CheckRequest,
+  around?: Nanos,
+): Promise<string> {
+  const decisive = verdicts.filter((verdict) => verdict.validity === validity);
+  const result: RunResult = {
+    validity,
+    vacuous: false,
+    summary: decisive.map(({ checker, reason }) => `${checker}: ${reason}`).join("; "),
+    verdicts,
+    faults: [],
+    nodeEnds: [],
+    reached: {},
+    counts: { operations: history.columns.length, events: 0, virtualSeconds: history.end / 1e9 },
+    traceHash: "",
+    phases: {},
+    notes: [],
+  };
+  const given = DECISIVE.flatMap((flag) =>
+    flags[flag] === undefined ? [] : [`--${flag}`, quote(flags[flag])],
+  );
+  // Nothing tells which processes are one client, so each has a lane of its own.
+  const concurrency = history.columns.process.reduce((most, each) => Math.max(most, each), 0) + 1;
+  const plan = { ...parsePlan({ faults: [] }), concurrency };
+  const notes = [...about, ...hints, ...(hasTimes(history) ? [] : [NO_TIMES])];
+  // The page is sent to others, who have the file somewhere else.
+  const directory = path.includes("/") ? `${dirname(path)}/` : "";
+  const withoutDirectory = (note: string): string =>
+    note.replace(`${name}: `, "").replaceAll(` ${directory}`, " ");
+  return renderReport(
+    { plan, history: withFaultNames(history), torn: false, trace: [], messages: [], result },
+    {
+      repeat: ["npx faultline check", quote(basename(resolve(path))), ...given].join(" "),
+      source: { name: basename(name), notes: notes.map(withoutDirectory) },
+      onOmission: flags.warn,
+      ...(around !== undefined && { around }),
+    },
+  );
+}
+
+/** Throws UsageError. */
+export function requireOtherFile(output: string, flag: string, history: string): void {
+  if (resolve(output) === resolve(history))
+    throw new UsageError(`${flag}: ${output} is the history itself; name another file`);
+}
+
+/**
+ * `given` is the flag that named `output`, if one did. Only a link that the user named, and that is not beside a history
+ * that may have come from anybody, is written through. Throws UsageError.
+ */
+export function writePage(output: string, page: string, given: string | undefined, history: string): void {
+  const flag = given ?? "--page";
+  requireOtherFile(output, flag, history);
+  try {
+    if (given === undefined || isLinkBeside(output, history)) writeWhole(output, page);
+    else writeFileSync(output, page);
+  } catch (error) {
+    const reason = (error as NodeJS.ErrnoException).code ?? String(error);
+    throw new UsageError(`${output}: cannot be written (${reason}); name another file with ${flag}`);
+  }
+}
+
+function isLinkBeside(output: string, history: string): boolean {
+  const found = statSync(history, { throwIfNoEntry: false });
+  if (found === undefined || !lstatSync(output, { throwIfNoEntry: false })?.isSymbolicLink()) return false;
+  const folder = found.isDirectory() ? history : dirname(history);
+  // /dev/stdin and /dev/stdout are links beside each other.
+  return folder !== "/dev" && realpathSync(folder) === realpathSync(dirname(output));
+}
+
+export function pageBeside(history: string): string {
+  const found = statSync(history, { throwIfNoEntry: false });
+  if (found?.isDirectory()) return join(history, "report.html");
+  return found?.isFile() ? `${history}.html` : "report.html";
+}
