@@ -120,6 +120,7 @@ const application = [
   "src/compare/stored.ts",
   "src/etcd/",
   "src/project/",
+  "src/run/replay.ts",
   "src/run/stored-run.ts",
   "src/serve/",
   "src/store/",

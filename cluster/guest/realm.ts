@@ -7,6 +7,7 @@ import { Stream } from "node:stream";
 import { types } from "node:util";
 import vm from "node:vm";
 import { wrap } from "./current.ts";
+import { debugging } from "./debugger.ts";
 import { reshaped } from "./hidden-classes.ts";
 import { fixLocale } from "./locale.ts";
 import { withoutCounters } from "./modules/instrument.ts";
@@ -112,6 +113,7 @@ export class Realm {
     for (const name of BINARY) this.define(name, Reflect.get(globalThis, name));
     for (const name of SHARED) this.defineLazily(name, () => Reflect.get(globalThis, name));
     this.define("global", globals);
+    if (debugging.active) this.define("faultline", debugging.active.view);
     this.define("WeakRef", StrongRef);
     this.define("FinalizationRegistry", NeverFinalizes);
     this.define("structuredClone", (...args: [unknown]) => this.adopt(structuredClone(...args)));

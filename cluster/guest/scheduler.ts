@@ -13,10 +13,11 @@ import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { RunVerdict, World } from "../../core/runtime/world.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { current, reinstatePatches } from "./current.ts";
+import { debugging } from "./debugger.ts";
 import type { EventLoop } from "./event-loop.ts";
 import { rejections } from "./patches/ticks.ts";
 import { detachTimers } from "./patches/timers.ts";
-import { allowStartup, nextEvent, unwatch, watch } from "./watchdog.ts";
+import { allowStartup, nextEvent, unwatch, unwatched, watch } from "./watchdog.ts";
 
 const runMicrotasks = (process as unknown as { _tickCallback(): void })._tickCallback;
 /** Taken before the clock is patched. */
@@ -100,6 +101,7 @@ export class Scheduler {
     // One event may concern both ends of a connection.
     if (blocked === undefined) this.#drain(clients);
     this.#switchTo(loop);
+    debugging.active?.entering(loop.runtime.node, this.#world.now);
     if (loop.runtime.clock.monotonic() - loop.startedAt < STARTUP) allowStartup();
     // A scope of its own keeps `enterWith` from outliving the callback.
     if (loop.storages.size === 0) loop.guarded(body);
@@ -179,6 +181,8 @@ export class Scheduler {
       return result;
     };
     Object.defineProperty(globalThis, SLICE, { value, configurable: true });
+    // A person may pause for any time, and wants to see an endless loop for themselves.
+    if (debugging.active) return unwatched(() => callSlice.runInThisContext({ displayErrors: false }));
     try {
       return callSlice.runInThisContext({ timeout: TIMEOUT_MS, displayErrors: false }) as Result;
     } catch (error) {

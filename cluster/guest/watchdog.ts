@@ -4,6 +4,7 @@
  */
 import { readlinkSync } from "node:fs";
 import { threadId, Worker } from "node:worker_threads";
+import { current } from "./current.ts";
 
 /** Milliseconds of processor time that one event may take. */
 const LIMIT_MS = 6_000;
@@ -139,6 +140,17 @@ export function unwatched<Result>(work: () => Result): Result {
     return work();
   } finally {
     state[EXCUSED] = before;
+  }
+}
+
+/** The same for work that must not draw on a guest's clock and randomness either, such as what is done once for all runs. */
+export function asTester<Result>(work: () => Result): Result {
+  const { loop } = current;
+  current.loop = undefined;
+  try {
+    return unwatched(work);
+  } finally {
+    current.loop = loop;
   }
 }
 

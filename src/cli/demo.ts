@@ -8,13 +8,14 @@ import pc from "picocolors";
 import type { PlanInput } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
 import { failuresOf } from "../../core/shrink/failure.ts";
+import { replayRun } from "../run/replay.ts";
+import { runInMemory } from "../run/stored-run.ts";
 import { execute } from "./execute.ts";
 import { storeOption } from "./plan-options.ts";
 import { printResult } from "./print.ts";
-import { replayRun } from "./replay.ts";
+import { project } from "./project.ts";
 import { shrinkAndKeep } from "./shrink.ts";
 import { Status } from "./status.ts";
-import { tryPlan } from "./trial.ts";
 
 const CLEAN: PlanInput = {
   workload: "register",
@@ -63,7 +64,7 @@ async function demonstrate(store: string): Promise<boolean> {
   if (!seenByClients(broken.result)) return failed("the failing seed did not fail again");
 
   heading("\n3. Replay the failing run from its seed.");
-  const replay = await replayRun(broken.directory);
+  const replay = await replayRun(broken.plan, broken.directory, project());
   if (replay.difference !== undefined) return failed(`the replay differs: ${replay.difference}`);
   stdout.write(`${pc.green("identical, event for event")}: ${replay.events} events\n`);
 
@@ -84,7 +85,7 @@ async function hunt(): Promise<number | undefined> {
   const status = new Status();
   for (let seed = 1; seed <= SEEDS; seed++) {
     status.update(() => `seed ${seed} of at most ${SEEDS}`);
-    const { result } = await tryPlan({ ...BROKEN, seed });
+    const { result } = await runInMemory({ ...BROKEN, seed }, project());
     if (!seenByClients(result)) continue;
     status.clear();
     const { user, system } = cpuUsage(before);

@@ -7,9 +7,10 @@ import { bounds, rate } from "../../core/shrink/futures.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { tellRise } from "../../reports/explain/cause.ts";
 import { exploreAndStore, type StoredFutures } from "../run/futures.ts";
+import { simulatedPlan } from "../run/gate/stored-plan.ts";
 import { seconds } from "../settings/spellings.ts";
 import { RunDirectory } from "../store/run-directory.ts";
-import { allowOption, simulatedPlan } from "./gate.ts";
+import { allowOption, gate } from "./gate.ts";
 import { project, systemOption } from "./project.ts";
 import { Status } from "./status.ts";
 import { printable } from "./terminal.ts";
@@ -34,7 +35,7 @@ export function futuresCommand(): Command {
     .addHelpText("after", EXAMPLES)
     .action(async (path: string, { cpuBudget }: { readonly cpuBudget: string }) => {
       const directory = RunDirectory.open(path);
-      const plan = simulatedPlan(directory, "can be branched");
+      const plan = simulatedPlan(directory, gate(), "can be branched");
       const budget = seconds("--cpu-budget", cpuBudget);
       if (budget <= 0) throw new UsageError(`--cpu-budget: ${cpuBudget} must be more than 0, such as 60`);
       const status = new Status();

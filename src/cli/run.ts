@@ -2,6 +2,7 @@
 import { randomInt } from "node:crypto";
 import { Command } from "commander";
 import { exitCode } from "../../core/result.ts";
+import { coverageOption, printCoverage } from "./debugging.ts";
 import { execute } from "./execute.ts";
 import { addJsonOption, addVerboseOption, printJson } from "./output.ts";
 import { addPlanOptions, type PlanFlags, planInput, storeOption } from "./plan-options.ts";
@@ -22,12 +23,14 @@ export function runCommand(): Command {
   return addJsonOption(addVerboseOption(addPlanOptions(command)))
     .addHelpText("after", EXAMPLES)
     .addOption(shrinkOption())
+    .addOption(coverageOption())
     .addOption(storeOption())
-    .action(async (flags: PlanFlags & ShrinkFlags) => {
+    .action(async (flags: PlanFlags & ShrinkFlags & { readonly coverage?: boolean }) => {
       const asked = planInput(flags);
       const input = asked.seed === undefined ? { ...asked, seed: randomInt(1_000_000_000) } : asked;
       const executed = await execute(input, flags.store);
       printResult(executed);
+      if (flags.coverage) printCoverage(executed.coverage, executed.result);
       const shrunk = await shrinkFailure(executed, flags);
       printJson({ ...runJson(executed), shrunk: shrunk && runJson(shrunk) });
       process.exitCode = exitCode(executed.result);

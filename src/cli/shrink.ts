@@ -5,9 +5,11 @@ import { Command, Option } from "commander";
 import pc from "picocolors";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import { exitCode } from "../../core/result.ts";
+import type { Failure } from "../../core/shrink/failure.ts";
 import { tellCause } from "../../reports/explain/cause.ts";
 import { counted } from "../../reports/html/format.ts";
 import { isDeterministic } from "../registry.ts";
+import { admittedPlan } from "../run/gate/stored-plan.ts";
 import { RERUN_BUDGET, rerunAndStore } from "../run/rerun.ts";
 import type { RunLocation } from "../run/run-report.ts";
 import {
@@ -22,7 +24,7 @@ import {
 import type { StoredRun } from "../run/stored-run.ts";
 import { seconds } from "../settings/spellings.ts";
 import { RunDirectory } from "../store/run-directory.ts";
-import { admittedPlan, allowOption } from "./gate.ts";
+import { allowOption, gate } from "./gate.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "./output.ts";
 import { storeOption } from "./plan-options.ts";
 import { headlineOf, runJson } from "./print.ts";
@@ -66,7 +68,7 @@ export function shrinkCommand(): Command {
     .addHelpText("after", EXAMPLES)
     .action(async (path: string, flags: ShrinkFlags) => {
       const directory = RunDirectory.open(path);
-      const plan = admittedPlan(directory);
+      const plan = admittedPlan(directory, gate());
       RunDirectory.requireWritable(flags.store);
       const shrunk = await (isDeterministic(plan)
         ? shrinkAndKeep(plan, flags, { report: directory.file("report") })

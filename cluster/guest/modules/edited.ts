@@ -1,5 +1,7 @@
 /** A source with parts replaced, and the way back from its columns. Edits keep the numbers of all lines. */
 
+export const LINE_BREAK = /\r\n?|[\n\u2028\u2029]/g;
+
 export type Edit = readonly [start: number, end: number, text: string];
 
 export class Edited {
@@ -33,7 +35,7 @@ export class Edited {
   }
 
   #index(): Map<number, Edit[]> {
-    const breaks = this.#source.matchAll(/\r\n?|[\n\u2028\u2029]/g);
+    const breaks = this.#source.matchAll(LINE_BREAK);
     const starts = [0, ...Array.from(breaks, ({ 0: text, index }) => index + text.length), Infinity];
     const byLine = new Map<number, Edit[]>();
     let line = 1;

@@ -10,13 +10,14 @@ import { fileURLToPath } from "node:url";
 import { type AnyNode, type Function as FunctionNode, type Program, parse, type SourceLocation } from "acorn";
 import type { Block } from "../../../core/coverage.ts";
 import { built } from "../../installation.ts";
+import { debugging } from "../debugger.ts";
 import { type Edit, Edited } from "./edited.ts";
 import { writtenAt } from "./source-maps.ts";
 
 /** The variable that holds a module's counters. */
 export const COUNTS = "$$ran";
 /** What is inserted stands between two characters that are white space to JavaScript, and that nobody writes. */
-const INSERTED = /\v[^\v\f]{1,20}(\f|$)/g;
+export const INSERTED = /\v[^\v\f]{1,20}(\f|$)/g;
 
 /** Characters. A longer file is a bundle, which would take a second to parse. */
 const LONGEST = 1_000_000;
@@ -147,7 +148,8 @@ class Instrumenter {
   }
 
   #insert(at: number, text: string): void {
-    this.edits.push([at, at, `\v${text}\f`]);
+    // A debugger would step through counters. Blanks keep the columns, which a program can see in its stacks.
+    this.edits.push([at, at, `\v${debugging.active ? " ".repeat(text.length) : text}\f`]);
   }
 }
 

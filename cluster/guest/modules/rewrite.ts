@@ -7,6 +7,7 @@
  */
 import { type AnyNode, type Identifier, type Literal, type Program, parse } from "acorn";
 import { analyze, type Scope, type ScopeManager } from "eslint-scope";
+import { debugging } from "../debugger.ts";
 import { type Edit, Edited } from "./edited.ts";
 
 /** Stands for the keyword `import`, and is as long. */
@@ -94,11 +95,12 @@ class Rewriter {
     const head = `${awaits ? "async " : ""}function* (${parameters}) {"use strict"; ${LINK}.exports({${getters}}); yield;`;
     const body = new Edited(this.#source, [...edits, ...this.#edits]);
     const generator = `(${head}\n${body.text}\n})`;
-    // Code in a string cannot be rewritten, so it finds the imports in an enclosing scope.
+    // Code in a string or in a debugger's console cannot be rewritten, so it finds the imports in an enclosing scope.
     const imports = [...this.#imports].map(([name, expression]) => `get ${name}() { return ${expression}; }`);
-    const code = evaluates
-      ? `(function (${parameters}) { with ({__proto__: null, ${imports}}) return ${generator}(${parameters}); })`
-      : generator;
+    const code =
+      evaluates || debugging.active
+        ? `(function (${parameters}) { with ({__proto__: null, ${imports}}) return ${generator}(${parameters}); })`
+        : generator;
     return { code, body, requests: this.#requests, names: this.#names, stars: this.#stars, awaits };
   }
 

@@ -8,10 +8,11 @@ import { resolve as resolveImport } from "import-meta-resolve";
 import type { Block } from "../../../core/coverage.ts";
 import type { Plan } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { current } from "../current.ts";
-import { unwatched } from "../watchdog.ts";
+import { debugging } from "../debugger.ts";
+import { asTester } from "../watchdog.ts";
 import { Counters } from "./counters.ts";
-import type { Edited } from "./edited.ts";
+import { debuggable } from "./debuggable.ts";
+import { Edited } from "./edited.ts";
 import { COUNTS, type Instrumented, instrument } from "./instrument.ts";
 import { IMPORT, type RewrittenModule, rewriteModule, rewriteScript } from "./rewrite.ts";
 import { noteEdits, noteSourceMap } from "./source-maps.ts";
@@ -106,17 +107,6 @@ export class Sources {
   }
 }
 
-/** Work that is done once for all runs must neither count as a guest's, nor draw on its clock and randomness. */
-function asTester<Result>(work: () => Result): Result {
-  const { loop } = current;
-  current.loop = undefined;
-  try {
-    return unwatched(work);
-  } finally {
-    current.loop = loop;
-  }
-}
-
 function keyOf({ runner, tsconfig }: Dialect): string {
   return runner === undefined ? "" : `\0${runner}\0${tsconfig}`;
 }
@@ -185,9 +175,21 @@ function compile(file: string, text: string, dialect: Dialect): Compiled {
 
 /** `code` has `body` from its second line on. */
 function codeOf(file: string, code: string, body: Edited, counted: Instrumented | undefined): Code {
-  const script = new Script(counted ? `(${COUNTS}) => ${code}` : code, { filename: file, lineOffset: -1 });
-  noteEdits(file, counted ? [counted.edited, body] : [body]);
-  return { script, blocks: counted?.blocks };
+  const whole = counted ? `(${COUNTS}) => ${code}` : code;
+  const steps = counted ? [counted.edited, body] : [body];
+  const blocks = counted?.blocks;
+  if (debugging.active === undefined) {
+    noteEdits(file, steps);
+    return { script: new Script(whole, { filename: file, lineOffset: -1 }), blocks };
+  }
+  // Debuggers take a script with an offset for a part of an HTML page.
+  const head = whole.slice(0, whole.indexOf("\n"));
+  noteEdits(file, [...steps, new Edited(body.text, [[0, 0, head]])]);
+  const flat = whole.replace("\n", "");
+  const own = counted && debuggable(file, flat, head.length);
+  if (own !== undefined) debugging.active.compiled(own);
+  const map = own === undefined ? "" : `\n//# sourceMappingURL=${own.sourceMapUrl}`;
+  return { script: new Script(flat + map, { filename: file }), blocks };
 }
 
 function packageType(directory: string): string | undefined {

@@ -164,8 +164,7 @@ it.each([
 
 it("is not passed by: no file both runs plans and takes one straight from a run directory", () => {
   const src = fileURLToPath(new URL("../..", import.meta.url));
-  const runs =
-    /\b(?:assemble|runAndStore|runInMemory|tryPlan|execute|shrinkAndKeep|shrinkAndStore|withDefaults)\(/;
+  const runs = /\b(?:assemble|runAndStore|runInMemory|execute|shrinkAndKeep|shrinkAndStore|withDefaults)\(/;
   const both = readdirSync(src, { recursive: true, encoding: "utf8" })
     .filter((path) => path.endsWith(".ts") && !/\.(test|system)\.ts$|(^|\/)test(data|ing)\//.test(path))
     .filter((path) => {

@@ -1,0 +1,19 @@
+/** The plan of a stored run, fit to be run again. */
+import type { Plan } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { isDeterministic } from "../../registry.ts";
+import type { RunDirectory } from "../../store/run-directory.ts";
+import type { Gate } from "./gate.ts";
+
+/** Throws UsageError. */
+export function admittedPlan(directory: RunDirectory, gate: Gate): Plan {
+  return gate.admit(directory.plan(), directory.path);
+}
+
+/** `can` continues "only simulated runs". Throws UsageError. */
+export function simulatedPlan(directory: RunDirectory, gate: Gate, can: string): Plan {
+  const plan = directory.plan();
+  if (!isDeterministic(plan))
+    throw new UsageError(`${directory.path}: only simulated runs ${can}; this one ran on ${plan.place}`);
+  return gate.admit(plan, directory.path);
+}

@@ -1,0 +1,171 @@
+/** Runs a simulated run again, and compares it byte for byte with its directory, its report, or a first run. */
+
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { basename, dirname } from "node:path";
+import type { Coverage } from "../../core/coverage.ts";
+import type { Plan, PlanInput } from "../../core/plan.ts";
+import type { RunResult } from "../../core/result.ts";
+import type { Run } from "../../core/runner/run.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import type { Project } from "../project/config.ts";
+import { isDeterministic } from "../registry.ts";
+import { otherBuildNote } from "../store/build.ts";
+import { digestOf, locateReport, type RunRecord, readPage, recordIn } from "../store/report-file.ts";
+import { RunDirectory } from "../store/run-directory.ts";
+import type { Gate } from "./gate/gate.ts";
+import { simulatedPlan } from "./gate/stored-plan.ts";
+import { quote } from "./repeat-line.ts";
+import { firstDifference } from "./repeatability.ts";
+import { resolve } from "./resolve.ts";
+import { runInMemory } from "./stored-run.ts";
+
+/** A run that can be made again. */
+export interface Replayable {
+  /** As the gate has admitted it. */
+  readonly plan: Plan;
+  /** Undefined for a report by itself, and for a run that was not stored. */
+  readonly directory?: RunDirectory;
+  /** A sentence, if it was made by another build. */
+  readonly otherBuild?: string | undefined;
+  replay(): Promise<Replay>;
+}
+
+export interface Replay {
+  /** What was run again. */
+  readonly plan: Plan;
+  /** Where the two runs part, in words; undefined if they are the same. */
+  readonly difference: string | undefined;
+  readonly events: number;
+  /** What the second run came to; undefined if the first did not end. */
+  readonly result: RunResult | undefined;
+  readonly coverage: Coverage | undefined;
+}
+
+/** `path` is a run directory or a report. Throws UsageError. */
+export function storedRun(given: string, project: Project, gate: Gate): Replayable {
+  const path = locateReport(given);
+  const beside = RunDirectory.find(dirname(path));
+  // Where the journal is at hand, it shows the first event that differs.
+  const isOfRun =
+    basename(path) === "report.html" && beside !== undefined && existsSync(beside.file("history"));
+  const page = isOfRun ? undefined : readPage(path);
+  if (page !== undefined) {
+    const record = recordIn(page, path);
+    if (!isDeterministic(record.plan))
+      throw new UsageError(
+        `${path}: this run was on a real cluster (${record.plan.place}), and only simulated runs repeat byte for byte; run its plan again with: npx faultline run --plan ${quote(path)}`,
+      );
+    const plan = gate.admit(record.plan, path);
+    return {
+      plan,
+      otherBuild: otherBuildNote(record.build),
+      replay: () => replayReport(plan, record, project),
+    };
+  }
+  if (beside === undefined && statSync(path, { throwIfNoEntry: false })?.isFile())
+    throw new UsageError(
+      `${path}: is neither a report nor in a run directory; expected report.html or store/latest`,
+    );
+  const directory = RunDirectory.open(path);
+  const plan = simulatedPlan(directory, gate, "repeat byte for byte");
+  const otherBuild = otherBuildNote(directory.build());
+  return { plan, directory, otherBuild, replay: () => replayRun(plan, directory, project) };
+}
+
+/** A run that is made twice. Throws UsageError. */
+export function newRun(input: PlanInput, project: Project): Replayable {
+  const plan = resolve(input, project);
+  return { plan, replay: async () => repeat(plan, await remember(plan, project), project) };
+}
+
+/** A report has the hash of its history, so that a difference shows, but not where it begins. */
+async function replayReport(plan: Plan, { history, result }: RunRecord, project: Project): Promise<Replay> {
+  const now = await remember(plan, project, result === undefined ? history.events : undefined);
+  const { events, hash } = digestOf(result === undefined ? now.lines.slice(0, history.events) : now.lines);
+  const isSame = hash === history.hash && (result === undefined || result.traceHash === now.traceHash);
+  const outcome = (count: number, ended: RunRecord["result"]): string =>
+    `${count} events${ended === undefined ? "" : `, ${ended.validity}: ${ended.summary}`}`.replaceAll(
+      "\n",
+      " ",
+    );
+  const what =
+    hash === history.hash ? "the histories are equal, but the traces differ" : "the histories differ";
+  return {
+    plan,
+    difference: isSame
+      ? undefined
+      : `${what}\n  was: ${outcome(history.events, result)}\n  now: ${outcome(events, now.run?.result)}`,
+    events,
+    result: result && now.run?.result,
+    coverage: now.run?.coverage,
+  };
+}
+
+/** `plan` is that of `directory`. Throws UsageError if that holds nothing. */
+export async function replayRun(plan: Plan, directory: RunDirectory, project: Project): Promise<Replay> {
+  // Also refuses what is no journal.
+  const { result, history } = directory.read({ trace: [], messages: [] });
+  const text = readFileSync(directory.file("history"), "utf8");
+  const lines = text.slice(0, text.lastIndexOf("\n")).split("\n");
+  const replay = await repeat(plan, { lines, traceHash: result?.traceHash }, project);
+  if (result !== undefined) return replay;
+  const last = (history.events.at(-1)?.time ?? 0) / SECOND + 1;
+  return { ...replay, plan: { ...plan, duration: Math.min(plan.duration, last) } };
+}
+
+interface Remembered {
+  /** The events of the history as they are journalled. */
+  readonly lines: readonly string[];
+  /** Undefined if the run did not end: then the history is compared as far as it goes. */
+  readonly traceHash: string | undefined;
+}
+
+/** Ends the run after about `most` events: what came after a run that did not end may be hours. */
+async function remember(
+  plan: Plan,
+  project: Project,
+  most = Number.POSITIVE_INFINITY,
+): Promise<Remembered & { readonly run: Run | undefined }> {
+  const lines: string[] = [];
+  const enough = new Error("enough events");
+  const run = await runInMemory(plan, project, (event) => {
+    // A shorter duration would not do: it decides when faults start.
+    if (lines.push(JSON.stringify(event)) > most && event.type === "invoke") throw enough;
+  }).catch((error: unknown) => {
+    if (error !== enough) throw error;
+    return undefined;
+  });
+  return { lines, traceHash: run?.result.traceHash, run };
+}
+
+async function repeat(plan: Plan, was: Remembered, project: Project): Promise<Replay> {
+  const ended = was.traceHash !== undefined;
+  const now = await remember(plan, project, ended ? undefined : was.lines.length);
+  return {
+    plan,
+    difference: differenceOf(was, now),
+    events: was.lines.length,
+    result: ended ? now.run?.result : undefined,
+    coverage: now.run?.coverage,
+  };
+}
+
+/** Whether this build repeats the run at all. */
+export async function partingOfTwo(plan: Plan, project: Project): Promise<string> {
+  const difference = await firstDifference(resolve(plan, project), project);
+  if (difference !== undefined) return `Two runs of this build differ: ${difference}`;
+  return "Two runs of this build are equal, so either the stored run or the code of the system under test has changed.";
+}
+
+function differenceOf(was: Remembered, now: Remembered): string | undefined {
+  const ended = was.traceHash !== undefined;
+  const length = ended ? Math.max(was.lines.length, now.lines.length) : was.lines.length;
+  for (let i = 0; i < length; i++) {
+    if (was.lines[i] !== now.lines[i])
+      return `from event ${i} on\n  was: ${was.lines[i] ?? "(nothing)"}\n  now: ${now.lines[i] ?? "(nothing)"}`;
+  }
+  if (ended && was.traceHash !== now.traceHash)
+    return `the histories are equal, but the trace hash was ${was.traceHash} and is ${now.traceHash}`;
+  return undefined;
+}

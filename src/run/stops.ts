@@ -1,0 +1,49 @@
+/** Where a debugger can stop in a stored run: the steps of its finding, as moments on nodes. */
+import type { Stop } from "../../cluster/guest/debugger.ts";
+import { kindOf } from "../../cluster/guest/launch.ts";
+import { servicesOf } from "../../cluster/services/services.ts";
+import { CLIENTS } from "../../cluster/simulated/network.ts";
+import type { FinishedRun } from "../../core/finished-run.ts";
+import type { NodeId } from "../../core/history/op.ts";
+import type { Plan } from "../../core/plan.ts";
+import { findingOf } from "../../reports/explain/explain.ts";
+import type { Finding, Ref } from "../../reports/explain/finding.ts";
+import type { Project } from "../project/config.ts";
+import { explainerOf, systemOf } from "../registry.ts";
+
+export interface StepStop extends Stop {
+  readonly text: string;
+}
+
+/** The nodes that run a Node program. */
+export function guestsOf(plan: Plan, project: Project): NodeId[] {
+  return servicesOf(systemOf(plan, project), plan).flatMap(({ definition, nodes }) =>
+    kindOf(definition) === "guest" ? nodes : [],
+  );
+}
+
+/** None if the run has no finding. A step on a node that is no guest stops on any. */
+export function stepsOf(run: FinishedRun, project: Project): StepStop[] {
+  const finding = findingOf(run, explainerOf(run.plan, project));
+  const guests = guestsOf(run.plan, project);
+  return (finding?.steps ?? []).map(({ text, at: [ref] }) => {
+    const { time, nodes } = stopOf(run, finding as Finding, ref);
+    return { text, time, nodes: nodes.filter((node) => guests.includes(node)) };
+  });
+}
+
+function stopOf({ history, messages }: FinishedRun, finding: Finding, ref: Ref | undefined): Stop {
+  if (ref === undefined) return { time: finding.from, nodes: [] };
+  if ("event" in ref) {
+    const event = finding.events[ref.event];
+    return { time: event?.time ?? finding.from, nodes: event === undefined ? [] : [event.node] };
+  }
+  if ("fault" in ref) {
+    const nodes = finding.faults.find(({ index }) => index === ref.fault)?.nodes ?? [];
+    return { time: history.events[ref.fault]?.time ?? finding.from, nodes };
+  }
+  const { time = finding.from, node } = history.events[ref.operation] ?? {};
+  // Until the request arrives, the node serves others.
+  const request = messages.find(({ from, to, sent }) => from === CLIENTS && to === node && sent >= time);
+  return { time: request?.arrived ?? time, nodes: node === undefined ? [] : [node] };
+}
