@@ -3,7 +3,6 @@
 import { type Checker, type Divisible, isDivisible, type Judgement } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import { closePool, workerPool } from "../campaign/executor/pool.ts";
-import { inLanes } from "../campaign/executor/threads.ts";
 import type { SettleTask } from "./check-worker.ts";
 import type { CheckRequest } from "./request.ts";
 import { type CheckerSource, checkersOf } from "./source.ts";
@@ -61,17 +60,18 @@ async function settle(
   const threads = Math.min(jobs, open.length);
   const pool = workerPool("src/check/check-worker", threads);
   const steps = Math.floor(share / size);
-  let next = 0;
-  await inLanes(threads, async () => {
-    const part = open[next++];
-    if (part === undefined) return false;
-    const { object } = part;
-    const task: SettleTask = { sources, source, checker: position, object, excerpt: part.excerpt(), steps };
-    try {
-      judgement.settle(object, await pool.run(task));
-    } catch {
-      // What nobody settles is checked here in the end, which reports the error.
+  const waiting = open.values();
+  const lane = async (): Promise<void> => {
+    for (const part of waiting) {
+      const { object } = part;
+      const excerpt = part.excerpt();
+      const task: SettleTask = { sources, source, checker: position, object, excerpt, steps };
+      try {
+        judgement.settle(object, await pool.run(task));
+      } catch {
+        // What nobody settles is checked here in the end, which reports the error.
+      }
     }
-    return true;
-  }).finally(() => closePool(pool));
+  };
+  await Promise.all(Array.from({ length: threads }, lane)).finally(() => closePool(pool));
 }
