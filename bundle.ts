@@ -48,12 +48,32 @@ function bundlePackage(): void {
     outdir: "dist",
     chunkNames: "bundle/[name]-[hash]",
   });
+  bundleAgent();
   chmodSync("dist/src/cli/main.js", 0o755);
   buildSync({
     ...common,
     entryPoints: ["cluster/real/assert.ts"],
     format: "cjs",
     outfile: "dist/assert.cjs",
+  });
+}
+
+/** What the backend `ssh` sends to each host: the agent, and the programs that it starts, at their usual paths. */
+function bundleAgent(): void {
+  rmSync("dist/agent", { recursive: true, force: true });
+  buildSync({
+    ...bundled,
+    entryPoints: [
+      "cluster/ssh/agent/main.ts",
+      "cluster/processes/reaper.ts",
+      "cluster/fuse/server.ts",
+      "cluster/real/relay.ts",
+      "cluster/real/tunnel/gate.ts",
+    ],
+    splitting: true,
+    outbase: ".",
+    outdir: "dist/agent",
+    chunkNames: "bundle/[name]-[hash]",
   });
 }
 

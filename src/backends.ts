@@ -2,6 +2,7 @@
 import { dockerBackend } from "../cluster/docker/backend.ts";
 import { simulatorWithGuests } from "../cluster/guest/backend.ts";
 import { processBackend } from "../cluster/processes/backend.ts";
+import { sshBackend } from "../cluster/ssh/backend.ts";
 import type { Backend } from "../core/backend.ts";
 import type { SystemDefinition } from "../systems/define.ts";
 
@@ -9,6 +10,7 @@ export const backends: readonly Backend<SystemDefinition>[] = [
   simulatorWithGuests,
   processBackend,
   dockerBackend,
+  sshBackend,
 ].map(orOwnPlace);
 
 function orOwnPlace(backend: Backend<SystemDefinition>): Backend<SystemDefinition> {

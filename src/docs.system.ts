@@ -161,7 +161,7 @@ describe.each(real ? [] : ["docs/cli.md"])("%s", (page) => {
     const described = [...flagsOf(under("Shared flags")), ...flagsOf(section("check"))];
     return line.split("; ").flatMap((item) => {
       const names: readonly string[] = item.match(/(?<=`)--[\w-]+/g) ?? [];
-      const table = ["Plan flags", "Flags for many machines"].find((title) =>
+      const table = ["Plan flags", "Flags for hosts", "Flags for many machines"].find((title) =>
         item.includes(`#${title.toLowerCase().replaceAll(" ", "-")}`),
       );
       if (table !== undefined) return flagsOf(under(table)).filter((flag) => !names.includes(nameOf(flag)));

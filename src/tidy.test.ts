@@ -203,11 +203,13 @@ describe("the tree", () => {
       "cluster/processes/proxies.ts",
       "cluster/processes/reaper.ts",
       "cluster/fuse/server.ts",
+      "cluster/ssh/agent/main.ts",
       "cluster/docker/reaper.ts",
-      "cluster/docker/gate.ts",
+      "cluster/real/tunnel/gate.ts",
       "cluster/docker/probe.ts",
       "systems/effects/server.ts",
       "src/project/testdata/shop/system.ts",
+      "cluster/ssh/testdata/register/system.ts",
     ];
     const used = new Set(sources.flatMap((source) => source.imports));
     const dead = own

@@ -5,13 +5,15 @@ import type Docker from "dockerode";
 import type { Ability } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
+import { nodesOf } from "../../core/services.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
+import { diskSettings } from "../real/disk-settings.ts";
 import { FirewallLinks } from "../real/firewall-links.ts";
 import { type Launch, launchOf } from "../real/launch.ts";
 import type { Machines, Member, MemberOptions, MemberSpec, Storage } from "../real/machines.ts";
 import type { Custody } from "../real/resources.ts";
-import { disksFor } from "../real/storage.ts";
+import { mountDisks } from "../real/storage.ts";
 import { portsOf, servicesOf } from "../services/services.ts";
 import { Casing } from "./containers/casing.ts";
 import { ContainerMember } from "./containers/member.ts";
@@ -69,7 +71,7 @@ export class DockerMachines implements Machines {
     this.#versions = await versionsOf(docker, custody.mark, this.#images);
     // A version that the program refuses must not show only when its node is down already.
     for (const { name } of layout.upgraded ?? []) this.#launch({ ...sampleSpec(plan, name), upgraded: true });
-    this.disks = await disksFor(plan, system, needs, custody);
+    this.disks = await mountDisks(diskSettings(plan, system, needs), nodesOf(plan), custody);
     this.#network = new RunNetwork(docker, custody.mark, helper.Id, services);
     await this.#network.open([...new Set([...portsOf(servicesOf(system, plan)), ...layout.ports])]);
     const cannot = await this.#network.prepareFaults(needs.has("packets") || needs.has("connections"));

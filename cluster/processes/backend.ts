@@ -10,34 +10,26 @@ import { withRegions } from "../../core/regions.ts";
 import { nodesOf } from "../../core/services.ts";
 import { type ClientContext, optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { lacksFuse } from "../fuse/mounts.ts";
 import { abilitiesOf } from "../real/admin.ts";
-import { lacksClocks } from "../real/clocks.ts";
 import type { Peer, RealSystem } from "../real/definition.ts";
+import { diskSettings } from "../real/disk-settings.ts";
 import { eventsOf } from "../real/events.ts";
 import { type Launch, launchOf } from "../real/launch.ts";
-import { lacksDetour } from "../real/packet-tunnel.ts";
+import type { Machines } from "../real/machines.ts";
 import { Custody } from "../real/resources.ts";
 import { bootCluster, requireReal } from "../real/stage.ts";
+import { mountDisks } from "../real/storage.ts";
 import { checkVersions, NO_UPGRADE } from "../real/versions.ts";
 import { definitionsOf, portsOf, serviceAt, servicesOf } from "../services/services.ts";
-import { machinesFor } from "./machines.ts";
-import { lacksNamespaces } from "./namespaces.ts";
+import { MACHINE, machineLacks } from "./abilities.ts";
+import { loopback } from "./loopback.ts";
+import { processMachines } from "./machines.ts";
+import { lacksNamespaces, Namespaces } from "./namespaces.ts";
 import { checkLaunch } from "./programs.ts";
 
 const REAPER = "cluster/processes/reaper";
-/** What depends on the machine. */
-const MACHINE: readonly Ability[] = [
-  "links",
-  "clients",
-  "packets",
-  "connections",
-  "clocks",
-  "disks",
-  "power",
-];
 /** Stand in for what is only drawn at boot. */
-const SAMPLE = { directory: "/node", network: "127.0.0", listen: "127.255.255.254" };
+export const SAMPLE = { directory: "/node", network: "127.0.0", listen: "127.255.255.254" };
 
 /** It needs Linux. */
 export const processBackend: Backend<RealSystem> = {
@@ -62,7 +54,7 @@ export const processBackend: Backend<RealSystem> = {
       async boot(plan, watching, needs = new Set()) {
         const proxied = check(system, plan);
         const custody = new Custody(REAPER);
-        const machines = await machinesFor(plan, system, custody, { needs, proxied }).catch(async (error) => {
+        const machines = await machinesFor(plan, system, custody, needs, proxied).catch(async (error) => {
           await custody.close();
           throw error;
         });
@@ -75,14 +67,32 @@ export const processBackend: Backend<RealSystem> = {
 
 /** Why something cannot be done on this machine; undefined if it can. */
 export function lacks(ability: Ability): string | undefined {
-  if (ability === "upgrades") return NO_UPGRADE;
-  if (ability === "links" || ability === "clients") return lacksNamespaces();
-  if (ability === "packets" || ability === "connections") return lacksNamespaces() ?? lacksDetour();
-  if (ability === "clocks") return lacksClocks();
-  if (ability === "disks") return lacksFuse();
-  // Peers of a machine without power must not hear from it.
-  if (ability === "power") return lacksFuse() ?? lacksNamespaces();
-  return undefined;
+  return ability === "upgrades" ? NO_UPGRADE : machineLacks(ability);
+}
+
+/** What is made belongs to `custody`, also if this rejects. Without networks of their own, nodes may be `proxied`. */
+async function machinesFor(
+  plan: Plan,
+  system: RealSystem,
+  custody: Custody,
+  needs: ReadonlySet<Ability>,
+  proxied: boolean,
+): Promise<Machines> {
+  const nodes = nodesOf(plan);
+  const disks = await mountDisks(diskSettings(plan, system, needs), nodes, custody);
+  const ports = portsOf(servicesOf(system, plan));
+  const fabric =
+    lacksNamespaces() === undefined
+      ? await Namespaces.create(nodes, custody.mark)
+      : await loopback(nodes, custody.mark, ports.length > 0 ? ports : undefined, proxied);
+  return processMachines(custody, {
+    nodes,
+    named: plan.services && nodes,
+    fabric,
+    disks,
+    losesPower: needs.has("power"),
+    launch: (spec) => launchOf(system, plan, "processes", spec),
+  });
 }
 
 /** Proxies stand in only where nodes can have no networks of their own. */
@@ -96,25 +106,41 @@ function check(system: RealSystem, plan: Plan): boolean {
     throw new UsageError(
       `backend processes needs Linux, and this is ${process.platform}; try --place docker`,
     );
-  requireReal(plan);
-  const { directory, network, listen } = SAMPLE;
   const services = servicesOf(system, plan);
-  const cluster = nodesOf(plan).map((name, i) => ({ name, address: `${network}.${i + 1}` }));
-  const checked = (node: NodeId, upgraded = false): Launch => {
-    const peer = cluster.find(({ name }) => name === node) as Peer;
-    const spec = { ...peer, listen, directory, cluster, founding: true, upgraded };
-    const launch = launchOf(system, plan, "processes", spec);
-    checkLaunch(serviceAt(services, node), launch, directory);
-    return launch;
-  };
-  checkVersions(system, plan, "processes", nodesOf(plan), (node, upgraded) => {
-    const { commands, env } = checked(node, upgraded);
-    return { commands, env };
-  });
-  const bindsListen = nodesOf(plan).map(
-    (node) =>
-      JSON.stringify(checked(node)).includes(listen) ||
+  const samples = sampleLaunches(system, plan);
+  for (const { node, launch } of samples) {
+    const { label, definition } = serviceAt(services, node);
+    checkLaunch(label, definition.install, launch, SAMPLE.directory);
+  }
+  const bindsListen = samples.map(
+    ({ node, launch }) =>
+      JSON.stringify(launch).includes(SAMPLE.listen) ||
       (system.services !== undefined && serviceAt(services, node).definition.ports === undefined),
   );
   return portsOf(services).length > 0 && bindsListen.every(Boolean);
+}
+
+export interface SampleLaunch {
+  readonly node: NodeId;
+  readonly upgraded: boolean;
+  readonly launch: Launch;
+}
+
+/** What each node would run, before and after an upgrade. Throws UsageError if the plan cannot run on any machine. */
+export function sampleLaunches(system: RealSystem, plan: Plan): SampleLaunch[] {
+  requireReal(plan);
+  const { directory, network, listen } = SAMPLE;
+  const nodes = nodesOf(plan);
+  const cluster = nodes.map((name, i) => ({ name, address: `${network}.${i + 1}` }));
+  const sample = (node: NodeId, upgraded: boolean): SampleLaunch => {
+    const peer = cluster.find(({ name }) => name === node) as Peer;
+    const spec = { ...peer, listen, directory, cluster, founding: true, upgraded };
+    return { node, upgraded, launch: launchOf(system, plan, "processes", spec) };
+  };
+  checkVersions(system, plan, "processes", nodes, (node, upgraded) => {
+    const { commands, env } = sample(node, upgraded).launch;
+    return { commands, env };
+  });
+  const stages = plan.upgrade === undefined ? [false] : [false, true];
+  return stages.flatMap((upgraded) => nodes.map((node) => sample(node, upgraded)));
 }

@@ -1,53 +1,44 @@
 /** This machine, as the machines of a cluster. */
 import fs from "node:fs";
 import { join } from "node:path";
-import type { Ability } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
-import type { Plan } from "../../core/plan.ts";
-import { hostNames, nodesOf } from "../../core/services.ts";
-import type { RealSystem } from "../real/definition.ts";
-import { type Launch, launchOf } from "../real/launch.ts";
+import { hostNames } from "../../core/services.ts";
+import type { ServedDisks } from "../fuse/disks.ts";
+import type { Launch } from "../real/launch.ts";
 import type { Machines, MemberSpec } from "../real/machines.ts";
 import { ProcessSet } from "../real/process-set.ts";
 import type { Custody } from "../real/resources.ts";
 import { trackSharedMemory } from "../real/shared-memory.ts";
-import { disksFor, inDirectory, onDisk } from "../real/storage.ts";
-import { portsOf, servicesOf } from "../services/services.ts";
+import { inDirectory, onDisk } from "../real/storage.ts";
 import type { Fabric } from "./fabric.ts";
 import { ipcNamespace } from "./ipc.ts";
-import { loopback } from "./loopback.ts";
-import { lacksNamespaces, Namespaces } from "./namespaces.ts";
+import { lacksNamespaces } from "./namespaces.ts";
 import { ProcessMember } from "./process.ts";
 import { adviceOn } from "./programs.ts";
 
-export interface Wishes {
-  readonly needs: ReadonlySet<Ability>;
-  /** Where nodes can have no networks of their own, proxies may stand before their ports. */
-  readonly proxied: boolean;
+export interface Parts {
+  /** Those that run on this machine. */
+  readonly nodes: readonly NodeId[];
+  /** Those that can be found by name, if any can. */
+  readonly named: readonly NodeId[] | undefined;
+  readonly fabric: Fabric;
+  readonly disks: ServedDisks | undefined;
+  /** A fault of the run needs `power`. */
+  readonly losesPower: boolean;
+  launch(spec: MemberSpec): Launch;
 }
 
 /** What is made belongs to `custody`, also if this rejects. */
-export async function machinesFor(
-  plan: Plan,
-  system: RealSystem,
-  custody: Custody,
-  { needs, proxied }: Wishes,
-): Promise<Machines> {
+export async function processMachines(custody: Custody, parts: Parts): Promise<Machines> {
   const { mark } = custody;
-  const nodes = nodesOf(plan);
-  const disks = await disksFor(plan, system, needs, custody);
-  const sharesNetwork = lacksNamespaces() !== undefined;
-  const ports = portsOf(servicesOf(system, plan));
-  const fabric: Fabric = sharesNetwork
-    ? await loopback(nodes, mark, ports.length > 0 ? ports : undefined, proxied)
-    : await Namespaces.create(nodes, mark);
-  const hosts = plan.services && writeHosts(custody.directory, nodes, fabric);
+  const { nodes, named, fabric, disks, losesPower } = parts;
+  const hosts = named && writeHosts(custody.directory, named, fabric);
   const ipc = await Promise.all(nodes.map(() => ipcNamespace(mark, hosts)));
   if (ipc.includes(undefined)) trackSharedMemory(custody.directory);
   const directory = (node: NodeId): string => join(disks?.path(node) ?? custody.directory, node);
 
   function launch(spec: MemberSpec): Launch {
-    const made = launchOf(system, plan, "processes", spec);
+    const made = parts.launch(spec);
     // Another user must get through to the node's directory.
     if (made.user !== undefined && process.getuid?.() === 0) {
       fs.chmodSync(custody.directory, 0o711);
@@ -65,7 +56,7 @@ export async function machinesFor(
     storage: (node) => (disks === undefined ? inDirectory(directory(node)) : onDisk(disks, node)),
     ...(fabric.links !== undefined && { links: fabric.links }),
     ...(fabric.clients !== undefined && { clients: fabric.clients }),
-    ...(needs.has("power") && fabric.outage !== undefined && { outage: fabric.outage }),
+    ...(losesPower && fabric.outage !== undefined && { outage: fabric.outage }),
     disks,
     member(node, options) {
       const index = nodes.indexOf(node);
@@ -75,7 +66,7 @@ export async function machinesFor(
       const output = join(custody.directory, `${node}-assertions`);
       return new ProcessMember({ ...options, host, launch, output, volatile: disks !== undefined });
     },
-    advice: (launch, log) => adviceOn(launch, log, sharesNetwork),
+    advice: (launch, log) => adviceOn(launch, log, lacksNamespaces() !== undefined),
     async close() {
       await fabric.close();
       await custody.close();

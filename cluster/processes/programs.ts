@@ -2,9 +2,7 @@
 import fs from "node:fs";
 import { delimiter, isAbsolute, resolve } from "node:path";
 import { UsageError } from "../../core/usage-error.ts";
-import type { RealSystem } from "../real/definition.ts";
 import type { Launch } from "../real/launch.ts";
-import type { Service } from "../services/services.ts";
 import { userOf } from "./user.ts";
 
 /** The absolute path of a program: a name is looked for on the PATH, a relative path in the tester's directory. */
@@ -24,7 +22,8 @@ function isProgram(path: string): boolean {
 
 /** Throws UsageError if the node could not be started on this machine. */
 export function checkLaunch(
-  { label, definition }: Service<RealSystem>,
+  label: string,
+  install: string | undefined,
   launch: Launch,
   directory: string,
 ): void {
@@ -36,7 +35,7 @@ export function checkLaunch(
     // The init may yet put it into the node's directory.
     const own = isAbsolute(program) ? program.startsWith(`${directory}/`) : program.includes("/");
     if (own && init.length > 0) continue;
-    throw new UsageError(`${label} runs ${program}, which ${complaint(program, definition.install)}`);
+    throw new UsageError(`${label} runs ${program}, which ${complaint(program, install)}`);
   }
   userOf(user);
 }

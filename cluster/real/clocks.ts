@@ -4,9 +4,9 @@
  */
 import fs from "node:fs";
 import { basename } from "node:path";
-import type { Clocks } from "../../core/cluster.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import { MILLISECOND, type Runtime, type Timer } from "../../core/runtime/runtime.ts";
+import type { NodeClocks } from "./machines.ts";
 import { ProcessClock, vdsoOf } from "./vdso.ts";
 
 /** A drift is many small jumps. */
@@ -33,7 +33,7 @@ export function lacksClocks(): string | undefined {
 }
 
 /** The monotonic clocks stay true, whatever is asked for: what cannot be done to a process is not pretended. */
-export class ProcessClocks implements Clocks {
+export class ProcessClocks implements NodeClocks {
   readonly #runtime: Runtime;
   readonly #pids: (node: NodeId) => readonly number[];
   readonly #skews = new Map<NodeId, Skew>();
@@ -78,13 +78,11 @@ export class ProcessClocks implements Clocks {
     return read[0] ?? skew?.offset ?? 0;
   }
 
-  /** A node runs as new processes. Resolves when their clocks go as those of the ones before did. */
   async started(node: NodeId): Promise<void> {
     const skew = this.#skews.get(node);
     if (skew !== undefined && isWrong(skew)) await this.#apply(node, skew);
   }
 
-  /** Taking hold of a clock stops a process and lets it go, which must not mix with whoever else does so. */
   exclusively<T>(node: NodeId, work: () => Promise<T>): Promise<T> {
     const done = (this.#turns.get(node) ?? Promise.resolve()).then(work);
     this.#turns.set(

@@ -83,8 +83,9 @@ export interface NodeContext<Options = unknown> extends NumberedPeer {
   readonly nodes: readonly [NumberedPeer, ...NumberedPeer[]];
   /** False if it joins a running cluster, after a membership change. */
   readonly founding: boolean;
+  /** "processes" also on the hosts of `ssh`. */
   readonly backend: "processes" | "docker";
-  /** What the `versionCommand` of its image has printed. Undefined while the plan is only checked. */
+  /** What the `versionCommand` of its image, or `versions.command`, has printed. Undefined while the plan is only checked. */
   readonly imageVersion?: string | undefined;
   /** Those of this node's version. */
   readonly options: Options;
@@ -102,6 +103,8 @@ export interface ServiceNodeContext<Options = unknown, Name extends string = str
 export interface Versions<Options = unknown> {
   /** The options that a version of one word stands for. By default it is the value of `binary`, `image` or `version`. */
   options?(version: string, backend: NodeContext["backend"]): Partial<Options>;
+  /** Prints the version of a program on a host of the backend `ssh`. `program` gets that as `imageVersion`. */
+  command?(options: Options): Command;
   /** The version that a node reports, as evidence of an upgrade. */
   running?(context: ClientContext<Options>): Promise<string>;
   /** Whether no node can go back once all are upgraded. A rollback then begins before the last one. */

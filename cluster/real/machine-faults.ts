@@ -10,8 +10,7 @@ import type {
   Processes,
 } from "../../core/cluster.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
-import type { ServedDisks } from "../fuse/disks.ts";
-import type { Outage } from "./machines.ts";
+import type { NodeDisks, Outage } from "./machines.ts";
 import { type Nodes, SPARED } from "./nodes.ts";
 
 /** What a disk did to a node that then gives up. */
@@ -83,7 +82,7 @@ function clientsOf({ core, linkFaults }: Nodes, clients: Clients): Clients {
   };
 }
 
-function disksOf(nodes: Nodes, disks: ServedDisks): Disks {
+function disksOf(nodes: Nodes, disks: NodeDisks): Disks {
   return {
     spoil: (node, fault) =>
       nodes.inject(node, "disk fault", () => {
@@ -116,7 +115,7 @@ export async function diskHealed(
   if (DISK_ERRORS.some((effect) => effect in effects)) await own.member.kill();
 }
 
-function powerOf(nodes: Nodes, outage: Outage, disks: ServedDisks): Power {
+function powerOf(nodes: Nodes, outage: Outage, disks: NodeDisks): Power {
   async function off(node: NodeId): Promise<Json> {
     const own = nodes.get(node);
     const others = nodes.names.filter((other) => other !== node);

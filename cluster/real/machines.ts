@@ -1,6 +1,6 @@
 /** The machines that members run on, be they processes or containers: all that a cluster knows of its place. */
-import type { Clients, LinkHandle, Links } from "../../core/cluster.ts";
-import type { Json, NodeId } from "../../core/history/op.ts";
+import type { Clients, Clocks, LinkHandle, Links } from "../../core/cluster.ts";
+import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
 import type { Peer } from "./definition.ts";
 import type { Launch } from "./launch.ts";
@@ -33,7 +33,7 @@ export interface Machines {
   listen?(node: NodeId): string;
   /** Where a member keeps its data, as it sees it itself. */
   directory(node: NodeId): string;
-  /** What the `versionCommand` of a member's image has printed. */
+  /** What the `versionCommand` of a member's image, or `versions.command` on its host, has printed. */
   imageVersion?(spec: MemberSpec): string | undefined;
   member(node: NodeId, options: MemberOptions): Member;
   /** What a member leaves behind when it is dead. */
@@ -50,11 +50,28 @@ export interface Machines {
    */
   readonly outage?: Outage;
   /** Disks that take faults, one for each member under its name; undefined if the run needs none. */
-  readonly disks: ServedDisks | undefined;
+  readonly disks: NodeDisks | undefined;
+  /** Only if the nodes are not processes of this machine. */
+  readonly clocks?: NodeClocks;
+  /** The longest that a node on another machine has waited for a processor since the last call. */
+  starved?(): Nanos;
   /** Sentences on what may have kept a node from booting, whose log ends with these lines. */
   advice?(launch: Launch, log: readonly string[]): readonly string[];
   /** Ends all there still is. */
   close(): Promise<void>;
+}
+
+export type NodeDisks = Pick<
+  ServedDisks,
+  "inject" | "endFaults" | "heal" | "powerFails" | "powerOff" | "powerOn"
+>;
+
+export interface NodeClocks extends Clocks {
+  /** A node runs as new processes. Resolves when their clocks go as those of the ones before did. */
+  started(node: NodeId): Promise<void>;
+  /** Taking hold of a clock stops a process and lets it go, which must not mix with whoever else does so. */
+  exclusively<T>(node: NodeId, work: () => Promise<T>): Promise<T>;
+  close(): void;
 }
 
 /** What a loss of power does to the links of a machine. */

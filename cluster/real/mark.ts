@@ -1,5 +1,6 @@
 /** How a run's processes are told from all others: by a variable that each of them has in its environment. */
 import { spawnSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,8 +8,16 @@ import { pid } from "node:process";
 import { allPids, readProc } from "./proc.ts";
 
 export const MARK = "FAULTLINE_RUN";
-const DIRECTORY = "faultline-run-";
+export const DIRECTORY = "faultline-run-";
+/** Before the mark among the arguments of the agent on a host, which makes its directory before it has a reaper. */
+export const AGENT = "faultline-agent";
+/** In the directory of a run: its namespace of processes. Containers may share a /tmp and not see each other. */
+const SPACE = "pid-namespace";
 const FOREIGN = /^(?:ETCD|ETCDCTL|FAULTLINE)_/;
+
+export function newMark(): string {
+  return randomBytes(6).toString("hex");
+}
 
 /** Processes of this machine that bear the mark, the caller left out. */
 export function marked(mark: string): number[] {
@@ -30,6 +39,23 @@ export function environmentOf(mark: string): NodeJS.ProcessEnv {
   return { ...Object.fromEntries(own), [MARK]: mark };
 }
 
+/** Notes in the directory of a run where its reaper can be seen. */
+export function noteSpace(mark: string): void {
+  fs.writeFileSync(join(directoryOf(mark), SPACE), ownSpace());
+}
+
+function ownSpace(): string {
+  return String(fs.statSync("/proc/self/ns/pid", { throwIfNoEntry: false })?.ino);
+}
+
+function isElsewhere(mark: string): boolean {
+  try {
+    return fs.readFileSync(join(directoryOf(mark), SPACE), "utf8") !== ownSpace();
+  } catch {
+    return false;
+  }
+}
+
 /** Marks of all runs of this user that have a directory. */
 export function marksOfDirectories(): string[] {
   return fs
@@ -44,11 +70,12 @@ export function marksOfDirectories(): string[] {
  * started with the mark, and does not bear it.
  */
 export function isKept(mark: string): boolean {
-  const reaper = `/reaper.js ${mark} `;
+  if (isElsewhere(mark)) return true;
+  const keeps = (line: string): boolean =>
+    line.includes(`/reaper.js ${mark} `) || line.includes(`${AGENT} ${mark}`);
   const pids = allPids();
-  if (pids.length > 0)
-    return pids.some((each) => readProc(each, "cmdline").replaceAll("\0", " ").includes(reaper));
+  if (pids.length > 0) return pids.some((each) => keeps(readProc(each, "cmdline").replaceAll("\0", " ")));
   const { status, stdout } = spawnSync("ps", ["-A", "-ww", "-o", "args="], { encoding: "utf8" });
   // In doubt, a run is left alone.
-  return status !== 0 || stdout.includes(reaper);
+  return status !== 0 || keeps(stdout);
 }

@@ -17,7 +17,7 @@ import { ProcessClocks } from "./clocks.ts";
 import type { NodeContext, Peer, RealSystem } from "./definition.ts";
 import { NodeEvents } from "./events.ts";
 import { type Launch, launchOf } from "./launch.ts";
-import type { Machines, Member, MemberSpec } from "./machines.ts";
+import type { Machines, Member, MemberSpec, NodeClocks } from "./machines.ts";
 import { NodeLog } from "./node-log.ts";
 import { withDescendants } from "./proc.ts";
 import type { RealRuntime } from "./runtime.ts";
@@ -69,7 +69,7 @@ export class Nodes {
   readonly machines: Machines;
   readonly regions: Regions | undefined;
   readonly runtime: RealRuntime;
-  readonly clocks: ProcessClocks;
+  readonly clocks: NodeClocks;
   readonly events: NodeEvents;
   /** How long nodes may take to notice a dead leader. */
   readonly failover: Nanos;
@@ -101,7 +101,7 @@ export class Nodes {
       ({ definition, plan: own }) => definition.failoverMs?.(optionsOf(definition, own), own) ?? FAILOVER_MS,
     );
     this.failover = Math.max(...failovers) * MILLISECOND;
-    this.clocks = new ProcessClocks(runtime, (node) => this.#pids(node));
+    this.clocks = machines.clocks ?? new ProcessClocks(runtime, (node) => this.#pids(node));
     this.events = new NodeEvents(system, runtime);
     let announce: (end: Awaited<Nodes["firstEnd"]>) => void;
     this.firstEnd = new Promise((resolve) => {

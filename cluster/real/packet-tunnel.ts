@@ -135,9 +135,11 @@ async function build(where: () => Promise<Junction>): Promise<Built> {
   return { junction, relay };
 }
 
-function startHere(mark: string): NonNullable<Junction["start"]> {
+/** Starts programs of this installation on this machine, after the words of `prefix`. */
+export function startHere(mark: string, prefix: readonly string[] = []): NonNullable<Junction["start"]> {
   return async (path, words) => {
-    const { stdin, stdout } = spawn(process.execPath, [program(path), ...words], {
+    const [file, ...rest] = [...prefix, process.execPath, program(path), ...words];
+    const { stdin, stdout } = spawn(file as string, rest, {
       stdio: ["pipe", "pipe", "ignore"],
       env: { ...process.env, [MARK]: mark },
     });

@@ -22,6 +22,8 @@ const PAUSE_MS = 20;
 /** The whole of a reaper's program, but for `remove`, which removes what bears a mark and is no process. */
 export function reapAtTheEnd(remove: (mark: string) => Promise<void>): void {
   const [, , mark, directory] = argv as [string, string, string, string];
+  // At the end of a login session, all its processes get these at once.
+  for (const name of ["SIGTERM", "SIGHUP"]) process.on(name, () => {});
   stdin.once("end", () => void reap(mark, directory, remove)).resume();
 }
 

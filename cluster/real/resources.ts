@@ -1,10 +1,9 @@
 /** A run's hold on what it has on this machine: a mark for its processes, a directory, and the reaper of both. */
 import { type ChildProcess, spawn } from "node:child_process";
-import { randomBytes } from "node:crypto";
 import fs from "node:fs";
 import type { Socket } from "node:net";
 import { program } from "../installation.ts";
-import { directoryOf } from "./mark.ts";
+import { directoryOf, newMark, noteSpace } from "./mark.ts";
 
 export class Custody {
   /** The value of the variable that every process of the run has in its environment: 12 hexadecimal digits. */
@@ -13,9 +12,9 @@ export class Custody {
   readonly directory: string;
   readonly #reaper: ChildProcess;
 
-  /** `reaper` is the program that cleans up, by its path in the source tree without ".ts". */
-  constructor(reaper: string) {
-    this.mark = randomBytes(6).toString("hex");
+  /** `reaper` is the program that cleans up, by its path in the source tree without ".ts". A `mark` is given if its directory exists. */
+  constructor(reaper: string, mark?: string) {
+    this.mark = mark ?? newMark();
     this.directory = directoryOf(this.mark);
     // Nobody else's signals shall reach it: Ctrl-C goes to all processes of a terminal.
     this.#reaper = spawn(process.execPath, [program(reaper), this.mark, this.directory], {
@@ -25,7 +24,8 @@ export class Custody {
     });
     this.#reaper.unref();
     (this.#reaper.stdin as Socket).unref();
-    fs.mkdirSync(this.directory, { mode: 0o700 });
+    if (mark === undefined) fs.mkdirSync(this.directory, { mode: 0o700 });
+    noteSpace(this.mark);
   }
 
   /** Ends all there still is. */

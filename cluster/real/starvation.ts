@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import type { Nanos } from "../../core/history/op.ts";
 import { STARVED } from "../../core/runner/starvation.ts";
-import { MILLISECOND } from "../../core/runtime/runtime.ts";
+import { MILLISECOND, type Runtime } from "../../core/runtime/runtime.ts";
 import type { Nodes } from "./nodes.ts";
 
 const EVERY: Nanos = 500 * MILLISECOND;
@@ -11,22 +11,32 @@ const NOTABLE: Nanos = 50 * MILLISECOND;
 
 /** Goes on until the runtime is stopped. */
 export function noteStarvation(nodes: Nodes): void {
-  const { runtime, names } = nodes;
+  const { runtime, names, machines } = nodes;
+  const pids = (): (number | undefined)[] => names.map((node) => nodes.get(node).member.pid);
+  sampleStarvation(runtime, pids, (span, here) => {
+    const lost = Math.min(span, Math.max(here, machines.starved?.() ?? 0));
+    if (lost >= NOTABLE) runtime.trace(STARVED, { span, lost });
+  });
+}
+
+/** Reports for each span the longest that this thread, or one of the processes, has waited for a processor. */
+export function sampleStarvation(
+  runtime: Runtime,
+  pids: () => readonly (number | undefined)[],
+  report: (span: Nanos, lost: Nanos) => void,
+): void {
   let before = new Map<string, Nanos>();
-  let last = nodes.now();
+  let last = runtime.clock.monotonic();
   const sample = (): void => {
-    const [now, waits] = [nodes.now(), new Map<string, Nanos>()];
+    const [now, waits] = [runtime.clock.monotonic(), new Map<string, Nanos>()];
     const since = (thread: string): Nanos => {
       const total = runDelay(thread);
       waits.set(thread, total);
       return Math.max(0, total - (before.get(thread) ?? total));
     };
-    const ofNodes = names.map((node) =>
-      threadsOf(nodes.get(node).member.pid).reduce((sum, thread) => sum + since(thread), 0),
-    );
+    const ofProcesses = pids().map((pid) => threadsOf(pid).reduce((sum, thread) => sum + since(thread), 0));
     const span = now - last;
-    const lost = Math.min(span, Math.max(span - EVERY, since("/proc/thread-self"), ...ofNodes));
-    if (lost >= NOTABLE) runtime.trace(STARVED, { span, lost });
+    report(span, Math.min(span, Math.max(span - EVERY, since("/proc/thread-self"), ...ofProcesses)));
     [before, last] = [waits, now];
     runtime.timer(EVERY, sample);
   };

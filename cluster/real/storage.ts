@@ -1,16 +1,11 @@
 /** Where members keep their data: in a directory of this machine, or on a disk that takes faults. */
-import { execFile, spawnSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import fs from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { Ability } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
-import type { Plan } from "../../core/plan.ts";
-import { MILLISECOND } from "../../core/runtime/runtime.ts";
-import { nodesOf } from "../../core/services.ts";
 import { ServedDisks } from "../fuse/disks.ts";
-import { servicesOf } from "../services/services.ts";
-import type { RealSystem } from "./definition.ts";
+import type { DiskSettings } from "./disk-settings.ts";
 import type { Storage } from "./machines.ts";
 import { MARK } from "./mark.ts";
 import type { Custody } from "./resources.ts";
@@ -19,22 +14,16 @@ const execute = promisify(execFile);
 const COPY_DURABLY =
   'cp --recursive --sparse=always "$1" "$2" && find "$2" "$(dirname "$2")" -exec sync {} +';
 
-/** Mounts a disk for each member, if the run needs any. The reaper unmounts them. */
-export async function disksFor(
-  plan: Plan,
-  system: RealSystem,
-  needs: ReadonlySet<Ability>,
-  custody: Custody,
+/** Mounts a disk for each of `nodes`, if there are settings. The reaper unmounts them. */
+export async function mountDisks(
+  settings: DiskSettings | undefined,
+  nodes: readonly NodeId[],
+  { directory, mark }: Custody,
 ): Promise<ServedDisks | undefined> {
-  if (!needs.has("disks") && !needs.has("power")) return undefined;
-  const service = {
-    directory: join(custody.directory, "disks"),
-    disks: nodesOf(plan),
-    seed: plan.seed,
-    syncLatency: plan.disk.syncMs * MILLISECOND,
-    journal: !servicesOf(system, plan).every(({ definition }) => definition.syncsDirectories),
-  };
-  return ServedDisks.mount(service, { [MARK]: custody.mark });
+  return (
+    settings &&
+    ServedDisks.mount({ ...settings, directory: join(directory, "disks"), disks: nodes }, { [MARK]: mark })
+  );
 }
 
 /** What a member has on its own disk under its name. */
@@ -60,8 +49,7 @@ export function inDirectory(path: string): Storage {
     },
     /** Logs are mostly holes: they take their room in advance. */
     async keep(directory) {
-      if (fs.existsSync(path))
-        spawnSync("cp", ["--recursive", "--sparse=always", path, directory], { stdio: "ignore" });
+      await execute("cp", ["--recursive", "--sparse=always", path, directory]).catch(() => undefined);
     },
   };
 }

@@ -43,6 +43,7 @@ import { CallEvents } from "./calls.ts";
 import { Driver } from "./driver.ts";
 import { EarlyJudge } from "./early-judge.ts";
 import { judge } from "./judge.ts";
+import { withLostHost } from "./lost-host.ts";
 import { Healer } from "./recovery.ts";
 import { withoutStarved } from "./starvation.ts";
 
@@ -108,11 +109,12 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
     const history = cameToItsEnd(plan, recorded.phases) ? known : known.unfinished();
     const checkers = [...workload.checkers, ...test.checkers];
     const checked = checkAll(checkers, history, new Budget(plan.budget));
-    const verdicts = [...withoutStarved(checked, history, observed.trace), ...observed.verdicts];
+    const found = [...withoutStarved(checked, history, observed.trace), ...observed.verdicts];
     const { assertions = new AssertionLog() } = observed;
-    verdicts.push(...assertionVerdicts(assertions));
+    found.push(...assertionVerdicts(assertions));
     const { summaries } = assertions;
-    if (stuck !== undefined) verdicts.push(cutShort(stuck, events.length));
+    if (stuck !== undefined) found.push(cutShort(stuck, events.length));
+    const verdicts = withLostHost(found, observed.trace);
     const faults = recorded.faults();
     const nodeEnds = observed.nodeEnds.map(withSignature);
     const standIns = (stage.cluster.services ?? []).flatMap(({ name, standIn }) =>

@@ -6,6 +6,7 @@ import { shapeOf } from "../../checkers/catalogue/shape.ts";
 import { Budget, type Checker, type Validity, type Verdict } from "../../core/checker.ts";
 import { checkAll, worst } from "../../core/compose.ts";
 import type { History } from "../../core/history/history.ts";
+import { withLostHost } from "../../core/runner/lost-host.ts";
 import { withoutStarved } from "../../core/runner/starvation.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
@@ -80,6 +81,7 @@ async function checkWithin(
     }
     verdicts = [withDoubts(verdict, model, history)];
   }
+  verdicts = withLostHost(verdicts, given.run?.trace ?? []);
   verdicts = [...verdicts, ...recorded(given, verdicts)];
   const validity = worst(verdicts.map((verdict) => verdict.validity));
   return { validity, verdicts, hints: model && validity === "invalid" ? hints(model, history) : [] };

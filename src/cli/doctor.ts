@@ -11,10 +11,14 @@ import { lacksSandbox } from "../../cluster/lockstep/sandbox.ts";
 import { lacksNamespaces } from "../../cluster/processes/namespaces.ts";
 import { lacksClocks } from "../../cluster/real/clocks.ts";
 import { lacksDetour } from "../../cluster/real/packet-tunnel.ts";
+import { examineHosts } from "../../cluster/ssh/examine.ts";
+import type { SshOptions } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { versionOf } from "../../systems/etcd/versions.ts";
 import { faultsFor } from "../run/assemble.ts";
 import { resolve } from "../run/resolve.ts";
+import { USAGE } from "./entry.ts";
+import { addHostOptions, type HostFlags, sshOptionsOf } from "./host-flags.ts";
 import { addJsonOption, printJson } from "./output.ts";
 import { project, systemOption } from "./project.ts";
 
@@ -32,10 +36,12 @@ type Support = { readonly backend: string; readonly system: string } & (
 );
 
 export function doctorCommand(): Command {
-  return addJsonOption(new Command("doctor"))
+  return addHostOptions(addJsonOption(new Command("doctor")))
     .description("show what can run on this machine, and how to install the rest")
     .addOption(systemOption())
-    .action(async () => {
+    .action(async (flags: HostFlags) => {
+      const ssh = sshOptionsOf(flags);
+      if (Object.keys(ssh).length > 0) return doctorOfHosts(ssh);
       const machine = {
         os: platform(),
         release: release(),
@@ -48,7 +54,7 @@ export function doctorCommand(): Command {
       const features = await examine();
       for (const [name, finding] of Object.entries(features)) print(name, finding);
       const systems: Support[] = [];
-      for (const backend of project().backends) {
+      for (const backend of project().backends.filter(({ isShared }) => isShared !== true)) {
         stdout.write(`${pc.bold(`backend ${backend.name}`)}\n`);
         for (const system of project().systems.filter((each) => backend.runs(each))) {
           const support = supportOf(backend.name, system.name);
@@ -58,6 +64,31 @@ export function doctorCommand(): Command {
       }
       printJson({ machine, features, systems });
     });
+}
+
+/** Exits as for bad input if no run could use all of the hosts. */
+async function doctorOfHosts(options: SshOptions): Promise<void> {
+  const examined = await examineHosts(options);
+  const hosts = [...examined.hosts].map(([name, survey]) => {
+    const features: { readonly [name: string]: Finding } =
+      typeof survey === "string"
+        ? { nodes: { lacks: survey } }
+        : {
+            nodes: { has: `with Node ${survey.version.slice(1)}` },
+            "packet faults": unless(survey.lacks.packets),
+            "clock faults": unless(survey.lacks.clocks),
+            "disk faults": unless(survey.lacks.disks),
+          };
+    stdout.write(`${pc.bold(`host ${name}`)}\n`);
+    for (const [feature, finding] of Object.entries(features)) print(feature, finding);
+    return { name, features };
+  });
+  const unfit = [...examined.hosts].filter(([, survey]) => typeof survey === "string").map(([name]) => name);
+  const cluster = unless(unfit.length > 0 ? `no node can run on ${unfit.join(", ")}` : examined.together);
+  stdout.write(`${pc.bold("all hosts")}\n`);
+  print("a cluster", cluster);
+  printJson({ hosts, cluster });
+  if ("lacks" in cluster) process.exitCode = USAGE;
 }
 
 /** A container may be run as somebody whom its system does not know. */

@@ -15,7 +15,7 @@ import { fileProblem } from "./file-errors.ts";
 import { heedRepeats } from "./repeated-flags.ts";
 import { printable, warn } from "./terminal.ts";
 
-const USAGE = 254;
+export const USAGE = 254;
 const BROKEN = 255;
 /** Characters kept at either end of a message that quotes a huge value. */
 const KEPT = 3_000;

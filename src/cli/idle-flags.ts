@@ -74,7 +74,7 @@ function whyIdle(path: string, plan: Plan, input: PlanInput, registry: Registry)
     if (faults.length > 0 && !faults.some((fault) => heedsTarget(fault, services, plan)))
       return `${plan.target} does not apply to ${plan.faults.join(", ")} (see docs/faults.md)`;
   }
-  if (field === "docker" && plan.place !== "docker") return `the backend is ${plan.place}`;
+  if ((field === "docker" || field === "ssh") && plan.place !== field) return `the backend is ${plan.place}`;
   if (field === "upgrade" && !plan.swarm && !plan.faults.includes("upgrade"))
     return "upgrade is not among the faults";
   if (path === "retry.backoff" && plan.retry.after === undefined) return "retry.after is not set";

@@ -18,11 +18,12 @@ import { RunDirectory } from "../store/run-directory.ts";
 import { readSettings } from "../store/settings-file.ts";
 import { AliasOption } from "./alias-option.ts";
 import { allowOption, gate } from "./gate.ts";
+import { addHostOptions, type HostFlags, hostSettings } from "./host-flags.ts";
 import { idleFlags } from "./idle-flags.ts";
 import { project, systemOption } from "./project.ts";
 import { warn } from "./terminal.ts";
 
-export interface PlanFlags {
+export interface PlanFlags extends HostFlags {
   readonly plan?: string;
   readonly workload?: string;
   readonly faults?: string;
@@ -60,7 +61,7 @@ export function addPlanOptions(
   command: Command,
   budget = "about how long the checkers may search before a verdict is unknown",
 ): Command {
-  return command
+  command
     .option("--plan <file>", "plan as YAML or JSON, or the report of a run; flags override it")
     .option("-w, --workload <name>", "workload (faultline list workloads)")
     .option("-f, --faults <names>", "faults, separated by commas, or none (faultline list faults)")
@@ -85,6 +86,7 @@ export function addPlanOptions(
     .addOption(new Option("--swarm", "pick sizes, settings and faults at random from the seed"))
     .option("--set <path=value>", "any other plan field, such as raftkv.preVote=false", collect)
     .addOption(allowOption());
+  return addHostOptions(command);
 }
 
 export function stepsOption(): Option {
@@ -113,7 +115,7 @@ export function storeOption(): Option {
 export function planInput(flags: PlanFlags): PlanInput {
   const { file, isData }: ReturnType<typeof settingsIn> =
     flags.plan === undefined ? { file: {}, isData: false } : settingsIn(flags.plan);
-  const given: Record<string, unknown> = {};
+  const given: Record<string, unknown> = { ...hostSettings(flags) };
   const put = (field: string, value: unknown): void => {
     if (value !== undefined) given[field] = value;
   };
@@ -155,7 +157,10 @@ export function planInput(flags: PlanFlags): PlanInput {
         .allowing(own)
         .admit(input, flags.plan ?? "plan")
     : input;
-  const paths = assignments.map(([path]) => path);
+  const paths = [
+    ...assignments.map(([path]) => path),
+    ...Object.keys(given).filter((path) => path.startsWith("ssh.")),
+  ];
   for (const sentence of idleFlags(flags, paths, plan, project())) warn(sentence);
   return plan;
 }

@@ -16,12 +16,13 @@ import { suiteExitCode } from "../campaign/suite/summary.ts";
 import { seconds } from "../settings/spellings.ts";
 import { addQueueOptions, addShardOptions, type CampaignFlags, resumedFlags, sessionOf } from "./campaign.ts";
 import { allowOption } from "./gate.ts";
+import { addHostOptions, type HostFlags, hostSettings } from "./host-flags.ts";
 import { addJsonOption, printJson } from "./output.ts";
 import { natural, storeOption } from "./plan-options.ts";
 import { project, systemOption } from "./project.ts";
 import { printable, warn } from "./terminal.ts";
 
-interface SuiteFlags extends CampaignFlags {
+interface SuiteFlags extends CampaignFlags, HostFlags {
   readonly budget?: string;
   readonly first?: string;
   readonly system?: string;
@@ -46,7 +47,7 @@ export function suiteCommand(): Command {
     .option("--jobs <count>", "worker threads (default: one per core)")
     .option("--first <seed>", "offset added to every seed");
   return addShardOptions(
-    addQueueOptions(addJsonOption(command)),
+    addQueueOptions(addJsonOption(addHostOptions(command))),
     "resume an interrupted suite, and rerun trials that hit an internal error",
   )
     .addOption(systemOption())
@@ -62,7 +63,11 @@ export function suiteCommand(): Command {
         );
       if (path !== undefined || name === undefined)
         throw new UsageError("suite: name a suite, or give --resume");
-      const suite = suiteOf(name, { system, first: natural("--first", flags.first, 0) }, project());
+      const suite = suiteOf(
+        name,
+        { system, settings: hostSettings(flags), first: natural("--first", flags.first, 0) },
+        project(),
+      );
       finishSuite(await startSuite(suite, sessionOf(flags), budget));
     });
 }

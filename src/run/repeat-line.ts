@@ -113,7 +113,9 @@ function withoutDefaults(input: PlanInput, changed: PlanInput): PlanInput {
   return Object.fromEntries(
     Object.entries(input).flatMap(([name, value]) => {
       // Names of what was run are worth their place.
-      const left = name === "workload" || name === "seed" ? value : kept(value, defaults[name]);
+      // Without `nodes`, each host would get one.
+      const isNamed = name === "workload" || name === "seed" || (name === "nodes" && input.ssh !== undefined);
+      const left = isNamed ? value : kept(value, defaults[name]);
       return left === undefined ? [] : [[name, left]];
     }),
   );

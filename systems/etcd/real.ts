@@ -28,7 +28,8 @@ export function check({ place, bug, faults, workload, workloadOptions }: Plan, o
   if (place === "docker" && image !== undefined) return;
   if (image !== undefined)
     throw new UsageError(`etcd.image: backend ${place} has no containers; add --place docker`);
-  if (place !== "simulated") requireOptions(options, versionOf(binary));
+  // Hosts have their own binary, whose version shows when they are reached.
+  if (place !== "simulated" && place !== "ssh") requireOptions(options, versionOf(binary));
 }
 
 function checkLapse(lapse: ReturnType<typeof lapseOptions>, { electionMs }: EtcdOptions): void {
@@ -53,10 +54,10 @@ export const real: Omit<ContainerSystem<EtcdOptions>, "name"> = {
   program(node) {
     const { binary, image, flags } = node.options;
     const { imageVersion } = node;
-    const version =
-      imageVersion === undefined
-        ? expectedVersion(node.options)
-        : versionIn(imageVersion, `etcd.image: ${image}`);
+    const expected = (): string | undefined =>
+      node.plan.place === "ssh" ? undefined : expectedVersion(node.options);
+    const source = image === undefined ? `etcd.binary: ${binary}` : `etcd.image: ${image}`;
+    const version = imageVersion === undefined ? expected() : versionIn(imageVersion, source);
     if (version !== undefined) requireOptions(node.options, version);
     const inContainer = image === undefined ? PACKED : "etcd";
     return {
@@ -71,6 +72,7 @@ export const real: Omit<ContainerSystem<EtcdOptions>, "name"> = {
       createDirectory: false,
     };
   },
+  install: "apt-get install etcd-server",
   ports: PORTS,
   ready,
   leads,

@@ -27,8 +27,8 @@ export const swarm: SwarmHints<EtcdOptions> = {
   draw,
 };
 
-function draw({ pick, given, faults }: SwarmDraw<EtcdOptions>): Partial<EtcdOptions> {
-  const version = expectedVersion(EtcdOptions.parse(given));
+function draw({ pick, given, faults, input }: SwarmDraw<EtcdOptions>): Partial<EtcdOptions> {
+  const version = input.place === "ssh" ? undefined : expectedVersion(EtcdOptions.parse(given));
   const electionMs =
     given.electionMs ?? Math.max(pick("election", [300, 500, 1_000]), 10 * (given.heartbeatMs ?? 0));
   const needsSnapshots = faults.includes("outrun") || faults.includes("snapshot-hunt");

@@ -64,6 +64,7 @@ function expectedMinor(options: EtcdOptions): number | undefined {
 export const versions: Versions<EtcdOptions> = {
   options: (version, backend) =>
     backend === "processes" || isBinary(version) ? { binary: version, image: undefined } : { image: version },
+  command: ({ binary }) => [binary, "--version"],
   running: runningVersion,
   isFinal: (from, to) => expectedMinor(from) === undefined || expectedMinor(from) !== expectedMinor(to),
   check({ faults }, nodes) {

@@ -32,7 +32,7 @@ export function program(node: ProgramContext<ZooKeeperOptions>): Program {
   const { id, directory, backend, options } = node;
   const files = { "zoo.cfg": config(node), "data/myid": `${id}\n` };
   const file = `${directory}/zoo.cfg`;
-  if (backend === "processes") return { files, command: [...java(options), file] };
+  if (backend === "processes") return { files, command: [...java(options, node.plan.place === "ssh"), file] };
   return {
     files,
     command: ["zkServer.sh", "start-foreground", file],
@@ -40,23 +40,25 @@ export function program(node: ProgramContext<ZooKeeperOptions>): Program {
   };
 }
 
-function java({ home }: ZooKeeperOptions): Command {
+function java({ home }: ZooKeeperOptions, isRemote: boolean): Command {
   return [
     "java",
     ...JVM,
     "-Dzookeeper.jmx.log4j.disable=true",
     ...LOGGING.map((setting) => `-Dorg.slf4j.simpleLogger.${setting}`),
-    ...["-cp", classPath(home), "org.apache.zookeeper.server.quorum.QuorumPeerMain"],
+    ...["-cp", classPath(home, isRemote), "org.apache.zookeeper.server.quorum.QuorumPeerMain"],
   ];
 }
 
-/** Throws UsageError if ZooKeeper is not there. */
-function classPath(home: string | undefined): string {
+/** Throws UsageError if ZooKeeper is not there. On other hosts, that shows at boot. */
+function classPath(home: string | undefined, isRemote: boolean): string {
   if (home !== undefined) {
-    if (existsSync(resolve(home, "lib"))) return `${resolve(home, "lib")}/*:${resolve(home, "conf")}`;
+    if (isRemote || existsSync(resolve(home, "lib")))
+      return `${resolve(home, "lib")}/*:${resolve(home, "conf")}`;
     throw new UsageError(`zookeeper.home: ${home} has no directory lib; name an unpacked binary release`);
   }
-  if (existsSync(`${DEBIAN}/zookeeper.jar`)) return `${DEBIAN}/slf4j-simple.jar:${DEBIAN}/zookeeper.jar`;
+  if (isRemote || existsSync(`${DEBIAN}/zookeeper.jar`))
+    return `${DEBIAN}/slf4j-simple.jar:${DEBIAN}/zookeeper.jar`;
   throw new UsageError(`ZooKeeper is not installed; run ${INSTALL}, or add --set zookeeper.home=DIRECTORY`);
 }
 

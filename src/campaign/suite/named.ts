@@ -10,28 +10,35 @@ import { parseSuite, type Suite, type SuiteInput } from "./suite.ts";
 export interface SuiteChoices {
   /** The system that it is about, in place of its own. */
   readonly system?: string | undefined;
+  /** Settings by their path, on top of its base: where it runs. */
+  readonly settings?: Suite["base"] | undefined;
   /** Added to every seed. */
   readonly first?: number | undefined;
 }
 
 /** Throws UsageError. */
 export function suiteOf(given: string | SuiteInput, choices: SuiteChoices, project: Registry): Suite {
-  const { system, first = 0 } = choices;
+  const { system, first = 0, settings = {} } = choices;
   const builtin = builtinSuites.find(({ name }) => name === given);
   const written = (): unknown =>
     typeof given === "string" ? readNamed("suite", given, builtinSuites, "a name and matrices") : given;
   const suite = parseSuite(
-    builtin === undefined ? written() : fitted(builtin, system, project),
+    builtin === undefined ? written() : fitted(builtin, system, settings.place !== undefined, project),
     typeof given === "string" ? given : "suite",
   );
   return {
     ...suite,
-    base: builtin === undefined ? withSystem(suite.base, system, project) : suite.base,
+    base: { ...(builtin === undefined ? withSystem(suite.base, system, project) : suite.base), ...settings },
     matrices: suite.matrices.map((matrix) => ({ ...matrix, first: matrix.first + first })),
   };
 }
 
-function fitted(builtin: SuiteInput, named: string | undefined, project: Registry): SuiteInput {
+function fitted(
+  builtin: SuiteInput,
+  named: string | undefined,
+  isReal: boolean,
+  project: Registry,
+): SuiteInput {
   const system = systemOf({ system: named }, project);
   if (builtin.name === "isolation") {
     if (system.clients.transaction !== undefined) return isolationSuite([system]);
@@ -40,11 +47,11 @@ function fitted(builtin: SuiteInput, named: string | undefined, project: Registr
       `suite isolation needs the client transaction, which system ${system.name} lacks; add it to its clients, or leave --system out`,
     );
   }
-  if (system === systemOf({}, builtins))
+  if (system === systemOf({}, builtins) && !isReal)
     return { ...builtin, base: withSystem(builtin.base ?? {}, named, project) };
   const workloads = workloadsFor(system, project)
     .filter((each) => each.swarm?.weight !== 0)
     .map((each) => each.name);
-  const swarm = isDeterministic(withDefaults({ system: system.name, faults: [] }, project));
+  const swarm = !isReal && isDeterministic(withDefaults({ system: system.name, faults: [] }, project));
   return builtinSuiteFor(builtin.name, system.name, { workloads, swarm });
 }

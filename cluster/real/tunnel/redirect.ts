@@ -1,6 +1,6 @@
 /**
  * Takes over the connections that this process opens to certain hosts. Client libraries dial `address:port` with
- * `node:net`, also when a node refers them to another. On macOS no listener can stand in for that: containers have no
+ * `node:net`, also when a node refers them to another. On macOS no listener can stand in for that: nodes have no
  * route, and all nodes would have to share 127.0.0.1. So `Socket.connect` is wrapped while a run needs it.
  */
 import { once } from "node:events";

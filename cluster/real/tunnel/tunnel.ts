@@ -1,12 +1,12 @@
 /**
- * The way to containers that the tester has no route to, because their daemon is on another machine, in a virtual one,
- * or rootless: connections are carried through the daemon's API, and nothing else has to be open. `gate.ts` is the other end.
+ * The way to nodes that the tester has no route to: connections are carried through a pair of streams, such as those of
+ * Docker's API or of ssh, and nothing else has to be open. `gate.ts` is the other end.
  */
 import { once } from "node:events";
 import http2 from "node:http2";
 import net from "node:net";
 import { type Duplex, pipeline } from "node:stream";
-import { freeNetwork } from "../../real/addresses.ts";
+import { freeNetwork } from "../addresses.ts";
 import { type Dial, redirect } from "./redirect.ts";
 
 export class Tunnel {
@@ -23,7 +23,7 @@ export class Tunnel {
     this.#hosts = hosts;
   }
 
-  /** `gate` are the standard streams of the program, `hosts` the containers' addresses. */
+  /** `gate` are the standard streams of the program, `hosts` the nodes' addresses. */
   static async open(gate: Duplex, hosts: readonly string[], ports: readonly number[]): Promise<Tunnel> {
     const tunnel = new Tunnel(gate, hosts);
     await tunnel.#alias(ports);
@@ -35,7 +35,7 @@ export class Tunnel {
     return tunnel;
   }
 
-  /** Where the tester finds a container. Other programs find it there too, if it has an alias. */
+  /** Where the tester finds a node. Other programs find it there too, if it has an alias. */
   reach(host: string): string {
     return this.#aliases.get(host) ?? host;
   }

@@ -1,0 +1,92 @@
+/**
+ * The program that runs a host's part of a run, as root. It serves the tester on its standard streams. When they close
+ * or fall silent it ends all there is of the run; if it dies itself, its reaper does. Arguments: see `bootstrap.ts`.
+ */
+import { execFile } from "node:child_process";
+import fs from "node:fs";
+import { networkInterfaces } from "node:os";
+import { delimiter, dirname, join } from "node:path";
+import { promisify } from "node:util";
+import { lacksCommands } from "../../installation.ts";
+import { MACHINE, machineLacks } from "../../processes/abilities.ts";
+import { lacksNamespaces, removeAbandoned } from "../../processes/namespaces.ts";
+import { checkLaunch } from "../../processes/programs.ts";
+import { environmentOf } from "../../real/mark.ts";
+import { Custody } from "../../real/resources.ts";
+import { Channel } from "../channel.ts";
+import { type HostCalls, SAYS, type TesterCalls } from "../protocol.ts";
+import { receiverAt } from "../transfer.ts";
+import { BroughtFiles } from "./brought-files.ts";
+import { Discovery } from "./discovery.ts";
+import { lock } from "./lock.ts";
+import { serveNodes } from "./nodes.ts";
+
+/** Seconds that a tester may take to check a history. */
+const CHECKING = 600;
+const OUTPUT_MS = 60_000;
+
+const custody = new Custody("cluster/processes/reaper", process.argv[2]);
+const inbox = join(custody.directory, "files");
+const files = new BroughtFiles(inbox);
+process.chdir(custody.directory);
+// Programs of nodes find the Node that was brought.
+process.env.PATH += delimiter + dirname(process.execPath);
+process.stdout.write(`${SAYS}agent\n`);
+
+const channel = new Channel<TesterCalls>(process.stdin, process.stdout);
+let unlock = (): void => {};
+let discovery: Discovery | undefined;
+let nodes: Awaited<ReturnType<typeof serveNodes>> | undefined;
+let closed: Promise<void> | undefined;
+
+function close(): Promise<void> {
+  closed ??= (async () => {
+    await nodes?.close().catch(() => undefined);
+    await Promise.all([custody.close(), discovery?.close()]);
+    unlock();
+  })();
+  return closed;
+}
+
+channel.serve<HostCalls>({
+  ...receiverAt(inbox),
+  survey: () => ({
+    node: process.execPath,
+    version: process.version,
+    addresses: Object.values(networkInterfaces())
+      .flatMap((addresses) => addresses ?? [])
+      .filter(({ family, internal }) => family === "IPv4" && !internal)
+      .map(({ address }) => address),
+    unfit: lacksNamespaces() ?? lacksCommands("bridge", "unshare", "mount"),
+    lacks: Object.fromEntries(MACHINE.map((ability) => [ability, machineLacks(ability)])),
+  }),
+  async claim(holder, udpPort) {
+    const locked = await lock(holder);
+    if ("holder" in locked) return locked.holder;
+    unlock = locked.unlock;
+    await removeAbandoned();
+    discovery = await Discovery.open(custody.mark, udpPort);
+    return undefined;
+  },
+  findPeers: (peers) => (discovery as Discovery).find(peers),
+  missing: (paths) => paths.filter((path) => !fs.existsSync(path)),
+  expect: (entries) => files.expect(entries),
+  settle: () => files.settle(),
+  check: ({ label, install }, launch, directory) => checkLaunch(label, install, launch, directory),
+  async output([file = "", ...words]) {
+    const options = { env: environmentOf(custody.mark), timeout: OUTPUT_MS };
+    return (await promisify(execFile)(file, words, options)).stdout;
+  },
+  async build(layout) {
+    await discovery?.close();
+    if (layout.cwd !== undefined) process.chdir(layout.cwd);
+    nodes = await serveNodes(channel, custody, layout, inbox);
+    return nodes.directories;
+  },
+  rest() {
+    channel.patience = CHECKING;
+  },
+  close,
+});
+
+void channel.lost.then(close).finally(() => process.exit());

@@ -1,0 +1,122 @@
+/** Real processes on other machines, which a command such as ssh reaches. */
+import { join } from "node:path";
+import type { Backend } from "../../core/backend.ts";
+import type { Ability } from "../../core/cluster.ts";
+import type { Place, Stage } from "../../core/place.ts";
+import type { PlanInput } from "../../core/plan.ts";
+import { withRegions } from "../../core/regions.ts";
+import { HOST_LOST } from "../../core/runner/lost-host.ts";
+import { nodesOf } from "../../core/services.ts";
+import { type ClientContext, optionsOf } from "../../core/system.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { MACHINE } from "../processes/abilities.ts";
+import { processBackend, sampleLaunches } from "../processes/backend.ts";
+import { abilitiesOf } from "../real/admin.ts";
+import type { RealSystem } from "../real/definition.ts";
+import { eventsOf } from "../real/events.ts";
+import { Custody } from "../real/resources.ts";
+import { bootCluster } from "../real/stage.ts";
+import { NO_UPGRADE } from "../real/versions.ts";
+import { type Host, openHosts } from "./hosts.ts";
+import { RemoteMachines } from "./machines.ts";
+import { commandFor, hostsOf } from "./transport.ts";
+
+const REAPER = "cluster/processes/reaper";
+/** As many as a /24 has addresses for. */
+const MOST_NODES = 244;
+/** Of a system without services. */
+const USUAL_MOST = 9;
+
+export const sshBackend: Backend<RealSystem> = {
+  name: "ssh",
+  summary: "a process per node on other machines, through ssh, docker exec or a similar command",
+  deterministic: false,
+  isShared: true,
+  runs: processBackend.runs,
+  /** A node for each host, unless the plan or the system says how many. */
+  complete(input, system) {
+    const count = input.ssh?.hosts?.length;
+    const { defaults } = system as { readonly defaults?: PlanInput };
+    const isOpen = (input.nodes ?? defaults?.nodes ?? system.services) === undefined;
+    return isOpen && count ? { ...input, nodes: Math.min(count, USUAL_MOST) } : input;
+  },
+  place<Api>(system: RealSystem, connect: (context: ClientContext) => Api): Place<Api> {
+    return {
+      name: sshBackend.name,
+      summary: sshBackend.summary,
+      systems: [system.name],
+      events: eventsOf(system),
+      // What the hosts lack shows only when they are reached.
+      abilities(plan) {
+        for (const host of hostsOf(plan.ssh)) commandFor(host, plan.ssh ?? {});
+        if (nodesOf(plan).length > MOST_NODES)
+          throw new UsageError(`backend ssh has addresses for ${MOST_NODES} nodes; run fewer`);
+        system.check?.(plan, optionsOf(system, plan));
+        sampleLaunches(system, plan);
+        return withRegions(plan, [...abilitiesOf(system, plan), ...MACHINE]);
+      },
+      lacks: (ability) => (ability === "upgrades" ? NO_UPGRADE : undefined),
+      async boot(plan, watching, needs = new Set()) {
+        const hosts = await openHosts(hostsOf(plan.ssh).slice(0, nodesOf(plan).length), plan.ssh ?? {});
+        const machines = new RemoteMachines(plan, system, needs, hosts, new Custody(REAPER));
+        const lacks = (ability: Ability): string | undefined => hostsLack(hosts, ability);
+        try {
+          for (const ability of hosts.some(({ survey }) => survey.unfit) ? [] : needs)
+            if (lacks(ability) !== undefined)
+              throw new UsageError(`${lacks(ability)}; or leave out the faults that need ${ability}`);
+          await machines.build();
+        } catch (error) {
+          await machines.close();
+          throw error;
+        }
+        const remains = watching.remains ?? join(machines.scratch, "remains");
+        const options = { plan, system, connect, machines, lacks, remains };
+        return survivingLoss(await bootCluster({ ...options, backend: "processes" }), machines);
+      },
+    };
+  },
+};
+
+function hostsLack(hosts: readonly Host[], ability: Ability): string | undefined {
+  const host = hosts.find(({ survey }) => survey.lacks[ability] !== undefined);
+  return host && `host ${host.name}: ${host.survey.lacks[ability]}`;
+}
+
+/** A stage that ends at once when a host is lost, and says so. */
+function survivingLoss<Api>(stage: Stage<Api>, machines: RemoteMachines): Stage<Api> {
+  let isLost = false;
+  let isOver = false;
+  const loss = machines.lost.then((reason) => {
+    isLost = true;
+    if (!isOver) stage.runtime.trace(HOST_LOST, { reason });
+    return undefined;
+  });
+  return {
+    cluster: stage.cluster,
+    runtime: stage.runtime,
+    async drive(work, limit) {
+      try {
+        const stuck = await Promise.race([stage.drive(work, limit), loss]);
+        // Checking may keep this thread from its heartbeat for long, so no node is left to run meanwhile.
+        await stage.cluster.stop();
+        await machines.rest();
+        return stuck;
+      } catch (error) {
+        // A call to a lost host fails a little before the loss is announced.
+        await new Promise(setImmediate);
+        if (!isLost) throw error;
+        return undefined;
+      } finally {
+        isOver = true;
+      }
+    },
+    observed() {
+      const observed = stage.observed();
+      // A host that shuts down ends its nodes first.
+      return isLost
+        ? { ...observed, nodeEnds: observed.nodeEnds.filter(({ kind }) => kind !== "crash") }
+        : observed;
+    },
+    close: (failed) => stage.close(failed),
+  };
+}

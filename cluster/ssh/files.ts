@@ -1,0 +1,121 @@
+/** Brings the files that nodes' programs name to the hosts, and rewrites the names to where they are there. */
+import { delimiter, dirname, isAbsolute, resolve } from "node:path";
+import { UsageError } from "../../core/usage-error.ts";
+import { type Launch, withPaths } from "../real/launch.ts";
+import { type Host, onHost } from "./hosts.ts";
+import { isInside, isOfSystem, isOwn, Manifest, plainPath, statsOf } from "./manifest.ts";
+import { sendFiles } from "./transfer.ts";
+
+/** The characters of a path within a longer text, such as a script or a configuration. */
+const LETTER = "[^\\s\"'`:,;=()<>|&*]";
+const PATH = new RegExp(`/(?!/)${LETTER}+`, "g");
+
+/** The words of this machine as a host understands them. */
+export interface Translation {
+  command(words: readonly string[]): string[];
+  launch(launch: Launch): Launch;
+  /** Where the project's files are, if any were brought. */
+  readonly cwd: string | undefined;
+}
+
+/** `copy` are further files and directories. Gives a translation for each host. Rejects with UsageError. */
+export async function bringFiles(
+  hosts: readonly Host[],
+  launches: readonly Launch[],
+  copy: readonly string[],
+): Promise<Translation[]> {
+  const absent = copy.find((path) => statsOf(path) === undefined);
+  if (absent !== undefined) throw new UsageError(`ssh.copy: ${absent} does not exist; correct the path`);
+  const named = namedIn(launches);
+  const foreign = named.filter((path) => !isOwn(path));
+  const missing = await Promise.all(
+    hosts.map(({ name, channel }) => onHost(name, () => channel.call("missing", foreign))),
+  );
+  const paths = [
+    ...named.filter((path) => isOwn(path) || missing.some((lacked) => lacked.includes(path))),
+    ...copy.map((path) => resolve(path)),
+  ];
+  const manifest = new Manifest();
+  for (const path of paths) manifest.add(path);
+  const { entries } = manifest;
+  const hasProject = entries.some(({ path }) => isInside(process.cwd(), path));
+  return Promise.all(
+    hosts.map(({ name, channel, survey }) =>
+      onHost(name, async () => {
+        const { root, wanted } = await channel.call("expect", entries);
+        const sent = new Set(wanted);
+        await sendFiles(
+          channel,
+          entries.filter(({ path }) => sent.has(path)).map(({ path }) => [path, path]),
+        );
+        await channel.call("settle");
+        const places = new Map(paths.map((path) => [path, root + plainPath(path)]));
+        places.set(process.execPath, survey.node);
+        return translation(places, dirname(survey.node), hasProject ? root + process.cwd() : undefined);
+      }),
+    ),
+  );
+}
+
+/** Files outside of the operating system, and directories within the project. */
+function namedIn(launches: readonly Launch[]): string[] {
+  const found = new Set<string>();
+  for (const launch of launches)
+    mapped(launch, (text) => {
+      // A whole word may have spaces.
+      for (const path of [text, text.replace(/^[^=]*=/, ""), ...(text.match(PATH) ?? [])])
+        if (isAbsolute(path)) found.add(path.replace(/\/$/, ""));
+      return text;
+    });
+  return [...found].filter((path) => {
+    const stats = statsOf(path);
+    if (stats?.isDirectory()) return isInside(process.cwd(), resolve(path));
+    return stats?.isFile() === true && path !== process.execPath && !isOfSystem(resolve(path));
+  });
+}
+
+function translation(
+  places: ReadonlyMap<string, string>,
+  nodeFolder: string,
+  cwd: string | undefined,
+): Translation {
+  const names = [...places.keys()].sort((a, b) => b.length - a.length);
+  const escaped = names.map((name) => name.replace(/[^\w/]/g, "\\$&"));
+  const pattern = new RegExp(
+    `(?:(?<![\\w.-])|(?<=^-\\w))(?:${escaped.join("|")})(?:(?=/)|(?!${LETTER}))`,
+    "g",
+  );
+  const translate = (text: string): string => text.replace(pattern, (name) => places.get(name) as string);
+  return {
+    command: (words) => located(words).map(translate),
+    launch(given) {
+      const launch = mapped(given, translate);
+      const { PATH: path } = launch.env;
+      return path === undefined
+        ? launch
+        : { ...launch, env: { ...launch.env, PATH: path + delimiter + nodeFolder } };
+    },
+    cwd,
+  };
+}
+
+/** `launch` with each of its texts changed, and absolute paths where it relies on the tester's working directory. */
+function mapped(launch: Launch, change: (text: string) => string): Launch {
+  const words = (command: readonly string[]): string[] =>
+    (launch.createDirectory ? located(command) : withPaths(command, process.cwd(), [])).map(change);
+  const values = (texts: Launch["env"]): Launch["env"] =>
+    Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, change(text)]));
+  return {
+    ...launch,
+    commands: launch.commands.map(words),
+    init: launch.init.map(words),
+    setup: launch.setup.map(words),
+    ready: launch.ready && words(launch.ready),
+    env: values(launch.env),
+    files: values(launch.files),
+  };
+}
+
+function located([program = "", ...words]: readonly string[]): string[] {
+  return [program.includes("/") && statsOf(program)?.isFile() ? resolve(program) : program, ...words];
+}
