@@ -1,8 +1,9 @@
 /** What follows the compiler: `jiti bundle.ts package` for the entry points of dist/, `jiti bundle.ts kv` for the server. */
-import { chmodSync, rmSync } from "node:fs";
+import { chmodSync, rmSync, writeFileSync } from "node:fs";
 import { argv } from "node:process";
-import { type BuildOptions, buildSync } from "esbuild";
+import { type BuildOptions, build, buildSync, type Plugin } from "esbuild";
 import manifest from "./package.json" with { type: "json" };
+import { pageScript } from "./reports/html/script.ts";
 
 const common = { platform: "node", target: "node20", logLevel: "warning" } satisfies BuildOptions;
 const bundled = {
@@ -29,12 +30,23 @@ const INLINED = [
   "zod",
 ];
 
+/** Puts the script of reports in place of the module that builds it, in the bundles and among the single modules. */
+function builtScript(): Plugin {
+  const contents = `export const pageScript = () => ${JSON.stringify(pageScript())};\n`;
+  writeFileSync("dist/reports/html/script.js", contents);
+  return {
+    name: "page script",
+    setup: ({ onLoad }) => onLoad({ filter: /reports.html.script\.ts$/ }, () => ({ contents })),
+  };
+}
+
 /** Node takes longer to find and link a thousand modules than a short run lasts. The entry points share chunks, and so state. */
-function bundlePackage(): void {
+async function bundlePackage(): Promise<void> {
   rmSync("dist/bundle", { recursive: true, force: true });
   const libraries = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
-  buildSync({
+  await build({
     ...bundled,
+    plugins: [builtScript()],
     entryPoints: [
       "src/index.ts",
       "src/arbitrary.ts",
@@ -101,4 +113,4 @@ function bundleServer(): void {
 }
 
 if (argv[2] === "kv") bundleServer();
-else bundlePackage();
+else await bundlePackage();

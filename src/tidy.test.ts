@@ -197,6 +197,7 @@ describe("the tree", () => {
     const entries = [
       "src/index.ts",
       "src/arbitrary.ts",
+      "reports/browser/main.ts",
       "src/cli/main.ts",
       "src/cli/kv-main.ts",
       "src/campaign/trial-worker.ts",

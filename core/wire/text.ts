@@ -12,7 +12,7 @@ const SECRET =
 const SHORTEST_TOKEN = 16;
 /** A name and its value in JSON, a query, a form or a header. The value may be cut off. */
 const PAIR = new RegExp(
-  `((?:${SECRET.source}|token)[\\w-]{0,20})(\\\\?["']?\\s?[:=]\\s?)(\\\\?"(?:[^"\\\\]|\\\\.)*"?|'[^']*'?|\\*{3}|(?:Bearer |Basic )?[^\\s&,;}\\]]+)`,
+  `((?:${SECRET.source}|token)[\\w-]{0,20})(\\\\?["']?\\s?[:=]\\s?|["'],\\s?(?=["']))(\\\\?"(?:[^"\\\\]|\\\\.)*"?|'[^']*'?|\\*{3}|(?:Bearer |Basic )?[^\\s&,;}\\]]+)`,
   "gi",
 );
 

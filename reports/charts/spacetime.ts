@@ -12,7 +12,6 @@ import type { Scene } from "../explain/scene.ts";
 import type { Story } from "../explain/story.ts";
 import { at, counted, lasting } from "../html/format.ts";
 import { type Html, html, shortened, shown } from "../html/html.ts";
-import { section } from "../html/section.ts";
 
 const MOST_MOMENTS = 4;
 const MOST_MESSAGES = 400;
@@ -121,31 +120,34 @@ const MARGIN = 64;
 const LANE = 62;
 const TOP = 46;
 
-export function spacetimeSection(
+/** The diagram of one moment, and the stretch of time that it shows. */
+export interface Picture {
+  readonly title: string;
+  readonly from: Nanos;
+  readonly until: Nanos;
+  readonly content: Html;
+}
+
+/** Of those moments for which the run has kept its messages. */
+export function spacetimePictures(
   run: FinishedRun,
   scene: Scene,
   story: Story | undefined,
+  wanted: readonly Moment[],
   colourOf: (fault: string) => string,
   style: DiagramStyle = {},
-): Html | undefined {
-  if (run.messages.length === 0) return undefined;
+): Picture[] {
   const first = run.messages.reduce((time, { sent }) => Math.min(time, sent), Number.POSITIVE_INFINITY);
-  const shownMoments = moments(run, scene, story).filter(({ time }) => time >= first);
-  if (shownMoments.length === 0) return undefined;
-  const frames = shownMoments.map((moment) =>
-    frameAround(run.messages, moment.time, style.routine, style.routineTypes),
-  );
   const kinds = (style.kinds ?? []).slice(0, KINDS.length);
-  const content = html`<p class="muted">Time runs from left to right. Each arrow is a message; point at it to see its content. A lost message ends in a cross.</p>
-<p class="legend">${kinds.map(({ name }, i) => html`<span class="key ${KINDS[i]}">${name}</span>`)}<span class="key client">clients</span><span class="key other">${kinds.length > 0 ? "other" : "between nodes"}</span><span class="key lost">lost</span><span>○ delayed: its other end is outside this picture</span></p>
-<div class="tabs" role="tablist" aria-label="Moments">${shownMoments.map((moment, i) => html`<button type="button" role="tab" id="moment-tab${i}" aria-controls="moment${i}" aria-selected="${i === 0 ? "true" : "false"}" data-panel="moment${i}">${moment.title}</button>`)}</div>
-${shownMoments.map((moment, i) => {
-  const frame = frames[i] as Frame;
-  return html`<div id="moment${i}" role="tabpanel" aria-labelledby="moment-tab${i}"${i === 0 ? undefined : html` hidden`}>
-<p class="muted">${lasting(frame.until - frame.from)} around ${at(moment.time)}: ${counted(frame.messages.length, "message")}${frame.left > 0 ? `; ${frame.left} ${(style.routine ?? style.routineTypes) === undefined ? "more" : "heartbeats and acknowledgements"} are not drawn` : ""}.</p>
-<div class="diagram" tabindex="0" role="group" aria-label="Messages around ${at(moment.time)}">${diagram(run, scene, story, frame, moment, colourOf, style)}</div></div>`;
-})}`;
-  return section("messages", "Messages", content);
+  const legend = html`<p class="legend">${kinds.map(({ name }, i) => html`<span class="key ${KINDS[i]}">${name}</span>`)}<span class="key client">clients</span><span class="key other">${kinds.length > 0 ? "other" : "between nodes"}</span><span class="key lost">lost</span><span>○ delayed: its other end is outside this picture</span></p>`;
+  return wanted
+    .filter(({ time }) => time >= first)
+    .map((moment) => {
+      const frame = frameAround(run.messages, moment.time, style.routine, style.routineTypes);
+      const content = html`<p class="muted">${lasting(frame.until - frame.from)} around ${at(moment.time)}: ${counted(frame.messages.length, "message")}${frame.left > 0 ? `; ${frame.left} ${(style.routine ?? style.routineTypes) === undefined ? "more" : "heartbeats and acknowledgements"} are not drawn` : ""}. Point at an arrow to see its content.</p>${legend}
+<div class="diagram" tabindex="0" role="group" aria-label="Messages around ${at(moment.time)}">${diagram(run, scene, story, frame, moment, colourOf, style)}</div>`;
+      return { title: moment.title, from: frame.from, until: frame.until, content };
+    });
 }
 
 function diagram(

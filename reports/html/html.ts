@@ -71,7 +71,7 @@ export function shortened(text: string, limit: number): string {
   return text.length <= limit ? text : `${text.slice(0, limit)}… (${text.length} characters)`;
 }
 
-/** A block of data for a script, as `inflated` in browser/start.ts reads it: no value in it can end the element. */
+/** A block of data for a script, as `inflated` in browser/controls.ts reads it: no value in it can end the element. */
 export function embedded(id: string, value: unknown): Html {
   const packed = deflateRawSync(JSON.stringify(value)).toString("base64");
   return new Html(`<script type="text/plain" id="${escapeHtml(id)}">${packed}</script>`);

@@ -1,8 +1,8 @@
 /** The report in a real browser: `npx vitest run --config vitest.system.config.ts reports`. */
 
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Browser, chromium, type Locator, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -19,6 +19,7 @@ import { run } from "../../core/runner/run.ts";
 import { assemble } from "../../src/run/assemble.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { explainer } from "../../systems/raftkv/explain/explainer.ts";
+import type { Related } from "./origin.ts";
 import { renderReport } from "./run.ts";
 
 const CHROMIUM = "/usr/bin/chromium";
@@ -67,15 +68,13 @@ interface Opened {
   readonly trouble: string[];
 }
 
-async function open(
-  run: FinishedRun,
-  name: string,
-  viewport = { width: 1200, height: 900 },
-): Promise<Opened> {
+async function open(run: FinishedRun, name: string, related?: Related): Promise<Opened> {
   const file = join(folder, `${name}.html`);
+  const viewport = { width: 1200, height: 900 };
+  mkdirSync(dirname(file), { recursive: true });
   writeFileSync(
     file,
-    await renderReport(run, { repeat: `npx faultline run --seed ${run.plan.seed}`, explainer }),
+    await renderReport(run, { repeat: `npx faultline run --seed ${run.plan.seed}`, explainer, related }),
   );
   const page = await browser.newPage({ viewport });
   const trouble: string[] = [];
@@ -537,7 +536,12 @@ it("never runs what a hostile history says", async () => {
       kind: "become-leader",
       detail: { kind: name, term: i, leader: i },
     })),
-    messages: attacks.map((what, i) => ({ from: "n1", to: "n2", what, sent: i, arrived: null })),
+    messages: attacks.map((what, i) => ({
+      ...{ from: what.slice(0, 60), to: "n2", what, sent: i, arrived: null },
+      decoded: { protocol: "http", role: "request", operation: what, exchange: i },
+      site: { file: what, line: 1, text: what },
+    })),
+    files: attacks.map((path, time) => ({ time, node: "n2", call: "rename", path, from: path })),
     result: {
       ...(base.result as RunResult),
       validity: "invalid",
@@ -565,11 +569,86 @@ it("never runs what a hostile history says", async () => {
   await page.evaluate("for (const each of document.querySelectorAll('details')) each.open = true");
   await page.locator("[data-action=violation]").click();
   await page.locator("#filter-f").selectOption({ index: 1 });
-  await settled(page);
+  await page.locator("#stretch-all").click();
+  await expect.poll(() => page.locator("#messages .request .text").allTextContents()).toContain(attack(1));
+  expect(await text(page.locator("#messages-list"))).toContain("\\u202egnp.exe");
   expect(await page.evaluate("globalThis.hacked")).toBeUndefined();
   expect(await page.locator("img, iframe, object, main script:not([type='text/plain'])").count()).toBe(0);
   expect(await text(page.locator("#verdict h1"))).toContain("</script>");
   expect(trouble).toEqual([]);
+});
+
+/** Each second a statement, its response and a line in the log. */
+function service(): FinishedRun {
+  const seconds = [0, 1, 2];
+  const decoded = (role, exchange) => ({ protocol: "postgres", role, operation: "update", exchange });
+  const site = { file: "api.js", line: 7, text: "await db.query(sql)" };
+  const messages = seconds.flatMap((second) => {
+    const times = { sent: second * 1e9 + 5e8, arrived: second * 1e9 + 5.01e8 };
+    return [
+      {
+        from: "n1",
+        to: "db",
+        what: `update [$1 = ${second}]`,
+        decoded: decoded("request", second),
+        site,
+        ...times,
+      },
+      { from: "db", to: "n1", what: "UPDATE 1", decoded: decoded("response", second), ...times },
+    ];
+  });
+  return {
+    ...synthetic(3_000, String),
+    messages,
+    trace: [{ time: 0, node: "tester", kind: "began", detail: { wall: 0 } }],
+    logs: [
+      { node: "n1", lines: seconds.map((second) => ({ wall: second * 1e3 + 500, text: `line ${second}` })) },
+    ],
+  };
+}
+
+it("filters the timeline, the messages and the logs by one stretch of time", async () => {
+  const { page, trouble } = await open(service(), "stretch");
+  await unfold(page);
+  const shown = async () => ({
+    operations: Number.parseInt(await text(page.locator("#matches")), 10),
+    messages: await page.locator("#messages .said").allInnerTexts(),
+    lines: (await page.locator("#logs [data-time]:not([hidden])").allTextContents()).map((line) =>
+      line.trim(),
+    ),
+  });
+  const before = await picture(page);
+  await page.locator("#stretch-strip").scrollIntoViewIfNeeded();
+  const { x, y, width } = await page.locator("#stretch-strip").boundingBox();
+  await page.mouse.move(x + width * 0.7, y + 9);
+  await page.mouse.down();
+  await page.mouse.move(x + width * 0.3, y + 9);
+  await page.mouse.up();
+  expect(await shown()).toEqual({
+    operations: expect.closeTo(1_200, -2),
+    messages: ["update [$1 = 1]\napi.js:7 await db.query(sql)", "UPDATE 1"],
+    lines: ["1.500 s  line 1"],
+  });
+  expect(await picture(page)).not.toBe(before);
+  await page.locator("#stretch-all").click();
+  expect(await shown()).toMatchObject({
+    operations: 3_000,
+    messages: expect.objectContaining({ length: 6 }),
+    lines: expect.objectContaining({ length: 3 }),
+  });
+  await page.locator("#messages-search").fill("= 2");
+  expect((await shown()).messages).toHaveLength(2);
+  expect(trouble).toEqual([]);
+});
+
+it.each([
+  ["store/set/a/report", "store/set/b/report.html"],
+  ["store/latest/report", "store/set/b/report.html"],
+  ["received/report", undefined],
+])("links %s to its shrunk run only within the store", async (name, target) => {
+  const { page } = await open(synthetic(5, String), name, { store: "store", own: "set/a", shrunk: "set/b" });
+  const links = await page.locator("a[data-run]:visible").evaluateAll((all) => all.map(({ href }) => href));
+  expect(links).toEqual(target === undefined ? [] : [pathToFileURL(join(folder, target)).href]);
 });
 
 it("shows a run whose tester died", async () => {

@@ -12,6 +12,16 @@ export interface Origin {
   readonly replay?: { readonly record: Json; readonly command: string };
   /** Of a history that others recorded: what is shown in place of the run's plan, of which nothing is then said. */
   readonly source?: Source;
+  readonly related?: Related | undefined;
+}
+
+/** Runs of one store, each by its path within it. */
+export interface Related {
+  /** The name of the store's directory. */
+  readonly store: string;
+  readonly own: string;
+  readonly original?: string | undefined;
+  readonly shrunk?: string | undefined;
 }
 
 export interface Source {
@@ -49,6 +59,16 @@ export function repeatBox({ repeat, replay }: Origin, isTerse = false): Html {
   const byFlags = replay === undefined || (repeat.length <= LONGEST_COMMAND && !isTerse);
   const [first, second] = new Set([...(byFlags ? [repeat] : []), ...(replay ? [replay.command] : [])]);
   return html`<div class="commands">${commandLine("repeat", first ?? "", "Repeat")}${second === undefined ? undefined : commandLine("replay", second, "or")}</div>`;
+}
+
+/** The page's script shows them if the report is still in its store. */
+export function relatedLinks({ related }: Origin): Html | undefined {
+  if (related === undefined) return undefined;
+  const link = (run: string | undefined, text: string): Html | undefined =>
+    run === undefined
+      ? undefined
+      : html`<a hidden data-store="${related.store}" data-own="${related.own}" data-run="${run}">${text}</a>`;
+  return html`<p class="related">${link(related.original, "← Original run")}${link(related.shrunk, "Shrunk run →")}</p>`;
 }
 
 export function commandLine(id: string, command: string, label?: string): Html {

@@ -5,20 +5,21 @@ import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { remarksOf } from "../../core/result.ts";
 import { type ChartInput, charts, drawn } from "../charts/charts.ts";
-import { spacetimeSection } from "../charts/spacetime.ts";
 import type { Explainer } from "../explain/explainer.ts";
 import { type Scene, sceneOf } from "../explain/scene.ts";
 import { tellStory } from "../explain/story.ts";
 import { htmlDocument } from "../html/document.ts";
 import { type Content, embedded, Html, html, shortened } from "../html/html.ts";
+import { pageScript } from "../html/script.ts";
 import { section } from "../html/section.ts";
 import { type FaultColour, safeColour, styleSheet } from "../html/style.ts";
+import { messagesSection } from "../messages/section.ts";
 import { hasTimes } from "../picture/diagram.ts";
 import { prefixFigure } from "../picture/prefix.ts";
 import { PICTURE_STYLE } from "../picture/style.ts";
 import { timelineData } from "../timeline/data.ts";
 import { select } from "../timeline/selection.ts";
-import { script, timelineSection } from "../timeline/timeline.ts";
+import { timelineSection } from "../timeline/timeline.ts";
 import { causeSection } from "./cause.ts";
 import { checkersSection, verdictTable } from "./checkers.ts";
 import { coverageSection } from "./coverage-section.ts";
@@ -26,9 +27,10 @@ import { faultsSection } from "./faults.ts";
 import { firstScreen } from "./first-screen.ts";
 import { lifeSection } from "./life.ts";
 import { logSection } from "./log-section.ts";
-import type { Origin } from "./origin.ts";
+import { type Origin, relatedLinks } from "./origin.ts";
 import { planSection } from "./plan.ts";
 import { storySection } from "./story.ts";
+import { withStretchBar } from "./stretch-bar.ts";
 import { summaryScreen, verdictScreen } from "./summary.ts";
 
 export interface ReportOptions extends Origin {
@@ -61,6 +63,7 @@ export async function renderReport(run: FinishedRun, options: ReportOptions): Pr
   const plan = source === undefined ? attempt("the plan", () => planSection(run, options), omit) : undefined;
   const parts = [
     details?.firstScreen ?? verdictScreen(run, options),
+    relatedLinks(options),
     remarksOf(run.result).map((note) => html`<p class="muted">${shortened(note, 400)}</p>`),
     [...omissions].map((sentence) => html`<p role="alert">${shortened(sentence, 600)}</p>`),
     details?.sections ?? section("checkers", "Checkers", verdictTable(run), { isOpen: true }),
@@ -73,7 +76,7 @@ export async function renderReport(run: FinishedRun, options: ReportOptions): Pr
     title: `${verdict}: ${source?.name ?? `${run.plan.system}, ${run.plan.workload}, seed ${run.plan.seed}`}`,
     style: styleSheet(details?.colours ?? []) + PICTURE_STYLE,
     body: html`${parts}`,
-    script: script(),
+    script: new Html(pageScript()),
   });
 }
 
@@ -90,7 +93,7 @@ async function detailsOf(
   options: ReportOptions,
   omit: (sentence: string) => void,
 ): Promise<Details> {
-  const { explainer, source } = options;
+  const { explainer, source, around } = options;
   const isOwn = source === undefined;
   const part = <T>(what: string, make: () => T): T | undefined => attempt(what, make, omit);
   const told = (by?: Explainer) => {
@@ -110,6 +113,17 @@ async function detailsOf(
     ? await part("the charts", () => chartsSection(input, faults, !story))
     : undefined;
   const prefix = story?.anomaly.prefix;
+  const timed = (): Content => [
+    part("the timeline", () => {
+      const selection = select(run, scene, story, MOST_OPERATIONS, around);
+      const data = timelineData(run, selection, scene, faults, story);
+      return timelineSection(data, { isOpen: !story && !hasCharts });
+    }),
+    part("the space-time diagram", () =>
+      messagesSection({ run, scene, story, colourOf, style: explainer?.diagram, around }),
+    ),
+    part("the logs", () => logSection(run, around ?? story?.from)),
+  ];
   return {
     title: story?.finding.title,
     colours,
@@ -125,13 +139,7 @@ async function detailsOf(
           const figure = prefixFigure(prefix, run.history);
           return figure && section("prefix", "Linearization", figure);
         }),
-      part("the timeline", () => {
-        const selection = select(run, scene, story, MOST_OPERATIONS, options.around);
-        const data = timelineData(run, selection, scene, faults, story);
-        return timelineSection(data, { isOpen: !story && !hasCharts });
-      }),
-      part("the space-time diagram", () => spacetimeSection(run, scene, story, colourOf, explainer?.diagram)),
-      part("the logs", () => logSection(run)),
+      isOwn || hasCharts ? withStretchBar(timed(), run.history.end, scene, story, colourOf) : timed(),
       story && charted,
       checkersSection(run, story && source?.notes, omit),
       isOwn

@@ -3,7 +3,7 @@ import type { FinishedRun } from "../../core/finished-run.ts";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import { parseHistory } from "../../core/history/notation.ts";
 import { parsePlan } from "../../systems/plan.ts";
-import { timelineModel } from "./browser/model.ts";
+import { timelineModel } from "../browser/timeline/model.ts";
 import { timelineData } from "./data.ts";
 
 const history = parseHistory(`

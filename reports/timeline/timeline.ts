@@ -1,17 +1,7 @@
-/** The section of the timeline, and the script that draws it. */
+/** The section of the timeline. */
 
-import { embedded, Html, html } from "../html/html.ts";
+import { embedded, type Html, html } from "../html/html.ts";
 import { section } from "../html/section.ts";
-import * as canvas from "./browser/canvas.ts";
-import * as controls from "./browser/controls.ts";
-import * as drawing from "./browser/drawing.ts";
-import * as gestures from "./browser/gestures.ts";
-import * as model from "./browser/model.ts";
-import * as list from "./browser/operation-list.ts";
-import * as overview from "./browser/overview.ts";
-import type { Parts } from "./browser/start.ts";
-import * as main from "./browser/start.ts";
-import * as view from "./browser/view.ts";
 import type { TimelineData } from "./data.ts";
 
 export function timelineSection(data: TimelineData, { isOpen = false } = {}): Html {
@@ -46,11 +36,12 @@ ${data.faults.map((fault, i) => html`<span><span class="swatch" style="backgroun
 <span id="matches" role="status"></span>
 </div>
 <div class="controls">
-<button type="button" data-action="all">Whole run</button>
+<button type="button" data-action="all">Zoom out fully</button>
 <button type="button" data-action="in">Zoom in</button>
 <button type="button" data-action="out">Zoom out</button>
 <button type="button" data-action="previous">Previous</button>
 <button type="button" data-action="next">Next</button>
+<button type="button" data-action="stretch">Filter by this view</button>
 ${data.witness.length > 0 ? html`<button type="button" class="strong" data-action="violation">Jump to the violation</button>` : undefined}
 </div>
 <div id="timeline-frame" tabindex="0" role="group" aria-label="Timeline of operations. Arrow keys move, plus and minus zoom, n and p go to the next and previous operation, v to the violation."><canvas id="timeline-canvas"></canvas><div id="timeline-spacer"></div></div>
@@ -63,22 +54,4 @@ ${data.witness.length > 0 ? html`<button type="button" class="strong" data-actio
 ${embedded("timeline-data", data)}`,
     { isOpen },
   );
-}
-
-/** The page's one script: the functions of `browser/`, each by its own source text. */
-export function script(): Html {
-  const parts: Parts = {
-    ...canvas,
-    ...controls,
-    ...drawing,
-    ...gestures,
-    ...model,
-    ...list,
-    ...overview,
-    ...view,
-  };
-  const sources = Object.values({ ...parts, ...main }).map(String);
-  // The bundler renames a function whose name is taken.
-  const named = Object.entries(parts).map(([key, { name }]) => `${key}: ${name}`);
-  return new Html(`{\n${sources.join("\n")}\n${main.start.name}(window, { ${named.join(", ")} });\n}`);
 }

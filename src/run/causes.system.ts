@@ -19,4 +19,7 @@ it("says which fault a failure needs, when it became inevitable, and which line 
   expect(page(shrunk.directory)).toMatch(/Needs kill.*server\.mjs:8.*percent of futures that fail/s);
   expect(page(directory)).toMatch(/Needs kill.*server\.mjs:8/s);
   expect(page(directory)).not.toContain("percent of futures that fail");
+  const link = (run: string): string => `data-run="${run.split("/").slice(-2).join("/")}"`;
+  expect(page(directory)).toContain(link(shrunk.directory));
+  expect(page(shrunk.directory)).toContain(link(directory));
 });

@@ -59,8 +59,14 @@ export async function rerunAndStore(
   for (const other of failed.values()) if (other !== shrunk) other.directory.remove();
   if (shrunk === undefined) return { runs, seconds: elapsed(), shrunk };
   const shown = sameFailure(failures, shrunk.result) ?? failure;
-  await storeCause(shrunk, shrunk.plan, { ...cause, failure: shown }, project);
-  await storeCause({ report: original.file("report") }, plan, cause, project);
+  await storeCause(
+    shrunk.directory,
+    { ...cause, failure: shown },
+    ["original", original],
+    project,
+    shrunk.repeat,
+  );
+  await storeCause(original, cause, ["shrunk", shrunk.directory], project);
   return {
     runs,
     seconds: elapsed(),

@@ -1,5 +1,5 @@
 /** The report of a stored run, made to be sent: it holds the run's plan, and no path of this machine. */
-import { dirname } from "node:path";
+import { basename, dirname } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { TOO_LARGE } from "../../cluster/heap.ts";
 import { attempt } from "../../core/attempt.ts";
@@ -10,6 +10,7 @@ import type { Json, Nanos } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
 import { findingOf } from "../../reports/explain/explain.ts";
 import type { Explainer } from "../../reports/explain/explainer.ts";
+import type { Related } from "../../reports/pages/origin.ts";
 import { renderReport } from "../../reports/pages/run.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import type { Project } from "../project/config.ts";
@@ -17,7 +18,7 @@ import { explainerOf, isDeterministic } from "../registry.ts";
 import { readLines } from "../store/history-file.ts";
 import { fromHere, localPaths, portableCommand } from "../store/local-paths.ts";
 import { digestOf, RECORD_VERSION, type RunRecord } from "../store/report-file.ts";
-import { RunDirectory, type RunParts } from "../store/run-directory.ts";
+import { type Relation, RunDirectory, type RunParts } from "../store/run-directory.ts";
 import { readResult } from "../store/stored-json.ts";
 import { bestEffort, reportOmission } from "./best-effort.ts";
 import { quote, repeatLine, storedRunLine } from "./repeat-line.ts";
@@ -52,6 +53,7 @@ export function runReport(
     repeat: plan.script === undefined ? byFlags() : fromFile,
     replay: { command: fromFile, record: recordOf(directory, run) as unknown as Json },
     explainer: explainerFor(run, project),
+    related: relatedOf(directory),
     isBrief,
     omissions: missing.map((part) => `The report is without the ${part}: the run ${TOO_LARGE}`),
     onOmission: reportOmission,
@@ -76,18 +78,26 @@ export interface RunLocation {
   readonly repeat?: string;
 }
 
-/** Adds `cause` to the result and the report of a run, if a run of `plan` is stored there: a worker's may be elsewhere. */
-export async function storeCause(
-  { report, repeat }: RunLocation,
-  plan: Plan,
-  cause: Cause,
-  project: Project,
-): Promise<void> {
-  await bestEffort(`the cause in ${report}`, async () => {
+/** Undefined unless a run of `plan` is stored there: a worker's may be elsewhere. */
+export function storedAt({ report }: RunLocation, plan: Plan): RunDirectory | undefined {
+  return bestEffort(`the run of ${report}`, () => {
     const directory = RunDirectory.find(dirname(report));
-    if (directory === undefined || !isDeepStrictEqual(directory.plan(), parsePlan(plan))) return;
-    directory.writeResult({ ...readResult(directory.file("result")), cause });
-    await storeReport(directory, project, { command: repeat });
+    return directory && isDeepStrictEqual(directory.plan(), parsePlan(plan)) ? directory : undefined;
+  });
+}
+
+/** Adds what shrinking has found to a stored run and its report. `command` is the line that repeats the run. */
+export async function storeCause(
+  directory: RunDirectory,
+  cause: Cause | undefined,
+  related: readonly [Relation, RunDirectory],
+  project: Project,
+  command?: string,
+): Promise<void> {
+  await bestEffort(`the cause in ${directory.path}`, async () => {
+    if (cause !== undefined) directory.writeResult({ ...readResult(directory.file("result")), cause });
+    directory.relate(...related);
+    await storeReport(directory, project, { command });
   });
 }
 
@@ -116,6 +126,12 @@ export function storedHeadline(
 /** None for a run whose trace was not read: an explainer would take that for a run in which nothing happened. */
 function explainerFor({ plan, omitted }: FinishedRun, project: Project): Explainer | undefined {
   return omitted?.includes("trace") ? undefined : explainerOf(plan, project);
+}
+
+function relatedOf(directory: RunDirectory): Related | undefined {
+  const related = directory.related();
+  const { store, own } = directory.location;
+  return Object.keys(related).length === 0 ? undefined : { store: basename(store), own, ...related };
 }
 
 function recordOf(directory: RunDirectory, { plan, result, torn }: FinishedRun): RunRecord {

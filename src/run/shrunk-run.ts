@@ -17,7 +17,7 @@ import { assemble } from "./assemble.ts";
 import { bestEffort } from "./best-effort.ts";
 import { Experiments } from "./causes.ts";
 import { notRepeated } from "./repeatability.ts";
-import { type RunLocation, storeCause } from "./run-report.ts";
+import { type RunLocation, storeCause, storedAt } from "./run-report.ts";
 import { runAndStoreShrunk, type StoredRun } from "./stored-run.ts";
 
 export interface ShrunkRun extends StoredRun {
@@ -33,7 +33,7 @@ interface Shrinking {
   readonly budget: number;
   /** Anomalies that do not count: an easier bug in the same run would take the place of the one that is wanted. */
   readonly ignored?: readonly Failure[];
-  /** The stored run of the plan, which gets the cause too. */
+  /** The stored run of the plan, which gets the cause too, and a link to the shrunk run. */
   readonly original?: RunLocation | undefined;
 }
 
@@ -107,10 +107,12 @@ export async function shrinkAndStore(
     }),
   );
   const cpuSeconds = spent();
-  const stored = await runAndStoreShrunk(small, project, store, cause);
+  const source = original && storedAt(original, plan);
+  const stored = await runAndStoreShrunk(small, project, store, cause, source);
   if (!shows(stored.result, failure)) throw notRepeated(stored.result, "the shrunk run did not fail again");
   // The moments of the futures are those of the shrunk run.
-  if (cause && original) await storeCause(original, plan, { ...cause, futures: undefined }, project);
+  const shared = cause && { ...cause, futures: undefined };
+  if (source) await storeCause(source, shared, ["shrunk", stored.directory], project, original.repeat);
   return { ...stored, failure, runs, cpuSeconds };
 }
 

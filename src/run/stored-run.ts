@@ -62,8 +62,9 @@ export async function runAndStoreShrunk(
   project: Project,
   store: string,
   cause: Cause | undefined,
+  original: RunDirectory | undefined,
 ): Promise<StoredRun> {
-  return (await runInto(plan, project, store, { cause })) as StoredRun;
+  return (await runInto(plan, project, store, { cause, original })) as StoredRun;
 }
 
 /** The same, but the directory is removed, and `latest` left alone, unless the finished run is `wanted`. */
@@ -79,6 +80,7 @@ export function runAndStoreIf(
 
 interface Following {
   readonly cause?: Cause | undefined;
+  readonly original?: RunDirectory | undefined;
   readonly follow?: ((plan: Plan, directory: RunDirectory) => Progress) | undefined;
   readonly wanted?: (run: Run, directory: RunDirectory) => boolean;
 }
@@ -87,13 +89,14 @@ async function runInto(
   input: PlanInput,
   project: Project,
   store: string,
-  { follow, wanted, cause }: Following,
+  { follow, wanted, cause, original }: Following,
 ): Promise<StoredRun | undefined> {
   const plan = resolve(input, project);
   const test = assemble(plan, project);
   const directory = RunDirectory.create(store, plan, new Date(), { latest: wanted === undefined });
   const systemFile = project.systemFiles?.[plan.system];
   if (systemFile !== undefined) directory.writeSystemFile(systemFile);
+  if (original !== undefined) directory.relate("original", original);
   const repeat = repeatLine(input, directory, project);
   const journal = directory.openJournal();
   const progress = follow?.(plan, directory);

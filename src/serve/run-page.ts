@@ -37,6 +37,7 @@ const PARTS: { readonly [path: string]: string } = {
   "messages.jsonl": "messages between hosts",
   "files.jsonl": "file operations of guests",
   "result.json": "verdicts and evidence",
+  "related.json": "its original or its shrunk run",
   "report.html": "the report",
 };
 

@@ -121,3 +121,22 @@ describe("a journal", () => {
     expect(() => readJournal(path())).toThrow(/holds no operations/);
   });
 });
+
+it("remembers a related run while that is in the store, and nothing that leads out of it", () => {
+  const create = (seed: number, at = store) => RunDirectory.create(at, parsePlan({ seed }), new Date(0));
+  const [original, shrunk] = [create(1), create(2)];
+  original.relate("original", create(3, join(store, "other")));
+  original.relate("shrunk", RunDirectory.open(join(store, "latest")));
+  expect(original.related()).toEqual({ shrunk: shrunk.location.own });
+  shrunk.remove();
+  expect(original.related()).toEqual({});
+  for (const text of [
+    "",
+    "null",
+    '{"shrunk":1}',
+    JSON.stringify({ shrunk: `../${original.location.own}` }),
+  ]) {
+    writeFileSync(original.file("related"), text);
+    expect(original.related()).toEqual({});
+  }
+});

@@ -10,6 +10,7 @@
  *   files.jsonl    what guests did to their files, if the run failed
  *   members/       what members left behind, where they are processes: n1.log, …, and n1/, … if the run failed
  *   result.json    verdicts and evidence; missing if the run did not finish
+ *   related.json   the run that it was shrunk from, and the one that it was shrunk to
  *   report.html    the report
  */
 
@@ -58,6 +59,7 @@ const FILES = {
   files: "files.jsonl",
   members: "members",
   result: "result.json",
+  related: "related.json",
   report: "report.html",
 } as const;
 
@@ -70,6 +72,10 @@ const HEAP_PER_BYTE = 2;
 const RENDERING = 32 * MEGABYTE;
 
 const SystemRecord = z.object({ file: z.string() });
+const PathInStore = z.string().regex(/^[^./][^/]*\/[^./][^/]*$/);
+const RelatedRuns = z.object({ original: PathInStore.optional(), shrunk: PathInStore.optional() });
+
+export type Relation = keyof z.infer<typeof RelatedRuns>;
 
 export class RunDirectory {
   readonly path: string;
@@ -186,6 +192,32 @@ export class RunDirectory {
       return SystemRecord.parse(readJson(this.file("system"), readText)).file;
     } catch {
       return undefined;
+    }
+  }
+
+  /** The store's directory, and the run's path within it. */
+  get location(): { readonly store: string; readonly own: string } {
+    const path = realpathSync(this.path);
+    const store = dirname(dirname(path));
+    return { store, own: relative(store, path) };
+  }
+
+  /** Remembers `other`, unless that is in another store. */
+  relate(relation: Relation, other: RunDirectory): void {
+    const { store, own } = other.location;
+    if (store !== this.location.store) return;
+    writeWhole(this.file("related"), `${JSON.stringify({ ...this.related(), [relation]: own }, null, 2)}\n`);
+  }
+
+  /** Paths within the store, of those that are still there. */
+  related(): { readonly [relation in Relation]?: string } {
+    try {
+      const all = Object.entries(RelatedRuns.parse(readJson(this.file("related"), readText)));
+      return Object.fromEntries(
+        all.filter(([, path = ""]) => RunDirectory.find(join(this.location.store, path))),
+      );
+    } catch {
+      return {};
     }
   }
 

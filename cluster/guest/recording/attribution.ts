@@ -13,17 +13,26 @@ export interface Effect {
   readonly evidence: Evidence;
   /** The effect without its values. */
   readonly operation: string;
+  /** It only sets a connection up, and gets no site. */
+  readonly isRoutine?: true | undefined;
   /** It gets the site. */
   readonly record: { site?: CallSite };
 }
 
 export function attribute(effects: readonly Effect[]): void {
   const served = new Set<Call>();
+  // The call that has opened a connection may go on to flush what others queued meanwhile.
+  const connecting = new Set<Call | undefined>();
   const operations = new Map<CallSite, Set<string>>();
   const doubtful: Effect[] = [];
   for (const effect of effects.toSorted((a, b) => a.evidence.order - b.evidence.order)) {
     const { cause, isOnStack, waiting } = effect.evidence;
-    const isItsTurn = cause !== undefined && waiting.includes(cause) && (isOnStack || !served.has(cause));
+    if (effect.isRoutine) {
+      connecting.add(cause);
+      continue;
+    }
+    const isFirst = cause !== undefined && !served.has(cause) && !connecting.has(cause);
+    const isItsTurn = cause !== undefined && waiting.includes(cause) && (isOnStack || isFirst);
     const isContested = waiting.some((call) => !served.has(call) && call.site !== cause?.site);
     if (cause === undefined || (isContested && !isItsTurn)) {
       doubtful.push(effect);

@@ -161,8 +161,8 @@ export class GuestRecorder implements Recorder {
     const evidence = streams.size === 0 ? tag.evidence : streams.get(stream ?? -1);
     if (decoded?.role === "request") {
       connection.asked.set(decoded.exchange, sentAt);
-      if (evidence !== undefined && !decoded.isRoutine)
-        keepLast(this.#effects, { evidence, operation: decoded.operation, record });
+      const { operation, isRoutine } = decoded;
+      if (evidence !== undefined) keepLast(this.#effects, { evidence, operation, isRoutine, record });
     } else if (evidence?.cause !== undefined && (evidence.isOnStack || decoded !== undefined))
       record.site = evidence.cause.site;
     return record;

@@ -52,6 +52,7 @@ describe("a lost update", () => {
     expect([...new Set(sites)].sort()).toEqual([
       'HSET: cache.hset("last',
       'INCR: cache.incr("requests',
+      'INCR: cache.incr("starts',
       'select n from counter: pool.query("select n',
       'select now(): client.query("select now',
       'update counter set n = $1: pool.query("update counter',
@@ -69,8 +70,8 @@ describe("a lost update", () => {
     ]);
   });
 
-  it("has no password in its messages", () => {
-    expect(recorded.messages.filter(({ what }) => what.includes("hunter2"))).toEqual([]);
+  it("has no password in its messages and their lines", () => {
+    expect(recorded.messages.filter((message) => JSON.stringify(message).includes("hunter2"))).toEqual([]);
   });
 });
 

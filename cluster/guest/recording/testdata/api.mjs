@@ -6,8 +6,8 @@ import Redis from "ioredis";
 import pg from "pg";
 
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL, max: 1 }).on("error", () => {});
-const cache = new Redis(process.env.REDIS_URL, { lazyConnect: true }).on("error", () => {});
-let saves = 0;
+const cache = new Redis(process.env.REDIS_URL).on("error", () => {});
+let saves = await cache.incr("starts").then(() => 0);
 
 async function audit() {
   const client = await pool.connect();

@@ -1,7 +1,7 @@
 /**
  * The operations of the timeline, decoded, laid out in lanes and filtered.
  */
-import type { TimelineData } from "../data.ts";
+import type { TimelineData } from "../../timeline/data.ts";
 
 export interface Lane {
   readonly label: string;
@@ -74,7 +74,7 @@ export function timelineModel(data: TimelineData): Model {
   return model;
 }
 
-export function lanesOf({ data, from, until, count }: Model, by: "client" | "node"): Lane[] {
+function lanesOf({ data, from, until, count }: Model, by: "client" | "node"): Lane[] {
   const { node, process } = data.operations;
   const groups = new Map<number, number[]>();
   for (let row = 0; row < count; row++) {
@@ -102,7 +102,7 @@ export function lanesOf({ data, from, until, count }: Model, by: "client" | "nod
   return found;
 }
 
-export function rowsMatching({ data, count }: Model, filter: Filter): number[] {
+function rowsMatching({ data, count }: Model, filter: Filter): number[] {
   const { process, node, f, key, type, input, result } = data.operations;
   const wanted = filter.text.toLowerCase();
   const hits = wanted === "" ? undefined : data.texts.map((text) => text.toLowerCase().includes(wanted));
@@ -121,10 +121,7 @@ export function rowsMatching({ data, count }: Model, filter: Filter): number[] {
   return found;
 }
 
-export function detailsOf(
-  { data, from, until, events }: Model,
-  row: number,
-): [name: string, value: string][] {
+function detailsOf({ data, from, until, events }: Model, row: number): [name: string, value: string][] {
   const { took, process, node, f, key, type, input, result, completion } = data.operations;
   const ended = (took[row] as number) >= 0;
   const outcome = outcomeOf(type[row]);
@@ -147,7 +144,7 @@ export function detailsOf(
   ].filter((pair): pair is [string, string] => pair[1] !== "");
 }
 
-export function titleOf({ data, from }: Model, row: number): string {
+function titleOf({ data, from }: Model, row: number): string {
   const { process, node, f, key, type, input, result } = data.operations;
   const parts = [
     seconds(from[row] as number),
@@ -163,15 +160,15 @@ export function titleOf({ data, from }: Model, row: number): string {
   return parts.filter((part) => part !== "").join(" ");
 }
 
-export function outcomeOf(type: number | undefined): string {
+function outcomeOf(type: number | undefined): string {
   return textAt(["ok", "fail", "info"], type);
 }
 
-export function textAt(table: readonly string[], at: number | undefined): string {
+function textAt(table: readonly string[], at: number | undefined): string {
   return at === undefined || at < 0 ? "" : (table[at] ?? "");
 }
 
-export function seconds(micros: number): string {
+function seconds(micros: number): string {
   return `${(micros / 1e6).toFixed(3)} s`;
 }
 

@@ -1,5 +1,5 @@
 /** Pointer and wheel on the timeline and on its overview. */
-import type { Canvas } from "./dom.ts";
+import type { Canvas } from "../dom.ts";
 import type { Model } from "./model.ts";
 import type { View } from "./view.ts";
 
@@ -9,7 +9,7 @@ export interface Hooks {
 }
 
 /** The operation under a point of the canvas, or -1. */
-export function rowAt(view: View, { from, until }: Model, px: number, py: number): number {
+function rowAt(view: View, { from, until }: Model, px: number, py: number): number {
   const { timeAt, width, head, lanes } = view;
   const { LABELS, LANE } = view.sizes;
   if (px < LABELS || py < head) return -1;

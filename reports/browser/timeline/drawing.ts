@@ -2,7 +2,7 @@
  * Draws the timeline: time from left to right, a head of faults and leaders, a lane per client or node below. Only
  * what is in view is drawn, found by bisection, so that the cost of a frame follows the window and not the run.
  */
-import type { Pen } from "./dom.ts";
+import type { Pen } from "../dom.ts";
 import type { Lane, Model } from "./model.ts";
 import type { View } from "./view.ts";
 
@@ -48,14 +48,14 @@ export function drawTimeline(sheet: Sheet): void {
 }
 
 /** Steps of 1, 2 or 5 times a power of ten, at least 90 pixels apart. */
-export function tickStep(view: View): number {
+function tickStep(view: View): number {
   const least = (view.span * 90) / Math.max(1, view.width - view.sizes.LABELS);
   let unit = 1;
   while (unit * 10 <= least) unit *= 10;
   return unit * ([1, 2, 5, 10].find((factor) => unit * factor >= least) ?? 10);
 }
 
-export function drawAxis({ p, view, model, colours }: Sheet): void {
+function drawAxis({ p, view, model, colours }: Sheet): void {
   const { x, width, height } = view;
   const { LABELS, AXIS } = view.sizes;
   const { data } = model;
@@ -81,7 +81,7 @@ export function drawAxis({ p, view, model, colours }: Sheet): void {
   }
 }
 
-export function drawBands({ p, view, model, colours }: Sheet): void {
+function drawBands({ p, view, model, colours }: Sheet): void {
   const { x, height, faults } = view;
   const { AXIS, FAULT } = view.sizes;
   const { data } = model;
@@ -97,7 +97,7 @@ export function drawBands({ p, view, model, colours }: Sheet): void {
   }
 }
 
-export function drawHead({ p, view, model, colours }: Sheet): void {
+function drawHead({ p, view, model, colours }: Sheet): void {
   const { x, faults } = view;
   const { LABELS, AXIS, FAULT, NODE } = view.sizes;
   const { data } = model;
@@ -122,7 +122,7 @@ export function drawHead({ p, view, model, colours }: Sheet): void {
   }
 }
 
-export function drawGaps({ p, view, model, colours }: Sheet): void {
+function drawGaps({ p, view, model, colours }: Sheet): void {
   const { x, width, height, head } = view;
   const { LABELS } = view.sizes;
   const gaps: { from: number; until: number; count: number }[] = [];
@@ -150,7 +150,7 @@ export function drawGaps({ p, view, model, colours }: Sheet): void {
   }
 }
 
-export function drawLanes(sheet: Sheet): void {
+function drawLanes(sheet: Sheet): void {
   const { view, model } = sheet;
   const { x, height, head, lanes, scroll, witness, selected, matched } = view;
   const { LANE } = view.sizes;
@@ -189,7 +189,7 @@ export function drawLanes(sheet: Sheet): void {
 }
 
 /** Told apart by shape as well as by colour: fail is low, info is hollow. */
-export function drawBar(
+function drawBar(
   { p, view, colours }: Sheet,
   kind: number,
   left: number,
@@ -216,7 +216,7 @@ export function drawBar(
   p.globalAlpha = 1;
 }
 
-export function outline({ p, view, model, colours }: Sheet, row: number): void {
+function outline({ p, view, model, colours }: Sheet, row: number): void {
   const { x, width, head, laneOf, selected, witness } = view;
   const { LABELS, LANE } = view.sizes;
   const { from, until } = model;
@@ -233,7 +233,7 @@ export function outline({ p, view, model, colours }: Sheet, row: number): void {
   }
 }
 
-export function drawLabels({ p, view, model, colours }: Sheet): void {
+function drawLabels({ p, view, model, colours }: Sheet): void {
   const { width, height, head, lanes, faults } = view;
   const { LABELS, AXIS, FAULT, NODE, LANE } = view.sizes;
   const { data } = model;

@@ -1,5 +1,5 @@
 /** The operations as a list of text. However many there are, only the lines in view exist. */
-import type { Element, Page } from "./dom.ts";
+import type { Element, Page } from "../dom.ts";
 import type { Model } from "./model.ts";
 
 export interface OperationList {
@@ -108,7 +108,7 @@ export function operationList(
 }
 
 /** Position of a row in the list, or -1. Rows are in order. */
-export function positionOf(rows: readonly number[], row: number): number {
+function positionOf(rows: readonly number[], row: number): number {
   let low = 0;
   let high = rows.length;
   while (low < high) {
@@ -120,7 +120,7 @@ export function positionOf(rows: readonly number[], row: number): number {
 }
 
 /** How many lines a key moves the selection by. */
-export function linesFor(key: string, page: number, all: number): number | undefined {
+function linesFor(key: string, page: number, all: number): number | undefined {
   return new Map(
     Object.entries({ ArrowDown: 1, ArrowUp: -1, PageDown: page, PageUp: -page, Home: -all, End: all }),
   ).get(key);

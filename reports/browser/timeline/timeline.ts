@@ -1,33 +1,17 @@
-/**
- * The report's script. Functions of this folder run in the reader's browser, and are written into the report by their
- * source text. So a file exports all its functions, has no other value at its top level, and reaches the functions of
- * other files through `Parts`.
- */
-import type { TimelineData } from "../data.ts";
-import type * as canvas from "./canvas.ts";
-import type * as controls from "./controls.ts";
-import type { Canvas, Element, Page } from "./dom.ts";
-import type * as drawing from "./drawing.ts";
-import type * as gestures from "./gestures.ts";
-import type * as model from "./model.ts";
-import type * as list from "./operation-list.ts";
-import type * as overview from "./overview.ts";
-import type * as view from "./view.ts";
-
-export type Parts = typeof canvas &
-  typeof controls &
-  typeof drawing &
-  typeof gestures &
-  typeof model &
-  typeof list &
-  typeof overview &
-  typeof view;
+/** The timeline with its list of operations, its filters and its buttons. */
+import type { TimelineData } from "../../timeline/data.ts";
+import { elementOf, inflated } from "../controls.ts";
+import type { Canvas, Element, Page } from "../dom.ts";
+import { isWithin, type Stretch } from "../stretch.ts";
+import { type Board, timelineCanvas } from "./canvas.ts";
+import { type Model, timelineModel } from "./model.ts";
+import { type OperationList, operationList } from "./operation-list.ts";
 
 /** The timeline and the list under it, which show the same selection. */
-export interface Timeline {
-  readonly model: model.Model;
-  readonly board: canvas.Board;
-  readonly list: list.OperationList;
+interface Timeline {
+  readonly model: Model;
+  readonly board: Board;
+  readonly list: OperationList;
   /** The rows that pass the filter. */
   rows: readonly number[];
   selected: number;
@@ -35,15 +19,10 @@ export interface Timeline {
   select(row: number): void;
 }
 
-/** Runs once, when the page has been read. */
-export async function start(page: Page, parts: Parts): Promise<void> {
-  parts.listenToCopy(page);
-  parts.listenToTabs(page);
-  parts.listenToFolds(page);
-  const packed = page.document.getElementById("timeline-data");
-  if (packed === null) return;
-  const data = (await inflated(packed.textContent ?? "")) as TimelineData;
-  const timeline = timelineOf(page, parts, parts.timelineModel(data));
+export async function startTimeline(page: Page, stretch: Stretch): Promise<void> {
+  const data = await inflated<TimelineData>(page, "timeline-data");
+  if (data === undefined) return;
+  const timeline = timelineOf(page, timelineModel(data));
   const { board } = timeline;
   board.setLanes(timeline.model.lanes("client"));
   // Recovery can take longer than the load, and has little to show.
@@ -51,23 +30,16 @@ export async function start(page: Page, parts: Parts): Promise<void> {
   const recovery = data.phases.find((phase) => phase.name === "recovery")?.at ?? data.until;
   const margin = (recovery - load) * 0.03;
   board.look(load - margin, recovery + margin);
-  listenToActions(page, timeline);
-  listenToFilters(timeline);
+  listenToActions(page, timeline, stretch);
+  listenToFilters(timeline, stretch);
 }
 
-/** What `embedded` in html.ts wrote. */
-export function inflated(text: string): Promise<unknown> {
-  const packed = Uint8Array.from(atob(text), (byte) => byte.charCodeAt(0));
-  return new Response(new Blob([packed]).stream().pipeThrough(new DecompressionStream("deflate-raw"))).json();
-}
-
-export function timelineOf(page: Page, parts: Parts, model: model.Model): Timeline {
+function timelineOf(page: Page, model: Model): Timeline {
   const { document } = page;
-  const element = (id: string): Element => parts.elementOf(page, id);
+  const element = (id: string): Element => elementOf(page, id);
   const tooltip = element("tooltip");
-  const board = parts.timelineCanvas(
+  const board = timelineCanvas(
     page,
-    parts,
     model,
     {
       frame: element("timeline-frame"),
@@ -87,7 +59,7 @@ export function timelineOf(page: Page, parts: Parts, model: model.Model): Timeli
       chosen: select,
     },
   );
-  const list = parts.operationList(page, model, element("operations"), select);
+  const list = operationList(page, model, element("operations"), select);
 
   function select(row: number): void {
     timeline.selected = row;
@@ -117,7 +89,7 @@ export function timelineOf(page: Page, parts: Parts, model: model.Model): Timeli
   return timeline;
 }
 
-export function listenToFilters(timeline: Timeline): void {
+function listenToFilters(timeline: Timeline, stretch: Stretch): void {
   const { model, board, list, element } = timeline;
   const left = model.data.gaps.reduce((sum, { count }) => sum + count, 0);
   const elsewhere = left === 0 ? "" : `; ${left} more are not in this file`;
@@ -131,7 +103,7 @@ export function listenToFilters(timeline: Timeline): void {
       key: element("filter-key").value.trim(),
       text: element("filter-text").value.trim(),
     };
-    const rows = model.matches(chosen);
+    const rows = model.matches(chosen).filter((row) => isInStretch(model, row, stretch));
     timeline.rows = rows;
     const all = rows.length === model.count;
     board.setMatches(all ? undefined : rows);
@@ -148,11 +120,20 @@ export function listenToFilters(timeline: Timeline): void {
     board.setLanes(model.lanes(event.target.value === "node" ? "node" : "client"));
     if (timeline.selected >= 0) board.reveal(timeline.selected);
   });
+  stretch.onChange(() => {
+    const { from = 0, until = 0 } = stretch.chosen ?? {};
+    board.look(from, Math.min(until, model.data.until));
+    filter();
+  });
   filter();
 }
 
+function isInStretch({ from, until }: Model, row: number, { chosen }: Stretch): boolean {
+  return chosen === undefined || isWithin(chosen, from[row] as number, until[row]);
+}
+
 /** Buttons and keys that move the timeline, wherever on the page they are. */
-export function listenToActions(page: Page, timeline: Timeline): void {
+function listenToActions(page: Page, timeline: Timeline, stretch: Stretch): void {
   const { model, board, element, select } = timeline;
   const { data } = model;
 
@@ -166,6 +147,7 @@ export function listenToActions(page: Page, timeline: Timeline): void {
 
   function goTo(row: number, from: number, until: number): void {
     element("timeline").open = true;
+    if (!isInStretch(model, row, stretch)) stretch.clear();
     board.fit(from, until);
     select(row);
     element("timeline").scrollIntoView({ block: "start" });
@@ -187,6 +169,7 @@ export function listenToActions(page: Page, timeline: Timeline): void {
     next: () => step(1),
     previous: () => step(-1),
     violation: toViolation,
+    stretch: () => stretch.choose(board.shown()),
   };
   page.document.addEventListener("click", (event) => {
     const button = event.target.closest("[data-action],[data-jump]");

@@ -6,7 +6,7 @@
 
 export interface Page {
   readonly document: Document;
-  readonly location: { readonly hash: string };
+  readonly location: { readonly hash: string; readonly pathname: string };
   readonly devicePixelRatio: number;
   readonly navigator: { readonly clipboard?: { writeText(text: string): Promise<void> } };
   requestAnimationFrame(callback: () => void): number;
@@ -44,7 +44,9 @@ export interface Element {
     transform: string;
     left: string;
     top: string;
+    setProperty(name: string, value: string): void;
   };
+  readonly classList: { toggle(name: string, isOn: boolean): void };
   readonly dataset: { [name: string]: string | undefined };
   append(...children: (Element | string)[]): void;
   replaceChildren(...children: (Element | string)[]): void;

@@ -1,11 +1,11 @@
 /** The timeline's two canvases: when they are drawn, and what the page's controls can do with them. */
-import type { Canvas, Element, Page, Pen } from "./dom.ts";
-import type { Palette } from "./drawing.ts";
-import type { Hooks } from "./gestures.ts";
+import type { Canvas, Element, Page, Pen } from "../dom.ts";
+import type { Span } from "../stretch.ts";
+import { drawTimeline, type Palette } from "./drawing.ts";
+import { type Hooks, listenToCanvas, listenToOverview } from "./gestures.ts";
 import type { Lane, Model } from "./model.ts";
-import type { Density } from "./overview.ts";
-import type { Parts } from "./start.ts";
-import type { View } from "./view.ts";
+import { type Density, densityOf, drawOverview } from "./overview.ts";
+import { timelineView, type View } from "./view.ts";
 
 export interface Board {
   /** Draws soon; many calls give one frame. */
@@ -16,7 +16,8 @@ export interface Board {
   select(row: number): void;
   /** Shows [from, until], in microseconds. */
   look(from: number, until: number): void;
-  /** The same with some room on both sides. */
+  shown(): Span;
+  /** As `look`, with some room on both sides. */
   fit(from: number, until: number): void;
   /** Keeps the row in view, moving no more than needed. */
   reveal(row: number): void;
@@ -31,15 +32,9 @@ export interface Elements {
   readonly overview: Canvas;
 }
 
-export function timelineCanvas(
-  page: Page,
-  parts: Parts,
-  model: Model,
-  elements: Elements,
-  hooks: Hooks,
-): Board {
+export function timelineCanvas(page: Page, model: Model, elements: Elements, hooks: Hooks): Board {
   const { frame, canvas, overview } = elements;
-  const view = parts.timelineView(model, refresh);
+  const view = timelineView(model, refresh);
   let colours = paletteOf(page, model);
   let density: Density | undefined;
   let pending = false;
@@ -61,19 +56,19 @@ export function timelineCanvas(
     // Its section is folded.
     if (slots < 1) return;
     const main = penOf(page, canvas, view.width, view.height);
-    if (main !== null) parts.drawTimeline({ p: main, view, model, colours });
-    if (density?.all.length !== slots) density = parts.densityOf(model, view.end, slots);
+    if (main !== null) drawTimeline({ p: main, view, model, colours });
+    if (density?.all.length !== slots) density = densityOf(model, view.end, slots);
     const high = overview.clientHeight;
     const strip = penOf(page, overview, view.width, high);
-    if (strip !== null) parts.drawOverview({ p: strip, view, model, colours }, density, high);
+    if (strip !== null) drawOverview({ p: strip, view, model, colours }, density, high);
   }
 
   const recolour = (): void => {
     colours = paletteOf(page, model);
     draw();
   };
-  parts.listenToCanvas(canvas, view, model, hooks);
-  parts.listenToOverview(overview, view);
+  listenToCanvas(canvas, view, model, hooks);
+  listenToOverview(overview, view);
   frame.addEventListener("scroll", refresh);
   page.addEventListener("resize", refresh);
   page.matchMedia("(prefers-color-scheme: dark)").addEventListener("change", recolour);
@@ -81,7 +76,7 @@ export function timelineCanvas(
   return boardOf(view, model, elements, refresh);
 }
 
-export function boardOf(view: View, model: Model, { frame, spacer }: Elements, refresh: () => void): Board {
+function boardOf(view: View, model: Model, { frame, spacer }: Elements, refresh: () => void): Board {
   const { LANE } = view.sizes;
   return {
     refresh,
@@ -106,6 +101,7 @@ export function boardOf(view: View, model: Model, { frame, spacer }: Elements, r
       refresh();
     },
     look: (start, stop) => view.show(start, stop - start),
+    shown: () => ({ from: Math.round(view.from), until: Math.round(view.from + view.span) }),
     fit(start, stop) {
       const span = Math.max(50, (stop - start) * 1.4);
       view.show((start + stop) / 2 - span / 2, span);
@@ -125,7 +121,7 @@ export function boardOf(view: View, model: Model, { frame, spacer }: Elements, r
   };
 }
 
-export function paletteOf(page: Page, { data }: Model): Palette {
+function paletteOf(page: Page, { data }: Model): Palette {
   const style = page.getComputedStyle(page.document.documentElement);
   const colour = (name: string): string => style.getPropertyValue(`--${name}`).trim();
   return {
@@ -142,7 +138,7 @@ export function paletteOf(page: Page, { data }: Model): Palette {
 }
 
 /** Sizes a canvas to its box, in the pixels of the screen; returns its pen, scaled to those of the style sheet. */
-export function penOf(page: Page, target: Canvas, w: number, h: number): Pen | null {
+function penOf(page: Page, target: Canvas, w: number, h: number): Pen | null {
   const scale = page.devicePixelRatio || 1;
   if (target.width !== Math.round(w * scale) || target.height !== Math.round(h * scale)) {
     target.width = Math.round(w * scale);

@@ -1,10 +1,33 @@
-/** The controls of the page besides the timeline's: copying, tabs, and folded sections. */
+/** The small controls of the page: copying, folded sections, and the link to a related run. */
 import type { Element, Page } from "./dom.ts";
 
 export function elementOf({ document }: Page, id: string): Element {
   const found = document.getElementById(id);
   if (found === null) throw new Error(`the report has no element ${id}`);
   return found;
+}
+
+/** What `embedded` in html.ts wrote; undefined if nothing. */
+export async function inflated<Data>({ document }: Page, id: string): Promise<Data | undefined> {
+  const text = document.getElementById(id)?.textContent;
+  if (text == null) return undefined;
+  const packed = new Blob([Uint8Array.from(atob(text), (byte) => byte.charCodeAt(0))]);
+  return (await new Response(
+    packed.stream().pipeThrough(new DecompressionStream("deflate-raw")),
+  ).json()) as Data;
+}
+
+/** A report that has left its store has no neighbours, and its links stay hidden. */
+export function showRelated({ document, location }: Page): void {
+  for (const link of document.querySelectorAll("a[data-run]")) {
+    const { store = "", own = "", run = "" } = link.dataset;
+    const isAt = (folder: string): boolean =>
+      decodeURIComponent(location.pathname).endsWith(`/${folder}/report.html`);
+    const up = isAt(own) ? "../../" : isAt(`${store}/latest`) ? "../" : undefined;
+    if (up === undefined) continue;
+    link.setAttribute("href", `${up}${run.split("/").map(encodeURIComponent).join("/")}/report.html`);
+    link.hidden = false;
+  }
 }
 
 export function listenToCopy(page: Page): void {
@@ -30,16 +53,6 @@ export function listenToCopy(page: Page): void {
       },
     );
     if (copied === undefined) button.textContent = "Press Ctrl+C";
-  });
-}
-
-export function listenToTabs(page: Page): void {
-  page.document.addEventListener("click", (event) => {
-    const tab = event.target.closest("[role=tab]");
-    for (const other of tab?.closest("[role=tablist]")?.querySelectorAll("[role=tab]") ?? []) {
-      other.setAttribute("aria-selected", String(other === tab));
-      elementOf(page, other.dataset.panel as string).hidden = other !== tab;
-    }
   });
 }
 
