@@ -72,8 +72,8 @@ export async function conduct<Entry, Outcome>(
   const resumed = campaign.tally.done;
   await session.confirm?.(campaign.plans);
   const lineage = journal === undefined ? randomUUID() : `${basename(journal.path)} ${journal.started}`;
-  const executor = await openExecutor(session, campaign, lineage);
   const started = Date.now();
+  const executor = await openExecutor(session, campaign, lineage);
   const seconds = (): number => before.seconds + (Date.now() - started) / 1_000;
   let isOver = false;
   const engine: Engine<Entry> = {

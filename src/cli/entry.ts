@@ -4,7 +4,6 @@
  */
 
 import { stderr, stdout } from "node:process";
-import { Writable } from "node:stream";
 import { inspect } from "node:util";
 import { type Command, CommanderError } from "commander";
 import pc from "picocolors";
@@ -52,14 +51,6 @@ export async function runProgram(root: Command): Promise<void> {
       process.exitCode = broken("deadlock: the event loop is empty, but the command has not finished");
   });
   process.exitCode = await exitCode(root);
-}
-
-/** Ends the process once its output is written, whatever timer, socket or thread a system's code has left behind. */
-export async function exitNow(): Promise<never> {
-  // `--json` has replaced the stream's own `write`.
-  for (const stream of [stdout, stderr].filter(({ writableLength }) => writableLength > 0))
-    await new Promise((flushed) => Writable.prototype.write.call(stream, "", "utf8", flushed));
-  process.exit();
 }
 
 async function exitCode(root: Command): Promise<number> {

@@ -4,13 +4,14 @@ import { stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
 import { bounds, rate } from "../../core/shrink/futures.ts";
-import { UsageError } from "../../core/usage-error.ts";
 import { tellRise } from "../../reports/explain/cause.ts";
 import { exploreAndStore, type StoredFutures } from "../run/futures.ts";
 import { simulatedPlan } from "../run/gate/stored-plan.ts";
-import { seconds } from "../settings/spellings.ts";
 import { RunDirectory } from "../store/run-directory.ts";
+import { olderSpelling } from "./alias-option.ts";
+import { timeBudget } from "./campaign.ts";
 import { allowOption, gate } from "./gate.ts";
+import { addJsonOption, printJson } from "./output.ts";
 import { project, systemOption } from "./project.ts";
 import { Status } from "./status.ts";
 import { printable } from "./terminal.ts";
@@ -19,25 +20,25 @@ const EXAMPLES = `
 Examples:
   npx faultline futures                                        the newest run
   npx faultline futures store/register/2030-01-31-020000-seed7 a given run
-  npx faultline futures --cpu-budget 300                       for up to five CPU-minutes`;
+  npx faultline futures --budget 5m                            for up to five CPU-minutes`;
 
 /** Happenings printed of the stretch in which the likelihood rises; the page has more. */
 const SHOWN = 15;
 const BAR = 30;
 
 export function futuresCommand(): Command {
-  return new Command("futures")
+  return addJsonOption(new Command("futures"))
     .description("find the moment at which a simulated failure became inevitable")
     .argument("[run]", "run directory", "store/latest")
-    .option("--cpu-budget <seconds>", "CPU-seconds to spend", "60")
+    .option("--budget <time>", "CPU time to spend (default: 1m)")
+    .addOption(olderSpelling("--cpu-budget <seconds>", "--budget"))
     .addOption(systemOption())
     .addOption(allowOption())
     .addHelpText("after", EXAMPLES)
-    .action(async (path: string, { cpuBudget }: { readonly cpuBudget: string }) => {
+    .action(async (path: string, flags: { readonly budget?: string }) => {
       const directory = RunDirectory.open(path);
       const plan = simulatedPlan(directory, gate(), "can be branched");
-      const budget = seconds("--cpu-budget", cpuBudget);
-      if (budget <= 0) throw new UsageError(`--cpu-budget: ${cpuBudget} must be more than 0, such as 60`);
+      const { budget = 60 } = timeBudget(flags);
       const status = new Status();
       const futures = await exploreAndStore(plan, directory, project(), budget, (moments, spent) =>
         status.update(() => {
@@ -46,6 +47,7 @@ export function futuresCommand(): Command {
         }),
       ).finally(() => status.clear());
       print(futures);
+      printJson(futures);
     });
 }
 

@@ -40,7 +40,9 @@ export function idleFlags(
     ["--rate", rate && why("rate")],
     [
       "--shrink-budget",
-      Number(shrinkBudget) > 0 && !isShrunk && "only simulated runs without a script are shrunk",
+      Number.parseFloat(shrinkBudget ?? "") > 0 &&
+        !isShrunk &&
+        "only simulated runs without a script are shrunk",
     ],
     ...paths.map((path) => [`--set ${path}`, why(path)]),
   ];

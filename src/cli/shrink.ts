@@ -24,6 +24,7 @@ import {
 import type { StoredRun } from "../run/stored-run.ts";
 import { seconds } from "../settings/spellings.ts";
 import { RunDirectory } from "../store/run-directory.ts";
+import { AliasOption } from "./alias-option.ts";
 import { allowOption, gate } from "./gate.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "./output.ts";
 import { storeOption } from "./plan-options.ts";
@@ -36,7 +37,7 @@ const EXAMPLES = `
 Examples:
   npx faultline shrink                                        the newest run
   npx faultline shrink store/register/2030-01-31-020000-seed7 a given run
-  npx faultline shrink --shrink-budget 300                    for up to five CPU-minutes
+  npx faultline shrink --budget 5m                            for up to five CPU-minutes
 
 A run of a real cluster is shrunk by running it again, and the budget is real time (default: ${RERUN_BUDGET} seconds).`;
 
@@ -64,6 +65,7 @@ export function shrinkCommand(): Command {
     .addOption(systemOption())
     .addOption(allowOption())
     .addOption(shrinkOption())
+    .addOption(new AliasOption("--budget <time>", "--shrink-budget"))
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
     .action(async (path: string, flags: ShrinkFlags) => {
