@@ -312,3 +312,24 @@ describe("the headline", () => {
     expect((await faultline("check", fileWith(jsonLines(register(2))))).text).not.toContain("INVALID");
   });
 });
+
+describe("--json", () => {
+  it("leaves the history to the command, and takes a file after it", async () => {
+    const history = fileWith(jsonLines(register(1)));
+    expect(JSON.parse((await faultline("check", "--json", history)).text).validity).toBe("invalid");
+    await faultline("check", history, "--json", `${history}.json`);
+    expect(JSON.parse(readFileSync(`${history}.json`, "utf8")).validity).toBe("invalid");
+    expect(await code(history, "--json", history)).toBe(254);
+  });
+});
+
+it("reads --budget as a time, and a bare number as steps", async () => {
+  // Concurrent writes of the same values leave the order to a search.
+  const calls = (type: string) =>
+    [1, 2, 1, 2, 1, 2].map((value, process) => ({ process, type, f: process < 4 ? "write" : "read", value }));
+  const file = fileWith(jsonLines([...calls("invoke"), ...calls("ok")]));
+  const codes = [];
+  for (const limit of ["--budget 1", "--steps 1", "--budget 1s", "--budget 1s --steps 1"])
+    codes.push(await code(file, ...limit.split(" ")));
+  expect(codes).toEqual([2, 2, 0, 2]);
+});

@@ -1,53 +1,7 @@
-/** Flags that change nothing in the run that they describe. They get a warning: the user expected something of them. */
+/** Warnings about flags that have no effect: the user expected something of them. */
 import type { Command } from "commander";
-import { servicesOf } from "../../cluster/services/services.ts";
-import type { Fault } from "../../core/fault.ts";
-import { limit } from "../../core/generator/combinators.ts";
-import { simulate } from "../../core/generator/simulate.ts";
-import { nemesis } from "../../core/generator/threads.ts";
-import { type Plan, PlanFields, type PlanInput } from "../../core/plan.ts";
-import { seededRandom } from "../../core/runtime/random.ts";
-import { SECOND } from "../../core/runtime/runtime.ts";
-import type { ServiceNodes } from "../../core/services.ts";
-import { parsePlan } from "../../systems/plan.ts";
-import { isDeterministic, type Registry, systemOf } from "../registry.ts";
-import { withDefaults } from "../run/resolve.ts";
 import { AliasOption } from "./alias-option.ts";
 import { warn } from "./terminal.ts";
-
-/** What of a run's flags can be without effect. */
-interface Flags {
-  readonly faultInterval?: string;
-  readonly target?: string;
-  readonly rate?: string;
-  readonly shrinkBudget?: string;
-}
-
-/** A sentence for each of `flags`, and each path of a `--set`, that has no effect on `asked`. Throws UsageError. */
-export function idleFlags(
-  { faultInterval, target, rate, shrinkBudget }: Flags,
-  paths: readonly string[],
-  asked: PlanInput,
-  registry: Registry,
-): readonly string[] {
-  const input = withDefaults(asked, registry);
-  const plan = parsePlan(input);
-  const why = (path: string): string | undefined => whyIdle(path, plan, input, registry);
-  const isShrunk = isDeterministic(plan) && plan.script === undefined;
-  const reasons = [
-    ["--fault-interval", faultInterval && why("faultInterval")],
-    ["--target", target && why("target")],
-    ["--rate", rate && why("rate")],
-    [
-      "--shrink-budget",
-      Number.parseFloat(shrinkBudget ?? "") > 0 &&
-        !isShrunk &&
-        "only simulated runs without a script are shrunk",
-    ],
-    ...paths.map((path) => [`--set ${path}`, why(path)]),
-  ];
-  return reasons.flatMap(([flag, reason]) => (reason ? `${flag} has no effect: ${reason}` : []));
-}
 
 /** Warns of those of `flags` that have a value. */
 export function warnIfGiven(flags: { readonly [flag: string]: unknown }, reason: string): void {
@@ -62,45 +16,4 @@ export function warnOfAll(command: Command, reason: string): void {
   ))
     if (command.getOptionValueSource(option.attributeName()) === "cli")
       warn(`${option.long} has no effect: ${reason}`);
-}
-
-function whyIdle(path: string, plan: Plan, input: PlanInput, registry: Registry): string | undefined {
-  const [field = ""] = path.split(".");
-  const isOfFaults = field === "faultInterval" || field === "target";
-  if (plan.script !== undefined && (isOfFaults || field === "rate")) return "the plan has a script";
-  if (isOfFaults && plan.faults.length === 0) return "there are no faults";
-  // Without a list, a sweep draws from more faults than the default ones.
-  if (field === "target" && input.faults !== undefined) {
-    const faults = registry.faults.filter(({ name }) => plan.faults.includes(name));
-    const services = servicesOf(systemOf(plan, registry), plan);
-    if (faults.length > 0 && !faults.some((fault) => heedsTarget(fault, services, plan)))
-      return `${plan.target} does not apply to ${plan.faults.join(", ")} (see docs/faults.md)`;
-  }
-  if ((field === "docker" || field === "ssh") && plan.place !== field) return `the backend is ${plan.place}`;
-  if (field === "upgrade" && !plan.swarm && !plan.faults.includes("upgrade"))
-    return "upgrade is not among the faults";
-  if (path === "retry.backoff" && plan.retry.after === undefined) return "retry.after is not set";
-  if (!(field in PlanFields.shape) && field !== plan.system) return `the system is ${plan.system}`;
-  return undefined;
-}
-
-/** Draws of a fault that are compared: by chance one may be what the target asks for. */
-const DRAWS = 8;
-
-/** Found by trying, so that it holds for a user's faults too. */
-function heedsTarget(fault: Fault, services: readonly ServiceNodes[], plan: Plan): boolean {
-  const { target, regions } = plan;
-  const firstCall = (seed: number, aim: { readonly target?: string }): string => {
-    const options = {
-      nodes: services.flatMap(({ nodes }) => nodes),
-      services: plan.services && services,
-      regions: regions?.nodes,
-      interval: SECOND,
-      span: SECOND / 2,
-      random: seededRandom(seed),
-    };
-    return JSON.stringify(simulate(nemesis(limit(1, fault.schedule({ ...options, ...aim })))));
-  };
-  const seeds = Array.from({ length: DRAWS }, (_, seed) => seed);
-  return target === undefined || seeds.some((seed) => firstCall(seed, { target }) !== firstCall(seed, {}));
 }

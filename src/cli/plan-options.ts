@@ -9,6 +9,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { isCode } from "../project/load.ts";
 import { systemOf } from "../registry.ts";
+import { idleFlags } from "../run/idle-flags.ts";
 import { withDefaults } from "../run/resolve.ts";
 import { natural, number } from "../settings/numbers.ts";
 import { faultList, nodesOf, planOf, seconds, threads } from "../settings/spellings.ts";
@@ -19,7 +20,6 @@ import { readSettings } from "../store/settings-file.ts";
 import { AliasOption } from "./alias-option.ts";
 import { allowOption, gate } from "./gate.ts";
 import { addHostOptions, type HostFlags, hostSettings } from "./host-flags.ts";
-import { idleFlags } from "./idle-flags.ts";
 import { project, systemOption } from "./project.ts";
 import { warn } from "./terminal.ts";
 
