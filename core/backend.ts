@@ -3,6 +3,7 @@ import type { Place } from "./place.ts";
 import type { PlanInput } from "./plan.ts";
 import type { SwarmHints } from "./search/hints.ts";
 import type { ClientContext, SystemBase } from "./system.ts";
+import type { WorkloadFactory } from "./workload.ts";
 
 export interface Backend<System extends SystemBase = SystemBase> {
   /** What `--place` says. */
@@ -19,6 +20,8 @@ export interface Backend<System extends SystemBase = SystemBase> {
   readonly isShared?: boolean;
   /** What follows for a plan from a cluster that exists: its size, and the usual faults. Throws UsageError. */
   complete?(input: PlanInput, system: System): PlanInput;
+  /** Why the workload may not run there; undefined if it may. */
+  refuses?(workload: WorkloadFactory<unknown>, system: System): string | undefined;
   /** What a hunt may draw there, in place of the system's `swarm`. */
   swarm?(system: System): SwarmHints;
   /** `connect` makes what `Cluster.api` gives. */

@@ -29,3 +29,11 @@ export interface EndpointTls {
   readonly rejectUnauthorized: boolean;
   checkServerIdentity(name: string, certificate: object): Error | undefined;
 }
+
+/** What Node's `request` needs to reach an endpoint and log in, with further `headers`. */
+export function httpOptionsOf(endpoint: Endpoint | undefined, headers: Endpoint["headers"] = {}): object {
+  if (endpoint === undefined) return { headers };
+  const { tls, authority, user, password } = endpoint;
+  const auth = (user ?? password) !== undefined && { auth: `${user ?? ""}:${password ?? ""}` };
+  return { ...tls, ...auth, headers: { host: authority, ...endpoint.headers, ...headers } };
+}

@@ -5,13 +5,19 @@ import { processBackend } from "../cluster/processes/backend.ts";
 import { sshBackend } from "../cluster/ssh/backend.ts";
 import type { Backend } from "../core/backend.ts";
 import type { SystemDefinition } from "../systems/define.ts";
+import { attachedBackend } from "./attached/backend.ts";
 
-export const backends: readonly Backend<SystemDefinition>[] = [
+const startingNodes: readonly Backend<SystemDefinition>[] = [
   simulatorWithGuests,
   processBackend,
   dockerBackend,
   sshBackend,
 ].map(orOwnPlace);
+
+export const backends: readonly Backend<SystemDefinition>[] = [
+  ...startingNodes,
+  attachedBackend(startingNodes),
+];
 
 function orOwnPlace(backend: Backend<SystemDefinition>): Backend<SystemDefinition> {
   return {

@@ -5,6 +5,7 @@ export * from "../checkers/index.ts";
 export type { Phenomenon } from "../checkers/isolation/phenomena.ts";
 export type { Holds } from "../checkers/properties/property.ts";
 export type { Outcomes } from "../checkers/properties/retries.ts";
+export type { Attachment, FaultCommand, Secret } from "../cluster/attached/definition.ts";
 export type { Compose, ContainerSystem, Image } from "../cluster/docker/definition.ts";
 export { dockerPlace } from "../cluster/docker/place.ts";
 export type {
@@ -41,6 +42,7 @@ export { type RequestTarget, request, type Service, serve } from "../cluster/sim
 export type { Client, Handlers, InvokeContext } from "../core/client.ts";
 export { DefiniteError } from "../core/client.ts";
 export type * from "../core/cluster.ts";
+export type { Endpoint, EndpointTls } from "../core/endpoint.ts";
 export type { Fault, FaultOptions, Injector } from "../core/fault.ts";
 export {
   any,

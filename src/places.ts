@@ -2,10 +2,14 @@
 import type { Place } from "../core/place.ts";
 import type { Plan } from "../core/plan.ts";
 import type { KvApi } from "../workloads/etcd/api.ts";
+import { ATTACHED } from "./attached/backend.ts";
 import { builtins, isNative } from "./registry.ts";
 import { placeOf } from "./run/assemble.ts";
 
-export const places: readonly Place<KvApi>[] = builtins.backends.map((backend) => {
+/** Only a project can name an attached cluster. */
+const backends = builtins.backends.filter(({ name }) => name !== ATTACHED);
+
+export const places: readonly Place<KvApi>[] = backends.map((backend) => {
   const systems = builtins.systems
     .filter((system) => isNative(system) && backend.runs(system))
     .map(({ name }) => name);

@@ -9,10 +9,10 @@ describe("a plan that cannot be run", () => {
   it.each<[PlanInput, RegExp]>([
     [
       { system: "etcd" },
-      /^backend simulated cannot run etcd, but only raftkv[^;]*; add --place processes or --place docker or --place ssh$/,
+      /^backend simulated cannot run etcd, but only raftkv[^;]*; add --place processes or --place docker or --place ssh or --place attached$/,
     ],
     [{ system: "etc" }, /^system etc is unknown; did you mean etcd\?$/],
-    [{ place: "moon" }, /^backend moon is unknown; there are simulated, processes, docker, ssh$/],
+    [{ place: "moon" }, /^backend moon is unknown; there are simulated, processes, docker, ssh, attached$/],
     [{ faults: ["kill", "kill"] }, /^fault kill is named twice$/],
     [{ faults: ["partition"], nodes: 1 }, /^fault partition needs at least 2 nodes, the plan has 1$/],
     [{ faults: ["reorder"] }, /^fault reorder cannot take effect: .*--set raftkv\.peerTransport=datagram$/],

@@ -203,6 +203,7 @@ describe("the tree", () => {
       "src/campaign/trial-worker.ts",
       "cluster/processes/proxies.ts",
       "cluster/processes/reaper.ts",
+      "systems/reaper.ts",
       "cluster/fuse/server.ts",
       "cluster/ssh/agent/main.ts",
       "cluster/docker/reaper.ts",

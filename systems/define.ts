@@ -1,5 +1,6 @@
 /** The seam between Faultline and what it tests: one value, of which each part of the framework reads its own fields. */
 
+import type { AttachedSystem } from "../cluster/attached/definition.ts";
 import type { ContainerSystem } from "../cluster/docker/definition.ts";
 import type { LockstepSystem } from "../cluster/lockstep/definition.ts";
 import type { Program, ServiceNodeContext } from "../cluster/real/definition.ts";
@@ -19,6 +20,7 @@ export interface SystemDefinition<Options = unknown>
     SearchableSystem<Options>,
     ContainerSystem<Options>,
     LockstepSystem<Options>,
+    AttachedSystem<Options>,
     ExplainedSystem {
   /** By name. A system without them is one service, whose nodes are n1, n2, … */
   readonly services?: { readonly [name: string]: ServiceDefinition<Options> };

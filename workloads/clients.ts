@@ -5,6 +5,7 @@
 import type { ClientContext } from "../core/system.ts";
 import { connection, type HttpContext } from "./connection.ts";
 import type { KvApi } from "./etcd/api.ts";
+import { withinNamespace } from "./etcd/namespace.ts";
 import { httpClient } from "./http/client.ts";
 
 type Result<T> = T | PromiseLike<T>;
@@ -176,8 +177,14 @@ export function connector(
   const factory = Object.hasOwn(clients, kind) ? clients[kind] : undefined;
   const methods = Object.hasOwn(requiredMethods, kind) ? requiredMethods[kind] : undefined;
   if (factory === undefined) return undefined;
-  if (methods === undefined || bare)
-    return (context) => factory({ ...context, http: httpClient(context) } as HttpContext);
+  if (methods === undefined || bare) {
+    const leases = new Set<string>();
+    return (context) => {
+      const client = factory({ ...context, http: httpClient(context) } as HttpContext);
+      const namespace = kind === "etcd" ? context.endpoint?.namespace : undefined;
+      return namespace === undefined ? client : withinNamespace(client as KvApi, namespace, leases);
+    };
+  }
   const source = { kind, methods, factory, setUp: false };
   return (context) => connection(source, context);
 }

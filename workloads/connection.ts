@@ -7,6 +7,7 @@ import { UsageError } from "../core/usage-error.ts";
 import { ClientError, describeFailure, isDefect } from "./client-errors.ts";
 import { HttpSession } from "./http/client.ts";
 import { type Http, HttpError } from "./http/protocol.ts";
+import { inNamespace } from "./namespace.ts";
 
 /** What a client is opened with. */
 export interface HttpContext<Options = unknown, Name extends string = string>
@@ -164,7 +165,9 @@ class Reconnecting<Client> implements SystemConnection<Client> {
     const client = await factory({ ...this.#context, http: this.#http.client() } as HttpContext);
     const missing = methods.filter((name) => typeof (Object(client) as Methods)[name] !== "function");
     if (missing.length === 0 && generation === this.#generation) {
-      this.#client = client as Client;
+      // A workload that requires no methods opens a client of its own.
+      const endpoint = methods.length > 0 ? this.#context.endpoint : undefined;
+      this.#client = (endpoint ? inNamespace(kind, client as object, endpoint.namespace) : client) as Client;
       return this.#client;
     }
     dispose(client);

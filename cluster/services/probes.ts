@@ -1,19 +1,31 @@
 /** Readiness probes that need no driver. In the simulator, their sockets are simulated. */
 import { get } from "node:http";
+import { get as getSecurely } from "node:https";
 import { connect } from "node:net";
+import { httpOptionsOf } from "../../core/endpoint.ts";
 import type { ServiceContext } from "../../core/system.ts";
 
 export type Probe = (context: ServiceContext) => Promise<void>;
 
 /** Resolves if a GET of `path` has a status of 2xx. */
 export function respondsAt(path: string): Probe {
-  return ({ address: host, port, timeoutMs: timeout }) =>
+  return ({ address: host, port, timeoutMs: timeout, endpoint }) =>
     new Promise((resolve, reject) => {
-      const request = get({ host, port, path, timeout, agent: false }, ({ statusCode = 0 }) => {
-        request.destroy();
-        if (statusCode >= 200 && statusCode < 300) resolve();
-        else reject(new Error(`GET ${path} has the status ${statusCode}`));
-      });
+      const options = {
+        host,
+        port,
+        path: (endpoint?.path ?? "") + path,
+        timeout,
+        ...httpOptionsOf(endpoint),
+      };
+      const request = (endpoint?.tls ? getSecurely : get)(
+        { ...options, agent: false },
+        ({ statusCode = 0 }) => {
+          request.destroy();
+          if (statusCode >= 200 && statusCode < 300) resolve();
+          else reject(new Error(`GET ${path} has the status ${statusCode}`));
+        },
+      );
       request.on("error", reject).on("timeout", () => request.destroy(new Error(`GET ${path} timed out`)));
     });
 }

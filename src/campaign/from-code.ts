@@ -161,7 +161,8 @@ async function open<Options>(
   }
   if (configFile !== undefined && (options.config !== undefined || typeof request.system === "object"))
     throw new UsageError("configFile: worker threads know only that file; put config and the system into it");
-  const sources = configFile === undefined ? undefined : { configFile };
+  const attaching = { attachments: [], isConfirmed: options.yes === true };
+  const sources = configFile === undefined ? undefined : { configFile, attaching };
   const { input, project } = prepare(request, options, sources && (await loadProject(sources)));
   const warn = (event: CampaignEvent): unknown =>
     event.kind === "warning" && process.emitWarning(event.message);

@@ -211,8 +211,9 @@ export function resumeLine(
   plans: readonly PlanInput[],
   session: Pick<Session, "project" | "queue">,
 ): string {
+  const own = (session.project.flags ?? []).map((flag) => ` ${flag}`).join("");
   const queue = session.queue === undefined ? "" : ` --queue ${quote(session.queue.address.shown)}`;
-  return `npx faultline ${command} --resume ${quote(path)}${flagsToRead(plans, session)}${queue}`;
+  return `npx faultline ${command} --resume ${quote(path)}${flagsToRead(plans, session)}${queue}${own}`;
 }
 
 /** What a command needs in order to take up a campaign of these plans: the system's file, and allowances. */

@@ -13,6 +13,7 @@ import { parseShard, shardName } from "../settings/shard.ts";
 import { seconds } from "../settings/spellings.ts";
 import { CampaignDirectory } from "../store/campaign-directory.ts";
 import { linkedFolder } from "../store/run-files.ts";
+import { confirmFaults, isAttachOption } from "./attach.ts";
 import { gate } from "./gate.ts";
 import { warnIfGiven } from "./idle-flags.ts";
 import { abortOnSignal } from "./interrupt.ts";
@@ -80,7 +81,7 @@ export function resumedFlags(
 ): CampaignFlags {
   const given = givenOptions(command);
   const free = [...OF_EXECUTION.split(" "), ...mayChange];
-  const fixed = given.find((option) => !free.includes(option.attributeName()));
+  const fixed = given.find((option) => !free.includes(option.attributeName()) && !isAttachOption(option));
   if (fixed !== undefined)
     throw new UsageError(
       `${fixed.long}: a ${command.name()} that is resumed keeps its settings; leave it out`,
@@ -111,6 +112,7 @@ export function sessionOf<Own extends { readonly kind: string } = never>(
     project: project(),
     sources: sources(),
     gate: gate(),
+    confirm: (plans) => confirmFaults(plans, project(), queue),
     store,
     jobs: jobs === undefined ? undefined : jobsOf(flags),
     queue: queue === undefined ? undefined : { address: queueAddress(queue), timeout },

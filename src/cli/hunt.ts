@@ -11,6 +11,7 @@ import type { HuntEvent } from "../campaign/hunt/conclusion.ts";
 import { type HuntSummary, huntExitCode } from "../campaign/hunt/summary.ts";
 import { resume, start } from "../campaign/lifecycle.ts";
 import { isAimed, type Planted, plantedIn, systemWith } from "../campaign/zoo/quarry.ts";
+import { addAttachOptions } from "./attach.ts";
 import {
   addQueueOptions,
   addShardOptions,
@@ -77,7 +78,7 @@ export function huntCommand(): Command {
     .option("-s, --seed <number>", "random seed of the hunt; the first seed of an aimed one")
     .option("--no-corpus", "neither read nor write the corpus in the store");
   addJsonOption(addVerboseOption(command), { isGreedy: true });
-  for (const option of addPlanOptions(new Command()).options)
+  for (const option of addAttachOptions(addPlanOptions(new Command())).options)
     if (!REPLACED.includes(option.attributeName())) command.addOption(option);
   return addShardOptions(addQueueOptions(command))
     .option("--bug <name>", "same as the argument")

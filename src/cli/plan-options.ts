@@ -8,7 +8,7 @@ import { PlanFields, type PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { isCode } from "../project/load.ts";
-import { systemOf } from "../registry.ts";
+import { builtins, systemOf } from "../registry.ts";
 import { idleFlags } from "../run/idle-flags.ts";
 import { withDefaults } from "../run/resolve.ts";
 import { natural, number } from "../settings/numbers.ts";
@@ -18,19 +18,19 @@ import { locateReport, readPage, recordIn } from "../store/report-file.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { readSettings } from "../store/settings-file.ts";
 import { AliasOption } from "./alias-option.ts";
+import { type AttachFlags, placeOf } from "./attach.ts";
 import { allowOption, gate } from "./gate.ts";
 import { addHostOptions, type HostFlags, hostSettings } from "./host-flags.ts";
 import { project, systemOption } from "./project.ts";
 import { warn } from "./terminal.ts";
 
-export interface PlanFlags extends HostFlags {
+export interface PlanFlags extends HostFlags, AttachFlags {
   readonly plan?: string;
   readonly workload?: string;
   readonly faults?: string;
   readonly faultInterval?: string;
   readonly target?: string;
   readonly system?: string;
-  readonly place?: string;
   readonly nodes?: string;
   readonly concurrency?: string;
   readonly rate?: string;
@@ -124,7 +124,7 @@ export function planInput(flags: PlanFlags): PlanInput {
   put("faultInterval", seconds("--fault-interval", flags.faultInterval));
   put("target", flags.target);
   put("system", flags.system);
-  put("place", flags.place);
+  put("place", placeOf(flags));
   put("nodes", number("--nodes", flags.nodes));
   put("rate", number("--rate", flags.rate));
   put("duration", seconds("--duration", flags.duration));
@@ -141,6 +141,14 @@ export function planInput(flags: PlanFlags): PlanInput {
   const system = project().systems.find(
     ({ name }) => name === (flags.system ?? file.system ?? systemOf({}, project()).name),
   );
+  if (
+    given.place === "attached" &&
+    (flags.system ?? file.system) === undefined &&
+    system === builtins.systems[0]
+  )
+    throw new UsageError(
+      "say what runs at the endpoints: add --system etcd, postgres, … or the file of your own",
+    );
   const assignments = (flags.set ?? []).map((setting) => assignment(setting, system));
   const layers = [file, given, ...assignments.map(([path, value]) => ({ [path]: value }))];
   const input = planOf(layers, flags.plan ?? "plan", complete);

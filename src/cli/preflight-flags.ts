@@ -1,11 +1,10 @@
 /** The flags of `faultline preflight`: etcdctl's for the connection, with its ETCDCTL_* variables, and its own. */
-import { createPrivateKey, X509Certificate } from "node:crypto";
 import fs from "node:fs";
 import { stderr, stdin } from "node:process";
 import { createInterface } from "node:readline/promises";
 import { Writable } from "node:stream";
-import tls from "node:tls";
 import { type Command, Option } from "commander";
+import { readCertificates } from "../../cluster/attached/certificates.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { parseDuration } from "../../systems/etcd/protocol/duration.ts";
 import {
@@ -85,7 +84,7 @@ export async function preflightOptions(flags: PreflightFlags): Promise<Preflight
       "true or false",
     );
 
-  const pem = certificates(text);
+  const pem = readCertificates(text);
   const skipVerify = toggle("insecure-skip-tls-verify") ?? false;
   const secure = (pem.ca ?? pem.cert) !== undefined || skipVerify || toggle("insecure-transport") === false;
   const options = {
@@ -142,38 +141,6 @@ function checksOf(list: string | undefined): readonly CheckName[] {
       `--checks: there is no check ${JSON.stringify(name)}; there are ${CHECK_NAMES.join(", ")}`,
     );
   });
-}
-
-function certificates(text: (name: string) => string | undefined): Pick<Access, "ca" | "cert" | "key"> {
-  const load = (name: string): string | undefined => {
-    const path = text(name);
-    if (path === undefined) return undefined;
-    if (path.includes("-----BEGIN"))
-      throw new UsageError(`--${name} takes the path of a file, not its contents`);
-    let pem: string;
-    try {
-      pem = fs.readFileSync(path, "utf8");
-    } catch (error) {
-      throw new UsageError(`--${name}: ${path} cannot be read (${(error as NodeJS.ErrnoException).code})`);
-    }
-    try {
-      if (name !== "key") new X509Certificate(pem);
-    } catch {
-      throw new UsageError(`--${name}: ${path} holds no PEM certificate`);
-    }
-    return pem;
-  };
-  const [ca, cert, key] = [load("cacert"), load("cert"), load("key")];
-  if ((cert === undefined) !== (key === undefined))
-    throw new UsageError("--cert and --key must be given together");
-  try {
-    tls.createSecureContext({ cert, key });
-    if (cert !== undefined && !new X509Certificate(cert).checkPrivateKey(createPrivateKey(key ?? "")))
-      throw new Error();
-  } catch {
-    throw new UsageError(`--key: ${text("key")} is not the unencrypted PEM key of --cert ${text("cert")}`);
-  }
-  return { ca, cert, key };
 }
 
 /** As for etcdctl: with --password, all of --user is the name. */

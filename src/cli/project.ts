@@ -9,6 +9,7 @@ import type { Project } from "../project/config.ts";
 import { BUILTIN_PREFIX, findConfig, isCode, isFile, loadProject, type Sources } from "../project/load.ts";
 import { builtins, isNative, systemOf } from "../registry.ts";
 import { type Allowance, parseAllowance } from "../run/gate/allowance.ts";
+import { attachingOf } from "./attach.ts";
 
 const INHERITED = "faultline: the project's files";
 let loaded = (getEnvironmentData(INHERITED) as Sources | undefined) ?? {};
@@ -64,7 +65,7 @@ function configIn(command: Command): string | undefined {
 export async function openProject(command: Command): Promise<void> {
   const system = command.getOptionValue("system") as string | undefined;
   const systemFile = system !== undefined && isFile(system) ? system : undefined;
-  loaded = { configFile: configIn(command), systemFile };
+  loaded = { configFile: configIn(command), systemFile, ...attachingOf(command) };
   current = await loadProject(loaded);
   const texts = (command.getOptionValue("allow") as readonly string[] | undefined) ?? [];
   allowed = texts.map((text) => parseAllowance(text, current));

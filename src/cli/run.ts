@@ -2,11 +2,13 @@
 import { randomInt } from "node:crypto";
 import { Command } from "commander";
 import { exitCode } from "../../core/result.ts";
+import { addAttachOptions, confirmFaults } from "./attach.ts";
 import { coverageOption, printCoverage } from "./debugging.ts";
 import { execute } from "./execute.ts";
 import { addJsonOption, addVerboseOption, printJson } from "./output.ts";
 import { addPlanOptions, type PlanFlags, planInput, storeOption } from "./plan-options.ts";
 import { printResult, runJson } from "./print.ts";
+import { project } from "./project.ts";
 import { type ShrinkFlags, shrinkFailure, shrinkOption } from "./shrink.ts";
 
 const EXAMPLES = `
@@ -20,7 +22,7 @@ export function runCommand(): Command {
   const command = new Command("run").description(
     "run one test: start a cluster, inject faults, check the history",
   );
-  return addJsonOption(addVerboseOption(addPlanOptions(command)))
+  return addJsonOption(addVerboseOption(addAttachOptions(addPlanOptions(command))))
     .addHelpText("after", EXAMPLES)
     .addOption(shrinkOption())
     .addOption(coverageOption())
@@ -28,6 +30,7 @@ export function runCommand(): Command {
     .action(async (flags: PlanFlags & ShrinkFlags & { readonly coverage?: boolean }) => {
       const asked = planInput(flags);
       const input = asked.seed === undefined ? { ...asked, seed: randomInt(1_000_000_000) } : asked;
+      await confirmFaults([input], project());
       const executed = await execute(input, flags.store);
       printResult(executed);
       if (flags.coverage) printCoverage(executed.coverage, executed.result);

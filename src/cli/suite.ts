@@ -14,6 +14,7 @@ import { suiteOf } from "../campaign/suite/named.ts";
 import { evidence, sinceWords, suiteSentence, whyInconclusive } from "../campaign/suite/page.ts";
 import { suiteExitCode } from "../campaign/suite/summary.ts";
 import { seconds } from "../settings/spellings.ts";
+import { type AttachFlags, addAttachOptions, placeOf } from "./attach.ts";
 import { addQueueOptions, addShardOptions, type CampaignFlags, resumedFlags, sessionOf } from "./campaign.ts";
 import { allowOption } from "./gate.ts";
 import { addHostOptions, type HostFlags, hostSettings } from "./host-flags.ts";
@@ -22,7 +23,7 @@ import { natural, storeOption } from "./plan-options.ts";
 import { project, systemOption } from "./project.ts";
 import { printable, warn } from "./terminal.ts";
 
-interface SuiteFlags extends CampaignFlags, HostFlags {
+interface SuiteFlags extends CampaignFlags, HostFlags, AttachFlags {
   readonly budget?: string;
   readonly first?: string;
   readonly system?: string;
@@ -45,7 +46,9 @@ export function suiteCommand(): Command {
     .argument("[suite]", `a YAML file, or one of ${builtinSuites.map(({ name }) => name).join(", ")}`)
     .option("--budget <time>", "start no trial after this time, such as 20m")
     .option("--jobs <count>", "worker threads (default: one per core)")
-    .option("--first <seed>", "offset added to every seed");
+    .option("--first <seed>", "offset added to every seed")
+    .option("--place <name>", "backend of the matrices that name none");
+  addAttachOptions(command);
   return addShardOptions(
     addQueueOptions(addJsonOption(addHostOptions(command))),
     "resume an interrupted suite, and rerun trials that hit an internal error",
@@ -63,9 +66,14 @@ export function suiteCommand(): Command {
         );
       if (path !== undefined || name === undefined)
         throw new UsageError("suite: name a suite, or give --resume");
+      const place = placeOf(flags);
       const suite = suiteOf(
         name,
-        { system, settings: hostSettings(flags), first: natural("--first", flags.first, 0) },
+        {
+          system,
+          settings: { ...hostSettings(flags), ...(place && { place }) },
+          first: natural("--first", flags.first, 0),
+        },
         project(),
       );
       finishSuite(await startSuite(suite, sessionOf(flags), budget));

@@ -12,6 +12,7 @@ import { type SweepEvent, type SweepSummary, sweepExitCode } from "../campaign/s
 import { RUNS_PER_PAIR } from "../campaign/sweep/pairs.ts";
 import { isDeterministic } from "../registry.ts";
 import { AliasOption } from "./alias-option.ts";
+import { addAttachOptions } from "./attach.ts";
 import { addQueueOptions, addShardOptions, type CampaignFlags, resumedFlags, sessionOf } from "./campaign.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "./output.ts";
 import { addPlanOptions, budgetIn, natural, type PlanFlags, planInput, storeOption } from "./plan-options.ts";
@@ -45,7 +46,9 @@ export function sweepCommand(): Command {
   const command = new Command("sweep").description(
     "run one test with many seeds, on all cores, until one fails",
   );
-  addPlanOptions(command, "start no seed after this time; there is then no limit on their number")
+  addAttachOptions(
+    addPlanOptions(command, "start no seed after this time; there is then no limit on their number"),
+  )
     .option("--no-swarm", "run the plan as it is; only the seed varies")
     .option(
       "--seeds <count>",

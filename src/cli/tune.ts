@@ -60,7 +60,9 @@ export function tuneCommand(): Command {
     .option("--jobs <count>", "worker threads (default: one per core)")
     .addOption(
       new Option("--confirm <place>", "rerun the best two on a real backend").choices(
-        builtins.backends.filter(({ deterministic }) => !deterministic).map(({ name }) => name),
+        builtins.backends
+          .filter(({ deterministic, isShared }) => !deterministic && !isShared)
+          .map(({ name }) => name),
       ),
     );
   return addShardOptions(addQueueOptions(addPageOption(addJsonOption(command))))

@@ -1,4 +1,5 @@
 /** What a project adds to Faultline, and the registry that follows. JavaScript has no compiler to check it, so this does. */
+import type { Attachment } from "../../cluster/attached/definition.ts";
 import { withServices } from "../../cluster/services/settings.ts";
 import type { Fault } from "../../core/fault.ts";
 import { PlanFields, suggestion } from "../../core/plan.ts";
@@ -8,6 +9,8 @@ import type { WorkloadFactory } from "../../core/workload.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { effectWorkloads } from "../../workloads/index.ts";
+import type { Attaching } from "../attached/backend.ts";
+import { withAttached } from "../attached/project.ts";
 import {
   builtins,
   clientOf,
@@ -25,6 +28,8 @@ export interface Config {
   readonly workloads?: readonly WorkloadFactory<unknown>[];
   readonly faults?: readonly Fault[];
   readonly checkers?: readonly ProjectChecker[];
+  /** By the name of a system, built in or not: where it runs already, for `--place attached`. */
+  readonly attached?: { readonly [system: string]: Attachment };
 }
 
 export function defineConfig(config: Config): Config {
@@ -36,6 +41,8 @@ export interface Project extends Registry {
   readonly configFile?: string;
   /** By the name of a system, what `--system` said. */
   readonly systemFiles?: { readonly [system: string]: string };
+  /** Flags of this command that no plan holds. They end its repeat and resume lines. */
+  readonly flags?: readonly string[] | undefined;
 }
 
 /** The function that tells each kind from anything else. */
@@ -44,9 +51,10 @@ const KINDS = { systems: undefined, workloads: "create", faults: "open", checker
 const NAME = /^[A-Za-z0-9][\w-]*$/;
 
 /** The built-ins and what `config` adds. Throws UsageError that begins with `source`. */
-export function projectOf(config: Config, source: string): Project {
+export function projectOf(config: Config, source: string, attaching?: Attaching): Project {
   try {
-    requireShape(config);
+    const { attached: _, ...lists } = config;
+    requireShape(lists);
     const { systems = [], workloads = [], faults = [], checkers = [] } = config;
     const own = systems.filter((system) => !builtins.systems.includes(system));
     const shadowed = (system: SystemDefinition): boolean =>
@@ -83,7 +91,7 @@ export function projectOf(config: Config, source: string): Project {
     );
     for (const system of own) requireSystem(system, registry);
     for (const checker of checkers) requireWorkloads(checker, registry);
-    return registry;
+    return withAttached(registry, config, attaching);
   } catch (error) {
     throw error instanceof UsageError ? new UsageError(`${source}: ${error.message}`) : error;
   }
@@ -92,7 +100,9 @@ export function projectOf(config: Config, source: string): Project {
 function requireShape(config: Config): void {
   for (const [kind, items = []] of Object.entries(config)) {
     if (!Object.hasOwn(KINDS, kind))
-      throw new UsageError(`there is no ${JSON.stringify(kind)}; ${suggestion(kind, Object.keys(KINDS))}`);
+      throw new UsageError(
+        `there is no ${JSON.stringify(kind)}; ${suggestion(kind, [...Object.keys(KINDS), "attached"])}`,
+      );
     if (!Array.isArray(items)) throw new UsageError(`${kind} is not a list; write ${kind}: [...]`);
     const method = KINDS[kind as keyof typeof KINDS];
     for (const [i, item] of items.entries()) {
@@ -130,10 +140,6 @@ function requireSystem(system: SystemDefinition, registry: Registry): void {
   if (name in PlanFields.shape)
     throw new UsageError(`system ${name}: plans have a field of that name; choose another`);
   requireServices(system);
-  if (!registry.backends.some((backend) => backend.runs(system)))
-    throw new UsageError(
-      `system ${name} does not say how a node runs; give it node, program, image or compose (see docs/systems.md)`,
-    );
   if (
     typeof clients !== "object" ||
     clients === null ||

@@ -6,6 +6,7 @@ import { code } from "../../cluster/installation.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { maelstromCommand } from "../../systems/maelstrom/system.ts";
+import type { Attaching } from "../attached/backend.ts";
 import { builtins, lookUp } from "../registry.ts";
 import { type Config, type Project, projectOf } from "./config.ts";
 
@@ -13,6 +14,9 @@ import { type Config, type Project, projectOf } from "./config.ts";
 export interface Sources {
   readonly configFile?: string | undefined;
   readonly systemFile?: string | undefined;
+  readonly attaching?: Attaching | undefined;
+  /** See `Project`. */
+  readonly flags?: readonly string[] | undefined;
 }
 
 /** `--system maelstrom:./node ARGS` names a program that speaks Maelstrom's protocol. */
@@ -45,17 +49,26 @@ export function isFile(system: string): boolean {
 }
 
 /** The system of `systemFile` comes first, in the place of one of its name. Throws UsageError. */
-export async function loadProject({ configFile, systemFile }: Sources): Promise<Project> {
-  if (configFile === undefined && systemFile === undefined) return builtins;
+export async function loadProject(sources: Sources): Promise<Project> {
+  const { configFile, systemFile, attaching, flags } = sources;
+  if ((configFile ?? systemFile ?? attaching) === undefined) return builtins;
   const config: Config =
     configFile === undefined ? {} : await importDefault(configFile, "defineConfig({ systems: [...] })");
-  const configured = configFile === undefined ? builtins : { ...projectOf(config, configFile), configFile };
+  const configured = {
+    ...projectOf(
+      systemFile === undefined ? config : { ...config, attached: {} },
+      configFile ?? "flags",
+      attaching,
+    ),
+    ...(configFile !== undefined && { configFile }),
+    flags,
+  };
   if (systemFile === undefined) return configured;
   const system = await loadSystem(systemFile);
   const systems = [system, ...(config.systems ?? []).filter(({ name }) => name !== system.name)];
   return {
     ...configured,
-    ...projectOf({ ...config, systems }, systemFile),
+    ...projectOf({ ...config, systems }, systemFile, attaching),
     systemFiles: { [system.name]: systemFile },
   };
 }

@@ -23,7 +23,10 @@ const ClientFields = z.strictObject({
 });
 
 /** What templates need to know of a client's context. */
-type Target = Pick<ServiceContext, "node" | "nodes" | "addressOf" | "options" | "plan" | "services">;
+type Target = Pick<
+  ServiceContext,
+  "node" | "nodes" | "addressOf" | "options" | "plan" | "services" | "endpoint"
+>;
 
 export function yamlClients(
   clients: { readonly [kind: string]: unknown },
@@ -37,10 +40,22 @@ export function yamlClients(
         `${where}: there is no such client; ${suggestion(kind, Object.keys(requiredMethods))}`,
       );
     const template = compile(Array.isArray(fields) ? { command: fields } : fields, where);
-    const programFor = ({ node, nodes, addressOf, options, plan, services }: Target): ClientProgram => {
+    const programFor = ({
+      node,
+      nodes,
+      addressOf,
+      options,
+      plan,
+      services,
+      endpoint,
+    }: Target): ClientProgram => {
       const all = nodes.map((name) => ({ name, id: replicaNumber(name), address: addressOf(name) }));
       const variables = nodeVariables({ name: node, nodes: all, options, plan, services }, here);
-      return { ...parse(ClientFields, template(variables), where), cwd: here };
+      // Every backend has these, so that one template serves all.
+      const own = Object.values(services).find((service) => service.nodes.some(({ name }) => name === node));
+      const reach = { port: own?.port, url: own?.urls[nodes.indexOf(node)], namespace: "", ...endpoint };
+      const { port, url, namespace } = reach;
+      return { ...parse(ClientFields, template({ ...variables, port, url, namespace }), where), cwd: here };
     };
     return {
       kind,

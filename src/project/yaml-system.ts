@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { z } from "zod";
+import { Attachment } from "../../cluster/attached/definition.ts";
 import { type PlanInput, parse } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { withComposeServices } from "../../systems/compose.ts";
@@ -28,6 +29,7 @@ const SystemFile = z.strictObject({
   quorum: z.enum(["all", "majority"]).optional(),
   versions: z.strictObject({ isFinal: z.boolean() }).optional(),
   clients: Fields,
+  attached: Attachment.optional(),
 });
 
 const Scalar = z.union([z.string(), z.number(), z.boolean()]);
@@ -38,9 +40,7 @@ const Choice = z
 /** Paths in the file are relative to its folder. Throws UsageError that names the file and the field. */
 export function readSystemFile(path: string): SystemDefinition {
   const fields = parse(SystemFile, parseSettings(readText(path), path), path);
-  const { options, bugs, defaults, compose, services, versions, clients, ...rest } = fields;
-  if ([rest.program, rest.image, compose, services].every((given) => given === undefined))
-    throw new UsageError(`${path}: does not say how a node runs; add program, image, compose or services`);
+  const { options, bugs, defaults, compose, services, versions, clients, attached, ...rest } = fields;
   const here = dirname(resolve(path));
   const schemas = Object.entries(options).map(([name, value]) => [
     name,
@@ -54,6 +54,9 @@ export function readSystemFile(path: string): SystemDefinition {
     ...(versions !== undefined && { versions: { isFinal: () => versions.isFinal } }),
     ...(services !== undefined && { services: yamlServices(services, path, here) }),
     ...yamlContainers({ compose }, `${path}: `, here),
+    ...(attached !== undefined && {
+      attached: { ...attached, directory: resolve(here, attached.directory ?? ".") },
+    }),
     ...yamlClients(clients, path, here),
   };
   return typeof compose === "string" ? withComposeServices(system, resolve(here, compose)) : system;

@@ -19,8 +19,17 @@ import type { Workload, WorkloadFactory } from "../../core/workload.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { retrying } from "../../systems/etcd/retrying.ts";
 import type { KvApi } from "../../workloads/etcd/api.ts";
-import { builtins, clientOf, connectorOf, lookUp, type Registry, systemOf, workloadOf } from "../registry.ts";
-import { canInject, requireEvents, requireFaults, requireVersions } from "./guards.ts";
+import {
+  builtins,
+  clientOf,
+  connectorOf,
+  lookUp,
+  type Registry,
+  systemOf,
+  workloadOf,
+  workloadsFor,
+} from "../registry.ts";
+import { canInject, formOn, requireEvents, requireFaults, requireVersions } from "./guards.ts";
 import { NO_REGIONS } from "./region-guards.ts";
 
 /** What checks every run, whatever its workload. */
@@ -32,7 +41,12 @@ export function assemble(plan: Plan, registry: Registry): Test<unknown>;
 export function assemble(plan: Plan, registry = builtins): Test<unknown> {
   const place = placeOf(plan, registry);
   const system = systemOf(plan, registry);
-  const faults = plan.faults.map((name) => lookUp("fault", name, registry.faults));
+  const faults = plan.faults.map((name) => {
+    const fault = formOn(place, lookUp("fault", name, registry.faults));
+    if (typeof fault === "string")
+      throw new UsageError(`backend ${place.name} refuses fault ${name}: ${fault}`);
+    return fault;
+  });
   requireVersions(plan, system);
   const services = servicesOf(withEntry(system, workloadOf(plan, registry)), plan);
   requireFaults(faults, plan, place, registry.faults, services);
@@ -57,6 +71,15 @@ export function placeOf(plan: Plan, registry: Registry): Place<unknown> {
     );
   }
   const factory = workloadOf(plan, registry);
+  const refusal = backend.refuses?.(factory, system);
+  if (refusal !== undefined) {
+    const others = workloadsFor(system, registry).filter(
+      (each) => backend.refuses?.(each, system) === undefined,
+    );
+    throw new UsageError(
+      `backend ${backend.name} refuses workload ${factory.name}: ${refusal}; choose among ${others.map(({ name }) => name).join(", ")}`,
+    );
+  }
   const connect = connectorOf(system, factory);
   if (connect === undefined)
     throw new UsageError(
@@ -97,7 +120,7 @@ export function faultsFor(
   const place = placeOf(plan, registry);
   const able = place.abilities(plan);
   const cannot = new Map<string, string[]>();
-  for (const fault of registry.faults.filter((each) => !canInject(each, able, place.events))) {
+  for (const fault of registry.faults.filter((each) => !canInject(each, able, place))) {
     const missing = fault.needs.filter((ability) => !able.has(ability));
     const reasons = missing.map((ability) =>
       ability === "regions" ? NO_REGIONS : (place.lacks?.(ability) ?? ""),
@@ -107,7 +130,7 @@ export function faultsFor(
     cannot.set(reason, [...(cannot.get(reason) ?? []), fault.name]);
   }
   return {
-    can: registry.faults.filter((each) => canInject(each, able, place.events)).map(({ name }) => name),
+    can: registry.faults.filter((each) => canInject(each, able, place)).map(({ name }) => name),
     cannot,
   };
 }

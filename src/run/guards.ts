@@ -14,9 +14,16 @@ import type { SystemDefinition } from "../../systems/define.ts";
 import { lookUp } from "../registry.ts";
 import { requireRegions } from "./region-guards.ts";
 
-/** `events` are those of the place. */
-export function canInject(fault: Fault, able: ReadonlySet<Ability>, events?: readonly string[]): boolean {
-  return fault.needs.every((ability) => able.has(ability)) && hears(fault, events);
+/** The form that a fault takes at a place, or why it is refused there. */
+export function formOn(place: Place<unknown>, fault: Fault): Fault | string {
+  return place.adapt?.(fault) ?? fault;
+}
+
+export function canInject(fault: Fault, able: ReadonlySet<Ability>, place: Place<unknown>): boolean {
+  const form = formOn(place, fault);
+  return (
+    typeof form !== "string" && form.needs.every((ability) => able.has(ability)) && hears(form, place.events)
+  );
 }
 
 function hears({ awaits }: Fault, events: readonly string[] | undefined): boolean {
@@ -47,9 +54,9 @@ export function requireFaults(
       throw new UsageError(
         `fault ${name} waits for ${fault.awaits?.join(" or ")}, which system ${plan.system} does not report on backend ${place.name}; give a pattern for it in logs.events, or use call-hunt or ack-hunt, which need none`,
       );
-    if (!canInject(fault, able)) {
+    if (!canInject(fault, able, place)) {
       const missing = needs.filter((ability) => !able.has(ability));
-      const others = known.filter((other) => canInject(other, able, place.events)).map((other) => other.name);
+      const others = known.filter((other) => canInject(other, able, place)).map((other) => other.name);
       const reasons = missing.flatMap((ability) => place.lacks?.(ability) ?? []);
       const why = reasons.length > 0 ? ` (${reasons.join("; ")})` : "";
       throw new UsageError(

@@ -25,7 +25,9 @@ export function repeatLine(input: PlanInput, directory: Stored, project: Project
   const { system: _, ...rest } = input;
   const place = isNative(system) ? undefined : defaultPlace(system, project);
   const flags = planFlags(rest, { place, ...withServices(system.defaults ?? {}, system), system: name });
-  return ["npx faultline run", ...systemFlags(name, project), flags].join(" ").trimEnd();
+  return ["npx faultline run", ...systemFlags(name, project), flags, ...(project.flags ?? [])]
+    .join(" ")
+    .trimEnd();
 }
 
 /** The words that choose this system of the project. */
@@ -52,6 +54,7 @@ export function storedRunLine(command: string, plan: PlanInput, directory: Store
     ...configFlags(project),
     ...system,
     ...new Gate(project).flagsFor([plan]),
+    ...(project.flags ?? []),
   ].join(" ");
 }
 

@@ -29,8 +29,7 @@ const SERVICE_FAULTS: readonly string[] = ["kill", "pause", "partition", "lost-r
  */
 export function withDefaults(stated: PlanInput, registry: Registry): PlanInput {
   const system = systemOf(stated, registry);
-  const place =
-    stated.place ?? system.defaults?.place ?? (isNative(system) ? undefined : defaultPlace(system, registry));
+  const place = placeIn(stated, registry);
   const input = registry.backends.find(({ name }) => name === place)?.complete?.(stated, system) ?? stated;
   if (isNative(system)) return withServices(input, system);
   const given: PlanInput = {
@@ -52,6 +51,12 @@ export function withDefaults(stated: PlanInput, registry: Registry): PlanInput {
   );
   const usual = system.services === undefined ? parsePlan({}).faults : SERVICE_FAULTS;
   return { ...asked, faults: usual.filter((name) => fitting.some((fault) => fault.name === name)) };
+}
+
+/** The backend that a plan names, or else that of its system; undefined if the registry lacks that system. */
+export function placeIn({ place, system: name }: PlanInput, registry: Registry): string | undefined {
+  const system = registry.systems.find((each) => each.name === (name ?? each.name));
+  return place ?? system?.defaults?.place ?? (system && defaultPlace(system, registry));
 }
 
 /** The first backend that runs a system without being asked to. */

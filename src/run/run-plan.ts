@@ -24,6 +24,8 @@ export interface RunOptions {
   readonly store?: string;
   /** Systems, workloads, faults and checkers beside the built-in ones: what faultline.config.ts exports. */
   readonly config?: Config;
+  /** Allows faults on an attached cluster, as `--yes` does. */
+  readonly yes?: boolean;
 }
 
 export interface AssertOptions extends RunOptions {
@@ -69,12 +71,13 @@ export async function assertValid<Options>(
 /** A project that is `loaded` takes the place of the config. Throws UsageError. */
 export function prepare<Options>(
   { system, options, ...plan }: PlanRequest<Options>,
-  { config = {} }: RunOptions,
+  { config = {}, yes = false }: RunOptions,
   loaded?: Project,
 ): { readonly input: PlanInput; readonly project: Project } {
   const given = typeof system === "object" ? [system as SystemDefinition] : [];
   const others = (config.systems ?? []).filter(({ name }) => name !== given[0]?.name);
-  const project = loaded ?? projectOf({ ...config, systems: [...given, ...others] }, "config");
+  const attaching = { attachments: [], isConfirmed: yes };
+  const project = loaded ?? projectOf({ ...config, systems: [...given, ...others] }, "config", attaching);
   const { name } = systemOf(typeof system === "string" ? { system } : {}, project);
   const input = { ...plan, system: name, ...(options === undefined ? {} : { [name]: options }) };
   parsePlan(input);

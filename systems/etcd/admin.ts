@@ -4,7 +4,7 @@ import type { AdminOperations, NodeState, QuotaOperations } from "../../cluster/
 import type { ClientContext } from "../../core/system.ts";
 import type { EtcdClient } from "./client/client.ts";
 import { isAlarm } from "./errors.ts";
-import { connect, peerUrl } from "./members.ts";
+import { clientAt, connect, peerUrl } from "./members.ts";
 import type { EtcdOptions } from "./options.ts";
 import {
   AlarmRequest_AlarmAction,
@@ -17,8 +17,8 @@ import {
 function connected<Arguments extends readonly unknown[], T>(
   operation: (client: EtcdClient, ...rest: Arguments) => Promise<T>,
 ): (context: ClientContext, ...rest: Arguments) => Promise<T> {
-  return async ({ address, timeout }, ...rest) => {
-    const client = connect(address, timeout);
+  return async ({ address, endpoint, timeout }, ...rest) => {
+    const client = endpoint === undefined ? connect(address, timeout) : clientAt(endpoint, timeout);
     try {
       return await operation(client, ...rest);
     } finally {

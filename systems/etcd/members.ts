@@ -1,6 +1,7 @@
 /** What is the same for all whose members take etcd's flags and speak its API. */
 
 import type { MemberSpec } from "../../cluster/real/system.ts";
+import type { Endpoint } from "../../core/endpoint.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { ClientContext } from "../../core/system.ts";
@@ -70,8 +71,16 @@ export function connect(address: string, timeout: Nanos): EtcdClient {
   return new EtcdClient(`${address}:${CLIENT_PORT}`, { timeout, password: PASSWORD });
 }
 
+/** Of an attached cluster. */
+export function clientAt({ url, user, password = "", tls }: Endpoint, timeout: Nanos): EtcdClient {
+  // Under a scheme that it does not know, URL keeps the ports 80 and 443.
+  const { host } = new URL(`x${url}`);
+  return new EtcdClient(host, { timeout, tls, ...(user !== undefined && { user, password }) });
+}
+
 /** A workload's client, which reports what it sees to faults that wait for it. */
 export function clientOf(context: ClientContext): EtcdClient {
-  const { address, timeout } = context;
+  const { address, endpoint, timeout } = context;
+  if (endpoint !== undefined) return clientAt(endpoint, timeout);
   return new ReportingClient(`${address}:${CLIENT_PORT}`, { timeout, password: PASSWORD }, context);
 }

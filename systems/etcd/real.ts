@@ -23,6 +23,7 @@ const PACKED = "/usr/local/bin/etcd";
 export function check({ place, bug, faults, workload, workloadOptions }: Plan, options: EtcdOptions): void {
   const { binary, image } = options;
   if (bug !== "") throw new UsageError(`bug ${bug} is planted in raftkv; etcd has only bugs of its own`);
+  if (place === "attached") return;
   if (workload === "lapse") checkLapse(lapseOptions(workloadOptions), options);
   if (faults.includes("restore")) checkBackup(options);
   if (place === "docker" && image !== undefined) return;

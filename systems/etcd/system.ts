@@ -5,6 +5,7 @@ import { clientOf } from "./members.ts";
 import { EtcdOptions } from "./options.ts";
 import { check, real } from "./real.ts";
 import { swarm } from "./search.ts";
+import { etcdTenancy } from "./tenancy.ts";
 
 export const etcd = defineSystem({
   name: "etcd",
@@ -13,5 +14,6 @@ export const etcd = defineSystem({
   check,
   ...real,
   clients: { etcd: clientOf, "etcd-server": clientOf },
+  tenancy: etcdTenancy,
   swarm,
 });

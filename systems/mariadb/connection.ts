@@ -1,5 +1,6 @@
 /** Connections by the driver `mariadb`, without its pool. */
 import { connect as dial } from "node:net";
+import type { Endpoint } from "../../core/endpoint.ts";
 import { optionalDriver } from "../driver.ts";
 import type { Connection } from "../sql/database.ts";
 
@@ -20,17 +21,26 @@ export function definite(error: unknown): string | undefined {
   return DEFINITE.get((Object(error) as { readonly errno: number }).errno);
 }
 
-export async function connect(host: string, timeoutMs: number): Promise<Connection> {
+/** `server` is the address of a node that Faultline runs, or an endpoint. */
+export async function connect(server: string | Endpoint, timeoutMs: number): Promise<Connection> {
+  const { address, port, user, password, path, tls }: Partial<Endpoint> & Pick<Endpoint, "port" | "path"> =
+    typeof server === "string" ? { address: server, port: PORT, user: "root", path: `/${DATABASE}` } : server;
   const { createConnection } = await driver.load();
   // The driver's own ways to close wait for the server, or open a second connection.
-  const socket = dial({ host, port: PORT, noDelay: true });
-  const close = (): void => void socket.destroy(new Error("the connection was closed"));
+  const socket = dial({ host: address, port, noDelay: true });
+  const close = (): void => {
+    // With an error, the driver would stop listening to its TLS socket before that reports the error too.
+    if (tls !== undefined) socket.emit("end");
+    socket.destroy(tls === undefined ? new Error("the connection was closed") : undefined);
+  };
   // Every query that is pending, or comes later, rejects as well.
   socket.on("error", () => {});
   const connection = await createConnection({
     stream: (use) => use(undefined, socket),
-    user: "root",
-    database: DATABASE,
+    ...(user !== undefined && { user }),
+    ...(password !== undefined && { password }),
+    ...(tls !== undefined && { ssl: { ...tls } }),
+    database: decodeURIComponent(path.slice(1)),
     connectTimeout: timeoutMs,
     rowsAsArray: true,
   }).catch((error: unknown) => {

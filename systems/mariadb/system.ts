@@ -17,6 +17,7 @@ import {
   sqlOptions,
 } from "../sql/levels.ts";
 import { connect, DATABASE, definite, driver, PORT } from "./connection.ts";
+import { mariadbTenancy } from "./tenancy.ts";
 
 const MariadbOptions = z.object({
   ...sqlOptions,
@@ -38,7 +39,17 @@ const SNAPSHOT_READS: Guarantee = {
 };
 
 const database: Database<MariadbOptions> = {
-  connect: ({ address, timeoutMs }) => connect(address, timeoutMs),
+  async connect(context) {
+    if (context.endpoint === undefined) return connect(context.address, context.timeoutMs);
+    const connection = await mariadbTenancy.connect(context);
+    // The checker expects what the option says, whatever the server was started with.
+    if (context.options.snapshotIsolation)
+      await connection.query("set session innodb_snapshot_isolation = on").catch((error: unknown) => {
+        connection.close();
+        throw error;
+      });
+    return connection;
+  },
   // From the manual's page SET TRANSACTION.
   guarantee: ({ isolation, snapshotIsolation }) =>
     ({
@@ -72,14 +83,15 @@ function program({ listen, directory, backend, options, plan }: NodeContext<Mari
   };
 }
 
-export const mariadb = defineSystem({
+export const mariadb = defineSystem<MariadbOptions>({
   name: "mariadb",
   summary: "MariaDB with InnoDB at any isolation level",
   options: MariadbOptions,
   defaults: { nodes: 1, workload: "append", faultInterval: 5, duration: 20 },
   workloadDefaults: (workload, options) => checking(workload, database.guarantee(options)),
-  check({ nodes }) {
-    if (nodes > 1) throw new UsageError("system mariadb is one server; use --nodes 1");
+  check({ nodes, place }) {
+    if (nodes > 1 && place !== "attached")
+      throw new UsageError("system mariadb is one server; use --nodes 1");
     driver.check();
   },
   install: "apt-get install mariadb-server",
@@ -88,6 +100,7 @@ export const mariadb = defineSystem({
   ports: [PORT],
   logs: { fatal: /\[FATAL\]|got signal \d+|Assertion failure|Assertion .* failed/ },
   clients: sqlClients(database),
+  tenancy: mariadbTenancy,
   swarm: {
     faults: ["kill", "stop", "pause", "clock", "power", "call-hunt", "ack-hunt", "io-hunt"],
     options: { isolation: LEVELS, snapshotIsolation: [false, true] },

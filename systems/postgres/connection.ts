@@ -1,5 +1,7 @@
 /** Connections by the driver `pg`. */
 import { Socket } from "node:net";
+import type { ClientConfig } from "pg";
+import type { Endpoint } from "../../core/endpoint.ts";
 import { optionalDriver } from "../driver.ts";
 import type { Connection } from "../sql/database.ts";
 import { DATABASE, PORT, USER } from "./server.ts";
@@ -20,20 +22,15 @@ export function definite(error: unknown): string | undefined {
   return DEFINITE.has(code) ? `${code} ${DEFINITE.get(code)}` : undefined;
 }
 
-export async function connect(host: string, timeoutMs: number): Promise<Connection> {
+/** `server` is the address of a node that Faultline runs, or an endpoint. */
+export async function connect(server: string | Endpoint, timeoutMs: number): Promise<Connection> {
   const { Client } = (await driver.load()).default;
   // The driver's own way to close waits for the server.
   const socket = new Socket();
   const client = new Client({
-    host,
-    port: PORT,
-    user: USER,
-    database: DATABASE,
+    ...settingsOf(server),
     connectionTimeoutMillis: timeoutMs,
     stream: () => socket,
-    // Or the tester's PGSSLMODE and PGOPTIONS would apply.
-    ssl: false,
-    options: "-c jit=off",
   });
   // Every query that is pending, or comes later, rejects as well.
   client.on("error", () => {});
@@ -48,5 +45,23 @@ export async function connect(host: string, timeoutMs: number): Promise<Connecti
       return (await client.query({ text, values: [...values], rowMode: "array" })).rows;
     },
     close: () => void socket.destroy(),
+  };
+}
+
+function settingsOf(server: string | Endpoint): ClientConfig {
+  // Without the last two, the tester's PGSSLMODE and PGOPTIONS would apply.
+  if (typeof server === "string")
+    return { host: server, port: PORT, user: USER, database: DATABASE, ssl: false, options: "-c jit=off" };
+  const { address, port, user, password, path, tls, namespace } = server;
+  const database = decodeURIComponent(path.slice(1)) || undefined;
+  // The driver changes the object that it gets.
+  return {
+    host: address,
+    port,
+    user,
+    password,
+    database,
+    ssl: tls ? { ...tls } : false,
+    application_name: namespace,
   };
 }

@@ -10,6 +10,7 @@ import { lockstep } from "./lockstep.ts";
 import { PostgresOptions } from "./options.ts";
 import { PORT, program } from "./server.ts";
 import { migrated } from "./setup.ts";
+import { postgresTenancy } from "./tenancy.ts";
 
 /** From the manual's chapter Transaction Isolation. */
 const GUARANTEES = {
@@ -20,7 +21,7 @@ const GUARANTEES = {
 };
 
 const database: Database<PostgresOptions> = {
-  connect: (context) => failoverOf(context).connect(context),
+  connect: (context) => (context.endpoint ? postgresTenancy : failoverOf(context)).connect(context),
   guarantee: ({ isolation }) => GUARANTEES[isolation],
   setLevel: (level) => `set session characteristics as transaction isolation level ${level}`,
   onDuplicate: (value) => `on conflict (k) do update set v = ${value("excluded.v")}`,
@@ -33,8 +34,8 @@ export const postgres = defineSystem<PostgresOptions>({
   options: PostgresOptions,
   defaults: { nodes: 1, workload: "append", faultInterval: 5, duration: 20 },
   workloadDefaults: (workload, options) => checking(workload, database.guarantee(options)),
-  check({ nodes }) {
-    if (nodes > 2)
+  check({ nodes, place }) {
+    if (nodes > 2 && place !== "attached")
       throw new UsageError("system postgres has a primary and at most one standby; use --nodes 1 or 2");
     driver.check();
   },
@@ -56,6 +57,7 @@ export const postgres = defineSystem<PostgresOptions>({
   },
   leads: async (context) => failoverOf(context).primary === context.node,
   clients: sqlClients(database),
+  tenancy: postgresTenancy,
   swarm: {
     faults: ["kill", "stop", "pause", "clock", "partition", "power", "call-hunt", "ack-hunt", "io-hunt"],
     nodes: [1, 1, 2],

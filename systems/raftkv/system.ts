@@ -2,6 +2,7 @@
 
 import { defineSystem } from "../define.ts";
 import { clientOf } from "../etcd/members.ts";
+import { etcdTenancy } from "../etcd/tenancy.ts";
 import { mutants } from "./bugs/catalogue.ts";
 import { check } from "./check.ts";
 import { explainer } from "./explain/explainer.ts";
@@ -18,6 +19,7 @@ export const raftkv = defineSystem({
   ...real,
   check,
   simulation,
+  tenancy: etcdTenancy,
   swarm,
   shrinking,
   clients: { etcd: (context) => simulatedClient(context) ?? clientOf(context), "etcd-server": clientOf },

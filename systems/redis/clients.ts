@@ -14,12 +14,12 @@ export function register(context: ClientContext<RedisOptions>): RegisterClient {
   const primary = new Primary(context);
   return {
     async read(key) {
-      const value = await primary.read("GET", key);
+      const value = await primary.read("GET", primary.key(key));
       return value === null ? null : Number(value);
     },
-    write: (key, value) => primary.write("SET", key, value),
+    write: (key, value) => primary.write("SET", primary.key(key), value),
     cas: async (key, expected, value) =>
-      (await primary.write("EVAL", COMPARE_AND_SET, 1, key, expected ?? "", value)) === 1,
+      (await primary.write("EVAL", COMPARE_AND_SET, 1, primary.key(key), expected ?? "", value)) === 1,
     close: () => primary.close(),
   };
 }
@@ -27,8 +27,8 @@ export function register(context: ClientContext<RedisOptions>): RegisterClient {
 export function set(context: ClientContext<RedisOptions>): SetClient {
   const primary = new Primary(context);
   return {
-    add: (element) => primary.write("SADD", "set", element),
-    read: async () => ((await primary.read("SMEMBERS", "set")) as string[]).map(Number),
+    add: (element) => primary.write("SADD", primary.key("set"), element),
+    read: async () => ((await primary.read("SMEMBERS", primary.key("set"))) as string[]).map(Number),
     close: () => primary.close(),
   };
 }

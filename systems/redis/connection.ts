@@ -1,6 +1,7 @@
 /** A connection to one server that sends each command at most once. */
 import type { Redis } from "ioredis";
 import { DefiniteError } from "../../core/client.ts";
+import type { Endpoint } from "../../core/endpoint.ts";
 import { optionalDriver } from "../driver.ts";
 import { classify } from "./errors.ts";
 
@@ -8,16 +9,22 @@ export const ioredis = optionalDriver<typeof import("ioredis")>("ioredis", "6", 
 
 export type Words = readonly [command: string, ...(string | number)[]];
 
+/** Where a server is, and on an attached cluster how to log in. */
+export type Server = Pick<Endpoint, "address" | "port"> & Partial<Endpoint>;
+
+/** What a key is called on the server. */
+export function keyOf(name: string, endpoint: Endpoint | undefined): string {
+  return endpoint === undefined ? name : `${endpoint.namespace}:${name}`;
+}
+
 export class RedisConnection {
-  readonly host: string;
-  readonly #port: number;
+  readonly server: Server;
   readonly #timeoutMs: number;
   #redis: Redis | undefined;
   #closed = false;
 
-  constructor(host: string, port: number, timeoutMs: number) {
-    this.host = host;
-    this.#port = port;
+  constructor(server: Server, timeoutMs: number) {
+    this.server = server;
     this.#timeoutMs = timeoutMs;
   }
 
@@ -48,7 +55,10 @@ export class RedisConnection {
     const { Redis } = await ioredis.load();
     if (this.#closed) throw new DefiniteError("the client is closed");
     this.#disconnect();
-    const redis = new Redis(this.#port, this.host, {
+    const { address, port, user, password, path = "", tls } = this.server;
+    const redis = new Redis(port, address, {
+      ...(password !== undefined && { password, ...(user !== undefined && { username: user }) }),
+      ...(tls !== undefined && { tls }),
       lazyConnect: true,
       retryStrategy: null,
       enableOfflineQueue: false,
@@ -67,9 +77,14 @@ export class RedisConnection {
     redis.on("error", (error: Error) => {
       cause = error;
     });
-    await redis.connect().catch((error: Error) => {
-      throw new DefiniteError((cause ?? error).message);
-    });
+    try {
+      await redis.connect();
+      // The driver's option goes on in database 0 if this fails.
+      if (path !== "") await redis.call("SELECT", path.slice(1));
+    } catch (error) {
+      this.#disconnect();
+      throw new DefiniteError((cause ?? (error as Error)).message);
+    }
   }
 
   #disconnect(): void {

@@ -13,13 +13,14 @@ const READ = "return {redis.call('incr', KEYS[2]), redis.call('get', KEYS[1]) or
 const FENCED_WRITE = `
 if redis.call('get', KEYS[2]) ~= ARGV[2] then return false end
 return redis.call('set', KEYS[1], ARGV[1])`;
-const KEYS = [2, "counter", "token"] as const;
 const RETRY_MS = 20;
 
 export function lockedCounter(context: ClientContext<RedisOptions>): CounterClient {
   const { options, runtime, timeout, process = 0 } = context;
   const random = runtime.random.fork("redis").fork(process);
   const [primary, mutex] = [new Primary(context), lock(context)];
+  const counter = primary.key("counter");
+  const keys = [2, counter, primary.key("token")];
 
   async function acquire(): Promise<void> {
     const deadline = runtime.clock.monotonic() + timeout / 4;
@@ -30,14 +31,14 @@ export function lockedCounter(context: ClientContext<RedisOptions>): CounterClie
   }
 
   async function update(amount: number): Promise<void> {
-    const [token, before] = (await primary.write("EVAL", READ, ...KEYS).catch(notWritten)) as [
+    const [token, before] = (await primary.write("EVAL", READ, ...keys).catch(notWritten)) as [
       number,
       string,
     ];
     if (random.chance(options.pauses)) await wait(runtime, 2 * options.lockMs * MILLISECOND);
     const after = Number(before) + amount;
-    if (!options.fencing) await primary.write("SET", "counter", after);
-    else if ((await primary.write("EVAL", FENCED_WRITE, ...KEYS, after, token)) === null)
+    if (!options.fencing) await primary.write("SET", counter, after);
+    else if ((await primary.write("EVAL", FENCED_WRITE, ...keys, after, token)) === null)
       throw new DefiniteError("the fencing token is old");
   }
 
@@ -47,7 +48,7 @@ export function lockedCounter(context: ClientContext<RedisOptions>): CounterClie
       // A lock that cannot be released expires.
       await update(amount).finally(() => mutex.release().catch(() => {}));
     },
-    read: async () => Number((await primary.read("GET", "counter")) ?? 0),
+    read: async () => Number((await primary.read("GET", counter)) ?? 0),
     close() {
       primary.close();
       mutex.close();

@@ -4,16 +4,15 @@ import { DefiniteError } from "../../core/client.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { ClientContext } from "../../core/system.ts";
 import type { LockClient } from "../../workloads/clients.ts";
-import { RedisConnection, type Words } from "./connection.ts";
+import { keyOf, RedisConnection, type Words } from "./connection.ts";
 import { type RedisOptions, topologyOf } from "./options.ts";
-import { Primary } from "./primary.ts";
-import { PORT } from "./program.ts";
+import { Primary, serversOf } from "./primary.ts";
 
 /** The lock may have expired, and be another's by now. */
 const DELETE_IF_OWN = "return redis.call('get', KEYS[1]) == ARGV[1] and redis.call('del', KEYS[1]) or 0";
 
-const take = (owner: string, ms: number): Words => ["SET", "lock", owner, "NX", "PX", ms];
-const free = (owner: string): Words => ["EVAL", DELETE_IF_OWN, 1, "lock", owner];
+const take = (key: string, owner: string, ms: number): Words => ["SET", key, owner, "NX", "PX", ms];
+const free = (key: string, owner: string): Words => ["EVAL", DELETE_IF_OWN, 1, key, owner];
 
 export interface RedisLock extends LockClient {
   acquire(): Promise<boolean>;
@@ -28,24 +27,27 @@ export function lock(context: ClientContext<RedisOptions>): RedisLock {
 function keyLock(context: ClientContext<RedisOptions>): RedisLock {
   const { lockMs } = context.options;
   const primary = new Primary(context);
+  const key = primary.key("lock");
   let owner = "";
   return {
     leaseMs: lockMs,
     async acquire() {
       owner = randomUUID();
-      return (await primary.write(...take(owner, lockMs))) === "OK";
+      return (await primary.write(...take(key, owner, lockMs))) === "OK";
     },
-    release: () => primary.write(...free(owner)),
+    release: () => primary.write(...free(key, owner)),
     close: () => primary.close(),
   };
 }
 
 /** Held if a majority of the nodes granted it, and its time to live had not passed by then. */
-function redlock({ nodes, addressOf, options, timeoutMs, runtime }: ClientContext<RedisOptions>): RedisLock {
+function redlock(context: ClientContext<RedisOptions>): RedisLock {
+  const { options, timeoutMs, runtime, endpoint } = context;
+  const key = keyOf("lock", endpoint);
   const { lockMs } = options;
   // A node that is down must not use up the time to live.
   const patienceMs = Math.ceil(Math.min(lockMs, timeoutMs) / 4);
-  const servers = nodes.map((node) => new RedisConnection(addressOf(node), PORT, patienceMs));
+  const servers = serversOf(context).map((server) => new RedisConnection(server, patienceMs));
   const isMajority = (count: number): boolean => 2 * count > servers.length;
   const broadcast = async (words: Words): Promise<unknown[]> => {
     const settled = await Promise.allSettled(servers.map((server) => server.send(...words)));
@@ -57,14 +59,14 @@ function redlock({ nodes, addressOf, options, timeoutMs, runtime }: ClientContex
     async acquire() {
       owner = randomUUID();
       const expiry = runtime.clock.monotonic() + lockMs * MILLISECOND;
-      const replies = await broadcast(take(owner, lockMs));
+      const replies = await broadcast(take(key, owner, lockMs));
       const granted = replies.filter((reply) => reply === "OK").length;
       if (isMajority(granted) && runtime.clock.monotonic() < expiry) return true;
-      await broadcast(free(owner));
+      await broadcast(free(key, owner));
       if (isMajority(replies.length)) return false;
       throw new DefiniteError(`${replies.length} of ${servers.length} nodes responded`);
     },
-    release: () => broadcast(free(owner)),
+    release: () => broadcast(free(key, owner)),
     close() {
       for (const server of servers) server.close();
     },

@@ -39,13 +39,14 @@ export function checkOptions(plan: Plan, options: RedisOptions): void {
   const topology = topologyOf(plan, options);
   if (topology === "single" && plan.nodes > 1)
     throw new UsageError(`redis.topology: single is one node, and the plan has ${plan.nodes}; add --nodes 1`);
-  if (topology !== "single" && plan.nodes < 3)
+  const isAttached = plan.place === "attached";
+  if (topology !== "single" && plan.nodes < 3 && !(isAttached && topology === "sentinel"))
     throw new UsageError(
       `redis.topology: ${topology} needs at least 3 nodes, so that a majority can lose one; add --nodes 3`,
     );
   const replicas = topology === "sentinel" ? plan.nodes - 1 : 0;
   for (const name of ["minReplicas", "wait"] as const)
-    if (options[name] > replicas)
+    if (options[name] > replicas && !isAttached)
       throw new UsageError(
         `redis.${name}: ${options[name]} is more than the ${replicas} replicas; lower it, or run Sentinel on more nodes`,
       );

@@ -2,7 +2,7 @@
 import type { ClientContext } from "../../core/system.ts";
 import { RedisConnection } from "./connection.ts";
 import { type RedisOptions, topologyOf } from "./options.ts";
-import { primaryOf } from "./primary.ts";
+import { primaryOf, roleOf } from "./primary.ts";
 import { PORT, SENTINEL_PORT } from "./program.ts";
 
 type Context = ClientContext<RedisOptions>;
@@ -17,7 +17,7 @@ export async function ready(context: Context): Promise<void> {
     );
     if (new Set(named).size > 1) throw new Error(`Sentinels name different primaries: ${named.join(", ")}`);
     primary = named[0] as string;
-    const [role, , , link] = await roleOf(context);
+    const { role, link } = await roleOf({ address, port: PORT }, context.timeoutMs);
     if (role !== "master" && link !== "connected")
       throw new Error(`its replication link is in state ${link}`);
   }
@@ -25,16 +25,12 @@ export async function ready(context: Context): Promise<void> {
 }
 
 export async function leads(context: Context): Promise<boolean> {
-  const [role] = await roleOf(context);
+  const { role } = await roleOf({ address: context.address, port: PORT }, context.timeoutMs);
   // Of independent nodes, the first has the data.
   return (
     role === "master" &&
     (topologyOf(context.plan, context.options) === "sentinel" || context.node === context.nodes[0])
   );
-}
-
-async function roleOf(context: Context): Promise<readonly unknown[]> {
-  return (await ask(context, context.address, PORT, (server) => server.send("ROLE"))) as unknown[];
 }
 
 function ask<T>(
@@ -43,6 +39,6 @@ function ask<T>(
   port: number,
   request: (connection: RedisConnection) => Promise<T>,
 ): Promise<T> {
-  const connection = new RedisConnection(host, port, timeoutMs);
+  const connection = new RedisConnection({ address: host, port }, timeoutMs);
   return request(connection).finally(() => connection.close());
 }

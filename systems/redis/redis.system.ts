@@ -49,7 +49,7 @@ it("keeps Redlock exclusive while a node is killed", async () => {
 it("has not run a command that it refused with a definite error; and SET NX PX is exclusive", async () => {
   const refusals = {};
   const setup = async ({ address }) => {
-    const server = new RedisConnection(address, PORT, 30_000);
+    const server = new RedisConnection({ address, port: PORT }, 30_000);
     const provoke = async (begin, end, write = ["SET", "key", 1]) => {
       await server.send(...begin);
       const error = await server.send(...write).catch((thrown) => thrown);

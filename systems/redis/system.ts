@@ -8,6 +8,7 @@ import { lockstep } from "./lockstep.ts";
 import { checkOptions, RedisOptions } from "./options.ts";
 import { leads, ready } from "./probes.ts";
 import { logs, PORT, program, SENTINEL_PORT } from "./program.ts";
+import { redisTenancy } from "./tenancy.ts";
 
 export const redis = defineSystem({
   name: "redis",
@@ -29,6 +30,7 @@ export const redis = defineSystem({
   leads,
   failoverMs: ({ downAfterMs }) => 3 * downAfterMs,
   clients: { register, set, lock, counter: lockedCounter },
+  tenancy: redisTenancy,
   swarm: {
     faults: [
       "kill",

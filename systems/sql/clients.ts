@@ -47,7 +47,13 @@ function lists(sql: Session): ListAppendClient {
       sql.transaction(async () => {
         for (const op of ops) {
           if (op[0] === "r") op[2] = (await sql.get<string>("lists", op[1]))?.split(",").map(Number) ?? [];
-          else await sql.put("lists", op[1], String(op[2]), (offered) => `concat(lists.v, ',', ${offered})`);
+          else
+            await sql.put(
+              "lists",
+              op[1],
+              String(op[2]),
+              (offered) => `concat(${sql.name("lists")}.v, ',', ${offered})`,
+            );
         }
         return ops;
       }),
@@ -69,11 +75,12 @@ function registers(sql: Session): RwRegisterClient {
 }
 
 function bank(sql: Session, locks: Locks): BankClient {
+  const table = sql.name("accounts");
   const balances = async (accounts: readonly string[], lock: string): Promise<Record<string, number>> => {
     const among = accounts.map(() => "?").join(", ");
     // In order, so that two transfers do not deadlock.
     const rows = await sql.query(
-      `select k, v from accounts where k in (${among}) order by k ${lock}`,
+      `select k, v from ${table} where k in (${among}) order by k ${lock}`,
       ...accounts,
     );
     return Object.fromEntries(rows);
@@ -82,7 +89,7 @@ function bank(sql: Session, locks: Locks): BankClient {
     async setup(accounts, balance) {
       await sql.create("accounts", NAME, "integer");
       await sql.transaction(async () => {
-        for (const account of accounts) await sql.put("accounts", account, balance, () => "accounts.v");
+        for (const account of accounts) await sql.put("accounts", account, balance, () => `${table}.v`);
       });
     },
     // Reads, then writes what it has computed, as an application would.
@@ -90,8 +97,8 @@ function bank(sql: Session, locks: Locks): BankClient {
       sql.transaction(async () => {
         const { [from]: paying = 0, [to]: paid = 0 } = await balances([from, to], locks.beforeUpdate);
         if (paying < amount) return false;
-        await sql.query("update accounts set v = ? where k = ?", paying - amount, from);
-        await sql.query("update accounts set v = ? where k = ?", paid + amount, to);
+        await sql.query(`update ${table} set v = ? where k = ?`, paying - amount, from);
+        await sql.query(`update ${table} set v = ? where k = ?`, paid + amount, to);
         return true;
       }),
     read: (accounts) => balances(accounts, locks.forReading),
@@ -102,7 +109,8 @@ function set(sql: Session, locks: Locks): SetClient {
   return {
     setup: () => sql.create("elements", "integer", "integer"),
     add: (element) => sql.transaction(() => sql.put("elements", element, element)),
-    read: async () => (await sql.query(`select k from elements ${locks.forReading}`)).flat() as number[],
+    read: async () =>
+      (await sql.query(`select k from ${sql.name("elements")} ${locks.forReading}`)).flat() as number[],
   };
 }
 
@@ -113,7 +121,10 @@ function statements(sql: Session): TransactionClient {
     read: (key) => sql.get<number>("items", key),
     write: (key, value) => sql.put("items", key, value),
     scan: async (from, to) =>
-      (await sql.query("select k, v from items where k >= ? and k < ?", from, to)) as [number, number][],
+      (await sql.query(`select k, v from ${sql.name("items")} where k >= ? and k < ?`, from, to)) as [
+        number,
+        number,
+      ][],
     commit: () => sql.query("commit"),
     rollback: () => sql.query("rollback"),
   };

@@ -1,14 +1,18 @@
 /** A connection at the plan's isolation level, on tables of keys `k` and values `v`. */
 import { DefiniteError } from "../../core/client.ts";
+import type { Endpoint } from "../../core/endpoint.ts";
 import type { ClientContext } from "../../core/system.ts";
 import type { Connection, Database, Value } from "./database.ts";
 import type { SqlOptions } from "./levels.ts";
+import { type Table, tableName } from "./tenancy.ts";
 
 export class Session<Options extends SqlOptions = SqlOptions> {
   readonly #connection: Connection;
   readonly #database: Database<Options>;
+  readonly #endpoint: Endpoint | undefined;
 
-  private constructor(connection: Connection, database: Database<Options>) {
+  private constructor(connection: Connection, database: Database<Options>, endpoint: Endpoint | undefined) {
+    this.#endpoint = endpoint;
     this.#connection = connection;
     this.#database = database;
   }
@@ -24,7 +28,7 @@ export class Session<Options extends SqlOptions = SqlOptions> {
       connection.close();
       throw error;
     }
-    return new Session(connection, database);
+    return new Session(connection, database, context.endpoint);
   }
 
   /** A definite error ends the transaction, and leaves the session ready for the next. */
@@ -47,24 +51,35 @@ export class Session<Options extends SqlOptions = SqlOptions> {
     return result;
   }
 
-  create(table: string, key: string, value: string): Promise<unknown> {
-    return this.query(`create table if not exists ${table} (k ${key} primary key, v ${value} not null)`);
+  /** What a table is called in statements. */
+  name(table: Table): string {
+    return tableName(table, this.#endpoint);
+  }
+
+  create(table: Table, key: string, value: string): Promise<unknown> {
+    return this.query(
+      `create table if not exists ${this.name(table)} (k ${key} primary key, v ${value} not null)`,
+    );
   }
 
   /** Null if there is no such row. */
-  async get<Type extends Value>(table: string, key: Value): Promise<Type | null> {
-    const [row] = await this.query(`select v from ${table} where k = ?`, key);
+  async get<Type extends Value>(table: Table, key: Value): Promise<Type | null> {
+    const [row] = await this.query(`select v from ${this.name(table)} where k = ?`, key);
     return row === undefined ? null : (row[0] as Type);
   }
 
   /** `merged` gives the expression for a row that exists, from that of the offered value. */
   put(
-    table: string,
+    table: Table,
     key: Value,
     value: Value,
     merged = (offered: string): string => offered,
   ): Promise<unknown> {
-    return this.query(`insert into ${table} values (?, ?) ${this.#database.onDuplicate(merged)}`, key, value);
+    return this.query(
+      `insert into ${this.name(table)} values (?, ?) ${this.#database.onDuplicate(merged)}`,
+      key,
+      value,
+    );
   }
 
   close(): void {

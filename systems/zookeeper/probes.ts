@@ -1,7 +1,8 @@
 /** What the tester asks a node: whether it serves, and whether it leads. */
-import net from "node:net";
+import { addAbortSignal } from "node:stream";
 import type { ClientContext } from "../../core/system.ts";
 import { barrier, type Server } from "./client/server.ts";
+import { dial } from "./client/wire.ts";
 import { epochOf, PORTS } from "./program.ts";
 
 export async function ready(server: Server): Promise<void> {
@@ -16,8 +17,11 @@ export async function leads(context: ClientContext): Promise<number | undefined>
   return /^Mode: (leader|standalone)$/m.test(status) ? epochOf(zxid) : undefined;
 }
 
-async function srvr({ address, timeoutMs }: ClientContext): Promise<string> {
-  const socket = net.connect({ host: address, port: PORTS.client, signal: AbortSignal.timeout(timeoutMs) });
+async function srvr({ address, endpoint, timeoutMs }: ClientContext): Promise<string> {
+  const socket = addAbortSignal(
+    AbortSignal.timeout(timeoutMs),
+    dial(endpoint ?? { address, port: PORTS.client }),
+  );
   socket.write("srvr");
   return (await socket.setEncoding("utf8").toArray()).join("");
 }

@@ -40,7 +40,7 @@ export function program(node: ProgramContext<ZooKeeperOptions>): Program {
   };
 }
 
-function java({ home }: ZooKeeperOptions, isRemote: boolean): Command {
+export function java({ home }: ZooKeeperOptions, isRemote: boolean): Command {
   return [
     "java",
     ...JVM,

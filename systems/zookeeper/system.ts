@@ -1,13 +1,13 @@
 /** Apache ZooKeeper: an ensemble, or one standalone server. */
-import type { ClientContext } from "../../core/system.ts";
 import { defineSystem } from "../define.ts";
-import { BARRIER, ensure, type Server } from "./client/server.ts";
-import { connect } from "./client/session.ts";
+import { BARRIER, ensure } from "./client/server.ts";
 import { lock } from "./lock.ts";
 import { ZooKeeperOptions } from "./options.ts";
 import { leads, ready } from "./probes.ts";
 import { INSTALL, logs, PORTS, program } from "./program.ts";
 import { register } from "./register.ts";
+import { serverOf } from "./server.ts";
+import { zookeeperTenancy } from "./tenancy.ts";
 import { anomalies } from "./workloads/index.ts";
 import { CLIENT } from "./workloads/outcome.ts";
 
@@ -33,6 +33,7 @@ export const zookeeper = defineSystem<ZooKeeperOptions>({
     lock: (context) => lock(serverOf(context), context),
     [CLIENT]: serverOf,
   },
+  tenancy: zookeeperTenancy,
   swarm: {
     faults: [
       ...["partition", "one-way", "flapping", "delay", "loss", "hold", "reset", "clock", "disk-slow"],
@@ -43,9 +44,3 @@ export const zookeeper = defineSystem<ZooKeeperOptions>({
   },
   explain: { anomalies },
 });
-
-function serverOf({ address, timeoutMs, options }: ClientContext<ZooKeeperOptions>): Server {
-  const { sessionTimeoutMs } = options;
-  const endpoint = { host: address, port: PORTS.client, requestTimeoutMs: timeoutMs, sessionTimeoutMs };
-  return { connect: (credentials) => connect(endpoint, credentials) };
-}

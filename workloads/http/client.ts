@@ -3,7 +3,9 @@
  * unnoticed, and only a connection that never opened proves that a request had no effect.
  */
 import { type ClientRequest, request as open } from "node:http";
+import { request as openSecurely } from "node:https";
 import { isIPv6 } from "node:net";
+import { type Endpoint, httpOptionsOf } from "../../core/endpoint.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import {
@@ -16,7 +18,7 @@ import {
   resultOf,
 } from "./protocol.ts";
 
-export type HttpTarget = Pick<ClientContext, "address" | "timeout" | "runtime" | "network"> & {
+export type HttpTarget = Pick<ClientContext, "address" | "timeout" | "runtime" | "network" | "endpoint"> & {
   readonly port?: number | undefined;
 };
 
@@ -100,7 +102,9 @@ export class HttpSession {
     const url = this.#urlOf(path, options);
     if (method !== "GET" && method !== "HEAD") this.#writes.add(url);
     try {
-      return read(await this.#exchange(method, url, body, options));
+      // The login is for the endpoint alone.
+      const endpoint = path.startsWith("/") ? this.#target.endpoint : undefined;
+      return read(await this.#exchange(method, url, body, options, endpoint));
     } catch (error) {
       if (error instanceof HttpError && error.definite) this.#writes.delete(url);
       throw error;
@@ -108,29 +112,43 @@ export class HttpSession {
   }
 
   #urlOf(path: string, { port = this.#target.port, query = {} }: HttpOptions): URL {
-    const { address, network } = this.#target;
+    const { address, network, endpoint } = this.#target;
     // Outside a simulation of guests, sockets are real.
     if (network !== undefined && !("startChild" in this.#target))
       throw new UsageError("http: this system's simulated nodes have no sockets; use request() of faultline");
     const isPath = typeof path === "string" && path.startsWith("/");
     if (isPath && !port)
       throw new UsageError(`http: ${path} has no port; give the system ports, or the request { port }`);
-    const whole = isPath ? `http://${isIPv6(address) ? `[${address}]` : address}:${port}${path}` : path;
+    const origin = `${endpoint?.tls ? "https" : "http"}://${isIPv6(address) ? `[${address}]` : address}:${port}`;
+    const whole = isPath ? `${origin}${endpoint?.path ?? ""}${path}` : path;
     const url = URL.canParse(whole) ? new URL(whole) : undefined;
-    if (url?.protocol !== "http:")
+    if (url === undefined || !(url.protocol === "http:" || (endpoint && url.protocol === "https:")))
       throw new UsageError(
         `http: ${path} is neither a path that starts with / nor a URL that starts with http://`,
       );
-    for (const [name, value] of Object.entries(query)) url.searchParams.append(name, String(value));
+    const standing = isPath && endpoint ? new URL(endpoint.url).searchParams : [];
+    for (const [name, value] of [...standing, ...Object.entries(query)])
+      url.searchParams.append(name, String(value));
     return url;
   }
 
-  #exchange(method: string, url: URL, body: unknown, options: HttpOptions): Promise<HttpResponse> {
+  #exchange(
+    method: string,
+    url: URL,
+    body: unknown,
+    options: HttpOptions,
+    endpoint: Endpoint | undefined,
+  ): Promise<HttpResponse> {
     const { runtime, timeout } = this.#target;
     const { content, type } = encoded(body);
     return new Promise((resolve, reject) => {
       const headers = { ...(type !== undefined && { "content-type": type }), ...options.headers };
-      const request = open(url, { method, headers, agent: false });
+      const isSecure = url.protocol === "https:";
+      const request = (isSecure ? openSecurely : open)(url, {
+        method,
+        agent: false,
+        ...httpOptionsOf(endpoint, headers),
+      });
       let isConnected = false;
       const end = (): void => {
         for (const timer of timers) timer.cancel();
@@ -150,8 +168,8 @@ export class HttpSession {
       this.#open.add(request);
       request.on("error", fail);
       request.on("socket", (socket) => {
-        if (!socket.connecting && !socket.destroyed) isConnected = true;
-        socket.prependOnceListener("connect", () => {
+        if (!isSecure && !socket.connecting && !socket.destroyed) isConnected = true;
+        socket.prependOnceListener(isSecure ? "secureConnect" : "connect", () => {
           isConnected = true;
         });
       });

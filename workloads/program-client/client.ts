@@ -72,5 +72,6 @@ function target(client: string, context: ClientContext): unknown {
     timeoutMs,
     options,
     bug: plan.bug,
+    ...(context.endpoint && { endpoint: context.endpoint }),
   };
 }

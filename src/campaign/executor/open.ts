@@ -4,7 +4,7 @@ import { availableParallelism } from "node:os";
 import { MessageChannel } from "node:worker_threads";
 import { cpuClock } from "../../../cluster/cpu-time.ts";
 import type { PlanInput } from "../../../core/plan.ts";
-import { defaultPlace } from "../../run/resolve.ts";
+import { placeIn } from "../../run/resolve.ts";
 import type { Session } from "../session.ts";
 import type { Executor, TrialKind } from "./executor.ts";
 import { Lanes } from "./lanes.ts";
@@ -36,11 +36,9 @@ export function jobsIn(session: Session, needs: Needs): number {
 }
 
 function isShared({ project }: Session, { plans }: Needs): boolean {
-  return plans.some((plan) => {
-    const system = project.systems.find(({ name }) => name === (plan.system ?? name));
-    const place = plan.place ?? system?.defaults?.place ?? (system && defaultPlace(system, project));
-    return project.backends.some((backend) => backend.name === place && backend.isShared);
-  });
+  return plans.some((plan) =>
+    project.backends.some((backend) => backend.isShared && backend.name === placeIn(plan, project)),
+  );
 }
 
 /** For a campaign to call before it writes anything. Rejects with UsageError if the queue cannot be reached. */

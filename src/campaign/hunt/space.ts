@@ -22,7 +22,8 @@ import {
   workloadOf,
   workloadsFor,
 } from "../../registry.ts";
-import { assemble, faultsFor } from "../../run/assemble.ts";
+import { assemble, faultsFor, placeOf } from "../../run/assemble.ts";
+import { formOn } from "../../run/guards.ts";
 import { resolve, withDefaults } from "../../run/resolve.ts";
 import { drawPlan, plainChooser } from "./draw.ts";
 
@@ -74,9 +75,11 @@ const ATTEMPTS = 8;
 export function spaceOf(input: PlanInput, registry: Registry): Space {
   if (input.script !== undefined)
     throw new UsageError("script: a hunt draws its own operations and faults; use faultline run or sweep");
-  const system = systemOf(input, registry);
   const whole = withDefaults({ ...input, faults: [], swarm: false }, registry);
   const { place } = parsePlan(whole);
+  const declared = systemOf(input, registry);
+  const swarm = lookUp("backend", place, registry.backends).swarm?.(declared);
+  const system = swarm === undefined ? declared : { ...declared, swarm };
   const { workload: _, workloadOptions: __, faults: ___, seed: ____, ...rest } = whole;
   const { duration, faultInterval } = input;
   const deterministic = isDeterministic({ place });
@@ -168,8 +171,16 @@ function withRunnableWorkloads(space: Space): Space {
 
 function withFaults(space: Space, named: readonly string[] | undefined): Space {
   const { registry, system, workloads, deterministic } = space;
+  const place = placeOf(
+    resolve({ ...space.fixed, workload: workloads[0]?.name, faults: [] }, registry),
+    registry,
+  );
+  const known = registry.faults.map((fault) => {
+    const form = formOn(place, fault);
+    return typeof form === "string" ? fault : form;
+  });
   if (named !== undefined) {
-    const faults = [...new Set(named)].map((name) => lookUp("fault", name, registry.faults));
+    const faults = [...new Set(named)].map((name) => lookUp("fault", name, known));
     for (const fault of faults) {
       const refusal = whyImpossible(space, workloads, [fault]);
       if (refusal !== undefined) throw new UsageError(refusal);
@@ -200,7 +211,7 @@ function withFaults(space: Space, named: readonly string[] | undefined): Space {
   };
   const faults: Fault[] = [];
   const leftOut = [...space.leftOut];
-  for (const fault of registry.faults) {
+  for (const fault of known) {
     const reason = whyNot(fault);
     if (reason === undefined) faults.push(fault);
     else leftOut.push({ kind: "fault", name: fault.name, reason });

@@ -1,7 +1,7 @@
 /** The suite that a name or a file stands for. */
 import { UsageError } from "../../../core/usage-error.ts";
-import { builtins, isDeterministic, type Registry, systemOf, workloadsFor } from "../../registry.ts";
-import { withDefaults, withSystem } from "../../run/resolve.ts";
+import { builtins, type Registry, systemOf, workloadsFor } from "../../registry.ts";
+import { placeIn, withSystem } from "../../run/resolve.ts";
 import { readNamed } from "../../store/settings-file.ts";
 import { builtinSuiteFor, builtinSuites } from "./builtin.ts";
 import { isolationSuite } from "./isolation.ts";
@@ -23,7 +23,7 @@ export function suiteOf(given: string | SuiteInput, choices: SuiteChoices, proje
   const written = (): unknown =>
     typeof given === "string" ? readNamed("suite", given, builtinSuites, "a name and matrices") : given;
   const suite = parseSuite(
-    builtin === undefined ? written() : fitted(builtin, system, settings.place !== undefined, project),
+    builtin === undefined ? written() : fitted(builtin, system, settings.place, project),
     typeof given === "string" ? given : "suite",
   );
   return {
@@ -36,10 +36,14 @@ export function suiteOf(given: string | SuiteInput, choices: SuiteChoices, proje
 function fitted(
   builtin: SuiteInput,
   named: string | undefined,
-  isReal: boolean,
+  place: unknown,
   project: Registry,
 ): SuiteInput {
   const system = systemOf({ system: named }, project);
+  const backend = project.backends.find(
+    ({ name }) => name === (place ?? placeIn({ system: system.name }, project)),
+  );
+  const isReal = backend?.deterministic !== true;
   if (builtin.name === "isolation") {
     if (system.clients.transaction !== undefined) return isolationSuite([system]);
     if (named === undefined) return builtin;
@@ -50,8 +54,7 @@ function fitted(
   if (system === systemOf({}, builtins) && !isReal)
     return { ...builtin, base: withSystem(builtin.base ?? {}, named, project) };
   const workloads = workloadsFor(system, project)
-    .filter((each) => each.swarm?.weight !== 0)
+    .filter((each) => each.swarm?.weight !== 0 && backend?.refuses?.(each, system) === undefined)
     .map((each) => each.name);
-  const swarm = !isReal && isDeterministic(withDefaults({ system: system.name, faults: [] }, project));
-  return builtinSuiteFor(builtin.name, system.name, { workloads, swarm });
+  return builtinSuiteFor(builtin.name, system.name, { workloads, swarm: !isReal });
 }

@@ -7,6 +7,7 @@ import { onTestFinished } from "vitest";
 const MAIN = fileURLToPath(new URL("../../../dist/src/cli/main.js", import.meta.url));
 
 export interface Background {
+  readonly pid: number | undefined;
   /** Both streams so far. */
   output(): string;
   readonly ended: Promise<{
@@ -37,5 +38,5 @@ export function background(
     child.kill("SIGKILL");
     await ended;
   });
-  return { output: () => output, ended, kill: (signal) => void child.kill(signal) };
+  return { pid: child.pid, output: () => output, ended, kill: (signal) => void child.kill(signal) };
 }

@@ -5,6 +5,7 @@
  */
 
 import * as grpc from "@grpc/grpc-js";
+import type { EndpointTls } from "../../../core/endpoint.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import {
@@ -32,20 +33,11 @@ import {
   snapshotCall,
   type UnaryCall,
 } from "./calls.ts";
+import { openChannel } from "./channel.ts";
 import { toHeader } from "./convert.ts";
 import { failureOf, isDisconnection } from "./failure.ts";
 import { Logins, ROOT } from "./logins.ts";
 import { fromCreate, type WatchCall, WatchStream } from "./watch.ts";
-
-/** A connection of its own for every client, and failure rather than another attempt. */
-export const CHANNEL_OPTIONS: grpc.ClientOptions = {
-  "grpc.use_local_subchannel_pool": 1,
-  "grpc.enable_retries": 0,
-  "grpc.enable_http_proxy": 0,
-  "grpc.service_config_disable_resolution": 1,
-  "grpc.max_receive_message_length": -1,
-  "grpc.max_send_message_length": -1,
-};
 
 export interface EtcdClientOptions {
   /** For one request, whatever the member does; Infinity for no limit but the member's own. */
@@ -54,7 +46,10 @@ export interface EtcdClientOptions {
    * The password of every user. With it the client logs in as the caller of a request, or as root where a request
    * without one is refused; users that it adds with none and with `noPassword` get this one.
    */
-  readonly password?: string;
+  readonly password?: string | undefined;
+  /** Whom a request without a caller is sent as, from the first one on. */
+  readonly user?: string | undefined;
+  readonly tls?: EndpointTls | undefined;
 }
 
 type User = Exclude<Caller, "member">;
@@ -79,6 +74,8 @@ export class EtcdClient implements ServerApi {
   readonly #timeout: number;
   readonly #calls = new Set<{ cancel(): void }>();
   readonly #password: string | undefined;
+  readonly #user: string | undefined;
+  readonly #tls: EndpointTls | undefined;
   readonly #logins: Logins | undefined;
   /** Watch streams that were opened in this turn, by user. */
   readonly #opening = new Map<string, WatchStream>();
@@ -86,12 +83,14 @@ export class EtcdClient implements ServerApi {
   #closed = false;
 
   /** `address` is "host:port". Nothing is sent yet. */
-  constructor(address: string, { timeout, password }: EtcdClientOptions) {
+  constructor(address: string, { timeout, password, user, tls }: EtcdClientOptions) {
     this.#address = address;
     this.#timeout = timeout / MILLISECOND;
     this.#password = password;
+    this.#user = user;
+    this.#tls = tls;
     this.#logins =
-      password === undefined ? undefined : new Logins((user) => this.#authenticate(user, password));
+      password === undefined ? undefined : new Logins((name) => this.#authenticate(name, password));
   }
 
   async request<R extends KvRequest>(request: R, caller?: Caller): Promise<KvResponse<R["kind"]>> {
@@ -112,7 +111,7 @@ export class EtcdClient implements ServerApi {
   }
 
   watch(request: WatchCreateRequest, handlers: WatchHandlers, caller?: Caller): Watch {
-    const user = typeof caller === "object" ? toText(caller.user) : "";
+    const user = typeof caller === "object" ? toText(caller.user) : (this.#user ?? "");
     const shared = request.watchId === undefined ? undefined : this.#opening.get(user);
     if (shared !== undefined) return shared.add(request, handlers);
     const watches = new WatchStream();
@@ -186,7 +185,7 @@ export class EtcdClient implements ServerApi {
   /** Throws ApiError once it is closed. */
   #open(): grpc.Client {
     if (this.#closed) throw new ApiError("CANCELLED", "context canceled", true);
-    this.#connection ??= new grpc.Client(this.#address, grpc.credentials.createInsecure(), CHANNEL_OPTIONS);
+    this.#connection ??= openChannel(this.#address, this.#tls);
     return this.#connection;
   }
 
@@ -225,7 +224,7 @@ export class EtcdClient implements ServerApi {
   }
 
   #as<A>(user: User | undefined, send: (token?: string) => Promise<A>): Promise<A> {
-    return this.#logins?.send(user && toText(user.user), send) ?? send();
+    return this.#logins?.send(user ? toText(user.user) : this.#user, send) ?? send();
   }
 
   #unaryAs(user: User | undefined, path: string, request: Buffer): Promise<Buffer> {

@@ -8,7 +8,7 @@ import {
 } from "@grpc/grpc-js";
 import * as pb from "../protocol/generated/rpc.ts";
 import type { Method } from "./calls.ts";
-import { CHANNEL_OPTIONS } from "./client.ts";
+import { CHANNEL_OPTIONS } from "./channel.ts";
 
 export type Headers = { readonly [name: string]: string };
 export type Stub<C> = new (address: string, credentials: ChannelCredentials, options: ClientOptions) => C;

@@ -27,7 +27,7 @@ async function serve(steps, requestTimeoutMs = 60_000) {
     server.close();
   });
   return connect({
-    host: "127.0.0.1",
+    address: "127.0.0.1",
     port: server.address().port,
     requestTimeoutMs,
     sessionTimeoutMs: 600_000,

@@ -4,7 +4,7 @@
  */
 import { KeeperError, SESSION_EXPIRED } from "./errors.ts";
 import { bool, int, long, type Reader, sized, text } from "./jute.ts";
-import { Wire } from "./wire.ts";
+import { type Address, Wire } from "./wire.ts";
 
 /** What resumes a session, on any server. */
 export interface Credentials {
@@ -50,9 +50,11 @@ export interface Session {
   abandon(): void;
 }
 
-export interface Endpoint {
-  readonly host: string;
-  readonly port: number;
+export interface SessionSettings extends Address {
+  /** A znode that all paths are relative to. It is the path "". */
+  readonly root?: string;
+  /** "user:password" */
+  readonly digest?: string | undefined;
   readonly requestTimeoutMs: number;
   readonly sessionTimeoutMs: number;
 }
@@ -65,20 +67,29 @@ const ANY_VERSION = -1;
 const NEW: Credentials = { id: 0n, password: Buffer.alloc(16) };
 
 /** Opens a session, or resumes one. Rejects with the KeeperError SESSIONEXPIRED if that is too late. */
-export async function connect(endpoint: Endpoint, { id, password }: Credentials = NEW): Promise<Session> {
-  const wire = new Wire(endpoint.host, endpoint.port, endpoint.requestTimeoutMs);
+export async function connect(
+  settings: SessionSettings,
+  { id, password }: Credentials = NEW,
+): Promise<Session> {
+  const wire = new Wire(settings, settings.requestTimeoutMs);
   // The protocol's version, and the last zxid seen.
-  const fields = [int(0), long(0n), int(endpoint.sessionTimeoutMs), long(id), sized(password), bool(false)];
+  const fields = [int(0), long(0n), int(settings.sessionTimeoutMs), long(id), sized(password), bool(false)];
   const { timeoutMs, credentials } = await wire.handshake(fields, (body) => {
     body.int();
     return { timeoutMs: body.int(), credentials: { id: body.long(), password: body.sized() } };
   });
-  if (timeoutMs > 0) return sessionOn(wire, credentials, timeoutMs);
-  wire.drop();
-  throw new KeeperError(SESSION_EXPIRED);
+  try {
+    if (timeoutMs <= 0) throw new KeeperError(SESSION_EXPIRED);
+    if (settings.digest !== undefined) await wire.logIn(settings.digest);
+    return sessionOn(wire, credentials, timeoutMs, settings.root);
+  } catch (error) {
+    wire.drop();
+    throw error;
+  }
 }
 
-function sessionOn(wire: Wire, credentials: Credentials, timeoutMs: number): Session {
+function sessionOn(wire: Wire, credentials: Credentials, timeoutMs: number, root = ""): Session {
+  const at = (path: string): Buffer => text(root + path);
   const waiting = new Map<string, () => void>();
   let notifications = 0;
   wire.onNotification = (path) => {
@@ -95,21 +106,21 @@ function sessionOn(wire: Wire, credentials: Credentials, timeoutMs: number): Ses
       return wire.isOpen;
     },
     create: (path, data, mode = "persistent") =>
-      wire.request(OPCODES.create, [text(path), text(data), OPEN_ACL, int(MODES[mode])], (body) =>
-        body.text(),
+      wire.request(OPCODES.create, [at(path), text(data), OPEN_ACL, int(MODES[mode])], (body) =>
+        body.text().slice(root.length),
       ),
-    delete: (path) => wire.request(OPCODES.delete, [text(path), int(ANY_VERSION)], nothing),
+    delete: (path) => wire.request(OPCODES.delete, [at(path), int(ANY_VERSION)], nothing),
     get: (path, watch = false) =>
-      wire.request(OPCODES.getData, [text(path), bool(watch)], (body) => ({
+      wire.request(OPCODES.getData, [at(path), bool(watch)], (body) => ({
         data: body.text(),
         ...statIn(body),
         notifications,
       })),
     set: (path, data, version = ANY_VERSION) =>
-      wire.request(OPCODES.setData, [text(path), text(data), int(version)], statIn),
-    children: (path) => wire.request(OPCODES.getChildren, [text(path), bool(false)], (body) => body.texts()),
-    sync: (path) => wire.request(OPCODES.sync, [text(path)], nothing),
-    notified: (path) => new Promise((resolve) => waiting.set(path, resolve)),
+      wire.request(OPCODES.setData, [at(path), text(data), int(version)], statIn),
+    children: (path) => wire.request(OPCODES.getChildren, [at(path), bool(false)], (body) => body.texts()),
+    sync: (path) => wire.request(OPCODES.sync, [at(path)], nothing),
+    notified: (path) => new Promise((resolve) => waiting.set(root + path, resolve)),
     async close() {
       await wire.request(OPCODES.close, [], nothing).catch(nothing);
       wire.drop();

@@ -1,13 +1,23 @@
 /** One TCP connection to one server. It never reconnects, and whatever goes wrong only rejects its requests. */
 import net from "node:net";
+import tls from "node:tls";
 import { DefiniteError } from "../../../core/client.ts";
+import type { Endpoint } from "../../../core/endpoint.ts";
 import { KeeperError } from "./errors.ts";
-import { int, Reader, sized } from "./jute.ts";
+import { int, Reader, sized, text } from "./jute.ts";
 
 /** Ids that the protocol reserves. */
 const NOTIFICATION = -1;
 const PING = -2;
+const AUTH = -4;
 const PING_OPCODE = 11;
+const AUTH_OPCODE = 100;
+
+export type Address = Pick<Endpoint, "address" | "port"> & Partial<Pick<Endpoint, "tls">>;
+
+export function dial({ address: host, port, tls: secure }: Address): net.Socket {
+  return (secure ? tls.connect({ host, port, ...secure }) : net.connect({ host, port })).setNoDelay();
+}
 
 interface Pending {
   /** Undefined for the handshake, whose response has no header. */
@@ -27,10 +37,9 @@ export class Wire {
   #xid = 0;
   #pings: NodeJS.Timeout | undefined;
 
-  constructor(host: string, port: number, timeoutMs: number) {
+  constructor(server: Address, timeoutMs: number) {
     this.#timeoutMs = timeoutMs;
-    this.#socket = net
-      .connect({ host, port, noDelay: true })
+    this.#socket = dial(server)
       .on("data", (bytes: Buffer) => this.#receive(bytes))
       .on("error", (error) => this.drop(error))
       .on("close", () => this.drop(new Error("the server closed the connection")));
@@ -48,6 +57,11 @@ export class Wire {
   request<T>(opcode: number, fields: readonly Buffer[], read: (body: Reader) => T): Promise<T> {
     const xid = ++this.#xid;
     return this.#send(xid, [int(xid), int(opcode), ...fields], read);
+  }
+
+  /** `digest` is "user:password". */
+  logIn(digest: string): Promise<void> {
+    return this.#send(AUTH, [int(AUTH), int(AUTH_OPCODE), int(0), text("digest"), text(digest)], () => {});
   }
 
   keepAlive(everyMs: number): void {

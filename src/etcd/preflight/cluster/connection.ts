@@ -1,7 +1,6 @@
 /** A client of one endpoint, with TLS and a user. Nothing is sent twice but a request whose token had expired. */
-import net from "node:net";
-import tls from "node:tls";
 import * as grpc from "@grpc/grpc-js";
+import { tlsFor } from "../../../../cluster/attached/certificates.ts";
 import {
   callOf,
   keepAliveCall,
@@ -10,7 +9,7 @@ import {
   type Special,
   type UnaryCall,
 } from "../../../../systems/etcd/client/calls.ts";
-import { CHANNEL_OPTIONS } from "../../../../systems/etcd/client/client.ts";
+import { openChannel } from "../../../../systems/etcd/client/channel.ts";
 import { toHeader } from "../../../../systems/etcd/client/convert.ts";
 import { failureOf } from "../../../../systems/etcd/client/failure.ts";
 import { WatchStream } from "../../../../systems/etcd/client/watch.ts";
@@ -49,10 +48,7 @@ export class Connection {
     this.endpoint = endpoint;
     this.access = access;
     const { url, host, secure } = endpoint;
-    // An IP address may not be sent as the server's name, and gRPC's library always sends one.
-    const named = secure && net.isIP(host) !== 0 ? { "grpc.ssl_target_name_override": "etcd" } : {};
-    const target = `dns:${url.slice(url.indexOf("//") + 2)}`;
-    this.#client = new grpc.Client(target, credentialsOf(endpoint, access), { ...CHANNEL_OPTIONS, ...named });
+    this.#client = openChannel(url.slice(url.indexOf("//") + 2), secure ? tlsFor(host, access) : undefined);
   }
 
   /** A timeout for requests that read the whole database. */
@@ -189,15 +185,4 @@ export class Connection {
     if (this.#token !== undefined) metadata.set("token", this.#token);
     return metadata;
   }
-}
-
-function credentialsOf(
-  { host, secure }: Endpoint,
-  { ca, cert, key, skipVerify }: Access,
-): grpc.ChannelCredentials {
-  if (!secure) return grpc.credentials.createInsecure();
-  return grpc.credentials.createFromSecureContext(tls.createSecureContext({ ca, cert, key }), {
-    rejectUnauthorized: !skipVerify,
-    checkServerIdentity: (_, certificate) => tls.checkServerIdentity(host, certificate),
-  });
 }

@@ -1,0 +1,95 @@
+/** The cluster that a system is attached to, from all that is declared of it. */
+import { resolve } from "node:path";
+import { env } from "node:process";
+import type { NodeId } from "../../core/history/op.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { readCertificates } from "./certificates.ts";
+import { type CommandsByName, checkCommands, lineOf, type NodeVariables } from "./commands.ts";
+import type { AttachedSystem, Attachment, Secret } from "./definition.ts";
+import { secretsOf } from "./secrets.ts";
+import { authorityOf, parseTarget, type Target } from "./targets.ts";
+
+/** Plain data. It holds secrets, so it is never stored. */
+export interface Attached {
+  readonly targets: readonly Target[];
+  readonly commands: CommandsByName;
+  readonly secrets: readonly string[];
+  readonly prefix: string;
+  readonly patienceMs: number;
+}
+
+const PATIENCE_SECONDS = 120;
+const HEADER = /^[\w!#$%&'*+.^`|~-]+:[\t -~]*$/;
+
+/**
+ * Later layers override earlier ones. One with endpoints also drops those that have others: their login and commands
+ * were meant for another cluster.
+ */
+export function applying(layers: readonly Attachment[]): readonly Attachment[] {
+  const last = layers.findLast(({ endpoints }) => endpoints !== undefined);
+  return layers.filter((layer) => layer.endpoints === undefined || layer === last);
+}
+
+/** Reads the files and variables that the layers name. Throws UsageError. */
+export function attach(system: AttachedSystem, given: readonly Attachment[]): Attached {
+  const layers = applying(given);
+  const from = (field: keyof Attachment): Attachment =>
+    layers.findLast((layer) => layer[field] !== undefined) ?? {};
+  const { endpoints = [] } = from("endpoints");
+  if (endpoints.length === 0)
+    throw new UsageError(
+      `system ${system.name} has no endpoints to attach to; add --endpoints URL,URL,… (see docs/attached.md)`,
+    );
+  const pem = readCertificates((name) => {
+    const { [name]: path, directory } = from(name);
+    return path === undefined || directory === undefined ? path : resolve(directory, path);
+  });
+  const { password } = from("password");
+  const headers = layers
+    .flatMap((layer) => Object.entries(layer.headers ?? {}))
+    .map(([name, value]) => [name.toLowerCase(), revealed(value, `header ${name}`)] as const);
+  if (!headers.every((header) => HEADER.test(header.join(":"))))
+    throw new UsageError("a header has a character that HTTP does not allow, such as a line break");
+  const login = {
+    user: from("user").user,
+    password: password === undefined ? undefined : revealed(password, "password"),
+    headers: Object.fromEntries(headers),
+    tls: { ...pem, skipVerify: from("insecureSkipTlsVerify").insecureSkipTlsVerify === true },
+  };
+  const targets = endpoints.map((text, i) =>
+    parseTarget(revealed(text, `endpoint ${i + 1}`), i + 1, login, system),
+  );
+  const places = targets.map((target) => authorityOf(target) + target.path);
+  const twice = places.findIndex((place, i) => places.indexOf(place) !== i);
+  if (twice >= 0) throw new UsageError(`endpoint ${twice + 1} is given twice; name each node once`);
+
+  const entries = layers.flatMap(({ commands = {}, directory = "." }) =>
+    Object.entries(commands).map(([name, text]) => [name, { text, directory: resolve(directory) }] as const),
+  );
+  const commands = Object.fromEntries(entries);
+  checkCommands(commands);
+  const { prefix = "faultline_" } = from("prefix");
+  const { prefixes } = system.tenancy ?? {};
+  if (prefixes?.pattern.test(prefix) === false)
+    throw new UsageError(`prefix ${prefix} does not suit ${system.name}; ${prefixes.advice}`);
+  return {
+    targets,
+    commands,
+    secrets: secretsOf(targets, Object.values(commands).map(lineOf), env),
+    prefix,
+    patienceMs: 1_000 * (from("patience").patience ?? PATIENCE_SECONDS),
+  };
+}
+
+/** What a command knows of a node. `index` counts the nodes of its service from 0. */
+export function variablesOf(node: NodeId, { name, host, port }: Target, index: number): NodeVariables {
+  return { node, name: name ?? node, host, port, id: index + 1, index };
+}
+
+function revealed(secret: Secret, what: string): string {
+  const value = typeof secret === "string" ? secret : env[secret.env];
+  if (value !== undefined && value !== "") return value;
+  throw new UsageError(
+    `${what} is empty${typeof secret === "string" ? "" : `; set the variable ${secret.env}`}`,
+  );
+}

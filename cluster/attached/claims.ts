@@ -1,0 +1,74 @@
+/**
+ * Files in the temporary directory that say which runs of this user have a namespace in which cluster. Runs take turns
+ * by them, and find what a run has left whose reaper was killed too. They hold no endpoint and no secret.
+ */
+import { createHash } from "node:crypto";
+import fs from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { z } from "zod";
+import { isKept } from "../real/mark.ts";
+import { authorityOf, type Target } from "./targets.ts";
+
+const FILE = "faultline-attached-";
+const POLL_MS = 100;
+
+const Claim = z.object({
+  /** What the run's reaper was started with, and what its namespace ends with. */
+  mark: z.string().regex(/^[\da-f]{12}$/),
+  prefix: z.string(),
+  cluster: z.string(),
+  /** It runs commands, so no other run may use the cluster meanwhile. */
+  isExclusive: z.boolean(),
+  reaper: z.number().int().min(2),
+  /** The process that waits for the reaper if it is interrupted. */
+  tester: z.number().optional(),
+});
+export type Claim = z.infer<typeof Claim>;
+
+export function clusterOf(targets: readonly Target[]): string {
+  const places = targets.map((target) => authorityOf(target) + target.path).sort();
+  return createHash("sha256").update(places.join()).digest("hex");
+}
+
+export function writeClaim(claim: Claim): void {
+  const file = fileOf(claim);
+  fs.writeFileSync(`${file}.new`, JSON.stringify(claim), { mode: 0o600, flag: "wx" });
+  fs.renameSync(`${file}.new`, file);
+}
+
+export function removeClaim(claim: Claim): void {
+  fs.rmSync(fileOf(claim), { force: true });
+}
+
+export function claims(): Claim[] {
+  return fs
+    .readdirSync(tmpdir())
+    .filter((name) => name.startsWith(FILE) && name.endsWith(".json"))
+    .flatMap((name) => {
+      try {
+        const file = join(tmpdir(), name);
+        const isOwn = fs.lstatSync(file).uid === (process.getuid?.() ?? 0);
+        return isOwn ? [Claim.parse(JSON.parse(fs.readFileSync(file, "utf8")))] : [];
+      } catch {
+        // Its run has ended meanwhile.
+        return [];
+      }
+    });
+}
+
+/**
+ * For a process that exits in the middle of runs: blocks until their faults are healed. The reapers would do that
+ * anyway, but a container ends with its main process.
+ */
+export function awaitReapers(): void {
+  const own = (): Claim[] => claims().filter(({ tester, mark }) => tester === process.pid && isKept(mark));
+  for (const { reaper } of own()) process.kill(reaper, "SIGTERM");
+  // A second Ctrl-C ends the wait.
+  process.removeAllListeners("SIGINT");
+  while (own().length > 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS);
+}
+
+function fileOf({ mark }: Claim): string {
+  return join(tmpdir(), `${FILE}${mark}.json`);
+}

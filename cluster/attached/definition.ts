@@ -1,0 +1,85 @@
+/** What is declared of a cluster that somebody else runs. None of it is part of a plan, so no stored run has it. */
+import { z } from "zod";
+import type { Endpoint } from "../../core/endpoint.ts";
+import type { SystemBase } from "../../core/system.ts";
+import type { SystemOfServices } from "../services/definition.ts";
+
+export interface AttachedSystem<Options = unknown> extends SystemOfServices<Options> {
+  /** Where it runs already, for `--place attached`. A system that has this needs no `program`. */
+  readonly attached?: Attachment;
+  /** Of a built-in system. */
+  readonly tenancy?: Tenancy<Options>;
+}
+
+/** Text, or the environment variable that holds it. */
+export type Secret = string | { readonly env: string };
+
+/** A line for `sh`, or a program and its arguments. `{{ host }}` and the other variables name the node. */
+export type FaultCommand = string | readonly (string | number)[];
+
+/** A running cluster: how to reach it, and how to inject faults into it. */
+export interface Attachment {
+  /** One for each node: `URL`, `HOST:PORT`, or either after `NAME=`. */
+  readonly endpoints?: readonly Secret[] | undefined;
+  readonly user?: string | undefined;
+  readonly password?: Secret | undefined;
+  /** For every request of the `http` client. */
+  readonly headers?: { readonly [name: string]: Secret } | undefined;
+  /** PEM files: the certificate authority, and the client's certificate and key. */
+  readonly cacert?: string | undefined;
+  readonly cert?: string | undefined;
+  readonly key?: string | undefined;
+  readonly insecureSkipTlsVerify?: boolean | undefined;
+  /** By name: `kill`, `stop`, `start`, `pause`, `resume`, `partition`, `heal`, `cleanup`, and pairs `NAME`, `heal-NAME`. */
+  readonly commands?: { readonly [name: string]: FaultCommand } | undefined;
+  /** What the run's namespace begins with; `faultline_` by default. */
+  readonly prefix?: string | undefined;
+  /** Seconds that a command may take, and the cluster to serve again after the last fault; 120 by default. */
+  readonly patience?: number | undefined;
+  /** Where commands run and relative paths start; by default the working directory. */
+  readonly directory?: string | undefined;
+}
+
+// No message of these quotes the value, which may be a secret.
+const text = z.union([z.string()], "expected text; put it in quotes");
+const secret = z.union(
+  [z.string(), z.strictObject({ env: z.string() })],
+  "expected text in quotes, or { env: NAME }",
+);
+const words = z.array(z.union([z.string(), z.number()]));
+const command = z.union([z.string(), words], "expected a line for the shell, or a list of words");
+
+export const Attachment = z.strictObject({
+  endpoints: z.union([z.array(secret)], "expected a list of URLs").optional(),
+  user: text.optional(),
+  password: secret.optional(),
+  headers: z.union([z.record(z.string(), secret)], "expected a map of texts").optional(),
+  cacert: text.optional(),
+  cert: text.optional(),
+  key: text.optional(),
+  insecureSkipTlsVerify: z.boolean().optional(),
+  commands: z.union([z.record(z.string(), command)], "expected a map of commands by name").optional(),
+  prefix: z
+    .string()
+    .regex(/^[\w/][\w/:.-]{0,31}$/, "use at most 32 letters, digits and _/:.-")
+    .optional(),
+  patience: z.number().positive().max(600).optional(),
+  directory: text.optional(),
+}) satisfies z.ZodType<Attachment>;
+
+/** How a built-in system keeps to its namespace in a cluster that holds other data. Its hooks replace the system's. */
+export interface Tenancy<Options = unknown> extends Pick<SystemBase<Options>, "setup" | "ready" | "leads"> {
+  /** By which the reaper finds it. */
+  readonly name: string;
+  /** Of its URLs, the usual one first. */
+  readonly schemes: readonly string[];
+  readonly port: number;
+  /** What it keeps: "keys", "tables". */
+  readonly holds: string;
+  /** The prefixes that make valid names, if not all do. */
+  readonly prefixes?: { readonly pattern: RegExp; readonly advice: string };
+  /** The options that its clients heed. A hunt draws no others. */
+  readonly clientOptions: readonly string[];
+  /** Removes the endpoints' namespace, if it exists. */
+  remove(endpoints: readonly Endpoint[], timeoutMs: number): Promise<void>;
+}

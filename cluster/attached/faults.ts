@@ -1,0 +1,142 @@
+/** The abilities of an attached cluster: what the user's commands and the proxies can do. */
+import type { Abilities, Commands, Links, Processes } from "../../core/cluster.ts";
+import { NotInjectedError } from "../../core/fault.ts";
+import type { Json, NodeId } from "../../core/history/op.ts";
+import { CLIENTS } from "../../core/regions.ts";
+import { MILLISECOND } from "../../core/runtime/runtime.ts";
+import type { Attached } from "./attachment.ts";
+import { filled, healOf, type NodeVariables, scopeOf } from "./commands.ts";
+import type { Labelled } from "./reap.ts";
+import type { ReaperHandle } from "./reaper-handle.ts";
+
+export class CommandFaults implements Commands {
+  /** Each reason for which a command has failed. */
+  readonly failures = new Set<string>();
+  readonly #attached: Attached;
+  readonly #namespace: string;
+  readonly #nodes: ReadonlyMap<NodeId, NodeVariables>;
+  readonly #reaper: ReaperHandle;
+  /** By label, how many injections share a fault that is in force. */
+  readonly #inForce = new Map<string, number>();
+
+  constructor(
+    attached: Attached,
+    namespace: string,
+    nodes: ReadonlyMap<NodeId, NodeVariables>,
+    reaper: ReaperHandle,
+  ) {
+    this.#attached = attached;
+    this.#namespace = namespace;
+    this.#nodes = nodes;
+    this.#reaper = reaper;
+  }
+
+  async inject(name: string, node?: NodeId, peer?: NodeId): Promise<Json> {
+    const fault = this.#labelled(name, node, peer);
+    if (fault === undefined) throw new NotInjectedError(`this run has no command ${name}`);
+    const shares = this.#inForce.get(fault.label) ?? 0;
+    this.#inForce.set(fault.label, shares + 1);
+    if (shares > 0) return "in force already";
+    const heal = this.#labelled(healOf(name), node, peer);
+    const [failure] = await this.#reaper.send({ kind: "inject", fault, heal });
+    if (failure === undefined) return { command: name };
+    this.#inForce.delete(fault.label);
+    this.failures.add(failure);
+    throw new NotInjectedError(failure);
+  }
+
+  heal(name: string, node?: NodeId, peer?: NodeId): Promise<Json> {
+    return this.#heal(labelOf(name, node, peer));
+  }
+
+  async healAll(): Promise<void> {
+    for (const label of [...this.#inForce.keys()].reverse())
+      while (this.#inForce.has(label)) await this.#heal(label);
+  }
+
+  /** `ready` resolves when a node serves. Until then a node that was started counts as dead, so no fault hits it. */
+  abilities(proxies: Links | undefined, ready: (node: NodeId) => Promise<void>): Abilities {
+    const starting = new Set<NodeId>();
+    const isOn = (name: string, node: NodeId): boolean => this.#inForce.has(labelOf(name, node));
+    const processes: Processes = {
+      kill: (node) => this.inject("kill", node),
+      stop: (node) => this.inject("stop", node),
+      pause: (node) => this.inject("pause", node),
+      start: async (node) => {
+        const evidence = await this.heal(isOn("stop", node) ? "stop" : "kill", node);
+        starting.add(node);
+        void ready(node).then(() => starting.delete(node));
+        return evidence;
+      },
+      resume: (node) => this.heal("pause", node),
+      state: (node) =>
+        starting.has(node) || isOn("kill", node) || isOn("stop", node)
+          ? "dead"
+          : isOn("pause", node)
+            ? "paused"
+            : "running",
+    };
+    const links: Links = {
+      onlyClients: true,
+      spoil: (pairs, fault) =>
+        proxies === undefined || (fault.cut === true && !pairs.flat().includes(CLIENTS))
+          ? this.#cut(pairs)
+          : proxies.spoil(pairs, fault),
+      reset: async () => 0,
+      resetClients: async (node) => (await proxies?.resetClients(node)) ?? 0,
+    };
+    const bound = this.#attached.patienceMs * MILLISECOND;
+    const healCore = async () => {
+      await this.healAll();
+      return { core: [...this.#nodes.keys()] };
+    };
+    const recovery = { bound, patience: bound / 10, healCore, releaseCore: async () => {} };
+    return { processes, links, connections: true, commands: this, recovery };
+  }
+
+  /** The command runs for the node that must no longer hear its peer. */
+  async #cut(pairs: readonly (readonly [NodeId, NodeId])[]): ReturnType<Links["spoil"]> {
+    const { partition } = this.#attached.commands;
+    const cut: (readonly [NodeId, NodeId])[] = [];
+    const heal = async (): Promise<void> => {
+      for (let last = cut.at(-1); last !== undefined; cut.pop(), last = cut.at(-1))
+        await this.heal("partition", last[1], last[0]);
+    };
+    try {
+      for (const [from, to] of partition !== undefined && scopeOf(partition) === "pair" ? pairs : []) {
+        await this.inject("partition", to, from);
+        cut.push([from, to]);
+      }
+    } catch (error) {
+      await heal();
+      throw error;
+    }
+    const links = cut.length;
+    return { heal: () => heal().then(() => ({ links })) };
+  }
+
+  async #heal(label: string): Promise<Json> {
+    const shares = this.#inForce.get(label) ?? 0;
+    if (shares > 1) this.#inForce.set(label, shares - 1);
+    if (shares !== 1) return null;
+    const [failure] = await this.#reaper.send({ kind: "heal", label });
+    if (failure !== undefined) {
+      this.failures.add(failure);
+      throw new Error(failure);
+    }
+    this.#inForce.delete(label);
+    return "healed";
+  }
+
+  #labelled(name: string, node?: NodeId, peer?: NodeId): Labelled | undefined {
+    const command = this.#attached.commands[name];
+    const [own, other] = [node, peer].map((each) => (each === undefined ? each : this.#nodes.get(each)));
+    return (
+      command && { label: labelOf(name, node, peer), command: filled(command, this.#namespace, own, other) }
+    );
+  }
+}
+
+function labelOf(name: string, node?: NodeId, peer?: NodeId): string {
+  return [name, node, peer && `from ${peer}`].filter(Boolean).join(" ");
+}

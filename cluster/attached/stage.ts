@@ -1,0 +1,129 @@
+/** A run on an attached cluster, from its first connection to the removal of its namespace. */
+import { randomBytes } from "node:crypto";
+import type { Abilities } from "../../core/cluster.ts";
+import type { Endpoint } from "../../core/endpoint.ts";
+import type { Nanos, NodeId } from "../../core/history/op.ts";
+import type { Stage } from "../../core/place.ts";
+import type { Plan } from "../../core/plan.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
+import { wait } from "../../core/runtime/wait.ts";
+import type { ClientContext } from "../../core/system.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { RealRuntime } from "../real/runtime.ts";
+import type { Attached } from "./attachment.ts";
+import { AttachedCluster, retried } from "./cluster.ts";
+import { CLEANUP } from "./commands.ts";
+import type { AttachedSystem } from "./definition.ts";
+import { CommandFaults } from "./faults.ts";
+import { layoutOf } from "./layout.ts";
+import { openProxies } from "./proxies.ts";
+import { ReaperHandle } from "./reaper-handle.ts";
+import { Redactor } from "./secrets.ts";
+import { endpointOf, shown, type Target } from "./targets.ts";
+
+/** How long each step of the start is tried. The cluster is meant to be up. */
+const START: Nanos = 3 * SECOND;
+/** A run ends by its own limits; this one only guards against a client that never returns. */
+const PATIENCES = 10;
+
+export interface StageOptions<Api> {
+  readonly plan: Plan;
+  readonly system: AttachedSystem;
+  /** With no commands but those that the plan's faults may run. */
+  readonly attached: Attached;
+  readonly isProxied: boolean;
+  connect(context: ClientContext): Api;
+}
+
+/** Throws UsageError unless every endpoint serves. */
+export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stage<Api>> {
+  const { plan, system, attached, connect } = options;
+  const layout = layoutOf(plan, system, attached);
+  const mark = randomBytes(6).toString("hex");
+  const namespace = attached.prefix + mark;
+  const redactor = new Redactor(attached.secrets);
+  const runtime = new RealRuntime(plan.seed);
+  const proxies = options.isProxied ? await openProxies(layout.targets) : undefined;
+  const reaper = new ReaperHandle(mark);
+  const commands = new CommandFaults(attached, namespace, layout.variables, reaper);
+  const endpoints = (fronts: readonly Pick<Target, "host" | "port">[] = []): ReadonlyMap<NodeId, Endpoint> =>
+    new Map([...layout.targets].map(([node, target], i) => [node, endpointOf(target, namespace, fronts[i])]));
+  const [direct, ofClients] = [endpoints(), endpoints(proxies?.fronts)];
+  const can: Abilities = commands.abilities(proxies?.links, (node) => cluster.ready([node]));
+  const cluster = new AttachedCluster({ plan, system, layout, direct, ofClients, can, runtime, connect });
+
+  let left: readonly string[] = [];
+  const close = async (): Promise<void> => {
+    await cluster.stop();
+    await proxies?.links.close();
+    left = await reaper.end();
+  };
+  const step = (what: string, attempt: () => Promise<void>): Promise<void> =>
+    retried(runtime, attempt, START).catch((error: Error) => {
+      throw new UsageError(`${what}: ${redactor.text(reasonOf(error))}`);
+    });
+  const onEach = (what: string, attempt: (node: NodeId) => Promise<void>): Promise<unknown> =>
+    Promise.all(
+      [...layout.targets].map(([node, target]) => step(`${shown(target)} ${what}`, () => attempt(node))),
+    );
+  try {
+    const isExclusive = Object.keys(attached.commands).some((name) => name !== CLEANUP);
+    const { tenancy } = system;
+    const charge = { attached, tenancy: tenancy?.name, mark, isExclusive };
+    const [failure] = await reaper.send({ kind: "begin", charge });
+    if (failure !== undefined) throw new Error(failure);
+    await onEach("cannot be reached", (node) => cluster.accepts(node));
+    // Removing the namespace while it is empty proves the login, and that the run can clean up.
+    await step(`system ${system.name} cannot be used; check the login and the TLS settings`, async () =>
+      tenancy?.remove([...direct.values()], 1_000 * plan.timeout),
+    );
+    await reaper.send({ kind: "use" });
+    await step(`system ${system.name} fails its setup`, () => cluster.setUp());
+    await onEach("does not serve", (node) => cluster.serves(node));
+  } catch (error) {
+    await close();
+    throw error;
+  }
+  runtime.begin();
+
+  return {
+    cluster,
+    runtime,
+    close,
+    redact: (event) => redactor.event(event),
+    async drive(work, limit) {
+      const late = wait(runtime, limit + PATIENCES * (can.recovery?.bound ?? 0));
+      const stuck = late.then(() => "the run did not come to its end");
+      return Promise.race([stuck, work.then(() => undefined)]).catch((error: Error) => {
+        // Campaigns store the message.
+        if (error instanceof UsageError) throw new UsageError(redactor.text(error.message));
+        throw new UsageError(`the workload cannot run on this cluster: ${redactor.text(reasonOf(error))}`);
+      });
+    },
+    observed: () => ({
+      ...{ verdicts: [], nodeEnds: [], messages: [], reached: {}, events: 0, traceHash: "" },
+      trace: runtime.events,
+    }),
+    remarks() {
+      const nodes = [...layout.targets].map(([node, target]) => `${node} ${shown(target)}`).join(", ");
+      const isRemoved = system.tenancy !== undefined || attached.commands[CLEANUP] !== undefined;
+      return [
+        plan.faults.length === 0
+          ? `Checked a calm cluster, without faults: ${nodes}.`
+          : `Attached to ${nodes}.`,
+        ...[...commands.failures, ...left].map((text) => `Warning: ${text}.`),
+        ...(isRemoved
+          ? []
+          : [
+              `What the clients wrote stays, since there is no cleanup command. The namespace was ${namespace}.`,
+            ]),
+      ];
+    },
+  };
+}
+
+/** Node reports a name with several addresses as an error without a message. */
+function reasonOf(error: unknown): string {
+  const first = error instanceof AggregateError ? error.errors[0] : error;
+  return first instanceof Error ? first.message : String(first);
+}

@@ -1,0 +1,39 @@
+/** A fault of which Faultline knows only the user's command, and the one that heals it. */
+import type { Fault } from "../core/fault.ts";
+import type { NodeId } from "../core/history/op.ts";
+import { spanFault } from "./spans.ts";
+import { drawTarget, resolveTarget } from "./targets.ts";
+
+/** The command runs for each victim if it `namesNode`. Otherwise it runs once, and the history names no victim. */
+export function commandFault(name: string, namesNode: boolean, colour = "#566573"): Fault {
+  return spanFault({
+    name,
+    summary: `runs the command ${name} on an attached cluster`,
+    needs: ["commands"],
+    colour,
+    draw: (random, options) => (namesNode ? { target: drawTarget(random, options, ["one", "leaders"]) } : {}),
+    async begin(cluster, { target = "one" }, random) {
+      const { commands } = cluster.can;
+      if (commands === undefined) throw new Error("this backend runs no commands");
+      const nodes = namesNode ? await resolveTarget(String(target), cluster, random) : undefined;
+      const hit: (NodeId | undefined)[] = [];
+      const heal = async (): Promise<void> => {
+        for (const node of hit) await commands.heal(name, node);
+      };
+      try {
+        for (const node of nodes ?? [undefined]) {
+          await commands.inject(name, node);
+          hit.push(node);
+        }
+      } catch (error) {
+        await heal();
+        throw error;
+      }
+      return {
+        evidence: { command: name, ...(nodes && { nodes }) },
+        bites: () => hit.length,
+        heal: () => heal().then(() => ({ evidence: {}, bites: hit.length })),
+      };
+    },
+  });
+}

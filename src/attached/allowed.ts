@@ -1,0 +1,96 @@
+/** The built-in workloads and faults that may run on a cluster with other users. Whatever is not listed is refused. */
+import { type CommandsByName, faultsOf, healOf, scopeOf } from "../../cluster/attached/commands.ts";
+import type { Fault } from "../../core/fault.ts";
+import type { WorkloadFactory } from "../../core/workload.ts";
+import { commandFault } from "../../nemesis/command.ts";
+
+/** By client. They keep to their namespace, and their checkers allow for the writes of others. */
+const WORKLOADS: { readonly [client: string]: readonly string[] } = {
+  etcd: [
+    ...[
+      "register",
+      "set",
+      "bank",
+      "append",
+      "wr",
+      "counter",
+      "unique-ids",
+      "queue",
+      "config",
+      "long-fork",
+      "g2",
+    ],
+    ...["monotonic", "sequential", "causal", "lock", "election", "lease", "registry", "none"],
+  ],
+  "zookeeper-server": ["sequential", "watch", "session"],
+  "list-append": ["append"],
+  "rw-register": ["wr"],
+  transaction: ["isolation"],
+  ...Object.fromEntries(
+    ["register", "set", "counter", "unique-ids", "queue", "bank", "lock", "none"].map((name) => [
+      name,
+      [name],
+    ]),
+  ),
+};
+
+/** Those that the proxies inject into the connections of the run's own clients. */
+export const LINK_FAULTS: readonly string[] = [
+  ...[
+    "lost-request",
+    "lost-reply",
+    "late-reply",
+    "slowdown",
+    "outage",
+    "reset",
+    "delay",
+    "loss",
+    "rate",
+    "hold",
+  ],
+];
+
+/** By fault, the commands that it runs on the nodes that it chooses. */
+const COMMANDS = new Map<string, readonly string[]>([
+  ["kill", ["kill"]],
+  ["stop", ["stop"]],
+  ["pause", ["pause"]],
+  ["partition", ["partition"]],
+  ["rolling-restart", ["stop"]],
+  ["ack-hunt", ["kill"]],
+  ["call-hunt", ["kill", "pause"]],
+  ["one-way", ["partition"]],
+  ["flapping", ["partition"]],
+]);
+
+/** Names that a command may have although a built-in fault has them. */
+export const COMMANDED: readonly string[] = ["kill", "stop", "pause", "partition"];
+
+export function isAllowed({ name, client = "etcd" }: WorkloadFactory<unknown>): boolean {
+  return Object.hasOwn(WORKLOADS, client) && WORKLOADS[client]?.includes(name) === true;
+}
+
+/** The form that a built-in fault, or one that a command gives, takes; or why it is refused. */
+export function adapted(fault: Fault, commands: CommandsByName, nodes: number): Fault | string {
+  const { name, colour } = fault;
+  if (LINK_FAULTS.includes(name)) return { ...fault, needs: ["links", "connections"], leastNodes: 1 };
+  const needed = COMMANDS.get(name) ?? (fault.needs.includes("commands") ? [name] : undefined);
+  if (needed === undefined) return "Faultline changes such a cluster only through your commands";
+  for (const each of needed) {
+    const command = commands[each];
+    if (command === undefined)
+      return `it needs commands; add --command ${each}=… --command ${healOf(each)}=…`;
+    const scope = scopeOf(command);
+    const canAim = each === "partition" ? scope === "pair" : scope === "node" || nodes === 1;
+    if (canAim && COMMANDS.has(name)) continue;
+    if (each === name) return commandFault(name, scope === "node", colour);
+    return `the command ${each} has to name ${each === "partition" ? "a {{ peer.host }}" : "its {{ node }}"}`;
+  }
+  return fault;
+}
+
+/** The names of the commands that a fault may run, without their heals. A project's own fault may run any. */
+export function commandsOf(fault: string, commands: CommandsByName, isOwn: boolean): readonly string[] {
+  const given = faultsOf(Object.keys(commands));
+  return isOwn ? given : (COMMANDS.get(fault) ?? [fault]).filter((name) => given.includes(name));
+}

@@ -1,0 +1,52 @@
+/** What a command is about to do to attached clusters, for the user to confirm. */
+import { CLEANUP, filled, lineOf, scopeOf } from "../../cluster/attached/commands.ts";
+import { layoutOf } from "../../cluster/attached/layout.ts";
+import { Redactor } from "../../cluster/attached/secrets.ts";
+import { shown } from "../../cluster/attached/targets.ts";
+import type { Plan, PlanInput } from "../../core/plan.ts";
+import { type Registry, systemOf } from "../registry.ts";
+import { placeIn, resolve } from "../run/resolve.ts";
+import { LINK_FAULTS } from "./allowed.ts";
+import { ATTACHED } from "./backend.ts";
+import { attachedIn } from "./project.ts";
+
+/** Lines without secrets; none if no plan injects a fault into an attached cluster. Throws UsageError. */
+export function intentions(inputs: readonly PlanInput[], registry: Registry): string[] {
+  const plans = inputs
+    .filter((input) => placeIn(input, registry) === ATTACHED)
+    .map((input) => resolve({ ...input, swarm: false }, registry))
+    .filter(({ faults }) => faults.length > 0);
+  return [...new Set(plans.map(({ system }) => system))].flatMap((name) =>
+    linesOf(plans.filter(({ system }) => system === name) as [Plan], registry),
+  );
+}
+
+function linesOf(plans: readonly [Plan, ...Plan[]], registry: Registry): string[] {
+  const system = systemOf(plans[0], registry);
+  const faults = [...new Set(plans.flatMap((plan) => plan.faults))];
+  const attached = attachedIn(registry).clusterOf(system, faults);
+  const { targets, variables } = layoutOf(plans[0], system, attached);
+  const redactor = new Redactor(attached.secrets);
+  const namespace = `${attached.prefix}…`;
+  const commands = Object.entries(attached.commands).flatMap(([name, command]) => {
+    if (command === undefined) return [];
+    const nodes = name === CLEANUP || scopeOf(command) === "cluster" ? [undefined] : [...variables.values()];
+    return nodes.map((node) => {
+      const label = node === undefined ? name : `${name} ${node.node}`;
+      return `  ${`${label}:`.padEnd(14)} ${redactor.text(lineOf(filled(command, namespace, node)))}`;
+    });
+  });
+  const links = faults.filter((name) => LINK_FAULTS.includes(name));
+  const aims = [...new Set(plans.map(({ target }) => target))];
+  return [
+    `Faultline will inject ${faults.join(", ")} into ${system.name}${aims.includes(undefined) ? "" : ` (target ${aims.join(", ")})`} at:`,
+    ...[...targets].map(([node, target]) => `  ${node}  ${shown(target)}`),
+    ...(commands.length > 0
+      ? ["It may run these commands, also for several nodes at once:", ...commands]
+      : []),
+    ...(links.length > 0 ? [`Only its own connections are affected by ${links.join(", ")}.`] : []),
+    ...(system.tenancy
+      ? [`It writes ${system.tenancy.holds} whose names begin with ${namespace}, and removes them.`]
+      : []),
+  ];
+}

@@ -1,0 +1,104 @@
+/**
+ * Small clients on an attached cluster, which holds other data. Checkers assume an empty store: keys get the run's
+ * namespace as a prefix, and what has no key must be empty at the start.
+ */
+import { UsageError } from "../core/usage-error.ts";
+import type {
+  BankClient,
+  CounterClient,
+  ListAppendClient,
+  QueueClient,
+  RegisterClient,
+  SetClient,
+  TransactionClient,
+} from "./clients.ts";
+
+const LARGEST_KEY = 2_147_483_647;
+
+/** A client of this `kind`, with the same methods. */
+export function inNamespace(kind: string, client: object, namespace: string): object {
+  const changed = changes(kind, client, namespace) as { readonly [method: string]: unknown };
+  return new Proxy(changed, {
+    get(_, name: string) {
+      const own: unknown = Reflect.get(client, name);
+      return Object.hasOwn(changed, name)
+        ? changed[name]
+        : typeof own === "function"
+          ? own.bind(client)
+          : own;
+    },
+  });
+}
+
+function changes(kind: string, given: object, namespace: string): object {
+  const prefix = `${namespace}_`;
+  const plain = (key: unknown): unknown =>
+    typeof key === "string" && key.startsWith(prefix) ? key.slice(prefix.length) : key;
+  const startingEmpty = (isEmpty: () => Promise<boolean>): object => ({
+    async setup() {
+      await (given as SetClient).setup?.();
+      if (!(await isEmpty()))
+        throw new UsageError("it holds data already; give each run its own, named after endpoint.namespace");
+    },
+  });
+  switch (kind) {
+    case "register": {
+      const client = given as RegisterClient;
+      if (client.singleKey ?? client.read.length === 0)
+        return { singleKey: true, ...startingEmpty(async () => (await client.read("r0")) === null) };
+      const { cas } = client;
+      return {
+        singleKey: false,
+        read: (key) => client.read(prefix + key),
+        write: (key, value) => client.write(prefix + key, value),
+        ...(cas && { cas: (key, from, to) => cas.call(client, prefix + key, from, to) }),
+      } satisfies RegisterClient;
+    }
+    case "list-append":
+    case "rw-register":
+      return {
+        async txn(ops: [string, string, unknown][]) {
+          const sent = ops.map(([f, key, value]) => [f, prefix + key, value]);
+          const done: unknown = await (given as ListAppendClient).txn(sent as never);
+          // The workload reports a result of another shape.
+          return Array.isArray(done) ? done.map((op) => (Array.isArray(op) ? op.map(plain) : op)) : done;
+        },
+      };
+    case "bank": {
+      const client = given as BankClient;
+      const named = (accounts: readonly string[]): string[] => accounts.map((name) => prefix + name);
+      return {
+        setup: (accounts, balance) => client.setup(named(accounts), balance),
+        transfer: (from, to, amount) => client.transfer(prefix + from, prefix + to, amount),
+        async read(accounts) {
+          const found = await client.read(named(accounts));
+          if (typeof found !== "object" || found === null || Array.isArray(found)) return found;
+          const balances = found instanceof Map ? [...found] : Object.entries(found);
+          return Object.fromEntries(balances.map(([name, balance]) => [plain(name), balance]));
+        },
+      } satisfies BankClient;
+    }
+    case "set":
+      return startingEmpty(async () => [...(await (given as SetClient).read())].length === 0);
+    case "counter":
+      return startingEmpty(async () => (await (given as CounterClient).read()) === 0);
+    case "queue": {
+      const client = given as QueueClient;
+      if (client.browse === undefined)
+        throw new UsageError(
+          "on an attached cluster it needs the method browse, to show that the queue is empty",
+        );
+      return startingEmpty(async () => (await client.browse?.())?.length === 0);
+    }
+    case "transaction":
+      return startingEmpty(async () => {
+        const client = given as TransactionClient;
+        await client.begin();
+        const rows = await client.scan(0, LARGEST_KEY);
+        await client.rollback();
+        return rows.length === 0;
+      });
+    default:
+      return {};
+  }
+}
