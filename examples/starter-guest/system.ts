@@ -30,7 +30,6 @@ export default defineSystem({
     nodes: 3,
     workload: "register",
     faults: ["power"],
-    target: "all", // a majority hides what one node forgets
     duration: 15,
     rate: 10,
     faultInterval: 1,

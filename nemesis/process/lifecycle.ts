@@ -71,14 +71,16 @@ const REBOOT: Nanos = 10 * MILLISECOND;
 
 /**
  * A fault that ends processes at once. Where system calls are reported, it may wait for one: by time alone it could
- * not come between two synchronous calls, and would hardly ever come between others.
+ * not come between two synchronous calls, and would hardly ever come between others. `ofGuests` are
+ * its targets there.
  */
 function abrupt(
   down: (cluster: Cluster<unknown>, node: NodeId) => Promise<Json>,
+  ofGuests = anyone,
 ): Pick<SpanFault, "draw" | "begin"> {
   return {
     draw: (random, options) => ({
-      target: drawTarget(random, options, anyone),
+      target: drawTarget(random, options, options.hasSystemCalls === true ? ofGuests : anyone),
       ...drawAim(random.fork("aim"), options),
     }),
     async begin(cluster, value, random, runtime) {
@@ -176,7 +178,8 @@ export const power: Fault = spanFault({
   needs: ["processes", "power"],
   colour: "#641e16",
   stretch: 0.5,
-  ...abrupt(powerOff),
+  // A majority hides what one node forgets, and a run of guests is too costly for many tries.
+  ...abrupt(powerOff, ["one", "minority", "leaders", "majority", "all", "all", "all"]),
 });
 
 /**
