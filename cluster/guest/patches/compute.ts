@@ -1,7 +1,9 @@
 /** What Node leaves to other threads, compression and the compiler of WebAssembly, is done at once. */
+import { types } from "node:util";
 import zlib from "node:zlib";
 import { intercept, type Method, wrap } from "../current.ts";
-import { POOL_TIME } from "./crypto.ts";
+import { unwatched } from "../watchdog.ts";
+import { bytesOf, POOL_TIME } from "./crypto.ts";
 
 interface CompressionHandle {
   writeSync: Method;
@@ -12,6 +14,7 @@ interface Wasm {
   Instance: new (module: unknown, imports: unknown) => object;
 }
 
+const KEPT_MODULES = 8;
 const STREAMS = ["Gzip", "BrotliCompress", "BrotliDecompress", "ZstdCompress", "ZstdDecompress"];
 
 export function patchCompute(): void {
@@ -35,10 +38,22 @@ export function patchCompute(): void {
     });
   }
   const wasm = Reflect.get(globalThis, "WebAssembly") as Wasm;
-  intercept(wasm, "compile", async (_, [bytes]) => new wasm.Module(bytes));
+  const compiled: { readonly bytes: Buffer; readonly module: object }[] = [];
+  // A module has no state, so incarnations share it, and the code that the engine has optimized.
+  const compile = (source: unknown): object => {
+    if (!ArrayBuffer.isView(source) && !types.isArrayBuffer(source)) return new wasm.Module(source);
+    const bytes = bytesOf(source);
+    const known = compiled.find((each) => each.bytes.equals(bytes));
+    if (known !== undefined) return known.module;
+    const module = unwatched(() => new wasm.Module(bytes));
+    compiled.unshift({ bytes: Buffer.from(bytes), module });
+    compiled.splice(KEPT_MODULES);
+    return module;
+  };
+  intercept(wasm, "compile", async (_, [bytes]) => compile(bytes));
   intercept(wasm, "instantiate", async (_, [source, imports]) => {
     if (source instanceof wasm.Module) return new wasm.Instance(source, imports);
-    const module = new wasm.Module(source);
+    const module = compile(source);
     return { module, instance: new wasm.Instance(module, imports) };
   });
   for (const name of ["compileStreaming", "instantiateStreaming"])
