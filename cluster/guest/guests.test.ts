@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
+import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
@@ -504,6 +505,7 @@ describe("worker threads", () => {
 });
 
 describe("what is not simulated", () => {
+  const pems = fileURLToPath(new URL("testdata/certificates.json", import.meta.url));
   it.each([
     [
       'require("child_process").execSync("true")',
@@ -535,6 +537,30 @@ describe("what is not simulated", () => {
       /uses Atomics\.wait while another thread needs the network/,
     ],
     ['require("module").register("./hooks.mjs")', /uses module\.register for \.\/hooks\.mjs/],
+    [
+      'new (require("worker_threads").Worker)("", { eval: true, resourceLimits: { maxOldGenerationSizeMb: 8 } })',
+      /uses resourceLimits\.maxOldGenerationSizeMb/,
+    ],
+    [
+      'for (const _ of [1, 2]) require("dgram").createSocket({ type: "udp4", reuseAddr: true }).bind(53)',
+      /uses reuseAddr or reusePort to share/,
+    ],
+    [
+      `require("http2").createServer({ maxSettings: 1 }).listen(80);
+       require("http2").connect("http://n1:80", { settings: { enablePush: false, maxFrameSize: 20000 } })`,
+      /uses HTTP\/2 beyond the limit maxSettings/,
+    ],
+    ...(
+      [
+        ["ca: constrained", /uses an authority with name constraints/],
+        ['maxVersion: "TLSv1.2", ciphers: "AES256-GCM-SHA384"', /uses ciphers without ECDHE-ECDSA-AES128/],
+      ] as const
+    ).map(([options, message]): [string, RegExp] => [
+      `const { key, server, constrained } = require(${JSON.stringify(pems)});
+       require("tls").createServer({ key, cert: server }).listen(443);
+       require("tls").connect(443, "n1", { ${options} })`,
+      message,
+    ]),
     ['require("repl")', /uses the module node:repl/],
   ])("is refused although the program catches it: %s", async (source, message) => {
     await expect(play(`try { ${source} } catch {}`)).rejects.toMatchObject({

@@ -138,7 +138,8 @@ export class ProcessHandle implements Handle {
   #exited({ code, signal }: GuestEnd): void {
     const parent = this.#parent;
     parent.processes.reap(this.pid as number);
-    if (parent.process.listenerCount("SIGCHLD") > 0) parent.signal("SIGCHLD");
+    const main = parent.mainThread as Guest;
+    if (main.process.listenerCount("SIGCHLD") > 0) main.signal("SIGCHLD");
     this.onexit?.(code ?? 0, signal ?? "");
   }
 }

@@ -15,6 +15,8 @@ export interface OpenFile extends Named {
   readonly contents: Inode | undefined;
   readonly device: Device | undefined;
   position: number;
+  /** The thread that has opened it. The standard streams have none. */
+  opener?: Caller;
 }
 
 const {
@@ -60,6 +62,7 @@ export class Descriptors {
 
   open(path: string, flags: number, mode: number): number {
     const file = this.#opened(path, flags, mode);
+    file.opener = this.#caller;
     let fd = FIRST;
     while (this.#open.has(fd)) fd++;
     this.#open.set(fd, file);

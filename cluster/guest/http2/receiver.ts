@@ -14,6 +14,7 @@ import {
 import { type Field, HeaderDecoder, sizeOf } from "../../../core/http2/hpack.ts";
 import { UV_EOF } from "../stream-handle.ts";
 import { type Connection, words } from "./connection.ts";
+import { Limits } from "./limits.ts";
 import { type Callback, Category, Failure } from "./native.ts";
 import { initialSettings, type Settings, unpackSettings } from "./settings.ts";
 import { Stream } from "./stream.ts";
@@ -34,11 +35,13 @@ export interface Replies {
   /** The peer has sent settings. */
   remoteSettings(): void;
   ping(payload: Buffer, isReply: boolean): void;
+  tooManyResets(): void;
 }
 
 export class Receiver {
   readonly #connection: Connection;
   readonly #replies: Replies;
+  readonly #limits: Limits;
   readonly #reader = new FrameReader();
   readonly #decoder = new HeaderDecoder(Infinity);
   /** What has arrived and is not handled yet. A number is one of `Failure`. */
@@ -49,10 +52,14 @@ export class Receiver {
   #block: Frame | undefined;
   #lastSeen = 0;
   #settled = false;
+  #invalidFrames = 0;
+  /** Streams that were rejected in a row, for lack of memory. */
+  #rejected = 0;
 
   constructor(connection: Connection, replies: Replies) {
     this.#connection = connection;
     this.#replies = replies;
+    this.#limits = new Limits(connection.loop, connection.options);
     this.#preface = connection.isServer ? PREFACE : NOTHING;
   }
 
@@ -91,6 +98,11 @@ export class Receiver {
     this.#connection.callBack(() => this.#connection.notify(callback, undefined, ...args));
   }
 
+  #invalid(stream: Stream, code: number): void {
+    this.#limits.requireWithin("maxSessionInvalidFrames", ++this.#invalidFrames);
+    this.#connection.reset(stream, code);
+  }
+
   #handle(frame: Frame): void {
     const [type, flags, id, payload] = frame;
     const connection = this.#connection;
@@ -121,6 +133,8 @@ export class Receiver {
       case FrameType.resetStream:
         checkLength("RST_STREAM", payload, 4);
         if (stream !== undefined) connection.close(stream, payload.readUInt32BE(0));
+        if (connection.isServer && !connection.goAwaySent && !this.#limits.allowsReset())
+          this.#replies.tooManyResets();
         return;
       case FrameType.settings:
         this.#settings(flags, payload);
@@ -160,6 +174,7 @@ export class Receiver {
       return;
     }
     if (payload.length % 6 !== 0) throw new ConnectionError(ErrorCode.frameSize, "settings cut short");
+    this.#limits.requireWithin("maxSettings", payload.length / 6);
     for (const [id, value] of [...(this.#settled ? [] : initialSettings()), ...unpackSettings(payload)])
       remote.set(id, value);
     this.#settled = true;
@@ -184,14 +199,13 @@ export class Receiver {
       connection.unacknowledged = 0;
     }
     if (stream === undefined) return;
-    if (stream.remoteEnded) return void connection.reset(stream, ErrorCode.streamClosed);
+    if (stream.remoteEnded) return void this.#invalid(stream, ErrorCode.streamClosed);
     const content = flags & Flag.padded ? unpadded(payload, 0) : payload;
     if (stream.announced !== undefined) stream.announced -= content.length;
-    if (!stream.hasHead || (stream.announced ?? 0) < 0)
-      return void connection.reset(stream, ErrorCode.protocol);
+    if (!stream.hasHead || (stream.announced ?? 0) < 0) return void this.#invalid(stream, ErrorCode.protocol);
     if (content.length > 0) stream.deliver(content, payload.length);
     if ((flags & Flag.endStream) === 0) return;
-    if (stream.announced) return void connection.reset(stream, ErrorCode.protocol);
+    if (stream.announced) return void this.#invalid(stream, ErrorCode.protocol);
     stream.deliver(UV_EOF);
     this.#end(stream);
   }
@@ -214,7 +228,12 @@ export class Receiver {
     const known = this.#connection.streams.get(number);
     const stream = known ?? this.#accept(number);
     if (stream === undefined) return;
-    if (isPromise) stream.localEnded = true;
+    if (isPromise) {
+      stream.localEnded = true;
+      const { streams } = this.#connection;
+      const reserved = [...streams.values()].filter((each) => each.number % 2 === 0 && !each.hasHead);
+      this.#limits.requireWithin("maxReservedRemoteStreams", reserved.length);
+    }
     this.#headers(stream, known === undefined, flags, fields);
   }
 
@@ -224,6 +243,8 @@ export class Receiver {
     if (connection.isOwn(number) || number <= this.#lastSeen || connection.goAwaySent) return undefined;
     this.#lastSeen = number;
     const refusal = this.#overload();
+    this.#rejected = refusal === ErrorCode.enhanceYourCalm ? this.#rejected + 1 : 0;
+    this.#limits.requireWithin("maxSessionRejectedStreams", this.#rejected);
     if (refusal !== undefined) return void connection.send(FrameType.resetStream, 0, number, words(refusal));
     const stream = new Stream(connection, number);
     stream.opened = true;
@@ -267,7 +288,7 @@ export class Receiver {
       const isEmpty = stream.isHeadRequest || status === "204" || status === "304";
       if (length !== undefined && !isEmpty) stream.announced = Number(length);
     }
-    if (!isWhole || (end && stream.announced)) return void connection.reset(stream, ErrorCode.protocol);
+    if (!isWhole || (end && stream.announced)) return void this.#invalid(stream, ErrorCode.protocol);
     this.#notify("headers", stream, stream.number, category, flags, fields.flat(), []);
     if (end) this.#end(stream);
   }

@@ -1,5 +1,5 @@
 /** The handle of an HTTP/2 session. Its public methods and fields are those that Node uses. */
-import { FrameType, PREFACE } from "../../../core/http2/frames.ts";
+import { ErrorCode, FrameType, PREFACE } from "../../../core/http2/frames.ts";
 import type { Method } from "../current.ts";
 import type { EventLoop } from "../event-loop.ts";
 import { tcpHandleOf } from "../patches/tcp.ts";
@@ -60,6 +60,7 @@ export class Session {
         acknowledge(request);
         return request?.settings;
       },
+      tooManyResets: () => this.goaway(ErrorCode.internal, 0),
       remoteSettings: () => {
         this.fields[binding.kBitfield] = this.#flags & ~(1 << binding.kSessionRemoteSettingsIsUpToDate);
         connection.callBack(() => connection.notify("settings", undefined));

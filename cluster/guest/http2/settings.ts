@@ -60,9 +60,16 @@ export interface SessionOptions {
   readonly maxHeaderListPairs?: number;
   readonly maxOutstandingPings?: number;
   readonly maxOutstandingSettings?: number;
+  readonly maxReservedRemoteStreams?: number;
   readonly maxSendHeaderBlockLength?: number;
+  readonly maxSessionInvalidFrames?: number;
   /** Megabytes. */
   readonly maxSessionMemory?: number;
+  readonly maxSessionRejectedStreams?: number;
+  readonly maxSettings?: number;
   readonly peerMaxConcurrentStreams?: number;
   readonly remoteCustomSettings?: readonly number[];
+  readonly streamResetBurst?: number;
+  /** Per second. */
+  readonly streamResetRate?: number;
 }

@@ -20,6 +20,8 @@ const LARGEST = 65_507;
 const BUFFER = 212_992;
 const LEAST_BUFFERS = { receive: 2_304, send: 4_608 };
 const { errno } = constants;
+/** libuv's flags for `reuseAddr` and `reusePort`. */
+const REUSE = 4 | 256;
 /** Settings without an effect here. */
 const IGNORED = [
   "recvStart",
@@ -37,12 +39,15 @@ class UdpHandle extends NetworkHandle {
   readonly #buffers = { receive: BUFFER, send: BUFFER };
   #port: DatagramPort<Datagram> | undefined;
 
-  bind(address: string, wanted: number | undefined): number {
+  bind(address: string, wanted: number | undefined, flags = 0): number {
     const { runtime, surroundings } = this.loop;
     const { addresses } = surroundings;
     const port = wanted || addresses.ephemeralPort(runtime.node);
     if (!addresses.canBind(runtime.node, address)) return -errno.EADDRNOTAVAIL;
-    if (addresses.isOpen(runtime.node, `udp/${port}`)) return -errno.EADDRINUSE;
+    if (addresses.isOpen(runtime.node, `udp/${port}`))
+      return flags & REUSE
+        ? this.loop.refuse("reuseAddr or reusePort to share a UDP port", "give each socket its own")
+        : -errno.EADDRINUSE;
     this.local = { address, port: Number(port) };
     if (!this.loop.alive) return 0;
     addresses.opened(runtime.node, `udp/${port}`);

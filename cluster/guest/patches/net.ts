@@ -22,6 +22,17 @@ interface NodeServer extends net.Server {
 
 type Options = { readonly [option: string]: unknown };
 type Normalized = [options: Options, callback: unknown];
+type Listening = [
+  address: string | null,
+  port: number | null,
+  number,
+  number,
+  descriptor: unknown,
+  flags?: number,
+];
+
+/** A flag of libuv's. */
+const REUSE_PORT = 2;
 
 const normalize = Reflect.get(net, "_normalizeArgs") as (args: unknown[]) => Normalized;
 
@@ -79,7 +90,7 @@ export function patchNet(): void {
 
 function patchListening(): void {
   intercept(net.Server.prototype as NodeServer, "_listen2", function (loop, args, real) {
-    const [address, port, , , descriptor] = args as [string | null, number | null, number, number, unknown];
+    const [address, port, , , descriptor, flags = 0] = args as Listening;
     if (typeof descriptor === "number") loop.refuse("a server on a file descriptor", "listen on a port");
     // A worker of a cluster has got its handle from the primary.
     if (this._handle) return real.apply(this, args);
@@ -89,6 +100,8 @@ function patchListening(): void {
       this._handle = handle;
       return real.apply(this, args);
     }
+    if (code === "EADDRINUSE" && flags & REUSE_PORT)
+      loop.refuse("reusePort to share a port", "share it through cluster, or give each server its own");
     const where = { address: address ?? "::", port };
     const [, text] = [...getSystemErrorMap().values()].find(([name]) => name === code) ?? [];
     const error = systemError(code, "listen", `: ${text} ${where.address}${port === -1 ? "" : `:${port}`}`);

@@ -16,6 +16,9 @@ export function programFor(parent: Guest, filename: unknown, options: WorkerOpti
       throw nodeError("ERR_INVALID_ARG_TYPE", `options.${name}`, "Array", options[name]);
   if (options.env != null && typeof options.env !== "object" && options.env !== SHARE_ENV)
     throw nodeError("ERR_INVALID_ARG_TYPE", "options.env", ["object", "undefined", "null"], options.env);
+  for (const name of ["maxOldGenerationSizeMb", "stackSizeMb"] as const)
+    if (options.resourceLimits?.[name] !== undefined)
+      parent.refuse(`resourceLimits.${name} of a worker`, "leave it out, or use --place processes");
   const command = [
     parent.command.runner ?? "node",
     ...(options.execArgv || inherited(parent.command.options)),

@@ -19,6 +19,8 @@ export interface ThreadData {
   readonly workerData: Message;
   readonly environmentData: Message;
   readonly resourceLimits: object;
+  /** Whether the descriptors that it leaves open are closed at its end. */
+  readonly closesFiles: boolean;
 }
 
 /** Called on the worker's stack. */
@@ -82,6 +84,8 @@ export class Thread extends Guest {
   override end(): void {
     threadsOf(this).all.delete(this);
     super.end();
+    if (this.data.closesFiles)
+      for (const [fd, { opener }] of this.openFiles) if (opener === this) this.openFiles.delete(fd);
     this.data.endpoint.close();
   }
 

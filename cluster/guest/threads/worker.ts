@@ -53,6 +53,7 @@ export function workerClassOf(parent: Guest, environmentData: ReadonlyMap<unknow
         name: options.name ?? "",
         endpoint,
         resourceLimits: { ...options.resourceLimits },
+        closesFiles: options.trackUnmanagedFds !== false,
       };
       const thread = parent.host.startThread(parent, program, data, {
         wrote: (descriptor, bytes) => {

@@ -21,6 +21,8 @@ export interface Credentials {
   readonly allowsPartialChain: boolean;
   /** Of TLS 1.3, in order of preference. */
   readonly suites: readonly string[];
+  /** Those of the two ciphers that are simulated below TLS 1.3 which its list names. */
+  readonly ciphers: readonly string[];
   readonly hasRevocations: boolean;
 }
 
@@ -76,6 +78,7 @@ export function recordContexts(): void {
             trustsDefaults: false,
             allowsPartialChain: false,
             suites: SUITES,
+            ciphers: [],
             hasRevocations: false,
           };
           recorded.set(this, { ...own, ...change(own, args[0], this) });
@@ -88,6 +91,9 @@ export function recordContexts(): void {
   after("addRootCerts", () => ({ trustsDefaults: true }));
   after("setAllowPartialTrustChain", () => ({ allowsPartialChain: true }));
   after("setCipherSuites", (_, list) => (list ? { suites: String(list).split(":") } : {}));
+  after("setCiphers", (_, list) => ({
+    ciphers: String(list).match(/(?<![^:, ])ECDHE-(RSA|ECDSA)-AES128-GCM-SHA256/g) ?? [],
+  }));
   after("addCRL", () => ({ hasRevocations: true }));
   after("loadPKCS12", ({ trusted }, _, context) => {
     const chain = [context.getCertificate(), context.getIssuer()].flatMap((der) =>

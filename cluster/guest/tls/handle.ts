@@ -17,6 +17,7 @@ interface ClientHello {
   readonly random: number;
   readonly versions: readonly [min: number, max: number];
   readonly suites: readonly string[];
+  readonly ciphers: readonly string[];
   readonly protocols: readonly string[];
   readonly servername: string | false;
 }
@@ -57,6 +58,7 @@ export class TlsHandle extends Channel {
       random: this.loop.random(),
       versions: versionsOf(this.#context),
       suites: this.#credentials.suites,
+      ciphers: this.#credentials.ciphers,
       protocols: this.#protocols,
       servername: this.#servername,
     };
@@ -66,7 +68,7 @@ export class TlsHandle extends Channel {
   /** The server has chosen its certificate. */
   certCbDone(): void {
     const hello = this.#clientHello as ClientHello;
-    const { chain, suites } = this.#credentials;
+    const { chain, suites, ciphers } = this.#credentials;
     const [min, max] = versionsOf(this.#context);
     const version = Math.min(max, hello.versions[1]);
     if (version < Math.max(min, hello.versions[0]))
@@ -81,6 +83,8 @@ export class TlsHandle extends Channel {
         : `ECDHE-${signature}-AES128-GCM-SHA256`;
     if (suite === undefined || chain.length === 0)
       return void this.fail("no shared cipher", "sslv3 alert handshake failure");
+    if (version < TLS_1_3 && !(ciphers.includes(suite) && hello.ciphers.includes(suite)))
+      this.loop.refuse(`ciphers without ${suite} below TLS 1.3`, "add that one, or allow TLS 1.3");
     this.#serverHello = {
       version,
       suite,

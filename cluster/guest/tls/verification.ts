@@ -18,7 +18,11 @@ const MESSAGES = {
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: "unable to get local issuer certificate",
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: "unable to verify the first certificate",
   INVALID_PURPOSE: "unsupported certificate purpose",
+  PATH_LENGTH_EXCEEDED: "path length constraint exceeded",
 } as const;
+/** Extensions that Node does not show, in DER as hexadecimal text: the identifier, perhaps "critical", and the value. */
+const NAME_CONSTRAINTS = /^(?:..)*?0603551d1e(?:0101ff)?04/;
+const PATH_LENGTH = /^(?:..)*?0603551d13(?:0101ff)?040830060101ff0201(..)/;
 /** Extended key usages. */
 const PURPOSES = { server: "1.3.6.1.5.5.7.3.1", client: "1.3.6.1.5.5.7.3.2" } as const;
 const DAY_MS = 86_400_000;
@@ -79,6 +83,12 @@ export function verify(
   const misused = (each: X509Certificate, depth: number): boolean =>
     each.keyUsage?.includes(PURPOSES[role]) === false || (depth > 0 && !each.ca && !isSelfSigned(each));
   if (chain.some(misused)) codes.push("INVALID_PURPOSE");
+  for (const [intermediates, { raw }] of chain.slice(1).entries()) {
+    const der = raw.toString("hex");
+    if (NAME_CONSTRAINTS.test(der)) loop.refuse("an authority with name constraints", "use one without");
+    if (intermediates > Number.parseInt(PATH_LENGTH.exec(der)?.[1] ?? "ff", 16))
+      codes.push("PATH_LENGTH_EXCEEDED");
+  }
   for (const [depth, certificate] of [...chain.entries()].reverse()) {
     const issuer = chain[depth + 1];
     if (issuer !== undefined && !certificate.verify(issuer.publicKey)) codes.push("CERT_SIGNATURE_FAILURE");

@@ -140,3 +140,16 @@ put.on("response", ({ date }) => console.log(Math.abs(Date.parse(date) - Date.no
 console.log(await events(put));
 second.close();
 compatible.close();
+
+// A server sends a client away that cancels too many requests.
+const strict = http2.createServer().on("stream", (stream) => stream.on("error", () => {}).respond());
+const hasty = http2.connect(await listen(strict.on("sessionError", () => {}))).on("error", () => {});
+let [resets, farewell] = [0];
+hasty.on("goaway", (code) => (farewell = code));
+const cancel = () => {
+  const stream = hasty.request().on("error", () => {}).on("response", () => stream.close(NGHTTP2_CANCEL));
+  return closed(stream.resume());
+};
+for (; farewell === undefined && resets < 20_000; resets += 100) await Promise.all(Array.from({ length: 100 }, cancel));
+console.log("sent away", farewell, resets > 1_000);
+strict.close();

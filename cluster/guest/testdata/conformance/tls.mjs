@@ -26,6 +26,7 @@ async function attempt(name, serverOptions, clientOptions) {
 
 for (const name of ["server", "deep", "self", "client", "expired", "future", "recent"]) await attempt(name, { cert: certs[name] });
 await attempt("chain", { cert: certs.deep + middle });
+await attempt("too deep", { cert: certs.belowShallow }, { ca: certs.shallow });
 await attempt("untrusted", {}, { ca: undefined });
 await attempt("untrusted chain", { cert: certs.deep + middle }, { ca: undefined });
 await attempt("untrusted root", { cert: certs.server + root }, { ca: certs.self });
