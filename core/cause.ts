@@ -45,7 +45,10 @@ export interface Suspects {
     /** From the working directory. */
     readonly file: string;
     readonly line: number;
-    /** Its first lines. */
+    /** Where it begins in that line, from 0; and where it ends, if it does so there. */
+    readonly column: number;
+    readonly endColumn?: number;
+    /** Its first lines, whole. */
     readonly source: readonly string[];
     /** The passing runs in which it ran. */
     readonly passing: number;

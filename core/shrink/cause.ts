@@ -37,7 +37,8 @@ export async function experimentOn(
   const injections = plan.script?.filter((call) => injectedBy(call) !== undefined) ?? [];
   const proved = provedAt(run, failure);
   const last = injections.findLast(({ at }) => at < proved)?.at;
-  const curve = new Curve([...(last === undefined ? [] : [last + INSTANT, last]), 0, proved], (future) =>
+  const telling = last === undefined ? [0] : [last + INSTANT, last];
+  const curve = new Curve([...telling, proved, 0], (future) =>
     fails({ ...withoutInjections(plan, ({ at }) => at >= future.at), future }),
   );
   const arms = injectedIn(plan, run.result).map((fault) => {
@@ -56,8 +57,10 @@ export async function experimentOn(
       }
   };
   await compare(FEWEST);
-  await curve.fill(FEWEST);
+  await curve.fill(FEWEST, telling);
+  await curve.fill(1);
   await curve.bisect(FEWEST, Math.max(2 * INSTANT, proved / 256));
+  await curve.fill(FEWEST);
   await compare(FUTURES);
   await curve.fill(FUTURES);
   const { moments } = curve;

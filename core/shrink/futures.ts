@@ -85,10 +85,11 @@ export class Curve {
     return this.#moments.filter(({ futures }) => futures > 0).sort((a, b) => a.at - b.at);
   }
 
-  /** Futures of all moments in turn, until each has as many. */
-  async fill(futures: number): Promise<void> {
+  /** Futures of all moments in turn, or of those at `times`, until each has as many. */
+  async fill(futures: number, times?: readonly number[]): Promise<void> {
     for (let pass = 1; pass <= futures; pass++)
-      for (const position of this.#moments.keys()) await this.#raise(position, pass);
+      for (const [position, { at }] of this.#moments.entries())
+        if (times?.includes(at) ?? true) await this.#raise(position, pass);
   }
 
   /** Halves the stretch in which the likelihood rises most, down to `finest` seconds. */

@@ -10,7 +10,7 @@ export function tellCause(cause: Cause): string[] {
     ...tellFaults(cause),
     ...(futures === undefined ? [] : [tellRise(futures.moments)]),
     ...(suspects?.blocks.map(
-      (block) => `Suspect: ${block.file}:${block.line} ${tellRuns(suspects, block)}.`,
+      (block) => `Suspect: ${block.file}:${block.line}:${block.column + 1} ${tellRuns(suspects, block)}.`,
     ) ?? []),
   ];
 }

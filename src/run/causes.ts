@@ -59,9 +59,11 @@ export class Experiments {
 function quoted({ blocks, ...runs }: SuspectBlocks): Suspects {
   return {
     ...runs,
-    blocks: blocks.map(({ block: { file, line, endLine }, passing }) => ({
+    blocks: blocks.map(({ block: { file, line, column, endLine, endColumn }, passing }) => ({
       file: relative(process.cwd(), file),
       line,
+      column,
+      ...(endLine === line && { endColumn }),
       source: linesOf(file).slice(line - 1, Math.min(endLine, line - 1 + QUOTED)),
       passing,
     })),

@@ -38,7 +38,7 @@ const CauseOutline = z.object({
     .object({
       failing: count,
       passing: count,
-      blocks: list({ file: text, line: count, source: z.array(text), passing: count }),
+      blocks: list({ file: text, line: count, column: count, source: z.array(text), passing: count }),
     })
     .optional(),
 });

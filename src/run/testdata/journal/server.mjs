@@ -10,7 +10,7 @@ if (elements.length > 0 && mistake === "recovery") {
 }
 
 function add(element) {
-  if (element % 5 === 4 && mistake === "filter") return;
+  if (element % 2 === 0 && mistake === "filter") return;
   appendFileSync("journal", `${element}\n`);
   elements.push(element);
 }
