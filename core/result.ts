@@ -109,7 +109,7 @@ export interface RunResult {
   readonly remarks?: readonly string[];
   /** Of a short script that failed in the simulator. */
   readonly contrasts?: Contrasts;
-  /** Of a shrunk run, and of the run that it was shrunk from. */
+  /** Of a shrunk run, and of the run that it was shrunk from. It depends on a budget of time, and so has a file of its own. */
   readonly cause?: Cause;
 }
 

@@ -26,7 +26,9 @@ function suspectLines(suspects: Suspects): Html {
     const { file, line, column, endColumn, source } = block;
     const numbered = source.map((whole, i) => {
       const [from, to] = i === 0 ? [column, endColumn ?? whole.length] : [0, whole.length];
-      const [before, own, after] = [whole.slice(0, from), whole.slice(from, to), whole.slice(to)].map((part) => shortened(part, 200));
+      const [before, own, after] = [whole.slice(0, from), whole.slice(from, to), whole.slice(to)].map(
+        (part) => shortened(part, 200),
+      );
       return html`${String(line + i).padStart(4)}  ${before}<mark>${own}</mark>${after}\n`;
     });
     return html`<p><code>${file}:${line}</code> <span class="muted">${tellRuns(suspects, block)}</span></p><pre>${numbered}</pre>`;

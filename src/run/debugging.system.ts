@@ -51,7 +51,7 @@ async function inspect(cwd: string, flags: readonly string[], expression: string
     });
   });
   expect(url).toMatch(/^ws:\/\/127\.0\.0\.1:/);
-  const client = ["--experimental-websocket", CLIENT, url, expression, "0"];
+  const client = ["--experimental-websocket", CLIENT, url, expression];
   const { stdout } = await promisify(execFile)(process.execPath, client);
   expect(await output).toContain("IDENTICAL");
   expect(await exit).toEqual([1, null]);

@@ -19,7 +19,6 @@ import { readLines } from "../store/history-file.ts";
 import { fromHere, localPaths, portableCommand } from "../store/local-paths.ts";
 import { digestOf, RECORD_VERSION, type RunRecord } from "../store/report-file.ts";
 import { type Relation, RunDirectory, type RunParts } from "../store/run-directory.ts";
-import { readResult } from "../store/stored-json.ts";
 import { bestEffort, reportOmission } from "./best-effort.ts";
 import { quote, repeatLine, storedRunLine } from "./repeat-line.ts";
 
@@ -95,7 +94,7 @@ export async function storeCause(
   command?: string,
 ): Promise<void> {
   await bestEffort(`the cause in ${directory.path}`, async () => {
-    if (cause !== undefined) directory.writeResult({ ...readResult(directory.file("result")), cause });
+    if (cause !== undefined) directory.writeCause(cause);
     directory.relate(...related);
     await storeReport(directory, project, { command });
   });

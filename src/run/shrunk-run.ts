@@ -40,7 +40,7 @@ interface Shrinking {
 /** Calls listed of a shrunk run; the plan has all. */
 const SHOWN = 20;
 /** What the experiments get: this part of the budget is kept for them, and they use no more than so many CPU-seconds. */
-const EXPERIMENTS = { part: 1 / 4, seconds: 15 };
+const EXPERIMENTS = { part: 1 / 4, seconds: 10 };
 
 /** A script is as small as its author wanted it. */
 export function isShrinkable({ plan, result }: Pick<StoredRun, "plan" | "result">): boolean {

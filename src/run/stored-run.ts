@@ -97,6 +97,7 @@ async function runInto(
   const systemFile = project.systemFiles?.[plan.system];
   if (systemFile !== undefined) directory.writeSystemFile(systemFile);
   if (original !== undefined) directory.relate("original", original);
+  if (cause !== undefined) directory.writeCause(cause);
   const repeat = repeatLine(input, directory, project);
   const journal = directory.openJournal();
   const progress = follow?.(plan, directory);
@@ -115,11 +116,7 @@ async function runInto(
     directory.writeTrace(first.trace, first.messages);
     // The verdict is safe before more runs are made, which may be interrupted.
     directory.writeResult(first.result);
-    const finished = await replayed(
-      cause ? { ...first, result: { ...first.result, cause } } : first,
-      plan,
-      project,
-    );
+    const finished = await replayed(first, plan, project);
     if (finished.files !== undefined) directory.writeCallSites(finished.messages, finished.files);
     if (finished.result !== first.result) directory.writeResult(finished.result);
     const experiments = {
@@ -133,7 +130,8 @@ async function runInto(
       (await bestEffort("the variations of the script", () => contrasts(plan, finished, experiments)));
     if (found) directory.writeResult({ ...finished.result, contrasts: found });
     await storeReport(directory, project, { command: repeat, known: finished });
-    return { ...finished, plan, directory, report: `${directory.path}/report.html`, repeat };
+    const result = cause === undefined ? finished.result : { ...finished.result, cause };
+    return { ...finished, result, plan, directory, report: `${directory.path}/report.html`, repeat };
   } catch (error) {
     if (error instanceof UsageError) throw error;
     throw new Error(`in the run of ${directory.path}; repeat: ${repeat}`, { cause: error });

@@ -10,6 +10,7 @@
  *   files.jsonl    what guests did to their files, if the run failed
  *   members/       what members left behind, where they are processes: n1.log, …, and n1/, … if the run failed
  *   result.json    verdicts and evidence; missing if the run did not finish
+ *   cause.json     what experiments have shown while it was shrunk; it is read as a field of the result
  *   related.json   the run that it was shrunk from, and the one that it was shrunk to
  *   report.html    the report
  */
@@ -33,6 +34,7 @@ import { z } from "zod";
 import { hasRoomFor, MEGABYTE } from "../../cluster/heap.ts";
 import { TRACE_DROPPED } from "../../cluster/simulated/trace-limit.ts";
 import type { FileOperation } from "../../core/call-site.ts";
+import type { Cause } from "../../core/cause.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { History } from "../../core/history/history.ts";
@@ -47,7 +49,7 @@ import { Journal } from "./journal.ts";
 import { readMemberLog } from "./member-log.ts";
 import { writeWhole } from "./run-files.ts";
 import { readText } from "./settings-file.ts";
-import { readJson, readResult } from "./stored-json.ts";
+import { readCause, readJson, readResult } from "./stored-json.ts";
 
 const FILES = {
   plan: "plan.json",
@@ -59,6 +61,7 @@ const FILES = {
   files: "files.jsonl",
   members: "members",
   result: "result.json",
+  cause: "cause.json",
   related: "related.json",
   report: "report.html",
 } as const;
@@ -178,6 +181,10 @@ export class RunDirectory {
     writeWhole(this.file("result"), `${JSON.stringify(result, null, 2)}\n`);
   }
 
+  writeCause(cause: Cause): void {
+    writeWhole(this.file("cause"), `${JSON.stringify(cause, null, 2)}\n`);
+  }
+
   writeReport(html: string): void {
     writeWhole(this.file("report"), html);
   }
@@ -259,7 +266,10 @@ export class RunDirectory {
       messages: known.messages ?? optional<MessageRecord>("messages"),
       ...(existsSync(this.file("files")) && { files: optional<FileOperation>("files") }),
       ...(existsSync(this.file("members")) ? { logs: this.#logs() } : {}),
-      result,
+      result:
+        result && existsSync(this.file("cause"))
+          ? { ...result, cause: readCause(this.file("cause")) }
+          : result,
     };
   }
 

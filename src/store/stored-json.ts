@@ -5,6 +5,7 @@
 import { readFileSync } from "node:fs";
 import { z } from "zod";
 import { PHENOMENA } from "../../checkers/isolation/phenomena.ts";
+import type { Cause } from "../../core/cause.ts";
 import { parse } from "../../core/plan.ts";
 import { type RunResult, withSignature } from "../../core/result.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -58,7 +59,6 @@ const ResultOutline = z.object({
   counts: z.object({ operations: count }),
   phases: z.record(text, count),
   remarks: z.array(text).optional(),
-  cause: CauseOutline.optional(),
 });
 
 const probes = { occurred: count, aborted: count, blocked: count, isolated: count };
@@ -114,6 +114,10 @@ export function readJson(path: string, read = (file: string): string => readFile
 export function readResult(path: string): RunResult {
   const result = outlined<RunResult>(ResultOutline, readJson(path), path);
   return { ...result, nodeEnds: result.nodeEnds.map(withSignature) };
+}
+
+export function readCause(path: string): Cause {
+  return outlined<Cause>(CauseOutline, readJson(path), path);
 }
 
 export function parseTrial(line: string, source: string): Trial {

@@ -187,9 +187,12 @@ function codeOf(file: string, code: string, body: Edited, counted: Instrumented 
   noteEdits(file, [...steps, new Edited(body.text, [[0, 0, head]])]);
   const flat = whole.replace("\n", "");
   const own = counted && debuggable(file, flat, head.length);
-  if (own !== undefined) debugging.active.compiled(own);
-  const map = own === undefined ? "" : `\n//# sourceMappingURL=${own.sourceMapUrl}`;
-  return { script: new Script(flat + map, { filename: file }), blocks };
+  if (own === undefined) return { script: new Script(flat, { filename: file }), blocks };
+  debugging.active.compiled(own);
+  const script = new Script(`${flat}\n//# sourceMappingURL=${own.sourceMapUrl}`, { filename: file });
+  // Chrome ignores a script that it first sees in a realm, as an extension's. This only makes a function.
+  script.runInThisContext();
+  return { script, blocks };
 }
 
 function packageType(directory: string): string | undefined {

@@ -1,10 +1,9 @@
 // Attaches to an inspector as Chrome does, and prints what it sees at the first pause.
-// Arguments: the inspector's URL, an expression for the console, and milliseconds to stay paused.
+// Arguments: the inspector's URL, and an expression for the console.
 import { once } from "node:events";
 import { SourceMap } from "node:module";
-import { setTimeout } from "node:timers/promises";
 
-const [url, expression, pauseMs] = process.argv.slice(2);
+const [url, expression] = process.argv.slice(2);
 const socket = new WebSocket(url);
 const replies = [];
 const maps = new Map();
@@ -28,6 +27,5 @@ const source = map.sourcesContent[map.sources.indexOf(entry.originalSource)];
 const { result } = await send("Debugger.evaluateOnCallFrame", { callFrameId, expression, returnByValue: true });
 const code = source.split("\n")[entry.originalLine].slice(entry.originalColumn);
 console.log(JSON.stringify({ file: entry.originalSource, line: entry.originalLine + 1, code, value: result.value }));
-await setTimeout(Number(pauseMs));
 await send("Debugger.resume");
 process.exit();
