@@ -5,7 +5,7 @@ import { journal } from "./testing/journal.ts";
 
 it("says which fault a failure needs, when it became inevitable, and which line is suspect", async () => {
   const { home, command } = journal();
-  const { stdout } = await command("run", "--seed", "1", "--shrink-budget", "6", "--json");
+  const { stdout } = await command("run", "--seed", "1", "--shrink-budget", "60", "--json");
   const { shrunk, directory } = JSON.parse(stdout);
   const { faults, removed, futures, suspects } = shrunk.cause;
   expect(faults).toMatchObject([{ fault: "kill", isNeeded: true, without: { failed: 0 } }]);
