@@ -285,6 +285,10 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
     "Failed write applied",
     'a {request} was refused[ with "{error}"], but a later response shows its effect',
   ],
+  "denied transaction applied": [
+    "Denied write applied",
+    "a {request}[ by {user}] was denied, but a response of another node shows its effect",
+  ],
   "wrong key-value response": ["Wrong key-value response", MISMATCH],
   "wrong lease response": ["Wrong lease response", MISMATCH],
   "wrong auth response": ["Wrong auth response", MISMATCH],

@@ -112,6 +112,12 @@ describe.each<[anomaly: string, before: Line[], right: Line, wrong: Line]>([
     { ...served(get("c"), 1, page()), node: "n2" },
     { ...served(get("c"), 2, page()), node: "n2" },
   ],
+  [
+    "denied transaction applied",
+    [...AUTH, refused(txn(get("c"), put("a")), error.DENIED, "ann")],
+    { ...served(get("a"), 1, page()), node: "n2" },
+    { ...served(get("a"), 2, page(kv("a", 2))), node: "n2" },
+  ],
   ["wrong key-value response", TWO, served(get("a"), 3, page(kv("a", 2))), served(get("a"), 3, page())],
   ["wrong lease response", [], granted("1"), served(grant("1"), 1, { id: "1", ttl: 5 })],
   [

@@ -9,8 +9,9 @@
 import { Findings, who } from "../../../checkers/findings.ts";
 import type { Checker, Facts } from "../../../core/checker.ts";
 import type { History, Operation } from "../../../core/history/history.ts";
+import type { RequestOp } from "../request.ts";
 import { show } from "./difference.ts";
-import { COMPACTED, FUTURE_REVISION } from "./model/errors.ts";
+import { COMPACTED, DENIED, FUTURE_REVISION } from "./model/errors.ts";
 import { EXPIRING, expire } from "./model/leases.ts";
 import { keyOf } from "./model/locks.ts";
 import { expectationOf } from "./model/model.ts";
@@ -223,7 +224,7 @@ function ceilingsOf(observations: readonly Observation[]): number[] {
 const FORK_DISTANCE = 100;
 
 /**
- * A transaction that its node refused for a revision that it reads, and other nodes applied: the failed observation is
+ * A transaction that its node refused for what it reads, and other nodes applied: the failed observation is
  * right if the writes from there on are replayed with it. One cause thus has one name, whatever shows it first.
  */
 function forkBefore(
@@ -235,12 +236,13 @@ function forkBefore(
     const { operation } = observations[i] as Observation;
     if (operation.f !== "kv" || operation.type !== "ok" || !("error" in operation.output)) continue;
     const { error } = operation.output;
-    if (operation.input.request.kind !== "txn" || !isAboutRevision(error)) continue;
+    if (operation.input.request.kind !== "txn" || !(isAboutRevision(error) || error === DENIED)) continue;
     const since = observations.slice(i, search.length);
     const forks = search.statesBefore(i).map((state) => since.reduce(replayElsewhere, state));
     if (forks.every((state) => failed.compare(state).mismatch !== undefined)) continue;
     const detail = `${describe(operation)}, which was refused with "${error}" and applied nevertheless`;
-    return { mismatch: { name: "refused transaction applied", detail }, operation };
+    const name = error === DENIED ? "denied transaction applied" : "refused transaction applied";
+    return { mismatch: { name, detail }, operation };
   }
   return undefined;
 }
@@ -280,10 +282,16 @@ function isAboutRevision(error: string): boolean {
   return error === COMPACTED || error === FUTURE_REVISION;
 }
 
-/** As a node does that does not look at the revisions which a transaction reads. */
+/** As a node does that skips the reads of a transaction, and so checks neither their revisions nor their permissions. */
 function replayElsewhere(state: State, { operation: { input } }: Observation): State {
   if (input === null || !("request" in input)) return state;
   const { request, user = ROOT } = input;
-  const { errors, after } = expectationOf(state, request, user);
+  const { errors, after } = expectationOf(state, withoutReads(request), user);
   return errors.required.every((error) => request.kind === "txn" && isAboutRevision(error)) ? after : state;
+}
+
+function withoutReads(request: ApiRequest): ApiRequest {
+  if (request.kind !== "txn") return request;
+  const writes = (ops: readonly RequestOp[]): RequestOp[] => ops.filter(({ kind }) => kind !== "range");
+  return { ...request, success: writes(request.success), failure: writes(request.failure) };
 }

@@ -158,6 +158,10 @@ export class KeyDraw {
   }
 
   txn(): TxnRequest {
+    const straddling = this.#options.txnRevisions
+      ? this.#straddling(this.#random.fork("straddling"))
+      : undefined;
+    if (straddling !== undefined) return straddling;
     const readOnly = this.#random.chance(0.2);
     for (;;) {
       const txn = this.#txn(this.#options.nested ? 2 : 0, readOnly);
@@ -195,6 +199,20 @@ export class KeyDraw {
     if (!this.invalid(0.15)) return watches;
     const { watchId = 0 } = this.#random.pick(watches);
     return [...watches, { ...this.#watch(), watchId }];
+  }
+
+  /** Now and then, a read that the user may not make with a write that it may: all nodes have to deny the two. */
+  #straddling(random: Random): TxnRequest | undefined {
+    const permits = (key: Bytes, access: Permission["type"]): boolean =>
+      this.#permissions.some(
+        (permission) => [access, "readwrite"].includes(permission.type) && contains(permission, key),
+      );
+    const forbidden = KEYS.filter((key) => !permits(key, "read"));
+    const writable = KEYS.filter((key) => permits(key, "write"));
+    if (forbidden.length === 0 || writable.length === 0 || !random.chance(0.2)) return undefined;
+    const read = { kind: "range", key: random.pick(forbidden) } as const;
+    const write = { kind: "put", key: random.pick(writable), value: `v${this.#serial++}` } as const;
+    return { kind: "txn", compare: [], success: [read, write], failure: [] };
   }
 
   #watch(): WatchCreateRequest {

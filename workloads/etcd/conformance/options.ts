@@ -9,7 +9,7 @@ export const Options = z.strictObject({
   /** With `invalid`: values of enumerations that crash releases of etcd, after which nothing more is checked. */
   fatal: z.boolean().default(false),
   nested: feature,
-  /** Ranges at compacted and future revisions inside transactions that write. */
+  /** Ranges at compacted and future revisions, and more of those on forbidden keys, inside transactions that write. */
   txnRevisions: feature,
   compactions: feature,
   leases: feature,
