@@ -8,7 +8,7 @@ import { type PlanRequest, prepare, type RunOptions } from "../run/run-plan.ts";
 import { parseShard } from "../settings/shard.ts";
 import { parseAddress } from "./executor/queue/connection.ts";
 import { hunts } from "./hunt/campaign.ts";
-import type { HuntSummary } from "./hunt/summary.ts";
+import type { HuntOutcome } from "./hunt/conclusion.ts";
 import { resume, start } from "./lifecycle.ts";
 import { type Merged, mergeShards, type OwnEvent } from "./merge.ts";
 import type { CampaignEvent as CommonEvent, Session } from "./session.ts";
@@ -71,7 +71,7 @@ export type ZooOptions = Omit<CampaignOptions, "queue" | "shard"> & ZooChoices;
 export async function hunt<Options>(
   request: PlanRequest<Options> = {},
   options: HuntOptions = {},
-): Promise<HuntSummary> {
+): Promise<HuntOutcome> {
   const { session, input: asked } = await open(options, request);
   const { seed, ...input } = asked;
   const { keepGoing = false, corpus = true } = options;

@@ -2,8 +2,7 @@
 import { fingerprintOf } from "../project/fingerprint.ts";
 import { findShards } from "../store/shards.ts";
 import { hunts } from "./hunt/campaign.ts";
-import type { HuntEvent } from "./hunt/conclusion.ts";
-import type { HuntSummary } from "./hunt/summary.ts";
+import type { HuntEvent, HuntOutcome } from "./hunt/conclusion.ts";
 import { merge } from "./lifecycle.ts";
 import type { Session } from "./session.ts";
 import { suiteShards } from "./suite/campaign.ts";
@@ -19,7 +18,7 @@ import type { Zoo } from "./zoo/matrix.ts";
 export type OwnEvent = HuntEvent | SweepEvent | ZooEvent;
 
 export type Merged =
-  | { readonly command: "hunt"; readonly outcome: HuntSummary }
+  | { readonly command: "hunt"; readonly outcome: HuntOutcome }
   | { readonly command: "sweep"; readonly outcome: SweepSummary }
   | { readonly command: "suite"; readonly outcome: SuiteOutcome }
   | { readonly command: "tune"; readonly outcome: Conclusion }

@@ -1,6 +1,7 @@
 /** How a campaign is run, as opposed to what it runs, and what it reports on the way. */
 
 import type { Plan, PlanInput } from "../../core/plan.ts";
+import type { Run } from "../../core/runner/run.ts";
 import type { Failure } from "../../core/shrink/failure.ts";
 import type { Project } from "../project/config.ts";
 import type { Sources } from "../project/load.ts";
@@ -19,6 +20,8 @@ export interface Session<Own = never> {
   /** For the plans in a directory that is resumed or merged. */
   readonly gate: Gate;
   readonly store: string;
+  /** A file that also gets the page of a hunt. */
+  readonly page?: string | undefined;
   /** Trials at a time; by default one per core. */
   readonly jobs?: number | undefined;
   /** `timeout` is in seconds. */
@@ -41,15 +44,13 @@ export type CampaignEvent =
   /** No more trials run. What follows does not heed the signal. */
   | { readonly kind: "stopped" }
   | { readonly kind: "shrinking"; readonly best: Plan; readonly cpuSeconds: number; readonly budget: number }
-  /** `finding` counts from 1, if the campaign has a list of findings. */
-  | { readonly kind: "shrunk"; readonly run: ShrunkRun; readonly finding?: number | undefined }
+  | { readonly kind: "shrunk"; readonly run: ShrunkRun }
   /** `merge` is the command that gives the verdict of all shards. */
   | { readonly kind: "shard-finished"; readonly shard: Shard; readonly path: string; readonly merge: string };
 
 interface Shrinking {
   readonly budget?: number | undefined;
-  readonly ignored?: readonly Failure[];
-  readonly finding?: number;
+  readonly ignored?: (run: Run) => readonly Failure[];
   readonly original: RunLocation | undefined;
 }
 
@@ -57,12 +58,12 @@ interface Shrinking {
 export async function shrinkIn(
   session: Session,
   plan: Plan,
-  { budget = usualShrinkBudget([plan], session.project), ignored = [], finding, original }: Shrinking,
+  { budget = usualShrinkBudget([plan], session.project), ignored, original }: Shrinking,
 ): Promise<ShrunkRun> {
   const { project, store } = session;
   const run = await shrinkAndStore(plan, project, { store, budget, ignored, original }, (best, cpuSeconds) =>
     session.notify({ kind: "shrinking", best, cpuSeconds, budget }),
   );
-  session.notify({ kind: "shrunk", run, finding });
+  session.notify({ kind: "shrunk", run });
   return run;
 }

@@ -24,6 +24,7 @@ import { Status } from "./status.ts";
 import { warn } from "./terminal.ts";
 
 export interface CampaignFlags extends ShrinkFlags {
+  readonly page?: string;
   readonly queue?: string;
   readonly queueTimeout?: string;
   readonly shard?: string;
@@ -114,6 +115,7 @@ export function sessionOf<Own extends { readonly kind: string } = never>(
     gate: gate(),
     confirm: (plans) => confirmFaults(plans, project(), queue),
     store,
+    page: flags.page,
     jobs: jobs === undefined ? undefined : jobsOf(flags),
     queue: queue === undefined ? undefined : { address: queueAddress(queue), timeout },
     shard: shard === undefined ? undefined : parseShard(shard),
@@ -143,10 +145,8 @@ function listener(
       if (event.resume !== undefined && resume === undefined && (queue ?? shard) !== undefined)
         stderr.write(`if interrupted, resume with ${event.resume}\n`);
     } else if (event.kind === "stopped") deaf();
-    else if (event.kind === "shrunk") {
-      if (event.finding !== undefined) stdout.write(`\nfinding ${event.finding}: `);
-      printShrunk(event.run);
-    } else if (event.kind === "shard-finished")
+    else if (event.kind === "shrunk") printShrunk(event.run);
+    else if (event.kind === "shard-finished")
       stdout.write(
         `shard ${shardName(event.shard)} is in ${event.path}; ${event.merge} gives the verdict of all\n`,
       );

@@ -1,9 +1,14 @@
 /** A blind hunt on a terminal. */
 import pc from "picocolors";
 import { counted } from "../../reports/html/format.ts";
+import type { TrackedFinding } from "../campaign/findings/review.ts";
+import { historyOf, labelOf, needsOf, tallyOf } from "../campaign/findings/words.ts";
+import type { HuntOutcome } from "../campaign/hunt/conclusion.ts";
 import type { BrokenTrials, Finding } from "../campaign/hunt/ledger.ts";
 import { UNDECLARED } from "../campaign/hunt/space.ts";
-import type { Covered, HuntCoverage, HuntSummary } from "../campaign/hunt/summary.ts";
+import type { HuntCoverage, HuntSummary } from "../campaign/hunt/summary.ts";
+import type { StoredFinding } from "../campaign/hunt/trial.ts";
+import { gapsOf, sharesOf, trialsIn, UNTRIED, verdictWords } from "../campaign/hunt/words.ts";
 import type { Project } from "../project/config.ts";
 import { isDeterministic } from "../registry.ts";
 import { repeatLine } from "../run/repeat-line.ts";
@@ -14,72 +19,85 @@ import { printable } from "./terminal.ts";
 const NAMED = 24;
 const EXPLAINED = 400;
 
-/** Everything but the verdict. */
+/** Everything but the findings and the verdict. */
 export function summaryText(summary: HuntSummary, cpuSeconds: number, project: Project): string {
-  const { trials, operations, seconds, findings, broken, coverage } = summary;
-  const total = trials.valid + trials.invalid + trials.unknown + trials.broken;
+  const { trials, operations, seconds, broken, coverage } = summary;
   const unit = isDeterministic(summary) ? "virtual seconds" : "seconds of runs";
   return lines([
-    `${counted(total, "trial")}: ${trials.valid} valid, ${trials.invalid} invalid, ${trials.unknown} unknown${trials.broken > 0 ? `, ${trials.broken} broken` : ""}`,
+    `${counted(trialsIn(summary), "trial")}: ${trials.valid} valid, ${trials.invalid} invalid, ${trials.unknown} unknown${trials.broken > 0 ? `, ${trials.broken} broken` : ""}`,
     `${counted(operations, "operation")} in ${Math.round(seconds)} ${unit}, ${cpuSeconds.toFixed(1)} CPU-seconds`,
     // If too little was checked, the gaps are the news.
-    ...coverageLines(coverage, total, isVerbose() || summary.validity === "unknown"),
+    ...coverageLines(coverage, trialsIn(summary), isVerbose() || summary.validity === "unknown"),
     ...untriedLines(coverage),
     ...broken.flatMap((each) => brokenLines(each, project)),
-    ...findings.flatMap((finding, i) => findingLines(finding, i + 1, isDeterministic(summary))),
   ]);
 }
 
-export function verdictLine({ validity, reason = "", findings, trials }: HuntSummary): string {
-  const [colour, text] = (
-    {
-      valid: [pc.green, `no violation in ${counted(trials.valid, "checked trial")}`],
-      invalid: [pc.red, `${counted(findings.length, "finding")} in ${counted(trials.invalid, "trial")}`],
-      unknown: [pc.yellow, printable(reason)],
-      broken: [pc.red, `no violation was found, but ${counted(trials.broken, "trial")} could not be run`],
-    } as const
-  )[validity];
-  return `\n${colour(pc.bold(validity.toUpperCase()))}  ${text}\n`;
+/** Before shrinking, which takes long and may be interrupted. */
+export function failuresText(summary: HuntSummary): string {
+  const failures = summary.findings.map(
+    ({ signature, stored }) => `failed: ${pc.red(printable(signature))}  ${stored?.report ?? ""}`,
+  );
+  return isDeterministic(summary) ? lines(failures) : "";
+}
+
+export function interruptedText(summary: HuntSummary): string {
+  const { findings } = summary;
+  return lines([
+    ...findings.flatMap((finding, i) => [
+      `\n${pc.bold(`finding ${i + 1}:`)} ${pc.red(printable(finding.signature))}`,
+      `  ${brief(finding.summary)}`,
+      ...trialLines(finding),
+      ...runLines(finding.stored, summary),
+    ]),
+    verdictLine(summary, findings.length === 0 ? "" : counted(findings.length, "finding")),
+  ]);
+}
+
+export function outcomeText(outcome: HuntOutcome): string {
+  const { findings, earlier, page } = outcome;
+  const title = (name: string, finding: TrackedFinding): string[] => {
+    const { id, signature, headline, fails, accepted } = finding;
+    const history = historyOf(finding);
+    return [
+      `\n${pc.bold(name)} ${(fails ? pc.red : pc.yellow)(printable(signature))}  ${pc.bold(`${id} ${labelOf(finding)}`)}`,
+      `  ${brief(headline)}`,
+      ...(history === "" ? [] : [`  ${brief(history)}`]),
+      ...(accepted === undefined ? [] : [`  accepted: ${brief(accepted)}`]),
+    ];
+  };
+  const [failing] = [...findings, ...earlier].filter(({ fails }) => fails);
+  return lines([
+    ...findings.flatMap((finding, i) => [
+      ...title(`finding ${i + 1}:`, finding),
+      ...(finding.needs === "" ? [] : [`  ${brief(needsOf(finding))}`]),
+      ...trialLines(finding),
+      ...runLines(finding.shrunk ?? finding.stored, outcome),
+    ]),
+    ...earlier.flatMap((finding) => [
+      ...title("earlier finding:", finding),
+      ...runLines(finding.shrunk, outcome),
+    ]),
+    ...(page === undefined ? [] : [`\npage: ${printable(page)}`]),
+    ...(page === undefined || failing?.accept === undefined
+      ? []
+      : [`to accept a finding: ${failing.accept}`]),
+    verdictLine(outcome, tallyOf([...findings, ...earlier])),
+  ]);
+}
+
+function verdictLine(summary: HuntSummary, tally: string): string {
+  const colour = { valid: pc.green, invalid: pc.red, unknown: pc.yellow, broken: pc.red }[summary.validity];
+  return `\n${colour(pc.bold(summary.validity.toUpperCase()))}  ${printable(verdictWords(summary, tally))}`;
 }
 
 function coverageLines(coverage: HuntCoverage, trials: number, inDetail: boolean): string[] {
-  const {
-    workloads,
-    faults,
-    functions,
-    points,
-    assertions,
-    pairs,
-    undecided,
-    leftOut,
-    features,
-    lastGrowth,
-  } = coverage;
-  const share = ({ covered, missed }: Covered, what: string): string[] =>
-    covered.length + missed.length === 0
-      ? []
-      : [`${covered.length} of ${covered.length + missed.length} ${what}`];
-  const covered = [
-    ...share(workloads, "workloads"),
-    ...share(faults, "faults"),
-    ...(pairs.of > 0 ? [`${pairs.covered} of ${pairs.of} workload-fault pairs`] : []),
-    ...share(functions, "functions"),
-    ...share(points, "coverage points"),
-    ...(assertions.count > 0
-      ? [`${assertions.count - assertions.unmet.length} of ${assertions.count} assertions`]
-      : []),
-  ];
-  const missed = [
-    ...listed("workloads never checked", workloads.missed),
-    ...undecided.map(({ workload, reason }) => `  ${workload} was always unknown: ${brief(reason)}`),
-    ...listed("faults that never took effect", faults.missed),
-    ...listed("functions that never succeeded", functions.missed),
-    ...listed("coverage points never reached", points.missed),
-    ...assertions.unmet.map((sentence) => `  ${brief(sentence)}`),
-    ...leftOutLines(leftOut.filter(({ reason }) => reason !== UNDECLARED)),
-  ];
+  const { features, lastGrowth } = coverage;
+  const missed = gapsOf(coverage)
+    .filter(({ what }) => what !== UNTRIED)
+    .flatMap(({ what, names }) => (names.length === 0 ? `  ${brief(what)}` : listed(brief(what), names)));
   const growth = `${counted(features, "feature")}, the last new one in trial ${lastGrowth} of ${trials}`;
-  const line = `${pc.bold("covered:")} ${covered.join(", ")}`;
+  const line = `${pc.bold("covered:")} ${sharesOf(coverage).join(", ")}`;
   if (!inDetail) return [missed.length > 0 ? `${line} (--verbose lists the rest)` : line];
   return [
     "",
@@ -100,27 +118,13 @@ function untriedLines({ faults, leftOut }: HuntCoverage): string[] {
   ];
 }
 
-function leftOutLines(leftOut: HuntCoverage["leftOut"]): string[] {
-  const groups = new Map<string, string[]>();
-  for (const { kind, name, reason } of leftOut) {
-    const why = `${kind}s left out (${brief(reason)})`;
-    groups.set(why, [...(groups.get(why) ?? []), name]);
-  }
-  return [...groups].flatMap(([why, names]) => listed(why, names));
-}
-
 function listed(what: string, names: readonly string[]): string[] {
   const more = names.length > NAMED ? `, and ${names.length - NAMED} more` : "";
   return names.length === 0 ? [] : [`  ${what}: ${printable(names.slice(0, NAMED).join(", "))}${more}`];
 }
 
-function findingLines(finding: Finding, number: number, repeats: boolean): string[] {
-  const { signature, summary, also, trials, firstTrial, workloads, stored } = finding;
-  const again = repeats ? "repeat" : "rerun (not deterministic)";
+function trialLines({ also, trials, firstTrial, workloads }: Finding): string[] {
   return [
-    "",
-    `${pc.bold(`finding ${number}:`)} ${pc.red(printable(signature))}`,
-    `  ${brief(summary)}`,
     ...listed(
       "also",
       also.map((other) => other.signature),
@@ -129,8 +133,12 @@ function findingLines(finding: Finding, number: number, repeats: boolean): strin
       `${trials === 1 ? "trial" : `${trials} trials, first`} ${firstTrial}, ${workloads.length === 1 ? "workload" : "workloads"}`,
       workloads,
     ),
-    ...(stored === undefined ? [] : [`  report: ${stored.report}`, `  ${again}: ${stored.repeat}`]),
   ];
+}
+
+function runLines(run: StoredFinding | undefined, summary: HuntSummary): string[] {
+  const again = isDeterministic(summary) ? "repeat" : "rerun (not deterministic)";
+  return run === undefined ? [] : [`  report: ${run.report}`, `  ${again}: ${run.repeat}`];
 }
 
 function brokenLines({ summary, trials, plan }: BrokenTrials, project: Project): string[] {

@@ -17,7 +17,7 @@ it("finds a bug of a user's system, with a line that repeats it, and shrinks it"
   );
   expect(hunted).toMatchObject({
     status: 1,
-    stdout: expect.stringMatching(/finding 1: linearizable.*Shrunk.*INVALID/s),
+    stdout: expect.stringMatching(/Shrunk.*finding 1: linearizable.*INVALID/s),
   });
   const [{ stored, shrunk }] = JSON.parse(readFileSync(join(home, "hunt.json"), "utf8")).findings;
   expect([stored, shrunk].map(({ report }) => existsSync(join(home, report)))).toEqual([true, true]);

@@ -7,8 +7,8 @@ import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import { AIMED_SEEDS, aimedAt } from "../campaign/hunt/aimed.ts";
 import { hunts } from "../campaign/hunt/campaign.ts";
-import type { HuntEvent } from "../campaign/hunt/conclusion.ts";
-import { type HuntSummary, huntExitCode } from "../campaign/hunt/summary.ts";
+import type { HuntEvent, HuntOutcome } from "../campaign/hunt/conclusion.ts";
+import { huntExitCode } from "../campaign/hunt/summary.ts";
 import { resume, start } from "../campaign/lifecycle.ts";
 import { isAimed, type Planted, plantedIn, systemWith } from "../campaign/zoo/quarry.ts";
 import { addAttachOptions } from "./attach.ts";
@@ -20,8 +20,8 @@ import {
   sessionOf,
   timeBudget,
 } from "./campaign.ts";
-import { summaryText, verdictLine } from "./hunt-output.ts";
-import { addJsonOption, addVerboseOption, draftJson, printJson } from "./output.ts";
+import { failuresText, interruptedText, outcomeText, summaryText } from "./hunt-output.ts";
+import { addJsonOption, addPageOption, addVerboseOption, draftJson, printJson } from "./output.ts";
 import {
   addPlanOptions,
   givenOptions,
@@ -32,6 +32,7 @@ import {
 } from "./plan-options.ts";
 import { project } from "./project.ts";
 import { shrinkOption } from "./shrink.ts";
+import { appendStepSummary } from "./step-summary.ts";
 import { runSweep } from "./sweep.ts";
 import { printable } from "./terminal.ts";
 
@@ -65,7 +66,7 @@ Examples:
   npx faultline hunt vote-twice                   aimed: only the workload and faults known to expose it
   npx faultline hunt --all                        aimed at every planted bug in turn
 
-Exit codes: 0 nothing found, 1 a finding, 2 too little was checked, 255 internal error in a trial.`;
+Exit codes: 0 nothing found, 1 a finding that is not accepted, 2 too little was checked, 255 internal error in a trial.`;
 
 export function huntCommand(): Command {
   const command = new Command("hunt")
@@ -77,7 +78,7 @@ export function huntCommand(): Command {
     .option("--jobs <count>", "parallel trials (default: one per core; more on real clusters)")
     .option("-s, --seed <number>", "random seed of the hunt; the first seed of an aimed one")
     .option("--no-corpus", "neither read nor write the corpus in the store");
-  addJsonOption(addVerboseOption(command), { isGreedy: true });
+  addJsonOption(addPageOption(addVerboseOption(command)), { isGreedy: true });
   for (const option of addAttachOptions(addPlanOptions(new Command())).options)
     if (!REPLACED.includes(option.attributeName())) command.addOption(option);
   return addShardOptions(addQueueOptions(command))
@@ -128,7 +129,7 @@ function limitsOf(flags: HuntFlags): {
   return { budget: timeBudget(flags).budget, trials: natural("--trials", flags.trials, 1) };
 }
 
-async function huntBlind(flags: HuntFlags): Promise<HuntSummary | undefined> {
+async function huntBlind(flags: HuntFlags): Promise<HuntOutcome | undefined> {
   const { budget: _, keepGoing = false, corpus, ...planFlags } = flags;
   const { seed, ...input } = planInput(planFlags);
   const settings = { input, seed, ...limitsOf(flags), keepGoing, corpus };
@@ -168,10 +169,11 @@ async function huntAimed(bugs: readonly Planted[], flags: HuntFlags): Promise<vo
 }
 
 /** Prints the verdict and sets the exit code. */
-export function finishHunt(summary: HuntSummary | undefined): HuntSummary | undefined {
-  stdout.write(summary === undefined ? "this shard has no trials\n" : verdictLine(summary));
-  process.exitCode = summary === undefined ? 0 : huntExitCode(summary);
-  return summary;
+export function finishHunt(outcome: HuntOutcome | undefined): HuntOutcome | undefined {
+  stdout.write(outcome === undefined ? "this shard has no trials\n" : outcomeText(outcome));
+  if (outcome?.markdown !== undefined) appendStepSummary(outcome.markdown);
+  process.exitCode = outcome === undefined ? 0 : huntExitCode(outcome);
+  return outcome;
 }
 
 export function showHunt(event: HuntEvent): void {
@@ -190,6 +192,7 @@ export function showHunt(event: HuntEvent): void {
     stdout.write(summaryText(event.summary, event.cpuSeconds, project()));
     // Shrinking takes long, and may be interrupted.
     draftJson(event.summary);
-    if (event.isInterrupted) printJson(finishHunt(event.summary));
+    stdout.write(event.isInterrupted ? interruptedText(event.summary) : failuresText(event.summary));
+    if (event.isInterrupted) printJson(event.summary);
   }
 }

@@ -2,6 +2,7 @@
 /** The command line. */
 import { Command } from "commander";
 import { version } from "../../core/version.ts";
+import { acceptCommand } from "./accept.ts";
 import { checkCommand } from "./check.ts";
 import { compareCommand } from "./compare.ts";
 import { compatCommand } from "./compat.ts";
@@ -46,7 +47,14 @@ const groups: { readonly [heading: string]: readonly Command[] } = {
   "Get started": [demoCommand(), initCommand(), doctorCommand(), listCommand(), reproCommand()],
   "Test a system": [runCommand(), sweepCommand(), huntCommand(), suiteCommand(), maelstromCommand()],
   "Check what you already have": [checkCommand(), exportCommand(), preflightCommand()],
-  "Debug a failure": [replayCommand(), shrinkCommand(), reportCommand(), futuresCommand(), serveCommand()],
+  "Debug a failure": [
+    replayCommand(),
+    shrinkCommand(),
+    reportCommand(),
+    futuresCommand(),
+    serveCommand(),
+    acceptCommand(),
+  ],
   "Compare settings, runs and versions": [tuneCommand(), compareCommand(), compatCommand()],
   "Use many machines": [workerCommand(), mergeCommand()],
   "The built-in store": [kvCommand(), zooCommand()],
@@ -61,7 +69,7 @@ for (const [heading, commands] of Object.entries(groups))
 root.commandsGroup("Get started:").helpCommand(true);
 
 /** Commands that never run a project's code, and those that are about the built-in store alone. */
-const WITHOUT_CODE = ["init", "compare", "compat", "export", "preflight", "kv"];
+const WITHOUT_CODE = ["accept", "init", "compare", "compat", "export", "preflight", "kv"];
 const BUILT_IN = ["demo", "repro"];
 for (const command of root.commands.filter((each) => ![...WITHOUT_CODE, ...BUILT_IN].includes(each.name()))) {
   command.hook("preAction", () => openProject(command));

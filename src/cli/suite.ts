@@ -1,7 +1,4 @@
-/** `faultline suite`: a matrix of plans and seeds within a time budget, night after night. */
-
-import { appendFileSync, readFileSync } from "node:fs";
-import { env, stdout } from "node:process";
+import { stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
 import { UsageError } from "../../core/usage-error.ts";
@@ -21,7 +18,8 @@ import { addHostOptions, type HostFlags, hostSettings } from "./host-flags.ts";
 import { addJsonOption, printJson } from "./output.ts";
 import { natural, storeOption } from "./plan-options.ts";
 import { project, systemOption } from "./project.ts";
-import { printable, warn } from "./terminal.ts";
+import { appendStepSummary } from "./step-summary.ts";
+import { printable } from "./terminal.ts";
 
 interface SuiteFlags extends CampaignFlags, HostFlags, AttachFlags {
   readonly budget?: string;
@@ -87,18 +85,6 @@ export function finishSuite(outcome: SuiteOutcome): void {
   if (outcome.cells.length === 0) return void stdout.write("this shard has no trials\n");
   print(outcome);
   process.exitCode = suiteExitCode(outcome);
-}
-
-/** The page of a GitHub job is a courtesy: failing to write it must not cost the verdict. */
-function appendStepSummary(markdown: string): void {
-  const file = env.GITHUB_STEP_SUMMARY;
-  if (file === undefined || file === "") return;
-  try {
-    appendFileSync(file, readFileSync(markdown));
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    warn(`GITHUB_STEP_SUMMARY: ${file} cannot be written: ${code}; the summary is in the suite's summary.md`);
-  }
 }
 
 /** Cells that were not run and are named on the terminal; the page has all. */

@@ -32,7 +32,7 @@ interface Shrinking {
   /** CPU-seconds. */
   readonly budget: number;
   /** Anomalies that do not count: an easier bug in the same run would take the place of the one that is wanted. */
-  readonly ignored?: readonly Failure[];
+  readonly ignored?: ((run: Run) => readonly Failure[]) | undefined;
   /** The stored run of the plan, which gets the cause too, and a link to the shrunk run. */
   readonly original?: RunLocation | undefined;
 }
@@ -71,7 +71,7 @@ export function usualShrinkBudget(plans: readonly PlanInput[], project: Project)
 export async function shrinkAndStore(
   plan: Plan,
   project: Project,
-  { store, budget, ignored = [], original }: Shrinking,
+  { store, budget, ignored = () => [], original }: Shrinking,
   progress?: (best: Plan, cpuSeconds: number) => void,
 ): Promise<ShrunkRun> {
   const spent = cpuClock();
@@ -116,7 +116,8 @@ export async function shrinkAndStore(
   return { ...stored, failure, runs, cpuSeconds };
 }
 
-function without(ignored: readonly Failure[], finished: Run): Run {
+function without(ignoredIn: (run: Run) => readonly Failure[], finished: Run): Run {
+  const ignored = ignoredIn(finished);
   if (ignored.length === 0) return finished;
   const { result } = finished;
   const verdicts = result.verdicts.map((verdict): Verdict => {

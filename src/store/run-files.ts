@@ -121,7 +121,8 @@ export function linkedFolder(store: string): string | undefined {
         return path !== join(store, "latest") && statSync(path, { throwIfNoEntry: false })?.isDirectory()
           ? [path]
           : [];
-      const isWritten = depth === 0 ? ["corpus", "campaigns", "suites"].includes(entry.name) : depth === 1;
+      const isWritten =
+        depth === 0 ? ["corpus", "campaigns", "suites", "hunts"].includes(entry.name) : depth === 1;
       return entry.isDirectory() && isWritten ? below(path, depth + 1) : [];
     });
   return below(store, 0)[0];

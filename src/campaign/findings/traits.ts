@@ -40,7 +40,7 @@ export function traitsOf(run: Pick<Run, "history" | "trace" | "result">): Traits
 }
 
 /** Undefined for a fault that may kill, pause or isolate a node: the trace says what it did. */
-function effectOf(name: string): string | undefined {
+export function effectOf(name: string): string | undefined {
   const { needs = [] } = builtinFaults.find((fault) => fault.name === name) ?? {};
   if (needs.includes("disks")) return "disk";
   if (needs.includes("processes")) return undefined;

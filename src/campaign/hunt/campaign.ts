@@ -5,8 +5,9 @@ import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { readAccepted } from "../../project/accepted.ts";
 import { isDeterministic, lookUp, systemOf } from "../../registry.ts";
-import { shareOf } from "../../settings/shard.ts";
+import { shareOf, WHOLE } from "../../settings/shard.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import type { Campaign, Engine, Spent } from "../engine.ts";
 import { ExecutorError } from "../executor/executor.ts";
@@ -14,11 +15,11 @@ import { jobsIn } from "../executor/open.ts";
 import type { CampaignKind, Joint, Origin, Part } from "../lifecycle.ts";
 import type { Tally } from "../progress.ts";
 import type { Session } from "../session.ts";
-import { concludeHunt, type HuntEvent } from "./conclusion.ts";
+import { concludeHunt, type HuntEvent, type HuntOutcome, type HuntScope } from "./conclusion.ts";
 import { Hunter } from "./hunter.ts";
 import { type Space, spaceOf } from "./space.ts";
 import { StoredCorpus } from "./stored-corpus.ts";
-import { type HuntSummary, summarize } from "./summary.ts";
+import { summarize } from "./summary.ts";
 import { breakdown, type HuntResult, type HuntTask, huntTrial, type Observation } from "./trial.ts";
 
 const HuntFields = z.object({
@@ -64,7 +65,7 @@ const ABANDONED: Observation = {
 
 const named = z.array(z.object({ name: z.string() }));
 
-export const hunts: CampaignKind<HuntSettings, Entry, HuntSummary, HuntEvent> = {
+export const hunts: CampaignKind<HuntSettings, Entry, HuntOutcome, HuntEvent> = {
   command: "hunt",
   settings: (directory, gate) =>
     directory.settings(HuntFields.extend({ input: gate.schema(directory.path) })),
@@ -88,10 +89,14 @@ export const hunts: CampaignKind<HuntSettings, Entry, HuntSummary, HuntEvent> = 
     RunDirectory.requireWritable(session.store);
     return new Hunt(settings, session, space, origin);
   },
-  join(settings, session, shards): Joint<Entry, HuntSummary> {
+  join(settings, session, shards): Joint<Entry, HuntOutcome> {
     const space = spaceOfAll(settings.input, shards.map(spaceIn), session);
     const corpus = settings.corpus ? new StoredCorpus(space, session) : undefined;
     const hunter = new Hunter(space, settings.seed ?? seedOf(settings, shards[0] as Origin));
+    const scope = scopeOf(settings, {
+      started: shards.map(({ started }) => started).sort()[0] as string,
+      shard: WHOLE,
+    });
     const trials = new OpenTrials(hunter);
     return {
       absorb: (entry) => trials.absorb(entry),
@@ -104,7 +109,7 @@ export const hunts: CampaignKind<HuntSettings, Entry, HuntSummary, HuntEvent> = 
       },
       conclude({ cpuSeconds }) {
         corpus?.remember(hunter);
-        return concludeHunt(summarize(hunter), session, cpuSeconds);
+        return concludeHunt(hunter, scope, session, cpuSeconds);
       },
     };
   },
@@ -130,12 +135,13 @@ class OpenTrials {
   }
 }
 
-class Hunt implements Campaign<Entry, HuntSummary | undefined> {
+class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
   readonly plans: readonly PlanInput[];
   readonly budget: number | undefined;
   readonly jobs: number | undefined;
   readonly overlaps: boolean;
-  readonly #settings: HuntSettings;
+  readonly #scope: HuntScope;
+  readonly #keepsGoing: boolean;
   readonly #session: Session<HuntEvent>;
   readonly #corpus: StoredCorpus | undefined;
   readonly #recalled: number;
@@ -153,7 +159,13 @@ class Hunt implements Campaign<Entry, HuntSummary | undefined> {
     const realJobs = Math.min(MOST_REAL_JOBS, Math.ceil(REAL_JOBS_PER_CORE * availableParallelism()));
     this.jobs = space.deterministic ? undefined : (session.jobs ?? realJobs);
     this.overlaps = !space.deterministic;
-    this.#settings = settings;
+    this.#scope = scopeOf(settings, origin);
+    // Only shrinking tells an accepted finding from another, and to stop at one would hide all others.
+    this.#keepsGoing =
+      settings.keepGoing ||
+      this.#scope.accepted.some(
+        ({ system, backend }) => system === space.system.name && backend === space.place,
+      );
     this.#session = session;
     this.#planned = trials && shareOf(trials, origin.shard);
     this.#corpus = corpus ? new StoredCorpus(space, session) : undefined;
@@ -202,7 +214,7 @@ class Hunt implements Campaign<Entry, HuntSummary | undefined> {
 
   next(engine: Engine<Entry>): Promise<void> | undefined {
     const { ledger, space } = this.#hunter;
-    const isFound = !this.#settings.keepGoing && ledger.trials.invalid > 0;
+    const isFound = !this.#keepsGoing && ledger.trials.invalid > 0;
     const isHopeless = ledger.trials.broken === ledger.total && ledger.total >= HOPELESS;
     if (isFound || isHopeless || this.#begun >= (this.#planned ?? Number.POSITIVE_INFINITY)) return undefined;
     const trial = this.#begun + 1;
@@ -222,7 +234,7 @@ class Hunt implements Campaign<Entry, HuntSummary | undefined> {
     const known = new Set(ledger.signatures);
     engine.record({ trial, result, ...engine.spent() });
     const signatures = ledger.signatures.filter((each) => !known.has(each));
-    if (result.validity !== "invalid" || signatures.length === 0 || !this.#settings.keepGoing) return;
+    if (result.validity !== "invalid" || signatures.length === 0 || !this.#keepsGoing) return;
     const { seconds } = engine.spent();
     this.#session.notify({ kind: "found", signatures, seconds, report: result.stored?.report });
   }
@@ -240,10 +252,12 @@ class Hunt implements Campaign<Entry, HuntSummary | undefined> {
     });
   }
 
-  async conclude({ cpuSeconds }: Spent): Promise<HuntSummary | undefined> {
+  async conclude({ cpuSeconds }: Spent): Promise<HuntOutcome | undefined> {
     const { broken, trials, total } = this.#hunter.ledger;
     if (broken[0]?.refused && trials.broken === total) throw new UsageError(broken[0].summary);
-    return this.#planned === 0 ? undefined : concludeHunt(summarize(this.#hunter), this.#session, cpuSeconds);
+    return this.#planned === 0
+      ? undefined
+      : concludeHunt(this.#hunter, this.#scope, this.#session, cpuSeconds);
   }
 }
 
@@ -253,6 +267,17 @@ function abandonedAfter(ms: number, running: Promise<HuntResult>): Promise<HuntR
     const timer = setTimeout(() => resolve(ABANDONED), ms).unref();
     running.then(resolve, reject).finally(() => clearTimeout(timer));
   });
+}
+
+/** Throws UsageError if the file of accepted findings is damaged. */
+function scopeOf({ input, corpus }: HuntSettings, { started, shard }: Origin): HuntScope {
+  return {
+    given: input,
+    started,
+    accepted: readAccepted(),
+    isWhole: shard.count === 1,
+    countsStoredPlans: corpus,
+  };
 }
 
 /** Each shard has its own. Without a seed, the time of the start stands in for it. */

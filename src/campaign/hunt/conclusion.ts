@@ -1,11 +1,26 @@
 /** What follows the trials of a hunt, whether it was run, resumed or merged. */
-import { isDeterministic } from "../../registry.ts";
-import { resolve } from "../../run/resolve.ts";
-import { usualShrinkBudget } from "../../run/shrunk-run.ts";
-import { type Session, shrinkIn } from "../session.ts";
-import { type Finding, foreignFailures } from "./ledger.ts";
-import type { HuntSummary } from "./summary.ts";
-import { locationOf } from "./trial.ts";
+import { dirname, relative, resolve } from "node:path";
+import { bestEffort } from "../../run/best-effort.ts";
+import { HuntDirectory, pastHunts } from "../../store/hunt-directory.ts";
+import { writeWhole } from "../../store/run-files.ts";
+import { type Review, reviewFindings, type Scope } from "../findings/review.ts";
+import type { Session } from "../session.ts";
+import { renderJUnit, renderMarkdown } from "./ci-output.ts";
+import type { Hunter } from "./hunter.ts";
+import { renderHunt } from "./page.ts";
+import { type HuntSummary, summarize, verdictOf } from "./summary.ts";
+
+/** A hunt's summary, with its findings grouped by cause and compared with those of earlier hunts. */
+export interface HuntOutcome extends HuntSummary, Omit<Review, "pictures"> {
+  /** ISO 8601. */
+  readonly started: string;
+  readonly findings: Review["findings"];
+  /** The paths of index.html and summary.md, unless it is a shard or they could not be written. */
+  readonly page?: string | undefined;
+  readonly markdown?: string | undefined;
+}
+
+export type HuntScope = Omit<Scope, "system" | "place" | "workloads">;
 
 export type HuntEvent =
   | {
@@ -36,35 +51,48 @@ export type HuntEvent =
       readonly isInterrupted: boolean;
     };
 
-/** CPU-seconds that each finding gets at least, if several share the usual budget for shrinking. */
-const LEAST_SHRINKING = 10;
+/** Earlier hunts on the page. */
+const NIGHTS = 14;
 
 export async function concludeHunt(
-  summary: HuntSummary,
+  hunter: Hunter,
+  scope: HuntScope,
   session: Session<HuntEvent>,
   cpuSeconds: number,
-): Promise<HuntSummary> {
+): Promise<HuntOutcome> {
+  const summary = summarize(hunter);
   session.notify({ kind: "hunted", summary, cpuSeconds, isInterrupted: false });
-  return { ...summary, findings: await withShrunkRuns(summary, session) };
+  const { reason: _, ...rest } = summary;
+  const { system, place } = summary;
+  const workloads = hunter.space.workloads.map(({ name }) => name);
+  const { pictures, findings, earlier } = await reviewFindings(
+    hunter.ledger.sightings.all,
+    { ...scope, system, place, workloads },
+    session,
+  );
+  const fails = [...findings, ...earlier].some((finding) => finding.fails);
+  const outcome = { ...rest, ...verdictOf(hunter, fails), started: scope.started, findings, earlier };
+  if (!scope.isWhole) return outcome;
+  return { ...outcome, ...(await bestEffort("the page", () => publish(outcome, pictures, session))) };
 }
 
-async function withShrunkRuns(summary: HuntSummary, session: Session): Promise<readonly Finding[]> {
-  const { findings } = summary;
-  const { project, shrinkBudget } = session;
-  if (!isDeterministic(summary) || shrinkBudget === 0) return findings;
-  const plans = findings.map(({ plan }) => plan);
-  const share = Math.floor(usualShrinkBudget(plans, project) / findings.length);
-  const budget = shrinkBudget ?? Math.max(LEAST_SHRINKING, share);
-  const shrunk: Finding[] = [];
-  for (const [i, finding] of findings.entries()) {
-    const shrinking = {
-      budget,
-      ignored: foreignFailures(finding, findings),
-      finding: i + 1,
-      original: finding.stored,
-    };
-    const run = await shrinkIn(session, resolve(finding.plan, project), shrinking);
-    shrunk.push({ ...finding, shrunk: locationOf(run) });
-  }
-  return shrunk;
+async function publish(
+  outcome: HuntOutcome,
+  pictures: Review["pictures"],
+  { store, page: copy }: Session,
+): Promise<Pick<HuntOutcome, "page" | "markdown">> {
+  const { system, place, started } = outcome;
+  const past = pastHunts(store, system, NIGHTS, (hunt) => hunt.place === place && hunt.started < started);
+  const directory = new HuntDirectory(store, system, started);
+  directory.write("summary.json", `${JSON.stringify(outcome, null, 2)}\n`);
+  directory.write("junit.xml", renderJUnit(outcome));
+  const markdown = directory.write("summary.md", renderMarkdown(outcome));
+  const render = (folder: string): Promise<string> => {
+    const linkTo = (path: string): string =>
+      relative(folder, resolve(path)).split("/").map(encodeURIComponent).join("/");
+    return renderHunt({ outcome, pictures, past, linkTo });
+  };
+  const page = directory.write("index.html", await render(directory.path));
+  if (copy !== undefined) writeWhole(copy, await render(dirname(copy)));
+  return { page: copy ?? page, markdown };
 }

@@ -39,6 +39,8 @@ export class Hunter {
   readonly space: Space;
   readonly seed: number;
   readonly ledger = new Ledger();
+  /** The trials that added features, each with the number of features after it. */
+  readonly growth: { readonly trial: number; readonly features: number }[] = [];
   readonly #corpus = new Corpus();
   readonly #effort = new Effort();
   readonly #failing: Draft[];
@@ -49,7 +51,6 @@ export class Hunter {
   #unreached: Unreached = {};
   #cost = 0;
   #issued = 0;
-  #lastGrowth = 0;
 
   constructor(space: Space, seed: number, memory: Memory = { failing: [], useful: [] }) {
     this.space = space;
@@ -61,7 +62,7 @@ export class Hunter {
 
   /** Distinct features so far, and the number of the last trial that added one. */
   get coverage(): { readonly features: number; readonly lastGrowth: number } {
-    return { features: this.#corpus.features, lastGrowth: this.#lastGrowth };
+    return { features: this.#corpus.features, lastGrowth: this.growth.at(-1)?.trial ?? 0 };
   }
 
   /** The lines of guests' own code that no trial has run, in the files that some trial has loaded. */
@@ -113,7 +114,7 @@ export class Hunter {
     this.#cost += cost;
     if (ran && result.unreached) this.#unreached = unreachedInBoth(this.#unreached, result.unreached);
     if (discovered.length === 0) return;
-    this.#lastGrowth = this.ledger.total;
+    this.growth.push({ trial: this.ledger.total, features: this.#corpus.features });
     if (result.validity !== "invalid") this.#corpus.add({ draft, discovered, cost });
   }
 

@@ -3,10 +3,8 @@ import { mergeAssertions } from "../../../core/assertions/summary.ts";
 import type { Validity } from "../../../core/checker.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import type { AssertionSummary } from "../../../core/runtime/assertions.ts";
-import type { Failure } from "../../../core/shrink/failure.ts";
 import { Sightings } from "../findings/sightings.ts";
 import type { Violation } from "../findings/signature.ts";
-import { signatureOf } from "../suite/trial.ts";
 import type { Draft } from "./draft.ts";
 import type { Breakdown, HuntResult, HuntTask, Observation, StoredFinding } from "./trial.ts";
 
@@ -22,13 +20,6 @@ export interface Finding extends Violation {
   readonly plan: PlanInput;
   readonly stored?: StoredFinding;
   readonly shrunk?: StoredFinding;
-}
-
-/** The failures of the other findings, which must not take this one's place while it is shrunk. */
-export function foreignFailures(finding: Finding, all: readonly Finding[]): readonly Failure[] {
-  const failures = (each: Finding): Failure[] => [each, ...each.also].map(({ failure }) => failure);
-  const own = failures(finding).map(signatureOf);
-  return all.flatMap(failures).filter((failure) => !own.includes(signatureOf(failure)));
 }
 
 export interface BrokenTrials extends Pick<Breakdown, "summary" | "refused"> {

@@ -1,9 +1,10 @@
 /** What a hunt came to, as plain data. */
 import { describeUnmet, unmetAssertions } from "../../../core/assertions/summary.ts";
 import type { Validity } from "../../../core/checker.ts";
+import type { AssertionSummary } from "../../../core/runtime/assertions.ts";
 import type { SwarmHints } from "../../../core/search/hints.ts";
 import type { Hunter } from "./hunter.ts";
-import type { BrokenTrials, Finding, Ledger } from "./ledger.ts";
+import type { BrokenTrials, CheckerTally, Finding, Ledger } from "./ledger.ts";
 import { applies, type LeftOut } from "./space.ts";
 
 export interface HuntSummary {
@@ -20,6 +21,9 @@ export interface HuntSummary {
   readonly seconds: number;
   readonly findings: readonly Finding[];
   readonly broken: readonly BrokenTrials[];
+  /** By checker, in how many trials it gave each verdict. */
+  readonly checkers: readonly (CheckerTally & { readonly checker: string })[];
+  readonly assertions: readonly AssertionSummary[];
   readonly coverage: HuntCoverage;
 }
 
@@ -42,6 +46,18 @@ export interface HuntCoverage {
   readonly features: number;
   /** The number of the last trial that reached a new feature. */
   readonly lastGrowth: number;
+  /** The number of features after some of the trials that raised it. */
+  readonly growth: readonly { readonly trial: number; readonly features: number }[];
+  /** Of the user's code, where its coverage is measured. */
+  readonly unreachedLines?: readonly UnreachedLines[];
+}
+
+export interface UnreachedLines {
+  readonly file: string;
+  readonly line: number;
+  readonly endLine?: number;
+  /** The source of the first line. */
+  readonly text?: string;
 }
 
 export interface Covered {
@@ -49,26 +65,35 @@ export interface Covered {
   readonly missed: readonly string[];
 }
 
+const GROWTH_POINTS = 100;
+
 export function summarize(hunter: Hunter): HuntSummary {
   const { space, ledger, seed } = hunter;
-  const { trials, operations, seconds, findings, broken } = ledger;
-  const coverage = coverageOf(hunter);
-  const reason = whyUnknown(hunter, coverage);
-  const clean = trials.broken > 0 ? "broken" : reason === undefined ? "valid" : "unknown";
-  const validity = trials.invalid > 0 ? "invalid" : clean;
+  const { trials, operations, seconds, findings, broken, checkers, assertions } = ledger;
   return {
     system: space.system.name,
     place: space.place,
     seed,
-    validity,
-    ...(validity === "unknown" && reason !== undefined && { reason }),
+    ...verdictOf(hunter, trials.invalid > 0),
     trials: { ...trials },
     operations,
     seconds,
     findings,
     broken,
-    coverage,
+    checkers: [...checkers]
+      .map(([checker, tally]) => ({ checker, ...tally }))
+      .sort((a, b) => (a.checker < b.checker ? -1 : 1)),
+    assertions,
+    coverage: coverageOf(hunter),
   };
+}
+
+/** If no finding `fails` the hunt, a trial that showed an accepted one counts as checked. */
+export function verdictOf(hunter: Hunter, fails: boolean): Pick<HuntSummary, "validity" | "reason"> {
+  if (fails) return { validity: "invalid" };
+  if (hunter.ledger.trials.broken > 0) return { validity: "broken" };
+  const reason = whyUnknown(hunter, coverageOf(hunter));
+  return reason === undefined ? { validity: "valid" } : { validity: "unknown", reason };
 }
 
 export function huntExitCode({ validity }: Pick<HuntSummary, "validity">): number {
@@ -82,15 +107,16 @@ export function isMostlyUnknown(unknown: number, trials: number): boolean {
 
 function whyUnknown({ space, ledger }: Hunter, { faults, undecided }: HuntCoverage): string | undefined {
   if (ledger.total === 0) return "no trial was finished; raise --budget";
-  if (ledger.trials.valid === 0) return `no trial could be decided: ${undecided[0]?.reason}`;
+  const decided = ledger.trials.valid + ledger.trials.invalid;
+  if (decided === 0) return `no trial could be decided: ${undecided[0]?.reason}`;
   if (isMostlyUnknown(ledger.trials.unknown, ledger.total))
-    return `only ${ledger.trials.valid} of ${ledger.total} trials could be decided; name gentler --faults, or raise --duration`;
+    return `only ${decided} of ${ledger.total} trials could be decided; name gentler --faults, or raise --duration`;
   if (faults.missed.length > 0 && (space.namedFaults || faults.covered.length === 0))
     return `${space.namedFaults ? `${faults.missed.join(", ")} never` : "no fault"} took effect; raise --budget`;
   return undefined;
 }
 
-function coverageOf({ space, ledger, coverage }: Hunter): HuntCoverage {
+function coverageOf({ space, ledger, coverage, growth }: Hunter): HuntCoverage {
   const tallies = [...ledger.workloads];
   const workloads = space.workloads.map(({ name }) => name);
   const effective = tallies.flatMap(([, { faults }]) =>
@@ -135,6 +161,9 @@ function coverageOf({ space, ledger, coverage }: Hunter): HuntCoverage {
     ),
     leftOut: space.leftOut,
     ...coverage,
+    growth: growth.filter(
+      (_, i) => i % Math.ceil(growth.length / GROWTH_POINTS) === 0 || i === growth.length - 1,
+    ),
   };
 }
 

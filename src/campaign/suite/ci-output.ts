@@ -83,12 +83,12 @@ export function renderMarkdown(summary: SuiteSummary): string {
 }
 
 /** Text that stays in its cell of a table, and is no markup. */
-function cell(text: string): string {
+export function cell(text: string): string {
   return visible(text)
     .replace(/[\\`*_{}[\]<>#|]/g, (character) => `\\${character}`)
     .replaceAll("\n", " ");
 }
 
-function code(text: string): string {
+export function code(text: string): string {
   return `<code>${html`${text}`.text.replaceAll("|", "&#124;").replaceAll("\n", " ")}</code>`;
 }

@@ -1,0 +1,159 @@
+import { describe, expect, it } from "vitest";
+import { type Case, group, type Known, type Lab } from "./grouping.ts";
+import { type Evidence, Pattern } from "./pattern.ts";
+
+/** "checker: anomaly", the faults of its trials, those that shrinking leaves, and the numbers of the trials. */
+type Row = readonly [signature: string, had: string, needs: string, trials: number[], requests?: string[]];
+
+const words = (text: string): string[] => text.split(" ").filter((word) => word !== "");
+
+function evidence(signature: string, faults: string, requests?: string[]): Evidence {
+  const [checker = "", anomaly = ""] = signature.split(": ");
+  return {
+    violation: { signature, failure: { checker, anomaly }, summary: "", ...(requests && { requests }) },
+    traits: { faults: words(faults), services: [], functions: [] },
+    settings: [],
+  };
+}
+
+/** For each finding with trials: its id or "new", and their numbers. */
+async function grouped(
+  rows: readonly Row[],
+  known: readonly Known[] = [],
+  shrinks = true,
+): Promise<string[]> {
+  const cases = rows.map(
+    ([signature, had, , trials, requests], seed): Case => ({
+      ...evidence(signature, had, requests),
+      workload: "w",
+      trials,
+      plans: [{ seed }],
+      stored: undefined,
+    }),
+  );
+  const minimal = (seed = 0): Evidence => {
+    const [signature, , needs, , requests] = rows[seed] as Row;
+    return evidence(signature, needs, requests);
+  };
+  const lab: Lab<null> = {
+    shrink: async ({ plans: [{ seed }] }) =>
+      shrinks ? { run: null, shows: [minimal(seed)], isMinimal: true } : undefined,
+    without: async () => [],
+    withOnly: async ({ seed }, effects) =>
+      minimal(seed).traits.faults.every((fault) => effects.includes(fault)) ? [minimal(seed)] : [],
+    hasOwnFunctions: () => false,
+  };
+  return (await group(cases, known, lab))
+    .filter((each) => each.cases.length > 0)
+    .map(
+      (each) =>
+        `${each.known?.id ?? "new"} ${[...new Set(each.cases.flatMap(({ trials }) => trials))].sort()}`,
+    );
+}
+
+const accepted = (signature: string, faults: string, plans: Known["plans"], requests?: string[]): Known[] => [
+  {
+    id: "old",
+    patterns: [Pattern.parse({ signature, faults: words(faults), requests })],
+    isAccepted: true,
+    plans,
+  },
+];
+
+describe("one bug is one finding", () => {
+  it.each<[string, Row[]]>([
+    [
+      "in several workloads",
+      [
+        ["set: stale read", "kill", "", [1]],
+        ["bank: stale read", "clock", "", [2]],
+      ],
+    ],
+    [
+      "under two names",
+      [
+        ["txn: G2", "kill", "", [1, 2]],
+        ["txn: G1c", "kill", "", [2]],
+      ],
+    ],
+    [
+      "as an invariant",
+      [
+        ["raft-invariants: x", "network", "network", [1]],
+        ["raft-invariants: x", "pause", "pause", [2]],
+      ],
+    ],
+    [
+      "as a crash",
+      [
+        ["crash: TypeError in f", "kill", "kill", [1]],
+        ["crash: TypeError in f", "clock", "clock", [2]],
+      ],
+    ],
+  ])("%s", async (_, rows) => expect(await grouped(rows)).toEqual(["new 1,2"]));
+});
+
+describe("two bugs are two findings", () => {
+  it.each<[string, Row[], string[]]>([
+    [
+      "of one name",
+      [
+        ["set: lost", "kill", "kill", [1]],
+        ["set: lost", "clock network", "network", [2]],
+      ],
+      ["1", "2"],
+    ],
+    [
+      "in one trial",
+      [
+        ["set: lost", "kill pause", "kill", [1]],
+        ["set: extra", "kill pause", "pause", [1]],
+      ],
+      ["1", "1"],
+    ],
+    [
+      "as assertions",
+      [
+        ["assertions: a", "", "", [1]],
+        ["assertions: b", "", "", [1]],
+      ],
+      ["1", "1"],
+    ],
+    [
+      "that come apart",
+      [
+        ["set: lost", "kill", "kill", [1]],
+        ["set: extra", "kill", "kill", [2]],
+      ],
+      ["1", "2"],
+    ],
+  ])("%s", async (_, rows, trials) =>
+    expect(await grouped(rows)).toEqual(trials.map((each) => `new ${each}`)),
+  );
+});
+
+describe("an accepted finding", () => {
+  const own: Row = ["set: lost", "clock kill", "kill", [1]];
+
+  it("hides no bug that needs another fault, or one more", async () => {
+    const known = accepted("set: lost", "kill", "fail");
+    expect(await grouped([own, ["set: lost", "pause", "pause", [2]]], known)).toEqual(["old 1", "new 2"]);
+    expect(await grouped([own, ["set: lost", "kill power", "kill power", [2]]], known)).toEqual([
+      "old 1",
+      "new 2",
+    ]);
+  });
+
+  it("hides only its crash once its plan passes", async () => {
+    expect(await grouped([own], accepted("set: lost", "kill", "pass"))).toEqual(["new 1"]);
+    expect(await grouped([["crash: E", "", "", [1]]], accepted("crash: E", "", "pass"))).toEqual(["old 1"]);
+  });
+
+  it("without shrinking, hides neither another request nor a trial that lacks its faults", async () => {
+    const known = accepted("api: bypass", "kill", undefined, ["put"]);
+    const rows = (faults: string, request: string): Row[] => [["api: bypass", faults, "", [1], [request]]];
+    expect(await grouped(rows("clock kill", "put"), known, false)).toEqual(["old 1"]);
+    expect(await grouped(rows("clock kill", "watch"), known, false)).toEqual(["new 1"]);
+    expect(await grouped(rows("clock", "put"), known, false)).toEqual(["new 1"]);
+  });
+});

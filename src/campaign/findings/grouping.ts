@@ -1,0 +1,251 @@
+/**
+ * From failing trials to bugs. A trial that a known pattern explains belongs to that finding. One of the rest is shrunk,
+ * which gives a new pattern, and so on until all are explained. The simulator is behind `Lab`, so this file runs nothing.
+ */
+import { ASSERTIONS } from "../../../core/assertions/verdict.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import {
+  type Evidence,
+  explains,
+  isEqual,
+  isInvariant,
+  isSubset,
+  needsAlike,
+  type Pattern,
+  patternOf,
+} from "./pattern.ts";
+import type { Sighting } from "./sightings.ts";
+import { namesSite } from "./signature.ts";
+import { NO_TRAITS } from "./traits.ts";
+
+export type Case = Sighting & Evidence;
+
+/** A finding of an earlier campaign. */
+export interface Known {
+  readonly id: string;
+  readonly patterns: readonly Pattern[];
+  readonly isAccepted: boolean;
+  /** What its stored plans do now; undefined if that is not known. */
+  readonly plans: "fail" | "pass" | undefined;
+}
+
+export interface Reduction<Run> {
+  readonly run: Run;
+  /** The violations of the shrunk run, the wanted one first. */
+  readonly shows: readonly [Evidence, ...Evidence[]];
+  /** So little is left that all of it is likely to be needed. */
+  readonly isMinimal: boolean;
+}
+
+export interface Lab<Run> {
+  /** Undefined if it cannot be shrunk. Violations that are `foreign` do not count on the way. */
+  shrink(failing: Case, foreign: (evidence: Evidence) => boolean): Promise<Reduction<Run> | undefined>;
+  /** The violations of the plan if it never calls `f`, with that plan. */
+  without(plan: PlanInput, f: string): Promise<readonly (Evidence & { readonly plan: PlanInput })[]>;
+  /** The violations of the plan with only those of its faults that have these effects. */
+  withOnly(plan: PlanInput, effects: readonly string[]): Promise<readonly Evidence[]>;
+  hasOwnFunctions(plan: PlanInput): boolean;
+}
+
+export interface Group<Run> {
+  readonly known: Known | undefined;
+  readonly patterns: Pattern[];
+  /** The first is its example. */
+  readonly cases: Case[];
+  /** Of the first case. */
+  reduction?: Reduction<Run> | undefined;
+}
+
+/** For each signature; later cases are grouped as on real backends. */
+const MOST_SHRUNK = 4;
+/** For each finding: the plans that are run without one of its functions, and the cases with more faults that are shrunk. */
+const PROBED = 4;
+const SPOT_CHECKS = 2;
+
+/** A group for each of `known`, perhaps without cases, then the new ones. */
+export async function group<Run>(
+  cases: readonly Case[],
+  known: readonly Known[],
+  lab: Lab<Run>,
+): Promise<readonly Group<Run>[]> {
+  const grouping = new Grouping(cases, known, lab);
+  await grouping.explainAll();
+  for (const each of [...grouping.groups]) {
+    await grouping.tryOtherFunctions(each);
+    if (each.known?.isAccepted) await grouping.tryMoreFaults(each);
+  }
+  return grouping.groups;
+}
+
+class Grouping<Run> {
+  readonly groups: Group<Run>[];
+  readonly #cases: readonly Case[];
+  readonly #lab: Lab<Run>;
+  readonly #shrunk: string[] = [];
+
+  constructor(cases: readonly Case[], known: readonly Known[], lab: Lab<Run>) {
+    this.groups = known.map((each) => ({ known: each, patterns: [...each.patterns], cases: [] }));
+    // The pattern of a case with few faults explains the most others.
+    this.#cases = cases.toSorted((a, b) => a.traits.faults.length - b.traits.faults.length);
+    this.#lab = lab;
+  }
+
+  async explainAll(): Promise<void> {
+    for (const failing of this.#cases) {
+      const explaining = this.#explaining(failing);
+      if (explaining === undefined) this.#add(failing, await this.#shrink(failing));
+      else explaining.cases.push(failing);
+    }
+  }
+
+  /** Nearly every trial calls every function, so a bug of one function explains the failures of another. */
+  async tryOtherFunctions({ cases }: Group<Run>): Promise<void> {
+    const trials = cases.flatMap((failing) => failing.plans.map((plan) => ({ failing, plan })));
+    for (const { failing, plan } of trials.slice(0, PROBED)) await this.#leaveOut(failing, plan);
+  }
+
+  async #leaveOut(failing: Case, plan: PlanInput): Promise<void> {
+    const { functions = [] } =
+      this.#explaining(failing)?.patterns.find((each) => explains(each, failing)) ?? {};
+    if (isSubset(failing.traits.functions, functions)) return;
+    for (const f of functions)
+      for (const { plan: rest, ...evidence } of await this.#lab.without(plan, f)) {
+        if (evidence.violation.signature !== failing.violation.signature || this.#explaining(evidence))
+          continue;
+        const trials = failing.trials.slice(0, 1);
+        const other: Case = { ...failing, ...evidence, trials, plans: [rest], stored: undefined };
+        this.#add(other, await this.#shrink(other));
+        await this.#leaveOut(other, rest);
+      }
+  }
+
+  /** A pattern also explains the trials of a bug that needs one more fault. Shrinking some of them shows that. */
+  async tryMoreFaults({ cases, patterns }: Group<Run>): Promise<void> {
+    const hasMore = ({ violation: { failure }, traits }: Case): boolean =>
+      !namesSite(failure) &&
+      !isInvariant(failure) &&
+      patterns.every(({ faults }) => !isSubset(traits.faults, faults));
+    const frequent = cases.filter(hasMore).sort((a, b) => b.trials.length - a.trials.length);
+    for (const failing of frequent.slice(0, SPOT_CHECKS)) {
+      const pattern = patterns.find((each) => explains(each, failing));
+      if (pattern === undefined) continue;
+      const fewer = await this.#lab.withOnly(failing.plans[0], pattern.faults);
+      if (fewer.some((evidence) => explains(pattern, evidence))) continue;
+      const shrunk = await this.#shrink(failing);
+      if (shrunk?.isMinimal !== true) continue;
+      const { faults } = this.#patternOf(shrunk.shows[0], failing);
+      if (patterns.some((each) => isSubset(faults, each.faults))) continue;
+      cases.splice(cases.indexOf(failing), 1);
+      this.#add(failing, shrunk);
+    }
+  }
+
+  /** A finding whose plans pass may be fixed, so a case that looks like it is examined afresh, unless it has its site. */
+  #explaining(evidence: Evidence): Group<Run> | undefined {
+    const explaining = this.groups.filter(
+      ({ known, patterns, cases }) =>
+        (known?.plans !== "pass" ||
+          namesSite(evidence.violation.failure) ||
+          (!known.isAccepted && cases.length > 0)) &&
+        patterns.some((pattern) => explains(pattern, evidence)),
+    );
+    return explaining.find(({ known }) => known?.isAccepted !== true) ?? explaining[0];
+  }
+
+  /** The shrinker must not end at another bug, however much easier that is to reach. */
+  #shrink(failing: Case): Promise<Reduction<Run> | undefined> {
+    const { signature } = failing.violation;
+    if (this.#shrunk.filter((each) => each === signature).length >= MOST_SHRUNK)
+      return Promise.resolve(undefined);
+    this.#shrunk.push(signature);
+    // Trials of earlier releases have no traits, so their own run could count as another bug's.
+    const isAvoiding = failing.traits !== NO_TRAITS && this.#explaining(failing) === undefined;
+    return this.#lab.shrink(failing, (evidence) =>
+      evidence.violation.signature === signature
+        ? isAvoiding && this.#explaining(evidence) !== undefined
+        : this.#trialsOf(evidence.violation.signature).length > 0,
+    );
+  }
+
+  #add(failing: Case, reduction: Reduction<Run> | undefined): void {
+    const isMinimal = reduction?.isMinimal === true;
+    const [pattern, ...symptoms] = isMinimal
+      ? this.#patternsOf(failing, reduction)
+      : [this.#commonPattern(failing)];
+    const open = this.groups.filter(({ known }) => known?.isAccepted !== true);
+    const same =
+      open.find(({ patterns }) =>
+        patterns.some((other) => this.#isSame(pattern, other, failing, isMinimal)),
+      ) ??
+      open.find(({ patterns, cases }) =>
+        cases.some((other) =>
+          patterns.some((its) => explains(its, other) && this.#isSymptom(failing, pattern, other, its)),
+        ),
+      );
+    const target = same ?? { known: undefined, patterns: [], cases: [] };
+    if (same === undefined) this.groups.push(target);
+    if (target.cases.length === 0) target.reduction = reduction;
+    target.cases.push(failing);
+    for (const each of [pattern, ...symptoms])
+      if (target.patterns.every((other) => JSON.stringify(other) !== JSON.stringify(each)))
+        target.patterns.push(each);
+  }
+
+  /** What a minimal run shows besides is a symptom of the same bug. */
+  #patternsOf(failing: Case, { shows }: Reduction<Run>): [Pattern, ...Pattern[]] {
+    const symptoms = shows.filter(
+      (evidence) =>
+        evidence.violation.signature !== failing.violation.signature && !this.#explaining(evidence),
+    );
+    const pattern = this.#patternOf({ ...shows[0], violation: failing.violation }, failing);
+    // The shrinker may have found a shorter way, with a fault that the case lacks.
+    const others = explains(pattern, failing) ? symptoms : [...symptoms, failing];
+    return [pattern, ...others.map((evidence) => this.#patternOf(evidence, failing))];
+  }
+
+  #patternOf(evidence: Evidence, { plans }: Case): Pattern {
+    return patternOf([evidence], this.#lab.hasOwnFunctions(plans[0]));
+  }
+
+  /** Without a minimal run, what all unexplained cases of the signature have in common stands for what is needed. */
+  #commonPattern(failing: Case): Pattern {
+    const others = this.#cases.filter(
+      (other) => other.violation.signature === failing.violation.signature && !this.#explaining(other),
+    );
+    return patternOf([failing, ...others], this.#lab.hasOwnFunctions(failing.plans[0]));
+  }
+
+  /**
+   * Checkers of several workloads see one bug under one name, and a wrong recovery from a fault shows through every
+   * function. Needs that shrinking has not shown separate nothing.
+   */
+  #isSame(pattern: Pattern, other: Pattern, { violation: { failure } }: Case, isMinimal: boolean): boolean {
+    if (pattern.signature === other.signature && (!isMinimal || isInvariant(failure)))
+      return isEqual(pattern.settings, other.settings);
+    const name = ({ signature }: Pattern): string => signature.slice(signature.indexOf(": "));
+    const functions = pattern.faults.length > 0 ? other.functions : pattern.functions;
+    const isOwn = pattern.functions.length > 0;
+    return (
+      (isOwn ? pattern.signature === other.signature : name(pattern) === name(other)) &&
+      needsAlike({ ...pattern, functions }, other)
+    );
+  }
+
+  /**
+   * Two names are one bug if they need the same and one never came without the other. Not so where a name is exact: that
+   * of a crash, of an assertion, or of a wrong response to one kind of request.
+   */
+  #isSymptom(a: Case, needsOfA: Pattern, b: Case, needsOfB: Pattern): boolean {
+    const isExact = ({ violation: { failure, requests } }: Case): boolean =>
+      namesSite(failure) || failure.checker === ASSERTIONS || requests !== undefined;
+    if (isExact(a) || isExact(b) || !needsAlike(needsOfA, needsOfB)) return false;
+    const [ofA, ofB] = [this.#trialsOf(a.violation.signature), this.#trialsOf(b.violation.signature)];
+    return a.violation.failure.checker === b.violation.failure.checker
+      ? isSubset(ofA, ofB) || isSubset(ofB, ofA)
+      : isEqual(ofA, ofB);
+  }
+
+  #trialsOf(signature: string): number[] {
+    return this.#cases.flatMap(({ violation, trials }) => (violation.signature === signature ? trials : []));
+  }
+}

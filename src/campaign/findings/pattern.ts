@@ -1,0 +1,121 @@
+/**
+ * What identifies a bug: its signature, and what a run needs in order to show it. A pattern explains a violation if the
+ * run had all of that. Whatever no pattern explains counts as another bug.
+ */
+import { z } from "zod";
+import { ASSERTIONS } from "../../../core/assertions/verdict.ts";
+import { hashLabel } from "../../../core/runtime/random.ts";
+import { type Failure, isSeen } from "../../../core/shrink/failure.ts";
+import { listed } from "../../../reports/html/format.ts";
+import { namesSite, type Violation } from "./signature.ts";
+import { sorted, type Traits } from "./traits.ts";
+
+export const FindingId = z.string().regex(/^F-[0-9a-f]{6}$/, "is not the id of a finding, such as F-3fa9c1");
+
+const names = z.array(z.string()).readonly().default([]);
+
+export const Pattern = z.strictObject({
+  signature: z.string(),
+  faults: names,
+  services: names,
+  functions: names,
+  /** As "path=value". */
+  settings: names,
+  /** Not needs: the kinds of request that it was seen with. One more is a new pattern. */
+  requests: names,
+});
+export type Pattern = z.infer<typeof Pattern>;
+
+/** A violation, with what its run had. */
+export interface Evidence {
+  readonly violation: Violation;
+  readonly traits: Traits;
+  readonly settings: readonly string[];
+}
+
+const NEEDS = ["faults", "services", "functions", "settings"] as const;
+/** Whatever these cause inside a cluster, slow messages can cause without them. */
+const TIMING: readonly string[] = ["network", "pause"];
+
+export function explains(pattern: Pattern, { violation, traits, settings }: Evidence): boolean {
+  const has = { ...traits, settings };
+  return (
+    pattern.signature === violation.signature &&
+    NEEDS.every((kind) => isSubset(pattern[kind], has[kind])) &&
+    isSubset(violation.requests ?? [], pattern.requests)
+  );
+}
+
+/**
+ * The narrowest pattern that explains all of them, which have one signature. Functions count only if they are `own`: each
+ * of a project's is other code, while those of a built-in workload stand in for each other.
+ */
+export function patternOf(all: readonly [Evidence, ...Evidence[]], hasOwnFunctions: boolean): Pattern {
+  const common = (of: (evidence: Evidence) => readonly string[]): string[] =>
+    of(all[0]).filter((name) => all.every((each) => of(each).includes(name)));
+  const { signature, failure } = all[0].violation;
+  const isGeneral = !namesSite(failure) && !isInvariant(failure);
+  const faults = namesSite(failure) ? [] : common(({ traits }) => traits.faults);
+  const services = common(({ traits }) => traits.services);
+  return {
+    signature,
+    faults: faults.filter((fault) => isGeneral || !TIMING.includes(fault)),
+    // A fault that hit several services does not say which one matters.
+    services: isGeneral && services.length === 1 ? services : [],
+    functions: isGeneral && hasOwnFunctions ? common(({ traits }) => traits.functions) : [],
+    settings: common(({ settings }) => settings),
+    requests: sorted(all.flatMap(({ violation }) => violation.requests ?? [])),
+  };
+}
+
+/** Whether it is a rule of the system's protocol, which is checked at the step that breaks it. */
+export function isInvariant(failure: Failure): boolean {
+  return !isSeen(failure.checker) && !namesSite(failure) && failure.checker !== ASSERTIONS;
+}
+
+export function needsAlike(a: Pattern, b: Pattern): boolean {
+  const isOpen = a.services.length === 0 || b.services.length === 0;
+  return NEEDS.every((kind) => (kind === "services" && isOpen) || isEqual(a[kind], b[kind]));
+}
+
+/** The same for the same parts in any store, unless it is `taken`. */
+export function idOf(parts: readonly unknown[], taken: ReadonlySet<string>): string {
+  for (let attempt = 0; ; attempt++) {
+    const id = `F-${(hashLabel(attempt, JSON.stringify(parts)) >>> 8).toString(16).padStart(6, "0")}`;
+    if (!taken.has(id)) return id;
+  }
+}
+
+/** "a kill of worker; calls of balance and deposit; shop.cache=true". Of several patterns, what they all need. */
+export function needsInWords(patterns: readonly Pattern[]): string {
+  const [faults, services, functions, settings] = NEEDS.map((kind) =>
+    (patterns[0]?.[kind] ?? []).filter((name) => patterns.every((pattern) => pattern[kind].includes(name))),
+  ) as [string[], string[], string[], string[]];
+  const named = faults
+    .filter((fault) => fault !== "kill" || !faults.includes("power"))
+    .map((fault) => {
+      const isAimed = services.length > 0 && ["kill", "power", "pause"].includes(fault);
+      return `${FAULT_WORDS.get(fault) ?? `the fault ${fault}`}${isAimed ? ` of ${services[0]}` : ""}`;
+    });
+  return [listed(named), functions.length === 0 ? "" : `calls of ${listed(functions)}`, listed(settings)]
+    .filter((part) => part !== "")
+    .join("; ");
+}
+
+const FAULT_WORDS: ReadonlyMap<string, string> = new Map([
+  ["kill", "a kill"],
+  ["power", "a power loss"],
+  ["pause", "a pause"],
+  ["network", "a network fault"],
+  ["disk", "a disk fault"],
+  ["clock", "clock skew"],
+]);
+
+export function isSubset<T>(part: readonly T[], whole: readonly T[]): boolean {
+  const all = new Set(whole);
+  return part.every((item) => all.has(item));
+}
+
+export function isEqual<T>(a: readonly T[], b: readonly T[]): boolean {
+  return isSubset(a, b) && isSubset(b, a);
+}

@@ -1,0 +1,321 @@
+/** The findings of a campaign beside those of earlier ones: which are new, ongoing, gone and accepted. */
+import type { PlanInput } from "../../../core/plan.ts";
+import { hashLabel } from "../../../core/runtime/random.ts";
+import type { Html } from "../../../reports/html/html.ts";
+import type { Acceptance } from "../../project/accepted.ts";
+import { ACCEPTED } from "../../project/accepted.ts";
+import { isDeterministic } from "../../registry.ts";
+import { bestEffort } from "../../run/best-effort.ts";
+import { quote } from "../../run/repeat-line.ts";
+import { usualShrinkBudget } from "../../run/shrunk-run.ts";
+import { type FindingRecord, FindingRecords } from "../../store/finding-records.ts";
+import type { Finding } from "../hunt/ledger.ts";
+import { locationOf, type StoredFinding } from "../hunt/trial.ts";
+import type { Session } from "../session.ts";
+import { figureOf } from "./figure.ts";
+import { type Case, type Group, group } from "./grouping.ts";
+import { idOf, isInvariant, needsInWords, type Pattern } from "./pattern.ts";
+import { settingsOf, withoutSettings } from "./settings.ts";
+import type { Sighting } from "./sightings.ts";
+import { namesSite } from "./signature.ts";
+import { type Recheck, type Shrunk, Simulator } from "./simulator.ts";
+import { sorted } from "./traits.ts";
+
+/** What a campaign tested. */
+export interface Scope {
+  readonly system: string;
+  readonly place: string;
+  /** What the user set. */
+  readonly given: PlanInput;
+  readonly workloads: readonly string[];
+  /** ISO 8601. A campaign that concludes twice counts once. */
+  readonly started: string;
+  readonly accepted: readonly Acceptance[];
+  /** A shard leaves the records to the merge. */
+  readonly isWhole: boolean;
+  /** Whether a stored plan that still fails counts like a trial, if it was found with the same settings. */
+  readonly countsStoredPlans: boolean;
+}
+
+export interface TrackedFinding {
+  readonly id: string;
+  /** unconfirmed: no trial showed it, and its plan says nothing, or cannot be repeated. */
+  readonly state: "new" | "ongoing" | "gone" | "unconfirmed";
+  readonly signature: string;
+  readonly headline: string;
+  /** What it takes, in words; "" if nothing is known. */
+  readonly needs: string;
+  readonly patterns: readonly Pattern[];
+  /** The reason for which it is accepted. */
+  readonly accepted?: string;
+  /** The command that accepts it, if it fails. */
+  readonly accept?: string;
+  /** It makes the campaign invalid. */
+  readonly fails: boolean;
+  /** When the first and the last campaign began that saw it, how many did, and in how many trials. */
+  readonly seen: Pick<FindingRecord, "first" | "last" | "campaigns" | "trials">;
+  /** Why it is unconfirmed. */
+  readonly why?: string;
+  /** Its smallest run, made by this campaign. */
+  readonly shrunk?: StoredFinding;
+}
+
+export interface Review {
+  /** Those that trials showed: new ones first, accepted ones last. */
+  readonly findings: readonly (Finding & TrackedFinding)[];
+  /** Those of earlier campaigns that no trial showed. */
+  readonly earlier: readonly TrackedFinding[];
+  /** By id. */
+  readonly pictures: ReadonlyMap<string, Html>;
+}
+
+/** A finding of an earlier campaign, from the store, the file of accepted ones, or both. */
+interface Remembered {
+  readonly record: FindingRecord;
+  readonly acceptance: Acceptance | undefined;
+  readonly recheck: Recheck;
+}
+
+/** CPU-seconds that each run gets at least, if several share the usual budget for shrinking. */
+const LEAST_SHRINKING = 10;
+/** Campaigns after which an unconfirmed finding is forgotten. */
+const MOST_MISSES = 30;
+
+export async function reviewFindings(
+  sightings: readonly Sighting[],
+  scope: Scope,
+  session: Session,
+): Promise<Review> {
+  const simulator = new Simulator(session, scope.given, shrinkBudgetOf(sightings, scope, session));
+  const records = new FindingRecords(session.store);
+  const ids = bestEffort("the earlier findings", () => records.ids()) ?? [];
+  const remembered = await recall(records, ids, scope, simulator);
+  const groups = await group(
+    sightings.map(
+      (sighting): Case => ({ ...sighting, settings: settingsOf(scope.given, sighting.plans[0]) }),
+    ),
+    remembered.map(({ record: { id, patterns }, acceptance, recheck: { plans } }) => ({
+      id,
+      patterns,
+      plans,
+      isAccepted: acceptance !== undefined,
+    })),
+    simulator,
+  );
+  const taken = new Set([...ids, ...scope.accepted.map(({ id }) => id)]);
+  const findings: Review["findings"][number][] = [];
+  const earlier: TrackedFinding[] = [];
+  const pictures = new Map<string, Html>();
+  for (const [i, each] of groups.entries()) {
+    const before = remembered[i];
+    const [example] = each.cases;
+    // It was reported once when it went.
+    if (example === undefined && before?.record.gone !== undefined && before.acceptance === undefined)
+      if (before.record.gone !== scope.started) continue;
+    const id = before?.record.id ?? idOf(identityOf(each, scope), taken);
+    taken.add(id);
+    const { stored, shrunk, plans } = await runsOf(each, before?.recheck, scope, simulator, session);
+    const shown = shrunk ?? stored;
+    const figure =
+      shown &&
+      bestEffort(`the picture of ${id}`, () =>
+        figureOf(shown.directory, example?.violation.failure, session.project),
+      );
+    if (figure !== undefined) pictures.set(id, figure.evidence);
+    const headline = figure?.headline ?? example?.violation.summary ?? before?.record.headline ?? "";
+    const record = nextRecord(each, before, { id, headline, plans }, scope);
+    const counts =
+      before?.recheck.plans === "fail" && scope.countsStoredPlans && record.given === hashOf(scope.given);
+    const fails = before?.acceptance === undefined && (example !== undefined || counts);
+    const tracked = {
+      ...trackedOf(record, before, scope),
+      fails,
+      ...(fails && { accept: acceptLine(id, session) }),
+      ...(shrunk && { shrunk }),
+    };
+    if (example !== undefined) findings.push({ ...findingOf(each.cases, example, stored), ...tracked });
+    else earlier.push(tracked);
+    if (scope.isWhole && record.campaigns > 0)
+      bestEffort(`the record of ${id}`, () =>
+        record.misses > MOST_MISSES ? records.remove(id) : records.write(record),
+      );
+  }
+  const rank = ({ state, accepted }: TrackedFinding): number =>
+    accepted !== undefined ? 2 : state === "new" ? 0 : 1;
+  findings.sort((a, b) => rank(a) - rank(b) || a.firstTrial - b.firstTrial);
+  return { findings, earlier, pictures };
+}
+
+function acceptLine(id: string, { store }: Session): string {
+  return `npx faultline accept ${id} --reason TEXT${store === "store" ? "" : ` --store ${quote(store)}`}`;
+}
+
+function shrinkBudgetOf(
+  sightings: readonly Sighting[],
+  scope: Scope,
+  { project, shrinkBudget }: Session,
+): number {
+  if (!isDeterministic(scope)) return 0;
+  const plans = sightings.map(({ plans: [plan] }) => plan);
+  const signatures = sorted(sightings.map(({ violation }) => violation.signature)).length;
+  return (
+    shrinkBudget ??
+    Math.max(LEAST_SHRINKING, Math.floor(usualShrinkBudget(plans, project) / (signatures || 1)))
+  );
+}
+
+/** The findings of this system and backend, each with what its plans do now. */
+async function recall(
+  records: FindingRecords,
+  ids: readonly string[],
+  scope: Scope,
+  simulator: Simulator,
+): Promise<readonly Remembered[]> {
+  const stored = ids.flatMap((id) => bestEffort(`the record of ${id}`, () => records.read(id)) ?? []);
+  const remembered: Remembered[] = [];
+  for (const id of sorted([...stored, ...scope.accepted].map((each) => each.id))) {
+    const acceptance = scope.accepted.find((each) => each.id === id);
+    const own = stored.find((each) => each.id === id);
+    const record = acceptance === undefined ? (own as FindingRecord) : recordOf(acceptance, own);
+    if (record.system !== scope.system || record.backend !== scope.place) continue;
+    const { plans, patterns, gone } = record;
+    const undecided = (why: string): Recheck => ({ plans: undefined, why });
+    const workload = plans[0]?.workload;
+    const recheck =
+      gone !== undefined && acceptance === undefined
+        ? ({ plans: "pass" } as const)
+        : !isDeterministic(scope)
+          ? undecided("a real run that passes proves nothing")
+          : typeof workload === "string" && !scope.workloads.includes(workload)
+            ? undecided(`workload ${workload} was not run`)
+            : await simulator.recheck(plans, patterns, own === undefined ? ACCEPTED : records.fileOf(id));
+    remembered.push({ record, acceptance, recheck });
+  }
+  return remembered;
+}
+
+/** Only the file says what is accepted. The store adds how often it was seen. */
+function recordOf(acceptance: Acceptance, own: FindingRecord | undefined): FindingRecord {
+  const { id, system, backend, patterns, headline = "", plan, date: first = "" } = acceptance;
+  const plans = plan === undefined ? [] : [plan];
+  const unseen = { headline, plans, given: 0, first, last: first, campaigns: 0, trials: 0, misses: 0 };
+  return { ...unseen, ...own, version: 1, id, system, backend, patterns };
+}
+
+/** What another store would find of the same bug: not what depends on the trials that happened to show it. */
+function identityOf({ patterns, cases, reduction }: Group<Shrunk>, { system, place }: Scope): unknown[] {
+  const { signature, faults, functions, settings } = patterns[0] as Pattern;
+  const { failure } = (cases[0] as Case).violation;
+  const isShown = reduction?.isMinimal === true && !isInvariant(failure) && !namesSite(failure);
+  return [system, place, settings, isShown ? [failure.anomaly, faults, functions] : signature];
+}
+
+/** Stores the runs that a reader needs, and gives the plans to remember if they are others than before. */
+async function runsOf(
+  { cases: [example], reduction }: Group<Shrunk>,
+  recheck: Recheck | undefined,
+  scope: Scope,
+  simulator: Simulator,
+  { project }: Session,
+): Promise<{ stored?: StoredFinding | undefined; shrunk?: StoredFinding | undefined; plans: PlanInput[] }> {
+  const failing = recheck?.plans === "fail" ? recheck.plan : undefined;
+  const stored =
+    example &&
+    (reduction?.run.original ??
+      example.stored ??
+      (isDeterministic(scope) ? await simulator.store(example.plans[0]) : undefined));
+  if (reduction === undefined && failing !== undefined) {
+    const isNeeded = example === undefined || failing.script !== undefined;
+    return { stored, shrunk: isNeeded ? await simulator.store(failing) : undefined, plans: [] };
+  }
+  const plans = isDeterministic(scope)
+    ? [reduction?.run.shrunk.plan ?? [], example?.plans.slice(0, 1) ?? []].flat()
+    : [];
+  return {
+    stored,
+    shrunk: reduction && locationOf(reduction.run.shrunk),
+    plans: plans.map((plan) => withoutSettings(plan, scope.given, project)),
+  };
+}
+
+function nextRecord(
+  { cases, patterns }: Group<Shrunk>,
+  before: Remembered | undefined,
+  {
+    id,
+    headline,
+    plans,
+  }: { readonly id: string; readonly headline: string; readonly plans: readonly PlanInput[] },
+  { system, place: backend, given, started }: Scope,
+): FindingRecord {
+  if (before !== undefined && cases.length === 0 && before.recheck.plans !== "fail") {
+    const { record, recheck } = before;
+    return recheck.plans === "pass"
+      ? { ...record, gone: record.gone ?? started }
+      : { ...record, misses: record.misses + 1 };
+  }
+  // One that comes back starts anew.
+  const old = before?.record.gone === undefined ? before?.record : undefined;
+  const isCounted = old?.last === started;
+  return {
+    version: 1,
+    id,
+    system,
+    backend,
+    headline,
+    patterns,
+    plans: plans.length > 0 ? plans.map((plan) => ({ ...plan })) : (before?.record.plans ?? []),
+    given: cases.length > 0 ? hashOf(given) : (before?.record.given ?? 0),
+    first: old?.first || started,
+    last: started,
+    campaigns: (old?.campaigns ?? 0) + (isCounted ? 0 : 1),
+    trials: (old?.trials ?? 0) + (isCounted ? 0 : trialsOf(cases).length),
+    misses: 0,
+  };
+}
+
+function trackedOf(
+  record: FindingRecord,
+  before: Remembered | undefined,
+  { started }: Scope,
+): Omit<TrackedFinding, "fails"> {
+  const { id, headline, patterns, first, last, campaigns, trials, gone, misses } = record;
+  const [pattern] = patterns as [Pattern];
+  const { acceptance, recheck } = before ?? {};
+  const why = misses > 0 && recheck !== undefined && recheck.plans === undefined ? recheck.why : undefined;
+  const isNew = first === started && acceptance === undefined;
+  return {
+    id,
+    state: why !== undefined ? "unconfirmed" : gone !== undefined ? "gone" : isNew ? "new" : "ongoing",
+    signature: pattern.signature,
+    headline,
+    needs: needsInWords(patterns),
+    patterns,
+    seen: { first, last, campaigns, trials },
+    ...(acceptance && { accepted: acceptance.reason }),
+    ...(why !== undefined && { why }),
+  };
+}
+
+function findingOf(cases: readonly Case[], example: Case, stored: StoredFinding | undefined): Finding {
+  const others = new Map(cases.map(({ violation }) => [violation.signature, violation]));
+  others.delete(example.violation.signature);
+  const trials = trialsOf(cases);
+  return {
+    ...example.violation,
+    also: [...others.values()],
+    trials: trials.length,
+    firstTrial: trials[0] as number,
+    workloads: [...new Set(cases.map(({ workload }) => workload))],
+    plan: example.plans[0],
+    ...(stored && { stored }),
+  };
+}
+
+function trialsOf(cases: readonly Case[]): number[] {
+  return [...new Set(cases.flatMap(({ trials }) => trials))].sort((a, b) => a - b);
+}
+
+function hashOf({ seed: _, ...given }: PlanInput): number {
+  return hashLabel(0, JSON.stringify(given));
+}

@@ -1,0 +1,57 @@
+/**
+ * The settings that say what is tested: the planted bug, and the options of system, services, workload and backend. A
+ * stored plan is kept without them, so that it is run again against what a later campaign tests.
+ */
+import type { PlanInput } from "../../../core/plan.ts";
+import type { Project } from "../../project/config.ts";
+import { leavesOf } from "../../run/gate/guarded-values.ts";
+import { resolve } from "../../run/resolve.ts";
+import { sorted } from "./traits.ts";
+
+/** As "path=value": those that `given` sets, and `plan` has kept. */
+export function settingsOf(given: PlanInput, plan: PlanInput = given): string[] {
+  const all = (input: PlanInput): string[] =>
+    leavesOf(settingsIn(input), [])
+      .filter(({ path }) => path.length > 0)
+      .map(
+        ({ path, value }) => `${path.join(".")}=${typeof value === "string" ? value : JSON.stringify(value)}`,
+      );
+  const kept = all(plan);
+  return sorted(all(given).filter((setting) => kept.includes(setting)));
+}
+
+/** Without the settings that are at their default or as `given`: a later default is a fix like any other. */
+export function withoutSettings(plan: PlanInput, given: PlanInput, project: Project): PlanInput {
+  const { system, workload, place } = plan;
+  const usual = resolve({ ...settingsIn(given), system, workload, place, faults: [] }, project);
+  return difference(plan, { ...settingsIn(usual), bug: usual.bug }) as PlanInput;
+}
+
+export function withSettings(plan: PlanInput, given: PlanInput): PlanInput {
+  return overlaid(plan, settingsIn(given)) as PlanInput;
+}
+
+function settingsIn(input: PlanInput): PlanInput {
+  const isSetting = ([field, value]: [string, unknown]): boolean =>
+    field === "bug" ? Boolean(value) : isGroup(value);
+  return Object.fromEntries(Object.entries(input).filter(isSetting));
+}
+
+function difference(value: unknown, usual: unknown): unknown {
+  if (!isGroup(value) || !isGroup(usual))
+    return JSON.stringify(value) === JSON.stringify(usual) ? undefined : value;
+  const entries = Object.entries(value)
+    .map(([name, inner]) => [name, difference(inner, usual[name])])
+    .filter(([, inner]) => inner !== undefined);
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}
+
+function overlaid(value: unknown, over: unknown): unknown {
+  if (!isGroup(value) || !isGroup(over)) return over ?? value;
+  const entries = Object.entries(over).map(([name, inner]) => [name, overlaid(value[name], inner)]);
+  return { ...value, ...Object.fromEntries(entries) };
+}
+
+function isGroup(value: unknown): value is { readonly [name: string]: unknown } {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}

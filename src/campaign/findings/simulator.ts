@@ -1,0 +1,174 @@
+/** The experiments that grouping and memory ask for, run in the simulator. */
+import type { Place } from "../../../core/place.ts";
+import { type Plan, type PlanInput, parse } from "../../../core/plan.ts";
+import { type Run, run } from "../../../core/runner/run.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { builtins, isDeterministic, workloadOf } from "../../registry.ts";
+import { assemble } from "../../run/assemble.ts";
+import { bestEffort } from "../../run/best-effort.ts";
+import { resolve } from "../../run/resolve.ts";
+import type { ShrunkRun } from "../../run/shrunk-run.ts";
+import { runAndStore, runInMemory } from "../../run/stored-run.ts";
+import { reasonOf } from "../executor/executor.ts";
+import { locationOf, type StoredFinding } from "../hunt/trial.ts";
+import { type Session, shrinkIn } from "../session.ts";
+import type { Case, Lab, Reduction } from "./grouping.ts";
+import { type Evidence, explains, type Pattern } from "./pattern.ts";
+import { settingsOf, withSettings } from "./settings.ts";
+import { violationsOf } from "./signature.ts";
+import { effectOf, traitsOf } from "./traits.ts";
+
+/** What came of the stored plans of a finding. */
+export type Recheck =
+  | { readonly plans: "fail"; readonly plan: PlanInput }
+  | { readonly plans: "pass" }
+  | { readonly plans: undefined; readonly why: string };
+
+export interface Shrunk {
+  readonly original: StoredFinding | undefined;
+  readonly shrunk: ShrunkRun;
+}
+
+/** Calls of a script that counts as minimal. */
+const FEW = 30;
+/** Any change of the code gives a seed another course, so one run that passes proves little. */
+const SEEDS = { script: 10, drawn: 3 };
+
+export class Simulator implements Lab<Shrunk> {
+  readonly #session: Session;
+  readonly #given: PlanInput;
+  readonly #budget: number;
+
+  /** `budget` is in CPU-seconds for each run that is shrunk; with 0, grouping gets no experiments. */
+  constructor(session: Session, given: PlanInput, budget: number) {
+    this.#session = session;
+    this.#given = given;
+    this.#budget = budget;
+  }
+
+  hasOwnFunctions(plan: PlanInput): boolean {
+    const { project } = this.#session;
+    return !builtins.workloads.includes(workloadOf(resolve(plan, project), project));
+  }
+
+  async shrink(
+    failing: Case,
+    isForeign: (evidence: Evidence) => boolean,
+  ): Promise<Reduction<Shrunk> | undefined> {
+    if (this.#budget === 0) return undefined;
+    const { project } = this.#session;
+    const plan = resolve(failing.plans[0], project);
+    const ignored = (candidate: Run) =>
+      this.#evidenceIn(candidate, plan)
+        .filter(isForeign)
+        .map(({ violation }) => violation.failure);
+    const original = failing.stored ?? (await this.store(failing.plans[0]));
+    const shrunk = await shrinkIn(this.#session, plan, { budget: this.#budget, ignored, original });
+    const own = (evidence: Evidence): boolean => evidence.violation.signature === failing.violation.signature;
+    let shows = this.#evidenceIn(shrunk, shrunk.plan);
+    // A power loss is also a kill, which may be all that it takes.
+    if (shows[0]?.traits.faults.includes("power")) {
+      const killed = await this.#withoutPower(shrunk.plan);
+      if (killed.some(({ violation }) => violation.signature === shows[0]?.violation.signature))
+        shows = killed;
+    }
+    const [first = failing, ...others] = [...shows.filter(own), ...shows.filter((each) => !own(each))];
+    return {
+      run: { original, shrunk },
+      shows: [first, ...others],
+      isMinimal: (shrunk.plan.script?.length ?? Infinity) <= FEW,
+    };
+  }
+
+  async store(plan: PlanInput): Promise<StoredFinding | undefined> {
+    const { project, store } = this.#session;
+    return bestEffort("the run of a finding", async () =>
+      locationOf(await runAndStore(plan, project, store)),
+    );
+  }
+
+  async withOnly(whole: PlanInput, effects: readonly string[]): Promise<readonly Evidence[]> {
+    if (this.#budget === 0) return [];
+    const isKept = (name: string): boolean =>
+      effects.includes(name === "power" ? "kill" : (effectOf(name) ?? name));
+    const plan = resolve({ ...whole, faults: whole.faults?.filter(isKept) }, this.#session.project);
+    if (!effects.includes("power")) return this.#withoutPower(plan);
+    return this.#evidenceIn(await runInMemory(plan, this.#session.project), plan);
+  }
+
+  /** Each power loss is only a kill. */
+  async #withoutPower(plan: Plan): Promise<readonly Evidence[]> {
+    const test = assemble(plan, this.#session.project);
+    const finished = await run({ ...test, place: killingOnly(test.place) }, { record() {}, messages: false });
+    return this.#evidenceIn(finished, plan);
+  }
+
+  /** A defined workload takes the weight of each operation as an option; others refuse it. */
+  async without(whole: PlanInput, f: string): Promise<readonly (Evidence & { readonly plan: PlanInput })[]> {
+    if (this.#budget === 0) return [];
+    const plan = { ...whole, workloadOptions: { ...whole.workloadOptions, [f]: 0 } };
+    try {
+      const finished = await runInMemory(plan, this.#session.project);
+      return this.#evidenceIn(finished, plan).map((evidence) => ({ ...evidence, plan }));
+    } catch (error) {
+      if (error instanceof UsageError) return [];
+      throw error;
+    }
+  }
+
+  /** They pass only if no seed shows the finding, and one plan is valid twice with the same events. */
+  async recheck(stored: readonly unknown[], patterns: readonly Pattern[], source: string): Promise<Recheck> {
+    const { project, gate } = this.#session;
+    let outcome: Recheck = { plans: undefined, why: "it has no stored plan" };
+    try {
+      for (const each of stored) {
+        const admitted = resolve(
+          withSettings(parse(gate.schema(source), each, source), this.#given),
+          project,
+        );
+        if (!isDeterministic(admitted)) throw new UsageError(`${source}: its plan is not simulated`);
+        for (let i = 0; i < SEEDS[admitted.script === undefined ? "drawn" : "script"]; i++) {
+          const plan = { ...admitted, seed: (admitted.seed + i) % Number.MAX_SAFE_INTEGER };
+          const finished = await runInMemory(plan, project);
+          const shown = this.#evidenceIn(finished, plan);
+          if (shown.some((evidence) => patterns.some((pattern) => explains(pattern, evidence))))
+            return { plans: "fail", plan };
+          if (i === 0 && outcome.plans !== "pass") outcome = await this.#outcomeOf(finished, plan);
+        }
+      }
+      return outcome;
+    } catch (error) {
+      return { plans: undefined, why: `its plan cannot be run: ${reasonOf(error)}` };
+    }
+  }
+
+  async #outcomeOf({ result }: Run, plan: PlanInput): Promise<Recheck> {
+    const undecided = (why: string): Recheck => ({ plans: undefined, why });
+    if (result.validity === "invalid") return undecided(`its plan fails in another way: ${result.summary}`);
+    if (result.validity === "unknown") return undecided(`its plan gives no verdict: ${result.summary}`);
+    if (result.vacuous) return undecided("a fault of its plan has no effect any more");
+    const again = await runInMemory(plan, this.#session.project);
+    return again.result.traceHash === result.traceHash
+      ? { plans: "pass" }
+      : undecided("its plan does not repeat");
+  }
+
+  #evidenceIn(finished: Run, plan: PlanInput): readonly Evidence[] {
+    const violations = violationsOf(finished.result);
+    if (violations.length === 0) return [];
+    const had = { traits: traitsOf(finished), settings: settingsOf(this.#given, plan) };
+    return violations.map((violation) => ({ violation, ...had }));
+  }
+}
+
+function killingOnly<Api>(place: Place<Api>): Place<Api> {
+  return {
+    ...place,
+    async boot(plan, watch, needs) {
+      const stage = await place.boot(plan, watch, needs);
+      const { power, processes } = stage.cluster.can;
+      if (power !== undefined && processes !== undefined) power.off = (node) => processes.kill(node);
+      return stage;
+    },
+  };
+}

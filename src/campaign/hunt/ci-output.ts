@@ -1,0 +1,141 @@
+/** What a hunt came to, for build servers: JUnit's XML, and Markdown for the page of a job. */
+import { capital, counted } from "../../../reports/html/format.ts";
+import { type Content, type Html, html } from "../../../reports/html/html.ts";
+import type { TrackedFinding } from "../findings/review.ts";
+import { historyOf, labelOf, needsOf } from "../findings/words.ts";
+import { cell, code } from "../suite/ci-output.ts";
+import type { HuntOutcome } from "./conclusion.ts";
+import type { Finding } from "./ledger.ts";
+import { checksOf, gapsOf, outcomeOf, sharesOf, trialsIn } from "./words.ts";
+
+interface TestCase {
+  readonly name: string;
+  readonly element?: "failure" | "error" | "skipped" | undefined;
+  readonly message: string;
+  readonly text?: Content;
+}
+
+type Shown = TrackedFinding & Partial<Finding>;
+
+/**
+ * A test case per finding, guarantee and assertion, and one for the hunt. Only findings are failures, so each bug counts
+ * once. An unknown or broken hunt is an error, since servers show a skipped test as a pass.
+ */
+export function renderJUnit(outcome: HuntOutcome): string {
+  const { system, started, validity, findings, earlier } = outcome;
+  const { checkers, assertions } = checksOf(outcome);
+  const check = (name: string, gap: string | undefined, violations: number, counts: string): TestCase => {
+    const doubt = violations > 0 ? "violated: see the findings" : gap;
+    return {
+      name,
+      element: doubt === undefined ? undefined : "skipped",
+      message: doubt ?? counts,
+      text: counts,
+    };
+  };
+  const suites: { readonly [name: string]: readonly TestCase[] } = {
+    hunt: [
+      {
+        name: "enough was checked",
+        element: validity === "unknown" || validity === "broken" ? "error" : undefined,
+        message: outcomeOf(outcome),
+      },
+    ],
+    findings: [...findings, ...earlier].map((finding: Shown) => ({
+      name: `${finding.id} ${finding.signature}`,
+      element: finding.fails ? "failure" : finding.state === "gone" ? undefined : "skipped",
+      message: `${labelOf(finding)}: ${finding.headline}`,
+      text: [...remarksOn(finding), (finding.shrunk ?? finding.stored)?.repeat ?? ""].join("\n"),
+    })),
+    guarantees: checkers.map(({ checker, gap, valid, invalid }) =>
+      check(checker, gap, invalid, `checked in ${counted(valid + invalid, "trial")}`),
+    ),
+    assertions: assertions.map(({ message, kind, gap, passed, failed }) =>
+      check(
+        `${kind}: ${message}`,
+        gap,
+        kind === "sometimes" ? 0 : failed,
+        `true ${passed} times, false ${failed} times`,
+      ),
+    ),
+  };
+  const elements = Object.entries(suites).flatMap(([name, cases]) => {
+    const count = (wanted: TestCase["element"]): number =>
+      cases.filter(({ element }) => element === wanted).length;
+    return cases.length === 0
+      ? []
+      : html`<testsuite name="${name}" timestamp="${started}" tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" skipped="${count("skipped")}">
+${cases.map((each) => testCase(`${system}.${name}`, each))}</testsuite>
+`;
+  });
+  return `<?xml version="1.0" encoding="UTF-8"?>\n${html`<testsuites name="hunt in ${system}">\n${elements}</testsuites>\n`.text}`;
+}
+
+function testCase(suite: string, { name, element, message, text }: TestCase): Html {
+  const inner =
+    element === undefined
+      ? html`<system-out>${message}</system-out>`
+      : html`<${element} message="${message}">${text}</${element}>`;
+  return html`<testcase classname="${suite}" name="${name}">${inner}</testcase>\n`;
+}
+
+function remarksOn(finding: Shown): string[] {
+  const { trials, accepted } = finding;
+  return [
+    trials === undefined ? "" : `${counted(trials, "trial")} of this hunt`,
+    needsOf(finding),
+    historyOf(finding),
+    accepted === undefined ? "" : `accepted: ${accepted}`,
+  ].filter((remark) => remark !== "");
+}
+
+/** GitHub's flavour. */
+export function renderMarkdown(outcome: HuntOutcome): string {
+  const { system, place, findings, earlier, broken, coverage } = outcome;
+  const { checkers, assertions } = checksOf(outcome);
+  const table = (titles: readonly string[], rows: readonly (readonly (string | number)[])[]): string[] =>
+    rows.length === 0
+      ? []
+      : [...[titles, titles.map(() => "---"), ...rows].map((row) => `| ${row.join(" | ")} |`), ""];
+  const named = (name: string, gap: string | undefined): string =>
+    `${cell(name)}${gap ? ` <b>${gap}</b>` : ""}`;
+  return [
+    `## Hunt in ${cell(system)} (${place}): ${cell(outcomeOf(outcome))}`,
+    "",
+    ...table(
+      ["State", "Id", "Finding", "How to repeat it"],
+      [...findings, ...earlier].map((finding: Shown) => {
+        const run = finding.shrunk ?? finding.stored;
+        const text = `<b>${cell(finding.headline)}</b><br>${cell(capital(remarksOn(finding).join("; ")))}`;
+        return [labelOf(finding), code(finding.id), text, run === undefined ? "" : code(run.repeat)];
+      }),
+    ),
+    ...broken.flatMap(({ trials, summary }) => [
+      `${counted(trials, "trial")} could not be run: ${cell(summary)}`,
+      "",
+    ]),
+    `${counted(trialsIn(outcome), "trial")} covered ${sharesOf(coverage).join(", ")}.`,
+    "",
+    "<details><summary>What was checked, and what was not</summary>",
+    "",
+    ...table(
+      ["Guarantee", "Trials that kept it", "Violated it", "Undecided"],
+      checkers.map(({ checker, gap, valid, invalid, unknown }) => [
+        named(checker, gap),
+        valid,
+        invalid,
+        unknown,
+      ]),
+    ),
+    ...table(
+      ["Assertion", "Kind", "Times true", "Times false"],
+      assertions.map(({ message, gap, kind, passed, failed }) => [named(message, gap), kind, passed, failed]),
+    ),
+    ...gapsOf(coverage).map(
+      ({ what, names }) => `* ${cell(names.length === 0 ? what : `${what}: ${names.join(", ")}`)}`,
+    ),
+    "",
+    "</details>",
+    "",
+  ].join("\n");
+}

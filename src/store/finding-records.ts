@@ -1,0 +1,78 @@
+/**
+ * What campaigns remember of their findings: `STORE/findings/ID.json`. As in the corpus, each has its own file, so that
+ * campaigns can share the directory, and a damaged file loses one record.
+ */
+import { existsSync, readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { z } from "zod";
+import { parse } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { FindingId, Pattern } from "../campaign/findings/pattern.ts";
+import { LIMITS, requireBounded } from "../settings/limits.ts";
+import { makeDirectory } from "./run-directory.ts";
+import { readPart, writeWhole } from "./run-files.ts";
+import { parseJson } from "./stored-json.ts";
+
+const count = z.number().int().min(0);
+
+const FindingRecord = z.object({
+  version: z.literal(1),
+  id: FindingId,
+  system: z.string(),
+  backend: z.string(),
+  headline: z.string(),
+  patterns: z.array(Pattern).min(1),
+  /** The shrunk plan, if there is one, then its trial's. They have not passed the gate. */
+  plans: z.array(z.record(z.string(), z.unknown())),
+  /** A hash of what the last campaign that saw it was given. */
+  given: z.number(),
+  /** When the first and the last campaign began that saw it, ISO 8601; how many did, and in how many trials. */
+  first: z.string(),
+  last: z.string(),
+  campaigns: count,
+  trials: count,
+  /** Campaigns since the last that could say nothing of it. */
+  misses: count,
+  /** When the campaign began in which its plans passed. */
+  gone: z.string().optional(),
+});
+export type FindingRecord = z.infer<typeof FindingRecord>;
+
+export class FindingRecords {
+  readonly path: string;
+
+  constructor(store: string) {
+    this.path = join(store, "findings");
+  }
+
+  /** Throws if the directory cannot be read. */
+  ids(): readonly string[] {
+    const names = existsSync(join(this.path, "/")) ? readdirSync(this.path).sort() : [];
+    return names.flatMap((name) =>
+      name.endsWith(".json") ? (FindingId.safeParse(name.slice(0, -5)).data ?? []) : [],
+    );
+  }
+
+  fileOf(id: string): string {
+    return join(this.path, `${id}.json`);
+  }
+
+  /** Throws UsageError. */
+  read(id: string): FindingRecord {
+    const file = this.fileOf(id);
+    const text = readPart(file, 0, LIMITS.jsonBytes)?.toString();
+    if (text === undefined) throw new UsageError(`${file}: is not a regular file`);
+    const value = parseJson(text, file);
+    requireBounded(value, file);
+    return { ...parse(FindingRecord, value, `${file}: is damaged`), id };
+  }
+
+  write(record: FindingRecord): void {
+    makeDirectory(this.path);
+    writeWhole(this.fileOf(record.id), `${JSON.stringify(record)}\n`);
+  }
+
+  remove(id: string): void {
+    rmSync(this.fileOf(id), { force: true });
+  }
+}
