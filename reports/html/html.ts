@@ -43,6 +43,14 @@ export function escapeHtml(text: string): string {
   return visible(text).replace(/[&<>"'`]/g, (character) => ENTITIES[character] as string);
 }
 
+/** What a reader sees of markup that `html` has made. */
+export function textOf(markup: string): string {
+  const characters = new Map(Object.entries(ENTITIES).map(([character, entity]) => [entity, character]));
+  return markup.replace(/<[^<>]*>|&#?\w+;/g, (found) =>
+    found[0] === "<" ? "" : (characters.get(found) ?? found),
+  );
+}
+
 /** Control and format characters but tab and line feed, lone surrogates, odd line ends, marks that reverse text. */
 const UNSEEN = /(?![\t\n])[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
 

@@ -16,6 +16,7 @@ import { unzipSync } from "fflate";
 import type { Hono } from "hono";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parsePlan } from "../../systems/plan.ts";
+import { HuntDirectory } from "../store/hunt-directory.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { serveApp } from "./app.ts";
 import { Replays } from "./replays.ts";
@@ -72,6 +73,37 @@ describe("the list of runs", () => {
     stored(4);
     const badges = [...(await textOf("/")).matchAll(/class="badge \w+">(\w+)</g)].map(([, state]) => state);
     expect(badges).toEqual(["unfinished", "vacuous", "invalid", "valid"]);
+  });
+
+  it("has the headline of a report, and a shrunk run under its original", async () => {
+    const invalid = { validity: "invalid", vacuous: false, summary: "not linearizable" };
+    const original = stored(1, invalid);
+    stored(2, valid);
+    const shrunk = stored(3, invalid);
+    writeFileSync(join(shrunk.path, "report.html"), "<h1><b>Stale read</b>: of &quot;&lt;x&gt;&quot;</h1>");
+    const related = { original: original.path.slice(store.length + 1) };
+    writeFileSync(join(shrunk.path, "related.json"), JSON.stringify(related, null, 2));
+    const seeds = (page: string) =>
+      [...page.matchAll(/<td class="num">(\d+)</g)].map(([, seed]) => Number(seed));
+    expect(seeds(await textOf("/"))).toEqual([2, 1, 3]);
+    expect(seeds(await textOf("/?text=stale"))).toEqual([3]);
+    expect(await textOf(shrunk.page)).toContain("<h1>Stale read: of &quot;&lt;x&gt;&quot;</h1>");
+  });
+
+  it("leads to the page of a hunt, in a sandbox", async () => {
+    const hunt = new HuntDirectory(store, "bank", "2030-01-31T02:00:00.000Z");
+    const findings = [{ id: "F-123456", state: "new", trials: 2 }];
+    const rest = { place: "simulated", trials: { invalid: 2 }, earlier: [], coverage: { features: 1 } };
+    hunt.write(
+      "summary.json",
+      JSON.stringify({ started: "2030-01-31", validity: "invalid", findings, ...rest }),
+    );
+    hunt.write("index.html", "the page");
+    const [, link = ""] = /href="(\/runs\/hunts[^"]*)".*1 new finding/s.exec(await textOf("/hunts/")) ?? [];
+    const response = await ask(link);
+    expect(await response.text()).toBe("the page");
+    expect(response.headers.get("Content-Security-Policy")).toContain("sandbox");
+    expect((await ask("/runs/hunts/bank/..%2F..%2F../index.html")).status).toBe(404);
   });
 
   it.each([

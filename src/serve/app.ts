@@ -12,9 +12,11 @@ import { ZipFile } from "yazl";
 import { lasting } from "../../reports/html/format.ts";
 import { html } from "../../reports/html/html.ts";
 import { suiteBody } from "../campaign/suite/page.ts";
+import { huntPage } from "../store/hunt-directory.ts";
 import { filesOf, irregularFile, readPart, type StoredFile, streamOf } from "../store/run-files.ts";
 import { type ListedRun, RunList } from "../store/run-list.ts";
 import { nightsOf, suitesOf } from "../store/suite-directory.ts";
+import { huntsPage } from "./hunts-page.ts";
 import { address, keys, notice, page, style } from "./layout.ts";
 import type { Replay, Replays } from "./replays.ts";
 import { runPage } from "./run-page.ts";
@@ -86,6 +88,7 @@ export function serveApp({ store, names, replays, choices, repeat, compare }: Se
       files: await filesOf(directory),
       repeat: attempt(() => repeat(directory)),
       replays: replays.of(directory),
+      original: runs.originalOf(run),
       others: othersThan(run, runs),
     });
     return c.html(page({ title: `${run.state}: ${run.workload}, seed ${run.seed}`, body }));
@@ -166,6 +169,17 @@ export function serveApp({ store, names, replays, choices, repeat, compare }: Se
     const id = Number(c.req.param("id"));
     replays.stop(id);
     return c.redirect(`/replays/${id}`, 303);
+  });
+
+  app.get("/hunts/", (c) => c.html(page({ title: "Hunts", body: huntsPage(store) })));
+
+  // Where it lies in the store, so that its links lead to the reports.
+  app.get("/runs/hunts/:system/:name/index.html", (c) => {
+    const file = huntPage(store, c.req.param("system"), c.req.param("name"));
+    const text = file && textOf(file);
+    if (text === undefined) return missing(c, "hunt");
+    c.header("Content-Security-Policy", REPORT_POLICY);
+    return c.html(text);
   });
 
   app.get("/suites/", (c) => {

@@ -17,6 +17,8 @@ export interface RunPage {
   /** The line that repeats it; undefined if its plan is none. */
   readonly repeat: string | undefined;
   readonly replays: readonly Replay[];
+  /** The run that it was shrunk from. */
+  readonly original: ListedRun | undefined;
   /** Runs that it can be compared with. */
   readonly others: readonly ListedRun[];
 }
@@ -41,12 +43,12 @@ const PARTS: { readonly [path: string]: string } = {
   "report.html": "the report",
 };
 
-export function runPage({ run, plan, result, files, repeat, replays, others }: RunPage): Html {
+export function runPage({ run, plan, result, files, repeat, replays, original, others }: RunPage): Html {
   const here = address("runs", run.workload, run.name);
   const summary =
     run.state === "unfinished"
       ? "This run has no verdict: it is running, or was killed."
-      : shortened(run.summary, 1_000);
+      : shortened(run.headline, 1_000);
   const hasReport = files.some(({ path }) => path === "report.html");
   const journal = files.find(({ path }) => path === "history.jsonl");
   return html`<header class="${tone(run.state)}">
@@ -57,6 +59,7 @@ ${repeat === undefined ? undefined : html`<div class="repeat"><code>${repeat}</c
 <div class="actions">
 ${hasReport ? html`<a href="${here}/report.html"><b>Open the report</b></a>` : undefined}
 ${journal === undefined ? undefined : html`<a href="${here}/text/history.jsonl">Journal</a>`}
+${original && html`<a href="${address("runs", original.workload, original.name)}/">The run before shrinking</a>`}
 <a href="${here}/${run.name}.zip">Download all as zip</a>
 ${run.place === "simulated" ? html`<form method="post" action="${here}/replay"><button>Replay and compare</button></form>` : undefined}
 ${others.length === 0 || run.state === "unfinished" ? undefined : compareForm(here, others)}

@@ -11,7 +11,7 @@ export interface Filter {
   readonly system?: string;
   readonly place?: string;
   readonly bug?: string;
-  /** In the summary, the name or the bug, whatever the case. */
+  /** In the headline, the summary, the name or the bug, whatever the case. */
   readonly text?: string;
 }
 export const FILTERS = ["workload", "verdict", "system", "place", "bug", "text"] as const;
@@ -40,16 +40,27 @@ export async function runsPage(
     );
   const skipped = (number - 1) * PER_PAGE;
   const shown: ListedRun[] = [];
+  const shrunk: ListedRun[] = [];
   let matches = 0;
   let looked = 0;
   for (const run of runs.newest(filter.workload || undefined)) {
     if (++looked % TURN === 0) await setImmediate();
     if (!isWanted(run, filter)) continue;
+    if (isBelowOriginal(run, runs, filter)) {
+      shrunk.push(run);
+      continue;
+    }
     matches++;
     if (matches > skipped) shown.push(run);
     // One more than fits tells that there is another page.
     if (shown.length > PER_PAGE) break;
   }
+  const withShrunk = (run: ListedRun): Html[] => [
+    row(run, false),
+    ...shrunk
+      .filter(({ original }) => original === `${run.workload}/${run.name}`)
+      .map((each) => row(each, true)),
+  ];
   const turn = (to: number): string =>
     `/?${new URLSearchParams([...Object.entries(filter), ["page", String(to)]])}`;
   return html`<section>
@@ -67,8 +78,8 @@ ${
   shown.length === 0
     ? html`<p>No run matches. <a href="/">Show all</a></p>`
     : html`<div class="scroll"><table>
-<thead><tr><th>Verdict</th><th>Run</th><th>Began (UTC)</th><th class="num">Seed</th><th>Where</th><th>In a sentence</th></tr></thead>
-<tbody>${shown.slice(0, PER_PAGE).map(row)}</tbody></table></div>`
+<thead><tr><th>Verdict</th><th>Run</th><th>Began (UTC)</th><th class="num">Seed</th><th>Where</th><th>Headline</th></tr></thead>
+<tbody>${shown.slice(0, PER_PAGE).map(withShrunk)}</tbody></table></div>`
 }
 <p class="controls">
 ${number > 1 ? html`<a rel="prev" href="${turn(number - 1)}">Newer</a>` : undefined}
@@ -77,12 +88,18 @@ ${shown.length > PER_PAGE ? html`<a rel="next" href="${turn(number + 1)}">Older<
 </section>`;
 }
 
-function row(run: ListedRun): Html {
+/** A run is shrunk after it was made, so a list that has the original has met the shrunk run by then. */
+function isBelowOriginal(run: ListedRun, runs: RunList, filter: Filter): boolean {
+  const original = runs.originalOf(run);
+  return original?.workload === run.workload && original.original === undefined && isWanted(original, filter);
+}
+
+function row(run: ListedRun, isShrunk: boolean): Html {
   const bug = run.bug === "" ? undefined : html`<br><span class="muted">bug ${shortened(run.bug, 60)}</span>`;
   return html`<tr class="${tone(run.state)}"><td><span class="badge ${tone(run.state)}">${run.state}</span></td>
-<td><a class="item" href="${address("runs", run.workload, run.name)}/">${run.workload}</a>${bug}</td>
+<td class="narrow">${isShrunk ? "↳ " : ""}<a class="item" href="${address("runs", run.workload, run.name)}/">${isShrunk ? "shrunk" : run.workload}</a>${isShrunk ? undefined : bug}</td>
 <td class="when">${begun(run.name)}</td><td class="num">${run.seed}</td>
-<td class="narrow">${shortened(run.system, 40)}, ${shortened(run.place, 40)}</td><td class="value">${shortened(run.summary, 220)}</td></tr>
+<td class="narrow">${shortened(run.system, 40)}, ${shortened(run.place, 40)}</td><td class="value">${shortened(run.headline, 220)}</td></tr>
 `;
 }
 
@@ -94,6 +111,6 @@ function isWanted(run: ListedRun, { verdict, system, place, bug, text }: Filter)
     (!system || run.system === system) &&
     (!place || run.place === place) &&
     has(bug, run.bug) &&
-    has(text, run.summary, run.name, run.bug)
+    has(text, run.headline, run.summary, run.name, run.bug)
   );
 }

@@ -4,6 +4,7 @@
  */
 import { join } from "node:path";
 import type { Json } from "../../core/history/op.ts";
+import { textOf } from "../../reports/html/html.ts";
 import { foldersIn, readPart } from "./run-files.ts";
 
 /** vacuous: valid, but a fault never took effect. unfinished: under way, or its tester died. */
@@ -18,6 +19,10 @@ export interface ListedRun {
   readonly state: RunState;
   /** The verdict in one sentence; "" if there is none. */
   readonly summary: string;
+  /** That of its report if it is invalid, else the summary. */
+  readonly headline: string;
+  /** The path in the store of the run that it was shrunk from. */
+  readonly original: string | undefined;
   readonly seed: number | undefined;
   readonly system: string;
   readonly place: string;
@@ -29,6 +34,8 @@ export interface ListedRun {
 const NAME = /^(\d{4}-\d\d-\d\d-\d{6})-seed/;
 /** Enough for what is told here, and far from enough for a long result. */
 const HEAD = 4_096;
+/** A report's headline follows its style sheet. */
+const REPORT_HEAD = 65_536;
 
 export class RunList {
   readonly store: string;
@@ -67,6 +74,12 @@ export class RunList {
     return isThere && NAME.test(name) ? this.#read(workload, name) : undefined;
   }
 
+  /** Undefined if it was not shrunk from a run that is still there. */
+  originalOf({ original }: ListedRun): ListedRun | undefined {
+    const [workload, name] = original?.split("/") ?? [];
+    return workload === undefined || name === undefined ? undefined : this.find(workload, name);
+  }
+
   #read(workload: string, name: string): ListedRun | undefined {
     const path = join(this.store, workload, name);
     const known = this.#known.get(path);
@@ -75,17 +88,22 @@ export class RunList {
     if (plan === undefined) return undefined;
     const result = headOf(join(path, "result.json"));
     const text = (value: Json | undefined): string => (typeof value === "string" ? value : "");
+    const isInvalid = result?.validity === "invalid";
+    const headline = isInvalid ? headlineIn(join(path, "report.html")) : undefined;
     const run: ListedRun = {
       workload,
       name,
       state: result === undefined ? "unfinished" : stateOf(result),
       summary: text(result?.summary),
+      headline: headline ?? text(result?.summary),
+      original: (isInvalid && text(headOf(join(path, "related.json"))?.original)) || undefined,
       seed: typeof plan.seed === "number" ? plan.seed : undefined,
       system: text(plan.system),
       place: text(plan.place),
       bug: text(plan.bug),
     };
-    if (result !== undefined) this.#known.set(path, run);
+    // The report is written last.
+    if (isInvalid ? headline !== undefined : result !== undefined) this.#known.set(path, run);
     return run;
   }
 }
@@ -99,6 +117,13 @@ export function begun(name: string): string {
 function stateOf({ validity, vacuous }: Head): RunState {
   if (validity === "valid") return vacuous === true ? "vacuous" : "valid";
   return validity === "invalid" ? "invalid" : "unknown";
+}
+
+function headlineIn(report: string): string | undefined {
+  const markup = /<h1>(.{1,2000}?)<\/h1>/s.exec(
+    readPart(report, 0, REPORT_HEAD)?.toString("utf8") ?? "",
+  )?.[1];
+  return markup === undefined ? undefined : textOf(markup);
 }
 
 type Head = { readonly [field: string]: Json };
