@@ -18,7 +18,7 @@ describe("a hunt", () => {
     expect(summary.coverage.workloads).toEqual({ covered: ["set", "counter"], missed: [] });
     expect(summary.coverage.faults).toEqual({ covered: ["kill", "pause", "power"], missed: [] });
     expect(summary.coverage.assertions.unmet).toEqual(['sometimes("the log is huge") was never true']);
-    expect(readdirSync(join(home, "clean"))).toEqual(["corpus"]);
+    expect(readdirSync(join(home, "clean"))).toEqual(["corpus", "hunts"]);
   });
 
   it("tells two bugs apart, stores one run of each, and meets them first in the next hunt", async () => {

@@ -8,7 +8,7 @@ import type { BrokenTrials, Finding } from "../campaign/hunt/ledger.ts";
 import { UNDECLARED } from "../campaign/hunt/space.ts";
 import type { HuntCoverage, HuntSummary } from "../campaign/hunt/summary.ts";
 import type { StoredFinding } from "../campaign/hunt/trial.ts";
-import { gapsOf, sharesOf, trialsIn, UNTRIED, verdictWords } from "../campaign/hunt/words.ts";
+import { gapsOf, rangeOf, sharesOf, trialsIn, UNTRIED, verdictWords } from "../campaign/hunt/words.ts";
 import type { Project } from "../project/config.ts";
 import { isDeterministic } from "../registry.ts";
 import { repeatLine } from "../run/repeat-line.ts";
@@ -28,6 +28,7 @@ export function summaryText(summary: HuntSummary, cpuSeconds: number, project: P
     `${counted(operations, "operation")} in ${Math.round(seconds)} ${unit}, ${cpuSeconds.toFixed(1)} CPU-seconds`,
     // If too little was checked, the gaps are the news.
     ...coverageLines(coverage, trialsIn(summary), isVerbose() || summary.validity === "unknown"),
+    ...listed("lines that no trial reached", coverage.unreachedLines.map(rangeOf)),
     ...untriedLines(coverage),
     ...broken.flatMap((each) => brokenLines(each, project)),
   ]);

@@ -100,7 +100,7 @@ export async function shrinkAndKeep(
   const shrunk = await shrinkAndStore(
     plan,
     project(),
-    { store: flags.store, budget, original, ignored },
+    { store: flags.store, budget, original, ignored: () => ignored },
     (best, spent) => status.update(() => shrinkingLine(best, spent, budget)),
   ).finally(() => status.clear());
   printShrunk(shrunk);

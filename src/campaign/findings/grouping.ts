@@ -74,6 +74,9 @@ export async function group<Run>(
     await grouping.tryOtherFunctions(each);
     if (each.known?.isAccepted) await grouping.tryMoreFaults(each);
   }
+  // A real run cannot be made again, so one that was stored is the example.
+  for (const { cases, reduction } of grouping.groups)
+    if (reduction === undefined) cases.sort((a, b) => Number(b.stored !== undefined) - Number(a.stored !== undefined));
   return grouping.groups;
 }
 

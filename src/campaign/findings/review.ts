@@ -133,7 +133,7 @@ export async function reviewFindings(
       ...(fails && { accept: acceptLine(id, session) }),
       ...(shrunk && { shrunk }),
     };
-    if (example !== undefined) findings.push({ ...findingOf(each.cases, example, stored), ...tracked });
+    if (example !== undefined) findings.push({ ...tracked, ...findingOf(each.cases, example, stored) });
     else earlier.push(tracked);
     if (scope.isWhole && record.campaigns > 0)
       bestEffort(`the record of ${id}`, () =>

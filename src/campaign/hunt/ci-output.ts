@@ -6,7 +6,7 @@ import { historyOf, labelOf, needsOf } from "../findings/words.ts";
 import { cell, code } from "../suite/ci-output.ts";
 import type { HuntOutcome } from "./conclusion.ts";
 import type { Finding } from "./ledger.ts";
-import { checksOf, gapsOf, outcomeOf, sharesOf, trialsIn } from "./words.ts";
+import { checksOf, gapsOf, outcomeOf, rangeOf, sharesOf, trialsIn } from "./words.ts";
 
 interface TestCase {
   readonly name: string;
@@ -97,6 +97,7 @@ export function renderMarkdown(outcome: HuntOutcome): string {
     rows.length === 0
       ? []
       : [...[titles, titles.map(() => "---"), ...rows].map((row) => `| ${row.join(" | ")} |`), ""];
+  const unreached = coverage.unreachedLines.map(rangeOf).join(", ");
   const named = (name: string, gap: string | undefined): string =>
     `${cell(name)}${gap ? ` <b>${gap}</b>` : ""}`;
   return [
@@ -134,6 +135,7 @@ export function renderMarkdown(outcome: HuntOutcome): string {
     ...gapsOf(coverage).map(
       ({ what, names }) => `* ${cell(names.length === 0 ? what : `${what}: ${names.join(", ")}`)}`,
     ),
+    ...(unreached === "" ? [] : [`* lines that no trial reached: ${cell(unreached)}`]),
     "",
     "</details>",
     "",

@@ -1,8 +1,9 @@
 /** What follows the trials of a hunt, whether it was run, resumed or merged. */
 import { dirname, relative, resolve } from "node:path";
 import { bestEffort } from "../../run/best-effort.ts";
+import { LIMITS } from "../../settings/limits.ts";
 import { HuntDirectory, pastHunts } from "../../store/hunt-directory.ts";
-import { writeWhole } from "../../store/run-files.ts";
+import { readPart, writeWhole } from "../../store/run-files.ts";
 import { type Review, reviewFindings, type Scope } from "../findings/review.ts";
 import type { Session } from "../session.ts";
 import { renderJUnit, renderMarkdown } from "./ci-output.ts";
@@ -90,9 +91,15 @@ async function publish(
   const render = (folder: string): Promise<string> => {
     const linkTo = (path: string): string =>
       relative(folder, resolve(path)).split("/").map(encodeURIComponent).join("/");
-    return renderHunt({ outcome, pictures, past, linkTo });
+    return renderHunt({ outcome, pictures, past, linkTo, sourceOf });
   };
   const page = directory.write("index.html", await render(directory.path));
   if (copy !== undefined) writeWhole(copy, await render(dirname(copy)));
   return { page: copy ?? page, markdown };
+}
+
+/** A worker or a shard may name any file, so only the project's own modules are read. */
+function sourceOf(file: string, line: number): string {
+  const isOwn = /\.[cm]?[jt]sx?$/.test(file) && !relative(".", file).startsWith("..");
+  return (isOwn ? readPart(file, 0, LIMITS.jsonBytes)?.toString().split("\n")[line - 1]?.trim() : undefined) ?? "";
 }

@@ -13,7 +13,7 @@ import { badge, minute } from "../suite/page.ts";
 import type { HuntOutcome } from "./conclusion.ts";
 import type { Finding } from "./ledger.ts";
 import type { HuntCoverage } from "./summary.ts";
-import { checksOf, gapsOf, outcomeOf, sharesOf, trialsIn } from "./words.ts";
+import { checksOf, gapsOf, outcomeOf, rangeOf, sharesOf, trialsIn } from "./words.ts";
 
 export interface HuntPage {
   readonly outcome: HuntOutcome;
@@ -23,6 +23,8 @@ export interface HuntPage {
   readonly past: readonly PastHunt[];
   /** From the page to a file of the store. */
   readonly linkTo: (path: string) => string;
+  /** A line of the user's code; "" if it cannot be read. */
+  readonly sourceOf: (file: string, line: number) => string;
 }
 
 type Shown = TrackedFinding & Partial<Finding>;
@@ -73,7 +75,7 @@ ${part("accepted", "Accepted", (label) => label === "accepted")}
 ${part("unconfirmed", "Not seen this time", (label) => label === "unconfirmed", false)}
 ${broken.length === 0 ? undefined : errorSection(outcome)}
 ${checkSection(outcome)}
-${await coverageSection(outcome)}
+${await coverageSection(page)}
 ${past.length === 0 ? undefined : pastSection(page)}`;
   return htmlDocument({
     title: `${tallyOf(all) || validity}: hunt in ${system}`,
@@ -168,16 +170,16 @@ function checkSection(outcome: HuntOutcome): Html {
   });
 }
 
-async function coverageSection(outcome: HuntOutcome): Promise<Html> {
+async function coverageSection({ outcome, sourceOf }: HuntPage): Promise<Html> {
   const { coverage } = outcome;
-  const { workloads, faults, functions, points, unreachedLines = [] } = coverage;
+  const { workloads, faults, functions, points, unreachedLines } = coverage;
   const row = (what: string, names: readonly string[]): Content =>
     names.length === 0 ? undefined : html`<dt>${capital(what)}</dt><dd>${names.join(", ")}</dd>`;
   const covered = { workloads, faults, functions, "coverage points": points };
   const gaps = gapsOf(coverage);
   const lines = unreachedLines.map(
-    ({ file, line, endLine = line, text }) =>
-      html`<tr><td><code>${file}:${line}${endLine > line ? `–${endLine}` : ""}</code></td><td class="text"><code>${text}</code></td></tr>`,
+    (range) =>
+      html`<tr><td><code>${rangeOf(range)}</code></td><td class="text"><code>${shortened(sourceOf(range.file, range.line), 160)}</code></td></tr>`,
   );
   const content = [
     html`<p>${sharesOf(coverage).join(", ")}.</p>`,

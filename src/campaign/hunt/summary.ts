@@ -6,6 +6,7 @@ import type { SwarmHints } from "../../../core/search/hints.ts";
 import type { Hunter } from "./hunter.ts";
 import type { BrokenTrials, CheckerTally, Finding, Ledger } from "./ledger.ts";
 import { applies, type LeftOut } from "./space.ts";
+import type { UnreachedLines } from "./unreached.ts";
 
 export interface HuntSummary {
   readonly system: string;
@@ -48,16 +49,8 @@ export interface HuntCoverage {
   readonly lastGrowth: number;
   /** The number of features after some of the trials that raised it. */
   readonly growth: readonly { readonly trial: number; readonly features: number }[];
-  /** Of the user's code, where its coverage is measured. */
-  readonly unreachedLines?: readonly UnreachedLines[];
-}
-
-export interface UnreachedLines {
-  readonly file: string;
-  readonly line: number;
-  readonly endLine?: number;
-  /** The source of the first line. */
-  readonly text?: string;
+  /** Of guests' own code. */
+  readonly unreachedLines: readonly UnreachedLines[];
 }
 
 export interface Covered {
@@ -116,7 +109,7 @@ function whyUnknown({ space, ledger }: Hunter, { faults, undecided }: HuntCovera
   return undefined;
 }
 
-function coverageOf({ space, ledger, coverage, growth }: Hunter): HuntCoverage {
+function coverageOf({ space, ledger, coverage, growth, unreached }: Hunter): HuntCoverage {
   const tallies = [...ledger.workloads];
   const workloads = space.workloads.map(({ name }) => name);
   const effective = tallies.flatMap(([, { faults }]) =>
@@ -161,6 +154,7 @@ function coverageOf({ space, ledger, coverage, growth }: Hunter): HuntCoverage {
     ),
     leftOut: space.leftOut,
     ...coverage,
+    unreachedLines: unreached,
     growth: growth.filter(
       (_, i) => i % Math.ceil(growth.length / GROWTH_POINTS) === 0 || i === growth.length - 1,
     ),

@@ -5,6 +5,7 @@ import { tallyOf } from "../findings/words.ts";
 import type { HuntOutcome } from "./conclusion.ts";
 import { UNDECLARED } from "./space.ts";
 import type { Covered, HuntCoverage, HuntSummary } from "./summary.ts";
+import type { UnreachedLines } from "./unreached.ts";
 
 export function trialsIn({ trials }: { readonly trials: { readonly [verdict: string]: number } }): number {
   return Object.values(trials).reduce((sum, count) => sum + count, 0);
@@ -103,4 +104,9 @@ export function checksOf({ checkers, assertions }: HuntSummary) {
       gap: unmet.includes(each) ? `never ${each.failed > 0 ? "true" : "reached"}` : undefined,
     })),
   };
+}
+
+/** "server.mjs:12–15". */
+export function rangeOf({ file, line, endLine }: UnreachedLines): string {
+  return `${file}:${line}${endLine > line ? `–${endLine}` : ""}`;
 }
