@@ -76,7 +76,8 @@ export async function group<Run>(
   }
   // A real run cannot be made again, so one that was stored is the example.
   for (const { cases, reduction } of grouping.groups)
-    if (reduction === undefined) cases.sort((a, b) => Number(b.stored !== undefined) - Number(a.stored !== undefined));
+    if (reduction === undefined)
+      cases.sort((a, b) => Number(b.stored !== undefined) - Number(a.stored !== undefined));
   return grouping.groups;
 }
 
@@ -182,7 +183,10 @@ class Grouping<Run> {
       ) ??
       open.find(({ patterns, cases }) =>
         cases.some((other) =>
-          patterns.some((its) => explains(its, other) && this.#isSymptom(failing, pattern, other, its)),
+          patterns.some(
+            (its) =>
+              explains(its, other) && needsAlike(pattern, its) && this.#isSymptom(failing, other, isMinimal),
+          ),
         ),
       );
     const target = same ?? { known: undefined, patterns: [], cases: [] };
@@ -235,15 +239,16 @@ class Grouping<Run> {
   }
 
   /**
-   * Two names are one bug if they need the same and one never came without the other. Not so where a name is exact: that
-   * of a crash, of an assertion, or of a wrong response to one kind of request.
+   * Two names with the same needs are one bug if they came in the same trials; in one checker, and with needs that
+   * shrinking has shown, if one never came without the other. Not so where a name is exact: that of a crash, of an
+   * assertion, or of a wrong response to one kind of request.
    */
-  #isSymptom(a: Case, needsOfA: Pattern, b: Case, needsOfB: Pattern): boolean {
+  #isSymptom(a: Case, b: Case, isMinimal: boolean): boolean {
     const isExact = ({ violation: { failure, requests } }: Case): boolean =>
       namesSite(failure) || failure.checker === ASSERTIONS || requests !== undefined;
-    if (isExact(a) || isExact(b) || !needsAlike(needsOfA, needsOfB)) return false;
+    if (isExact(a) || isExact(b)) return false;
     const [ofA, ofB] = [this.#trialsOf(a.violation.signature), this.#trialsOf(b.violation.signature)];
-    return a.violation.failure.checker === b.violation.failure.checker
+    return isMinimal && a.violation.failure.checker === b.violation.failure.checker
       ? isSubset(ofA, ofB) || isSubset(ofB, ofA)
       : isEqual(ofA, ofB);
   }

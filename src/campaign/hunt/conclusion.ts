@@ -101,5 +101,7 @@ async function publish(
 /** A worker or a shard may name any file, so only the project's own modules are read. */
 function sourceOf(file: string, line: number): string {
   const isOwn = /\.[cm]?[jt]sx?$/.test(file) && !relative(".", file).startsWith("..");
-  return (isOwn ? readPart(file, 0, LIMITS.jsonBytes)?.toString().split("\n")[line - 1]?.trim() : undefined) ?? "";
+  return (
+    (isOwn ? readPart(file, 0, LIMITS.jsonBytes)?.toString().split("\n")[line - 1]?.trim() : undefined) ?? ""
+  );
 }

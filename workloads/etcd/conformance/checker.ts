@@ -9,7 +9,7 @@
 import { Findings, who } from "../../../checkers/findings.ts";
 import type { Checker, Facts } from "../../../core/checker.ts";
 import type { History, Operation } from "../../../core/history/history.ts";
-import type { RequestOp } from "../request.ts";
+import type { RequestOp, TxnRequest } from "../request.ts";
 import { show } from "./difference.ts";
 import { COMPACTED, DENIED, FUTURE_REVISION } from "./model/errors.ts";
 import { EXPIRING, expire } from "./model/leases.ts";
@@ -286,12 +286,16 @@ function isAboutRevision(error: string): boolean {
 function replayElsewhere(state: State, { operation: { input } }: Observation): State {
   if (input === null || !("request" in input)) return state;
   const { request, user = ROOT } = input;
-  const { errors, after } = expectationOf(state, withoutReads(request), user);
+  const { errors, after } = expectationOf(
+    state,
+    request.kind === "txn" ? withoutReads(request) : request,
+    user,
+  );
   return errors.required.every((error) => request.kind === "txn" && isAboutRevision(error)) ? after : state;
 }
 
-function withoutReads(request: ApiRequest): ApiRequest {
-  if (request.kind !== "txn") return request;
-  const writes = (ops: readonly RequestOp[]): RequestOp[] => ops.filter(({ kind }) => kind !== "range");
-  return { ...request, success: writes(request.success), failure: writes(request.failure) };
+function withoutReads(txn: TxnRequest): TxnRequest {
+  const writes = (ops: readonly RequestOp[]): RequestOp[] =>
+    ops.filter(({ kind }) => kind !== "range").map((op) => (op.kind === "txn" ? withoutReads(op) : op));
+  return { ...txn, success: writes(txn.success), failure: writes(txn.failure) };
 }
