@@ -1,12 +1,13 @@
 /** What else was going on, for any system: leaders, restarts and messages. These are facts, and none is called the cause. */
 import type { NodeId } from "../../core/history/op.ts";
-import { at, listed, where } from "../html/format.ts";
+import { at, counted, listed, where } from "../html/format.ts";
+import { faultLabel } from "./fault-effects.ts";
 import type { NodeEvent } from "./finding.ts";
 import { type Leadership, type Overlap, overlapsOf } from "./leadership.ts";
 import type { Outage } from "./outages.ts";
 import type { Candidate } from "./steps.ts";
 import { CLIENTS } from "./subject.ts";
-import { concernedIn, isCausedBy, MOST_DRAWN, type Suspects } from "./suspects.ts";
+import { concernedIn, isCausedBy, MOST_DRAWN, type Suspects, tookEffect } from "./suspects.ts";
 import { clipped } from "./values.ts";
 import type { Recording, Violation } from "./violation.ts";
 import { SHORTLY } from "./window.ts";
@@ -183,6 +184,30 @@ export function messageSteps({ window: { subject, messages, repeated } }: Violat
   ];
 }
 
+/** A fact that may lead to the cause where no operation does. */
+export function redeliverySteps({ scene, window: { redelivered } }: Violation<Recording>): Candidate[] {
+  const [first] = redelivered[0] ?? [];
+  if (first === undefined || redelivered.length > FEW_REDELIVERED) return [];
+  const during = scene.spans.filter(
+    (span) =>
+      tookEffect(span) &&
+      redelivered.some(([once, again]) => span.from <= (again?.sent ?? 0) && span.until >= (once?.sent ?? 0)),
+  );
+  const labels = [...new Set(during.map((span) => faultLabel(span, scene.nodes)))];
+  const when = labels.length === 0 || labels.length > 2 ? "" : `, during ${listed(labels)}`;
+  const text = `${counted(redelivered.length, "message")} with a write's id arrived more than once${when}.`;
+  return [
+    {
+      text,
+      time: first.sent,
+      rank: 1.6,
+      events: [{ node: first.to, time: first.sent, kind: "other", label: "receives one" }],
+    },
+  ];
+}
+
+/** More are how the system works. */
+const FEW_REDELIVERED = 20;
 const MESSAGE_LENGTH = 44;
 
 export const CAUSES: { readonly [cause in Outage["cause"]]: string } = {

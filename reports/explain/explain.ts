@@ -5,7 +5,15 @@ import { strings } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import { CRASH } from "../../core/result.ts";
 import { at, sentence } from "../html/format.ts";
-import { allRivals, isSplit, leaderSteps, messageSteps, outageSteps, rivalsOf } from "./circumstances.ts";
+import {
+  allRivals,
+  isSplit,
+  leaderSteps,
+  messageSteps,
+  outageSteps,
+  redeliverySteps,
+  rivalsOf,
+} from "./circumstances.ts";
 import { contradictionOf } from "./contradiction.ts";
 import type { Explainer, Explanation } from "./explainer.ts";
 import { faultLabel, victimsOf } from "./fault-effects.ts";
@@ -58,6 +66,7 @@ export function findingIn(
       ...faultSteps(violation, suspects),
       ...outageSteps(violation, suspects),
       ...messageSteps(violation),
+      ...redeliverySteps(violation),
       ...leaderSteps(violation, rivals),
       ...causes.map((cause, i) => ({ ...cause, rank: i === 0 ? 1 : 0.9 + i })),
       ...contradiction.steps,

@@ -1,4 +1,5 @@
 /** All that happened to the subject of a violation, on every node, from the history, the trace, messages and file operations. */
+import { FINAL } from "../../checkers/properties/settling.ts";
 import type { CallSite, FileOperation } from "../../core/call-site.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
@@ -39,19 +40,18 @@ const ENDS = { operation: 6, message: 20, file: 20, node: 10, fault: 8 } as cons
 /** File operations before a node went down, and after it came back. */
 const AROUND_OUTAGE = 5;
 const STARTUP: Nanos = 50e6;
+/** How soon after a message has arrived a node's next one is taken for its reaction. */
+const REACTION: Nanos = 20e6;
 const TEXT_LENGTH = 80;
 
 /** `proof` are the operations that the report lists, and `title` is that of the finding. */
 export function lifeOf(violation: Violation, proof: readonly Operation[], title: string): Life {
   const { window, until } = violation;
-  const from = Math.min(
-    proof[0]?.invokeTime ?? window.from,
-    window.isBounded && window.from > 0 ? window.from : until,
-  );
+  const from = Math.min(proof[0]?.invokeTime ?? window.from, window.isBounded ? window.from : until);
   const all = [operations, messages, files, nodeEvents].map((source) => source(violation, proof, from));
   const kept = [faults(violation, title, from), ...all].map((events) => {
     const ends = ENDS[events[0]?.kind ?? "fault"];
-    const sorted = events.toSorted((a, b) => a.time - b.time);
+    const sorted = merged(events).sort((a, b) => a.time - b.time);
     const few = sorted.filter(
       ({ role, index }, i) =>
         i < ends ||
@@ -69,6 +69,23 @@ export function lifeOf(violation: Violation, proof: readonly Operation[], title:
       .sort((a, b) => a.time - b.time || order.indexOf(a.kind) - order.indexOf(b.kind)),
     omitted: kept.reduce((sum, { omitted }) => sum + omitted, 0),
   };
+}
+
+/** The same thing in one millisecond is one row: on several nodes, or several times. */
+function merged(events: readonly LifeEvent[]): LifeEvent[] {
+  const groups = new Map<string, LifeEvent[]>();
+  for (const event of events) {
+    const name = `${at(event.time)} ${event.kind === "node" ? "" : event.node} ${event.index} ${event.text}`;
+    // The order of file operations matters.
+    const key = event.kind === "file" ? String(groups.size) : name;
+    if (!groups.get(key)?.push(event)) groups.set(key, [event]);
+  }
+  return [...groups.values()].map((group) => {
+    const first = group[0] as LifeEvent;
+    const nodes = [...new Set(group.map(({ node }) => node))];
+    const times = group.length > nodes.length ? ` (×${group.length})` : "";
+    return { ...first, node: nodes.join(", "), text: `${first.text}${times}` };
+  });
 }
 
 /** Each at its completion. Others than the proof are on the subject's key, or have it as an argument. */
@@ -103,34 +120,42 @@ function operations(violation: Violation, proof: readonly Operation[], from: Nan
 }
 
 /**
- * Those that mention the subject, with the other half of their exchange. If the subject is no id, also those of the
- * nodes that served a write of the proof meanwhile. What clients send is in the operations.
+ * Those that mention the subject, what their receivers sent next, and the other half of each exchange. Without an id,
+ * also those of the nodes that served a write of the proof meanwhile. What clients send is in the operations.
  */
-function messages({ run, window, until }: Violation, proof: readonly Operation[], from: Nanos): LifeEvent[] {
-  const about = new Set(window.messages);
-  const exchangeOf = ({ connection, decoded }: MessageRecord): string | undefined =>
-    decoded && `${connection} ${decoded.exchange}`;
-  const exchanges = new Set(window.messages.flatMap((message) => exchangeOf(message) ?? []));
-  const serves = (some: readonly Operation[], { from: sender, to, sent }: MessageRecord): boolean =>
-    some.some(
+function messages(violation: Violation, proof: readonly Operation[], from: Nanos): LifeEvent[] {
+  const { run, window, until } = violation;
+  const all = run.messages.filter(
+    ({ sent, decoded }) => sent >= from && sent <= until && !decoded?.isRoutine,
+  );
+  const writes = writesIn(window, proof);
+  const about = [...window.messages, ...window.redelivered.flat()];
+  const isServing = ({ from: sender, to, sent }: MessageRecord): boolean =>
+    writes.some(
       ({ node, invokeTime, completeTime }) =>
         (node === sender || node === to) && sent >= invokeTime && sent <= completeTime,
     );
-  // Without an id, nothing else shows how a service applied a write.
-  const writes = window.subject?.isId || run.plan.services === undefined ? [] : writesIn(window, proof);
-  return run.messages
-    .filter((message) => {
-      const { sent, decoded, site } = message;
-      if (sent < from || sent > until || message.from === CLIENTS || decoded?.isRoutine) return false;
-      const isRelated =
-        about.has(message) ||
-        exchanges.has(exchangeOf(message) ?? "") ||
-        (decoded !== undefined && serves(writes, message));
-      return (
-        isRelated &&
-        (message.to !== CLIENTS || (site !== undefined && serves(writesIn(window, proof), message)))
-      );
-    })
+  const arrivals = window.subject?.isId === false ? [] : about.slice(0, 2 * ENDS.message);
+  const reactions = arrivals.flatMap(
+    ({ to, arrived }) =>
+      all.find(
+        ({ from: sender, sent }) =>
+          sender === to && arrived !== null && sent >= arrived && sent <= arrived + REACTION,
+      ) ?? [],
+  );
+  const hasNoId = window.subject?.isId !== true && run.plan.services !== undefined;
+  const related = new Set([
+    ...about,
+    ...reactions,
+    ...all.filter((each) => each.decoded && hasNoId && isServing(each)),
+  ]);
+  const exchanges = new Set([...related].flatMap(({ decoded }) => decoded?.exchange ?? []));
+  return all
+    .filter((each) => related.has(each) || exchanges.has(each.decoded?.exchange ?? -1))
+    .filter(
+      (each) =>
+        each.from !== CLIENTS && (each.to !== CLIENTS || (each.site !== undefined && isServing(each))),
+    )
     .map(({ from: node, to, what, sent, arrived, site }) => ({
       time: sent,
       node,
@@ -141,8 +166,9 @@ function messages({ run, window, until }: Violation, proof: readonly Operation[]
 }
 
 /** The operations of the proof but for those that only show the state. */
-function writesIn({ culprit }: Violation["window"], proof: readonly Operation[]): Operation[] {
-  return proof.filter(({ f, input }) => f !== culprit?.f || input !== null);
+function writesIn({ culprit, lastRight }: Violation["window"], proof: readonly Operation[]): Operation[] {
+  const isRead = lastRight !== undefined || culprit?.f === FINAL || proof.some(({ f }) => f !== culprit?.f);
+  return proof.filter(({ f, input }) => !isRead || f !== culprit?.f || input !== null);
 }
 
 /** Contents are not recorded: these are the calls made while a write of the proof ran, and around each outage. */
@@ -180,7 +206,7 @@ function files(violation: Violation, proof: readonly Operation[], from: Nanos): 
 
 function nodeEvents({ run, scene, window }: Violation, _: unknown, from: Nanos): LifeEvent[] {
   const event = (time: Nanos, node: NodeId, text: string): LifeEvent => ({ time, node, kind: "node", text });
-  const events = [
+  return [
     ...scene.outages.flatMap(({ node, kind, cause, from: begun, until }) => [
       event(begun, node, CAUSES[cause]),
       event(until, node, kind === "paused" ? "resumes" : "restarts"),
@@ -196,14 +222,6 @@ function nodeEvents({ run, scene, window }: Violation, _: unknown, from: Nanos):
         ),
       ),
   ].filter(({ time }) => time >= from && time <= window.until);
-  // What happens to several nodes at once is one row.
-  const rows = new Map<string, LifeEvent>();
-  for (const each of events) {
-    const name = `${at(each.time)} ${each.text}`;
-    const known = rows.get(name);
-    rows.set(name, known === undefined ? each : { ...known, node: `${known.node}, ${each.node}` });
-  }
-  return [...rows.values()];
 }
 
 function faults(violation: Violation, title: string, from: Nanos): LifeEvent[] {

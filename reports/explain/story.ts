@@ -14,7 +14,7 @@ import type { Finding } from "./finding.ts";
 import { definitionOf } from "./guarantees.ts";
 import { headlineOf } from "./headline.ts";
 import type { Scene } from "./scene.ts";
-import { suspectsOf } from "./suspects.ts";
+import { struckAt, suspectsOf } from "./suspects.ts";
 import { listedOperations, type Violation, violationOf } from "./violation.ts";
 
 /** Its `witness` is the whole proof, with what is related to the checker's. */
@@ -60,7 +60,13 @@ export function tellStory(
     { title: "Other anomalies", sentences: others(violation, explainer, own.covers) },
     { title: "Configuration", sentences: own.setting ?? [] },
   ].filter(({ sentences }) => sentences.length > 0);
-  const { column, tables, moments } = own;
+  const { column, tables } = own;
+  const struck = finding.faults.flatMap(({ index, label }) =>
+    scene.spans
+      .filter((span) => span.index === index)
+      .map((span) => ({ title: `Fault: ${label}`, time: struckAt(span, scene) })),
+  );
+  const moments = own.moments ?? struck.slice(0, 1);
   return {
     ...violation,
     headline: finding.headline,

@@ -33,7 +33,12 @@ export function subjectOf(facts: Facts, witness: readonly Operation[]): Subject 
     const words = [facts[kind], ...values].filter(isScalar).map(String);
     return { name: `${kind} ${literal(facts[kind] as Json)}`, words, isId: false };
   }
-  const ids = [...new Set(witness.flatMap(({ input }) => leavesOf(input).filter(isId)))];
+  return idsIn(witness);
+}
+
+/** The ids in the arguments of operations, as one subject. */
+export function idsIn(operations: readonly Operation[]): Subject | undefined {
+  const ids = [...new Set(operations.flatMap(({ input }) => leavesOf(input).filter(isId)))];
   return ids.length === 0 ? undefined : { name: listed(ids.map(literal)), words: ids, isId: true };
 }
 
@@ -55,18 +60,15 @@ export function messagesAbout(subject: Subject, messages: readonly MessageRecord
   );
 }
 
-/** The deliveries of one message that a node received several times. Of several, an HTTP request, else the last. */
-export function repeatedIn(messages: readonly MessageRecord[]): MessageRecord[] | undefined {
+/** The deliveries of each message that a node received several times from other nodes. */
+export function repeatsIn(messages: readonly MessageRecord[]): MessageRecord[][] {
   const groups = new Map<string, MessageRecord[]>();
   for (const message of messages) {
     if (message.arrived === null || message.from === CLIENTS || message.to === CLIENTS) continue;
     const name = `${message.to} ${message.what}`;
     if (!groups.get(name)?.push(message)) groups.set(name, [message]);
   }
-  const repeated = [...groups.values()].filter(({ length }) => length > 1 && length <= MOST_REPEATS);
-  const isCall = ([first]: readonly MessageRecord[]): boolean =>
-    first?.decoded?.protocol === "http" && first.decoded.role === "request";
-  return repeated.findLast(isCall) ?? repeated.at(-1);
+  return [...groups.values()].filter(({ length }) => length > 1 && length <= MOST_REPEATS);
 }
 
 function isScalar(value: Json | undefined): value is string | number {

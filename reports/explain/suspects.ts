@@ -179,7 +179,7 @@ function faultStep(
   const kind = span.until < window.from ? "Earlier fault" : "Fault";
   const notes = [
     ...(isNeeded(violation, span.fault) ? ["needed, by experiment"] : []),
-    ...(others > 0 ? [`${counted(others, "other fault")} in this window`] : []),
+    ...(others > 0 ? [`${counted(others, "other fault")} active meanwhile`] : []),
   ];
   const rest = notes.length === 0 ? "" : ` (${notes.join("; ")})`;
   const text =
@@ -208,28 +208,36 @@ function effectOf(violation: Violation<Recording>, span: FaultSpan): string {
     return `; ${loss.text}${on}${site ? `, written without fsync at ${where(site)}` : ""}`;
   }
   const { node, name, target } = fields(fields(span.did).afterSystemCall ?? null);
-  if (typeof name !== "string" || node === undefined) return "";
-  return `, right after ${span.nodes.length > 1 ? `${node}'s` : "its"} ${name} ${name === "send" ? "to" : "of"} ${literal(target ?? null)}`;
+  if (typeof name !== "string" || typeof target !== "string") return "";
+  const time = scene.outages.find(
+    (each) => each.node === node && isCausedBy(span, each.node, each.from),
+  )?.from;
+  const call =
+    name === "send"
+      ? run.messages?.findLast(({ from, to, sent }) => from === node && to === target && sent === time)
+      : run.files?.findLast((each) => each.node === node && each.time === time && each.call === name);
+  const what = `${name} ${name === "send" ? "to" : "of"} ${literal(target.slice(target.lastIndexOf("/") + 1))}`;
+  return `, right after ${span.nodes.length > 1 ? `${node}'s` : "its"} ${what}${call?.site ? ` at ${where(call.site)}` : ""}`;
 }
 
 function sharedStep(violation: Violation<Recording>, spans: readonly FaultSpan[], others: number): Candidate {
-  const { scene } = violation;
+  const { run, scene, window } = violation;
+  const when =
+    window.from > 0 && hasTimes(run.history) ? ` from ${at(window.from)} to ${at(window.until)}` : " before";
   const needed = [...new Set(spans.map(({ fault }) => fault))].filter((fault) => isNeeded(violation, fault));
   const verdict =
     needed.length > 0
       ? `By experiment, it needs ${listed(needed)}.`
       : "The history does not show which matters.";
-  const kinds = [...new Set(spans.map(({ fault }) => fault))].map((kind) => {
-    const [only, ...more] = spans.filter(({ fault }) => fault === kind);
-    return more.length > 0
-      ? `${kind} ×${more.length + 1}`
-      : spans.length > MOST_DRAWN
-        ? kind
-        : faultLabel(only as FaultSpan, scene.nodes);
+  const names = [...new Set(spans.map(({ fault }) => fault))];
+  const kinds = names.map((name) => {
+    const labels = spans.filter(({ fault }) => fault === name).map((span) => faultLabel(span, scene.nodes));
+    const isAlike = names.length <= MOST_DRAWN && new Set(labels).size === 1;
+    return `${isAlike ? labels[0] : name}${labels.length > 1 ? ` ×${labels.length}` : ""}`;
   });
   const shown = kinds.length > 5 ? [...kinds.slice(0, 4), "…"] : kinds;
   return {
-    text: `${spans.length + others} faults lie in this window${others > 0 ? ", among them" : ":"} ${shown.join(", ")}. ${verdict}`,
+    text: `${spans.length + others} faults were active${when}${others > 0 ? ", among them" : ":"} ${shown.join(", ")}. ${verdict}`,
     at: spans.length > MOST_DRAWN ? [] : spans.map(({ index }) => ({ fault: index })),
     time: spans[0]?.from ?? 0,
     rank: 1.5,

@@ -76,7 +76,7 @@ describe("a lost element", () => {
     expect(stepsOf(run)).toEqual([
       expect.stringContaining("add 2"),
       expect.stringContaining("read → [1 2]"),
-      "Fault at 6.000 s: kill on n1 (1 other fault in this window).",
+      "Fault at 6.000 s: kill on n1 (1 other fault active meanwhile).",
       expect.stringContaining("read → [1]"),
     ]);
   });
@@ -89,7 +89,9 @@ describe("a lost element", () => {
   it("blames none of several faults with equal evidence", () => {
     const script = [...added, fault(3, "kill"), fault(4, "kill"), fault(5, "kill"), ...gone];
     const trace = [3, 4, 5].flatMap((seconds) => outage(seconds, "kill"));
-    expect(stepsOf(runOf(set, script, { trace }))[1]).toMatch(/^3 faults .* kill ×3.* does not show which/);
+    expect(stepsOf(runOf(set, script, { trace }))[1]).toMatch(
+      /^3 faults .* kill on n1 ×3.* does not show which/,
+    );
   });
 
   it("blames only the power loss that took something, with the line that wrote it", () => {
@@ -175,6 +177,25 @@ it("is between the two deliveries of a duplicate", () => {
     runOf(finds({ name: "duplicate effect", witness: [0, 11], facts }), script, { messages }),
   );
   expect(steps.join(" ")).toMatch(/kill on n1\. mail receives POST \/send\/id-1 twice/);
+});
+
+it("points to the writes that were delivered again, if it is not known which went wrong", () => {
+  const writes = [
+    op(1, "n1", "deposit", { id: "id-1" }),
+    fault(2, "reset"),
+    fault(4, "pause"),
+    fault(5, "kill"),
+  ];
+  const messages = [2.1e9, 3e9].map((sent) => ({
+    from: "queue",
+    to: "worker",
+    what: "id-1",
+    sent,
+    arrived: sent + 1,
+  }));
+  const anomaly = { name: "wrong final state", witness: [15], facts: { culprit: 15 } };
+  const run = runOf(finds(anomaly), [...writes, op(9, "n1", "final", null, 2)], { messages });
+  expect(stepsOf(run)).toContainEqual(expect.stringMatching(/^1 message .* during reset on n1\.$/));
 });
 
 it("states a checker's inference as one explanation", () => {

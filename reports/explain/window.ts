@@ -5,7 +5,7 @@ import type { Anomaly } from "../../core/checker.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import type { MessageRecord } from "../../core/result.ts";
-import { messagesAbout, repeatedIn, type Subject, subjectOf } from "./subject.ts";
+import { idsIn, isAbout, messagesAbout, repeatsIn, type Subject, subjectOf } from "./subject.ts";
 import type { Recording } from "./violation.ts";
 
 /** How long before a violation something may have ended and still be mentioned. */
@@ -30,7 +30,12 @@ export interface Window {
   readonly messages: readonly MessageRecord[];
   /** Those of them that delivered the same thing to one node. */
   readonly repeated: readonly MessageRecord[] | undefined;
+  /** Of a wrong final state without a subject: the deliveries of each message with a write's id that came again. */
+  readonly redelivered: readonly (readonly MessageRecord[])[];
 }
+
+/** Repeated messages that are searched for ids. */
+const MOST_REPEATS = 200;
 
 /** `from` and `until` are those of the violation. */
 export function windowOf(
@@ -52,7 +57,11 @@ export function windowOf(
   const messages = subject
     ? messagesAbout(subject, run.messages?.filter(({ sent }) => sent >= begun && sent <= until) ?? [])
     : [];
-  const repeated = subject?.isId ? repeatedIn(messages) : undefined;
+  const repeats = subject?.isId ? repeatsIn(messages) : [];
+  // Effects on the outside world are requests of HTTP.
+  const repeated =
+    repeats.findLast(([first]) => first?.decoded?.protocol === "http" && first.decoded.role === "request") ??
+    repeats.at(-1);
   const between =
     right && culprit && !against
       ? client.filter(
@@ -64,7 +73,18 @@ export function windowOf(
             type !== "fail",
         )
       : [];
-  const known = { culprit, against, lastRight: right, origin, between, subject, messages, repeated };
+  const redelivered = culprit?.f === FINAL && subject === undefined ? redeliveredIn(run) : [];
+  const known = {
+    culprit,
+    against,
+    lastRight: right,
+    origin,
+    between,
+    subject,
+    messages,
+    repeated,
+    redelivered,
+  };
   // The deliveries are the duplicate itself: the read that shows it may come much later.
   if (repeated !== undefined && repeated.length === facts.count)
     return {
@@ -73,8 +93,15 @@ export function windowOf(
       until: repeated.at(-1)?.arrived ?? until,
       isBounded: true,
     };
-  const start = (right ?? against)?.invokeTime ?? (culprit?.f === FINAL ? 0 : undefined);
+  const start =
+    (right ?? against)?.invokeTime ?? (culprit?.f === FINAL ? 0 : witness.length > 1 ? from : undefined);
   return { ...known, from: start ?? Math.max(0, from - SHORTLY), until, isBounded: start !== undefined };
+}
+
+function redeliveredIn({ history, messages = [] }: Recording): MessageRecord[][] {
+  const repeats = repeatsIn(messages).slice(0, MOST_REPEATS);
+  const ids = repeats.length === 0 ? undefined : idsIn(history.client);
+  return ids === undefined ? [] : repeats.filter(([first]) => isAbout(ids, first?.what ?? ""));
 }
 
 export function operationAt(

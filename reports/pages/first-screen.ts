@@ -11,7 +11,7 @@ import { prefixLine } from "../picture/prefix.ts";
 import { type Origin, repeatBox, verdictLine } from "./origin.ts";
 
 /** Of 150 on the screen; the titles of the folded sections may have the rest. */
-const MOST_WORDS = 141;
+const MOST_WORDS = 139;
 const LONGEST_HEADLINE = 200;
 const LONGEST_STEP = 220;
 

@@ -1,5 +1,4 @@
 /** The section "Life of …": one table of all that happened to the thing that a violation is about. */
-import type { FinishedRun } from "../../core/finished-run.ts";
 import { type LifeEvent, lifeOf } from "../explain/life.ts";
 import type { Story } from "../explain/story.ts";
 import { at, counted } from "../html/format.ts";
@@ -8,7 +7,7 @@ import { section, table } from "../html/section.ts";
 import { jump } from "./story.ts";
 
 /** Undefined if there is nothing to show but the witness. */
-export function lifeSection({ files }: FinishedRun, story: Story): Html | undefined {
+export function lifeSection(story: Story): Html | undefined {
   const { subject, events, omitted } = lifeOf(story, story.witness, story.finding.title);
   if (events.every(({ kind }) => kind === "operation") && events.length <= story.witness.length)
     return undefined;
@@ -18,12 +17,14 @@ export function lifeSection({ files }: FinishedRun, story: Story): Html | undefi
     subject === undefined
       ? "What happened before the wrong result."
       : `What happened to ${subject}, on every node.`,
+    window.redelivered.length > 0 &&
+      "Which write went wrong is not known: the messages are those with a write's id that a node received again.",
     window.isBounded && `It went wrong between ${at(window.from)} and ${at(window.until)}.`,
     "An operation is listed at its completion, and a message when it was sent.",
     window.subject?.isId === false &&
-      window.messages.length > 0 &&
+      events.some(({ kind }) => kind === "message") &&
       "A message may have the same number by coincidence.",
-    files?.length &&
+    events.some(({ kind }) => kind === "file") &&
       "File operations are those during the witness's writes and around restarts; their contents are not recorded.",
     omitted > 0 && `${counted(omitted, "event")} from the middle ${omitted === 1 ? "is" : "are"} left out.`,
   ];

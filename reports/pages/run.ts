@@ -132,7 +132,7 @@ async function detailsOf(
     ),
     sections: [
       await part("the cause", () => causeSection(run, scene)),
-      story && part("the life of its subject", () => lifeSection(run, story)),
+      story && part("the life of its subject", () => lifeSection(story)),
       story ? part("the story", () => storySection(run, story)) : charted,
       prefix &&
         part("the linearization", () => {

@@ -4,6 +4,7 @@ import type { History, Operation } from "../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { Edge, Finding, FindingOperation, Ref, Step } from "../explain/finding.ts";
 import type { Scene } from "../explain/scene.ts";
+import { struckAt } from "../explain/suspects.ts";
 import { Clients, type Diagram, hasTimes, type Item, type Lane, type Link, operationsAt } from "./diagram.ts";
 
 const MOST_FAULTS = 3;
@@ -189,11 +190,13 @@ function violationItem({ title, until }: Finding, lane: Lane): Item {
   return { shape: "event", lane, from: until, until, parts: [title], steps: [], tone: "wrong" };
 }
 
-function faultsOf(finding: Finding, { spans }: Scene): (FaultSpan & { readonly label: string })[] {
+function faultsOf(finding: Finding, scene: Scene): (FaultSpan & { readonly label: string })[] {
   const isNamed = ({ index }: { readonly index: number }) => stepsAt(finding, { fault: index }).length > 0;
   return [...finding.faults.filter(isNamed), ...finding.faults.filter((fault) => !isNamed(fault))]
     .flatMap(({ index, label }) =>
-      spans.filter((span) => span.index === index).map((span) => ({ ...span, label })),
+      scene.spans
+        .filter((span) => span.index === index)
+        .map((span) => ({ ...span, from: struckAt(span, scene), label })),
     )
     .filter((span, i) => i < MOST_FAULTS || isNamed(span))
     .sort((a, b) => a.from - b.from);

@@ -3,7 +3,7 @@ import { z } from "zod";
 import { inert } from "../../core/inert.ts";
 import type { ServiceContext } from "../../core/system.ts";
 import { httpClient } from "../http/client.ts";
-import { type Effect, readEffects } from "./record.ts";
+import { type Effect, effectsUrl, readEffects } from "./record.ts";
 
 export const selectionOptions = {
   /** The service that records them; "" if there is only one. */
@@ -25,5 +25,9 @@ export async function selectedEffects(
     { services: context.services, http: httpClient(context) },
     effects || undefined,
   );
+  const recorder = Object.values(context.services).find(
+    ({ url }) => url === effectsUrl(context.services, effects || undefined),
+  );
+  if (recorder?.nodes[0] !== undefined) context.servedBy?.(recorder.nodes[0].name);
   return all.filter((effect) => effect.path.startsWith(path));
 }
