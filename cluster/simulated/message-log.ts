@@ -10,6 +10,8 @@ import { correlateRpc, describeRpc } from "./rpc.ts";
 
 /** A longer run keeps its last ones, in at most about a tenth of the heap. */
 const KEPT = Math.min(400_000, Math.floor(heapLimit / 5_000));
+/** A decoded message is longer, and a replay holds those of the first run too. */
+const KEPT_DECODED = Math.floor(KEPT / 4);
 /** Characters of a default description. */
 const LENGTH = 60;
 /** Fields that usually say what a message is. */
@@ -24,7 +26,7 @@ export interface Recorder {
 }
 
 /** Appends to a list of which only the last `count` items matter. */
-export function keepLast<Item>(list: Item[], item: Item, count = KEPT): void {
+export function keepLast<Item>(list: Item[], item: Item, count = KEPT_DECODED): void {
   if (list.length >= count * 2) list.splice(0, count);
   list.push(item);
 }
@@ -41,10 +43,10 @@ export class MessageLog {
     network.onMessage((passage) => {
       const { from, to, protocol, message, sentAt, deliveredAt } = passage;
       const decoded = this.recorder?.read(passage);
-      for (const record of decoded ?? []) keepLast(this.#records, record);
+      for (const record of decoded ?? []) this.#keep(record);
       if (decoded !== undefined) return;
       const fields = settings.fields?.(message, protocol);
-      keepLast(this.#records, {
+      this.#keep({
         from,
         to,
         what: settings.describe?.(message, protocol) ?? describeMessage(message, protocol),
@@ -60,11 +62,19 @@ export class MessageLog {
     return this.#records.at(-1);
   }
 
+  get #kept(): number {
+    return this.recorder === undefined ? KEPT : KEPT_DECODED;
+  }
+
+  #keep(record: MessageRecord): void {
+    keepLast(this.#records, record, this.#kept);
+  }
+
   /** To be called when the run is over. */
   finish(): Pick<Observed, "messages" | "files"> {
     const { messages = [], files = [] } = this.recorder?.finish() ?? {};
-    for (const record of messages) keepLast(this.#records, record);
-    return { messages: this.#records.slice(-KEPT), ...(files.length > 0 && { files }) };
+    for (const record of messages) this.#keep(record);
+    return { messages: this.#records.slice(-this.#kept), ...(files.length > 0 && { files }) };
   }
 }
 

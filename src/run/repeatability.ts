@@ -14,6 +14,7 @@ import { type Run, run } from "../../core/runner/run.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { isDeterministic, type Registry, systemOf } from "../registry.ts";
 import { assemble } from "./assemble.ts";
+import { bestEffort } from "./best-effort.ts";
 
 const UNRECORDED = { record: () => {}, messages: false };
 /** A valid run of more events is not worth a second one. */
@@ -45,9 +46,13 @@ export async function replayed(first: Run, plan: Plan, registry: Registry): Prom
   const hasFailed = result.validity === "invalid";
   if (!isDeterministic(plan) || simulatedBackend.runs(systemOf(plan, registry))) return first;
   if ((!hasFailed && result.counts.events > CHEAP) || hasEndlessLoop(result)) return first;
-  const again = await run(assemble(plan, registry), { ...UNRECORDED, messages: hasFailed, callSites: true });
-  const { messages, files = [] } = again;
-  if (again.result.traceHash === result.traceHash) return hasFailed ? { ...first, messages, files } : first;
+  const again = (callSites: boolean) =>
+    run(assemble(plan, registry), { ...UNRECORDED, messages: callSites, callSites });
+  const traced = hasFailed ? await bestEffort("the call sites", () => again(true)) : undefined;
+  if (traced?.result.traceHash === result.traceHash)
+    return { ...first, messages: traced.messages, files: traced.files ?? [] };
+  // Taking call sites may make a long callback so slow that it counts as an endless loop.
+  if ((await again(false)).result.traceHash === result.traceHash) return first;
   const difference = (await firstDifference(plan, registry)) ?? "the first run differs from all later ones.";
   const nondeterminism = `nondeterminism: this seed does not repeat: ${difference}`;
   return { ...first, result: { ...result, nondeterminism, notes: [...result.notes, nondeterminism] } };

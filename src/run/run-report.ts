@@ -144,17 +144,27 @@ function recordOf(directory: RunDirectory, { plan, result, torn }: FinishedRun):
   };
 }
 
-/** Paths occur in the plan's settings, in stacks, and in what nodes logged. The history and the script stay as they were recorded. */
+/** Paths occur in the plan's settings, in stacks, in call sites, and in what nodes logged. The history and the script stay as they were recorded. */
 function withPaths(run: FinishedRun, change: (text: string) => string): FinishedRun {
   const changed = <T>(value: T): T =>
     value === undefined
       ? value
       : JSON.parse(JSON.stringify(value), (_, each) => (typeof each === "string" ? change(each) : each));
-  const { plan, result, logs } = run;
+  const { plan, result, logs, messages, files } = run;
   return {
     ...run,
     plan: { ...changed({ ...plan, script: undefined }), ...(plan.script && { script: plan.script }) },
     result: changed(result),
+    messages: messages.map((message) => {
+      const { site, decoded, what } = message;
+      if (site === undefined && !decoded?.isError) return message;
+      return {
+        ...message,
+        what: decoded?.isError ? change(what) : what,
+        ...(site && { site: changed(site) }),
+      };
+    }),
+    ...(files && { files: changed(files) }),
     ...(logs && {
       logs: logs.map(({ node, lines }) => ({
         node,

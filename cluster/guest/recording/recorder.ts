@@ -34,8 +34,6 @@ interface Piece {
 interface Connection {
   readonly number: number;
   readonly conversation: Conversation<Piece> | undefined;
-  /** By exchange, when the request was sent. */
-  readonly asked: Map<number, Nanos>;
 }
 
 /** One end of a connection. */
@@ -48,6 +46,8 @@ interface Sender {
 
 /** Each is kept with its site, so there are fewer of them than of messages. */
 const MOST_FILE_OPERATIONS = 30_000;
+/** A response after so many later exchanges no longer says when its request was sent. */
+const MOST_OPEN = 50_000;
 
 export class GuestRecorder implements Recorder {
   readonly calls = new CallTracker();
@@ -57,6 +57,8 @@ export class GuestRecorder implements Recorder {
   readonly #senders = new WeakMap<object, Sender>();
   /** Those with a part of a message. */
   readonly #incomplete = new Set<Conversation<Piece>>();
+  /** By exchange, when the request was sent. */
+  readonly #asked = new Map<number, Nanos>();
   readonly #effects: Effect[] = [];
   readonly #files: FileOperation[] = [];
   #heard: MessageRecord[] = [];
@@ -132,7 +134,7 @@ export class GuestRecorder implements Recorder {
       fields?.(message, protocol) ??
       correlate?.(message, protocol);
     const conversation = own === undefined ? new Conversation(this.#listener) : undefined;
-    const connection = { number: ++this.#connectionCount, conversation, asked: new Map() };
+    const connection = { number: ++this.#connectionCount, conversation };
     this.#connections.set(dialler, connection);
     return connection;
   }
@@ -146,7 +148,7 @@ export class GuestRecorder implements Recorder {
   #recordOf({ tag, what, decoded, stream }: Message<Piece>): MessageRecord {
     const { passage, connection } = tag;
     const { from, to, sentAt, deliveredAt = null } = passage;
-    const asked = decoded?.role === "response" ? connection.asked.get(decoded.exchange) : undefined;
+    const asked = decoded?.role === "response" ? this.#asked.get(decoded.exchange) : undefined;
     const record: MessageRecord & { site?: CallSite } = {
       from,
       to,
@@ -160,7 +162,8 @@ export class GuestRecorder implements Recorder {
     const { streams } = this.#sender(passage.sender as object);
     const evidence = streams.size === 0 ? tag.evidence : streams.get(stream ?? -1);
     if (decoded?.role === "request") {
-      connection.asked.set(decoded.exchange, sentAt);
+      this.#asked.set(decoded.exchange, sentAt);
+      this.#asked.delete(decoded.exchange - MOST_OPEN);
       const { operation, isRoutine } = decoded;
       if (evidence !== undefined) keepLast(this.#effects, { evidence, operation, isRoutine, record });
     } else if (evidence?.cause !== undefined && (evidence.isOnStack || decoded !== undefined))
