@@ -154,8 +154,6 @@ describe("the service on etcd", () => {
       status: 1,
       stdout: expect.stringContaining(`"${property}" does not hold`),
     });
-    expect(latest("messages.jsonl")).toMatch(
-      /KV\/Put \{key: \\"flags\/.*"text":"[^"]*\\"PUT\\"\) return etcd\.put/,
-    );
+    expect(latest("messages.jsonl")).toMatch(/KV\/Put \{key: \\"replicas\/.*"text":"await lease\.put/);
   });
 });

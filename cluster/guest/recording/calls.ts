@@ -42,8 +42,6 @@ export class CallTracker {
   readonly #causes = new WeakMap<object, Call>();
   readonly #waiting = new WeakMap<EventLoop, Set<Call>>();
   readonly #promises = new Map<number, Call>();
-  /** The promises of the user's async functions. One that is resolved with a query builder starts it. */
-  readonly #results = new Map<number, object>();
   #latest: Call | undefined;
   #order = 0;
 
@@ -53,8 +51,8 @@ export class CallTracker {
     const waiting = inherits && current.loop && this.#waiting.get(current.loop);
     if (!waiting) return;
     const stack = this.#stacks.read(this.#hooks.init);
-    if (stack.isInnermost && type === "PROMISE" && trigger === executionAsyncId())
-      return void this.#results.set(id, resource);
+    // The promise of an async function is made at its head, which is no call.
+    if (stack.isInnermost && type === "PROMISE" && trigger === executionAsyncId()) return;
     const call = this.#callOf(stack);
     if (call === undefined) return;
     this.#causes.set(resource, call);
@@ -65,12 +63,9 @@ export class CallTracker {
   };
 
   readonly #resolved = (id: number): void => {
-    const [call, result] = [this.#promises.get(id), this.#results.get(id)];
+    const call = this.#promises.get(id);
     this.#promises.delete(id);
-    this.#results.delete(id);
     if (call && --call.promises === 0 && current.loop) this.#waiting.get(current.loop)?.delete(call);
-    const stack = result && this.#stacks.read(this.#hooks.promiseResolve);
-    if (result && stack?.isInnermost) this.#causes.set(result, this.#callOf(stack) as Call);
   };
 
   readonly #hooks = { init: guarded(this.#created), promiseResolve: guarded(this.#resolved) };
