@@ -80,7 +80,7 @@ describe("a run", () => {
     expect(ended, ended.output).toMatchObject({ status: 0 });
     expect(JSON.parse(latest("plan.json"))).toMatchObject({ place: "ssh", nodes: 3, ssh: { hosts: HOSTS } });
     await leftNothing();
-    expect(await cli("run -c store/latest/plan.json")).toMatchObject({
+    expect(await cli("run --plan store/latest/plan.json")).toMatchObject({
       status: 254,
       output: expect.stringContaining("ssh.hosts, ssh.user could name"),
     });
@@ -114,7 +114,7 @@ describe("a run", () => {
       { at: 4, f: "heal-all" },
     ];
     fs.writeFileSync(join(home, "script.json"), JSON.stringify({ faults: ["reset"], script }));
-    const ended = await cli(`run ${REGISTERS} -c script.json --upgrade-to 2`);
+    const ended = await cli(`run ${REGISTERS} --plan script.json --upgrade-to 2`);
     expect(
       result().faults.filter(({ bites }) => bites > 0),
       ended.output,

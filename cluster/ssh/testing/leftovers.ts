@@ -24,7 +24,7 @@ export async function cutOff(home: string, start: (flags: string) => Background)
   const script = [...starts, { at: 600, f: "idle" }];
   fs.writeFileSync(join(home, "cut-off.json"), JSON.stringify({ faults, script }));
   fs.rmSync(join(home, "store"), { recursive: true, force: true });
-  const tester = start("-c cut-off.json");
+  const tester = start("--plan cut-off.json");
   const isInForce = (): boolean => {
     const [history] = fs
       .readdirSync(join(home, "store"), { recursive: true })
