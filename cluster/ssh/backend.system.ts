@@ -105,13 +105,13 @@ describe("a run", () => {
     expect(JSON.parse(latest("members/n3/settings.json"))).toMatchObject({ takeOver: true });
   });
 
-  it("resets connections, and upgrades a node", async () => {
+  it("resets connections, and upgrades the nodes", async () => {
     const script = [
       { at: 0, thread: 0, f: "read", key: "r0" },
       { at: 2, f: "start-reset", value: { everyMs: 50, clients: true, target: "all" } },
       { at: 4, f: "heal-reset" },
-      { at: 4, f: "start-upgrade", value: {} },
-      { at: 4, f: "heal-all" },
+      ...HOSTS.map(() => ({ at: 4, f: "start-upgrade", value: {} })),
+      { at: 4, f: "heal-upgrade" },
     ];
     fs.writeFileSync(join(home, "script.json"), JSON.stringify({ faults: ["reset"], script }));
     const ended = await cli(`run ${REGISTERS} --plan script.json --upgrade-to 2`);
@@ -158,7 +158,7 @@ describe("in the middle of a partition", () => {
     for (const host of HOSTS)
       for (const other of HOSTS)
         expect(hosts.on(host, `bash -c 'head -c 3 </dev/tcp/${addressOf(other)}/22'`)).toBe("SSH");
-    expect(await cli("run --system etcd --hosts h2")).toMatchObject({
+    expect(await cli("run --system etcd --hosts h2 -f none")).toMatchObject({
       status: 254,
       output: expect.stringContaining("host h2: another run has taken it"),
     });

@@ -1,6 +1,9 @@
 /** Containers as hosts, through `docker exec -i`. They have no Node, and not all of its libraries. */
 import { execFileSync } from "node:child_process";
+import fs from "node:fs";
+import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import type { RunResult } from "../../core/result.ts";
 import { type Background, background } from "../../src/cli/testing/background-command.ts";
 import { folder } from "../../src/project/testing/folder.ts";
 import { connect } from "../docker/daemon/engine.ts";
@@ -14,10 +17,15 @@ const PROGRAMS = [
   ...["ip", "ss", "bridge", "nft", "nsenter", "unshare", "setpriv", "mount", "umount"],
   ...["etcd", "sleep", "ps", "sed", "cat", "ls"],
 ];
+const PERMISSIONS = [
+  ...["NET_ADMIN", "SYS_ADMIN", "SYS_PTRACE"].map((capability) => `--cap-add=${capability}`),
+  ...["--device=/dev/fuse", "--security-opt=apparmor=unconfined"],
+];
 const NAME = `faultline-hosts-${process.pid}`;
 const HOSTS = ["a", "b", "c"].map((letter) => `${NAME}-${letter}`);
 
-const docker = (...words: readonly string[]): string => execFileSync("docker", words, { encoding: "utf8" });
+const docker = (...words: readonly string[]): string =>
+  execFileSync("docker", words, { encoding: "utf8", stdio: "pipe" });
 const states = (): string[] => HOSTS.map((host) => docker("exec", host, "sh", "-c", STATE));
 const { home, link, latest } = folder("cluster/ssh/testdata/register");
 const start = (line: string): Background =>
@@ -35,7 +43,7 @@ beforeAll(async () => {
   ]);
   docker("network", "create", "--internal", NAME);
   for (const host of HOSTS)
-    docker("run", "--detach", "--privileged", "--network", NAME, "--name", host, NAME, "sleep", "1d");
+    docker("run", "--detach", ...PERMISSIONS, "--network", NAME, "--name", host, NAME, "sleep", "1d");
   before = states();
 });
 afterAll(() => {
@@ -45,10 +53,32 @@ afterAll(() => {
 });
 
 it("etcd is valid under faults of processes, links, packets, clocks and disks, which all take effect", async () => {
-  const faults = "kill,partition,delay,clock,disk-slow";
-  const ended = await start(`run --system etcd -w register -f ${faults} --fault-interval 1 -d 15 --seed 1`)
-    .ended;
-  expect(ended, ended.output).toMatchObject({ status: 0 });
+  const faults = ["disk-slow", "delay", "partition", "clock", "kill"];
+  const value = {
+    target: "all",
+    shape: "halves",
+    delayMs: 20,
+    jitterMs: 0,
+    latencyMs: 20,
+    kind: "jump-forward",
+    byMs: 500,
+  };
+  const script = faults.flatMap((fault, i) => [
+    { at: 3 * i, f: `start-${fault}`, value },
+    ...[1, 2].map((second) => ({
+      at: 3 * i + second,
+      thread: 0,
+      f: "write",
+      key: "r0",
+      value: 3 * i + second,
+    })),
+    { at: 3 * i + 3, f: `heal-${fault}` },
+  ]);
+  fs.writeFileSync(join(home, "script.json"), JSON.stringify({ faults, script }));
+  const ended = await start("run --system etcd -w register --plan script.json").ended;
+  const { validity, faults: injected }: RunResult = JSON.parse(latest("result.json"));
+  expect(validity, ended.output).toBe("valid");
+  expect(injected.filter(({ bites }) => bites > 0).map(({ fault }) => fault)).toEqual(faults);
 });
 
 it("a user's system is valid without faults, and its split brain is found", async () => {

@@ -5,7 +5,7 @@ import { vi } from "vitest";
 import type { Background } from "../../../src/cli/testing/background-command.ts";
 
 /** A script that prints a host's processes but sshd's, its mounts, network, rules, sockets and temporary files. */
-export const STATE = `ps -e -o stat=,comm= | sed -E '/^Z|sshd| (ps|sed)$/d; s/^[^ ]+ +//'
+export const STATE = `all=$(ps -e -o stat=,comm=); echo "$all" | sed -E '/^Z|sshd| ps$/d; s/^[^ ]+ +//'
   cat /proc/self/mounts; ip -o -4 addr; ip route; ip netns; nft list ruleset; ss -Hlutx; ls -A /tmp /run`;
 
 /** Resolves once `check` passes, within the time in which a host has to be clean. */
@@ -19,7 +19,7 @@ export async function cutOff(home: string, start: (flags: string) => Background)
   const starts = faults.map((fault) => ({
     at: 0,
     f: `start-${fault}`,
-    value: { target: "one", shape: "halves", delayMs: 20 },
+    value: { target: "one", shape: "halves", delayMs: 20, jitterMs: 0, latencyMs: 20 },
   }));
   const script = [...starts, { at: 600, f: "idle" }];
   fs.writeFileSync(join(home, "cut-off.json"), JSON.stringify({ faults, script }));
