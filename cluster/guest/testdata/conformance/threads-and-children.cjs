@@ -55,4 +55,4 @@ const roles = {
   leavesChild: () => tell(spawn(process.execPath, ["-e", "setInterval(() => {}, 1000)"], { stdio: "ignore" }).pid),
   opens: () => tell(fs.openSync("file", "w")),
 };
-roles[isMainThread ? (process.argv[2] ?? "main") : workerData]();
+(roles[isMainThread ? process.argv[2] : workerData] ?? roles.main)();
