@@ -4,7 +4,7 @@ export interface Endpoint {
   /** What to connect to: the host and port of the URL, or those of a proxy if the run has link faults. */
   readonly address: string;
   readonly port: number;
-  /** A connection string for a driver: the URL with the login, `address` and `port`. */
+  /** A connection string for a driver: the URL with `address` and `port`, and with the login unless it is one of HTTP. */
   readonly url: string;
   /** The host and port as they were given, for a `Host` header. */
   readonly authority: string;
@@ -34,6 +34,6 @@ export interface EndpointTls {
 export function httpOptionsOf(endpoint: Endpoint | undefined, headers: Endpoint["headers"] = {}): object {
   if (endpoint === undefined) return { headers };
   const { tls, authority, user, password } = endpoint;
-  const auth = (user ?? password) !== undefined && { auth: `${user ?? ""}:${password ?? ""}` };
+  const auth = user !== undefined && { auth: `${user}:${password ?? ""}` };
   return { ...tls, ...auth, headers: { host: authority, ...endpoint.headers, ...headers } };
 }

@@ -43,7 +43,8 @@ export function layoutOf(plan: Plan, system: AttachedSystem, attached: Attached)
     return own.map((target, index) => ({ node: service.nodes[index] as NodeId, target, index }));
   });
   return {
-    services: [...groups.keys()],
+    // No proxy stands between two services, so no fault may aim there.
+    services: [...groups.keys()].map((service) => ({ ...service, dependsOn: [] })),
     targets: new Map(nodes.map(({ node, target }) => [node, target])),
     variables: new Map(nodes.map(({ node, target, index }) => [node, variablesOf(node, target, index)])),
   };

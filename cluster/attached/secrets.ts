@@ -3,7 +3,7 @@ import type { Json, Op } from "../../core/history/op.ts";
 import type { Target } from "./targets.ts";
 
 /** A shorter secret is replaced only as a whole word, and not in values: it may be one by chance. */
-const LONG = 8;
+export const LONG = 8;
 const SECRET_NAME = "(?:pass(?:word|wd|phrase)?|secret|token|credentials?|api[_-]?key|access[_-]?key)";
 const VALUE = `(?:"([^"]+)"|'([^']+)'|([^\\s"']+))`;
 /** How commands and errors carry a secret: in a URL, after a telling name, and in the options of the usual tools. */

@@ -103,7 +103,7 @@ export function endpointOf(
   return {
     address: via.host,
     port: via.port,
-    url: `${scheme}://${login === "" ? "" : `${login}@`}${authorityOf(via)}${path}${query}`,
+    url: `${scheme}://${login === "" || scheme.startsWith("http") ? "" : `${login}@`}${authorityOf(via)}${path}${query}`,
     authority: authorityOf(target).replace(port === PORTS[scheme] ? /:\d+$/ : /$/, ""),
     ...{ path, user, password, headers, namespace },
     tls: tls && tlsFor(host, tls),

@@ -39,7 +39,7 @@ async function amidKill(line: string, more: readonly string[], victim: string): 
     { at: 600, f: "heal-kill" },
   ];
   servers.write("long.json", JSON.stringify({ workload: "set", faults: ["kill"], duration: 600, script }));
-  const running = start(`${line} -c long.json --yes`, more);
+  const running = start(`${line} --plan long.json --yes`, more);
   await until("the node is dead", async () => !servers.isUp(victim));
   return running;
 }
@@ -72,11 +72,25 @@ describe("etcd, with TLS and a user who may use one prefix", () => {
   });
 
   it("finds a stale read with serializable reads", async () => {
-    const stale = "--set workloadOptions.consistency=serializable --set workloadOptions.keys=1";
-    const { status, output } = await run(
-      `run ${ETCD} ${stale} -f kill --target one --rate 300 -d 120 --fail-fast -y`,
-    );
-    expect([status, output, others()]).toEqual([1, expect.stringContaining("stale read"), before]);
+    // A paused member misses writes. When it resumes, its readers race with its catching up, and nearly always win.
+    const reads = (at: number) => [0, 3, 6].map((thread) => ({ at, thread, f: "read", key: "r0" }));
+    const script = [
+      ...reads(0),
+      { at: 2, f: "start-pause", value: { target: "n1" } },
+      ...[1, 2].map((thread) => ({ at: 1 + 2 * thread, thread, f: "write", key: "r0", value: thread })),
+      ...reads(6),
+      { at: 7, f: "heal-pause" },
+    ];
+    const workloadOptions = { consistency: "serializable" };
+    servers.write("stale.json", JSON.stringify({ faults: ["pause"], timeout: 20, workloadOptions, script }));
+    let ended = await run(`run ${ETCD} --plan stale.json -y`);
+    for (let attempt = 1; attempt < 10 && ended.status !== 1; attempt++)
+      ended = await run(`run ${ETCD} --plan stale.json -y`);
+    expect([ended.status, ended.result.summary, others()]).toEqual([
+      1,
+      expect.stringContaining("stale read"),
+      before,
+    ]);
   });
 
   it.each(["SIGINT", "SIGKILL"] as const)("heals and removes its keys after %s", async (signal) => {
@@ -140,7 +154,7 @@ describe("PostgreSQL, with TLS and a password in the URL", () => {
     };
     servers.write("suite.json", JSON.stringify(suite));
     expect([(await run(`suite suite.json ${postgres}`)).status, tables()]).toEqual([0, "lists|7"]);
-    expect(await run("run -c store/latest/plan.json -y")).toMatchObject({
+    expect(await run("run --plan store/latest/plan.json -y")).toMatchObject({
       status: 254,
       output: expect.stringContaining("no endpoints"),
     });

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { z } from "zod";
 import { attach } from "../../cluster/attached/attachment.ts";
 import { Attachment } from "../../cluster/attached/definition.ts";
 import { Redactor, secretsOf } from "../../cluster/attached/secrets.ts";
@@ -183,6 +184,13 @@ describe("secrets", () => {
     "psql postgres://u:hunter22@h",
   ])("are found in %s", (line) => {
     expect(new Redactor(secretsOf([], [line], {})).text(line)).toBe(line.replace("hunter22", "***"));
+  });
+
+  it("are refused in options, which are stored", () => {
+    const options = z.object({ url: z.string().default("postgres://u:hunter2@h") });
+    const system = defineSystem({ name: "api", options, attached: { endpoints }, clients: { counter } });
+    const project = projectOf({ systems: [system] }, "config");
+    expect(() => assemble(resolve({}, project), project)).toThrow(/^option url holds a secret/);
   });
 
   it("leave values that differ different, and words that contain a short one whole", () => {

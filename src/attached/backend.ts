@@ -3,12 +3,14 @@ import { type Attached, applying, attach } from "../../cluster/attached/attachme
 import { CLEANUP, faultsOf, healOf } from "../../cluster/attached/commands.ts";
 import type { Attachment } from "../../cluster/attached/definition.ts";
 import { layoutOf, sized } from "../../cluster/attached/layout.ts";
+import { LONG, Redactor } from "../../cluster/attached/secrets.ts";
 import { attachStage } from "../../cluster/attached/stage.ts";
 import { requireReal } from "../../cluster/real/stage.ts";
 import type { Backend } from "../../core/backend.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { SwarmHints } from "../../core/search/hints.ts";
+import { optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
@@ -116,6 +118,7 @@ export function attachedBackend(
         requireReal(plan);
         requireUnchanged(plan, system);
         layoutOf(plan, system, attachedOf(system));
+        requireNoSecret(plan, system, attachedOf(system));
         return new Set(["processes", "links", "connections", "commands", "recovery"] as const);
       },
       adapt(fault) {
@@ -148,4 +151,17 @@ function requireUnchanged(plan: Plan, system: SystemDefinition): void {
     throw new UsageError(
       `${field ?? "bug"}: Faultline does not start the nodes of an attached cluster; leave it out`,
     );
+}
+
+/** A plan is stored as it is. The options of built-in systems take no login. */
+function requireNoSecret(plan: Plan, system: SystemDefinition, { secrets }: Attached): void {
+  const redactor = new Redactor(secrets.filter(({ length }) => length >= LONG));
+  const options = system.tenancy === undefined ? Object.entries(Object(optionsOf(system, plan))) : [];
+  for (const [name, value] of [...options, ...Object.entries(plan.workloadOptions)]) {
+    const text = JSON.stringify(value) ?? "";
+    if (redactor.text(text) !== text)
+      throw new UsageError(
+        `option ${name} holds a secret, and options are stored; use --password or --header instead`,
+      );
+  }
 }

@@ -4,21 +4,33 @@ import { layoutOf } from "../../cluster/attached/layout.ts";
 import { Redactor } from "../../cluster/attached/secrets.ts";
 import { shown } from "../../cluster/attached/targets.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { type Registry, systemOf } from "../registry.ts";
+import { assemble } from "../run/assemble.ts";
 import { placeIn, resolve } from "../run/resolve.ts";
 import { LINK_FAULTS } from "./allowed.ts";
 import { ATTACHED } from "./backend.ts";
 import { attachedIn } from "./project.ts";
 
-/** Lines without secrets; none if no plan injects a fault into an attached cluster. Throws UsageError. */
+/** Lines without secrets; none if no plan injects a fault into an attached cluster. */
 export function intentions(inputs: readonly PlanInput[], registry: Registry): string[] {
   const plans = inputs
     .filter((input) => placeIn(input, registry) === ATTACHED)
-    .map((input) => resolve({ ...input, swarm: false }, registry))
+    .flatMap((input) => runnable(input, registry))
     .filter(({ faults }) => faults.length > 0);
   return [...new Set(plans.map(({ system }) => system))].flatMap((name) =>
     linesOf(plans.filter(({ system }) => system === name) as [Plan], registry),
   );
+}
+
+/** Nobody is asked about a plan that will be refused. */
+function runnable(input: PlanInput, registry: Registry): Plan[] {
+  try {
+    return [assemble(resolve(input, registry), registry).plan];
+  } catch (error) {
+    if (error instanceof UsageError) return [];
+    throw error;
+  }
 }
 
 function linesOf(plans: readonly [Plan, ...Plan[]], registry: Registry): string[] {

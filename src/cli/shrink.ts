@@ -25,6 +25,7 @@ import type { StoredRun } from "../run/stored-run.ts";
 import { seconds } from "../settings/spellings.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { AliasOption } from "./alias-option.ts";
+import { addAttachOptions, confirmFaults } from "./attach.ts";
 import { allowOption, gate } from "./gate.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "./output.ts";
 import { storeOption } from "./plan-options.ts";
@@ -59,7 +60,7 @@ export function shrinkOption(): Option {
 }
 
 export function shrinkCommand(): Command {
-  return addJsonOption(addVerboseOption(new Command("shrink")))
+  return addJsonOption(addVerboseOption(addAttachOptions(new Command("shrink"))))
     .description("minimize a failing run, and find out which faults it needs")
     .argument("[run]", "run directory", "store/latest")
     .addOption(systemOption())
@@ -72,6 +73,7 @@ export function shrinkCommand(): Command {
       const directory = RunDirectory.open(path);
       const plan = admittedPlan(directory, gate());
       RunDirectory.requireWritable(flags.store);
+      await confirmFaults([plan], project());
       const shrunk = await (isDeterministic(plan)
         ? shrinkAndKeep(plan, flags, { report: directory.file("report") })
         : rerun(plan, directory, flags));
