@@ -1,10 +1,15 @@
 /** The definitions that run in the simulator, on the real backends. */
 import { writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { lacksDocker } from "../../cluster/docker/abilities.ts";
+import { entriesOf } from "../../cluster/docker/daemon/archive.ts";
 import { connect } from "../../cluster/docker/daemon/engine.ts";
 import { helperImage } from "../../cluster/docker/images/helper-image.ts";
+import { importImage, withLibraries } from "../../cluster/docker/images/local.ts";
+import { onPath } from "../../cluster/installation.ts";
+import { PostgresOptions } from "../../systems/postgres/options.ts";
+import { binOf } from "../../systems/postgres/server.ts";
 import { folder } from "./testing/folder.ts";
 
 const missing = lacksDocker();
@@ -55,6 +60,47 @@ describe("init service on processes", () => {
     expect(await cli("run --place processes --faults kill,lost-reply -d 8 --rate 20 --seed 1")).toMatchObject(
       { status: 0 },
     );
+  });
+});
+
+describe.skipIf(missing !== undefined)("init service on docker", () => {
+  const { cli, copy } = folder();
+
+  it("is valid with PostgreSQL and Redis in containers", async () => {
+    const bin = binOf(PostgresOptions.parse({}));
+    const programs = ["postgres", "initdb", "pg_ctl", "psql"].map((name) => join(bin, name));
+    const data = [
+      bin.replace("/lib/", "/share/").replace(/\/bin$/, ""),
+      "/usr/share/zoneinfo",
+      "/etc/passwd",
+    ];
+    const modules = ["plpgsql", "dict_snowball"].map((name) => join(bin, `../lib/${name}.so`));
+    await importImage(await connect(), "faultline-test:servers", [
+      { path: "/tmp", mode: 0o1777 },
+      ...withLibraries(
+        new Map([
+          ...[...programs, ...modules, "/bin/sh", "/bin/cat"].map((file) => [file, file] as const),
+          ["/usr/bin/redis-server", onPath("redis-server") as string],
+        ]),
+      ),
+      ...programs.map((file) => ({ path: `/usr/bin/${basename(file)}`, mode: 0o777, link: file })),
+      ...data.flatMap((path) => entriesOf(path, path)),
+    ]);
+    expect((await cli("init service")).status).toBe(0);
+    copy("pg", "ioredis");
+    const images = "--set db.image=faultline-test:servers --set queue.image=faultline-test:servers";
+    const ended = await cli(`run --place docker ${images} --faults kill -d 8 --rate 20 --seed 1`);
+    expect(ended.status, ended.stdout + ended.stderr).toBe(0);
+  });
+});
+
+describe("MariaDB, ZooKeeper, three Redis servers and effects as the services of a YAML system", () => {
+  const { cli, link } = folder("src/project/testdata");
+
+  it("serve at their URLs on processes, also after kills", async () => {
+    link("mariadb", "ioredis");
+    const ended = await cli("run --system ./builtins/system.yaml --place processes --faults kill --seed 1");
+    expect(ended.status, ended.stdout + ended.stderr).toBe(0);
   });
 });
 

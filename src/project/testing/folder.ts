@@ -1,6 +1,6 @@
 /** A project in a scratch folder, which is removed after the tests of the enclosing block. */
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -16,6 +16,8 @@ export interface Folder {
   latest(file: string): string;
   /** Makes these packages of Faultline's own, and Faultline, importable. */
   link(...packages: readonly string[]): void;
+  /** The same by copies, with their dependencies: a container cannot follow a link. */
+  copy(...packages: readonly string[]): void;
   /** Installs what its package.json names. */
   install(): void;
 }
@@ -31,9 +33,18 @@ export function folder(template?: string): Folder {
     for (const name of packages)
       symlinkSync(join(root, "node_modules", name), join(home, "node_modules", name));
   };
+  const copy = (...packages: readonly string[]): void => {
+    for (const name of packages) {
+      const [from, to] = [root, home].map((each) => join(each, "node_modules", name)) as [string, string];
+      if (existsSync(to) || !existsSync(from)) continue;
+      cpSync(from, to, { recursive: true });
+      copy(...Object.keys(JSON.parse(readFileSync(join(from, "package.json"), "utf8")).dependencies ?? {}));
+    }
+  };
   return {
     home,
     link,
+    copy,
     cli: (line) => faultline(line.split(" "), home),
     latest: (file) => readFileSync(join(home, "store/latest", file), "utf8"),
     install() {
