@@ -152,7 +152,7 @@ button.strong{border-color:var(--invalid);color:var(--invalid);font-weight:600}
 #stretch{display:none;position:sticky;top:0;z-index:4;margin:0;padding:.4rem 1.4rem;background:var(--page)}.timed:has(.section[open])>#stretch{display:flex}
 #stretch input{width:6.5rem}
 #stretch-strip{flex:1 1 12rem;position:relative;height:1.9rem;overflow:hidden;background:var(--panel);border:1px solid var(--line);border-radius:5px;cursor:col-resize;touch-action:none}
-#stretch-strip i{position:absolute;top:0;bottom:0;min-width:3px}#stretch-strip .fault{opacity:.3}#stretch-strip .finding{top:75%}
+#stretch-strip i{position:absolute;top:0;bottom:0;min-width:3px}#stretch-strip .fault{opacity:.3}#stretch-strip .proof{top:75%}
 #stretch-frame{border:2px solid var(--focus);box-shadow:0 0 0 100vw #8884}
 #messages-list{--lane:clamp(1.5rem,calc(36vw / var(--lanes)),4.2rem);max-height:75vh;overflow:auto;border:1px solid var(--line);border-radius:6px;font:12.5px/1.4 var(--mono)}
 #messages-more{margin-top:.4rem}

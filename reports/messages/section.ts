@@ -96,10 +96,16 @@ function viewsOfRequests({ run, scene, story, around }: MessagesInput, relevance
     messages.find((message) => relevance.isRelated(message) && (!isFinal || message.sent < story.from)) ??
     messages[0];
   const repeats = [...relevance.repeats.keys()].sort((a, b) => a.sent - b.sent);
-  const [repeat, unanswered] = [pick(repeats), pick([...relevance.unanswered])];
+  const repeated = (role: string): View[] => {
+    const repeat = pick(repeats.filter(({ decoded }) => decoded?.role === role));
+    const first = repeat && relevance.repeats.get(repeat);
+    return first === undefined ? [] : [view(`A ${role} is repeated`, first, repeat?.sent, 2 * CONTEXT)];
+  };
+  const unanswered = pick([...relevance.unanswered]);
   const suspects = [
     ...(story.moments ?? []).map(at),
-    ...(repeat ? [view("A message is repeated", relevance.repeats.get(repeat) as Nanos, repeat.sent)] : []),
+    ...repeated("request"),
+    ...repeated("response"),
     ...(unanswered ? [at({ title: "A request gets no response", time: unanswered.sent })] : []),
   ];
   const finding = view(FINDING, story.from, story.until);

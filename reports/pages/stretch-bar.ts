@@ -25,6 +25,6 @@ export function withStretchBar(
     html`<label>${label} <input id="stretch-${id}" type="number" min="0" step="any" placeholder="${(time / 1e9).toFixed(3)}"> s</label>`;
   return html`<div class="timed"><div id="stretch" class="controls" role="group" aria-label="The stretch of time in the timeline, the messages and the logs">
 ${field("from", "Time from", 0)}${field("until", "to", end)}
-<div id="stretch-strip" data-end="${Math.max(1, end)}" title="Drag to choose a stretch of time">${faults}${story && band("finding", "the finding", story.from, story.until, "var(--witness)")}<i id="stretch-frame" hidden></i></div>
+<div id="stretch-strip" data-end="${Math.max(1, end)}" title="Drag to choose a stretch of time">${faults}${story && band("proof", "the finding", story.from, story.until, "var(--witness)")}<i id="stretch-frame" hidden></i></div>
 <button type="button" id="stretch-all">Whole run</button></div>${sections}</div>`;
 }
