@@ -39,7 +39,7 @@ export async function rerunAndStore(
   const elapsed = (): number => uptime() - began;
   const failed = new Map<Plan, StoredRun>();
   let runs = 0;
-  const { plan: small, cause } = await shrinkByRerunning(plan, { history, result }, failure, {
+  const { plan: small, cause: found } = await shrinkByRerunning(plan, { history, result }, failure, {
     async fails(tried) {
       progress?.(tried, elapsed());
       const kept = await runAndStoreIf(tried, project, store, (run) => !!sameFailure(failures, run.result));
@@ -58,18 +58,10 @@ export async function rerunAndStore(
   if (failed.size > 0) (shrunk?.directory ?? original).pointLatest(store);
   for (const other of failed.values()) if (other !== shrunk) other.directory.remove();
   if (shrunk === undefined) return { runs, seconds: elapsed(), shrunk };
-  const shown = sameFailure(failures, shrunk.result) ?? failure;
-  await storeCause(
-    shrunk.directory,
-    { ...cause, failure: shown },
-    ["original", original],
-    project,
-    shrunk.repeat,
-  );
+  // What was found holds for the symptom that is left, which may not be the original's first.
+  const cause = { ...found, failure: sameFailure(failures, shrunk.result) ?? failure };
+  await storeCause(shrunk.directory, cause, ["original", original], project, shrunk.repeat);
   await storeCause(original, cause, ["shrunk", shrunk.directory], project);
-  return {
-    runs,
-    seconds: elapsed(),
-    shrunk: { ...shrunk, result: { ...shrunk.result, cause }, failure: shown },
-  };
+  const withCause = { ...shrunk, result: { ...shrunk.result, cause }, failure: cause.failure };
+  return { runs, seconds: elapsed(), shrunk: withCause };
 }
