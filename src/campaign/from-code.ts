@@ -6,7 +6,7 @@ import { parseAllowance } from "../run/gate/allowance.ts";
 import { Gate } from "../run/gate/gate.ts";
 import { type PlanRequest, prepare, type RunOptions } from "../run/run-plan.ts";
 import { parseShard } from "../settings/shard.ts";
-import { parseAddress } from "./executor/queue/connection.ts";
+import { parseAddress } from "./executor/queue/address.ts";
 import { hunts } from "./hunt/campaign.ts";
 import type { HuntOutcome } from "./hunt/conclusion.ts";
 import { resume, start } from "./lifecycle.ts";

@@ -9,7 +9,7 @@ import type { Gate } from "../run/gate/gate.ts";
 import type { RunLocation } from "../run/run-report.ts";
 import { type ShrunkRun, shrinkAndStore, usualShrinkBudget } from "../run/shrunk-run.ts";
 import type { Shard } from "../settings/shard.ts";
-import type { QueueAddress } from "./executor/queue/connection.ts";
+import type { QueueAddress } from "./executor/queue/address.ts";
 import type { Progress } from "./progress.ts";
 
 /** `Own` are the events that only one kind of campaign has. */

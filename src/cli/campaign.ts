@@ -5,7 +5,7 @@ import type { Command } from "commander";
 import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import { QUEUE_TIMEOUT } from "../campaign/executor/open.ts";
-import { parseAddress, type QueueAddress } from "../campaign/executor/queue/connection.ts";
+import { parseAddress, type QueueAddress } from "../campaign/executor/queue/address.ts";
 import type { Progress } from "../campaign/progress.ts";
 import type { CampaignEvent, Session } from "../campaign/session.ts";
 import { quote } from "../run/repeat-line.ts";

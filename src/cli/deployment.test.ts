@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
-import { parseAddress } from "../campaign/executor/queue/connection.ts";
+import { parseAddress } from "../campaign/executor/queue/address.ts";
 import { huntCommand } from "./hunt.ts";
 import { mergeCommand } from "./merge.ts";
 import { suiteCommand } from "./suite.ts";

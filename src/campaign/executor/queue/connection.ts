@@ -1,19 +1,9 @@
-/** The connection to a Redis or Valkey server. Its password stays in this file: no message and no error has it. */
+/** The connection to a Redis or Valkey server. No message and no error has its password. */
 import type { Redis } from "ioredis";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { installedVersion, requireVersion } from "../../../../systems/driver.ts";
 import { ExecutorError } from "../executor.ts";
-
-export interface QueueAddress {
-  /** The URL without user and password. */
-  readonly shown: string;
-  readonly host: string;
-  readonly port: number;
-  readonly db: number;
-  readonly tls: boolean;
-  readonly username: string;
-  readonly password: string;
-}
+import type { QueueAddress } from "./address.ts";
 
 export interface Connection {
   readonly shown: string;
@@ -26,29 +16,6 @@ export interface Connection {
 const CONNECT_MS = 10_000;
 /** Longer than any blocking command waits: a server that is silent for so long is connected to anew. */
 const SILENCE_MS = 30_000;
-
-/** `password` counts if the URL has none. Throws UsageError, which does not quote the URL. */
-export function parseAddress(text: string, password = ""): QueueAddress {
-  const wrong = new UsageError(
-    "--queue: expected redis://[user:password@]host[:port][/database], or rediss:// for TLS; percent-encode special characters of a password",
-  );
-  try {
-    const url = new URL(text);
-    const isPlain = url.hostname !== "" && /^\/?\d*$/.test(url.pathname) && url.search + url.hash === "";
-    if (!/^rediss?:$/.test(url.protocol) || !isPlain) throw wrong;
-    return {
-      shown: `${url.protocol}//${url.host}${url.pathname}`,
-      host: url.hostname.replace(/^\[|\]$/g, ""),
-      port: Number(url.port || 6379),
-      db: Number(url.pathname.slice(1)),
-      tls: url.protocol === "rediss:",
-      username: decodeURIComponent(url.username),
-      password: decodeURIComponent(url.password) || password,
-    };
-  } catch {
-    throw wrong;
-  }
-}
 
 /** Once connected, it reconnects for ever, and commands wait for that. Throws UsageError. */
 export async function connect({ shown, tls, ...server }: QueueAddress): Promise<Connection> {

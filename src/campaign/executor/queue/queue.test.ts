@@ -7,7 +7,7 @@ import { expectedVersion } from "../../../../systems/etcd/versions.ts";
 import { builtins } from "../../../registry.ts";
 import { parseMoved } from "../moved-run.ts";
 import { Admission } from "./admission.ts";
-import { parseAddress } from "./connection.ts";
+import { parseAddress } from "./address.ts";
 import { Lanes } from "./lanes.ts";
 import { Roster } from "./roster.ts";
 import { Slots } from "./slots.ts";
