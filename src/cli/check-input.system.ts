@@ -29,3 +29,9 @@ it.each([
   expect(stdout).toContain("stale read");
   expect(status).toBe(1);
 });
+
+it("check - --json prints to standard output", () => {
+  const words = [main, "check", "-", "--json"];
+  const { stdout } = spawnSync(process.execPath, words, { input: staleRead, encoding: "utf8" });
+  expect(JSON.parse(stdout).validity).toBe("invalid");
+});

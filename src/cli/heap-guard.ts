@@ -21,6 +21,8 @@ const SMALL_HEAP = 1_024 * MEGABYTE;
 const HEAP_PER_BYTE = 200;
 
 const STREAMS = { stdout, stderr };
+/** Taken before `--json` redirects standard output, which the worker has done already. */
+const WRITE = { stdout: stdout.write.bind(stdout), stderr: stderr.write.bind(stderr) };
 
 type Message =
   | { readonly stream: keyof typeof STREAMS; readonly text: string }
@@ -72,7 +74,7 @@ function runInWorker(name: string): Promise<void> {
   let failure: NodeJS.ErrnoException | undefined;
   worker.on("message", (message: Message) => {
     if ("exitCode" in message) settled = message.exitCode;
-    else STREAMS[message.stream].write(message.text);
+    else WRITE[message.stream](message.text);
   });
   worker.on("error", (error: Error) => {
     failure = error;
