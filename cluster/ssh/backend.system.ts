@@ -76,9 +76,16 @@ describe("before anything starts", () => {
 describe("a run", () => {
   it("of etcd is valid without faults, by Jepsen's flags, and its stored plan reaches no host", async () => {
     fs.writeFileSync(join(home, "nodes"), "h1\n# the second\nh2\r\n\nh3\n");
-    const ended = await cli("run --system etcd --nodes-file nodes --username root -w register -f none -d 3");
+    const ended = await cli(
+      "run --system etcd --nodes-file nodes --username root -w register -f none -d 3 --concurrency 2n",
+    );
     expect(ended, ended.output).toMatchObject({ status: 0 });
-    expect(JSON.parse(latest("plan.json"))).toMatchObject({ place: "ssh", nodes: 3, ssh: { hosts: HOSTS } });
+    expect(JSON.parse(latest("plan.json"))).toMatchObject({
+      place: "ssh",
+      nodes: 3,
+      concurrency: 6,
+      ssh: { hosts: HOSTS },
+    });
     await leftNothing();
     expect(await cli("run --plan store/latest/plan.json")).toMatchObject({
       status: 254,

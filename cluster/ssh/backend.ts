@@ -35,8 +35,8 @@ export const sshBackend: Backend<RealSystem> = {
   runs: processBackend.runs,
   /** A node for each host, unless the plan or the system says how many. */
   complete(input, system) {
-    const count = input.ssh?.hosts?.length;
     const { defaults } = system as { readonly defaults?: PlanInput };
+    const count = (input.ssh?.hosts ?? defaults?.ssh?.hosts)?.length;
     const isOpen = (input.nodes ?? defaults?.nodes ?? system.services) === undefined;
     return isOpen && count ? { ...input, nodes: Math.min(count, USUAL_MOST) } : input;
   },

@@ -66,9 +66,12 @@ export function planOf(
 }
 
 /** The size of the cluster of a plan that has not been checked yet. */
-export function nodesOf({ nodes, system }: Settings, complete: Complete): number {
+export function nodesOf({ nodes, system, place, ssh }: Settings, complete: Complete): number {
   if (typeof nodes === "number") return nodes;
-  return complete({ system: typeof system === "string" ? system : undefined, faults: [] }).nodes ?? NODES;
+  const hosts = place === "ssh" ? ({ place, ssh } as PlanInput) : {};
+  return (
+    complete({ system: typeof system === "string" ? system : undefined, faults: [], ...hosts }).nodes ?? NODES
+  );
 }
 
 const FLAG_NAMES: ReadonlyMap<string, string> = new Map([
@@ -120,8 +123,8 @@ function normalized(plan: Settings, source: string, complete: Complete): Record<
   };
   for (const path of TIMES) read(path, seconds);
   for (const path of NUMBERS) read(path, (_, text) => (NUMBER.test(text) ? Number(text) : text));
-  read("concurrency", (name, text) => threads(name, text, nodesOf(result, complete)));
   for (const path of LISTS) read(path, (_, text) => text.split(",").map((each) => each.trim()));
+  read("concurrency", (name, text) => threads(name, text, nodesOf(result, complete)));
   read("regions.roundTripMs", (name, text) =>
     NUMBER.test(text) ? Number(text) : Math.round(seconds(name, text) * 1e6) / 1e3,
   );
