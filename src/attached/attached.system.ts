@@ -101,7 +101,7 @@ describe("etcd, with TLS and a user who may use one prefix", () => {
   });
 
   it("hunts, with one confirmation", async () => {
-    const { status, output } = await run(`hunt ${ETCD} --trials 2 -d 3 -f reset -s 1 -y`);
+    const { status, output } = await run(`hunt ${ETCD} --trials 2 -w set -d 3 -f reset -s 1 -y`);
     expect([status, output.match(/will inject/g)?.length, others()]).toEqual([0, 1, before]);
   });
 });
