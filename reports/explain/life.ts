@@ -207,11 +207,11 @@ function files(violation: Violation, proof: readonly Operation[], from: Nanos): 
 function nodeEvents({ run, scene, window }: Violation, _: unknown, from: Nanos): LifeEvent[] {
   const event = (time: Nanos, node: NodeId, text: string): LifeEvent => ({ time, node, kind: "node", text });
   return [
-    ...scene.outages.flatMap(({ node, kind, cause, from: begun, until }) => [
-      event(begun, node, CAUSES[cause]),
-      event(until, node, kind === "paused" ? "resumes" : "restarts"),
-    ]),
+    ...scene.outages.map(({ node, cause, from: begun }) => event(begun, node, CAUSES[cause])),
     ...dataLosses(run, scene.spans).map(({ time, node, text }) => event(time, node, text)),
+    ...scene.outages.map(({ node, kind, until }) =>
+      event(until, node, kind === "paused" ? "resumes" : "restarts"),
+    ),
     ...scene.leaderships
       .filter(({ isElected }) => isElected !== false)
       .map((leadership) =>

@@ -1,8 +1,8 @@
 /** What each loss of power took from a node's disk. */
-import type { CallSite, FileOperation } from "../../core/call-site.ts";
+import type { FileOperation } from "../../core/call-site.ts";
 import { type FaultSpan, type Fields, fields, strings } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import { counted, listed } from "../html/format.ts";
+import { counted, listed, where } from "../html/format.ts";
 import { literal } from "./values.ts";
 import type { Recording } from "./violation.ts";
 
@@ -13,6 +13,8 @@ export interface DataLoss {
   readonly text: string;
   /** The files that lost pages or their names. */
   readonly files: readonly string[];
+  /** The first of them lost its name. */
+  readonly isGone: boolean;
 }
 
 /** Only those that took something, by time. The simulator traces them; real backends have them in a fault's evidence. */
@@ -29,7 +31,15 @@ export function dataLosses({ trace }: Recording, spans: readonly FaultSpan[]): D
       const text = taken(detail);
       return text === undefined
         ? []
-        : [{ node, time, text, files: [...strings(detail.gone), ...strings(detail.files)] }];
+        : [
+            {
+              node,
+              time,
+              text,
+              files: [...strings(detail.gone), ...strings(detail.files)],
+              isGone: strings(detail.gone).length > 0,
+            },
+          ];
     },
   );
 }
@@ -52,16 +62,21 @@ function named(files: readonly string[]): string {
   );
 }
 
-/** The line of the last write to a file of the loss, under any of its names, if no fsync followed it. */
-export function unsyncedWrite(
-  loss: DataLoss,
-  operations: readonly FileOperation[] = [],
-): CallSite | undefined {
-  let [name] = loss.files;
-  for (const { node, time, call, path, from, site } of operations.toReversed()) {
-    if (node !== loss.node || time > loss.time || path !== name) continue;
-    if (call === "rename") name = from;
-    else return call === "write" ? site : undefined;
+/** Which call on the loss's first file was not made durable, if its line is known: "written without fsync at db.js:7". */
+export function unsyncedCall(loss: DataLoss, operations: readonly FileOperation[] = []): string | undefined {
+  const own = operations.filter(({ node, time }) => node === loss.node && time <= loss.time).reverse();
+  let [name = ""] = loss.files;
+  const directory = name.includes("/") ? name.slice(0, name.lastIndexOf("/")) : ".";
+  for (const { call, path, from = "", site } of own) {
+    if (loss.isGone) {
+      if (call === "fsync" && path === directory) return undefined;
+      if (path === name && (call === "rename" || call === "create"))
+        return site && `${call}d at ${where(site)} without fsync of its directory`;
+    } else if (path === name) {
+      if (call !== "rename")
+        return call === "write" && site ? `written without fsync at ${where(site)}` : undefined;
+      name = from;
+    }
   }
   return undefined;
 }

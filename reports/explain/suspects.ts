@@ -9,7 +9,7 @@ import { hasTimes } from "../picture/diagram.ts";
 import { faultLabel, victimsOf } from "./fault-effects.ts";
 import { outsideOf } from "./faults.ts";
 import type { Outage } from "./outages.ts";
-import { type DataLoss, dataLosses, unsyncedWrite } from "./power-loss.ts";
+import { type DataLoss, dataLosses, unsyncedCall } from "./power-loss.ts";
 import type { Scene } from "./scene.ts";
 import type { Candidate } from "./steps.ts";
 import { literal } from "./values.ts";
@@ -203,9 +203,9 @@ function effectOf(violation: Violation<Recording>, span: FaultSpan): string {
   const loss = losses.find(({ files }) => files.length > 0) ?? losses[0];
   if (loss !== undefined) {
     const alike = new Set(losses.filter(({ text }) => text === loss.text).map(({ node }) => node));
-    const site = unsyncedWrite(loss, run.files);
+    const call = unsyncedCall(loss, run.files);
     const on = alike.size === victimsOf(span).length ? "" : ` on ${listed([...alike])}`;
-    return `; ${loss.text}${on}${site ? `, written without fsync at ${where(site)}` : ""}`;
+    return `; ${loss.text}${on}${call === undefined ? "" : `, ${call}`}`;
   }
   const { node, name, target } = fields(fields(span.did).afterSystemCall ?? null);
   if (typeof name !== "string" || typeof target !== "string") return "";

@@ -118,6 +118,15 @@ describe("a lost element", () => {
     );
   });
 
+  it("tells a lost name from lost contents", () => {
+    const trace = outage(3, "power-lost", { lostNames: 1, gone: ["db.json"] });
+    const site = { file: "db.js", line: 9, text: "" };
+    const files = [{ time: 2.02e9, node: "n1", call: "rename", path: "db.json", from: "db.new", site }];
+    expect(stepsOf(runOf(set, [...added, fault(3, "power"), ...gone], { trace, files }))[1]).toContain(
+      "db.json vanished, renamed at db.js:9 without fsync of its directory",
+    );
+  });
+
   it("blames no kind of fault that shrinking has removed", () => {
     const script = [...added, fault(3, "slowdown"), fault(4, "reset"), fault(5, "clock"), ...gone];
     const failure = { checker: "set", anomaly: "lost element" };
