@@ -4,6 +4,7 @@ import type { LeaderKey, Permission, UnknownEnumRequest } from "../request.ts";
 import type { KeyDraw } from "./draw-keys.ts";
 import { EXPIRING, LEASE_IDS, LONG_TTL, MAX_TTL } from "./model/leases.ts";
 import { keyOf, ownerOf } from "./model/locks.ts";
+import { STRANGERS } from "./model/maintenance.ts";
 import { isEmpty, type State } from "./model/state.ts";
 import type { Options } from "./options.ts";
 import { type ApiRequest, ROOT } from "./signature.ts";
@@ -14,6 +15,8 @@ export interface Draw {
   /** What the store is believed to hold. */
   readonly state: State;
   readonly keys: KeyDraw;
+  /** The ids of members that have served a probe, and so were voters. */
+  readonly members: readonly string[];
 }
 
 /** Users that send requests. Their password is the client's own business. */
@@ -22,8 +25,6 @@ export const USERS: readonly string[] = ["ann", "bob"];
 const GUEST = "guest";
 const PASSWORDS: readonly string[] = ["one", "two"];
 const ROLES: readonly string[] = ["r", "s"];
-/** Members that no cluster has. */
-const STRANGERS: readonly string[] = ["281474976710655", "281474976710654"];
 /** In base64, as etcd has it. A server that kept it would refuse the password. */
 const STRAY_HASH = "c3RyYXk=";
 /** No release can be downgraded to any of them. */
@@ -150,7 +151,7 @@ function drawPermission({ random, options, state, keys }: Draw, role: string): P
  * Alarms stand for a few requests only, or little else would be served. An alarm is disarmed by its member and its type
  * together: neither 0 nor NONE stands for all.
  */
-export function drawAlarm({ random, state }: Draw): ApiRequest {
+export function drawAlarm({ random, state, members }: Draw): ApiRequest {
   const raised = state.alarms.length > 0 ? random.pick(state.alarms) : undefined;
   const draw = random.below(10);
   if (raised !== undefined && draw < 7) return { kind: "alarm", action: "deactivate", ...raised };
@@ -160,12 +161,20 @@ export function drawAlarm({ random, state }: Draw): ApiRequest {
   }
   const alarm = random.pick(["nospace", "nospace", "corrupt"] as const);
   const action = random.pick(["activate", "activate", "deactivate", "get"] as const);
-  const member = random.pick(STRANGERS);
+  const member = orMember(random.pick(STRANGERS), members, random);
   return { kind: "alarm", action, member, alarm: action === "get" && random.chance(0.5) ? "none" : alarm };
 }
 
-export function drawMaintenance({ random, keys }: Draw): ApiRequest {
+/** Every other time, a member that exists takes the stranger's place. */
+function orMember(stranger: string, members: readonly string[], random: Random): string {
+  const choice = random.fork("member");
+  return members.length > 0 && choice.chance(0.5) ? choice.pick(members) : stranger;
+}
+
+/** No call changes the membership: only strangers are removed or updated, and a voter cannot be promoted. */
+export function drawMaintenance({ random, keys, members }: Draw): ApiRequest {
   const id = random.pick(STRANGERS);
+  const anyone = orMember(id, members, random);
   return random.pick<ApiRequest>([
     { kind: "status" },
     { kind: "hash" },
@@ -179,8 +188,11 @@ export function drawMaintenance({ random, keys }: Draw): ApiRequest {
     },
     { kind: "snapshot", ...(random.chance(0.7) && { chunks: 1 }) },
     { kind: "member-list", linearizable: random.chance(0.5) },
-    { kind: "move-leader", id },
-    { kind: random.pick(["member-remove", "member-promote"]), id },
+    { kind: "move-leader", id: anyone },
+    random.pick<ApiRequest>([
+      { kind: "member-remove", id },
+      { kind: "member-promote", id: anyone },
+    ]),
     { kind: "member-update", id, peerUrl: "http://127.0.0.1:1" },
   ]);
 }

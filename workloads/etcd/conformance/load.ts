@@ -53,6 +53,8 @@ interface Memory {
   readonly agenda: readonly ApiRequest[];
   /** Authentication has been on. */
   readonly founded: boolean;
+  /** By thread, the id of its node's member. */
+  readonly members: { readonly [thread: Thread]: string };
   readonly serving: ReadonlySet<Thread>;
   readonly watching: ReadonlySet<Thread>;
 }
@@ -61,7 +63,7 @@ export function apiLoad(options: Options): OpGenerator<ApiSignature> {
   const none = new Set<Thread>();
   const memory = { state: INITIAL, serial: 1, current: undefined, agenda: [], founded: !options.auth };
   return stateful<ApiSignature, Memory>(
-    { ...memory, serving: none, watching: none },
+    { ...memory, members: {}, serving: none, watching: none },
     {
       draw(memory, drawn, random, { free, time }) {
         const { serving, current, state, serial } = memory;
@@ -71,7 +73,8 @@ export function apiLoad(options: Options): OpGenerator<ApiSignature> {
           return { until: time + (free.every((one) => serving.has(one)) ? SECOND : SECOND / 100) };
         const user = options.auth ? drawUser(random) : ROOT;
         const keys = new KeyDraw(random, options, state, user, serial);
-        const call = drawCall({ random, options, state, keys }, user, memory, drawn);
+        const members = Object.values(memory.members);
+        const call = drawCall({ random, options, state, keys, members }, user, memory, drawn);
         return { call, memory: { ...memory, serial: keys.serial, current: call } };
       },
       learn: (memory, event, context) => learn(memory, event, context.thread(event.process)),
@@ -163,8 +166,11 @@ function learn(memory: Memory, event: Op<ApiSignature>, thread: Thread): Memory 
       ? succeeded
       : memory.watching.has(thread) && event.f !== "close-watches" && event.type !== "info";
   const watching = withMember(memory.watching, thread, watches);
-  if (event.f === "probe")
-    return { ...memory, watching, serving: withMember(memory.serving, thread, succeeded) };
+  if (event.f === "probe") {
+    const members =
+      event.type === "ok" ? { ...memory.members, [thread]: event.value.memberId } : memory.members;
+    return { ...memory, members, watching, serving: withMember(memory.serving, thread, succeeded) };
+  }
   const value = memory.current?.value;
   const call = value && "request" in value ? value : undefined;
   const idle = { ...memory, watching, current: undefined };

@@ -22,7 +22,7 @@ export const Options = z.strictObject({
   /** Permissions of one role that begin at the same key. */
   sameStart: feature,
   alarms: feature,
-  /** Status, hashes, snapshots, defragmentation, downgrades that are refused, and changes of members that do not exist. */
+  /** Status, hashes, snapshots, defragmentation, downgrades that are refused, transfers of leadership, and changes of members that are refused. */
   maintenance: feature,
   /** Calls that the client cancels, and watches that it does not read. */
   stalls: feature,

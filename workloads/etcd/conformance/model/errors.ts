@@ -45,6 +45,7 @@ export const PERMISSION_NOT_GRANTED = error("FAILED_PRECONDITION", "permission i
 export const INVALID_MANAGEMENT = error("INVALID_ARGUMENT", "invalid auth management");
 
 export const MEMBER_NOT_FOUND = error("NOT_FOUND", "member not found");
+export const NOT_LEARNER = error("FAILED_PRECONDITION", "can only promote a learner member");
 export const NOT_LEADER = error("FAILED_PRECONDITION", "not leader");
 export const BAD_TRANSFEREE = error("FAILED_PRECONDITION", "bad leader transferee");
 

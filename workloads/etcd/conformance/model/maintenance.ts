@@ -28,6 +28,9 @@ type Seen = {
   readonly compactRevision?: number;
 };
 
+/** Members that no cluster has. */
+export const STRANGERS: readonly string[] = ["281474976710655", "281474976710654"];
+
 /** No release refuses a comparison that does not exist, and what it yields is not documented. */
 const UNKNOWN_ENUMS: { readonly [field in UnknownEnumRequest["field"]]: readonly string[] } = {
   "sort-order": [error.INVALID_SORT],
@@ -98,11 +101,13 @@ export function runMaintenance(
         error.CORRUPT,
       );
       return [state, {}];
-    // The rest is sent only for members that do not exist.
+    // A fault may have removed a member that existed.
     case "move-leader":
-      errors.require(true, error.BAD_TRANSFEREE, error.NOT_LEADER);
+      errors.require(STRANGERS.includes(request.id), error.BAD_TRANSFEREE, error.NOT_LEADER);
+      errors.allow(true, error.BAD_TRANSFEREE, error.NOT_LEADER);
       return [state, {}];
     default:
+      errors.require(!STRANGERS.includes(request.id), error.NOT_LEARNER);
       errors.require(true, error.MEMBER_NOT_FOUND);
       return [state, {}];
   }
