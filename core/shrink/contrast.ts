@@ -45,8 +45,7 @@ export async function contrasts(
   const begun = failed.result.phases.load;
   if (script === undefined || script.length > MOST_CALLS || begun === undefined) return undefined;
   if (failure === undefined || LIVENESS.has(failure.checker)) return undefined;
-  // Booting services takes a good part of a second, however few events follow.
-  if (failed.result.counts.events > MOST_EVENTS || plan.services !== undefined) return undefined;
+  if (failed.result.counts.events > MOST_EVENTS) return undefined;
   const courses = new Courses(run, begun / SECOND);
   let failing = 0;
   for await (const { result } of courses.of(plan)) if (shows(result, failure)) failing++;

@@ -1,5 +1,6 @@
 /** Runs one plan with everything a person wants kept: journal, trace, result, report. */
 
+import { simulatedBackend } from "../../cluster/simulated/backend.ts";
 import { hasEndlessLoop } from "../../cluster/simulated/program-crash.ts";
 import type { Cause } from "../../core/cause.ts";
 import type { Op } from "../../core/history/op.ts";
@@ -126,6 +127,8 @@ async function runInto(
     };
     const found =
       isDeterministic(plan) &&
+      // These runs have no budget, and guests take a good part of a second to boot.
+      simulatedBackend.runs(experiments.system) &&
       !hasEndlessLoop(finished.result) &&
       (await bestEffort("the variations of the script", () => contrasts(plan, finished, experiments)));
     if (found) directory.writeResult({ ...finished.result, contrasts: found });
