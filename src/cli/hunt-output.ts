@@ -71,6 +71,7 @@ export function outcomeText(outcome: HuntOutcome): string {
   return lines([
     ...findings.flatMap((finding, i) => [
       ...title(`finding ${i + 1}:`, finding),
+      ...(finding.shrunk || finding.summary === finding.headline ? [] : [`  ${brief(finding.summary)}`]),
       ...(finding.needs === "" ? [] : [`  ${brief(needsOf(finding))}`]),
       ...trialLines(finding),
       ...runLines(finding.shrunk ?? finding.stored, outcome),

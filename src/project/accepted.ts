@@ -41,7 +41,7 @@ accepted:
 export function readAccepted(file = ACCEPTED): readonly Acceptance[] {
   if (!existsSync(file)) return [];
   try {
-    const entries = parse(Accepted, parseSettings(readText(file), file, "is not YAML"), file)?.accepted ?? [];
+    const entries = parse(Accepted, parseSettings(textOf(file), file, "is not YAML"), file)?.accepted ?? [];
     const twice = entries.find(({ id }, i) => entries.findIndex((other) => other.id === id) < i);
     if (twice !== undefined) throw new UsageError(`${file}: ${twice.id} is listed twice`);
     return entries;
@@ -54,7 +54,7 @@ export function readAccepted(file = ACCEPTED): readonly Acceptance[] {
 /** Adds the entries, or renews the reason of those that it has; comments stay. Throws UsageError. */
 export function writeAccepted(entries: readonly Acceptance[], file = ACCEPTED): void {
   const before = readAccepted(file).map(({ id }) => id);
-  const text = existsSync(file) ? readText(file) : "";
+  const text = existsSync(file) ? textOf(file) : "";
   const document: Document = parseDocument(text.trim() === "" ? HEADER : text);
   if (!isMap(document.contents)) document.contents = document.createNode({});
   if (!isSeq(document.get("accepted"))) document.set("accepted", document.createNode([]));
@@ -73,4 +73,9 @@ export function writeAccepted(entries: readonly Acceptance[], file = ACCEPTED): 
     list.add(document.createNode({ ...entry, patterns: brief, ...(plan && { plan: inline(plan) }) }));
   }
   writeWhole(existsSync(file) ? realpathSync(file) : file, document.toString({ lineWidth: 0 }));
+}
+
+/** To the parser a lone carriage return ends no line, so the first comment would swallow the file. */
+function textOf(file: string): string {
+  return readText(file).replace(/\r(?!\n)/g, "\n");
 }

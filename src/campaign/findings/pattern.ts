@@ -86,7 +86,7 @@ export function idOf(parts: readonly unknown[], taken: ReadonlySet<string>): str
   }
 }
 
-/** "a kill of worker; calls of balance and deposit; shop.cache=true". Of several patterns, what they all need. */
+/** "a kill of worker, and calls of balance and deposit". Of several patterns, what they all need. */
 export function needsInWords(patterns: readonly Pattern[]): string {
   const [faults, services, functions, settings] = NEEDS.map((kind) =>
     (patterns[0]?.[kind] ?? []).filter((name) => patterns.every((pattern) => pattern[kind].includes(name))),
@@ -99,7 +99,7 @@ export function needsInWords(patterns: readonly Pattern[]): string {
     });
   return [listed(named), functions.length === 0 ? "" : `calls of ${listed(functions)}`, listed(settings)]
     .filter((part) => part !== "")
-    .join("; ");
+    .join(", and ");
 }
 
 const FAULT_WORDS: ReadonlyMap<string, string> = new Map([

@@ -8,11 +8,11 @@ import { leavesOf } from "../../run/gate/guarded-values.ts";
 import { resolve } from "../../run/resolve.ts";
 import { sorted } from "./traits.ts";
 
-/** As "path=value": those that `given` sets, and `plan` has kept. */
+/** As "path=value": those that `given` sets, and `plan` has kept. Those of a backend only say where it runs. */
 export function settingsOf(given: PlanInput, plan: PlanInput = given): string[] {
   const all = (input: PlanInput): string[] =>
     leavesOf(settingsIn(input), [])
-      .filter(({ path }) => path.length > 0)
+      .filter(({ path }) => path.length > 0 && path[0] !== plan.place)
       .map(
         ({ path, value }) => `${path.join(".")}=${typeof value === "string" ? value : JSON.stringify(value)}`,
       );

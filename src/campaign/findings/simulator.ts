@@ -116,30 +116,42 @@ export class Simulator implements Lab<Shrunk> {
     }
   }
 
-  /** They pass only if no seed shows the finding, and one plan is valid twice with the same events. */
+  /**
+   * The first plan decides. That of the whole trial is asked only if the shrunk one says nothing, and only whether it
+   * passes: any bug of the same signature could make it fail.
+   */
   async recheck(stored: readonly unknown[], patterns: readonly Pattern[], source: string): Promise<Recheck> {
     const { project, gate } = this.#session;
-    let outcome: Recheck = { plans: undefined, why: "it has no stored plan" };
+    const rerun = (plan: unknown): Promise<Recheck> =>
+      this.#rerun(
+        resolve(withSettings(parse(gate.schema(source), plan, source), this.#given), project),
+        patterns,
+      );
+    const [first, second] = stored;
+    if (first === undefined) return { plans: undefined, why: "it has no stored plan" };
     try {
-      for (const each of stored) {
-        const admitted = resolve(
-          withSettings(parse(gate.schema(source), each, source), this.#given),
-          project,
-        );
-        if (!isDeterministic(admitted)) throw new UsageError(`${source}: its plan is not simulated`);
-        for (let i = 0; i < SEEDS[admitted.script === undefined ? "drawn" : "script"]; i++) {
-          const plan = { ...admitted, seed: (admitted.seed + i) % Number.MAX_SAFE_INTEGER };
-          const finished = await runInMemory(plan, project);
-          const shown = this.#evidenceIn(finished, plan);
-          if (shown.some((evidence) => patterns.some((pattern) => explains(pattern, evidence))))
-            return { plans: "fail", plan };
-          if (i === 0 && outcome.plans !== "pass") outcome = await this.#outcomeOf(finished, plan);
-        }
-      }
-      return outcome;
+      const outcome = await rerun(first);
+      const passes =
+        outcome.plans === undefined && second !== undefined && (await rerun(second)).plans === "pass";
+      return passes ? { plans: "pass" } : outcome;
     } catch (error) {
       return { plans: undefined, why: `its plan cannot be run: ${reasonOf(error)}` };
     }
+  }
+
+  /** A plan passes only if no seed shows the finding, and its own seed is valid twice with the same events. */
+  async #rerun(stored: Plan, patterns: readonly Pattern[]): Promise<Recheck> {
+    if (!isDeterministic(stored)) throw new UsageError("it is not simulated");
+    let first: Run | undefined;
+    for (let i = 0; i < SEEDS[stored.script === undefined ? "drawn" : "script"]; i++) {
+      const plan = { ...stored, seed: (stored.seed + i) % Number.MAX_SAFE_INTEGER };
+      const finished = await runInMemory(plan, this.#session.project);
+      const shown = this.#evidenceIn(finished, plan);
+      if (shown.some((evidence) => patterns.some((pattern) => explains(pattern, evidence))))
+        return { plans: "fail", plan };
+      first ??= finished;
+    }
+    return this.#outcomeOf(first as Run, stored);
   }
 
   async #outcomeOf({ result }: Run, plan: PlanInput): Promise<Recheck> {

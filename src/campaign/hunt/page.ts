@@ -57,9 +57,9 @@ export async function renderHunt(page: HuntPage): Promise<string> {
 ${figures([
   [
     "Trials",
-    `${trialsIn(outcome)}: ${Object.entries(trials)
+    Object.entries(trials)
       .flatMap(([verdict, count]) => (count > 0 ? `${count} ${verdict}` : []))
-      .join(", ")}`,
+      .join(", "),
   ],
   [
     "Load",
@@ -177,19 +177,28 @@ async function coverageSection({ outcome, sourceOf }: HuntPage): Promise<Html> {
     names.length === 0 ? undefined : html`<dt>${capital(what)}</dt><dd>${names.join(", ")}</dd>`;
   const covered = { workloads, faults, functions, "coverage points": points };
   const gaps = gapsOf(coverage);
+  const list = (isLeftOut: boolean): Html[] =>
+    gaps
+      .filter((gap) => (gap.isLeftOut === true) === isLeftOut)
+      .map(
+        ({ what, names }) =>
+          html`<li>${capital(what)}${names.length > 0 ? `: ${names.join(", ")}` : ""}</li>`,
+      );
+  const [missed, leftOut] = [list(false), list(true)];
   const lines = unreachedLines.map(
     (range) =>
       html`<tr><td><code>${rangeOf(range)}</code></td><td class="text"><code>${shortened(sourceOf(range.file, range.line), 160)}</code></td></tr>`,
   );
   const content = [
     html`<p>${sharesOf(coverage).join(", ")}.</p>`,
-    gaps.length === 0
-      ? undefined
-      : html`<div class="gaps"><b>Not covered</b><ul>${gaps.map(({ what, names }) => html`<li>${capital(what)}${names.length > 0 ? `: ${names.join(", ")}` : ""}</li>`)}</ul></div>`,
+    missed.length === 0 ? undefined : html`<div class="gaps"><b>Not covered</b><ul>${missed}</ul></div>`,
     lines.length === 0
       ? undefined
       : html`<h3>Lines that no trial reached</h3>${table(["Where", "Code"], lines)}`,
     html`<details><summary class="muted">What was covered</summary><dl class="grid">${Object.entries(covered).map(([what, each]) => row(what, each.covered))}</dl></details>`,
+    leftOut.length === 0
+      ? undefined
+      : html`<details><summary class="muted">What could not be run, and why</summary><ul>${leftOut}</ul></details>`,
     await growthFigure(coverage, trialsIn(outcome)),
   ];
   return section("coverage", "Coverage", content, { isOpen: true });

@@ -56,6 +56,8 @@ export function sharesOf({
 export interface Gap {
   readonly what: string;
   readonly names: readonly string[];
+  /** No hunt of this system and backend could cover it. */
+  readonly isLeftOut?: boolean;
 }
 
 /** What the verdict does not cover. */
@@ -84,6 +86,7 @@ export function gapsOf({
     ...assertions.unmet.map((what) => ({ what, names: [] })),
     ...[...new Set(leftOut.map(why))].map((what) => ({
       what,
+      isLeftOut: what !== UNTRIED,
       names: leftOut.filter((each) => why(each) === what).map(({ name }) => name),
     })),
   ];
