@@ -22,6 +22,8 @@ const FindingRecord = z.object({
   backend: z.string(),
   headline: z.string(),
   patterns: z.array(Pattern).min(1),
+  /** Experiments have shown that the first pattern needs its faults. */
+  isProven: z.boolean().default(false),
   /** The shrunk plan, if there is one, then its trial's. They have not passed the gate. */
   plans: z.array(z.record(z.string(), z.unknown())),
   /** A hash of what the last campaign that saw it was given. */

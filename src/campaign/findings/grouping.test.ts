@@ -93,6 +93,14 @@ describe("one bug is one finding", () => {
   ])("%s", async (_, rows) => expect(await grouped(rows)).toEqual(["new 1,2"]));
 });
 
+it("without shrinking, one name in several workloads is one finding", async () => {
+  const rows: Row[] = [
+    ["set: stale read", "kill", "", [1]],
+    ["bank: stale read", "clock", "", [2]],
+  ];
+  expect(await grouped(rows, [], false)).toEqual(["new 1,2"]);
+});
+
 describe("two bugs are two findings", () => {
   it.each<[string, Row[], string[]]>([
     [

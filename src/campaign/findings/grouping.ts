@@ -227,15 +227,12 @@ class Grouping<Run> {
    * function. Needs that shrinking has not shown separate nothing.
    */
   #isSame(pattern: Pattern, other: Pattern, { violation: { failure } }: Case, isMinimal: boolean): boolean {
-    if (pattern.signature === other.signature && (!isMinimal || isInvariant(failure)))
-      return isEqual(pattern.settings, other.settings);
-    const name = ({ signature }: Pattern): string => signature.slice(signature.indexOf(": "));
+    const name = ({ signature }: Pattern): string =>
+      pattern.functions.length > 0 ? signature : signature.slice(signature.indexOf(": "));
+    if (name(pattern) !== name(other)) return false;
+    if (!isMinimal || isInvariant(failure)) return isEqual(pattern.settings, other.settings);
     const functions = pattern.faults.length > 0 ? other.functions : pattern.functions;
-    const isOwn = pattern.functions.length > 0;
-    return (
-      (isOwn ? pattern.signature === other.signature : name(pattern) === name(other)) &&
-      needsAlike({ ...pattern, functions }, other)
-    );
+    return needsAlike({ ...pattern, functions }, other);
   }
 
   /**

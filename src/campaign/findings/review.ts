@@ -13,7 +13,7 @@ import type { Finding } from "../hunt/ledger.ts";
 import { locationOf, type StoredFinding } from "../hunt/trial.ts";
 import type { Session } from "../session.ts";
 import { figureOf } from "./figure.ts";
-import { type Case, type Group, group } from "./grouping.ts";
+import { type Case, type Group, group, type Reduction } from "./grouping.ts";
 import { idOf, isInvariant, needsInWords, type Pattern } from "./pattern.ts";
 import { settingsOf, withoutSettings } from "./settings.ts";
 import type { Sighting } from "./sightings.ts";
@@ -45,6 +45,8 @@ export interface TrackedFinding {
   readonly headline: string;
   /** What it takes, in words; "" if nothing is known. */
   readonly needs: string;
+  /** Experiments have shown that; otherwise its trials only had it. */
+  readonly isProven: boolean;
   readonly patterns: readonly Pattern[];
   /** The reason for which it is accepted. */
   readonly accepted?: string;
@@ -198,8 +200,9 @@ async function recall(
 function recordOf(acceptance: Acceptance, own: FindingRecord | undefined): FindingRecord {
   const { id, system, backend, patterns, headline = "", plan, date: first = "" } = acceptance;
   const plans = plan === undefined ? [] : [plan];
-  const unseen = { headline, plans, given: 0, first, last: first, campaigns: 0, trials: 0, misses: 0 };
-  return { ...unseen, ...own, version: 1, id, system, backend, patterns };
+  const unseen = { first, last: first, campaigns: 0, trials: 0, misses: 0 };
+  const known = { headline, plans, isProven: false, given: 0, ...unseen, ...own };
+  return { ...known, version: 1, id, system, backend, patterns };
 }
 
 /** What another store would find of the same bug: not what depends on the trials that happened to show it. */
@@ -239,7 +242,7 @@ async function runsOf(
 }
 
 function nextRecord(
-  { cases, patterns }: Group<Shrunk>,
+  { cases, patterns, reduction }: Group<Shrunk>,
   before: Remembered | undefined,
   {
     id,
@@ -264,6 +267,7 @@ function nextRecord(
     backend,
     headline,
     patterns,
+    isProven: reduction === undefined ? old?.isProven === true : isProven(reduction),
     plans: plans.length > 0 ? plans.map((plan) => ({ ...plan })) : (before?.record.plans ?? []),
     given: cases.length > 0 ? hashOf(given) : (before?.record.given ?? 0),
     first: old?.first || started,
@@ -272,6 +276,10 @@ function nextRecord(
     trials: (old?.trials ?? 0) + (isCounted ? 0 : trialsOf(cases).length),
     misses: 0,
   };
+}
+
+function isProven({ isMinimal, run }: Reduction<Shrunk>): boolean {
+  return isMinimal && run.shrunk.result.cause?.faults.every(({ isNeeded }) => isNeeded) === true;
 }
 
 function trackedOf(
@@ -290,6 +298,7 @@ function trackedOf(
     signature: pattern.signature,
     headline,
     needs: needsInWords(patterns),
+    isProven: record.isProven,
     patterns,
     seen: { first, last, campaigns, trials },
     ...(acceptance && { accepted: acceptance.reason }),

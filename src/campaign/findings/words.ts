@@ -40,9 +40,8 @@ export function historyOf({ state, seen, accepted, why }: TrackedFinding): strin
   return parts[state].join("; ");
 }
 
-/** Only shrinking shows that something is needed. */
-export function needsOf({ needs, shrunk }: TrackedFinding): string {
-  return needs && `${shrunk === undefined ? "every trial had" : "needs"} ${needs}`;
+export function needsOf({ needs, isProven }: TrackedFinding): string {
+  return needs && `${isProven ? "needs" : "seen with"} ${needs}`;
 }
 
 function day(time: string): string {
