@@ -819,7 +819,7 @@ describe("network", () => {
       pair.world.runFor(SECOND);
       const common = { from: "n1", to: "n2", protocol: "numbered" };
       // A connection holds the whole world: if it were compared, it would be printed.
-      expect(seen.map(({ connection, ...passage }) => passage)).toEqual([
+      expect(seen.map(({ connection, sender, ...passage }) => passage)).toEqual([
         { ...common, message: { number: 1 }, sentAt, deliveredAt: expect.any(Number) },
         { ...common, message: { number: 2 }, sentAt: sentAt + SECOND, deliveredAt: undefined },
         { ...common, message: { number: 3 }, sentAt: sentAt + 2 * SECOND, deliveredAt: undefined },

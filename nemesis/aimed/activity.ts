@@ -16,7 +16,7 @@ const CHANCE_OF_LOG_LINE = 0.5;
 export const ioHunt: Fault = spanFault({
   name: "io-hunt",
   summary: "kills, pauses or isolates a node right after a message, an fsync or a new line of its log",
-  colour: "#6e2c00",
+  colour: "#5d2a0a",
   needs: ["processes", "activity"],
   stretch: 1.5,
   draw: (random) => ({ chance: random.pick(CHANCES), holdMs: random.between(1, 2_000) }),
