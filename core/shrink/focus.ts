@@ -9,7 +9,7 @@ import { SECOND } from "../runtime/runtime.ts";
 import { ddmin } from "./ddmin.ts";
 import { proofOf } from "./failure.ts";
 import { joined, operationsOf, type Unit, unitsOf } from "./script.ts";
-import { callsOf, type Found, type Shrinking, TOLERABLE } from "./shrinking.ts";
+import { callsOf, type Found, SEEDS, type Shrinking, TOLERABLE } from "./shrinking.ts";
 
 /** Seconds before and after the span of a fault from which operations are kept. */
 const NEAR = 0.5;
@@ -36,7 +36,8 @@ export async function focus(shrinking: Shrinking): Promise<void> {
     const hit = operations.filter(({ at }) => kept.some((span) => isNear(at, span)));
     return shrinking.acceptSeeds(joined([...kept, hit, ending]), seeds);
   };
-  if (await fails([last], 2)) return;
+  // A fault that is not aimed hits the right moment with some seeds only.
+  if (await fails([last], SEEDS)) return;
   // A race needs operations far from any fault, and then no further guess is worth a run.
   if (spans.length > 1 && (await fails(spans, 2))) await ddmin(spans, fails);
 }

@@ -8,7 +8,8 @@ export function tellCause(cause: Cause): string[] {
   const { futures, suspects } = cause;
   return [
     ...tellFaults(cause),
-    ...(futures === undefined ? [] : [tellRise(futures.moments)]),
+    // One future of each moment shows nothing.
+    ...(futures?.moments.some((moment) => moment.futures > 1) ? [tellRise(futures.moments)] : []),
     ...(suspects?.blocks.map(
       (block) => `Suspect: ${block.file}:${block.line}:${block.column + 1} ${tellRuns(suspects, block)}.`,
     ) ?? []),
@@ -33,6 +34,8 @@ export function tellFaults({ faults, removed, repeated }: Cause): string[] {
 function tellFault({ fault, with: having, without, isNeeded }: FaultEvidence): string {
   if (without.runs === 0) return `May need ${fault}: the budget left no run to check that.`;
   const runs = `fails in ${having.failed} of ${counted(having.runs, "run")} with it, and in ${without.failed} of ${without.runs} without`;
+  if (having.failed + without.failed === 0)
+    return `May need ${fault}: ${counted(having.runs + without.runs, "run")} with other seeds passed, with it or without.`;
   if (without.failed > 0) return `Does not need ${fault}: ${runs}.`;
   return isNeeded ? `Needs ${fault}: ${runs}.` : `May need ${fault}: ${runs}, which may be chance.`;
 }

@@ -75,7 +75,7 @@ it("knows a finding as new, ongoing, accepted and gone, and hides no other of it
 it("makes one finding of a bug that several faults and functions lead to", async () => {
   const { call, hunt } = project();
   const { all } = await hunt(["recovery"], "--keep-going");
-  expect(all).toMatchObject([{ needs: "a kill, and calls of balances" }]);
+  expect(all).toMatchObject([{ needs: "a restart, and calls of balances" }]);
   await call("accept", all[0]?.id ?? "", "--reason", "known");
   expect(await hunt(["recovery"])).toMatchObject({ status: 0, all: [{ accepted: "known" }] });
 });

@@ -86,7 +86,7 @@ export function idOf(parts: readonly unknown[], taken: ReadonlySet<string>): str
   }
 }
 
-/** "a kill of worker, and calls of balance and deposit". Of several patterns, what they all need. */
+/** "a restart of worker, and calls of balance and deposit". Of several patterns, what they all need. */
 export function needsInWords(patterns: readonly Pattern[]): string {
   const [faults, services, functions, settings] = NEEDS.map((kind) =>
     (patterns[0]?.[kind] ?? []).filter((name) => patterns.every((pattern) => pattern[kind].includes(name))),
@@ -103,7 +103,8 @@ export function needsInWords(patterns: readonly Pattern[]): string {
 }
 
 const FAULT_WORDS: ReadonlyMap<string, string> = new Map([
-  ["kill", "a kill"],
+  // Also the effect of a graceful stop.
+  ["kill", "a restart"],
   ["power", "a power loss"],
   ["pause", "a pause"],
   ["network", "a network fault"],
