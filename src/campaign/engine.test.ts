@@ -1,4 +1,7 @@
-import { afterEach, expect, it, vi } from "vitest";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, expect, it, onTestFinished, vi } from "vitest";
 import { builtins } from "../registry.ts";
 import { Gate } from "../run/gate/gate.ts";
 import { WHOLE } from "../settings/shard.ts";
@@ -73,7 +76,9 @@ it("counts the time before an interruption towards the budget", async () => {
 /** Gives a hunt of the built-in store an executor that does `run`, until no trial is due. */
 async function huntWith(run: () => Promise<never>, remaining = () => 1) {
   const settings = { input: { workload: "set" }, seed: 1, keepGoing: true, corpus: false };
-  const hunt = hunts.open(settings, { ...session, store: process.cwd() }, { started: "", shard: WHOLE });
+  const store = mkdtempSync(join(tmpdir(), "faultline-engine-"));
+  onTestFinished(() => rmSync(store, { recursive: true }));
+  const hunt = hunts.open(settings, { ...session, store }, { started: "", shard: WHOLE });
   const spent = () => ({ seconds: 0, cpuSeconds: 0 });
   const engine = { executor: { run, machines: 1 }, spent, remaining, record: (e) => hunt.absorb(e) };
   for (
