@@ -59,7 +59,7 @@ export async function testHosts({ ownPids }: { readonly ownPids: boolean }): Pro
 
   const hidden = quoted([fileURLToPath(code.root), "/tmp", "/var/cache"]);
   const boot = (host: string): string => `
-    for inherited in $(findmnt -rno TARGET | grep -E '^/(run|tmp)/' | sort -r); do umount -nl $inherited || :; done
+    for inherited in $(findmnt -rno TARGET | grep -E '^/(run|tmp|var/tmp)/' | sort -r); do umount -nl $inherited || :; done
     mount -t tmpfs run /run && mkdir /run/sshd && cp -r ${bin} /run/keys && mount --bind /run/keys/shadow /etc/shadow
     cd / && for folder in ${hidden}; do mount -t tmpfs -o mode=1777 own "$folder"; done
     ${host === "h3" ? `mount --bind /dev/null ${fs.realpathSync(process.execPath)}` : ""}
