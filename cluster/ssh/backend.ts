@@ -112,10 +112,8 @@ function survivingLoss<Api>(stage: Stage<Api>, machines: RemoteMachines): Stage<
     },
     observed() {
       const observed = stage.observed();
-      // A host that shuts down ends its nodes first.
-      return isLost
-        ? { ...observed, nodeEnds: observed.nodeEnds.filter(({ kind }) => kind !== "crash") }
-        : observed;
+      // A host that shuts down ends its nodes first, so no end can be blamed on a node.
+      return isLost ? { ...observed, nodeEnds: [] } : observed;
     },
     close: (failed) => stage.close(failed),
   };
