@@ -59,7 +59,7 @@ it("scores a planted bug blind", async () => {
   ).toMatchObject({
     status: 0,
     stdout: expect.stringMatching(
-      /1 of 1 bugs \(100 %\) found blind.*hunt client-mixes-answers --blind --seed/s,
+      /1 of 1 bugs \(100 %\) found blind.*hunt client-mixes-answers .*--blind --seed/s,
     ),
   });
 });

@@ -237,6 +237,8 @@ function forkBefore(
     if (operation.f !== "kv" || operation.type !== "ok" || !("error" in operation.output)) continue;
     const { error } = operation.output;
     if (operation.input.request.kind !== "txn" || !(isAboutRevision(error) || error === DENIED)) continue;
+    // The node that denied it has not applied it.
+    if (error === DENIED && operation.node === failed.operation.node) continue;
     const since = observations.slice(i, search.length);
     const forks = search.statesBefore(i).map((state) => since.reduce(replayElsewhere, state));
     if (forks.every((state) => failed.compare(state).mismatch !== undefined)) continue;
