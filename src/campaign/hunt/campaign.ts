@@ -158,7 +158,8 @@ class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     this.budget = budget ?? (trials ? undefined : BUDGET[space.deterministic ? "simulated" : "real"]);
     const realJobs = Math.min(MOST_REAL_JOBS, Math.ceil(REAL_JOBS_PER_CORE * availableParallelism()));
     this.jobs = space.deterministic ? undefined : (session.jobs ?? realJobs);
-    this.overlaps = !space.deterministic;
+    // A hunt that ends at its first finding would have begun a trial that it no longer needs.
+    this.overlaps = !space.deterministic && settings.keepGoing === true;
     this.#scope = scopeOf(settings, origin);
     // Only shrinking tells an accepted finding from another, and to stop at one would hide all others.
     this.#keepsGoing =
