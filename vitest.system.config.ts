@@ -26,6 +26,7 @@ const SIMULATED = [
   "src/cli/small-heap.system.ts",
   "src/cli/received.system.ts",
   "src/determinism.system.ts",
+  "src/docs/commands.system.ts",
   "src/run/{causes,debugging}.system.ts",
   "systems/etcd/api-table.system.ts",
   "systems/{postgres,redis}/lockstep.system.ts",
@@ -36,7 +37,7 @@ const SIMULATED = [
   "systems/effects/service.system.ts",
 ];
 /** Has examples of both kinds, and runs those of its project. */
-const DOCS = "src/docs.system.ts";
+const DOCS = "src/docs/examples.system.ts";
 
 export default defineConfig({
   test: {

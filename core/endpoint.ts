@@ -1,4 +1,4 @@
-/** A node of a cluster that somebody else runs, as its clients see it (docs/attached.md). */
+/** A node of a cluster that somebody else runs, as its clients see it (docs/guides/attached.md). */
 
 export interface Endpoint {
   /** What to connect to: the host and port of the URL, or those of a proxy if the run has link faults. */

@@ -14,6 +14,6 @@ it("has every value that is exported", () => {
   expect(Object.keys(faultline).filter((name) => !names.has(name))).toEqual([]);
 });
 
-it("is what docs/api.md says; npm run docs:api writes it", async () => {
-  await expect(page).toMatchFileSnapshot("../docs/api.md");
+it("is what docs/reference/api.md says; npm run docs:api writes it", async () => {
+  await expect(page).toMatchFileSnapshot("../docs/reference/api.md");
 });

@@ -96,8 +96,9 @@ describe("a plan that cannot be run", () => {
 describe.each([
   ["redis", DEFINITE],
   ["zookeeper", [...ERRORS.values()].filter(([, definite]) => definite).map(([name]) => name)],
-])("docs/%s.md", (system, definite) => {
-  const section = (title) => read(`docs/${system}.md`).split(`\n## ${title}\n`)[1].split("\n## ")[0];
+])("docs/databases/%s.md", (system, definite) => {
+  const section = (title) =>
+    read(`docs/databases/${system}.md`).split(`\n## ${title}\n`)[1].split("\n## ")[0];
 
   it("has the options with their defaults", () => {
     const rows = [...section("Options").matchAll(/^\| `(\w+)` \| `?([^|`]*)`? ?\|/gm)];

@@ -1,4 +1,4 @@
-/** Holds docs/guarantees.md against the checkers and the planted bugs. */
+/** Holds docs/databases/guarantees.md against the checkers and the planted bugs. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
@@ -7,7 +7,7 @@ import { serverBugs } from "../systems/raftkv/bugs/server.ts";
 import { listCheckers } from "./catalogue.ts";
 
 const names = (cell = "") => [...cell.matchAll(/`([^`]+)`/g)].map(([, name]) => name);
-const rows = readFileSync(new URL("../docs/guarantees.md", import.meta.url), "utf8")
+const rows = readFileSync(new URL("../docs/databases/guarantees.md", import.meta.url), "utf8")
   .split("\n")
   .filter((line) => line.startsWith("| ") && !line.startsWith("| Guarantee"))
   .map((line) => line.slice(2, -2).split(" | "))

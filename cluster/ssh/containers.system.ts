@@ -11,7 +11,7 @@ import { importImage, withLibraries } from "../docker/images/local.ts";
 import { onPath } from "../installation.ts";
 import { cutOff, STATE, withinTheLimit } from "./testing/leftovers.ts";
 
-/** What docs/ssh.md asks of a host, then what this test needs. */
+/** What docs/guides/ssh.md asks of a host, then what this test needs. */
 const PROGRAMS = [
   ...["sh", "id", "uname", "mkdir", "mv", "rm", "rmdir", "cp", "true", "env", "tar", "gzip", "getent"],
   ...["ip", "ss", "bridge", "nft", "nsenter", "unshare", "setpriv", "mount", "umount"],

@@ -1,6 +1,6 @@
 /**
  * Three correct programs on libraries with a public bug. `faultline hunt --system NAME` finds each; with
- * `--set control=true` the program uses a library without it. No fault or latency is named: see docs/services.md.
+ * `--set control=true` the program uses a library without it. No fault or latency is named: see docs/guides/services.md.
  */
 import { fileURLToPath } from "node:url";
 import { defineConfig, defineSystem, defineWorkload, postgres, redis, uniqueId, z } from "faultline";

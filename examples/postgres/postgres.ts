@@ -1,6 +1,6 @@
 /**
  * One PostgreSQL server under list-append, as a model for a system of your own. Try
- * --set 'postgres.isolation=read committed'. The built-in `postgres` does more: see docs/sql.md.
+ * --set 'postgres.isolation=read committed'. The built-in `postgres` does more: see docs/databases/sql.md.
  */
 import { existsSync, readdirSync } from "node:fs";
 import { defineSystem, z } from "faultline";

@@ -131,7 +131,7 @@ describe("what may run", () => {
   });
 
   it("is what a hunt draws, and what the docs say", () => {
-    const page = readFileSync(new URL("../../docs/attached.md", import.meta.url), "utf8");
+    const page = readFileSync(new URL("../../docs/guides/attached.md", import.meta.url), "utf8");
     const { commands } = Attachment.parse(parseSettings(/```yaml\n(.*?)```/s.exec(page)?.[1] ?? "", "docs"));
     const space = spaceOf({ system: "etcd", place: "attached" }, onEtcd({}, commands).project);
     expect([space.nodes, space.faults.map(({ name }) => name)]).toEqual([

@@ -1,4 +1,4 @@
-/** `--place attached`: a cluster that somebody else runs (docs/attached.md). */
+/** `--place attached`: a cluster that somebody else runs (docs/guides/attached.md). */
 import { type Attached, applying, attach } from "../../cluster/attached/attachment.ts";
 import { CLEANUP, faultsOf, healOf } from "../../cluster/attached/commands.ts";
 import type { Attachment } from "../../cluster/attached/definition.ts";
@@ -54,7 +54,7 @@ export function attachedBackend(
   const attachedOf = (system: SystemDefinition): Attached => {
     if (layersOf(system).length === 0 && !hasNodes(system))
       throw new UsageError(
-        `system ${system.name} does not say how a node runs; give it a program or an image (see docs/systems.md), or add --endpoints URL to test one that runs already`,
+        `system ${system.name} does not say how a node runs; give it a program or an image (see docs/guides/systems.md), or add --endpoints URL to test one that runs already`,
       );
     if (!read.has(system.name)) read.set(system.name, attach(system, layersOf(system)));
     return read.get(system.name) as Attached;

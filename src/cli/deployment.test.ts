@@ -1,4 +1,4 @@
-/** The files of examples/queue, and the commands in docs/queue.md, against the command line. */
+/** The files of examples/queue, and the commands in docs/guides/queue.md, against the command line. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
@@ -55,7 +55,7 @@ it("has a manifest whose commands are right, reach its Redis and write to a volu
 
 it("has a page whose commands are right", () => {
   const lines = [
-    ...read("docs/queue.md")
+    ...read("docs/guides/queue.md")
       .replace(/\$\{\{.*?\}\}/g, "1")
       .matchAll(/^(?: +- run: )?npx faultline (.*?)(?: +#.*)?$/gm),
   ];

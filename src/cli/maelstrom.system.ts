@@ -123,9 +123,9 @@ it("an en dash is refused with a hint, before anything runs", async () => {
   expect(stderr).toBe("faultline: \u2013-nemesis has an en dash in it, and is not a flag; type --nemesis\n");
 });
 
-it("docs/maelstrom.md has every flag, and no other", async () => {
+it("docs/guides/maelstrom.md has every flag, and no other", async () => {
   const { stdout } = await faultline(["maelstrom", "test", "--help"]);
-  const page = readFileSync(new URL("../../docs/maelstrom.md", import.meta.url), "utf8");
+  const page = readFileSync(new URL("../../docs/guides/maelstrom.md", import.meta.url), "utf8");
   const flags = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, flag]) => flag).sort();
   expect([...flags(page, /^\| `((?:-\w, )?--[^`]+)` \|/gm), "-h, --help"].sort()).toEqual(
     flags(stdout, /^ {2}((?:-\w, )?--[\w-]+(?: <[^>]+>)?)/gm),

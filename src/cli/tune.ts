@@ -45,7 +45,7 @@ const EXAMPLES = `
 Examples:
   npx faultline tune                                  list the built-in studies
   npx faultline tune elections --page elections.html  heartbeats and election timeouts for slow networks
-  npx faultline tune my-study.yaml --seeds 30         your own study: see docs/tuning.md
+  npx faultline tune my-study.yaml --seeds 30         your own study: see docs/guides/tuning.md
   npx faultline tune elections --confirm processes    rerun the best two on real processes
 
 Exit codes: 0 finished, 2 no configuration is within the limits.`;

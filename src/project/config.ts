@@ -111,7 +111,7 @@ function requireShape(config: Config): void {
         throw new UsageError(`${kind}[${i}] needs a name of letters, digits and dashes`);
       if (method !== undefined && typeof fields[method] !== "function")
         throw new UsageError(
-          `${kind}[${i}], ${fields.name}, ${"operations" in fields ? "must be made with defineWorkload(…)" : `lacks the function ${method} (see docs/extending.md)`}`,
+          `${kind}[${i}], ${fields.name}, ${"operations" in fields ? "must be made with defineWorkload(…)" : `lacks the function ${method} (see docs/guides/extending.md)`}`,
         );
     }
   }

@@ -118,7 +118,7 @@ describe("the bugs of libraries from npm", () => {
   const { cli, install } = folder("examples/library-bugs");
   beforeAll(install);
 
-  // The fault is named to save time; docs/services.md has the blind hunts.
+  // The fault is named to save time; docs/guides/services.md has the blind hunts.
   it.each([
     ["postgres-js", "reset", "the accounts sum to 0"],
     ["drizzle", "lost-reply", "no recovery"],

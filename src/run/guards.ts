@@ -48,7 +48,7 @@ export function requireFaults(
       throw new UsageError(`fault ${name} is named twice`);
     if (needs.includes("regions") && plan.regions === undefined)
       throw new UsageError(
-        `fault ${name} needs regions, and the plan has none; add --set regions.nodes=us,eu,ap --set regions.roundTripMs=100 (see docs/regions.md)`,
+        `fault ${name} needs regions, and the plan has none; add --set regions.nodes=us,eu,ap --set regions.roundTripMs=100 (see docs/guides/regions.md)`,
       );
     if (!hears(fault, place.events))
       throw new UsageError(

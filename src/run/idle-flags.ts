@@ -56,7 +56,7 @@ function whyIdle(path: string, plan: Plan, input: PlanInput, registry: Registry)
     const faults = registry.faults.filter(({ name }) => plan.faults.includes(name));
     const services = servicesOf(systemOf(plan, registry), plan);
     if (faults.length > 0 && !faults.some((fault) => heedsTarget(fault, services, plan)))
-      return `${plan.target} does not apply to ${plan.faults.join(", ")} (see docs/faults.md)`;
+      return `${plan.target} does not apply to ${plan.faults.join(", ")} (see docs/reference/faults.md)`;
   }
   if ((field === "docker" || field === "ssh") && plan.place !== field) return `the backend is ${plan.place}`;
   if (field === "upgrade" && !plan.swarm && !plan.faults.includes("upgrade"))

@@ -72,7 +72,7 @@ export function apiReference(
   });
   const head = `# API reference
 
-Every export, by its entry point and source file. \`faultline\` also exports all of \`faultline/checkers\`. Start with [systems.md](systems.md). \`npm run docs:api\` makes this page from the source.
+Every export, by its entry point and source file. \`faultline\` also exports all of \`faultline/checkers\`. Start with [systems.md](../guides/systems.md). \`npm run docs:api\` makes this page from the source.
 `;
   return { page: [head, ...sections.reverse()].join("\n"), names };
 }

@@ -1,7 +1,7 @@
 /** Which errors prove that a command had no effect. After any other, and after silence, the outcome is unknown. */
 import { DefiniteError } from "../../core/client.ts";
 
-/** The first words of error replies that the server sends instead of running the command; docs/redis.md has their causes. */
+/** The first words of error replies that the server sends instead of running the command; docs/databases/redis.md has their causes. */
 export const DEFINITE: readonly string[] = [
   "READONLY",
   "MASTERDOWN",

@@ -10,7 +10,7 @@ import { runInMemory } from "../../src/run/stored-run.ts";
 
 const main = fileURLToPath(new URL("../../dist/src/cli/main.js", import.meta.url));
 
-it("suite isolation measures the table of docs/sql.md", () => {
+it("suite isolation measures the table of docs/databases/sql.md", () => {
   const home = mkdtempSync(join(tmpdir(), "faultline-isolation-"));
   onTestFinished(() => rmSync(home, { recursive: true }));
   const options = { cwd: home, encoding: "utf8", env: { ...process.env, NO_COLOR: "1" } } as const;
@@ -25,7 +25,7 @@ it("suite isolation measures the table of docs/sql.md", () => {
     /^\| Database \| Level .*?\n\n/ms.exec(readFileSync(file, "utf8"))?.[0];
   expect(isolation).toHaveLength(9);
   expect(tableIn(join(home, dirname(page), "summary.md"))).toBe(
-    tableIn(new URL("../../docs/sql.md", import.meta.url)),
+    tableIn(new URL("../../docs/databases/sql.md", import.meta.url)),
   );
   expect(stderr).toMatch(/^ {2}repeatable-read( +no){4} +yes +no +yes +yes$/m);
   expect(readFileSync(join(home, page), "utf8")).toContain("Anomalies by isolation level");

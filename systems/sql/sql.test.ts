@@ -10,7 +10,7 @@ import { definite as ofPostgres } from "../postgres/connection.ts";
 import { LEVELS, SERIALIZABLE, type SqlOptions } from "./levels.ts";
 import { Session } from "./session.ts";
 
-const page = readFileSync(new URL("../../docs/sql.md", import.meta.url), "utf8");
+const page = readFileSync(new URL("../../docs/databases/sql.md", import.meta.url), "utf8");
 const planOf = (system: string, options: object, more = {}) =>
   resolve({ system, [system]: options, faults: [], ...more });
 

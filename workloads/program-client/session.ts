@@ -1,4 +1,4 @@
-/** The JSON-lines protocol with one client program: one request at a time, one response to each (docs/clients.md). */
+/** The JSON-lines protocol with one client program: one request at a time, one response to each (docs/guides/clients.md). */
 
 import { z } from "zod";
 import type { Child, ChildSettings, StartChild } from "../../core/child.ts";

@@ -59,7 +59,7 @@ function studyOf(given: string | StudyInput, system: string | undefined, project
   const own = String(builtin.base?.system ?? systemOf({}, builtins).name);
   if (system !== undefined && system !== own)
     throw new UsageError(
-      `--system: study ${source} tests ${own}; write a study for ${system} (see docs/tuning.md)`,
+      `--system: study ${source} tests ${own}; write a study for ${system} (see docs/guides/tuning.md)`,
     );
   const isImplied = systemOf({}, project).name === own;
   return parseStudy(isImplied ? builtin : { ...builtin, base: { ...builtin.base, system: own } }, source);

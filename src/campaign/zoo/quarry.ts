@@ -35,7 +35,9 @@ export function systemWith(
   if (has(system)) return system;
   if (named === undefined && (has(raftkv) || !system.bugs?.length)) return raftkv;
   if (system.bugs?.length) return system;
-  throw new UsageError(`system ${system.name} has no planted bugs; list them in its bugs (see docs/bugs.md)`);
+  throw new UsageError(
+    `system ${system.name} has no planted bugs; list them in its bugs (see docs/evidence/bugs.md)`,
+  );
 }
 
 /** Those named, or else all. Throws UsageError. */

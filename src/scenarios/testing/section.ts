@@ -1,4 +1,4 @@
-/** A scenario's section of docs/scenarios.md. */
+/** A scenario's section of docs/reference/scenarios.md. */
 import { withSetting } from "../../../core/plan.ts";
 import { planFlags } from "../../run/repeat-line.ts";
 import { type FormName, formOf, type Scenario } from "../scenario.ts";
