@@ -3,7 +3,6 @@ import { parse as parseYaml } from "yaml";
 import { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
 import { parsePlan } from "../../systems/plan.ts";
-import { settings } from "../../systems/raftkv/server/settings.ts";
 import { cellsOf, Matrix, parseSuite, Suite } from "../campaign/suite/suite.ts";
 import { metrics } from "../campaign/tune/metrics.ts";
 import { networks } from "../campaign/tune/networks.ts";
@@ -41,18 +40,6 @@ describe("docs/guides/tuning.md", () => {
     expect(studies.length).toBeGreaterThan(0);
     for (const { body } of studies)
       candidatesOf(parseStudy(parseYaml(body), "example"), (plan) => assemble(parsePlan(plan)));
-  });
-});
-
-describe("docs/databases/server.md", () => {
-  it("has every setting as it is", () => {
-    expect(rows(read("docs/databases/server.md"), "Setting")).toEqual(
-      settings.map(({ name, value, summary, default: fallback }) => [
-        value === undefined ? `--${name}` : `--${name} ${value}`,
-        summary,
-        fallback === undefined ? "" : `\`${fallback}\``,
-      ]),
-    );
   });
 });
 

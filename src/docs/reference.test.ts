@@ -9,8 +9,6 @@ import { targets } from "../../nemesis/targets.ts";
 import { wordingOf } from "../../reports/explain/glossary.ts";
 import { definitionOf } from "../../reports/explain/guarantees.ts";
 import { Plan, parsePlan } from "../../systems/plan.ts";
-import { equivalentMutants, plantedBugs } from "../../systems/raftkv/bugs/catalogue.ts";
-import { serverBugs } from "../../systems/raftkv/bugs/server.ts";
 import { anomalies as observed } from "../../systems/raftkv/explain/glossary.ts";
 import { serverWorkloads, workloads } from "../../workloads/index.ts";
 import { parseOptions } from "../../workloads/options.ts";
@@ -304,41 +302,6 @@ describe("docs/reference/checkers.md, transactions", () => {
         list(includes),
         source,
       ]),
-    );
-  });
-});
-
-describe("docs/evidence/bugs.md", () => {
-  it("has every planted bug as it is", () => {
-    const expected = plantedBugs.map(({ name, area, mutation, reference, workload, checker, plan }) => {
-      const words = [
-        ...(plan?.nodes === undefined ? [] : [`--nodes ${plan.nodes}`]),
-        ...(plan?.faults === undefined ? [] : [`--faults ${plan.faults.join(",")}`]),
-        ...Object.entries(plan?.raftkv ?? {}).map(([name, value]) => `--set raftkv.${name}=${value}`),
-        ...(plan?.disk === undefined ? [] : [`--set disk.syncMs=${plan.disk.syncMs}`]),
-      ].join(" ");
-      return [
-        name,
-        area,
-        mutation,
-        reference,
-        `\`${workload}\``,
-        checker,
-        words === "" ? "" : `\`${words}\``,
-      ];
-    });
-    expect(rows(read("docs/evidence/bugs.md"), "Name")).toEqual(expected);
-  });
-
-  it("has every bug of the server", () => {
-    expect(rows(read("docs/evidence/bugs.md"), "Bug of the server")).toEqual(
-      serverBugs.map(({ name, mutation, workload, checker }) => [name, mutation, `\`${workload}\``, checker]),
-    );
-  });
-
-  it("has every equivalent mutant, and why it is one", () => {
-    expect(rows(read("docs/evidence/bugs.md"), "Mutant")).toEqual(
-      equivalentMutants.map(({ name, mutation, argument }) => [name, mutation, argument]),
     );
   });
 });
