@@ -5,6 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { commandLines } from "../../src/docs/testing/pages.ts";
+import { folder } from "../../src/project/testing/folder.ts";
 import { onPath, program } from "../installation.ts";
 import { lacksDocker } from "./abilities.ts";
 import { connect } from "./daemon/engine.ts";
@@ -54,17 +56,13 @@ describe.skipIf(missing !== undefined)("in containers", () => {
     await importImage(docker, ETCD, withLibraries(new Map([["/usr/bin/etcd", onPath("etcd") as string]])));
   });
 
-  it("the starter's mistake is found", () => {
-    const { status, output } = run(example("starter-docker/system.ts"), [
-      "-d",
-      "4s",
-      "-f",
-      "kill",
-      "--set",
-      "notes.bug=true",
-    ]);
-    expect(status, output).toBe(1);
-    expect(output).toMatch(/lost/);
+  const starter = folder();
+
+  it("the starter's mistake is found", async () => {
+    const [init, failing] = commandLines("docs/guides/docker.md", /^sh docker$/);
+    starter.link();
+    expect(await starter.cli(init)).toMatchObject({ status: 0 });
+    expect(await starter.cli(failing)).toMatchObject({ status: 1, stdout: expect.stringMatching(/lost/) });
   });
 
   it("the compose example is valid for a tester without /proc and with one loopback address", () => {

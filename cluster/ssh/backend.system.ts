@@ -4,6 +4,7 @@ import { delimiter, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import type { RunResult } from "../../core/result.ts";
 import { type Background, background } from "../../src/cli/testing/background-command.ts";
+import { commandLines } from "../../src/docs/testing/pages.ts";
 import { folder } from "../../src/project/testing/folder.ts";
 import { wallClock } from "../real/testdata/traces.ts";
 import { addressOf, HOSTS, type TestHosts, testHosts } from "./testing/hosts.ts";
@@ -11,6 +12,7 @@ import { cutOff, STATE, withinTheLimit } from "./testing/leftovers.ts";
 
 const ALL = `--hosts ${HOSTS.join(",")}`;
 const REGISTERS = `--system ./system.ts ${ALL}`;
+const [DOCTOR, RUN] = commandLines("docs/guides/ssh.md", /^sh hosts$/);
 
 let hosts: TestHosts;
 let before: string[];
@@ -36,7 +38,7 @@ const leftNothing = (): Promise<void> => withinTheLimit(() => expect(states()).t
 
 describe("before anything starts", () => {
   it("doctor says what each host can do, also one without Node", async () => {
-    const { status, stdout } = await cli(`doctor ${ALL} --json`);
+    const { status, stdout } = await cli(`${DOCTOR} --json`);
     const features = { nodes: { has: expect.stringContaining("Node") }, "packet faults": { has: "" } };
     expect(JSON.parse(stdout)).toMatchObject({
       hosts: HOSTS.map((name) => ({ name, features })),
@@ -94,7 +96,7 @@ describe("a run", () => {
   });
 
   it("of a user's system is valid, with the files and packages that it imports, as its user", async () => {
-    const ended = await cli(`run ${REGISTERS}`);
+    const ended = await cli(RUN);
     expect(ended, ended.output).toMatchObject({ status: 0 });
     for (const node of ["n1", "n2", "n3"])
       expect(latest(`members/${node}.log`)).toContain("serving as user 65534");

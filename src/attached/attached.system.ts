@@ -6,11 +6,13 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { parse } from "yaml";
 import { claims } from "../../cluster/attached/claims.ts";
 import type { RunResult } from "../../core/result.ts";
 import { until } from "../../systems/raftkv/server/testing/processes.ts";
 import { connect } from "../../systems/zookeeper/client/session.ts";
 import { type Background, background } from "../cli/testing/background-command.ts";
+import { blocks, commandLines, read } from "../docs/testing/pages.ts";
 import { PASSWORD, Servers } from "./testing/servers.ts";
 
 const TOKEN = "token-0f-the-operator";
@@ -45,14 +47,14 @@ async function amidKill(line: string, more: readonly string[], victim: string): 
 }
 
 describe("etcd, with TLS and a user who may use one prefix", () => {
-  const ETCD = "--system etcd --attach etcd.yaml";
+  const GUIDE = "docs/guides/attached.md";
+  const ETCD = commandLines(GUIDE, /^sh attached$/)[0].replace("run ", "");
   const others = (): string => servers.sh("sh etcdctl get '' --prefix -w json | sed 's/.*\"kvs\"//'");
   let before: string;
   beforeAll(async () => {
     const endpoints = (await servers.etcd()).map((url, i) => `e${i + 1}=${url}`);
-    const verbs = ["kill", "start", "pause", "resume"].map((verb) => [verb, `./server ${verb} {{ name }}`]);
-    const login = { user: "app", cacert: "ca.crt", cert: "client.crt", key: "client.key", prefix: "/app/" };
-    servers.write("etcd.yaml", JSON.stringify({ endpoints, ...login, commands: Object.fromEntries(verbs) }));
+    const [example] = blocks(read(GUIDE), /^yaml attachment$/);
+    servers.write("etcd.yaml", JSON.stringify({ ...parse(example.body), endpoints }));
     for (const key of ["r0", "/app/r0"]) servers.sh(`sh etcdctl put ${key} theirs`);
     before = others();
   });

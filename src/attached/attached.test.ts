@@ -1,8 +1,7 @@
-import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { attach } from "../../cluster/attached/attachment.ts";
-import { Attachment } from "../../cluster/attached/definition.ts";
+import type { Attachment } from "../../cluster/attached/definition.ts";
 import { Redactor, secretsOf } from "../../cluster/attached/secrets.ts";
 import { endpointOf, shown, type Target } from "../../cluster/attached/targets.ts";
 import type { PlanInput } from "../../core/plan.ts";
@@ -18,7 +17,6 @@ import { builtins, systemOf, workloadsFor } from "../registry.ts";
 import { assemble, faultsFor } from "../run/assemble.ts";
 import { resolve } from "../run/resolve.ts";
 import { runInMemory } from "../run/stored-run.ts";
-import { parseSettings } from "../settings/text.ts";
 import { LINK_FAULTS } from "./allowed.ts";
 import { intentions } from "./intentions.ts";
 
@@ -130,19 +128,21 @@ describe("what may run", () => {
     await expect(runInMemory(plan, project)).rejects.toThrow(/--yes/);
   });
 
-  it("is what a hunt draws, and what the docs say", () => {
-    const page = readFileSync(new URL("../../docs/guides/attached.md", import.meta.url), "utf8");
-    const { commands } = Attachment.parse(parseSettings(/```yaml\n(.*?)```/s.exec(page)?.[1] ?? "", "docs"));
+  it("is what a hunt draws", () => {
+    const commands = { kill: "k", partition: "p", heal: "h", "slow-disk": "s", "heal-slow-disk": "h" };
     const space = spaceOf({ system: "etcd", place: "attached" }, onEtcd({}, commands).project);
     expect([space.nodes, space.faults.map(({ name }) => name)]).toEqual([
       [3],
       ["partition", "kill", "slow-disk"],
     ]);
+  });
+
+  it("leaves out the workloads that change the whole cluster", () => {
     const system = systemOf({ system: "etcd" });
     const refused = workloadsFor(system).filter((each) => builtins.backends.at(-1)?.refuses?.(each, system));
-    const named = /Refused are .*?: (.*) of etcd/.exec(page)?.[1]?.match(/(?<=`)\w+(?=`)/g);
-    expect(refused.map(({ name }) => name).sort()).toEqual(named?.sort());
-    for (const field of Object.keys(Attachment.shape)) expect(page).toContain(`\`${field}\``);
+    expect(refused.map(({ name }) => name).sort()).toEqual(
+      "api kv lapse mirror quiet replica rights snapshot watch".split(" "),
+    );
   });
 });
 

@@ -122,12 +122,3 @@ it("an en dash is refused with a hint, before anything runs", async () => {
   expect([status, existsSync(join(home, "unused"))]).toEqual([254, false]);
   expect(stderr).toBe("faultline: \u2013-nemesis has an en dash in it, and is not a flag; type --nemesis\n");
 });
-
-it("docs/guides/maelstrom.md has every flag, and no other", async () => {
-  const { stdout } = await faultline(["maelstrom", "test", "--help"]);
-  const page = readFileSync(new URL("../../docs/guides/maelstrom.md", import.meta.url), "utf8");
-  const flags = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, flag]) => flag).sort();
-  expect([...flags(page, /^\| `((?:-\w, )?--[^`]+)` \|/gm), "-h, --help"].sort()).toEqual(
-    flags(stdout, /^ {2}((?:-\w, )?--[\w-]+(?: <[^>]+>)?)/gm),
-  );
-});

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 import { faultline } from "../compatibility/testing/command-line.ts";
+import { commandLines } from "../docs/testing/pages.ts";
 
 it.each([
   ["--faults kill --duration 3s --fault-interval 1s", 0, /VALID/],
@@ -13,9 +14,7 @@ it.each([
   const home = mkdtempSync(join(tmpdir(), "faultline-python-"));
   onTestFinished(() => rmSync(home, { recursive: true, force: true }));
   cpSync(fileURLToPath(new URL("../../examples/python-client", import.meta.url)), home, { recursive: true });
-  const ended = await faultline(
-    ["run", "--system", "./system.yaml", "--seed", "1", ...flags.split(" ")],
-    home,
-  );
+  const [line] = commandLines("docs/guides/yaml-systems.md", /^sh python$/);
+  const ended = await faultline(`${line} --seed 1 ${flags}`.split(" "), home);
   expect(ended).toMatchObject({ status, stdout: expect.stringMatching(verdict) });
 });

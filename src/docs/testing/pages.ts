@@ -3,6 +3,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
+const COMMAND = "npx faultline ";
+
 export const root = fileURLToPath(new URL("../../..", import.meta.url));
 const docs = readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
   .filter((name) => name.endsWith(".md"))
@@ -53,6 +55,14 @@ export function blocks(text: string, info: RegExp): { readonly info: string; rea
   return [...text.matchAll(/^```([^\n]*)\n([\s\S]*?)^```$/gm)]
     .map(([, name, body]) => ({ info: name as string, body: body as string }))
     .filter((block) => info.test(block.info));
+}
+
+/** What follows `npx faultline` in each line of the first such block. */
+export function commandLines(page: string, info: RegExp): string[] {
+  const [block] = blocks(read(page), info);
+  const lines = block?.body.trim().split("\n") ?? [""];
+  if (!lines.every((line) => line.startsWith(COMMAND))) throw new Error(`${page} has no commands in ${info}`);
+  return lines.map((line) => line.slice(COMMAND.length));
 }
 
 export const names = (items: readonly { readonly name: string }[]): string[] => items.map(({ name }) => name);
