@@ -109,13 +109,15 @@ const folder = process.argv[2] ?? "../shared/histories";
 const index = join(folder, "elle", "verdicts.json");
 if (!existsSync(index)) throw new Error(`${index} does not exist: say where the recorded histories are`);
 const { files } = JSON.parse(readFileSync(index, "utf8")) as { files: { [path: string]: Expected } };
-const judged = Object.entries(files).filter(([, { checker }]) => /^(list-append|rw-register)$/.test(checker));
+const checked = Object.entries(files).filter(([, { checker }]) =>
+  /^(list-append|rw-register)$/.test(checker),
+);
 let agreeing = 0;
 let unexpected = 0;
 let total = 0;
-for (const [path, expected] of judged) {
+for (const [path, expected] of checked) {
   if (malformed[path] !== undefined) {
-    console.log(`${path}: not judged, as ${malformed[path]}`);
+    console.log(`${path}: not checked, as ${malformed[path]}`);
     continue;
   }
   const history = read(join(folder, "elle", path));
@@ -138,13 +140,13 @@ for (const [path, expected] of judged) {
   }
 }
 console.log(
-  `elle: ${agreeing} of ${judged.length} agree, ${judged.length - agreeing - unexpected} do not for a reason, ${unexpected} without; ${total.toFixed(2)} CPU-s with witnesses`,
+  `elle: ${agreeing} of ${checked.length} agree, ${checked.length - agreeing - unexpected} do not for a reason, ${unexpected} without; ${total.toFixed(2)} CPU-s with witnesses`,
 );
-unexpected += judgeWeakly(join(folder, "awdit"));
+unexpected += checkWeakly(join(folder, "awdit"));
 process.exitCode = unexpected === 0 ? 0 : 1;
 
 /** How many verdicts about the weak levels differ. */
-function judgeWeakly(path: string): number {
+function checkWeakly(path: string): number {
   const verdicts = join(path, "verdicts.json");
   if (!existsSync(verdicts)) return 0;
   const { files } = JSON.parse(readFileSync(verdicts, "utf8")) as {

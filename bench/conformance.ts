@@ -59,7 +59,7 @@ function agrees(expected: boolean, validity: Validity, checked: number): boolean
   return validity === "valid" || (validity === "unknown" && checked === 0);
 }
 
-async function judge(folder: string): Promise<readonly Row[]> {
+async function checkFolder(folder: string): Promise<readonly Row[]> {
   const { files } = JSON.parse(readFileSync(join(folder, "verdicts.json"), "utf8")) as {
     files: { [path: string]: Expected };
   };
@@ -104,7 +104,7 @@ if (folders.length === 0) throw new Error(`${histories} has no folder with a ver
 let wrong = 0;
 for (const pass of ["cold", "warm"])
   for (const folder of folders)
-    for (const { model, agree, count, seconds, slowest } of await judge(join(histories, folder))) {
+    for (const { model, agree, count, seconds, slowest } of await checkFolder(join(histories, folder))) {
       wrong += count - agree;
       console.log(
         `${pass} ${folder.padEnd(9)} ${model.padEnd(14)} ${agree} of ${count} verdicts agree, ${seconds.toFixed(3)} CPU-s with witnesses; slowest ${slowest[0]} ${slowest[1].toFixed(3)}`,

@@ -31,7 +31,7 @@ afterAll(() => {
   rmSync(project, { recursive: true });
 });
 
-it("is typed, and judges", () => {
+it("is typed, and checks", () => {
   writeFileSync(join(project, "check.ts"), PROGRAM);
   const options = "--strict --target es2023 --lib es2023,dom --module nodenext --types".split(" ");
   execFileSync(join(root, "node_modules/.bin/tsc"), [...options, "", "check.ts"], { cwd: project });

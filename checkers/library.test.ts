@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { createContext, runInContext } from "node:vm";
 import { build } from "esbuild";
 import { describe, expect, it } from "vitest";
-import { judge, judgeHighWater } from "../examples/judge.ts";
+import { checkHighWater, checkHistory } from "../examples/check-history.ts";
 import { checkTransactions, FormatError, MalformedHistory, readHistory } from "./index.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -29,18 +29,18 @@ const race = [
 ].join("");
 
 describe("the example", () => {
-  it("judges by a model of its own", () => {
-    expect(judgeHighWater(fallen)).toMatchObject({ validity: "invalid", checked: 3 });
-    expect(judgeHighWater(fallen.replace(":f :read, :value 2", ":f :read, :value 3")).validity).toBe("valid");
+  it("checks by a model of its own", () => {
+    expect(checkHighWater(fallen)).toMatchObject({ validity: "invalid", checked: 3 });
+    expect(checkHighWater(fallen.replace(":f :read, :value 2", ":f :read, :value 3")).validity).toBe("valid");
   });
 
-  it("judges by what the functions suggest", () => {
-    expect(judge(race)).toMatchObject({ validity: "invalid", anomalies: [{ name: "lost update" }] });
-    expect(judge(fallen)).toBeUndefined();
+  it("checks by what the functions suggest", () => {
+    expect(checkHistory(race)).toMatchObject({ validity: "invalid", anomalies: [{ name: "lost update" }] });
+    expect(checkHistory(fallen)).toBeUndefined();
   });
 });
 
-it("judges transactions by what they are promised", () => {
+it("checks transactions by what they are promised", () => {
   const skewed = [
     op(0, "invoke", "txn", "[[:r 1 nil] [:append 2 1]]"),
     op(1, "invoke", "txn", "[[:r 2 nil] [:append 1 1]]"),
@@ -62,9 +62,9 @@ it("tells text that is no history from events that make none", () => {
   expect(() => readHistory(twice)).toThrow(MalformedHistory);
 });
 
-it("runs in a browser: a bundle needs the language alone, and the judgement is the same", async () => {
+it("runs in a browser: a bundle needs the language alone, and the verdict is the same", async () => {
   const { outputFiles, metafile } = await build({
-    entryPoints: [join(root, "examples/judge.ts")],
+    entryPoints: [join(root, "examples/check-history.ts")],
     bundle: true,
     // A module of Node's would be an error.
     platform: "browser",
@@ -78,6 +78,9 @@ it("runs in a browser: a bundle needs the language alone, and the judgement is t
   const parts = new Set(Object.keys(metafile.inputs).map((path) => path.replace(/\/[^/]*$/, "")));
   expect([...parts].filter((part) => !/^(?:checkers|examples|core)\b/.test(part))).toEqual([]);
   const page = createContext({ race });
-  const verdict: unknown = runInContext(`${outputFiles[0]?.text}; JSON.stringify(example.judge(race))`, page);
-  expect(JSON.parse(verdict as string)).toEqual(JSON.parse(JSON.stringify(judge(race))));
+  const verdict: unknown = runInContext(
+    `${outputFiles[0]?.text}; JSON.stringify(example.checkHistory(race))`,
+    page,
+  );
+  expect(JSON.parse(verdict as string)).toEqual(JSON.parse(JSON.stringify(checkHistory(race))));
 });

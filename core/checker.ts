@@ -113,7 +113,7 @@ export interface Checker<S extends Signature = Signature> {
 /** A checker that decides parts of a history separately, so that other threads can help. */
 export interface Divisible<S extends Signature = Signature> extends Checker<S> {
   /** Checks what takes few steps, about `patience` in all. */
-  begin(history: History<S>, patience: number): Judgement;
+  begin(history: History<S>, patience: number): PartialCheck;
   /** What is to be said about one object, within so many steps for each question about it: plain data. */
   settlement(history: History<S>, object: string, steps: number): unknown;
 }
@@ -123,7 +123,7 @@ export function isDivisible<S extends Signature>(checker: Checker<S>): checker i
 }
 
 /** A check that was begun, in which others may settle what is still open. */
-export interface Judgement {
+export interface PartialCheck {
   /** How many questions there are in all. */
   readonly size: number;
   /** What takes long, the largest first. */

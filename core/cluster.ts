@@ -118,7 +118,12 @@ export interface Aim {
 export interface Links {
   /** Only the connections of clients can be delayed and reset: pairs with `CLIENTS` as one end. */
   readonly onlyClients?: boolean;
-  /** Injects a fault into each directed pair. Several faults on one pair combine. Returns a handle. */
+  /**
+   * Injects a fault into each directed pair. Several faults on one pair combine. Every built-in backend has this
+   * method, and `linksOf(cluster).inject` works with any backend.
+   */
+  inject?(pairs: readonly (readonly [from: NodeId, to: NodeId])[], fault: LinkFault): Promise<LinkHandle>;
+  /** @deprecated Call `linksOf(cluster).inject`. A backend still implements this method. */
   spoil(pairs: readonly (readonly [from: NodeId, to: NodeId])[], fault: LinkFault): Promise<LinkHandle>;
   /** Breaks the open connections between two nodes once, with a reset. */
   reset(a: NodeId, b: NodeId): Promise<Json>;
@@ -159,7 +164,9 @@ export type DiskFault =
   | { readonly kind: "truncate"; readonly file: string; readonly bytes: number };
 
 export interface Disks {
-  /** Injects a fault into the node's disk. */
+  /** Injects a fault into the node's disk. Every built-in backend has it, and `disksOf(cluster).inject` works with any. */
+  inject?(node: NodeId, fault: DiskFault): Promise<Json>;
+  /** @deprecated Call `disksOf(cluster).inject`. A backend still implements this method. */
   spoil(node: NodeId, fault: DiskFault): Promise<Json>;
   /** Undoes what can be undone; returns counts of what was hit. */
   heal(node: NodeId): Promise<{ readonly [effect: string]: number }>;

@@ -87,7 +87,7 @@ describe("compose", () => {
 });
 
 describe("independent", () => {
-  it("judges every key alone", () => {
+  it("checks every key alone", () => {
     const sizes: number[] = [];
     const counting: Checker = {
       name: "one",

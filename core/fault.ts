@@ -81,7 +81,7 @@ export interface Injector {
   invoke(f: string, value: Json): Promise<Json>;
   /** Undoes everything still in force; safe to call at any time, any number of times. */
   heal(): Promise<Json>;
-  /** How often this fault has taken effect so far. 0 after a run means it was vacuous. */
+  /** The fault's hits: how often it has taken effect so far. 0 after a run makes the run vacuous. */
   bites(): number;
   /** How many of its starts waited for a moment that never came: they prove nothing, and are no sign that it is blunt. */
   idle(): number;

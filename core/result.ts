@@ -9,19 +9,30 @@ import type { AssertionSummary } from "./runtime/assertions.ts";
 import type { StandIn } from "./services.ts";
 import type { Decoded } from "./wire/decoded.ts";
 
-/** What one fault did in a run. `bites` counts its visible effects; 0 means it was injected in vain. */
+/** What one fault did in a run. */
 export interface FaultSummary {
   readonly fault: string;
   /** CSS colour of its spans in plots. */
   readonly colour: string;
   /** Without those that waited for a moment that never came. */
   readonly starts: number;
+  /** How often it took visible effect; 0 makes the run vacuous. Results stored by version 0.1 have only `bites`. */
+  readonly hits?: number;
+  /** @deprecated The old name of `hits`. */
   readonly bites: number;
   /** How many waited so; missing if none did. */
   readonly idle?: number;
   /** How many starts failed with `NotInjectedError`. They are not among `starts`; missing if none did. */
   readonly failed?: number;
 }
+
+/** The part of a summary that campaigns store and send, under the keys that every version reads. */
+export type FaultCount = Pick<FaultSummary, "fault" | "starts" | "bites">;
+
+export const faultCountOf = ({ fault, starts, bites }: FaultCount): FaultCount => ({ fault, starts, bites });
+
+/** How often a fault took effect, in a result of any version. */
+export const hitsOf = ({ bites }: FaultCount): number => bites;
 
 /** A node that ended by itself: an exception in its code, or an exit it chose. */
 export interface NodeEnd {
@@ -158,14 +169,14 @@ export function exitCode(result: Pick<RunResult, "validity" | "vacuous">): 0 | 1
  * or if no fault at all was.
  */
 export function toothlessFaults(
-  results: readonly { readonly faults: readonly Pick<FaultSummary, "fault" | "starts" | "bites">[] }[],
+  results: readonly { readonly faults: readonly FaultCount[] }[],
   { faults: named, swarm, script }: Pick<PlanInput, "faults" | "swarm" | "script">,
 ): readonly string[] {
   const all = results.flatMap(({ faults }) => faults);
   const started = all.filter(({ starts }) => starts > 0);
   const counted = started.length === 0 || (swarm !== true && script === undefined) ? all : started;
   const asked = script === undefined && results.length > 0 ? (named ?? []) : [];
-  const effective = new Set(all.filter(({ bites }) => bites > 0).map(({ fault }) => fault));
+  const effective = new Set(all.filter((fault) => hitsOf(fault) > 0).map(({ fault }) => fault));
   return [...new Set([...asked, ...counted.map(({ fault }) => fault)])].filter(
     (name) => !effective.has(name),
   );

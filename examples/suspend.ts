@@ -27,7 +27,7 @@ export const suspend = spanFault({
           await clocks.reset(node);
           await processes.resume(node);
         }
-        return { evidence: {}, bites: nodes.length };
+        return { evidence: {}, hits: nodes.length };
       },
     };
   },

@@ -31,8 +31,8 @@ export function commandFault(name: string, namesNode: boolean, colour = "#566573
       }
       return {
         evidence: { command: name, ...(nodes && { nodes }) },
-        bites: () => hit.length,
-        heal: () => heal().then(() => ({ evidence: {}, bites: hit.length })),
+        hits: () => hit.length,
+        heal: () => heal().then(() => ({ evidence: {}, hits: hit.length })),
       };
     },
   });

@@ -64,15 +64,15 @@ async function play(fault: string, seed: number): Promise<RunResult> {
 const ordinary = faults.filter(({ name, needs }) => !elsewhere.has(name) && !needs.includes("regions"));
 
 describe.each(ordinary.map(({ name }) => name))("%s", (name) => {
-  it("bites and is healed", async () => {
+  it("takes effect and is healed", async () => {
     // Triggered faults wait for their moment, which may not come in one short run.
     const results: RunResult[] = [];
     for (let seed = 1; seed <= 6; seed++) {
       results.push(await play(name, seed));
-      if ((results.at(-1)?.faults[0]?.bites ?? 0) > 0) break;
+      if ((results.at(-1)?.faults[0]?.hits ?? 0) > 0) break;
     }
     expect(results.at(-1)?.faults[0]).toMatchObject({ fault: name });
-    expect(results.at(-1)?.faults[0]?.bites).toBeGreaterThan(0);
+    expect(results.at(-1)?.faults[0]?.hits).toBeGreaterThan(0);
     if (!beyond.has(name)) expect(results.map(({ validity }) => validity)).not.toContain("invalid");
   });
 });
@@ -163,7 +163,7 @@ describe("a start that waits for a moment", () => {
     const elected = trace.find(({ kind, time }) => kind === "become-leader" && time > killed);
     const paused = trace.filter(({ kind }) => kind === "fault-start")[1];
     expect(paused).toMatchObject({ time: elected?.time, detail: { fault: "pause" } });
-    expect(result.faults[1]).toMatchObject({ fault: "pause", bites: 1 });
+    expect(result.faults[1]).toMatchObject({ fault: "pause", hits: 1 });
   });
 
   it("begins when a client's call of some function is acknowledged", async () => {
@@ -204,7 +204,7 @@ it("a hunt whose prey never shows up proves nothing, and is not blunt", async ()
     const plan = resolvePlan({ nodes: 3, seed: 1, faults, script: calls });
     return (await run(assemble(plan), { record: () => {}, messages: false })).result;
   };
-  expect(await hunted(["leader-hunt"])).toMatchObject({ vacuous: true, faults: [{ starts: 0, bites: 0 }] });
+  expect(await hunted(["leader-hunt"])).toMatchObject({ vacuous: true, faults: [{ starts: 0, hits: 0 }] });
   expect(await hunted(["leader-hunt", "pause"])).toMatchObject({ vacuous: false });
 });
 
@@ -216,18 +216,18 @@ it("checkers know that a fault compacts by what it does, not by its name", async
     duration: 10,
     faultInterval: 1,
   };
-  const judged = async (name: string, needs: Ability[]) => {
+  const verdictOf = async (name: string, needs: Ability[]) => {
     const fault = spanFault({
       ...{ name, needs, summary: "", colour: "", draw: () => ({}) },
       async begin({ can }) {
         await can.admin?.compact(0);
-        return { evidence: {}, heal: async () => ({ evidence: {}, bites: 1 }) };
+        return { evidence: {}, heal: async () => ({ evidence: {}, hits: 1 }) };
       },
     });
     const test = { ...assemble(resolvePlan({ ...plan, faults: [] })), faults: [fault] };
     return (await run(test, { record: () => {}, messages: false })).result;
   };
-  expect((await judged("janitor", ["admin"])).validity).toBe("valid");
+  expect((await verdictOf("janitor", ["admin"])).validity).toBe("valid");
   // To a checker, a compaction that nobody announced is one that the store made up.
-  expect((await judged("compact-in-secret", [])).validity).toBe("invalid");
+  expect((await verdictOf("compact-in-secret", [])).validity).toBe("invalid");
 });

@@ -24,14 +24,14 @@ it("tries a fault again until it has taken effect, and no more", async () => {
     ...{ name: "shy", summary: "", colour: "", needs: [], draw: () => ({}) },
     async begin() {
       if (++attempts === 1) throw new Error("not now");
-      return { evidence: {}, heal: async () => ({ evidence: {}, bites: 1 }) };
+      return { evidence: {}, heal: async () => ({ evidence: {}, hits: 1 }) };
     },
   });
   const { result } = await run(
     { ...brief({ faultInterval: 1_000, duration: 30, faults: [] }), faults: [shy] },
     sink,
   );
-  expect(result).toMatchObject({ vacuous: false, faults: [{ starts: 2, bites: 1 }] });
+  expect(result).toMatchObject({ vacuous: false, faults: [{ starts: 2, hits: 1 }] });
 });
 
 it("makes a run vacuous in which a fault had no room", async () => {

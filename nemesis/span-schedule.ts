@@ -85,13 +85,13 @@ class SpanSchedule implements OpGenerator {
 
   update({ time }: Context, { process, type, f, value }: Op): OpGenerator {
     if (process !== NEMESIS || type === "invoke") return this;
-    const { bites = 0, nodes, waitedMs } = fields(value);
+    const { bites: hits = 0, nodes, waitedMs } = fields(value);
     // The time that a start has waited for its moment is no part of the span.
     if (f === `start-${this.#spans.name}` && typeof waitedMs === "number")
       return this.#with({ ...this.#turn, due: this.due + waitedMs * MILLISECOND });
     if (this.#tookEffect) return this;
     if (f === `heal-${this.#spans.name}` && type === "ok")
-      return bites === 0 ? this.withinLoad(time) : this.#with(this.#turn, true);
+      return hits === 0 ? this.withinLoad(time) : this.#with(this.#turn, true);
     const missed = type !== "ok" || (Array.isArray(nodes) && nodes.length === 0);
     return f === `start-${this.#spans.name}` && missed ? this.withinLoad(time) : this;
   }

@@ -15,14 +15,14 @@ export interface Damage {
   /** What was done to whom; becomes the value of the start's completion. */
   readonly evidence: { readonly [field: string]: Json };
   /** Visible effects so far, where they are known before the heal: a script may end without one. */
-  bites?(): number;
+  hits?(): number;
   /** Undoes it. If it rejects it is called again later, until it has succeeded once. */
   heal(): Promise<Healed>;
 }
 export interface Healed {
   readonly evidence: { readonly [field: string]: Json };
   /** Visible effects since the start; 0 if it broke nothing. */
-  readonly bites: number;
+  readonly hits: number;
   /** It waited for a moment that never came, and did nothing. */
   readonly idle?: boolean;
 }
@@ -46,7 +46,19 @@ export interface SpanFault extends Spans, Pick<Fault, "destructive" | "provokedB
   ): Promise<Damage>;
 }
 
-export function spanFault(spec: SpanFault): Fault {
+/** A span fault that counts its effects under their old name. */
+interface SpanFaultWithBites extends Omit<SpanFault, "begin"> {
+  begin(...parts: Parameters<SpanFault["begin"]>): Promise<DamageWithBites>;
+}
+interface DamageWithBites extends Pick<Damage, "evidence"> {
+  bites?(): number;
+  heal(): Promise<Omit<Healed, "hits"> & { readonly bites: number }>;
+}
+
+export function spanFault(spec: SpanFault): Fault;
+/** @deprecated Return `hits` instead of `bites`. */
+export function spanFault(spec: SpanFaultWithBites): Fault;
+export function spanFault(spec: SpanFault | SpanFaultWithBites): Fault {
   return {
     name: spec.name,
     summary: spec.summary,
@@ -62,15 +74,20 @@ export function spanFault(spec: SpanFault): Fault {
 }
 
 class SpanInjector implements Injector {
-  readonly #spec: SpanFault;
+  readonly #spec: SpanFault | SpanFaultWithBites;
   readonly #cluster: Cluster<unknown>;
   readonly #runtime: Runtime;
   readonly #calls: Calls | undefined;
-  #damage: Damage | undefined;
-  #bites = 0;
+  #damage: Damage | DamageWithBites | undefined;
+  #hits = 0;
   #idle = 0;
 
-  constructor(spec: SpanFault, cluster: Cluster<unknown>, runtime: Runtime, calls: Calls | undefined) {
+  constructor(
+    spec: SpanFault | SpanFaultWithBites,
+    cluster: Cluster<unknown>,
+    runtime: Runtime,
+    calls: Calls | undefined,
+  ) {
     this.#calls = calls;
     this.#spec = spec;
     this.#cluster = cluster;
@@ -92,16 +109,18 @@ class SpanInjector implements Injector {
   async heal(): Promise<Json> {
     const damage = this.#damage;
     if (damage === undefined) return null;
-    const { evidence, bites, idle = false } = await damage.heal();
+    const healed = await damage.heal();
+    const hits = "bites" in healed ? healed.bites : healed.hits;
     this.#damage = undefined;
-    this.#bites += bites;
-    if (idle) this.#idle++;
+    this.#hits += hits;
+    if (healed.idle) this.#idle++;
     this.#runtime.trace("fault-heal", { fault: this.#spec.name });
-    return { ...evidence, bites };
+    return { ...healed.evidence, bites: hits };
   }
 
   bites(): number {
-    return this.#bites + (this.#damage?.bites?.() ?? 0);
+    const damage: Pick<Damage & DamageWithBites, "hits" | "bites"> = this.#damage ?? {};
+    return this.#hits + (damage.bites?.() ?? damage.hits?.() ?? 0);
   }
 
   idle(): number {

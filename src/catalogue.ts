@@ -4,18 +4,18 @@ import { builtins, clientOf } from "./registry.ts";
 import { checkersOfPlan, everyRun } from "./run/assemble.ts";
 
 export function listCheckers(registry = builtins): { readonly name: string; readonly summary: string }[] {
-  const judged = new Map<string, Set<string>>();
+  const usersOf = new Map<string, Set<string>>();
   for (const factory of registry.workloads) {
     const plan = parsePlan({ workload: factory.name, client: clientOf(factory) });
     for (const { name } of checkersOfPlan(plan, registry).workload)
-      judged.set(name, (judged.get(name) ?? new Set<string>()).add(factory.name));
+      usersOf.set(name, (usersOf.get(name) ?? new Set<string>()).add(factory.name));
   }
   return [
     ...registry.checkers.map(({ name, workloads }) => ({
       name,
       summary: `checks ${workloads?.join(", ") ?? "every run"}`,
     })),
-    ...[...judged].map(([name, users]) => ({ name, summary: `checks ${[...users].join(", ")}` })),
+    ...[...usersOf].map(([name, users]) => ({ name, summary: `checks ${[...users].join(", ")}` })),
     ...everyRun.map(({ name }) => ({ name, summary: "checks every run" })),
     { name: "availability", summary: "checks runs whose plan bounds availability" },
     { name: "raft-invariants", summary: "checks Raft's invariants in every simulated run" },

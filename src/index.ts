@@ -39,6 +39,7 @@ export type {
   SimulationSettings,
 } from "../cluster/simulated/definition.ts";
 export { type RequestTarget, request, type Service, serve } from "../cluster/simulated/rpc.ts";
+export { type DiskControl, disksOf, type LinkControl, linksOf } from "../core/abilities.ts";
 export type { Client, Handlers, InvokeContext } from "../core/client.ts";
 export { DefiniteError } from "../core/client.ts";
 export type * from "../core/cluster.ts";

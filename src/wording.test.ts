@@ -70,3 +70,38 @@ it("keeps it out of what is listed", () => {
   const texts = [...listed.map(({ summary }) => summary), ...mutants.map(({ mutation }) => mutation)];
   expect(dialectIn(texts.join("\n"))).toEqual([]);
 });
+
+const sources = "bench checkers cluster core examples nemesis reports src systems workloads"
+  .split(" ")
+  .flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true }).map((path) => `${folder}/${path}`),
+  )
+  .filter((path) => path.endsWith(".ts") && !/node_modules|^src\/(compatibility\/|wording)/.test(path));
+
+/** Words that were names once, and the files that keep one as a deprecated alias, a stored key or a label of a seed. */
+const RETIRED: readonly (readonly [words: RegExp, keptIn?: RegExp])[] = [
+  [/^(moats?|custody|casings?|misfits?|judg(e|es|ed|ements?)|spoil(s|t|ed)|unspoil|bite|bitten|biting)$/],
+  [/^ties$/, /^core\/runtime\/agenda\.ts$/],
+  [/^blows?$/, /^nemesis\/(aimed\/calls|consensus\/triggered)\.ts$/],
+  [/^parcels?$/, /^src\/campaign\/executor\/queue\/|queue\.system\.ts$/],
+  [/^judging$/, /^core\/runner\/run\.ts$/],
+  [/^spoil$/, /^core\/(abilities|cluster)\.ts$|^nemesis\/network\/partition\.test\.ts$/],
+  [
+    /^bites$/,
+    /\.(test|system)\.ts$|\/(fault|result|run|fault-spans|spans|span-schedule|upgrade|fault-effects|stored-json|run-page)\.ts$/,
+  ],
+];
+
+const wordsOf = (text: string) => new Set(text.match(/[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g));
+
+function retiredIn(path: string, content: string): string[] {
+  const retired = RETIRED.filter(([, keptIn]) => !keptIn?.test(path));
+  return [...wordsOf(`${path} ${content}`)]
+    .filter((word) => retired.some(([words]) => words.test(word.toLowerCase())))
+    .map((word) => `${path}: ${word}`);
+}
+
+it("keeps retired words out of names and comments", () => {
+  expect(retiredIn("moat.ts", "isJudged(BLOWS, properties)")).toHaveLength(3);
+  expect(sources.flatMap((path) => retiredIn(path, read(path)))).toEqual([]);
+});

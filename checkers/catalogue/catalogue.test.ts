@@ -5,7 +5,7 @@ import { parseHistory } from "../../core/history/notation.ts";
 import { specifications } from "./catalogue.ts";
 import { guess, mismatch } from "./recognition.ts";
 
-function judge(model: string, text: string, nilIsUnknown = true) {
+function verdictOf(model: string, text: string, nilIsUnknown = true) {
   const specification = specifications.find(({ name }) => name === model);
   return specification?.checker({ nilIsUnknown, init: null }).check(parseHistory(text), new Budget(10_000));
 }
@@ -117,33 +117,33 @@ describe("a history of any origin", () => {
     ],
   ])("is taken for %s: %s", (model, _, text, anomaly) => {
     expect(guess(parseHistory(text))?.name).toBe(model);
-    expect(judge(model, text)?.anomalies.map(({ name }) => name)).toEqual([anomaly]);
+    expect(verdictOf(model, text)?.anomalies.map(({ name }) => name)).toEqual([anomaly]);
   });
 
   it("is held against what is named, where its functions say too little", () => {
     const forked =
       '1 invoke read [["r",0,null],["r",1,null]]\n1 ok read [["r",0,1],["r",1,null]]\n2 invoke read [["r",0,null],["r",1,null]]\n2 ok read [["r",0,null],["r",1,1]]';
-    expect(judge("long-fork", forked)?.validity).toBe("invalid");
-    expect(judge("sequential", '1 invoke read(k)\n1 ok read(k) ["k_2",null,"k_0"]')?.validity).toBe(
+    expect(verdictOf("long-fork", forked)?.validity).toBe("invalid");
+    expect(verdictOf("sequential", '1 invoke read(k)\n1 ok read(k) ["k_2",null,"k_0"]')?.validity).toBe(
       "invalid",
     );
     const reversed = "0 invoke add 1\n0 ok add 1\n0 invoke add 2\n0 ok add 2\n1 invoke read\n1 ok read [2]";
-    expect(judge("causal-reverse", reversed)?.validity).toBe("invalid");
+    expect(verdictOf("causal-reverse", reversed)?.validity).toBe("invalid");
   });
 
   it("may have reads that lag behind, if it is said so", () => {
     const set = (last: string) =>
       `0 invoke add 1\n0 ok add 1\n1 invoke read\n1 ok read []\n1 invoke read\n1 ok read ${last}`;
-    expect(judge("set", set("[1]"))?.validity).toBe("invalid");
-    expect(judge("g-set", set("[1]"))?.validity).toBe("valid");
-    expect(judge("g-set", set("[]"))?.validity).toBe("invalid");
+    expect(verdictOf("set", set("[1]"))?.validity).toBe("invalid");
+    expect(verdictOf("g-set", set("[1]"))?.validity).toBe("valid");
+    expect(verdictOf("g-set", set("[]"))?.validity).toBe("invalid");
     const counter = (last: number) => set(`${last}`).replace("[]", "0");
-    expect(judge("counter", counter(1))?.validity).toBe("invalid");
-    expect(judge("pn-counter", counter(1))?.validity).toBe("valid");
-    expect(judge("pn-counter", counter(0))?.validity).toBe("invalid");
+    expect(verdictOf("counter", counter(1))?.validity).toBe("invalid");
+    expect(verdictOf("pn-counter", counter(1))?.validity).toBe("valid");
+    expect(verdictOf("pn-counter", counter(0))?.validity).toBe("invalid");
   });
 
-  it("is not judged by a model that its values are not of", () => {
+  it("is not checked by a model that its values are not of", () => {
     const counter = specifications.find(({ name }) => name === "counter") as (typeof specifications)[0];
     const history = parseHistory('0 invoke add 1\n0 ok add 1\n1 invoke read\n1 ok read {"a":1}');
     expect(mismatch(counter, history)).toBe(
@@ -157,14 +157,14 @@ describe("a history of any origin", () => {
 
   it("may have reads that are ok and tell nothing", () => {
     const unread = "0 invoke add 1\n0 ok add 1\n1 invoke read\n1 ok read\n1 invoke read\n1 ok read ";
-    expect(judge("set", `${unread}[1]`)?.validity).toBe("valid");
-    expect(judge("counter", `${unread}1`)?.validity).toBe("valid");
+    expect(verdictOf("set", `${unread}[1]`)?.validity).toBe("valid");
+    expect(verdictOf("counter", `${unread}1`)?.validity).toBe("valid");
     // Nor was the one before it the last.
     const lagging = "0 invoke add 1\n0 ok add 1\n1 invoke read\n1 ok read 0\n1 invoke read\n1 ok read\n";
-    expect(judge("pn-counter", `${lagging}2 invoke read\n2 ok read 1`)?.validity).toBe("valid");
+    expect(verdictOf("pn-counter", `${lagging}2 invoke read\n2 ok read 1`)?.validity).toBe("valid");
     const got = '0 invoke get\n0 ok get\n0 invoke put "x"\n0 ok put\n0 invoke get\n0 ok get';
-    expect(judge("kv", got)?.validity).toBe("valid");
-    expect(judge("kv", got, false)?.validity).toBe("invalid");
-    expect(judge("kv", got.replace('put "x"', 'put ""'), false)?.validity).toBe("valid");
+    expect(verdictOf("kv", got)?.validity).toBe("valid");
+    expect(verdictOf("kv", got, false)?.validity).toBe("invalid");
+    expect(verdictOf("kv", got.replace('put "x"', 'put ""'), false)?.validity).toBe("valid");
   });
 });

@@ -90,7 +90,7 @@ describe("counter checker", () => {
     expect(found(check(back(5)))).toEqual([["counter went back", [4, 5, 6]]]);
   });
 
-  it("does not judge the direction of a counter that rises and falls", () => {
+  it("does not check the direction of a counter that rises and falls", () => {
     expect(check(back(-1)).validity).toBe("valid");
   });
 
@@ -136,7 +136,7 @@ describe("counter checker on small histories", () => {
     );
   });
 
-  it("only condemns what no order explains", () => {
+  it("only rejects what no order explains", () => {
     let condemned = 0;
     fc.assert(
       fc.property(

@@ -41,10 +41,10 @@ export function counterChecker({ linearizable, settle }: CounterCheckerOptions):
       const reads = linearizable
         ? history.byFunction("read").filter((read) => read.type === "ok")
         : lastReads(history, settle);
-      const widest = judgeBounds(adds, reads, findings);
-      if (settle !== undefined && findings.none) judgeSums(adds, reads, findings);
-      if (linearizable && adds.every((add) => add.input > 0)) judgeDirection(reads, 1, findings);
-      else if (linearizable && adds.every((add) => add.input < 0)) judgeDirection(reads, -1, findings);
+      const widest = checkBounds(adds, reads, findings);
+      if (settle !== undefined && findings.none) checkSums(adds, reads, findings);
+      if (linearizable && adds.every((add) => add.input > 0)) checkDirection(reads, 1, findings);
+      else if (linearizable && adds.every((add) => add.input < 0)) checkDirection(reads, -1, findings);
       const acknowledged = adds.filter((add) => add.type === "ok").length;
       return findings.verdict("counter", reads.length, linearizable ? "reads" : "last reads", {
         doubt: acknowledged === 0 ? "no add succeeded, so no read could miss one" : undefined,
@@ -80,7 +80,7 @@ class Sum {
 }
 
 /** Gives the width of the widest interval: how little the least certain read could show. */
-function judgeBounds(adds: readonly Add[], reads: readonly Read[], findings: Findings): number {
+function checkBounds(adds: readonly Add[], reads: readonly Read[], findings: Findings): number {
   const rising = adds.filter((add) => add.input > 0);
   const falling = adds.filter((add) => add.input < 0);
   const acknowledged = (add: Add): number =>
@@ -120,7 +120,7 @@ function judgeBounds(adds: readonly Add[], reads: readonly Read[], findings: Fin
 }
 
 /** Once all adds have ended, a read is the sum of the acknowledged ones and of some of the others. */
-function judgeSums(adds: readonly Add[], reads: readonly Read[], findings: Findings): void {
+function checkSums(adds: readonly Add[], reads: readonly Read[], findings: Findings): void {
   let least = 0;
   // Bit i: `least + i` is a possible sum.
   let sums = 1n;
@@ -141,7 +141,7 @@ function judgeSums(adds: readonly Add[], reads: readonly Read[], findings: Findi
 }
 
 /** A counter that only rises (1) or only falls (-1) is never read behind an earlier read. */
-function judgeDirection(reads: readonly Read[], direction: 1 | -1, findings: Findings): void {
+function checkDirection(reads: readonly Read[], direction: 1 | -1, findings: Findings): void {
   visitPrecedents(
     reads,
     (read) => read.output * direction,

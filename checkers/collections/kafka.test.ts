@@ -6,7 +6,7 @@ import type { Json } from "../../core/history/op.ts";
 import { type KafkaSignature, kafka } from "./kafka.ts";
 
 /** `P+OFFSET:MESSAGE` sends to log x, `P-OFFSET:MESSAGE,…` polls from it, `P=` assigns it anew; `!` means that it failed. */
-function judge(text: string) {
+function verdictOf(text: string) {
   const lines = text.split(" ").flatMap((word) => {
     const [, process, f, failed, rest] = /^(\d)([+=~-])(!?)(.*)$/.exec(word) as unknown as string[] as [
       string,
@@ -50,8 +50,8 @@ describe("kafka", () => {
     ["aborted read", "0+!0:1 0+1:2 1-0:1,1:2", "0+!0:1 0+1:2 1-1:2"],
     ["unexpected message", "0+0:1 1-0:1,1:7", "0+0:1 1-0:1"],
   ])("finds %s, and nothing in what looks alike", (name, history, nearMiss) => {
-    expect(judge(history).anomalies.map((anomaly) => anomaly.name)).toContain(name);
-    expect(judge(nearMiss)).toMatchObject({ validity: "valid", anomalies: [] });
+    expect(verdictOf(history).anomalies.map((anomaly) => anomaly.name)).toContain(name);
+    expect(verdictOf(nearMiss)).toMatchObject({ validity: "valid", anomalies: [] });
   });
 
   it("finds a transaction that polls what it sends", () => {
@@ -71,11 +71,11 @@ describe("kafka", () => {
     ["final polls that end before it", "1= 1-0:1 1- 1-", "invalid"],
     ["another consumer that gets it", "1= 1-0:1 1- 1- 2-0:1,1:2", "valid"],
   ])("asks for the last acknowledged message, with %s", (_, polls, validity) => {
-    expect(judge(`0+0:1 0+1:2 ${polls}`).validity).toBe(validity);
+    expect(verdictOf(`0+0:1 0+1:2 ${polls}`).validity).toBe(validity);
   });
 
   it("does not guess which of two equal messages was polled", () => {
-    expect(judge("0+0:1 0+1:1 1-0:1")).toMatchObject({ validity: "unknown", anomalies: [] });
+    expect(verdictOf("0+0:1 0+1:1 1-0:1")).toMatchObject({ validity: "unknown", anomalies: [] });
   });
 
   /** A log that keeps what it is sent, or forgets, repeats or moves one message. */
@@ -110,9 +110,9 @@ describe("kafka", () => {
       fc.property(steps, (run) => {
         const { words, sent } = record(run);
         fc.pre(sent >= 4);
-        expect(judge(words).validity).toBe("valid");
+        expect(verdictOf(words).validity).toBe("valid");
         for (const broken of ["forgets", "repeats", "moves"] as const)
-          expect(judge(record(run, broken).words).validity).toBe("invalid");
+          expect(verdictOf(record(run, broken).words).validity).toBe("invalid");
       }),
     );
   });

@@ -49,19 +49,19 @@ interface Log {
 
 export const kafka: Checker<KafkaSignature> = {
   name: "kafka",
-  check: (history) => new Judge(history).verdict(true),
+  check: (history) => new LogCheck(history).verdict(true),
 };
 
 /** Without the question whether polls reached the end of each log, for a workload that asks it itself (offsets.ts). */
 export const kafkaWithoutEnds: Checker<KafkaSignature> = {
   name: "kafka",
-  check: (history) => new Judge(history).verdict(false),
+  check: (history) => new LogCheck(history).verdict(false),
 };
 
 /** Empty polls in a row that show the end of a log. One may just have timed out. */
 const EMPTY_POLLS = 2;
 
-class Judge {
+class LogCheck {
   readonly #history: History<KafkaSignature>;
   readonly #findings = new Findings();
   readonly #logs = new Map<string, Log>();
@@ -79,11 +79,11 @@ class Judge {
       return new Findings().verdict("kafka", this.#logs.size, "keys", { doubt: this.#doubt });
     for (const act of this.#history.client) this.#notePolls(act);
     for (const [key, log] of this.#logs) {
-      this.#judgeOrder(key, log);
-      this.#judgeLosses(key, log);
+      this.#checkOrder(key, log);
+      this.#checkLosses(key, log);
     }
-    this.#judgeContinuity();
-    if (checksEnds && !this.#history.columns.unfinished) this.#judgeEnds();
+    this.#checkContinuity();
+    if (checksEnds && !this.#history.columns.unfinished) this.#checkEnds();
     let sent = 0;
     let unseen = 0;
     for (const { messages } of this.#logs.values())
@@ -142,13 +142,13 @@ class Judge {
       for (const [offset, value] of entries) {
         const message = this.#message(key, value);
         this.#polled++;
-        this.#judgeOrigin(key, message, act);
+        this.#checkOrigin(key, message, act);
         message.poller ??= act;
         this.#place(key, message, offset, act);
       }
   }
 
-  #judgeOrigin(key: string, { text, sender }: Message, act: Act): void {
+  #checkOrigin(key: string, { text, sender }: Message, act: Act): void {
     if (sender === undefined || sender.invokeIndex > act.completeIndex)
       this.#findings.add(
         "unexpected message",
@@ -207,7 +207,7 @@ class Judge {
   }
 
   /** What was sent after another message had been acknowledged comes behind it. */
-  #judgeOrder(key: string, { messages }: Log): void {
+  #checkOrder(key: string, { messages }: Log): void {
     const sends: { text: string; offset: number; invokeIndex: number; completeIndex: number; sender: Act }[] =
       [];
     for (const { text, offset, sender } of messages.values())
@@ -237,7 +237,7 @@ class Judge {
   }
 
   /** Whoever got to an offset shows that all before it could be polled. */
-  #judgeLosses(key: string, { messages }: Log): void {
+  #checkLosses(key: string, { messages }: Log): void {
     let last: Message | undefined;
     for (const message of messages.values())
       if (message.poller !== undefined && message.offset !== undefined)
@@ -259,7 +259,7 @@ class Judge {
   }
 
   /** A consumer that was assigned a key after the last send, read from it, and then got nothing more, saw its end. */
-  #judgeEnds(): void {
+  #checkEnds(): void {
     const { client } = this.#history;
     const lastSend = client.reduce(
       (last, { f, type, completeIndex }) =>
@@ -299,7 +299,7 @@ class Judge {
   }
 
   /** A process that polls again gets what follows. */
-  #judgeContinuity(): void {
+  #checkContinuity(): void {
     const offsets = new Map<
       string,
       { readonly order: readonly number[]; readonly place: Map<number, number> }

@@ -39,11 +39,11 @@ export const queue: Checker<QueueSignature> = {
     const elements = [...enqueues.values()].flatMap((enqueue) =>
       enqueue.type === "fail" ? [] : [asElement(enqueue, takings.get(enqueue.input))],
     );
-    for (const element of elements) judgeCause(element, findings);
-    judgeOvertaking(elements, findings);
-    judgeLeftBehind(elements, history, findings);
+    for (const element of elements) checkCause(element, findings);
+    checkOvertaking(elements, findings);
+    checkLeftBehind(elements, history, findings);
     for (const all of [...history.byFunction("drain"), ...history.byFunction("browse")])
-      if (all.type === "ok") judgeAll(all, enqueues, findings);
+      if (all.type === "ok") checkAll(all, enqueues, findings);
     return findings.verdict("queue", elements.filter(({ by }) => by !== undefined).length, "elements");
   },
 };
@@ -55,7 +55,7 @@ function asElement(enqueue: Enqueue, by: Taking | undefined): Element {
   return { enqueue, by, invokeIndex: enqueue.invokeIndex, completeIndex };
 }
 
-function judgeCause({ enqueue, by }: Element, findings: Findings): void {
+function checkCause({ enqueue, by }: Element, findings: Findings): void {
   if (by === undefined || by.completeIndex > enqueue.invokeIndex) return;
   findings.add(
     "dequeued before it was enqueued",
@@ -67,7 +67,7 @@ function judgeCause({ enqueue, by }: Element, findings: Findings): void {
 }
 
 /** Of the elements that had entered before another was enqueued, none may begin to leave after it has left. */
-function judgeOvertaking(elements: readonly Element[], findings: Findings): void {
+function checkOvertaking(elements: readonly Element[], findings: Findings): void {
   const left = elements.filter(({ by }) => by !== undefined);
   visitPrecedents(
     left,
@@ -89,7 +89,7 @@ function judgeOvertaking(elements: readonly Element[], findings: Findings): void
 }
 
 /** The same for elements that never left, unless a dequeue of unknown outcome may have taken them in time. */
-function judgeLeftBehind(
+function checkLeftBehind(
   elements: readonly Element[],
   history: History<QueueSignature>,
   findings: Findings,
@@ -115,7 +115,7 @@ function judgeLeftBehind(
 }
 
 /** Who gets all elements gets them in the order of the queue. */
-function judgeAll(
+function checkAll(
   all: Taking & { readonly f: "drain" | "browse" },
   enqueues: ReadonlyMap<number | string, Enqueue>,
   findings: Findings,

@@ -117,14 +117,14 @@ export function setChecker({ linearizable, settle }: SetCheckerOptions): Checker
       const reads = history.byFunction("read").filter((read) => read.type === "ok");
       for (const read of reads) noteSeen(read, elements, findings);
       for (const element of elements.all) {
-        judgeOrigin(element, findings);
+        checkOrigin(element, findings);
         if (element.firstRead !== undefined && element.add?.type === "info") counts.recovered++;
       }
       noteAbsences(elements.all, reads);
       const last = linearizable ? reads : lastReads(history, settle);
       const missing = linearizable ? undefined : missingIn(last, elements.all);
 
-      let judged = 0;
+      let checked = 0;
       const losses: Loss[] = [];
       for (const element of elements.all) {
         if (element.add === undefined || element.add.type === "fail") continue;
@@ -132,7 +132,7 @@ export function setChecker({ linearizable, settle }: SetCheckerOptions): Checker
           if (element.knownAt !== Number.POSITIVE_INFINITY) counts.neverRead++;
           continue;
         }
-        judged++;
+        checked++;
         const gone = missing === undefined ? element.firstGone : missing.get(element);
         if (gone !== undefined) losses.push({ element, gone });
         const fate = gone !== undefined ? "lost" : element.firstAbsent === undefined ? "stable" : "stale";
@@ -149,12 +149,12 @@ export function setChecker({ linearizable, settle }: SetCheckerOptions): Checker
       );
       for (const loss of losses)
         findings.tell("lost element", "set: nothing acknowledged is lost", () =>
-          lossOf(loss, linearizable ? reads : undefined, { affected: losses.length, outOf: judged }),
+          lossOf(loss, linearizable ? reads : undefined, { affected: losses.length, outOf: checked }),
         );
 
       const when = linearizable ? "" : " after all adds had ended";
       const doubt = last.length === 0 ? `no read succeeded${when}, so no loss could show` : undefined;
-      return findings.verdict("set", judged, "elements", {
+      return findings.verdict("set", checked, "elements", {
         doubt,
         evidence: {
           ...counts,
@@ -191,7 +191,7 @@ function noteSeen(read: Answered, elements: Elements, findings: Findings): void 
   }
 }
 
-function judgeOrigin({ add, firstRead, value }: Element, findings: Findings): void {
+function checkOrigin({ add, firstRead, value }: Element, findings: Findings): void {
   if (firstRead === undefined) return;
   if (add === undefined || add.invokeIndex > firstRead.completeIndex)
     findings.add(

@@ -70,7 +70,7 @@ export const totalQueue: Checker<QueueSignature> = {
     for (const [value, fate] of fates) {
       counts.acknowledged += fate.acknowledged.length;
       counts.dequeued += fate.taken.length;
-      judgeOrigin(value, fate, findings);
+      checkOrigin(value, fate, findings);
       const surplus = Math.max(0, fate.taken.length - fate.acknowledged.length);
       counts.recovered += Math.min(surplus, fate.unknown.length);
       for (const enqueue of fate.acknowledged.slice(fate.taken.length)) missing.push(enqueue);
@@ -128,7 +128,7 @@ function fatesOf(history: History<QueueSignature>): ReadonlyMap<Value, Fate> {
 }
 
 /** Takes of one value, last ones first to be suspected, are more than enqueues that can have taken effect. */
-function judgeOrigin(value: Value, fate: Fate, findings: Findings): void {
+function checkOrigin(value: Value, fate: Fate, findings: Findings): void {
   const effective = fate.acknowledged.length + fate.unknown.length;
   const [failed] = fate.failed;
   for (const by of fate.taken.slice(effective)) {

@@ -7,8 +7,8 @@ import type { Call } from "../../core/history/op.ts";
 import { type Action, histories, someOrder } from "../testdata/brute-force.ts";
 import { type ConfigSignature, configChecker, type Part } from "./config.ts";
 
-const judge = (history: History<ConfigSignature>): Verdict => configChecker.check(history, new Budget(0));
-const check = (text: string): Verdict => judge(parseHistory<ConfigSignature>(text));
+const verdictOf = (history: History<ConfigSignature>): Verdict => configChecker.check(history, new Budget(0));
+const check = (text: string): Verdict => verdictOf(parseHistory<ConfigSignature>(text));
 const found = (verdict: Verdict) => verdict.anomalies.map(({ name, witness }) => [name, witness]);
 
 const whole = (version: number, token: number): readonly Part[] => [
@@ -121,7 +121,7 @@ describe("config checker on small histories", () => {
       return seen?.version === version && seen.token === token ? part : undefined;
     });
 
-  it("only condemns what no order explains", () => {
+  it("only rejects what no order explains", () => {
     let condemned = 0;
     fc.assert(
       fc.property(
@@ -130,7 +130,7 @@ describe("config checker on small histories", () => {
           system,
         ),
         (history) => {
-          if (judge(history).validity !== "invalid") return;
+          if (verdictOf(history).validity !== "invalid") return;
           condemned++;
           expect(explained(history)).toBe(false);
         },
@@ -140,7 +140,7 @@ describe("config checker on small histories", () => {
     expect(condemned).toBeGreaterThan(50);
   });
 
-  it("condemns all that no order explains, if every outcome is known", () => {
+  it("rejects all that no order explains, if every outcome is known", () => {
     let wrong = 0;
     fc.assert(
       fc.property(
@@ -151,7 +151,7 @@ describe("config checker on small histories", () => {
         (history) => {
           const right = explained(history);
           if (!right) wrong++;
-          expect(judge(history).anomalies.length > 0).toBe(!right);
+          expect(verdictOf(history).anomalies.length > 0).toBe(!right);
         },
       ),
       { seed: 2, numRuns: 400 },

@@ -63,8 +63,8 @@ class ConfigCheck {
     for (const follow of history.byFunction("follow"))
       if (follow.type === "ok") this.#addViews(follow, follow.output);
     this.#placeUnknown();
-    this.#judgeOrder();
-    this.#judgeGaps();
+    this.#checkOrder();
+    this.#checkGaps();
   }
 
   verdict() {
@@ -192,7 +192,7 @@ class ConfigCheck {
     }
   }
 
-  #judgeOrder(): void {
+  #checkOrder(): void {
     visitPrecedents(
       this.#placed,
       ({ proves }) => proves,
@@ -236,7 +236,7 @@ class ConfigCheck {
   }
 
   /** Every version was made by an update, seen or not. */
-  #judgeGaps(): void {
+  #checkGaps(): void {
     let unseen = 0;
     for (const [token, { type }] of this.#updates)
       if (type === "info" && !this.#versions.has(token)) unseen++;

@@ -200,7 +200,7 @@ describe("election checker on random histories", () => {
     ["a later term", ({ value }, revision) => led(revision + 1, value)],
     ["another value", ({ term, changed }) => led(term, 999_999, changed)],
     ["an earlier change", ({ term, value, changed }) => led(term, value, changed - 1)],
-  ])("condemns every look that shows %s", (_, lie) => {
+  ])("rejects every look that shows %s", (_, lie) => {
     let lies = 0;
     fc.assert(
       fc.property(draws, fc.nat(30), (drawn, at) => {

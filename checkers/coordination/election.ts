@@ -16,7 +16,7 @@ import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
 import { show } from "../models/value.ts";
 import { type Interval, visitPrecedents } from "../precedence.ts";
-import { type Act, begin, judgeTokens, overlaps, renew, seconds, type Tenure } from "./lease-lifetime.ts";
+import { type Act, begin, checkTokens, overlaps, renew, seconds, type Tenure } from "./lease-lifetime.ts";
 
 const PROCLAIMED = "proclaimed a value";
 
@@ -121,12 +121,12 @@ class ElectionCheck {
 
   constructor(history: History<ElectionSignature>, { clockSlack }: ElectionOptions) {
     this.#collect(history, clockSlack);
-    for (const { sight, views } of this.#sights) for (const view of views) this.#judgeValue(sight, view);
-    this.#judgeTerms();
-    this.#judgeFloors();
-    this.#judgeRealTime();
-    this.#judgeAgreement();
-    this.#outlived = this.#judgeLives();
+    for (const { sight, views } of this.#sights) for (const view of views) this.#checkValue(sight, view);
+    this.#checkTerms();
+    this.#checkFloors();
+    this.#checkRealTime();
+    this.#checkAgreement();
+    this.#outlived = this.#checkLives();
   }
 
   verdict() {
@@ -245,7 +245,7 @@ class ElectionCheck {
   }
 
   /** What a leader is seen to have proclaimed is its newest word, and its own. */
-  #judgeValue(sight: Sight, { revision, leader }: View): void {
+  #checkValue(sight: Sight, { revision, leader }: View): void {
     if (leader === null) return;
     const { term, value, changed } = leader;
     const found = (name: string, others: readonly number[], what: string) =>
@@ -283,9 +283,9 @@ class ElectionCheck {
       );
   }
 
-  #judgeTerms(): void {
+  #checkTerms(): void {
     const name = "term went back";
-    judgeTokens(this.#tenures, this.#findings, {
+    checkTokens(this.#tenures, this.#findings, {
       name,
       guarantee: "election: terms grow",
       office: "leadership",
@@ -306,7 +306,7 @@ class ElectionCheck {
   }
 
   /** A term that was over at one revision does not exist at that one or later. */
-  #judgeFloors(): void {
+  #checkFloors(): void {
     const floors = this.#floors.sort((a, b) => a.revision - b.revision);
     const signs = this.#signs.sort((a, b) => a.revision - b.revision);
     let next = 0;
@@ -335,7 +335,7 @@ class ElectionCheck {
     }
   }
 
-  #judgeRealTime(): void {
+  #checkRealTime(): void {
     visitPrecedents(
       this.#placed,
       ({ proves }) => proves,
@@ -356,7 +356,7 @@ class ElectionCheck {
   }
 
   /** All see the same leader at the same revision. */
-  #judgeAgreement(): void {
+  #checkAgreement(): void {
     const seen = new Map<number, { readonly leader: Leader; readonly sight: Sight }>();
     for (const { sight, views } of this.#sights)
       for (const { revision, leader } of views) {
@@ -375,7 +375,7 @@ class ElectionCheck {
   }
 
   /** Nobody else leads, and nobody finds the leader gone, while its lease is sure to live. Returns how many outlived it. */
-  #judgeLives(): number {
+  #checkLives(): number {
     const { early, outlived } = overlaps(this.#tenures, this.#tenures, () => true);
     for (const { earlier, news: later } of early) {
       const { completeIndex, completeTime } = later.begun;

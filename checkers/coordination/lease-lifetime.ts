@@ -95,7 +95,7 @@ export function overlaps<T extends Tenure, N extends { readonly begun: Act }>(
 }
 
 /** The tokens of tenures grow, if one ended its beginning before the other asked for its own. */
-export function judgeTokens(
+export function checkTokens(
   tenures: readonly Tenure[],
   findings: Findings,
   { name, guarantee, office }: { readonly name: string; readonly guarantee: string; readonly office: string },

@@ -107,13 +107,13 @@ export function leaseChecker(options: LeaseCheckerOptions): Checker<LeaseSignatu
       const findings = new Findings();
       const leases = collectLeases(history, findings);
       const evidence = { granted: leases.size, revoked: 0, seenExpired: 0 };
-      judgeKeepalives(history, leases, options, findings);
-      judgeInspections(history, leases, options, findings);
-      judgeReads(history, leases, options, findings);
+      checkKeepalives(history, leases, options, findings);
+      checkInspections(history, leases, options, findings);
+      checkReads(history, leases, options, findings);
       for (const lease of leases.values()) {
         if (lease.revoked !== undefined) evidence.revoked++;
         else if (lease.absent !== undefined) evidence.seenExpired++;
-        judgeTogether(lease, findings);
+        checkTogether(lease, findings);
       }
       return findings.verdict("lease", leases.size, "leases", { evidence });
     },
@@ -175,7 +175,7 @@ function collectLeases(history: History<LeaseSignature>, findings: Findings): Re
 }
 
 /** Somebody learnt, by the completion of `observation`, that the lease is no more; maybe as what `put` put was gone. */
-function judgeDead(
+function checkDead(
   lease: Lease,
   observation: Span,
   how: string,
@@ -220,7 +220,7 @@ function keyOf(put: Put | undefined): readonly number[] {
  * Somebody learnt, after the invocation of `observation`, that the lease still lives. `since` is when the leader of
  * that time was first heard of: a new leader starts all leases afresh.
  */
-function judgeAlive(
+function checkAlive(
   lease: Lease,
   observation: Span,
   since: Nanos,
@@ -242,7 +242,7 @@ function judgeAlive(
   );
 }
 
-function judgeKeepalives(
+function checkKeepalives(
   history: History<LeaseSignature>,
   leases: ReadonlyMap<string, Lease>,
   options: LeaseCheckerOptions,
@@ -252,7 +252,7 @@ function judgeKeepalives(
     const lease = leases.get(keepalive.input.lease);
     if (lease === undefined || keepalive.type !== "ok") continue;
     if (keepalive.output.ttl <= 0) {
-      judgeDead(lease, keepalive, "renewed it and got TTL 0 (not found)", options, findings);
+      checkDead(lease, keepalive, "renewed it and got TTL 0 (not found)", options, findings);
       continue;
     }
     // Success renews: only what was known before it can prove that it came too late.
@@ -269,7 +269,7 @@ function judgeKeepalives(
   }
 }
 
-function judgeInspections(
+function checkInspections(
   history: History<LeaseSignature>,
   leases: ReadonlyMap<string, Lease>,
   options: LeaseCheckerOptions,
@@ -278,7 +278,7 @@ function judgeInspections(
   for (const inspect of history.byFunction("inspect")) {
     const lease = leases.get(inspect.input.lease);
     if (lease !== undefined && inspect.type === "ok" && inspect.output.ttl < 0)
-      judgeDead(lease, inspect, "requested its TTL and got not found", options, findings);
+      checkDead(lease, inspect, "requested its TTL and got not found", options, findings);
   }
 }
 
@@ -286,7 +286,7 @@ function judgeInspections(
  * Reads are taken by revision: the first that lacks a key of a lease tells all there is to learn from absences,
  * so that each read looks only at the leases that still had their keys before.
  */
-function judgeReads(
+function checkReads(
   history: History<LeaseSignature>,
   leases: ReadonlyMap<string, Lease>,
   options: LeaseCheckerOptions,
@@ -303,7 +303,7 @@ function judgeReads(
   waiting.sort((a, b) => firstRevision(b) - firstRevision(a));
   let attached: Lease[] = [];
   for (const read of reads) {
-    judgePresent(read, leases, attachedTo, firstHeard, options, findings);
+    checkPresent(read, leases, attachedTo, firstHeard, options, findings);
     const { revision, leases: present } = read.output;
     for (
       let next = waiting.at(-1);
@@ -316,7 +316,7 @@ function judgeReads(
       if (put === undefined) return true;
       const { key } = put.input;
       lease.absent = { revision, key, read, put };
-      judgeDead(
+      checkDead(
         lease,
         read,
         `read all keys at revision ${revision} and its key ${key} was gone`,
@@ -333,7 +333,7 @@ function firstRevision(lease: Lease): number {
   return lease.puts[0]?.output.revision ?? Number.POSITIVE_INFINITY;
 }
 
-function judgePresent(
+function checkPresent(
   read: Read,
   leases: ReadonlyMap<string, Lease>,
   attachedTo: ReadonlyMap<string, string>,
@@ -357,7 +357,7 @@ function judgePresent(
     if (lease === undefined) continue;
     lease.present = { revision, key, read };
     if (read.input.settled)
-      judgeAlive(
+      checkAlive(
         lease,
         read,
         firstHeard.get(read.output.term) ?? read.completeTime,
@@ -382,7 +382,7 @@ function firstHeardOf(history: History<LeaseSignature>): Map<number, Nanos> {
 }
 
 /** All keys of a lease go at one revision: no key is seen at or after a revision at which another was missing. */
-function judgeTogether(lease: Lease, findings: Findings): void {
+function checkTogether(lease: Lease, findings: Findings): void {
   const { present, absent, revoked } = lease;
   if (present !== undefined && absent !== undefined && present.revision >= absent.revision)
     findings.add(

@@ -8,7 +8,7 @@ import type { History } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { Findings, who } from "../findings.ts";
-import { begin, judgeTokens, overlaps, seconds, type Tenure } from "./lease-lifetime.ts";
+import { begin, checkTokens, overlaps, seconds, type Tenure } from "./lease-lifetime.ts";
 
 export type HoldsSignature = {
   /** Fails if the lock is taken. Null where the lock has no token, or does not expire. */
@@ -47,7 +47,7 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
           { processes: [earlier.begun.process, later.begun.process] },
         );
       const fenced = holds.filter(({ token }) => token > 0);
-      judgeTokens(fenced, findings, FENCES);
+      checkTokens(fenced, findings, FENCES);
       checkFreed(history, findings);
       return findings.verdict("lock", certain.length, "holds of the lock", {
         doubt:

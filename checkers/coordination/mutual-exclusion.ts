@@ -19,7 +19,7 @@ import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
 import { type Interval, visitPrecedents } from "../precedence.ts";
-import { begin, judgeTokens, type Overlap, overlaps, renew, seconds, type Tenure } from "./lease-lifetime.ts";
+import { begin, checkTokens, type Overlap, overlaps, renew, seconds, type Tenure } from "./lease-lifetime.ts";
 
 export type LockSignature = {
   /** Grants a lease of `ttl` seconds and waits for the lock, keeping the lease alive meanwhile. */
@@ -70,16 +70,16 @@ export function mutualExclusionChecker(options: MutualExclusionOptions): Checker
     name: "mutual-exclusion",
     check(history: History<LockSignature>) {
       const findings = new Findings();
-      judgeOwnership(history, findings);
+      checkOwnership(history, findings);
       const holds = collectHolds(history, options.clockSlack);
-      const outlived = judgeOverlaps(holds, findings);
-      judgeTokens(holds, findings, FENCES);
-      judgeWrites(holds, findings);
+      const outlived = checkOverlaps(holds, findings);
+      checkTokens(holds, findings, FENCES);
+      checkWrites(holds, findings);
       const increments = history.byFunction("increment");
       const written = increments.filter((i) => i.type === "ok").filter((i) => i.output.written);
-      judgeIncrements(written, findings);
+      checkIncrements(written, findings);
       const unknown = increments.filter((i) => i.type === "info").length;
-      judgeFinalReads(history, written, unknown, findings);
+      checkFinalReads(history, written, unknown, findings);
       return findings.verdict("mutual-exclusion", holds.length, "holds of the lock", {
         evidence: {
           holds: holds.length,
@@ -94,7 +94,7 @@ export function mutualExclusionChecker(options: MutualExclusionOptions): Checker
   };
 }
 
-function judgeOwnership(history: History<LockSignature>, findings: Findings): void {
+function checkOwnership(history: History<LockSignature>, findings: Findings): void {
   for (const acquire of history.byFunction("acquire"))
     if (acquire.type === "ok" && acquire.output.fence === 0)
       findings.add(
@@ -135,7 +135,7 @@ function collectHolds(history: History<LockSignature>, clockSlack: Nanos): reado
 }
 
 /** Returns the holds that went on when their lease may have expired, and somebody else was given the lock. */
-function judgeOverlaps(holds: readonly Hold[], findings: Findings): readonly Overlap<Hold, Hold>[] {
+function checkOverlaps(holds: readonly Hold[], findings: Findings): readonly Overlap<Hold, Hold>[] {
   const { early, outlived } = overlaps(holds, holds, () => true);
   for (const { earlier, news: later } of early) {
     const { completeIndex, completeTime } = later.acquire;
@@ -159,7 +159,7 @@ function excuse({ earlier, news: later }: Overlap<Hold, Hold>): string {
 }
 
 /** The ownership key that guards a write is gone before anybody is given the lock with a greater token. */
-function judgeWrites(holds: readonly Hold[], findings: Findings): void {
+function checkWrites(holds: readonly Hold[], findings: Findings): void {
   const acts = holds.flatMap(({ acquire, writes }) => [
     { ...interval(acquire), acquire, write: undefined },
     ...writes.map((write) => ({ ...interval(write), acquire, write })),
@@ -188,7 +188,7 @@ function interval({ invokeIndex, completeIndex }: Interval): Interval {
 }
 
 /** No two guarded writes start from the same value, and none starts behind a write that was already acknowledged. */
-function judgeIncrements(written: readonly Increment[], findings: Findings): void {
+function checkIncrements(written: readonly Increment[], findings: Findings): void {
   const condemn = (first: Increment, second: Increment) =>
     findings.add(
       "lost update under lock",
@@ -214,7 +214,7 @@ function judgeIncrements(written: readonly Increment[], findings: Findings): voi
   );
 }
 
-function judgeFinalReads(
+function checkFinalReads(
   history: History<LockSignature>,
   written: readonly Increment[],
   unknown: number,

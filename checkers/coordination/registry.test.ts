@@ -67,7 +67,7 @@ describe("registry checker", () => {
       );
   });
 
-  it("judges by who learnt first, whatever the revisions", () => {
+  it("checks by who learnt first, whatever the revisions", () => {
     const late = `
       ${register(0, 1, 2)}
       1500ms 97 invoke follow {"lifetime":1}

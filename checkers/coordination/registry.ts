@@ -107,8 +107,8 @@ class RegistryCheck {
     for (const f of ["list", "follow"] as const)
       for (const look of history.byFunction(f)) if (look.type === "ok") this.#collectClaims(look);
     this.#claimAbsences();
-    for (const entry of this.#entries.values()) this.#judge(entry);
-    this.#judgeSettled(history);
+    for (const entry of this.#entries.values()) this.#checkEntry(entry);
+    this.#checkSettled(history);
   }
 
   verdict() {
@@ -230,7 +230,7 @@ class RegistryCheck {
     }
   }
 
-  #judge(entry: Entry): void {
+  #checkEntry(entry: Entry): void {
     const { id, there, gone, missed, tenure, deregistered } = entry;
     if (gone !== undefined) this.#vanished++;
     if (there !== undefined && gone !== undefined && there.revision >= gone.revision)
@@ -269,7 +269,7 @@ class RegistryCheck {
   }
 
   /** In peace, entries that nobody renews are gone soon. A new leader starts all leases afresh. */
-  #judgeSettled(history: History<RegistrySignature>): void {
+  #checkSettled(history: History<RegistrySignature>): void {
     const began = new Map<number, Nanos>();
     for (const f of ["register", "list"] as const)
       for (const operation of history.byFunction(f)) {

@@ -18,7 +18,7 @@ import { type Landmark, landmarksOf, MOMENTS, pass } from "./tracks.ts";
 /** Something that may not fit. */
 interface Costly {
   cost: number;
-  /** Its position among the misfits; -1 while it fits. */
+  /** Its position among the conflicts; -1 while it fits. */
   position: number;
 }
 
@@ -48,7 +48,7 @@ const GONE = { alive: false, modified: 0, lease: "" } as Version;
 export class Assignment {
   /** The sum of all costs; 0 if everything that is known here fits. */
   cost = 0;
-  readonly misfits: (Point | Task)[] = [];
+  readonly conflicts: (Point | Task)[] = [];
   /** By revision, in order. */
   readonly gaps: readonly Task[];
   /** Where each write is. */
@@ -184,10 +184,10 @@ export class Assignment {
   #charge(what: Point | Task, cost: number): void {
     this.cost += cost - what.cost;
     what.cost = cost;
-    if (cost > 0 && what.position < 0) what.position = this.misfits.push(what) - 1;
+    if (cost > 0 && what.position < 0) what.position = this.conflicts.push(what) - 1;
     if (cost > 0 || what.position < 0) return;
-    const last = this.misfits.pop() as Point | Task;
-    if (last !== what) this.misfits[what.position] = last;
+    const last = this.conflicts.pop() as Point | Task;
+    if (last !== what) this.conflicts[what.position] = last;
     last.position = what.position;
     what.position = -1;
   }

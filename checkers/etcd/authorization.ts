@@ -52,10 +52,10 @@ const IN_WORDS: { readonly [how: string]: string } = {
 
 export const authorizationChecker: Checker<RightsSignature> = {
   name: "authorization",
-  check: (history) => judge(history),
+  check: (history) => checkPermissions(history),
 };
 
-function judge(history: History<RightsSignature>) {
+function checkPermissions(history: History<RightsSignature>) {
   const findings = new Findings();
   const registers = registersByUser(history);
   // Until authentication is on, everybody may do everything.
@@ -65,12 +65,12 @@ function judge(history: History<RightsSignature>) {
       (first, { type, completeIndex }) => (type === "ok" ? Math.min(first, completeIndex) : first),
       Infinity,
     );
-  let judged = 0;
+  let checked = 0;
   for (const act of history.byFunction("act")) {
     if (act.type !== "ok" || act.invokeIndex < isOnFrom) continue;
     const own = registers.get(act.input.user);
     if (own === undefined) continue;
-    judged++;
+    checked++;
     const { allowed } = act.output;
     const met = own.map((register) => ({ register, values: possible(register, act) }));
     const held = (sure: boolean) =>
@@ -131,7 +131,7 @@ function judge(history: History<RightsSignature>) {
         { user, request: how, culprit: act.completeIndex, against: undefined },
       );
   }
-  return findings.verdict("authorization", judged, "acts");
+  return findings.verdict("authorization", checked, "acts");
 }
 
 /** Of users that were enrolled for certain; the possession of the role comes first. */

@@ -434,14 +434,14 @@ describe("etcd", () => {
   });
 });
 
-const judged = (events: readonly Op<EtcdSignature>[], budget = 200_000) =>
+const verdictOf = (events: readonly Op<EtcdSignature>[], budget = 200_000) =>
   etcdChecker().check(new History(events), new Budget(budget));
 
 describe("histories of one copy", () => {
   it("are valid, however many answers were lost", () => {
     fc.assert(
       fc.property(fc.nat(), (seed) => {
-        const { validity, anomalies } = judged(honest(seededRandom(seed), 60));
+        const { validity, anomalies } = verdictOf(honest(seededRandom(seed), 60));
         expect([validity, anomalies]).toEqual(["valid", []]);
       }),
       // Some others may be too much to find out.
@@ -454,7 +454,7 @@ describe("histories of one copy", () => {
       fc.property(fc.nat(), (seed) => {
         const random = seededRandom(seed);
         // What happened in them may be too much to find out.
-        const { anomalies } = judged(
+        const { anomalies } = verdictOf(
           deafened(honest(random.fork("honest"), 80), random.fork("deaf")),
           20_000,
         );
@@ -469,7 +469,7 @@ describe("histories of one copy", () => {
       const random = seededRandom(seed);
       const events = honest(random.fork("honest"), 300, 0.85, watched);
       const [watch, others] = watched ? [events.slice(-2), events.slice(0, -2)] : [[], events];
-      const { validity, anomalies } = judged([...deafened(others, random.fork("deaf")), ...watch], budget);
+      const { validity, anomalies } = verdictOf([...deafened(others, random.fork("deaf")), ...watch], budget);
       expect(anomalies).toEqual([]);
       return validity;
     };
@@ -574,7 +574,7 @@ describe("histories of one copy", () => {
         for (const lie of lies) {
           const value = { ...rest, entries: lie };
           const changed = events.map((event) => (event === faulty ? { ...faulty, value } : event));
-          expect(judged(changed as Op<EtcdSignature>[]).validity).toBe("invalid");
+          expect(verdictOf(changed as Op<EtcdSignature>[]).validity).toBe("invalid");
         }
       }),
       { numRuns: 40 },
@@ -635,7 +635,7 @@ describe("histories of one copy", () => {
         told++;
         const { event, value } = lies[nth % lies.length] as (typeof lies)[number];
         const changed = events.map((other) => (other === event ? { ...event, value } : other));
-        expect(judged(changed as Op<EtcdSignature>[]).validity).toBe("invalid");
+        expect(verdictOf(changed as Op<EtcdSignature>[]).validity).toBe("invalid");
       }),
       { numRuns: 25 },
     );

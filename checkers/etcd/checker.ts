@@ -7,9 +7,9 @@
  */
 import type { Checker } from "../../core/checker.ts";
 import { Findings } from "../findings.ts";
-import { judgeCompaction } from "./compaction.ts";
-import { judgeOrder } from "./order.ts";
-import { judgeRefused } from "./refused.ts";
+import { checkCompaction } from "./compaction.ts";
+import { checkOrder } from "./order.ts";
+import { checkRefused } from "./refused.ts";
 import { crossCheck } from "./sample.ts";
 import { search } from "./search.ts";
 import type { EtcdSignature } from "./signature.ts";
@@ -23,9 +23,9 @@ export function etcdChecker(first = 1): Checker<EtcdSignature> {
       const findings = new Findings();
       const timeline = new Timeline(history, first);
       // Members that took different courses say little that would be worth to be told besides.
-      const atomic = judgeRefused(timeline, findings);
-      const deadlines = atomic ? judgeOrder(timeline, findings) : undefined;
-      if (atomic) judgeCompaction(timeline, findings);
+      const atomic = checkRefused(timeline, findings);
+      const deadlines = atomic ? checkOrder(timeline, findings) : undefined;
+      if (atomic) checkCompaction(timeline, findings);
       const { doubt, filled } =
         deadlines === undefined
           ? { doubt: undefined, filled: 0 }

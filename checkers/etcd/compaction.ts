@@ -18,7 +18,7 @@ const FUTURE = "required revision is a future revision";
 
 type Compaction = Asking & { readonly f: "compact" };
 
-export function judgeCompaction({ history, replies, asking }: Timeline, findings: Findings): void {
+export function checkCompaction({ history, replies, asking }: Timeline, findings: Findings): void {
   const compactions = asking.filter((record) => record.f === "compact");
   const byFaults = faultCompactions(history);
   const done = new Highest(
@@ -29,17 +29,17 @@ export function judgeCompaction({ history, replies, asking }: Timeline, findings
   let known: Highest | undefined;
   for (const record of asking) {
     const revision = record.f === "compact" ? record.input : (record.input.revision as number);
-    if (record.type === "ok") judgeAnswer(record, revision, done, findings);
+    if (record.type === "ok") checkAnswer(record, revision, done, findings);
     else if (record.type === "fail" && record.error.includes(FUTURE)) {
       known ??= new Highest(replies);
-      judgeFuture(record, revision, known, findings);
+      checkFuture(record, revision, known, findings);
     } else if (record.type === "fail" && record.error.includes(COMPACTED))
-      judgeRefusal(record, revision, compactions, byFaults, findings);
+      checkRefusal(record, revision, compactions, byFaults, findings);
   }
 }
 
 /** What was compacted before is not shown, nor compacted again. */
-function judgeAnswer(record: Asking, revision: number, done: Highest, findings: Findings): void {
+function checkAnswer(record: Asking, revision: number, done: Highest, findings: Findings): void {
   const earlier = done.before(record.invokeIndex);
   if (earlier === undefined || earlier.revision < revision) return;
   if (record.f === "range" && earlier.revision === revision) return;
@@ -55,7 +55,7 @@ function judgeAnswer(record: Asking, revision: number, done: Highest, findings: 
 }
 
 /** Refused as of the future, though it was known to be past. */
-function judgeFuture(record: EtcdRecord, revision: number, known: Highest, findings: Findings): void {
+function checkFuture(record: EtcdRecord, revision: number, known: Highest, findings: Findings): void {
   const earlier = known.before(record.invokeIndex);
   if (earlier === undefined || earlier.revision < revision) return;
   findings.add(
@@ -69,7 +69,7 @@ function judgeFuture(record: EtcdRecord, revision: number, known: Highest, findi
 }
 
 /** Refused as compacted, though nobody had compacted it away. */
-function judgeRefusal(
+function checkRefusal(
   record: Asking,
   revision: number,
   compactions: readonly Compaction[],

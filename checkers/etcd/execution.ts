@@ -128,7 +128,7 @@ export class Execution {
       }
     const succeeded = failing === undefined;
     this.#outcomes.push(succeeded);
-    if (told !== undefined && told.succeeded !== succeeded) this.#judgeGuard(txn, failing);
+    if (told !== undefined && told.succeeded !== succeeded) this.#checkGuard(txn, failing);
     const branch = (told?.succeeded ?? succeeded) ? txn.success : txn.failure;
     branch?.forEach((operation, i) => {
       if (operation.kind === "txn") this.#resolve(operation, answerOf(operation, told?.results[i]));
@@ -410,7 +410,7 @@ export class Execution {
     return `the ${IN_WORDS[target] ?? target} of ${key} was to be ${operator} ${show(operand)}, and it had ${numbersOf(version)}${mistaken(compare, version, false)}`;
   }
 
-  #judgeGuard(txn: EtcdTxn, failing: EtcdCompare | undefined): void {
+  #checkGuard(txn: EtcdTxn, failing: EtcdCompare | undefined): void {
     const { keyspace } = this.#store;
     if (failing === undefined) {
       const compared = (txn.compare ?? []).map(({ key }) => this.#store.last(keyspace.rank(key))?.by);

@@ -49,7 +49,7 @@ export class Leases {
   }
 
   /** Grants and revocations that were acknowledged with `revision` and did not make it. */
-  judge(records: readonly EtcdRecord[], revision: number): readonly Mismatch[] {
+  mismatches(records: readonly EtcdRecord[], revision: number): readonly Mismatch[] {
     const mismatches: Mismatch[] = [];
     const byLease = new Map<string, EtcdRecord[]>();
     for (const record of [...records].sort((a, b) => a.completeIndex - b.completeIndex)) {
@@ -63,7 +63,7 @@ export class Leases {
         const deadline = (left[0] as EtcdRecord).completeIndex;
         const fitting = left.findIndex((record) => record.invokeIndex < deadline && this.#fits(record));
         const [record] = left.splice(Math.max(0, fitting), 1) as [EtcdRecord];
-        const wrong = this.#judgeOne(record, revision);
+        const wrong = this.#checkOne(record, revision);
         if (wrong !== undefined) mismatches.push(wrong);
       }
     return mismatches;
@@ -73,7 +73,7 @@ export class Leases {
     return this.#store.lease(record.input as string).alive === (record.f === "revoke");
   }
 
-  #judgeOne(record: EtcdRecord, revision: number): Mismatch | undefined {
+  #checkOne(record: EtcdRecord, revision: number): Mismatch | undefined {
     const lease = record.input as string;
     const keys = this.#store.attachedTo(lease);
     const found = (name: string, what: string, ranks = this.dependsOn(lease), since = 0): Mismatch => ({

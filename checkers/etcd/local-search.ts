@@ -75,7 +75,7 @@ export class LocalSearch {
     return new Map([...this.#assignment.placed].map(([write, { revision }]) => [revision, write]));
   }
 
-  /** Goes on until everything fits, or `patience` moves in a row for each misfit have brought nothing. */
+  /** Goes on until everything fits, or `patience` moves in a row for each conflict have brought nothing. */
   improve(patience: number, budget: Budget): void {
     this.#banned.clear();
     // Most replies fit as soon as the landmarks do: those that do not are added to the costs, round by round.
@@ -86,8 +86,8 @@ export class LocalSearch {
   #descend(patience: number, budget: Budget): void {
     const assignment = this.#assignment;
     let least = assignment.cost;
-    for (let idle = 0; idle < patience * assignment.misfits.length && budget.spend(); idle++) {
-      this.#moveFor(this.#random.pick(assignment.misfits));
+    for (let idle = 0; idle < patience * assignment.conflicts.length && budget.spend(); idle++) {
+      this.#moveFor(this.#random.pick(assignment.conflicts));
       if (assignment.cost >= least) continue;
       least = assignment.cost;
       idle = 0;
@@ -139,13 +139,13 @@ export class LocalSearch {
     assignment.settle();
   }
 
-  /** Tries one random move that may help a misfit. */
-  #moveFor(misfit: Point | Task): void {
+  /** Tries one random move that may help a conflict. */
+  #moveFor(conflict: Point | Task): void {
     const random = this.#random;
-    if (!("points" in misfit)) this.#moveBefore(misfit);
-    else if (misfit.points.length > 0 && (misfit.reply !== undefined || random.chance(0.5)))
-      this.#moveBefore(random.pick(misfit.points));
-    else this.#try(misfit, this.#candidate(misfit, this.#writes));
+    if (!("points" in conflict)) this.#moveBefore(conflict);
+    else if (conflict.points.length > 0 && (conflict.reply !== undefined || random.chance(0.5)))
+      this.#moveBefore(random.pick(conflict.points));
+    else this.#try(conflict, this.#candidate(conflict, this.#writes));
   }
 
   /** Tries a move that changes the state of a key before a point. */

@@ -13,16 +13,16 @@ export type Deadlines = Float64Array;
  * Adds what is wrong to the findings. Undefined if the replies do not even say one thing each about which revisions
  * there are and who made them: then there is no order to replay.
  */
-export function judgeOrder(timeline: Timeline, findings: Findings): Deadlines | undefined {
-  const distinct = judgeDistinct(timeline, findings);
-  judgeRealTime(timeline, findings);
-  judgeFuture(timeline, findings);
+export function checkOrder(timeline: Timeline, findings: Findings): Deadlines | undefined {
+  const distinct = checkDistinct(timeline, findings);
+  checkRealTime(timeline, findings);
+  checkFuture(timeline, findings);
   const deadlines = deadlinesOf(timeline);
-  return judgeGaps(timeline, deadlines, findings) && distinct ? deadlines : undefined;
+  return checkGaps(timeline, deadlines, findings) && distinct ? deadlines : undefined;
 }
 
 /** Two acknowledged changes never share a revision. */
-function judgeDistinct({ replies, writes, first }: Timeline, findings: Findings): boolean {
+function checkDistinct({ replies, writes, first }: Timeline, findings: Findings): boolean {
   let distinct = true;
   for (let i = 0; i < replies.length; i++) {
     const { revision, role } = replies.at(i);
@@ -53,7 +53,7 @@ function judgeDistinct({ replies, writes, first }: Timeline, findings: Findings)
 }
 
 /** A linearizable reply names no smaller revision than any that was known when it was asked for; a write, a larger one. */
-function judgeRealTime({ replies }: Timeline, findings: Findings): void {
+function checkRealTime({ replies }: Timeline, findings: Findings): void {
   let end = 0;
   for (let i = 0; i < replies.length; i++) end = Math.max(end, replies.at(i).completeIndex + 1);
   const completing = new Int32Array(end).fill(-1);
@@ -88,7 +88,7 @@ function judgeRealTime({ replies }: Timeline, findings: Findings): void {
 }
 
 /** Nothing is shown of a revision after the one that was current. */
-function judgeFuture({ recollections, replies, writes }: Timeline, findings: Findings): void {
+function checkFuture({ recollections, replies, writes }: Timeline, findings: Findings): void {
   for (const { at, record } of recollections) {
     const { revision } = record.output;
     const owner = writes.get(at);
@@ -124,7 +124,7 @@ function deadlinesOf({ first, last, replies, writes, unknown, leases, asking }: 
 }
 
 /** Every revision belongs to a change: to an acknowledged one, or to one of unknown outcome that had begun by then. */
-function judgeGaps(timeline: Timeline, deadlines: Deadlines, findings: Findings): boolean {
+function checkGaps(timeline: Timeline, deadlines: Deadlines, findings: Findings): boolean {
   const { first, replies, writes, unknown, leases } = timeline;
   let missing = 0;
   let available = 0;

@@ -45,7 +45,7 @@ export class Playback {
       if (mismatches.length > 0) differs(mismatches, what);
     }
     const others = leases.get(revision)?.filter((record) => !this.used.has(record));
-    if (others !== undefined) differs(this.leases.judge(others, revision));
+    if (others !== undefined) differs(this.leases.mismatches(others, revision));
   }
 }
 

@@ -10,7 +10,7 @@ import { type EtcdRecord, partsOf } from "./signature.ts";
 import { type Timeline, visitEntries } from "./timeline.ts";
 
 /** Whether there was none. In linear time. */
-export function judgeRefused(timeline: Timeline, findings: Findings): boolean {
+export function checkRefused(timeline: Timeline, findings: Findings): boolean {
   const { refused: transactions, replies, history } = timeline;
   const refused = new Map<string, EtcdRecord>();
   for (const record of transactions) {

@@ -11,7 +11,7 @@ import { etcdChecker } from "./checker.ts";
 import { reportContradictions } from "./contradictions.ts";
 import { Gaps } from "./gaps.ts";
 import { Origins } from "./mismatch.ts";
-import { judgeOrder } from "./order.ts";
+import { checkOrder } from "./order.ts";
 import { Replay } from "./replay.ts";
 import { search } from "./search.ts";
 import { deafened, honest } from "./testing/histories.ts";
@@ -23,7 +23,7 @@ const SEEDS = 400;
 function prepared(history) {
   const timeline = new Timeline(history, 1);
   const findings = new Findings();
-  const deadlines = judgeOrder(timeline, findings);
+  const deadlines = checkOrder(timeline, findings);
   return findings.none ? { timeline, deadlines, findings } : undefined;
 }
 

@@ -45,7 +45,7 @@ describe("snapshot checker", () => {
     expect(names(base + verify({ a: 1, b: 2 }, 8))).toEqual(["restored in pieces", "restored in pieces"]);
   });
 
-  it("does not judge what was looked at before it was restored, nor a restore of unknown outcome", () => {
+  it("does not check what was looked at before it was restored, nor a restore of unknown outcome", () => {
     const before = `
       ${backup({ a: 1 })}
       1 invoke verify {"id":1}

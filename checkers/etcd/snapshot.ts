@@ -69,7 +69,7 @@ export const snapshotChecker: Checker<SnapshotSignature> = {
       if (backup === undefined || restore === undefined || restore.completeIndex > verify.invokeIndex)
         continue;
       verified++;
-      judge(backup, restore, verify, findings);
+      checkRestore(backup, restore, verify, findings);
     }
     return findings.verdict("snapshot", verified, "restored backups", {
       evidence: { backups: backups.size, restored: restores.size, verified },
@@ -77,7 +77,12 @@ export const snapshotChecker: Checker<SnapshotSignature> = {
   },
 };
 
-function judge(backup: Ok<"backup">, restore: Ok<"restore">, verify: Ok<"verify">, findings: Findings): void {
+function checkRestore(
+  backup: Ok<"backup">,
+  restore: Ok<"restore">,
+  verify: Ok<"verify">,
+  findings: Findings,
+): void {
   const add = (name: string, key: string, what: string) =>
     findings.add(
       name,

@@ -5,7 +5,7 @@ import type { Json, Op } from "../../core/history/op.ts";
 import { Findings } from "../findings.ts";
 import { watchChecker } from "../watch/checker.ts";
 import type { Change, WatchSignature } from "../watch/signature.ts";
-import { judgeRefused } from "./refused.ts";
+import { checkRefused } from "./refused.ts";
 import {
   type EtcdOperation,
   type EtcdRecord,
@@ -24,7 +24,7 @@ export const recordedWatches: Checker<EtcdSignature> = {
     if (verdict.validity !== "invalid") return verdict;
     // Members that took different courses tell watches so, too: that is the same mistake, and no other.
     const findings = new Findings();
-    return judgeRefused(new Timeline(history, 1), findings)
+    return checkRefused(new Timeline(history, 1), findings)
       ? verdict
       : findings.verdict("watch", verdict.checked, "watches");
   },

@@ -12,7 +12,7 @@
  */
 import { type Accesses, INITIAL, NEVER, NONE } from "./accesses.ts";
 import { groupedBy } from "./counting-sort.ts";
-import type { Ties } from "./ties.ts";
+import type { ReadsFrom } from "./reads-from.ts";
 
 /** Blocks of values between which no other value can be. */
 export interface Blocks {
@@ -30,7 +30,7 @@ export interface Blocks {
 const LOOKAHEAD = 256;
 
 export class Arrangement {
-  readonly #ties: Ties;
+  readonly #relation: ReadsFrom;
   readonly #blocks: Blocks;
   readonly #exclusions: Int32Array;
   readonly #excluding: (value: number) => Int32Array;
@@ -43,12 +43,12 @@ export class Arrangement {
   /** Exclusions that found no place. */
   readonly homeless: number[] = [];
 
-  constructor(ties: Ties, blocks: Blocks) {
-    this.#ties = ties;
+  constructor(relation: ReadsFrom, blocks: Blocks) {
+    this.#relation = relation;
     this.#blocks = blocks;
-    this.#exclusions = exclusionsOf(ties);
-    this.#excluding = byValue(ties, this.#exclusions);
-    this.#spare = new Spare(ties);
+    this.#exclusions = exclusionsOf(relation);
+    this.#excluding = byValue(relation, this.#exclusions);
+    this.#spare = new Spare(relation);
     this.#latest = this.#exclusions.length === 0 ? new Int32Array(0) : this.#completions();
     if (this.#exclusions.length > 0) this.#arrange();
     else
@@ -56,7 +56,7 @@ export class Arrangement {
   }
 
   #arrange(): void {
-    const { accesses, writer } = this.#ties;
+    const { accesses, writer } = this.#relation;
     const { invoked, completed } = accesses;
     const { order } = this.#blocks;
     const placed = new Uint8Array(order.length);
@@ -134,7 +134,7 @@ export class Arrangement {
   /** The first block that can begin before event `deadline`, and need not come after one that is not placed; or `NONE`. */
   #earlier(next: number, placed: Uint8Array, deadline: number): number {
     const { order, firstCompletion, lastInvocation } = this.#blocks;
-    const { accesses, writer } = this.#ties;
+    const { accesses, writer } = this.#relation;
     let completion: number = NEVER;
     const end = Math.min(order.length, next + LOOKAHEAD);
     for (let at = next; at < end; at++) {
@@ -149,7 +149,7 @@ export class Arrangement {
 
   /** All operations, each exclusion where its value is not. Worth nothing if some are homeless. */
   order(): Int32Array {
-    const { accesses, writer, readers, readersFrom } = this.#ties;
+    const { accesses, writer, readers, readersFrom } = this.#relation;
     const { from, sorted } = this.#homes();
     const order = new Int32Array(accesses.length);
     let length = 0;
@@ -172,7 +172,7 @@ export class Arrangement {
 
   /** The exclusions by the segment they go to. */
   #homes(): { readonly from: Int32Array; readonly sorted: Int32Array } {
-    const { invoked, excludes } = this.#ties.accesses;
+    const { invoked, excludes } = this.#relation.accesses;
     const count = this.#segments.length;
     const home = new Int32Array(this.#exclusions.length);
     let segment = 0;
@@ -188,7 +188,7 @@ export class Arrangement {
 
   /** By value: the first completion from there on. */
   #completions(): Int32Array {
-    const { accesses, values, writer, readers, readersFrom } = this.#ties;
+    const { accesses, values, writer, readers, readersFrom } = this.#relation;
     const latest = new Int32Array(values);
     let first: number = NEVER;
     for (let at = this.#blocks.order.length - 1; at >= 0; at--) {
@@ -206,7 +206,7 @@ export class Arrangement {
 
   /** Readers are by invocation. */
   #lastReader(value: number): number {
-    const { accesses, readers, readersFrom } = this.#ties;
+    const { accesses, readers, readersFrom } = this.#relation;
     const end = readersFrom[value + 1] as number;
     return end === readersFrom[value] ? -1 : (accesses.invoked[readers[end - 1] as number] as number);
   }
@@ -221,7 +221,7 @@ export class Arrangement {
   }
 }
 
-function exclusionsOf({ accesses }: Ties): Int32Array {
+function exclusionsOf({ accesses }: ReadsFrom): Int32Array {
   const { length, excludes, completed } = accesses;
   const found: number[] = [];
   for (let i = 0; i < length; i++) if (excludes[i] !== NONE && completed[i] !== NEVER) found.push(i);
@@ -229,7 +229,7 @@ function exclusionsOf({ accesses }: Ties): Int32Array {
 }
 
 /** The exclusions of a value, by invocation. */
-function byValue({ accesses }: Ties, exclusions: Int32Array): (value: number) => Int32Array {
+function byValue({ accesses }: ReadsFrom, exclusions: Int32Array): (value: number) => Int32Array {
   const { excludes, values } = accesses;
   const excluded = exclusions.map((exclusion) => excludes[exclusion] as number);
   const { from, sorted } = groupedBy(excluded, values, exclusions);
@@ -250,7 +250,7 @@ class Spare {
   /** By value: the first compare-and-set from it. */
   readonly #swaps = new Map<number, number>();
 
-  constructor({ accesses, leaves }: Ties) {
+  constructor({ accesses, leaves }: ReadsFrom) {
     this.#accesses = accesses;
     const { length, reads, writes, completed } = accesses;
     for (let i = 0; i < length; i++) {

@@ -1,6 +1,6 @@
 /**
  * The calls of a history by the objects they concern, those of one object side by side: to go after what is strewn
- * over the history, key by key, takes longer than to judge it.
+ * over the history, key by key, takes longer than to check it.
  */
 import { type Columns, NONE, TYPES } from "../../core/history/columns.ts";
 import type { History, Operation } from "../../core/history/history.ts";
@@ -167,7 +167,7 @@ function typesOf(types: Uint8Array, rows: Int32Array, places: Int32Array): Uint8
   return sorted;
 }
 
-/** Reads no column before it is asked to: most calls are judged by few fields, and most fields are far apart. */
+/** Reads no column before it is asked to: most calls are checked by few fields, and most fields are far apart. */
 class CallView {
   readonly table: CallTable;
   readonly call: number;

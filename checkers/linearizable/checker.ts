@@ -8,8 +8,8 @@
 import type { Divisible } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Signature } from "../../core/history/op.ts";
-import { LinearizabilityJudgement } from "./judgement.ts";
 import type { Model } from "./model.ts";
+import { LinearizabilityCheck } from "./partial-check.ts";
 import type { Claim, Translation } from "./parts.ts";
 
 export type { Called } from "./model.ts";
@@ -21,16 +21,16 @@ export function linearizable<S extends Signature, State, In, Out>(
   translate: Translation<S, In, Out>,
   revisionOf: Claim<S> = () => undefined,
 ): Divisible<S> {
-  const judgementOf = (history: History<S>) =>
-    new LinearizabilityJudgement({ history, model, translate, revisionOf });
+  const partialCheckOf = (history: History<S>) =>
+    new LinearizabilityCheck({ history, model, translate, revisionOf });
   return {
     name: "linearizable",
-    check: (history, budget) => judgementOf(history).verdict(budget),
+    check: (history, budget) => partialCheckOf(history).verdict(budget),
     begin(history, patience) {
-      const judgement = judgementOf(history);
-      judgement.begin(patience);
-      return judgement;
+      const partial = partialCheckOf(history);
+      partial.begin(patience);
+      return partial;
     },
-    settlement: (history, object, steps) => judgementOf(history).settlementOf(object, steps),
+    settlement: (history, object, steps) => partialCheckOf(history).settlementOf(object, steps),
   };
 }

@@ -1,9 +1,9 @@
 /**
  * From two operations on one value, or on values linked by compare-and-sets, to all operations that show that they
- * are tied: so that somebody who knows no more than these can verify the contradiction.
+ * are related: so that somebody who knows no more than these can verify the contradiction.
  */
 import { INITIAL, NEVER, NONE } from "./accesses.ts";
-import { NOBODY, type Ties } from "./ties.ts";
+import { NOBODY, type ReadsFrom } from "./reads-from.ts";
 
 /** An operation of a contradiction; `blind`: it is enough to take it for the plain write it contains. */
 export interface Member {
@@ -12,14 +12,14 @@ export interface Member {
 }
 
 export class Contradiction {
-  readonly #ties: Ties;
+  readonly #relation: ReadsFrom;
   /** Whether a compare-and-set can be taken for a write. */
   readonly #blinds: boolean;
   /** By operation: whether it can be taken for a write. */
   readonly #members = new Map<number, boolean>();
 
-  constructor(ties: Ties, blinds: boolean) {
-    this.#ties = ties;
+  constructor(relation: ReadsFrom, blinds: boolean) {
+    this.#relation = relation;
     this.#blinds = blinds;
   }
 
@@ -40,7 +40,7 @@ export class Contradiction {
 
   /** Two operations of one block, that of the earlier value first (or `NOBODY`), and what links them. */
   addSpan(earlier: number, later: number): this {
-    const { accesses, writer } = this.#ties;
+    const { accesses, writer } = this.#relation;
     const from = this.#valueOf(earlier);
     let value = this.#valueOf(later);
     for (; value !== from; value = accesses.reads[writer[value] as number] as number)
@@ -54,7 +54,7 @@ export class Contradiction {
 
   /** Whoever wrote a value, and if that depends on another value, its writers, too. */
   addSource(value: number): this {
-    const { accesses, writer } = this.#ties;
+    const { accesses, writer } = this.#relation;
     for (let current = value; current !== NONE; ) {
       const source = writer[current] as number;
       if (source === NOBODY || source === NONE || this.#members.has(source)) return this;
@@ -69,7 +69,7 @@ export class Contradiction {
 
   /** A pending operation is only believed to have taken effect if a required one met its value. */
   #prove(operation: number): void {
-    const { accesses, writer, leaves, next, readers, readersFrom } = this.#ties;
+    const { accesses, writer, leaves, next, readers, readersFrom } = this.#relation;
     if (accesses.completed[operation] !== NEVER) return;
     const value = leaves[operation] as number;
     const from = readersFrom[value] as number;
@@ -80,7 +80,7 @@ export class Contradiction {
   /** The value an operation belongs to: that which it leaves, or else meets. */
   #valueOf(operation: number): number {
     if (operation === NOBODY) return INITIAL;
-    const left = this.#ties.leaves[operation] as number;
-    return left === NONE ? (this.#ties.accesses.reads[operation] as number) : left;
+    const left = this.#relation.leaves[operation] as number;
+    return left === NONE ? (this.#relation.accesses.reads[operation] as number) : left;
   }
 }

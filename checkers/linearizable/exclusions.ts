@@ -3,29 +3,29 @@
  * for it.
  */
 import { INITIAL, NONE } from "./accesses.ts";
-import type { Ties } from "./ties.ts";
+import type { ReadsFrom } from "./reads-from.ts";
 
 /**
  * Operations that show, with the writer of the value, that a value lasted throughout the interval of an operation
  * that excludes it, in every linearization; undefined if none do.
  */
-export function persists(ties: Ties, exclusion: number): readonly number[] | undefined {
-  return new Persistence(ties, exclusion).proof();
+export function persists(relation: ReadsFrom, exclusion: number): readonly number[] | undefined {
+  return new Persistence(relation, exclusion).proof();
 }
 
 class Persistence {
-  readonly #ties: Ties;
+  readonly #relation: ReadsFrom;
   readonly #exclusion: number;
   readonly #value: number;
 
-  constructor(ties: Ties, exclusion: number) {
-    this.#ties = ties;
+  constructor(relation: ReadsFrom, exclusion: number) {
+    this.#relation = relation;
     this.#exclusion = exclusion;
-    this.#value = ties.accesses.excludes[exclusion] as number;
+    this.#value = relation.accesses.excludes[exclusion] as number;
   }
 
   proof(): readonly number[] | undefined {
-    const { invoked, completed } = this.#ties.accesses;
+    const { invoked, completed } = this.#relation.accesses;
     const begin = invoked[this.#exclusion] as number;
     const end = completed[this.#exclusion] as number;
     const meeting = this.#meeting(this.#value);
@@ -39,7 +39,7 @@ class Persistence {
 
   /** All operations at which a value was there. */
   #meeting(value: number): readonly number[] {
-    const { writer, next, readers, readersFrom } = this.#ties;
+    const { writer, next, readers, readersFrom } = this.#relation;
     const meeting: number[] = [];
     if ((writer[value] as number) >= 0) meeting.push(writer[value] as number);
     for (let r = readersFrom[value] as number; r < (readersFrom[value + 1] as number); r++)
@@ -50,7 +50,7 @@ class Persistence {
 
   /** True if a write may come after the excluded value and before event `end`. */
   #coverable(end: number): boolean {
-    const { accesses, leaves, next } = this.#ties;
+    const { accesses, leaves, next } = this.#relation;
     const { length, reads, writes, invoked, completed } = accesses;
     if (next[this.#value] !== NONE) return true;
     const { values, last } = this.#chain();
@@ -70,7 +70,7 @@ class Persistence {
 
   /** The excluded value with all that lead to it, and their last invocation. */
   #chain(): { readonly values: ReadonlySet<number>; readonly last: number } {
-    const { accesses, writer } = this.#ties;
+    const { accesses, writer } = this.#relation;
     const values = new Set<number>();
     let last = -1;
     for (let value = this.#value; value !== NONE; ) {

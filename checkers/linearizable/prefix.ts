@@ -3,7 +3,7 @@
  * linearization. It is for readers; no verdict depends on it.
  */
 import type { Prefix } from "../../core/checker.ts";
-import { firstMisfit } from "./misfit.ts";
+import { firstViolation } from "./first-violation.ts";
 import { type Action, type Model, PENDING } from "./model.ts";
 import type { ObjectHistory } from "./object-history.ts";
 
@@ -17,9 +17,9 @@ export function longestPrefix<State, In, Out>(
   operations: ObjectHistory<In, Out>,
   suspect: Action<In, Out>,
 ): Prefix | undefined {
-  const found = firstMisfit(model, operations, suspect);
+  const found = firstViolation(model, operations, suspect);
   if (found === undefined) return undefined;
-  const { misfit, begun, order } = found;
+  const { violator, begun, order } = found;
 
   let state = model.init;
   /** The last updates, and the last operation. States may be large, so the others are forgotten. */
@@ -37,7 +37,7 @@ export function longestPrefix<State, In, Out>(
   // What is still running goes on too, as long as it fits. An update of unknown outcome would always fit.
   const running = () => [...left].filter(({ completed }) => completed !== PENDING);
   while (running().some(place));
-  if (model.step(state, misfit.input, misfit.output) !== undefined) return undefined;
+  if (model.step(state, violator.input, violator.output) !== undefined) return undefined;
 
   const shown = (each: State): string => clipped(stateText(model, each));
   const entry = ({ invoked, input, output }: Action<In, Out>) => ({
@@ -48,7 +48,7 @@ export function longestPrefix<State, In, Out>(
     length: begun.length - left.size,
     before: shown(last[0] === undefined ? state : last[0].before),
     last: last.map(({ action, after }) => ({ ...entry(action), state: shown(after) })),
-    next: [misfit, ...running()].slice(0, KEPT).map(entry),
+    next: [violator, ...running()].slice(0, KEPT).map(entry),
     open: left.size,
   };
 }

@@ -255,10 +255,10 @@ function anomalyOf<S extends Signature, State, In, Out>(
   const witness = positions.map((position) => whole.action(position));
   const suspect = witness[positions.indexOf(impossible)] ?? whole.action(impossible);
   const prefix = longestPrefix(model, operations, suspect);
-  const misfit = witness.find(({ invoked }) => invoked === prefix?.next[0]?.event);
+  const violator = witness.find(({ invoked }) => invoked === prefix?.next[0]?.event);
   // Names that come from the values in a witness hold for its own culprit only.
   const isNamedByValues = model.access !== undefined && model.anomaly === undefined;
-  const culprit = isNamedByValues ? suspect : (misfit ?? suspect);
+  const culprit = isNamedByValues ? suspect : (violator ?? suspect);
   const others = related?.filter((position) => !positions.includes(position));
   const actions =
     others === undefined
@@ -269,7 +269,7 @@ function anomalyOf<S extends Signature, State, In, Out>(
   const indexes = proof.flatMap(({ invoked, completed }) =>
     completed === PENDING ? [invoked] : [invoked, completed],
   );
-  const state = culprit === misfit ? (prefix?.last.at(-1)?.state ?? prefix?.before) : undefined;
+  const state = culprit === violator ? (prefix?.last.at(-1)?.state ?? prefix?.before) : undefined;
   return {
     name: name ?? explained.name,
     guarantee: "linearizability",

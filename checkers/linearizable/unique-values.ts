@@ -3,7 +3,7 @@
  * unknown outcome.
  *
  * P. B. Gibbons and E. Korach, "Testing Shared Memories" (1997): where each value is written once, every operation
- * is tied to the write it met. All operations on one value come one after another, and only the order of the values
+ * reads from a known write. All operations on one value come one after another, and only the order of the values
  * is open. Here the values that compare-and-sets link make up a *block*, as nothing fits between them. Let f be the
  * first completion in a block and s the last invocation. Something in block A precedes something in block B exactly
  * if f(A) < s(B). So if f(A) < s(B) and f(B) < s(A) there is no linearization; and if no two blocks are like that,
@@ -19,7 +19,7 @@ import { type Accesses, INITIAL, NEVER, NONE } from "./accesses.ts";
 import { Arrangement, type Blocks } from "./arrangement.ts";
 import { Contradiction, type Member } from "./contradiction.ts";
 import { persists } from "./exclusions.ts";
-import { NOBODY, type Ties, tie } from "./ties.ts";
+import { NOBODY, type ReadsFrom, readsFromOf } from "./reads-from.ts";
 
 export type ByValues =
   /** Positions in the accesses. */
@@ -36,13 +36,13 @@ const DOUBTS = 16;
 export function decideByValues(accesses: Accesses, blinds: boolean): ByValues {
   const forks: (readonly [one: number, other: number])[] = [];
   const orphans: number[] = [];
-  const ties = tie(
+  const relation = readsFromOf(
     accesses,
     (...fork) => forks.push(fork),
     (operation) => orphans.push(operation),
   );
-  if (ties === undefined) return { kind: "undecided" };
-  const contradiction = new Contradiction(ties, blinds);
+  if (relation === undefined) return { kind: "undecided" };
+  const contradiction = new Contradiction(relation, blinds);
   const violation = (): ByValues => ({ kind: "violation", core: contradiction.members() });
   if (orphans.length > 0) {
     contradiction.add(earliest(accesses, orphans));
@@ -54,7 +54,7 @@ export function decideByValues(accesses: Accesses, blinds: boolean): ByValues {
     for (const operation of fork) contradiction.add(operation);
     return violation();
   }
-  const grouping = new Grouping(ties);
+  const grouping = new Grouping(relation);
   const circle = grouping.circle();
   if (circle.length > 0) {
     for (const operation of circle) contradiction.add(operation);
@@ -65,9 +65,9 @@ export function decideByValues(accesses: Accesses, blinds: boolean): ByValues {
     for (const { earlier, later } of conflict) contradiction.addSpan(earlier, later);
     return violation();
   }
-  const arrangement = new Arrangement(ties, grouping.blocks());
+  const arrangement = new Arrangement(relation, grouping.blocks());
   for (const exclusion of arrangement.homeless.slice(0, DOUBTS)) {
-    const proof = persists(ties, exclusion);
+    const proof = persists(relation, exclusion);
     if (proof === undefined) continue;
     contradiction.addSource(accesses.excludes[exclusion] as number).add(exclusion);
     for (const operation of proof) contradiction.add(operation);
@@ -105,7 +105,7 @@ interface Span {
 }
 
 class Grouping {
-  readonly #ties: Ties;
+  readonly #relation: ReadsFrom;
   /** Values block after block, each in the order of its chain; by value, its place in there or `NONE`. */
   readonly #chains: Int32Array;
   readonly #place: Int32Array;
@@ -121,9 +121,9 @@ class Grouping {
   #conflict: readonly Span[] | undefined;
   #shows = Number.POSITIVE_INFINITY;
 
-  constructor(ties: Ties) {
-    this.#ties = ties;
-    const { values, writer, leaves, accesses } = ties;
+  constructor(relation: ReadsFrom) {
+    this.#relation = relation;
+    const { values, writer, leaves, accesses } = relation;
     let roots = 1;
     for (let i = 0; i < accesses.length; i++) if (leaves[i] !== NONE && accesses.reads[i] === NONE) roots++;
     this.#chains = new Int32Array(values);
@@ -143,7 +143,7 @@ class Grouping {
 
   /** Compare-and-sets that lead from a value back to it, and from no other one. */
   circle(): readonly number[] {
-    const { values, writer, next } = this.#ties;
+    const { values, writer, next } = this.#relation;
     const circle: number[] = [];
     for (let value = 0; value < values; value++) {
       if ((writer[value] as number) < 0 || this.#place[value] !== NONE) continue;
@@ -185,7 +185,7 @@ class Grouping {
 
   /** Puts the values that follow from `root` into a block, and looks for orders that real time forbids. */
   #walk(root: number): void {
-    const { accesses, writer, next, readers, readersFrom } = this.#ties;
+    const { accesses, writer, next, readers, readersFrom } = this.#relation;
     const { invoked, completed } = accesses;
     const block = this.#count++;
     let first: number = NEVER;
@@ -244,7 +244,7 @@ class Grouping {
 
   /** What shows that a block began before the last invocation in another one, and ended after its first completion. */
   #span(block: number, other: number): Span {
-    const { completed } = this.#ties.accesses;
+    const { completed } = this.#relation.accesses;
     const [a, b] = [this.#firstOf[block] as number, this.#lastOf[block] as number];
     // That of the initial value may have begun before any operation on it had completed.
     if (a === NOBODY || (completed[a] as number) > (this.#last[other] as number))
@@ -253,13 +253,13 @@ class Grouping {
   }
 
   #placeOf(operation: number): number {
-    const { accesses, leaves } = this.#ties;
+    const { accesses, leaves } = this.#relation;
     const left = leaves[operation] as number;
     return this.#place[left === NONE ? (accesses.reads[operation] as number) : left] as number;
   }
 
   #found(spans: readonly Span[]): void {
-    const { accesses } = this.#ties;
+    const { accesses } = this.#relation;
     let shows = 0;
     for (const { earlier, later } of spans)
       for (const operation of [earlier, later])

@@ -49,7 +49,7 @@ describe("causal reverse checker", () => {
     expect(check(both).validity).toBe("unknown");
   });
 
-  it("finds exactly the reads that the definition condemns", () => {
+  it("finds exactly the reads that the definition rejects", () => {
     const fate = fc.constantFrom<Action<SetSignature>["fate"]>("ok", "ok", "ok", "fail", "late", "lost");
     const add = fate.map((fate): Action<SetSignature> => ({ call: { f: "add", value: 0 }, fate }));
     const read = fc

@@ -22,10 +22,10 @@ export const causalReverse: Checker<SetSignature> = {
     const acknowledged = [...adds.values()]
       .filter((add) => add.type === "ok")
       .sort((a, b) => a.completeIndex - b.completeIndex);
-    let judged = 0;
+    let checked = 0;
     for (const read of history.byFunction("read")) {
       if (read.type !== "ok") continue;
-      judged++;
+      checked++;
       const seen = new Set(read.output);
       let latest: Add | undefined;
       for (const value of read.output) {
@@ -48,7 +48,7 @@ export const causalReverse: Checker<SetSignature> = {
         break;
       }
     }
-    return findings.verdict("causal-reverse", judged, "reads", {
+    return findings.verdict("causal-reverse", checked, "reads", {
       doubt: acknowledged.length < 2 ? "fewer than two adds succeeded, so no order could show" : undefined,
     });
   },

@@ -60,7 +60,7 @@ describe("causal checker", () => {
     expect(check(write(0, "x", 1, 2) + read(1, "x", 1, 2)).validity).toBe("unknown");
   });
 
-  it("finds, with the session guarantees, exactly the reads that the closure of causes condemns", () => {
+  it("finds, with the session guarantees, exactly the reads that the closure of causes rejects", () => {
     const step = fc.record({
       process: fc.nat(3),
       key: fc.constantFrom("x", "y"),

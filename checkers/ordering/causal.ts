@@ -42,7 +42,7 @@ export const causal: Checker<VersionedSignature> = {
       }
       if (operation.type !== "ok") continue;
       reads++;
-      judge(operation, past.get(operation.key ?? ""), findings);
+      checkRead(operation, past.get(operation.key ?? ""), findings);
       remember(past, { by: operation });
       const source = writes.get(version(operation.key, operation.output.value));
       if (source === undefined || source.write.process === operation.process) continue;
@@ -77,7 +77,7 @@ function remember(past: Past, seen: Seen): void {
   if (known === undefined || seen.by.output.revision > known.by.output.revision) past.set(key, seen);
 }
 
-function judge(read: VersionedRead, newest: Seen | undefined, findings: Findings): void {
+function checkRead(read: VersionedRead, newest: Seen | undefined, findings: Findings): void {
   if (newest?.through === undefined || read.output.revision >= newest.by.output.revision) return;
   const { by, through } = newest;
   const { key, output } = read;

@@ -67,7 +67,7 @@ describe("monotonic checker", () => {
     expect(check(read(1, 0)).validity).toBe("unknown");
   });
 
-  it("condemns exactly the histories in which some two operations contradict each other", () => {
+  it("rejects exactly the histories in which some two operations contradict each other", () => {
     const stamped = fc.tuple(fc.nat(4), fc.nat(2)) as fc.Arbitrary<Stamped>;
     const action = fc
       .tuple(fc.constantFrom("inc" as const, "read" as const, "read" as const), stamped)

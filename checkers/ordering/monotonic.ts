@@ -36,8 +36,8 @@ export function monotonic({ linearizable }: MonotonicOptions): Checker<Monotonic
       const findings = new Findings();
       const seen = history.client.filter((operation): operation is Seen => operation.type === "ok");
       const increments = seen.filter(({ f }) => f === "inc");
-      judgeGrowth(seen, findings);
-      judgeRealTime(
+      checkGrowth(seen, findings);
+      checkRealTime(
         seen.filter(({ f }) => f === "inc" || (linearizable && f === "read")),
         findings,
       );
@@ -50,7 +50,7 @@ export function monotonic({ linearizable }: MonotonicOptions): Checker<Monotonic
 }
 
 /** In the order of revisions, values never fall, and every increment makes one that was not there before. */
-function judgeGrowth(seen: readonly Seen[], findings: Findings): void {
+function checkGrowth(seen: readonly Seen[], findings: Findings): void {
   // An increment comes before the reads of its own revision.
   const inOrder = [...seen].sort(
     (a, b) => a.output[0] - b.output[0] || Number(b.f === "inc") - Number(a.f === "inc"),
@@ -93,7 +93,7 @@ function judgeGrowth(seen: readonly Seen[], findings: Findings): void {
   }
 }
 
-function judgeRealTime(operations: readonly Seen[], findings: Findings): void {
+function checkRealTime(operations: readonly Seen[], findings: Findings): void {
   visitPrecedents(
     operations,
     ({ output: [revision] }) => revision,

@@ -4,12 +4,13 @@ import { Budget } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
 import { type SequentialSignature, sequential } from "./sequential.ts";
 
-const judge = (text: string) => sequential.check(parseHistory<SequentialSignature>(text), new Budget(0));
+const verdictOf = (text: string) => sequential.check(parseHistory<SequentialSignature>(text), new Budget(0));
 
 const write = (part: number): string => `5@n1 invoke write(k) ${part}\n5@n1 ok write(k) ${part}\n`;
 const PARTS = 6;
 /** Of a key whose parts were all written in order. */
-const check = (text: string) => judge(Array.from({ length: PARTS }, (_, i) => write(i + 1)).join("") + text);
+const check = (text: string) =>
+  verdictOf(Array.from({ length: PARTS }, (_, i) => write(i + 1)).join("") + text);
 
 /** `found` from the last part to the first. */
 const read = (...found: readonly (string | null)[]): string =>
@@ -41,14 +42,14 @@ describe("sequential checker", () => {
 
   it("expects no order of parts that were not written in order", () => {
     const found = read("2", null);
-    expect(judge(write(1) + write(2) + found).validity).toBe("invalid");
-    expect(judge(write(2) + found).validity).toBe("valid");
-    expect(judge(write(2) + write(1) + found).validity).toBe("valid");
+    expect(verdictOf(write(1) + write(2) + found).validity).toBe("invalid");
+    expect(verdictOf(write(2) + found).validity).toBe("valid");
+    expect(verdictOf(write(2) + write(1) + found).validity).toBe("valid");
     const doubtful = "0@n1 invoke write(k) 1\n0@n1 info write(k) 1 ! timeout\n";
-    expect(judge(doubtful + write(2) + found).validity).toBe("valid");
+    expect(verdictOf(doubtful + write(2) + found).validity).toBe("valid");
     const overlapping =
       "0@n1 invoke write(k) 1\n2@n1 invoke write(k) 2\n0@n1 ok write(k) 1\n2@n1 ok write(k) 2\n";
-    expect(judge(overlapping + found).validity).toBe("valid");
+    expect(verdictOf(overlapping + found).validity).toBe("valid");
   });
 
   it("does not know when no read found anything", () => {

@@ -89,7 +89,7 @@ export const sessionGuarantees: Checker<VersionedSignature> = {
   check(history) {
     const findings = new Findings();
     const sessions = new Map<Process, Session>();
-    let judged = 0;
+    let checked = 0;
     for (const operation of history.client) {
       if (operation.type !== "ok") continue;
       let session = sessions.get(operation.process);
@@ -99,12 +99,12 @@ export const sessionGuarantees: Checker<VersionedSignature> = {
       }
       if (operation.f === "read") session.read(operation, findings);
       else session.write(operation, findings);
-      judged++;
+      checked++;
     }
-    judgeVersions(history, findings);
-    return findings.verdict("session-guarantees", judged, "operations", {
+    checkVersions(history, findings);
+    return findings.verdict("session-guarantees", checked, "operations", {
       doubt:
-        judged === sessions.size
+        checked === sessions.size
           ? "no session had two operations, so nothing could be out of order"
           : undefined,
       evidence: { sessions: sessions.size },
@@ -117,7 +117,7 @@ function shown({ output: { value, revision } }: VersionedRead): string {
 }
 
 /** One revision of a key is one value. */
-function judgeVersions(history: History<VersionedSignature>, findings: Findings): void {
+function checkVersions(history: History<VersionedSignature>, findings: Findings): void {
   const versions = new Map<string, { readonly value: number | null; readonly by: Versioned }>();
   for (const by of history.client) {
     if (by.type !== "ok") continue;

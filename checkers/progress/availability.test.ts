@@ -22,7 +22,7 @@ const history = parseHistory(`
   20s 0 invoke read
   40s 0 ok     read 1
 `);
-const judged = (outage?: number, recovery?: number) => {
+const verdictOf = (outage?: number, recovery?: number) => {
   const nanos = (bound: number | undefined) => (bound === undefined ? undefined : bound * SECOND);
   return availability({ outage: nanos(outage), recovery: nanos(recovery) }).check(history, new Budget(1));
 };
@@ -33,11 +33,15 @@ it.each([
   [4, 2.9, ["slow recovery"]],
   [undefined, undefined, []],
 ])("with an outage of %s s and a recovery of %s s allowed finds %j", (outage, recovery, names) => {
-  const { anomalies, validity } = judged(outage, recovery);
+  const { anomalies, validity } = verdictOf(outage, recovery);
   expect(anomalies.map(({ name }) => name)).toEqual(names);
   expect(validity).toBe(names.length === 0 ? "valid" : "invalid");
 });
 
 it("says how much was served, and a refusal that answers is service", () => {
-  expect(judged(10).evidence).toMatchObject({ served: 2, longestOutageMs: 4_000, slowestRecoveryMs: 3_000 });
+  expect(verdictOf(10).evidence).toMatchObject({
+    served: 2,
+    longestOutageMs: 4_000,
+    slowestRecoveryMs: 3_000,
+  });
 });

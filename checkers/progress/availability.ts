@@ -23,7 +23,7 @@ export interface Bounds {
 /** Errors that say something of the store or the way to it, and nothing of the request. */
 const UNSERVED = /^(?:UNAVAILABLE|DEADLINE_EXCEEDED|CANCELLED|RESOURCE_EXHAUSTED)\b/;
 
-/** Judges what clients asked while load and faults went on: until everything begins to be healed. */
+/** Checks what clients asked while load and faults went on: until everything begins to be healed. */
 export function availability({ outage, recovery }: Bounds): Checker {
   return {
     name: "availability",

@@ -132,7 +132,7 @@ describe("bank checker", () => {
     expect(found(check(text))).toEqual([["unexpected account", [3]]]);
   });
 
-  it("judges reads that are mere balances, as Jepsen's", () => {
+  it("checks reads that are mere balances, as Jepsen's", () => {
     const moved = '0 invoke transfer {"from":"a","to":"b","amount":3}\n0 ok transfer\n';
     const seen = (balances: object) => `1@n2 invoke read\n1@n2 ok read ${JSON.stringify(balances)}\n`;
     expect(check(moved + seen({ a: 7, b: 13 }) + seen({ a: 10, b: 10 }))).toMatchObject({

@@ -64,17 +64,17 @@ export function bankChecker(options: BankCheckerOptions): Checker<BankSignature>
       const transferred = history.byFunction("transfer").filter((transfer) => transfer.type === "ok");
       const reads = history.byFunction("read").filter((read) => read.type === "ok");
       let farthest = 0;
-      for (const read of reads) farthest = Math.max(farthest, judgeBalances(read, options, findings));
+      for (const read of reads) farthest = Math.max(farthest, checkBalances(read, options, findings));
 
       const transfers = transferred.filter(
         (transfer): transfer is Transfer =>
           isObject(transfer.output) && "revision" in transfer.output && isObject(transfer.output.balances),
       );
       const snapshots = reads.filter((read): read is Read => isObject(read.output.accounts));
-      judgeAgreement(snapshots, findings);
-      judgeTransfers(transfers, findings);
-      judgeSnapshots(transfers, snapshots, findings);
-      judgeRealTime(transfers, snapshots, findings);
+      checkAgreement(snapshots, findings);
+      checkTransfers(transfers, findings);
+      checkSnapshots(transfers, snapshots, findings);
+      checkRealTime(transfers, snapshots, findings);
       const doubt =
         transferred.length === 0 ? "no transfer succeeded, so no total could go wrong" : undefined;
       return findings.verdict("bank", reads.length, "reads", {
@@ -91,7 +91,7 @@ export function bankChecker(options: BankCheckerOptions): Checker<BankSignature>
 }
 
 /** Gives by how much the total is wrong; 0 if an account has no balance. */
-function judgeBalances(read: AnyRead, options: BankCheckerOptions, findings: Findings): number {
+function checkBalances(read: AnyRead, options: BankCheckerOptions, findings: Findings): number {
   const { accounts, others = [], total, overdrafts } = options;
   const balances = balancesIn(read.output);
   const at = "revision" in read.output ? ` at revision ${read.output.revision}` : "";
@@ -163,7 +163,7 @@ export function balancesIn(output: Snapshot | Balances): Balances {
 }
 
 /** The same revision of an account is the same account, and versions count its revisions. */
-function judgeAgreement(reads: readonly Read[], findings: Findings): void {
+function checkAgreement(reads: readonly Read[], findings: Findings): void {
   const first = new Map<string, Map<number, Read>>();
   for (const read of reads) {
     for (const [name, account] of Object.entries(read.output.accounts)) {
@@ -215,7 +215,7 @@ function judgeAgreement(reads: readonly Read[], findings: Findings): void {
 }
 
 /** A revision belongs to one transfer. */
-function judgeTransfers(transfers: readonly Transfer[], findings: Findings): void {
+function checkTransfers(transfers: readonly Transfer[], findings: Findings): void {
   const owners = new Map<number, Transfer>();
   for (const transfer of transfers) {
     const owner = owners.get(transfer.output.revision);
@@ -233,7 +233,7 @@ function judgeTransfers(transfers: readonly Transfer[], findings: Findings): voi
 }
 
 /** Every acknowledged transfer is in each read at its revision or later, whole, and in no earlier one. */
-function judgeSnapshots(transfers: readonly Transfer[], reads: readonly Read[], findings: Findings): void {
+function checkSnapshots(transfers: readonly Transfer[], reads: readonly Read[], findings: Findings): void {
   const byAccount = new Map<string, Transfer[]>();
   const inOrder = [...transfers].sort((a, b) => a.output.revision - b.output.revision);
   for (const transfer of inOrder)
@@ -286,7 +286,7 @@ function lastUpTo(transfers: readonly Transfer[], revision: number): Transfer | 
 }
 
 /** What completed before an operation began is in the past of its revision. */
-function judgeRealTime(transfers: readonly Transfer[], reads: readonly Read[], findings: Findings): void {
+function checkRealTime(transfers: readonly Transfer[], reads: readonly Read[], findings: Findings): void {
   visitPrecedents<Transfer | Read>(
     [...transfers, ...reads],
     (operation) => operation.output.revision,

@@ -59,7 +59,7 @@ function checker(
     check(history, budget) {
       const analysis = analyse(history, budget);
       const against = (other: string): Verdict =>
-        judge(name, other, analysis, history.columns.untimed ?? false);
+        verdictFor(name, other, analysis, history.columns.untimed ?? false);
       return bounded === undefined
         ? against(model)
         : betweenBounds(bounded, analysis, against, (visibility) => visible(history, visibility));
@@ -106,7 +106,7 @@ function anomalyOf({ name, witness, explanation, facts }: Analysis["anomalies"][
   };
 }
 
-function judge(checkerName: string, model: string, analysis: Analysis, untimed: boolean): Verdict {
+function verdictFor(checkerName: string, model: string, analysis: Analysis, untimed: boolean): Verdict {
   const { ruledOut, counts, committed } = analysis;
   const undecided = (name: string): boolean => untimed && timed.has(name);
   const surviving = new Set(

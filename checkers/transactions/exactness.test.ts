@@ -282,7 +282,7 @@ describe("a database with", () => {
     ["prefix", "nothing", "serializable"],
   ];
 
-  it.each(expectations)("%s is judged so: %s holds, %s does not", (isolation, holds, broken) => {
+  it.each(expectations)("%s is checked so: %s holds, %s does not", (isolation, holds, broken) => {
     for (const [data, analyse] of [
       ["list-append", analyseLists],
       ["rw-register", analyseRegisters],

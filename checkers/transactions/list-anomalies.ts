@@ -34,14 +34,14 @@ class Search {
   run(): void {
     const { table } = this.#lists;
     this.#link();
-    for (let k = 0; k < table.keys.length; k++) this.#judgeChain(k);
+    for (let k = 0; k < table.keys.length; k++) this.#checkChain(k);
     for (let t = 0; t < table.size; t++) {
       if (table.outcome[t] !== OK) continue;
       for (let at = table.first[t] as number; at < (table.first[t + 1] as number); at++) {
         const ambiguous = table.ambiguous[table.key[at] as number] === 1;
         if (table.writes[at] === 1) {
-          if (!ambiguous) this.#judgeUpdate(t, at);
-        } else this.#judgeRead(t, at, ambiguous);
+          if (!ambiguous) this.#checkUpdate(t, at);
+        } else this.#checkRead(t, at, ambiguous);
       }
     }
   }
@@ -65,7 +65,7 @@ class Search {
     }
   }
 
-  #judgeChain(k: number): void {
+  #checkChain(k: number): void {
     const lists = this.#lists;
     const { table } = lists;
     const start = lists.start[k] as number;
@@ -92,12 +92,12 @@ class Search {
     }
   }
 
-  #judgeRead(t: number, at: number, ambiguous: boolean): void {
+  #checkRead(t: number, at: number, ambiguous: boolean): void {
     const lists = this.#lists;
     const { table } = lists;
     const k = table.key[at] as number;
     const length = lists.length[at] as number;
-    if (length < NONE) this.#judgeOdd(t, at, k);
+    if (length < NONE) this.#checkOdd(t, at, k);
     if (ambiguous) return;
     if (length > (this.#firstFailed[k] as number))
       this.#aborted(t, k, lists.element(at, this.#firstFailed[k] as number));
@@ -108,11 +108,11 @@ class Search {
       if (writer !== NONE && writer !== t && this.#intermediate[v] === 1)
         this.#intermediateRead(t, writer, at, v);
     }
-    this.#judgeInternal(t, at);
+    this.#checkInternal(t, at);
   }
 
   /** A read that is no prefix of the longest, and may hold elements of its own. */
-  #judgeOdd(t: number, at: number, k: number): void {
+  #checkOdd(t: number, at: number, k: number): void {
     const lists = this.#lists;
     const { table } = lists;
     const seen = new Set<number>();
@@ -136,7 +136,7 @@ class Search {
   }
 
   /** What the transaction had read before and appended since must be what it reads. */
-  #judgeInternal(t: number, at: number): void {
+  #checkInternal(t: number, at: number): void {
     const lists = this.#lists;
     const { table } = lists;
     let size = lists.size(at);
@@ -174,7 +174,7 @@ class Search {
   }
 
   /** An append at `at`: whether its transaction had read the element, or the version that another extended too. */
-  #judgeUpdate(t: number, at: number): void {
+  #checkUpdate(t: number, at: number): void {
     const lists = this.#lists;
     const { table } = lists;
     const k = table.key[at] as number;

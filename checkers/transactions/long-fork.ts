@@ -52,7 +52,7 @@ export const longFork: Checker<LongForkSignature> = {
       if (group === undefined) groups.set(name, [read]);
       else group.push(read);
     }
-    for (const group of groups.values()) judgeChain(group, findings);
+    for (const group of groups.values()) checkChain(group, findings);
     const partial = counts.reads - counts.sawNothing - counts.sawAll;
     return findings.verdict("long-fork", counts.reads, "reads", {
       doubt:
@@ -66,7 +66,7 @@ function keysSeen({ output }: Read): Key[] {
   return output.filter(([, , value]) => value !== null).map(([, key]) => key);
 }
 
-function judgeChain(reads: readonly Read[], findings: Findings): void {
+function checkChain(reads: readonly Read[], findings: Findings): void {
   const chain = reads.map((read) => ({ read, keys: keysSeen(read) }));
   chain.sort((a, b) => a.keys.length - b.keys.length);
   for (const [i, larger] of chain.entries()) {

@@ -142,12 +142,12 @@ class Inference {
     this.#claimed();
     this.#afterInitial();
     const gaps = this.#unwritten();
-    this.#judgeCircles(0, gaps);
+    this.#checkCircles(0, gaps);
     this.#byProcess();
-    this.#judgeCircles(1, gaps);
+    this.#checkCircles(1, gaps);
     if (this.#registers.table.history.columns.untimed) return this.#order;
     this.#inRealTime();
-    this.#judgeCircles(2, gaps);
+    this.#checkCircles(2, gaps);
     return this.#order;
   }
 
@@ -330,7 +330,7 @@ class Inference {
    * Versions that precede each other in a circle. If transactions wrote them all, it is they that are in a circle,
    * which is found and told there; here are only those where one of them is missing.
    */
-  #judgeCircles(level: Level, gaps: Uint8Array | undefined): void {
+  #checkCircles(level: Level, gaps: Uint8Array | undefined): void {
     if (gaps === undefined) return;
     const { from, to, count } = this.#order;
     const { of, sizes } = components(digraph(gaps.length, count, from, to));

@@ -9,7 +9,7 @@ import { weakIsolationChecker } from "./weak-isolation.ts";
 const levels = ["read-committed", "read-atomic", "causal"] as const;
 type Level = (typeof levels)[number];
 
-function judge(text: string, level: Level = "causal") {
+function verdictOf(text: string, level: Level = "causal") {
   return weakIsolationChecker({ level }).check(scripted(text), new Budget(0));
 }
 
@@ -35,24 +35,24 @@ const cases: readonly (readonly [name: string, allowed: Level | null, history: s
 
 describe("weak isolation", () => {
   it.each(cases)("names: %s, which %s allows", (name, allowed, history, nearMiss) => {
-    const { validity, anomalies } = judge(history);
+    const { validity, anomalies } = verdictOf(history);
     expect([validity, anomalies[0]?.name]).toEqual(["invalid", name]);
     expect(anomalies[0]?.witness.length).toBeGreaterThan(0);
-    expect(judge(nearMiss)).toMatchObject({ validity: "valid", anomalies: [] });
+    expect(verdictOf(nearMiss)).toMatchObject({ validity: "valid", anomalies: [] });
     const weaker = levels.slice(0, levels.indexOf(allowed as Level) + 1);
     for (const level of levels)
-      expect(judge(history, level).validity).toBe(weaker.includes(level) ? "valid" : "invalid");
+      expect(verdictOf(history, level).validity).toBe(weaker.includes(level) ? "valid" : "invalid");
   });
 
   it("tells why no order of commits is possible", () => {
-    expect(judge("0 x:=1 y:=1 \n 1 x==- y==1").anomalies[0]?.explanation).toBe(
+    expect(verdictOf("0 x:=1 y:=1 \n 1 x==- y==1").anomalies[0]?.explanation).toBe(
       "No order of commits is possible: the transaction of process 0, events 0 and 1 must come before the beginning, as the transaction of process 1, events 2 and 3 follows the former and read x as the latter had left it; the transaction of process 0, events 0 and 1 comes after the beginning.",
     );
   });
 
   it("says nothing of values that were written twice, nor of no transactions", () => {
-    expect(judge("0 x:=1 \n 1 x:=1").validity).toBe("unknown");
-    expect(judge("fail x:=1").validity).toBe("unknown");
+    expect(verdictOf("0 x:=1 \n 1 x:=1").validity).toBe("unknown");
+    expect(verdictOf("fail x:=1").validity).toBe("unknown");
   });
 
   it("names the levels when asked for another", () => {

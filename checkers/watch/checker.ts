@@ -17,7 +17,7 @@ import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { Delays } from "../delays.ts";
 import { Findings } from "../findings.ts";
-import { JudgedWatch } from "./comparison.ts";
+import { CheckedWatch } from "./comparison.ts";
 import { EventLog } from "./log.ts";
 import type { WatchSignature } from "./signature.ts";
 import { readAbreast, WatchStream } from "./stream.ts";
@@ -29,10 +29,10 @@ export const watchChecker: Checker<WatchSignature> = {
     const streams = streamsOf(history);
     const log = new EventLog(history, streams, findings);
     const reference = { log, compactions: new Compactions(history), delays: new Delays(), findings };
-    const watches = streams.map((stream) => new JudgedWatch(stream, reference));
+    const watches = streams.map((stream) => new CheckedWatch(stream, reference));
     readAbreast(
       streams.map((stream, i) => {
-        const watch = watches[i] as JudgedWatch;
+        const watch = watches[i] as CheckedWatch;
         const { leads } = stream;
         return stream.reader((response, operation, nth) =>
           watch.hear(response, operation, log.account(leads[nth] as number)),

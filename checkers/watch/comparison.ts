@@ -52,7 +52,7 @@ interface Missed {
 
 const KEPT = " A compaction at that very revision had been requested, and has to keep it.";
 
-export class JudgedWatch {
+export class CheckedWatch {
   readonly #stream: WatchStream;
   readonly #request: WatchRequest;
   readonly #reference: Reference;
@@ -121,13 +121,13 @@ export class JudgedWatch {
         this.#first ??= response.revision + 1;
         break;
       case "events":
-        this.#judgeEvents(response, lead);
+        this.#checkEvents(response, lead);
         break;
       case "progress":
-        this.#judgeBookmark(response.revision);
+        this.#checkBookmark(response.revision);
         break;
       case "canceled":
-        if (response.compactRevision > 0) this.#judgeCompaction(response.compactRevision);
+        if (response.compactRevision > 0) this.#checkCompaction(response.compactRevision);
         break;
     }
   }
@@ -137,7 +137,7 @@ export class JudgedWatch {
     this.#finishRevision(this.#lastEvent <= this.reached);
     if (this.#from === undefined && this.#first !== undefined) this.#startFrom(this.#first);
     if (this.#from !== undefined) this.#passOver(this.reached + 1, false);
-    for (const missed of this.#missed.values()) this.#judgeMissed(missed);
+    for (const missed of this.#missed.values()) this.#checkMissed(missed);
   }
 
   #add(
@@ -166,7 +166,7 @@ export class JudgedWatch {
     return `a watch of ${who(this.#operation)} (${describeRequest(this.#request)})`;
   }
 
-  #judgeEvents(response: ObservedResponse, lead: Account | undefined): void {
+  #checkEvents(response: ObservedResponse, lead: Account | undefined): void {
     const before = this.#lastEvent;
     const continues = this.#unfinished;
     const { events } = response;
@@ -177,18 +177,18 @@ export class JudgedWatch {
     for (; at < events.length; at++) {
       const event = events[at] as ObservedEvent;
       const { revision } = event;
-      if (this.#first !== undefined && revision < this.#first) this.#judgeEarly(event, this.#first);
+      if (this.#first !== undefined && revision < this.#first) this.#checkEarly(event, this.#first);
       const repeated = revision <= this.#lastEvent && this.#isRepeated(event);
       // What had been told in time was no lie of the bookmark.
-      if (revision <= this.#lastBookmark && !repeated) this.#judgeBehindBookmark(event);
+      if (revision <= this.#lastBookmark && !repeated) this.#checkBehindBookmark(event);
       if (revision > this.#lastEvent) this.#begin(revision);
       else if (repeated) {
-        this.#judgeRepeated(event);
+        this.#checkRepeated(event);
         continue;
       } else if (revision < this.#lastEvent) {
-        this.#judgeLate(event);
+        this.#checkLate(event);
         continue;
-      } else if (fresh && !continues && revision === before) this.#judgeSplit(event);
+      } else if (fresh && !continues && revision === before) this.#checkSplit(event);
       fresh = false;
       this.#deliver(event, time);
     }
@@ -216,7 +216,7 @@ export class JudgedWatch {
         this.#lastEvent = entry.revision;
       }
       this.#next++;
-      this.#judgeDelay(entry, time);
+      this.#checkDelay(entry, time);
       followed++;
     }
     if (followed > 0) this.#lastDelivered = events[followed - 1];
@@ -261,7 +261,7 @@ export class JudgedWatch {
     while (entry !== undefined && !this.#wants(entry)) entry = changes[++this.#next];
     if (entry !== undefined && entry.revision === event.revision && entry.key === event.key) {
       this.#next++;
-      this.#judgeMatch(entry, event, time, this.#displaced.length === 0 ? undefined : neighbour);
+      this.#checkMatch(entry, event, time, this.#displaced.length === 0 ? undefined : neighbour);
     } else this.#displaced.push({ event, time, neighbour });
   }
 
@@ -281,13 +281,13 @@ export class JudgedWatch {
       const [found] = at < 0 ? [] : displaced.splice(at, 1);
       if (found !== undefined) {
         this.#time = found.time;
-        this.#judgeMatch(entry, found.event, found.time, found.neighbour);
+        this.#checkMatch(entry, found.event, found.time, found.neighbour);
       } else if (vouched) this.#missed.set(entry, { entry, operation: this.#operation, atStart });
     }
     if (revision >= (this.#from ?? 0)) this.#beginning = false;
     for (const { event, time } of displaced) {
       this.#time = time;
-      this.#judgeStray(event);
+      this.#checkStray(event);
     }
     displaced.length = 0;
     this.#time = now;
@@ -310,12 +310,12 @@ export class JudgedWatch {
   }
 
   /** An event that is not among those it asked for. */
-  #judgeStray(event: ObservedEvent): void {
+  #checkStray(event: ObservedEvent): void {
     this.#strays.add(`${event.revision} ${event.key}`);
-    this.#judgeFilter(event);
+    this.#checkFilter(event);
   }
 
-  #judgeFilter(event: ObservedEvent): void {
+  #checkFilter(event: ObservedEvent): void {
     const { filters } = this.#request;
     const unwanted =
       !matches(this.#request, event.key) ||
@@ -331,7 +331,7 @@ export class JudgedWatch {
     );
   }
 
-  #judgeEarly(event: ObservedEvent, first: number): void {
+  #checkEarly(event: ObservedEvent, first: number): void {
     this.#add(
       "event before the start",
       "never before its start",
@@ -342,7 +342,7 @@ export class JudgedWatch {
     );
   }
 
-  #judgeBehindBookmark(event: ObservedEvent): void {
+  #checkBehindBookmark(event: ObservedEvent): void {
     this.#add(
       "event behind a bookmark",
       "bookmarkable",
@@ -353,7 +353,7 @@ export class JudgedWatch {
     );
   }
 
-  #judgeRepeated(event: ObservedEvent): void {
+  #checkRepeated(event: ObservedEvent): void {
     const change = this.#reference.log.find(event.revision, event.key)?.write;
     this.#add(
       "duplicate event",
@@ -364,9 +364,9 @@ export class JudgedWatch {
     );
   }
 
-  #judgeLate(event: ObservedEvent): void {
+  #checkLate(event: ObservedEvent): void {
     this.#strays.add(`${event.revision} ${event.key}`);
-    this.#judgeFilter(event);
+    this.#checkFilter(event);
     const last = this.#lastEvent;
     this.#add(
       "event out of order",
@@ -378,7 +378,7 @@ export class JudgedWatch {
     );
   }
 
-  #judgeSplit({ revision, key }: ObservedEvent): void {
+  #checkSplit({ revision, key }: ObservedEvent): void {
     const write = this.#reference.log.find(revision, key)?.write;
     const maker =
       write === undefined
@@ -394,7 +394,7 @@ export class JudgedWatch {
     );
   }
 
-  #judgeBookmark(revision: number): void {
+  #checkBookmark(revision: number): void {
     this.bookmarks++;
     const first = this.#first;
     if (first !== undefined && revision < first - 1)
@@ -429,7 +429,7 @@ export class JudgedWatch {
     this.#unfinished = false;
   }
 
-  #judgeCompaction(revision: number): void {
+  #checkCompaction(revision: number): void {
     this.compacted = true;
     const needed = Math.max(this.#first ?? 0, this.reached + 1);
     if (revision <= needed && revision > Math.max(this.#first ?? 0, this.#lastEvent + 1))
@@ -461,22 +461,22 @@ export class JudgedWatch {
       );
   }
 
-  #judgeMatch(entry: Entry, event: ObservedEvent, time: Nanos, neighbour: ObservedEvent | undefined): void {
-    if (event.type !== entry.type) this.#judgeFilter(event);
-    this.#judgePrevious(event, entry);
-    if (entry.hidden) this.#judgeHidden(entry);
+  #checkMatch(entry: Entry, event: ObservedEvent, time: Nanos, neighbour: ObservedEvent | undefined): void {
+    if (event.type !== entry.type) this.#checkFilter(event);
+    this.#checkPrevious(event, entry);
+    if (entry.hidden) this.#checkHidden(entry);
     if (entry.write !== undefined && neighbour !== undefined)
-      this.#judgeOrder(entry, neighbour, entry.write.completeIndex);
-    this.#judgeDelay(entry, time);
+      this.#checkOrder(entry, neighbour, entry.write.completeIndex);
+    this.#checkDelay(entry, time);
   }
 
-  #judgeDelay({ write }: Entry, time: Nanos): void {
+  #checkDelay({ write }: Entry, time: Nanos): void {
     if (write !== undefined && write.invokeIndex > this.#opened)
       this.#reference.delays.add(Math.max(0, time - write.completeTime));
   }
 
   /** Writes nobody saw must have come before this change, which was delivered. */
-  #judgeHidden(entry: Entry): void {
+  #checkHidden(entry: Entry): void {
     const { before } = entry;
     if (before === undefined || before.revision + 1 < (this.#from as number)) return;
     if (this.#request.filters.length > 0) return;
@@ -491,7 +491,7 @@ export class JudgedWatch {
   }
 
   /** Changes of one revision come in the order of the operations that made them. */
-  #judgeOrder(entry: Entry, neighbour: ObservedEvent, write: number): void {
+  #checkOrder(entry: Entry, neighbour: ObservedEvent, write: number): void {
     const other = this.#reference.log.find(neighbour.revision, neighbour.key);
     if (other?.order === undefined || entry.order === undefined || other.order < entry.order) return;
     this.#add(
@@ -504,7 +504,7 @@ export class JudgedWatch {
     );
   }
 
-  #judgeMissed(missed: Missed): void {
+  #checkMissed(missed: Missed): void {
     const { entry, operation } = missed;
     if (this.#strays.has(`${entry.revision} ${entry.key}`)) return;
     const { name, guarantee, rule = "" } = this.#nameOf(missed);
@@ -556,7 +556,7 @@ export class JudgedWatch {
       : { name: "event behind a bookmark", guarantee: "bookmarkable" };
   }
 
-  #judgePrevious(event: ObservedEvent, entry: Entry): void {
+  #checkPrevious(event: ObservedEvent, entry: Entry): void {
     const { previous } = event;
     if (!this.#request.previous) {
       if (previous !== undefined)

@@ -264,7 +264,7 @@ export class EventLog {
     this.#entries = all;
     this.#left = SHARES * all.length;
     this.#rank([...last.keys()]);
-    this.#judgeValues();
+    this.#checkValues();
   }
 
   #rank(keys: string[]): void {
@@ -394,7 +394,7 @@ export class EventLog {
   }
 
   /** Each value was put by somebody, at most once, and not by a write that failed. */
-  #judgeValues(): void {
+  #checkValues(): void {
     const first = new Map<string, Entry>();
     for (const entry of this.#entries) {
       if (entry.type !== "put") continue;

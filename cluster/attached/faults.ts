@@ -1,5 +1,6 @@
 /** The abilities of an attached cluster: what the user's commands and the proxies can do. */
-import type { Abilities, Commands, Links, Processes } from "../../core/cluster.ts";
+import { type LinkControl, withAlias } from "../../core/abilities.ts";
+import type { Abilities, Commands, Processes } from "../../core/cluster.ts";
 import { NotInjectedError } from "../../core/fault.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/regions.ts";
@@ -55,7 +56,7 @@ export class CommandFaults implements Commands {
   }
 
   /** `ready` resolves when a node serves. Until then a node that was started counts as dead, so no fault hits it. */
-  abilities(proxies: Links | undefined, ready: (node: NodeId) => Promise<void>): Abilities {
+  abilities(proxies: LinkControl | undefined, ready: (node: NodeId) => Promise<void>): Abilities {
     const starting = new Set<NodeId>();
     const isOn = (name: string, node: NodeId): boolean => this.#inForce.has(labelOf(name, node));
     const processes: Processes = {
@@ -76,12 +77,12 @@ export class CommandFaults implements Commands {
             ? "paused"
             : "running",
     };
-    const links: Links = {
+    const links: LinkControl = {
       onlyClients: true,
-      spoil: (pairs, fault) =>
+      inject: (pairs, fault) =>
         proxies === undefined || (fault.cut === true && !pairs.flat().includes(CLIENTS))
           ? this.#cut(pairs)
-          : proxies.spoil(pairs, fault),
+          : proxies.inject(pairs, fault),
       reset: async () => 0,
       resetClients: async (node) => (await proxies?.resetClients(node)) ?? 0,
     };
@@ -91,11 +92,11 @@ export class CommandFaults implements Commands {
       return { core: [...this.#nodes.keys()] };
     };
     const recovery = { bound, patience: bound / 10, healCore, releaseCore: async () => {} };
-    return { processes, links, connections: true, commands: this, recovery };
+    return { processes, links: withAlias(links), connections: true, commands: this, recovery };
   }
 
   /** The command runs for the node that must no longer hear its peer. */
-  async #cut(pairs: readonly (readonly [NodeId, NodeId])[]): ReturnType<Links["spoil"]> {
+  async #cut(pairs: readonly (readonly [NodeId, NodeId])[]): ReturnType<LinkControl["inject"]> {
     const { partition } = this.#attached.commands;
     const cut: (readonly [NodeId, NodeId])[] = [];
     const heal = async (): Promise<void> => {

@@ -5,7 +5,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { lacksFuse } from "../fuse/mounts.ts";
 import { program } from "../installation.ts";
 import { lacksClocks } from "../real/clocks.ts";
-import { Custody } from "../real/resources.ts";
+import { RunResources } from "../real/resources.ts";
 import { connect, reasonOf } from "./daemon/engine.ts";
 import { type Daemon, type Survey, survey } from "./daemon/survey.ts";
 import { helperImage } from "./images/helper-image.ts";
@@ -76,12 +76,12 @@ export async function tryDocker(): Promise<Survey> {
 }
 
 async function trial(daemon: Daemon): Promise<Survey> {
-  const custody = new Custody(REAPER);
+  const resources = new RunResources(REAPER);
   let network: RunNetwork | undefined;
   try {
     const docker = await connect();
     const { Id } = await helperImage(docker, undefined);
-    network = new RunNetwork(docker, custody.mark, Id, [{ name: "n1", hostname: "n1", aliases: [] }]);
+    network = new RunNetwork(docker, resources.mark, Id, [{ name: "n1", hostname: "n1", aliases: [] }]);
     await network.open([]);
     return { ...daemon, cannot: await network.prepareFaults(true) };
   } catch (error) {
@@ -90,6 +90,6 @@ async function trial(daemon: Daemon): Promise<Survey> {
     };
   } finally {
     network?.close();
-    await custody.close();
+    await resources.close();
   }
 }

@@ -12,7 +12,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { abilitiesOf } from "../real/admin.ts";
 import { eventsOf } from "../real/events.ts";
 import { launchOf } from "../real/launch.ts";
-import { Custody } from "../real/resources.ts";
+import { RunResources } from "../real/resources.ts";
 import { bootCluster, requireReal } from "../real/stage.ts";
 import { checkVersions, NO_UPGRADE } from "../real/versions.ts";
 import { definitionsOf } from "../services/services.ts";
@@ -85,9 +85,9 @@ async function boot<Api>(
 ): Promise<Stage<Api>> {
   const layout = examine(system, plan);
   const daemon = requireDaemon(await survey());
-  const custody = new Custody(REAPER);
-  const remains = watching.remains ?? join(custody.directory, "remains");
-  const machines = new DockerMachines({ layout, plan, system, daemon, needs, custody, logs: remains });
+  const resources = new RunResources(REAPER);
+  const remains = watching.remains ?? join(resources.directory, "remains");
+  const machines = new DockerMachines({ layout, plan, system, daemon, needs, resources, logs: remains });
   try {
     await machines.open().catch(async (error) => {
       await machines.close();

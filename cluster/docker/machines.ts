@@ -12,11 +12,11 @@ import { diskSettings } from "../real/disk-settings.ts";
 import { FirewallLinks } from "../real/firewall-links.ts";
 import { type Launch, launchOf } from "../real/launch.ts";
 import type { Machines, Member, MemberOptions, MemberSpec, Storage } from "../real/machines.ts";
-import type { Custody } from "../real/resources.ts";
+import type { RunResources } from "../real/resources.ts";
 import { mountDisks } from "../real/storage.ts";
 import { portsOf, servicesOf } from "../services/services.ts";
-import { Casing } from "./containers/casing.ts";
 import { ContainerMember } from "./containers/member.ts";
+import { ServiceContainer } from "./containers/service-container.ts";
 import { Startup } from "./containers/startup.ts";
 import { mountsOf, volumesOf } from "./containers/volumes.ts";
 import { connect } from "./daemon/engine.ts";
@@ -36,7 +36,7 @@ export interface Order {
   readonly layout: Layout;
   readonly daemon: Daemon;
   readonly needs: ReadonlySet<Ability>;
-  readonly custody: Custody;
+  readonly resources: RunResources;
   /** Where the logs of helpers go. */
   readonly logs: string;
 }
@@ -47,7 +47,7 @@ export class DockerMachines implements Machines {
   outage?: FirewallLinks;
   disks: ServedDisks | undefined;
   readonly #order: Order;
-  readonly #casings = new Map<string, Casing>();
+  readonly #containers = new Map<string, ServiceContainer>();
   readonly #startup = new Startup(() => this.#endBoot?.());
   #images = new Map<Service, Inspected>();
   /** What the `versionCommand` of a service's image has printed. */
@@ -62,17 +62,17 @@ export class DockerMachines implements Machines {
 
   /** Whoever calls it has to call `close`, also if it rejects. */
   async open(): Promise<void> {
-    const { plan, system, layout, needs, custody, logs } = this.#order;
+    const { plan, system, layout, needs, resources, logs } = this.#order;
     const docker = await connect();
     await removeAbandoned(docker);
     const services = [...layout.nodes, ...layout.helpers];
     const helper = await helperImage(docker, plan.docker.baseImage);
     this.#images = await imagesOf(docker, [...services, ...(layout.upgraded ?? [])], helper);
-    this.#versions = await versionsOf(docker, custody.mark, this.#images);
+    this.#versions = await versionsOf(docker, resources.mark, this.#images);
     // A version that the program refuses must not show only when its node is down already.
     for (const { name } of layout.upgraded ?? []) this.#launch({ ...sampleSpec(plan, name), upgraded: true });
-    this.disks = await mountDisks(diskSettings(plan, system, needs), nodesOf(plan), custody);
-    this.#network = new RunNetwork(docker, custody.mark, helper.Id, services);
+    this.disks = await mountDisks(diskSettings(plan, system, needs), nodesOf(plan), resources);
+    this.#network = new RunNetwork(docker, resources.mark, helper.Id, services);
     await this.#network.open([...new Set([...portsOf(servicesOf(system, plan)), ...layout.ports])]);
     const cannot = await this.#network.prepareFaults(needs.has("packets") || needs.has("connections"));
     const wanted = (...abilities: Ability[]): boolean => abilities.some((ability) => needs.has(ability));
@@ -86,7 +86,10 @@ export class DockerMachines implements Machines {
       if (needs.has("power")) this.outage = links;
     }
     for (const service of services)
-      this.#casings.set(service.name, this.#casing(docker, service, this.#images.get(service) as Inspected));
+      this.#containers.set(
+        service.name,
+        this.#container(docker, service, this.#images.get(service) as Inspected),
+      );
     fs.mkdirSync(logs, { recursive: true });
     for (const { name } of layout.helpers) this.#startup.addHelper(this.#get(name), logs);
   }
@@ -102,11 +105,11 @@ export class DockerMachines implements Machines {
   }
 
   get mark(): string {
-    return this.#order.custody.mark;
+    return this.#order.resources.mark;
   }
 
   get scratch(): string {
-    return this.#order.custody.directory;
+    return this.#order.resources.directory;
   }
 
   address(node: NodeId): string {
@@ -130,15 +133,15 @@ export class DockerMachines implements Machines {
   }
 
   member(node: NodeId, options: MemberOptions): Member {
-    const casing = this.#get(node);
+    const container = this.#get(node);
     const prepare = async (spec: MemberSpec): Promise<Launch> => {
       const service = this.#service(spec);
-      await casing.become(service, this.#images.get(service) as Inspected);
+      await container.become(service, this.#images.get(service) as Inspected);
       return this.#launch(spec);
     };
-    const member = new ContainerMember(casing, options);
+    const member = new ContainerMember(container, options);
     const [startup, { plan }] = [this.#startup, this.#order];
-    startup.track(casing, member);
+    startup.track(container, member);
     // A boot ends with the first node that does.
     this.#endBoot ??= () => this.#booting && options.ended("a service failed");
     return {
@@ -156,7 +159,7 @@ export class DockerMachines implements Machines {
         return evidence;
       },
       exec: (command, timeoutMs) => member.exec(command, timeoutMs),
-      assertions: () => casing.assertions(),
+      assertions: () => container.assertions(),
       kill: () => member.kill(),
       stop: () => member.stop(),
       pause: () => member.pause(),
@@ -165,18 +168,18 @@ export class DockerMachines implements Machines {
   }
 
   storage(node: NodeId): Storage {
-    const casing = this.#get(node);
+    const container = this.#get(node);
     const { disks } = this;
     return {
       async wipe() {
-        await casing.wipe();
+        await container.wipe();
         await disks?.wipe(node);
       },
       async replace(directory) {
         await disks?.wipe(node);
-        await casing.replace(directory);
+        await container.replace(directory);
       },
-      keep: (directory) => disks?.copy(node, node, directory) ?? casing.keep(directory),
+      keep: (directory) => disks?.copy(node, node, directory) ?? container.keep(directory),
     };
   }
 
@@ -188,11 +191,11 @@ export class DockerMachines implements Machines {
   async close(): Promise<void> {
     this.#network?.close();
     await this.#startup.close();
-    await this.#order.custody.close();
+    await this.#order.resources.close();
   }
 
-  #get(name: string): Casing {
-    return this.#casings.get(name) as Casing;
+  #get(name: string): ServiceContainer {
+    return this.#containers.get(name) as ServiceContainer;
   }
 
   #service({ name, upgraded }: MemberSpec): Service {
@@ -204,7 +207,7 @@ export class DockerMachines implements Machines {
     return launchOf(system, plan, "docker", { ...spec, imageVersion: this.imageVersion(spec) });
   }
 
-  #casing(docker: Docker, service: Service, image: Inspected): Casing {
+  #container(docker: Docker, service: Service, image: Inspected): ServiceContainer {
     const { system, layout, plan, daemon } = this.#order;
     const { name } = service;
     const isNode = layout.nodes.includes(service);
@@ -225,7 +228,7 @@ export class DockerMachines implements Machines {
       );
     const directory = posix.join(mounts[0]?.path as string, nested ? name : "");
     const networkMode = this.#network.modeOf(name);
-    return new Casing({
+    return new ServiceContainer({
       docker,
       daemon,
       mark: this.mark,

@@ -235,7 +235,7 @@ describe("the network", () => {
   });
 
   it("is cut by a partition", async () => {
-    const during = ({ can }) => can.links.spoil([["n2", "n1"]], { cut: true });
+    const during = ({ can }) => can.links.inject([["n2", "n1"]], { cut: true });
     expect((await play(talk("n1"), { plan: { nodes: 2 }, during })).lines).toEqual(["n2 ETIMEDOUT"]);
   });
 
@@ -262,7 +262,7 @@ describe("the network", () => {
     await sleep(20.2);
     await can.processes.start("n1");
   };
-  const cut = ({ can }) => can.links.spoil([["n1", "n2"]], { cut: true });
+  const cut = ({ can }) => can.links.inject([["n1", "n2"]], { cut: true });
   const pauseAndKill = async ({ can, sleep }) => {
     await can.processes.pause("n1");
     await sleep(2);

@@ -16,7 +16,7 @@ import { diskSettings } from "../real/disk-settings.ts";
 import { eventsOf } from "../real/events.ts";
 import { type Launch, launchOf } from "../real/launch.ts";
 import type { Machines } from "../real/machines.ts";
-import { Custody } from "../real/resources.ts";
+import { RunResources } from "../real/resources.ts";
 import { bootCluster, requireReal } from "../real/stage.ts";
 import { mountDisks } from "../real/storage.ts";
 import { checkVersions, NO_UPGRADE } from "../real/versions.ts";
@@ -53,12 +53,12 @@ export const processBackend: Backend<RealSystem> = {
       lacks,
       async boot(plan, watching, needs = new Set()) {
         const proxied = check(system, plan);
-        const custody = new Custody(REAPER);
-        const machines = await machinesFor(plan, system, custody, needs, proxied).catch(async (error) => {
-          await custody.close();
+        const resources = new RunResources(REAPER);
+        const machines = await machinesFor(plan, system, resources, needs, proxied).catch(async (error) => {
+          await resources.close();
           throw error;
         });
-        const remains = watching.remains ?? join(custody.directory, "remains");
+        const remains = watching.remains ?? join(resources.directory, "remains");
         return bootCluster({ plan, system, connect, backend: "processes", machines, lacks, remains });
       },
     };
@@ -70,22 +70,22 @@ export function lacks(ability: Ability): string | undefined {
   return ability === "upgrades" ? NO_UPGRADE : machineLacks(ability);
 }
 
-/** What is made belongs to `custody`, also if this rejects. Without networks of their own, nodes may be `proxied`. */
+/** What is made belongs to `resources`, also if this rejects. Without networks of their own, nodes may be `proxied`. */
 async function machinesFor(
   plan: Plan,
   system: RealSystem,
-  custody: Custody,
+  resources: RunResources,
   needs: ReadonlySet<Ability>,
   proxied: boolean,
 ): Promise<Machines> {
   const nodes = nodesOf(plan);
-  const disks = await mountDisks(diskSettings(plan, system, needs), nodes, custody);
+  const disks = await mountDisks(diskSettings(plan, system, needs), nodes, resources);
   const ports = portsOf(servicesOf(system, plan));
   const fabric =
     lacksNamespaces() === undefined
-      ? await Namespaces.create(nodes, custody.mark)
-      : await loopback(nodes, custody.mark, ports.length > 0 ? ports : undefined, proxied);
-  return processMachines(custody, {
+      ? await Namespaces.create(nodes, resources.mark)
+      : await loopback(nodes, resources.mark, ports.length > 0 ? ports : undefined, proxied);
+  return processMachines(resources, {
     nodes,
     named: plan.services && nodes,
     fabric,

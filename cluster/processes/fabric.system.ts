@@ -1,4 +1,5 @@
 /** Links between members that are processes, however they are connected: whole, faulty, and healed. */
+
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import fs from "node:fs";
@@ -8,13 +9,13 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import type { Links } from "../../core/cluster.ts";
+import type { LinkControl } from "../../core/abilities.ts";
 import { CLIENTS } from "../../core/regions.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { program } from "../installation.ts";
 import { isKept, MARK } from "../real/mark.ts";
 import { ProcessSet } from "../real/process-set.ts";
-import { Custody } from "../real/resources.ts";
+import { RunResources } from "../real/resources.ts";
 import { tracesOf } from "../real/testdata/traces.ts";
 import type { Fabric } from "./fabric.ts";
 import { loopback } from "./loopback.ts";
@@ -43,17 +44,17 @@ const fabrics = [
 
 for (const { name, missing: lacking, create } of fabrics)
   describe.skipIf(lacking !== undefined)(`a network of ${name}`, () => {
-    let custody: Custody;
+    let resources: RunResources;
     let fabric: Fabric;
-    let links: Links;
+    let links: LinkControl;
     const servers: ChildProcess[] = [];
     /** What n3 has printed. */
     const heard: string[] = [];
 
     beforeAll(async () => {
-      custody = new Custody("cluster/processes/reaper");
-      fabric = await create(custody.mark);
-      links = fabric.links as Links;
+      resources = new RunResources("cluster/processes/reaper");
+      fabric = await create(resources.mark);
+      links = fabric.links as LinkControl;
       for (const node of NODES) {
         const server = start(node, echo(fabric.listen?.(node) ?? fabric.address(node)));
         servers.push(server);
@@ -63,17 +64,17 @@ for (const { name, missing: lacking, create } of fabrics)
     });
     afterAll(async () => {
       await fabric.close();
-      await custody.close();
+      await resources.close();
       for (const server of servers.splice(0))
         if (server.exitCode === null && server.signalCode === null) await once(server, "close");
     });
 
     function start(node: string, code: string): ChildProcess {
       const [command, ...words] = [
-        ...new ProcessSet(custody.mark, NODES.indexOf(node), []).prefix,
+        ...new ProcessSet(resources.mark, NODES.indexOf(node), []).prefix,
         ...fabric.inside(node, [process.execPath, "-e", code]),
       ];
-      const env = { ...process.env, [MARK]: custody.mark };
+      const env = { ...process.env, [MARK]: resources.mark };
       return spawn(command as string, words, { stdio: ["ignore", "pipe", "inherit"], env });
     }
 
@@ -98,7 +99,7 @@ for (const { name, missing: lacking, create } of fabrics)
     });
 
     it("cuts some links and not others, counts what it dropped, and heals", async () => {
-      const handle = await links.spoil(
+      const handle = await links.inject(
         [
           ["n1", "n2"],
           ["n2", "n1"],
@@ -131,7 +132,7 @@ for (const { name, missing: lacking, create } of fabrics)
     ] as const)("resets both ends in place of the second %s", async (at, pair, arrived) => {
       heard.length = 0;
       const say = await session();
-      const handle = await links.spoil([pair], { aim: { at, nth: [2] } });
+      const handle = await links.inject([pair], { aim: { at, nth: [2] } });
       expect([await say("a"), await say("b")]).toEqual(["a", "ECONNRESET"]);
       await expect.poll(() => heard, { timeout: 30_000 }).toContain("ECONNRESET");
       expect(heard.filter((word) => word !== "ECONNRESET")).toEqual(arrived);
@@ -140,12 +141,12 @@ for (const { name, missing: lacking, create } of fabrics)
 
     it("delays a reply until it is due, or until the fault is healed", async () => {
       const say = await session();
-      const short = await links.spoil([["n3", CLIENTS]], { aim: { at: "reply", delay: 0.5 * SECOND } });
+      const short = await links.inject([["n3", CLIENTS]], { aim: { at: "reply", delay: 0.5 * SECOND } });
       const begun = performance.now();
       expect(await say("a")).toBe("a");
       expect(performance.now() - begun).toBeGreaterThan(490);
       expect(await short.heal()).toEqual({ dropped: 0, delayed: 1 });
-      const long = await links.spoil([["n3", CLIENTS]], { aim: { at: "reply", delay: 3_600 * SECOND } });
+      const long = await links.inject([["n3", CLIENTS]], { aim: { at: "reply", delay: 3_600 * SECOND } });
       const reply = say("b");
       expect(await Promise.race([reply, sleep(500, "nothing")])).toBe("nothing");
       await long.heal();
@@ -153,7 +154,7 @@ for (const { name, missing: lacking, create } of fabrics)
     });
 
     it("refuses the connections of some callers", async () => {
-      const handle = await links.spoil([["n1", "n2"]], { refuse: true });
+      const handle = await links.inject([["n1", "n2"]], { refuse: true });
       expect(await once(start("n1", ask(fabric.address("n2"), 30_000)), "close")).toEqual([2, null]);
       expect(await reaches("n3", "n2")).toBe(true);
       expect(await reaches("n2", "n1")).toBe(true);
@@ -162,8 +163,8 @@ for (const { name, missing: lacking, create } of fabrics)
     });
 
     it("combines faults, each with an end of its own", async () => {
-      const out = await links.spoil([["n1", "n2"]], { cut: true });
-      const back = await links.spoil([["n2", "n1"]], { loss: 1 });
+      const out = await links.inject([["n1", "n2"]], { cut: true });
+      const back = await links.inject([["n2", "n1"]], { loss: 1 });
       expect((await out.heal()).dropped).toBe(0);
       expect(await misses("n1", "n2")).toBe(true);
       expect((await back.heal()).dropped).toBeGreaterThan(0);
@@ -172,15 +173,15 @@ for (const { name, missing: lacking, create } of fabrics)
   });
 
 it("what is left of a run whose cleaner was killed, the next run removes", async () => {
-  const custody = new Custody("cluster/processes/reaper");
-  const orphan = spawn("sleep", ["infinity"], { env: { ...process.env, [MARK]: custody.mark } });
+  const resources = new RunResources("cluster/processes/reaper");
+  const orphan = spawn("sleep", ["infinity"], { env: { ...process.env, [MARK]: resources.mark } });
   const ended = once(orphan, "exit");
-  spawnSync("pkill", ["-KILL", "-P", String(process.pid), "-f", custody.mark]);
-  while (isKept(custody.mark)) await new Promise((resolve) => setTimeout(resolve, 5));
-  await custody.close();
+  spawnSync("pkill", ["-KILL", "-P", String(process.pid), "-f", resources.mark]);
+  while (isKept(resources.mark)) await new Promise((resolve) => setTimeout(resolve, 5));
+  await resources.close();
   await (await loopback(NODES, "", undefined)).close();
   await ended;
-  expect(tracesOf(custody.mark)).toEqual([]);
+  expect(tracesOf(resources.mark)).toEqual([]);
 });
 
 it.skipIf(missing !== undefined)("breaks links for root who may make no networks, as in a container", () => {

@@ -1,6 +1,7 @@
 /** How members that are processes are connected with each other and with Faultline. */
 
-import type { Clients, Links } from "../../core/cluster.ts";
+import type { LinkControl } from "../../core/abilities.ts";
+import type { Clients } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import type { Outage } from "../real/machines.ts";
 
@@ -11,7 +12,7 @@ export interface Fabric {
   listen?(node: NodeId): string;
   /** A command as it has to be started to run at that place of the network. */
   inside(node: NodeId, command: readonly string[]): readonly string[];
-  readonly links?: Links;
+  readonly links?: LinkControl;
   readonly clients?: Clients;
   readonly outage?: Outage;
   close(): Promise<void>;

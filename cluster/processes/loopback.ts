@@ -2,9 +2,11 @@
  * Members on the loopback interface, each at an address of its own out of 127.0.0.0/8, which Linux has without being
  * asked. The kernel lets only root of the machine disturb what they send each other; proxies between them do what they can.
  */
+
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
-import type { LinkFault, LinkHandle, Links } from "../../core/cluster.ts";
+import type { LinkControl } from "../../core/abilities.ts";
+import type { LinkFault, LinkHandle } from "../../core/cluster.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/regions.ts";
 import { program } from "../installation.ts";
@@ -73,7 +75,7 @@ export async function loopback(
   };
 }
 
-export class ProxiedLinks implements Links {
+export class ProxiedLinks implements LinkControl {
   /** Of the fronts, in the order of the routes. */
   ports: readonly number[] = [];
   readonly #proxies: Worker;
@@ -91,7 +93,7 @@ export class ProxiedLinks implements Links {
     return links;
   }
 
-  async spoil(
+  async inject(
     pairs: readonly (readonly [from: NodeId, to: NodeId])[],
     fault: LinkFault,
   ): Promise<LinkHandle> {

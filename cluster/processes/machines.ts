@@ -7,7 +7,7 @@ import type { ServedDisks } from "../fuse/disks.ts";
 import type { Launch } from "../real/launch.ts";
 import type { Machines, MemberSpec } from "../real/machines.ts";
 import { ProcessSet } from "../real/process-set.ts";
-import type { Custody } from "../real/resources.ts";
+import type { RunResources } from "../real/resources.ts";
 import { trackSharedMemory } from "../real/shared-memory.ts";
 import { inDirectory, onDisk } from "../real/storage.ts";
 import type { Fabric } from "./fabric.ts";
@@ -28,20 +28,20 @@ export interface Parts {
   launch(spec: MemberSpec): Launch;
 }
 
-/** What is made belongs to `custody`, also if this rejects. */
-export async function processMachines(custody: Custody, parts: Parts): Promise<Machines> {
-  const { mark } = custody;
+/** What is made belongs to `resources`, also if this rejects. */
+export async function processMachines(resources: RunResources, parts: Parts): Promise<Machines> {
+  const { mark } = resources;
   const { nodes, named, fabric, disks, losesPower } = parts;
-  const hosts = named && writeHosts(custody.directory, named, fabric);
+  const hosts = named && writeHosts(resources.directory, named, fabric);
   const ipc = await Promise.all(nodes.map(() => ipcNamespace(mark, hosts)));
-  if (ipc.includes(undefined)) trackSharedMemory(custody.directory);
-  const directory = (node: NodeId): string => join(disks?.path(node) ?? custody.directory, node);
+  if (ipc.includes(undefined)) trackSharedMemory(resources.directory);
+  const directory = (node: NodeId): string => join(disks?.path(node) ?? resources.directory, node);
 
   function launch(spec: MemberSpec): Launch {
     const made = parts.launch(spec);
     // Another user must get through to the node's directory.
     if (made.user !== undefined && process.getuid?.() === 0) {
-      fs.chmodSync(custody.directory, 0o711);
+      fs.chmodSync(resources.directory, 0o711);
       if (disks !== undefined) fs.chmodSync(disks.path("."), 0o711);
     }
     return made;
@@ -52,7 +52,7 @@ export async function processMachines(custody: Custody, parts: Parts): Promise<M
     listen: (node) => fabric.listen?.(node) ?? fabric.address(node),
     directory,
     mark,
-    scratch: custody.directory,
+    scratch: resources.directory,
     storage: (node) => (disks === undefined ? inDirectory(directory(node)) : onDisk(disks, node)),
     ...(fabric.links !== undefined && { links: fabric.links }),
     ...(fabric.clients !== undefined && { clients: fabric.clients }),
@@ -63,13 +63,13 @@ export async function processMachines(custody: Custody, parts: Parts): Promise<M
       const inside = (command: readonly string[]): readonly string[] =>
         fabric.inside(node, [...(ipc[index] ?? []), ...command]);
       const host = { mark, processes: new ProcessSet(mark, index), inside };
-      const output = join(custody.directory, `${node}-assertions`);
+      const output = join(resources.directory, `${node}-assertions`);
       return new ProcessMember({ ...options, host, launch, output, volatile: disks !== undefined });
     },
     advice: (launch, log) => adviceOn(launch, log, lacksNamespaces() !== undefined),
     async close() {
       await fabric.close();
-      await custody.close();
+      await resources.close();
     },
   };
 }

@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { isKept } from "../real/mark.ts";
-import { Custody } from "../real/resources.ts";
+import { RunResources } from "../real/resources.ts";
 import { machine, machineWithoutRuns, tracesOf } from "../real/testdata/traces.ts";
 import { lacksNamespaces, Namespaces, removeAbandoned } from "./namespaces.ts";
 
@@ -17,21 +17,21 @@ const built = (module: string): string =>
   JSON.stringify(fileURLToPath(new URL(`../../dist/cluster/${module}.js`, import.meta.url)));
 /** Tells its mark, and makes a network. */
 const TESTER = `
-const { Custody } = await import(${built("real/resources")});
+const { RunResources } = await import(${built("real/resources")});
 const { Namespaces } = await import(${built("processes/namespaces")});
-const custody = new Custody("cluster/processes/reaper");
-console.log(custody.mark);
-await Namespaces.create(["n1", "n2", "n3"], custody.mark);
+const resources = new RunResources("cluster/processes/reaper");
+console.log(resources.mark);
+await Namespaces.create(["n1", "n2", "n3"], resources.mark);
 console.log("done");
 setInterval(() => {}, 1000);`;
 /** Makes a network and dies. Who cleans up has been killed before, and cannot. */
 const ORPHAN = `
-const { Custody } = await import(${built("real/resources")});
+const { RunResources } = await import(${built("real/resources")});
 const { Namespaces } = await import(${built("processes/namespaces")});
-const custody = new Custody("cluster/processes/reaper");
-const fabric = await Namespaces.create(["n1"], custody.mark);
+const resources = new RunResources("cluster/processes/reaper");
+const fabric = await Namespaces.create(["n1"], resources.mark);
 (await import("node:child_process")).execFileSync("pkill", ["-KILL", "-P", String(process.pid)]);
-console.log(custody.mark, fabric.address("n1"));
+console.log(resources.mark, fabric.address("n1"));
 process.kill(process.pid, "SIGKILL");`;
 
 /** Without the interfaces of an earlier test's containers, which the kernel removes some time after them. */
@@ -39,24 +39,24 @@ const state = () => machineWithoutRuns().replace(/^\d+: veth[0-9a-f]{7} .*\n/gm,
 
 describe.skipIf(missing !== undefined)("a network of namespaces", () => {
   let before: string;
-  let custody: Custody;
+  let resources: RunResources;
   let fabric: Namespaces;
 
   beforeAll(async () => {
     await removeAbandoned();
     before = state();
-    custody = new Custody("cluster/processes/reaper");
-    fabric = await Namespaces.create(["n1", "n2", "n3"], custody.mark);
+    resources = new RunResources("cluster/processes/reaper");
+    fabric = await Namespaces.create(["n1", "n2", "n3"], resources.mark);
   });
   afterAll(async () => {
     await fabric.close();
-    await custody.close();
+    await resources.close();
     expect(state()).toBe(before);
-    expect(tracesOf(custody.mark)).toEqual([]);
+    expect(tracesOf(resources.mark)).toEqual([]);
   });
 
   it("leaves other runs alone, and sweeps what a dead one left", async () => {
-    const another = new Custody("cluster/processes/reaper");
+    const another = new RunResources("cluster/processes/reaper");
     const other = await Namespaces.create(["n1"], another.mark);
     expect(other.address("n1")).not.toBe(fabric.address("n1"));
     const orphan = spawn(process.execPath, ["--input-type=module", "-e", ORPHAN], {
@@ -71,7 +71,7 @@ describe.skipIf(missing !== undefined)("a network of namespaces", () => {
     expect(machine()).toContain(another.mark);
     await other.close();
     await another.close();
-    expect(machine()).toContain(custody.mark);
+    expect(machine()).toContain(resources.mark);
   });
 
   it("leaves nothing when its tester is killed, at whatever moment", { timeout: 300_000 }, async () => {

@@ -92,7 +92,7 @@ describe.concurrent("a system of a user's", () => {
     ];
     const plan = { system: "ledger", place, seed: 3, faults: [fault, "snapshot"], script, ledger: { bug } };
     const { result } = await runInMemory(plan as PlanInput, project);
-    return { validity: result.validity, bit: (result.faults[0]?.bites ?? 0) > 0 };
+    return { validity: result.validity, bit: (result.faults[0]?.hits ?? 0) > 0 };
   }
 
   it.each([
@@ -176,7 +176,7 @@ it.concurrent.each([
   };
   const { result } = await runInMemory(plan, project);
   expect(result.validity, result.summary).not.toBe("invalid");
-  expect(result.faults[0]?.bites).toBeGreaterThan(0);
+  expect(result.faults[0]?.hits).toBeGreaterThan(0);
   expect(Object.keys(result.reached)).toEqual(
     expect.arrayContaining([
       "become-candidate",

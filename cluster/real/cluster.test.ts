@@ -101,7 +101,7 @@ it.each([
     disks: { inject: async () => null, heal: async () => disk.felt } as unknown as ServedDisks,
   });
   const disks = cluster.can.disks as Disks;
-  await disks.spoil("n1", { kind: disk.kind } as Parameters<Disks["spoil"]>[1]);
+  await disks.inject("n1", { kind: disk.kind } as Parameters<Disks["inject"]>[1]);
   await disks.heal("n1");
   await cluster.can.processes?.start("n1");
   expect(member.lives).toBe(disk.lives);
@@ -132,9 +132,9 @@ it("heals a link when it is asked again", async () => {
     },
   };
   const { cluster } = await clusterOn({
-    links: { spoil: async () => handle } as unknown as Machines["links"] & {},
+    links: { inject: async () => handle } as unknown as Machines["links"] & {},
   });
-  const injection = await cluster.can.links?.spoil([["n1", "n2"]], { cut: true });
+  const injection = await cluster.can.links?.inject([["n1", "n2"]], { cut: true });
   await expect(injection?.heal()).rejects.toThrow("not now");
   expect(await injection?.heal()).toEqual({ dropped: 1 });
 });

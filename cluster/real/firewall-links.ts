@@ -1,6 +1,7 @@
 /** Links between members whose faults come from a firewall on the bridge between them. */
 
-import type { Clients, LinkFault, LinkHandle, Links } from "../../core/cluster.ts";
+import type { LinkControl } from "../../core/abilities.ts";
+import type { Clients, LinkFault, LinkHandle } from "../../core/cluster.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/regions.ts";
 import { type AddressPairs, type Firewall, packetsOf, unable } from "./firewall.ts";
@@ -30,7 +31,7 @@ export interface Switch {
   reset(node: NodeId, address?: string): Promise<number>;
 }
 
-export class FirewallLinks implements Links, Clients, Outage {
+export class FirewallLinks implements LinkControl, Clients, Outage {
   readonly #switch: Switch;
   readonly #active: number[] = [];
   #next = 1;
@@ -41,7 +42,7 @@ export class FirewallLinks implements Links, Clients, Outage {
     this.#switch = where;
   }
 
-  async spoil(
+  async inject(
     pairs: readonly (readonly [from: NodeId, to: NodeId])[],
     fault: LinkFault,
   ): Promise<LinkHandle> {

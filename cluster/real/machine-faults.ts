@@ -1,14 +1,6 @@
 /** What can be done to any node, whatever it runs: to its processes, links, clock, disk and power. */
-import type {
-  Abilities,
-  Ability,
-  Clients,
-  Clocks,
-  Disks,
-  Links,
-  Power,
-  Processes,
-} from "../../core/cluster.ts";
+import { type DiskControl, type LinkControl, withAlias } from "../../core/abilities.ts";
+import type { Abilities, Ability, Clients, Clocks, Power, Processes } from "../../core/cluster.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import type { NodeDisks, Outage } from "./machines.ts";
 import { type Nodes, SPARED } from "./nodes.ts";
@@ -21,7 +13,7 @@ export function machineAbilities(nodes: Nodes, lacks: (ability: Ability) => stri
   const { links, clients, disks, outage } = nodes.machines;
   return {
     processes: processesOf(nodes),
-    ...(links !== undefined && { links: linksOf(nodes, links) }),
+    ...(links !== undefined && { links: withAlias(linksOf(nodes, links)) }),
     ...(clients !== undefined && { clients: clientsOf(nodes, clients) }),
     ...(lacks("packets") === undefined && { packets: true }),
     // Links that the machine itself lacks are those of proxies, which see every connection.
@@ -29,7 +21,7 @@ export function machineAbilities(nodes: Nodes, lacks: (ability: Ability) => stri
       (lacks("connections") === undefined || lacks("links") !== undefined) && { connections: true }),
     ...(nodes.regions !== undefined && { regions: nodes.regions }),
     ...(lacks("clocks") === undefined && { clocks: clocksOf(nodes) }),
-    ...(disks !== undefined && { disks: disksOf(nodes, disks) }),
+    ...(disks !== undefined && { disks: withAlias(disksOf(nodes, disks)) }),
     ...(disks !== undefined && outage !== undefined && { power: powerOf(nodes, outage, disks) }),
   };
 }
@@ -58,11 +50,11 @@ function clocksOf({ clocks, core }: Nodes): Clocks {
   };
 }
 
-function linksOf({ core, linkFaults }: Nodes, links: Links): Links {
+function linksOf({ core, linkFaults }: Nodes, links: LinkControl): LinkControl {
   return {
-    async spoil(pairs, fault) {
+    async inject(pairs, fault) {
       const hit = pairs.filter(([from, to]) => !core.has(from) || !core.has(to));
-      const handle = await links.spoil(hit, fault);
+      const handle = await links.inject(hit, fault);
       linkFaults.push(handle);
       return handle;
     },
@@ -82,9 +74,9 @@ function clientsOf({ core, linkFaults }: Nodes, clients: Clients): Clients {
   };
 }
 
-function disksOf(nodes: Nodes, disks: NodeDisks): Disks {
+function disksOf(nodes: Nodes, disks: NodeDisks): DiskControl {
   return {
-    spoil: (node, fault) =>
+    inject: (node, fault) =>
       nodes.inject(node, "disk fault", () => {
         // Nobody notices that a disk lies.
         if (fault.kind !== "lying-sync") {

@@ -1,5 +1,6 @@
 /** The machines that members run on, be they processes or containers: all that a cluster knows of its place. */
-import type { Clients, Clocks, LinkHandle, Links } from "../../core/cluster.ts";
+import type { LinkControl } from "../../core/abilities.ts";
+import type { Clients, Clocks, LinkHandle } from "../../core/cluster.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
 import type { Peer } from "./definition.ts";
@@ -42,7 +43,7 @@ export interface Machines {
   readonly mark: string;
   /** A private directory of this machine, which is removed with the run. */
   readonly scratch: string;
-  readonly links?: Links;
+  readonly links?: LinkControl;
   readonly clients?: Clients;
   /**
    * Keeps others from hearing of a process that dies. Undefined unless a fault of the run needs `power`: with it, faults

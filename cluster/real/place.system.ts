@@ -1,10 +1,12 @@
 /** Places of real members, each with every system: what faults do there, and what is left of a run. */
+
 import { spawn, spawnSync } from "node:child_process";
 import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import type { Ability, Clocks, DiskFault, Disks, Links, Power, Processes } from "../../core/cluster.ts";
+import { type LinkControl, linksOf } from "../../core/abilities.ts";
+import type { Ability, Clocks, DiskFault, Disks, Power, Processes } from "../../core/cluster.ts";
 import type { Place, Stage } from "../../core/place.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { CLIENTS } from "../../core/regions.ts";
@@ -84,8 +86,8 @@ describe.each([...combinations, onHosts])(
     };
     const timer = (delay: number) => new Promise<void>((resolve) => stage.runtime.timer(delay, resolve));
     /** The tests share a cluster: one that fails shall not leave it broken for all after it. */
-    const inject: Links["spoil"] = async (pairs, fault) => {
-      const faulty = await (stage.cluster.can.links as Links).spoil(pairs, fault);
+    const inject: LinkControl["inject"] = async (pairs, fault) => {
+      const faulty = await linksOf(stage.cluster).inject(pairs, fault);
       onTestFinished(async () => {
         await faulty.heal();
       });
@@ -285,7 +287,7 @@ describe.each([...combinations, onHosts])(
         { kind: "sync-error" },
       ])("feels what is wrong with its disk: $kind", async (fault) => {
       const storage = stage.cluster.can.disks as Disks;
-      await storage.spoil("n3", fault);
+      await storage.inject("n3", fault);
       // Large enough to need new room each. Some faults are felt by the first, which is lost if n3 leads and ends.
       for (let i = 0; i < 20 && processes.state("n3") !== "dead"; i++)
         await put("n1", "faulty", `${i}`.padEnd(10_000)).catch(() => undefined);
@@ -312,7 +314,7 @@ describe.each([...combinations, onHosts])(
     it.skipIf(disks !== undefined)("refuses to start from a log that has rotted", async () => {
       const storage = stage.cluster.can.disks as Disks;
       await processes.kill("n3");
-      expect(await storage.spoil("n3", { kind: "bit-flip", file: "wal", bits: 500 })).toBe(500);
+      expect(await storage.inject("n3", { kind: "bit-flip", file: "wal", bits: 500 })).toBe(500);
       await processes.start("n3");
       while (processes.state("n3") !== "dead") await timer(50 * MILLISECOND);
       expect(stage.observed().nodeEnds.at(-1)).toMatchObject({ node: "n3", kind: "exit" });
@@ -330,9 +332,9 @@ describe.each([...combinations, onHosts])(
     it("has kept what its members logged, of all their lives", () => {
       for (const node of stage.cluster.nodes)
         expect(fs.readFileSync(join(logs, `${node}.log`), "utf8").split("\n").length).toBeGreaterThan(10);
-      const [judged] = stage.observed().verdicts;
-      expect(judged?.anomalies).toEqual([]);
-      expect(judged).toMatchObject({ checker: "logs", validity: "valid" });
+      const [verdict] = stage.observed().verdicts;
+      expect(verdict?.anomalies).toEqual([]);
+      expect(verdict).toMatchObject({ checker: "logs", validity: "valid" });
     });
   },
 );
@@ -349,7 +351,7 @@ describe.each(combinations)("a whole run of $system at place $place.name", ({ pl
       ? ["register", "watch", "lock", "kv"]
       : [system === "etcd" ? "lock" : "register"];
 
-  it.each(played)("of %s holds under faults that bite", async (workload) => {
+  it.each(played)("of %s holds under faults that take effect", async (workload) => {
     const plan = parsePlan({
       ...base,
       place: place.name,
@@ -366,7 +368,7 @@ describe.each(combinations)("a whole run of $system at place $place.name", ({ pl
     // #20221), and in transactions that fail, after which members count revisions differently (#18667).
     const known = system === "etcd" ? ["watch", "etcd", "final-state"] : [];
     expect(broken.filter(({ checker }) => !known.includes(checker))).toEqual([]);
-    expect(result.faults.reduce((sum, { bites }) => sum + bites, 0)).toBeGreaterThan(0);
+    expect(result.faults.reduce((sum, { hits }) => sum + hits, 0)).toBeGreaterThan(0);
   });
 });
 
@@ -375,7 +377,7 @@ it.skipIf(missing.length > 0)("a follower is cut off until it has to be sent a s
   const plan = { ...base, place: "processes", workload: "register", faults: ["outrun"], raftkv };
   const test = assemble(parsePlan({ ...plan, faultInterval: 2, duration: 10, rate: 50 }));
   const { result } = await run(test, { record: () => {}, messages: false });
-  expect(result.faults[0]?.bites).toBeGreaterThan(0);
+  expect(result.faults[0]?.hits).toBeGreaterThan(0);
   expect(result.validity).toBe("valid");
 });
 

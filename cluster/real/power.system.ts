@@ -38,7 +38,7 @@ async function loses(bug: string, fault: DiskFault): Promise<boolean> {
     for (let i = 0; i < 20; i++) await ask({ kind: "put", key: "before", value: `${i}`.padEnd(5_000) });
     // A small one comes after the last of these files has been begun, and needs no other: the disk has nothing to do.
     await ask({ kind: "put", key: "before", value: "small" });
-    await disks.spoil("n1", fault);
+    await disks.inject("n1", fault);
     // The second comes while the first is on its way to the disk, which takes a second or more, and not along with it.
     const first = ask({ kind: "put", key: "first", value: "small" });
     await new Promise((resolve) => setTimeout(resolve, 300));

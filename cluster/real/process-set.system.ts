@@ -5,15 +5,15 @@ import { setTimeout as delay } from "node:timers/promises";
 import { expect, it, onTestFinished } from "vitest";
 import { ownCgroups } from "./cgroup.ts";
 import { ProcessSet } from "./process-set.ts";
-import { Custody } from "./resources.ts";
+import { RunResources } from "./resources.ts";
 
 it.each([[[]], ...ownCgroups().map((parent) => [[parent]])] as string[][][])(
   "reaches an orphan with its own session and no environment, in cgroups below %j",
   async (parents) => {
-    const custody = new Custody("cluster/processes/reaper");
-    onTestFinished(() => custody.close());
-    const set = new ProcessSet(custody.mark, 0, parents);
-    const file = join(custody.directory, "beats");
+    const resources = new RunResources("cluster/processes/reaper");
+    onTestFinished(() => resources.close());
+    const set = new ProcessSet(resources.mark, 0, parents);
+    const file = join(resources.directory, "beats");
     const size = () => fs.statSync(file, { throwIfNoEntry: false })?.size ?? 0;
     const beats = async () => {
       const before = size();

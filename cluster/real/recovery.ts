@@ -50,7 +50,7 @@ export function recoveryOf(nodes: Nodes, { members, quotas }: AdminAbilities): R
       }
       const outside = names.filter((node) => !nodes.core.has(node));
       const pairs = core.flatMap((a) => outside.flatMap((b) => [[a, b] as const, [b, a] as const]));
-      if (pairs.length > 0) isolation = await machines.links?.spoil(pairs, { cut: true });
+      if (pairs.length > 0) isolation = await machines.links?.inject(pairs, { cut: true });
       return { core };
     },
     async releaseCore() {

@@ -57,7 +57,7 @@ async function measure({ cluster, runtime }: Stage<unknown>) {
   };
   await cluster.ready(cluster.nodes);
   const first = await served();
-  const slow = await cluster.can.links?.spoil([["n1", "n2"]], { delay: DELAY * MILLISECOND });
+  const slow = await cluster.can.links?.inject([["n1", "n2"]], { delay: DELAY * MILLISECOND });
   const delayed = await served();
   await slow?.heal();
   const partition = regionPartition.open(cluster, runtime);

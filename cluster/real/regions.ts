@@ -19,5 +19,5 @@ export async function delayLinks(
       const delay = Math.round(regions.roundTrip(from, to) / (to === CLIENTS ? 1 : 2));
       if (delay > 0) byDelay.set(delay, [...(byDelay.get(delay) ?? []), [from, to]]);
     }
-  for (const [delay, pairs] of byDelay) await links.spoil(pairs, { delay });
+  for (const [delay, pairs] of byDelay) await links.inject(pairs, { delay });
 }

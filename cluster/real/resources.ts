@@ -1,11 +1,11 @@
-/** A run's hold on what it has on this machine: a mark for its processes, a directory, and the reaper of both. */
+/** A run's resources on this machine: a mark for its processes, a directory, and the reaper of both. */
 import { type ChildProcess, spawn } from "node:child_process";
 import fs from "node:fs";
 import type { Socket } from "node:net";
 import { program } from "../installation.ts";
 import { directoryOf, newMark, noteSpace } from "./mark.ts";
 
-export class Custody {
+export class RunResources {
   /** The value of the variable that every process of the run has in its environment: 12 hexadecimal digits. */
   readonly mark: string;
   /** For whatever may be lost with the run. */

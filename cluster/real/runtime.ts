@@ -54,7 +54,7 @@ export class RealRuntime implements Runtime {
     };
   }
 
-  /** No timer fires from now on: whoever sleeps, as faults do between their blows, never wakes. */
+  /** No timer fires from now on: whoever sleeps, as faults do between their actions, never wakes. */
   stop(): void {
     this.#stopped = true;
     for (const handle of this.#timers) clearTimeout(handle);

@@ -8,7 +8,7 @@ import { ServedDisks } from "../fuse/disks.ts";
 import type { DiskSettings } from "./disk-settings.ts";
 import type { Storage } from "./machines.ts";
 import { MARK } from "./mark.ts";
-import type { Custody } from "./resources.ts";
+import type { RunResources } from "./resources.ts";
 
 const execute = promisify(execFile);
 const COPY_DURABLY =
@@ -18,7 +18,7 @@ const COPY_DURABLY =
 export async function mountDisks(
   settings: DiskSettings | undefined,
   nodes: readonly NodeId[],
-  { directory, mark }: Custody,
+  { directory, mark }: RunResources,
 ): Promise<ServedDisks | undefined> {
   return (
     settings &&

@@ -1,4 +1,5 @@
 /** What faults can do to simulated machines, and the recovery of a core that they must then leave alone. */
+import { type DiskControl, type LinkControl, withAlias } from "../../core/abilities.ts";
 import type { Abilities, ClusterEvent, LinkFault, LinkHandle, Recovery } from "../../core/cluster.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
@@ -22,7 +23,7 @@ class Injector {
   /** Nodes that no fault may touch: those that have to recover. */
   readonly #core = new Set<NodeId>();
   /** Isolates the core from the others. */
-  #moat: Injection | undefined;
+  #isolation: Injection | undefined;
 
   constructor(machines: Machines) {
     this.#machines = machines;
@@ -90,15 +91,15 @@ class Injector {
       activity: activityOf(machines),
       packets: true,
       connections: true,
-      links: {
-        spoil: async (pairs, fault) => this.#inject(pairs, fault),
+      links: withAlias<LinkControl>({
+        inject: async (pairs, fault) => this.#inject(pairs, fault),
         reset: async (a, b) => {
           if (this.#core.has(a) && this.#core.has(b)) return SPARED;
           machines.calm.disturb();
           return machines.links.reset(a, b);
         },
         resetClients: async (node) => this.#strike(node, () => machines.links.reset(node, CLIENTS)),
-      },
+      }),
       clients: {
         stall: async (node) => this.#inject([[node, CLIENTS]], { hold: true }),
       },
@@ -120,8 +121,8 @@ class Injector {
         },
         offset: async (node) => machines.host(node).clock.offset,
       },
-      disks: {
-        spoil: async (node, fault) =>
+      disks: withAlias<DiskControl>({
+        inject: async (node, fault) =>
           this.#strike(node, (host) => {
             machines.service(node).hooks.onDiskFault?.(node, fault);
             return host.disk.inject(fault);
@@ -131,7 +132,7 @@ class Injector {
           machines.calm.disturb();
           return machines.host(node).disk.heal();
         },
-      },
+      }),
     };
   }
 
@@ -192,13 +193,13 @@ class Injector {
         const inside = new Set<string>([...core, CLIENTS]);
         for (const injection of this.#injections) injection.heal(inside);
         const outside = machines.nodes.filter((node) => !inside.has(node));
-        const moat = core.flatMap((a) => outside.flatMap((b) => [[a, b] as const, [b, a] as const]));
-        this.#moat = machines.links.inject(moat, { cut: true });
+        const isolation = core.flatMap((a) => outside.flatMap((b) => [[a, b] as const, [b, a] as const]));
+        this.#isolation = machines.links.inject(isolation, { cut: true });
         machines.calm.disturb();
         return { core };
       },
       releaseCore: async () => {
-        this.#moat?.heal();
+        this.#isolation?.heal();
         this.#core.clear();
         machines.calm.disturb();
       },

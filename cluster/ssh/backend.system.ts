@@ -125,7 +125,7 @@ describe("a run", () => {
     fs.writeFileSync(join(home, "script.json"), JSON.stringify({ faults: ["reset"], script }));
     const ended = await cli(`run ${REGISTERS} --plan script.json --upgrade-to 2`);
     expect(
-      result().faults.filter(({ bites }) => bites > 0),
+      result().faults.filter(({ hits }) => hits > 0),
       ended.output,
     ).toHaveLength(2);
   });

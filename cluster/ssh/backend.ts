@@ -14,7 +14,7 @@ import { processBackend, sampleLaunches } from "../processes/backend.ts";
 import { abilitiesOf } from "../real/admin.ts";
 import type { RealSystem } from "../real/definition.ts";
 import { eventsOf } from "../real/events.ts";
-import { Custody } from "../real/resources.ts";
+import { RunResources } from "../real/resources.ts";
 import { bootCluster } from "../real/stage.ts";
 import { NO_UPGRADE } from "../real/versions.ts";
 import { type Host, openHosts } from "./hosts.ts";
@@ -58,7 +58,7 @@ export const sshBackend: Backend<RealSystem> = {
       lacks: (ability) => (ability === "upgrades" ? NO_UPGRADE : undefined),
       async boot(plan, watching, needs = new Set()) {
         const hosts = await openHosts(hostsOf(plan.ssh).slice(0, nodesOf(plan).length), plan.ssh ?? {});
-        const machines = new RemoteMachines(plan, system, needs, hosts, new Custody(REAPER));
+        const machines = new RemoteMachines(plan, system, needs, hosts, new RunResources(REAPER));
         const lacks = (ability: Ability): string | undefined => hostsLack(hosts, ability);
         try {
           for (const ability of hosts.some(({ survey }) => survey.unfit) ? [] : needs)

@@ -78,7 +78,7 @@ it("etcd is valid under faults of processes, links, packets, clocks and disks, w
   const ended = await start("run --system etcd -w register --plan script.json").ended;
   const { validity, faults: injected }: RunResult = JSON.parse(latest("result.json"));
   expect(validity, ended.output).toBe("valid");
-  expect(injected.filter(({ bites }) => bites > 0).map(({ fault }) => fault)).toEqual(faults);
+  expect(injected.filter(({ hits }) => hits > 0).map(({ fault }) => fault)).toEqual(faults);
 });
 
 it("a user's system is valid without faults, and its split brain is found", async () => {

@@ -1,25 +1,26 @@
 /** Links between nodes on several hosts. The host of a packet's sender injects the fault, so each packet meets it once. */
-import type { Clients, LinkFault, LinkHandle, Links } from "../../core/cluster.ts";
+import type { LinkControl } from "../../core/abilities.ts";
+import type { Clients, LinkFault, LinkHandle } from "../../core/cluster.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/regions.ts";
 import type { Outage } from "../real/machines.ts";
 import type { Host } from "./hosts.ts";
 import type { Pairs } from "./protocol.ts";
 
-export class RemoteLinks implements Links, Clients, Outage {
+export class RemoteLinks implements LinkControl, Clients, Outage {
   readonly #hostOf: (node: NodeId) => Host;
 
   constructor(hostOf: (node: NodeId) => Host) {
     this.#hostOf = hostOf;
   }
 
-  async spoil(pairs: Pairs, fault: LinkFault): Promise<LinkHandle> {
+  async inject(pairs: Pairs, fault: LinkFault): Promise<LinkHandle> {
     // A client's packets begin on the host of their node.
     const senders = pairs.map(([from, to]) => this.#hostOf(from === CLIENTS ? to : from));
     const parts = await Promise.all(
       [...new Set(senders)].map(async (host) => {
         const own = pairs.filter((_, i) => senders[i] === host);
-        return { host, id: await host.channel.call("spoil", own, fault) };
+        return { host, id: await host.channel.call("injectLinks", own, fault) };
       }),
     );
     let healed: ReturnType<LinkHandle["heal"]> | undefined;
@@ -28,7 +29,7 @@ export class RemoteLinks implements Links, Clients, Outage {
         if (healed !== undefined) return healed;
         const sum: { [effect: string]: number } = { dropped: 0 };
         for (const effects of await Promise.all(
-          parts.map(({ host, id }) => host.channel.call("unspoil", id)),
+          parts.map(({ host, id }) => host.channel.call("healLinks", id)),
         ))
           for (const [effect, count] of Object.entries(effects)) sum[effect] = (sum[effect] ?? 0) + count;
         healed = Promise.resolve(sum);
@@ -39,11 +40,11 @@ export class RemoteLinks implements Links, Clients, Outage {
 
   silence(node: NodeId, others: readonly NodeId[]): Promise<LinkHandle> {
     const pairs = [...others, CLIENTS].flatMap((other) => [[node, other] as const, [other, node] as const]);
-    return this.spoil(pairs, { cut: true });
+    return this.inject(pairs, { cut: true });
   }
 
   stall(node: NodeId): Promise<LinkHandle> {
-    return this.spoil([[node, CLIENTS]], { hold: true });
+    return this.inject([[node, CLIENTS]], { hold: true });
   }
 
   async hangUp(node: NodeId): Promise<void> {

@@ -17,7 +17,7 @@ import type {
   NodeDisks,
   Storage,
 } from "../real/machines.ts";
-import type { Custody } from "../real/resources.ts";
+import type { RunResources } from "../real/resources.ts";
 import { Tunnel } from "../real/tunnel/tunnel.ts";
 import { portsOf, servicesOf } from "../services/services.ts";
 import { claimHosts, type Host, onHost, UDP_PORT } from "./hosts.ts";
@@ -43,7 +43,7 @@ export class RemoteMachines implements Machines {
   readonly #system: RealSystem;
   readonly #needs: ReadonlySet<Ability>;
   readonly #hosts: readonly Host[];
-  readonly #custody: Custody;
+  readonly #resources: RunResources;
   readonly #nodes: readonly NodeId[];
   /** No host has a route to it. Runs of one thread need different ones. */
   readonly #network = `10.214.${randomInt(256)}`;
@@ -53,22 +53,22 @@ export class RemoteMachines implements Machines {
   readonly #starved = new Map<Host, Nanos>();
   #installed!: Installed;
 
-  /** The hosts and the custody are its own from now on. */
+  /** The hosts and the resources are its own from now on. */
   constructor(
     plan: Plan,
     system: RealSystem,
     needs: ReadonlySet<Ability>,
     hosts: readonly Host[],
-    custody: Custody,
+    resources: RunResources,
   ) {
     this.#plan = plan;
     this.#system = system;
     this.#needs = needs;
     this.#hosts = hosts;
-    this.#custody = custody;
+    this.#resources = resources;
     this.#nodes = nodesOf(plan);
-    this.mark = custody.mark;
-    this.scratch = custody.directory;
+    this.mark = resources.mark;
+    this.scratch = resources.directory;
     if (needs.has("power")) this.outage = this.links;
     const at = (node: NodeId): Host["channel"] => this.#hostOf(node).channel;
     this.disks = diskSettings(plan, system, needs) && {
@@ -193,7 +193,7 @@ export class RemoteMachines implements Machines {
   async close(): Promise<void> {
     this.#members.clear();
     for (const tunnel of this.#tunnels.values()) tunnel.close();
-    await Promise.all([...this.#hosts.map((host) => host.close()), this.#custody.close()]);
+    await Promise.all([...this.#hosts.map((host) => host.close()), this.#resources.close()]);
   }
 
   #hostOf(node: NodeId): Host {

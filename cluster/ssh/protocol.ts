@@ -91,8 +91,8 @@ export interface NodeCalls extends Clocks, NodeDisks {
   exec(node: NodeId, command: readonly string[], timeoutMs: number): Promise<void>;
   assertions(node: NodeId): Promise<string>;
   /** Gives the number of the fault. */
-  spoil(pairs: Pairs, fault: LinkFault): Promise<number>;
-  unspoil(fault: number): Promise<Effects>;
+  injectLinks(pairs: Pairs, fault: LinkFault): Promise<number>;
+  healLinks(fault: number): Promise<Effects>;
   /** Resets a node's connections with one other end, or with all. */
   hangUp(node: NodeId, other: NodeId | null): Promise<number>;
   wipe(node: NodeId): Promise<void>;

@@ -21,7 +21,7 @@ export interface FaultSpan {
   /** What healing it found, as recorded. */
   readonly healed: Json;
   /** Visible effects, where the fault counted them. */
-  readonly bites: number | undefined;
+  readonly hits: number | undefined;
   /** Why it could not be done; undefined if it was. */
   readonly refused: string | undefined;
 }
@@ -48,13 +48,13 @@ export function faultSpans(history: History): FaultSpan[] {
     if (position === undefined) return;
     open.delete(fault);
     const span = spans[position] as FaultSpan;
-    const bites = fields(healed).bites;
+    const hits = fields(healed).bites;
     spans[position] = {
       ...span,
       // Links are whole as soon as they are healed; a node that was down is back when its start is answered.
       until: isInstant(fault, span.did) ? span.until : span.cut.length > 0 ? begunAt : until,
       healed,
-      bites: typeof bites === "number" ? bites : undefined,
+      hits: typeof hits === "number" ? hits : undefined,
     };
   };
   for (const event of history.nemesis) {
@@ -80,14 +80,14 @@ export function faultSpans(history: History): FaultSpan[] {
   return spans;
 }
 
-/** While a quorum is healed first, the tester itself keeps the others away from it. */
-export interface Moat {
+/** The first phase of recovery: a quorum (the core) is healed, and Faultline partitions the other nodes from it. */
+export interface CoreIsolation {
   readonly from: Nanos;
   readonly until: Nanos;
   readonly core: readonly NodeId[];
 }
 
-export function moatOf({ nemesis, end }: History): Moat | undefined {
+export function coreIsolationOf({ nemesis, end }: History): CoreIsolation | undefined {
   const asked = nemesis.find(({ f, type }) => f === "heal-core" && type === "invoke");
   const healed = nemesis.find(({ f, type }) => f === "heal-core" && type === "ok");
   if (asked === undefined || healed === undefined) return undefined;
@@ -119,7 +119,7 @@ function begun(fault: string, event: Op, end: Nanos): FaultSpan {
     cut: [],
     did: event.value as Json,
     healed: null,
-    bites: undefined,
+    hits: undefined,
     refused: undefined,
   };
 }

@@ -41,9 +41,9 @@ import { UsageError } from "../usage-error.ts";
 import type { Workload } from "../workload.ts";
 import { CallEvents } from "./calls.ts";
 import { Driver } from "./driver.ts";
-import { EarlyJudge } from "./early-judge.ts";
-import { judge } from "./judge.ts";
+import { EarlyCheck } from "./early-check.ts";
 import { withLostHost } from "./lost-host.ts";
+import { overallVerdict } from "./overall-verdict.ts";
 import { Healer } from "./recovery.ts";
 import { withoutStarved } from "./starvation.ts";
 
@@ -64,6 +64,8 @@ export interface Sink {
   /** A directory for what members leave behind. */
   readonly remains?: string;
   /** Called when all events are recorded and checking begins, which may take long without a pause. */
+  onChecking?(): void;
+  /** @deprecated Use `onChecking`. */
   judging?(): void;
 }
 
@@ -102,7 +104,7 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
     });
     const grace = GRACE + GRACE_ROUND_TRIPS * (stage.cluster.can.regions?.longestRoundTrip ?? 0);
     const stuck = await stage.drive(recorded.play(), Math.round(plan.duration * SECOND) + grace);
-    sink.judging?.();
+    (sink.onChecking ?? sink.judging)?.call(sink);
     const observed = stage.observed();
     recorded.close();
     const known = new History(events);
@@ -121,7 +123,7 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
       standIn === undefined ? [] : [{ service: name, ...standIn }],
     );
     const result: RunResult = {
-      ...judge(verdicts, faults, nodeEnds, plan.script !== undefined),
+      ...overallVerdict(verdicts, faults, nodeEnds, plan.script !== undefined),
       verdicts,
       faults,
       nodeEnds,
@@ -198,7 +200,7 @@ class Recording<Api> {
     }
     this.#healer = new Healer(stage.cluster, stage.runtime, test.faults, [...this.#injectors.values()]);
     const { recovery } = stage.cluster.can;
-    const early = plan.failFast ? new EarlyJudge(workload.checkers, plan.budget) : undefined;
+    const early = plan.failFast ? new EarlyCheck(workload.checkers, plan.budget) : undefined;
     const events: Op[] = [];
     this.#driver = new Driver({
       runtime: stage.runtime,
@@ -222,7 +224,7 @@ class Recording<Api> {
         if (early === undefined || this.#condemned) return;
         events.push(event);
         const hasCrashed = this.phases.recovery === undefined && recovery?.hasCrashed?.() === true;
-        if (!hasCrashed && !early.condemns(events)) return;
+        if (!hasCrashed && !early.findsViolation(events)) return;
         this.#condemned = true;
         this.#driver.cease();
       },
@@ -317,7 +319,8 @@ class Recording<Api> {
       const idle = injector.idle();
       const failed = this.#failures.get(name) ?? 0;
       const starts = (this.#starts.get(name) as number) - idle - failed;
-      const summary = { fault: name, colour, starts, bites: injector.bites() };
+      const hits = injector.bites();
+      const summary = { fault: name, colour, starts, hits, bites: hits };
       return { ...summary, ...(idle > 0 && { idle }), ...(failed > 0 && { failed }) };
     });
   }

@@ -36,11 +36,11 @@ it("passes over seeds and workloads with which a swarm would leave a fault out",
 });
 
 it("counts a pair only for a valid run in which both faults took effect", () => {
-  const result = (seed: number, validity: "valid" | "unknown", ...bitten: string[]) => ({
+  const result = (seed: number, validity: "valid" | "unknown", ...effective: string[]) => ({
     seed,
     validity,
     undecided: validity === "valid" ? [] : ["stats"],
-    faults: bitten.map((fault) => ({ fault, colour: "", starts: 1, bites: 1 })),
+    faults: effective.map((fault) => ({ fault, colour: "", starts: 1, bites: 1 })),
   });
   const results = [
     ...[result(10, "unknown"), result(13, "valid", "a", "b")],

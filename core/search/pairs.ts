@@ -2,9 +2,11 @@
  * Every pair of faults, a few short runs each. A swarm draws a handful of faults from a short list, so most pairs never
  * meet in it; and where two faults overlap, both the system's recovery and the nemesis's heals are least tested.
  */
+
 import type { Fault } from "../fault.ts";
 import type { PlanInput } from "../plan.ts";
 import type { RunResult } from "../result.ts";
+import { hitsOf } from "../result.ts";
 
 export type Pair = readonly [string, string];
 
@@ -86,7 +88,7 @@ export function pairCoverage(
     if (validity !== "valid") continue;
     valid.add(pair);
     checked.add(input.workload);
-    if (pair.every((name) => faults.some(({ fault, bites }) => fault === name && bites > 0)))
+    if (pair.every((name) => faults.some((each) => each.fault === name && hitsOf(each) > 0)))
       together.add(pair);
   }
   const excused = results.filter(({ seed, undecided }) => {

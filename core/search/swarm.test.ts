@@ -36,7 +36,7 @@ describe("a swarm", () => {
     );
   });
 
-  it("draws no fault that cannot bite, unless nothing else was asked for", () => {
+  it("draws no fault that cannot take effect, unless nothing else was asked for", () => {
     const drawn = (workload: string, faults?: string[]) =>
       new Set(
         Array.from({ length: 200 }, (_, seed) => seed).flatMap(

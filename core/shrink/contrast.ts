@@ -113,13 +113,13 @@ async function experiment(
   return outcomes;
 }
 
-/** Whether a run breaks no promise, and the checker that had objected could judge it. */
+/** Whether a run breaks no promise, and the checker that had objected could check it. */
 export function isPassed(
   { result: { validity, verdicts } }: Pick<Run, "result">,
   { checker }: Failure,
 ): boolean {
-  const isJudged = verdicts.some((each) => each.checker === checker && each.validity === "valid");
-  return validity !== "invalid" && (checker === CRASH || isJudged);
+  const isChecked = verdicts.some((each) => each.checker === checker && each.validity === "valid");
+  return validity !== "invalid" && (checker === CRASH || isChecked);
 }
 
 /** The runs of a script with one seed after another, its own first. */
@@ -147,19 +147,19 @@ class Courses {
     }
   }
 
-  /** The first run, if none breaks any promise, and the checker that had objected could judge many. */
+  /** The first run, if none breaks any promise, and the checker that had objected could check many. */
   async passing(plan: Plan, failure: Failure): Promise<Run | undefined> {
-    const judged: Run[] = [];
+    const checked: Run[] = [];
     try {
       for await (const course of this.of(plan)) {
         if (course.result.validity === "invalid") return undefined;
-        if (isPassed(course, failure)) judged.push(course);
+        if (isPassed(course, failure)) checked.push(course);
       }
     } catch (error) {
       // A setting at its default may contradict another.
       if (error instanceof UsageError) return undefined;
       throw error;
     }
-    return judged.length >= OFTEN ? judged[0] : undefined;
+    return checked.length >= OFTEN ? checked[0] : undefined;
   }
 }

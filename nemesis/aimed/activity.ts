@@ -4,10 +4,10 @@ import type { Fault } from "../../core/fault.ts";
 import type { Json } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { spanFault } from "../spans.ts";
-import { crash, freeze, isolate, Strikes, withLinks } from "./blows.ts";
+import { crash, freeze, Injections, isolate, withLinks } from "./actions.ts";
 import { kindOf } from "./system-calls.ts";
 
-const BLOWS = [crash, crash, freeze, withLinks(isolate, crash)];
+const ACTIONS = [crash, crash, freeze, withLinks(isolate, crash)];
 /** The chance of the first activity of a kind in a span. The nth has 1/n² of it, so rare kinds are hit as often as frequent ones. */
 const CHANCES = [0.05, 0.15, 0.4];
 /** A new line of the log comes only once. */
@@ -23,7 +23,7 @@ export const ioHunt: Fault = spanFault({
   async begin(cluster, value, random, runtime) {
     const { activity } = cluster.can;
     if (activity === undefined) throw new Error("this backend cannot observe what nodes do");
-    const strikes = new Strikes();
+    const injections = new Injections();
     const after: Json[] = [];
     const counts = new Map<string, number>();
     let isStriking = false;
@@ -37,16 +37,16 @@ export const ioHunt: Fault = spanFault({
       if (!stream.chance(chance)) return;
       isStriking = true;
       after.push({ ...call });
-      const blow = stream.pick(BLOWS)(
+      const action = stream.pick(ACTIONS)(
         cluster,
         call.node,
         Number(value.holdMs) * MILLISECOND,
         stream,
         runtime,
       );
-      strikes.add(
+      injections.add(
         call.node,
-        blow.finally(() => {
+        action.finally(() => {
           isStriking = false;
         }),
       );
@@ -55,10 +55,10 @@ export const ioHunt: Fault = spanFault({
       evidence: value,
       async heal() {
         unsubscribe();
-        const { victims } = strikes;
+        const { victims } = injections;
         return {
           evidence: { struck: victims, after },
-          bites: await strikes.bites(),
+          hits: await injections.hits(),
           idle: victims.length === 0,
         };
       },

@@ -7,16 +7,16 @@ import type { NodeId } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { sleep } from "../process/lifecycle.ts";
 import { spanFault } from "../spans.ts";
-import { type Blow, crash, freeze, isolate, Strikes, withLinks } from "./blows.ts";
+import { crash, type FaultAction, freeze, Injections, isolate, withLinks } from "./actions.ts";
 
 interface CallTrigger extends Pick<Fault, "name" | "summary" | "colour"> {
   readonly on: typeof CALL_BEGUN | typeof CALL_ACKNOWLEDGED;
-  readonly blows: readonly Blow[];
+  readonly actions: readonly FaultAction[];
   /** To draw from: the node that was called, the leader, or all. */
   readonly whom: readonly ("called" | "leader" | "all")[];
 }
 
-function aimedAtCalls({ on, blows, whom, ...described }: CallTrigger): Fault {
+function aimedAtCalls({ on, actions, whom, ...described }: CallTrigger): Fault {
   return spanFault({
     ...described,
     needs: ["processes"],
@@ -27,11 +27,11 @@ function aimedAtCalls({ on, blows, whom, ...described }: CallTrigger): Fault {
       const f = value.f ?? (known.length > 0 ? random.fork("f").pick(known) : null);
       // Asked beforehand: an answer would come too late for the moment.
       const [leader] = value.whom === "leader" ? await cluster.leaders() : [];
-      const blow = random.fork("blow").pick(blows);
-      const strikes = new Strikes();
+      const action = random.fork("blow").pick(actions);
+      const injections = new Injections();
       const strike = async (node: NodeId, lag: number): Promise<number> => {
         if (lag > 0) await sleep(runtime, lag);
-        return blow(cluster, node, Number(value.holdMs) * MILLISECOND, random.fork(node), runtime);
+        return action(cluster, node, Number(value.holdMs) * MILLISECOND, random.fork(node), runtime);
       };
       const unsubscribe = calls.subscribe([on], ({ node, detail }) => {
         if (f !== null && detail.f !== f) return;
@@ -39,14 +39,14 @@ function aimedAtCalls({ on, blows, whom, ...described }: CallTrigger): Fault {
         const latency = on === CALL_BEGUN ? (calls.latencies.get(String(detail.f)) ?? 0) : 0;
         const lag = Math.round(random.fork("lag").next() * Math.min(latency, LONGEST_LAG));
         for (const victim of value.whom === "all" ? cluster.nodes : [leader ?? node])
-          strikes.add(victim, strike(victim, lag));
+          injections.add(victim, strike(victim, lag));
       });
       return {
         evidence: { ...value, on, f },
         async heal() {
           unsubscribe();
-          const { victims } = strikes;
-          return { evidence: { struck: victims }, bites: await strikes.bites(), idle: victims.length === 0 };
+          const { victims } = injections;
+          return { evidence: { struck: victims }, hits: await injections.hits(), idle: victims.length === 0 };
         },
       };
     },
@@ -62,7 +62,7 @@ export const callFaults: readonly Fault[] = [
     summary: "kills a node, the leader or all nodes right after an operation was acknowledged",
     colour: "#943126",
     on: CALL_ACKNOWLEDGED,
-    blows: [crash],
+    actions: [crash],
     whom: ["called", "leader", "all", "all"],
   }),
   aimedAtCalls({
@@ -70,7 +70,7 @@ export const callFaults: readonly Fault[] = [
     summary: "kills, pauses or isolates a node or the leader while an operation is in flight",
     colour: "#9c640c",
     on: CALL_BEGUN,
-    blows: [crash, freeze, withLinks(isolate, crash)],
+    actions: [crash, freeze, withLinks(isolate, crash)],
     whom: ["called", "leader"],
   }),
 ];

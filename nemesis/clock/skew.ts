@@ -78,12 +78,12 @@ function withReset(
   clocks: Clocks,
   nodes: readonly NodeId[],
   evidence: Damage["evidence"],
-  bites: () => number,
+  hits: () => number,
   before: () => Promise<void> = async () => {},
 ): Damage {
   return {
     evidence,
-    bites,
+    hits,
     async heal() {
       await before();
       const offsets: { [node: string]: number } = {};
@@ -91,7 +91,7 @@ function withReset(
         offsets[node] = await clocks.offset(node);
         await clocks.reset(node);
       }
-      return { evidence: { offsets }, bites: bites() };
+      return { evidence: { offsets }, hits: hits() };
     },
   };
 }

@@ -26,7 +26,7 @@ function adminFault(
       if (effect === undefined) throw new Error(`this backend cannot ${name}`);
       return {
         evidence: { effect, instant: true, ...report(effect) },
-        heal: async () => ({ evidence: {}, bites: 1 }),
+        heal: async () => ({ evidence: {}, hits: 1 }),
       };
     },
   });

@@ -1,8 +1,9 @@
 /** Changes of membership, and transfers of leadership. */
+import { linksOf } from "../../core/abilities.ts";
 import type { Cluster, LinkHandle, Members } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
-import { cutBetween, cutTowards, linksOf, written } from "../network/partition.ts";
+import { cutBetween, cutTowards, written } from "../network/partition.ts";
 import { spanFault, total } from "../spans.ts";
 import { withAbsence } from "./absence.ts";
 
@@ -51,7 +52,7 @@ export const membership: Fault = spanFault({
           try {
             const added = await members.add(victim, value.learner === true);
             if (second !== undefined && second !== victim) await members.add(second, value.learner === true);
-            return { evidence: { added }, bites: 1 };
+            return { evidence: { added }, hits: 1 };
           } finally {
             await cut?.heal();
           }
@@ -66,7 +67,7 @@ async function estrange(cluster: Cluster<unknown>, node: NodeId): Promise<LinkHa
   const other = cluster.nodes.find((name) => name !== node && !leaders.includes(name));
   return other === undefined
     ? undefined
-    : cluster.can.links?.spoil(cutBetween([node], [other]), { cut: true });
+    : cluster.can.links && linksOf(cluster).inject(cutBetween([node], [other]), { cut: true });
 }
 
 /** A request without an answer may still take effect, so that the heal is due in any case. */
@@ -89,7 +90,7 @@ export const transfer: Fault = spanFault({
   async begin(cluster, _value, random) {
     const to = random.pick(cluster.nodes);
     const effect = await membersOf(cluster).transferLeader(to);
-    return { evidence: { to, effect, instant: true }, heal: async () => ({ evidence: {}, bites: 1 }) };
+    return { evidence: { to, effect, instant: true }, heal: async () => ({ evidence: {}, hits: 1 }) };
   },
 });
 
@@ -116,12 +117,12 @@ export const transferCut: Fault = spanFault({
     const transferred = attempt(membersOf(cluster).transferLeader(successor));
     const pairs =
       value.deaf === true ? cutTowards(cluster.nodes, [victim]) : cutBetween([victim], cluster.nodes);
-    const cut = await linksOf(cluster).spoil(pairs, { cut: true });
+    const cut = await linksOf(cluster).inject(pairs, { cut: true });
     return {
       evidence: { leader, successor, cut: written(pairs) },
       async heal() {
-        const bites = total(await cut.heal());
-        return { evidence: { effect: await transferred }, bites };
+        const hits = total(await cut.heal());
+        return { evidence: { effect: await transferred }, hits };
       },
     };
   },

@@ -2,10 +2,11 @@
  * Readers against a deposed leader. A frozen leader wakes up to the news that it was deposed, and one that is cut off
  * has time to notice; this one wakes up alone, its clients' reads waiting, just after its successor has begun to commit.
  */
+import { linksOf } from "../../core/abilities.ts";
 import type { Fault } from "../../core/fault.ts";
 import { MILLISECOND, type Timer } from "../../core/runtime/runtime.ts";
 import { FIRST_COMMIT, listen, sourcesOf } from "../aimed/events.ts";
-import { cutBetween, linksOf, written } from "../network/partition.ts";
+import { cutBetween, written } from "../network/partition.ts";
 import { spanFault, total } from "../spans.ts";
 
 export const depose: Fault = spanFault({
@@ -24,7 +25,7 @@ export const depose: Fault = spanFault({
     const leader = (await cluster.leaders()).find((node) => processes.state(node) === "running");
     if (leader === undefined) throw new Error("there is no leader");
     const pairs = cutBetween([leader], cluster.nodes);
-    const cut = await linksOf(cluster).spoil(pairs, { cut: true });
+    const cut = await linksOf(cluster).inject(pairs, { cut: true });
     await processes.pause(leader);
     let timer: Timer | undefined;
     let thawed: Promise<unknown> | undefined;
@@ -37,9 +38,9 @@ export const depose: Fault = spanFault({
       async heal() {
         unsubscribe();
         timer?.cancel();
-        const bites = total(await cut.heal());
+        const hits = total(await cut.heal());
         await thaw();
-        return { evidence: { wasSucceeded: timer !== undefined }, bites };
+        return { evidence: { wasSucceeded: timer !== undefined }, hits };
       },
     };
   },

@@ -8,22 +8,22 @@ import type { Fault } from "../../core/fault.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import {
-  type Blow,
   compact,
   crash,
   defragment,
+  type FaultAction,
   freeze,
+  Injections,
   isolate,
   mute,
-  Strikes,
   starve,
   withLinks,
-} from "../aimed/blows.ts";
+} from "../aimed/actions.ts";
 import { listen, sourcesOf } from "../aimed/events.ts";
 import { sleep } from "../process/lifecycle.ts";
 import { spanFault } from "../spans.ts";
 
-/** What most blows can do with. */
+/** What most actions can do with. */
 const USUAL: readonly Ability[] = ["links", "processes"];
 /** The share of a system's kinds of events that one span listens to, if the fault names none. */
 const SHARE = 0.4;
@@ -36,13 +36,13 @@ interface Trigger {
   /** Kinds of protocol events to fire at. Without them, each span draws some of all that the system declares. */
   readonly on?: readonly string[];
   readonly provokedBy?: string;
-  readonly blows: readonly Blow[];
+  readonly actions: readonly FaultAction[];
   /** What they take; the usual unless said otherwise. */
   readonly needs?: readonly Ability[];
   /** Probability of firing at each such event, and how long to hold, drawn per span. */
   readonly chances: readonly number[];
   readonly holdMs: readonly [low: number, high: number];
-  /** Longest wait between event and blow; every other span fires at once, before any message arrives. */
+  /** Longest wait between event and action; every other span fires at once, before any message arrives. */
   readonly lagMs: number;
 }
 
@@ -65,29 +65,29 @@ function triggered(trigger: Trigger): Fault {
       const { events } = cluster.can;
       if (events === undefined) throw new Error("this backend cannot report protocol events");
       const on = trigger.on ?? drawKinds(events.kinds ?? [], value.event, random.fork("kinds"));
-      const strikes = new Strikes();
+      const injections = new Injections();
       const heard = new Map<string, number>();
       let count = 0;
       const strike = async (event: ClusterEvent, stream: Random): Promise<number> => {
         const lag = stream.fork("lag").below(Number(value.lagMs) * MILLISECOND + 1);
         if (lag > 0) await sleep(runtime, lag);
-        const blow = stream.fork("blow").pick(trigger.blows);
-        return blow(cluster, event.node, Number(value.holdMs) * MILLISECOND, stream, runtime);
+        const action = stream.fork("blow").pick(trigger.actions);
+        return action(cluster, event.node, Number(value.holdMs) * MILLISECOND, stream, runtime);
       };
       const unsubscribe = listen(events, calls, on, (event) => {
         const stream = random.fork(count++);
         const nth = (heard.get(event.kind) ?? 0) + 1;
         heard.set(event.kind, nth);
-        // Some of a system's events come with every request: rare ones shall get as many blows.
+        // Some of a system's events come with every request: rare ones shall get as many actions.
         const chance = Number(value.chance) / (trigger.on === undefined ? nth ** 2 : 1);
-        if (stream.fork("strike").chance(chance)) strikes.add(event.node, strike(event, stream));
+        if (stream.fork("strike").chance(chance)) injections.add(event.node, strike(event, stream));
       });
       return {
         evidence: { ...value, on },
         async heal() {
           unsubscribe();
-          const { victims } = strikes;
-          return { evidence: { struck: victims }, bites: await strikes.bites(), idle: victims.length === 0 };
+          const { victims } = injections;
+          return { evidence: { struck: victims }, hits: await injections.hits(), idle: victims.length === 0 };
         },
       };
     },
@@ -108,7 +108,7 @@ export const triggeredFaults: readonly Fault[] = [
     leastNodes: 3,
     on: ["become-leader"],
     provokedBy: "transfer",
-    blows: [isolate, isolate, mute, crash],
+    actions: [isolate, isolate, mute, crash],
     chances: [0.3, 0.7, 1],
     holdMs: [100, 4_000],
     lagMs: 20,
@@ -120,7 +120,7 @@ export const triggeredFaults: readonly Fault[] = [
     leastNodes: 3,
     on: ["first-commit-of-term"],
     provokedBy: "transfer",
-    blows: [isolate, crash, freeze],
+    actions: [isolate, crash, freeze],
     chances: [0.3, 0.7],
     holdMs: [100, 4_000],
     lagMs: 10,
@@ -132,7 +132,7 @@ export const triggeredFaults: readonly Fault[] = [
     leastNodes: 2,
     on: ["vote-granted", "become-candidate"],
     provokedBy: "transfer",
-    blows: [crash],
+    actions: [crash],
     needs: ["processes"],
     chances: [0.1, 0.5, 1],
     holdMs: [1, 30],
@@ -145,7 +145,7 @@ export const triggeredFaults: readonly Fault[] = [
     leastNodes: 3,
     on: ["log-truncated"],
     provokedBy: "depose",
-    blows: [crash],
+    actions: [crash],
     needs: ["processes"],
     chances: [0.5, 1],
     holdMs: [1, 200],
@@ -158,7 +158,7 @@ export const triggeredFaults: readonly Fault[] = [
     leastNodes: 2,
     on: ["snapshot-begun", "snapshot-sent", "snapshot-saved", "snapshot-restored"],
     provokedBy: "snapshot",
-    blows: [crash, freeze, isolate],
+    actions: [crash, freeze, isolate],
     chances: [0.1, 0.5],
     holdMs: [1, 2_000],
     lagMs: 20,
@@ -169,7 +169,7 @@ export const triggeredFaults: readonly Fault[] = [
     colour: "#6c3483",
     leastNodes: 2,
     on: ["lease-expired"],
-    blows: [freeze, isolate],
+    actions: [freeze, isolate],
     chances: [0.3, 1],
     holdMs: [500, 6_000],
     lagMs: 5,
@@ -181,7 +181,7 @@ export const triggeredFaults: readonly Fault[] = [
     leastNodes: 3,
     on: ["config-applied"],
     provokedBy: "membership",
-    blows: [crash, freeze, isolate],
+    actions: [crash, freeze, isolate],
     chances: [0.2, 0.6],
     holdMs: [1, 3_000],
     lagMs: 20,
@@ -192,7 +192,7 @@ export const triggeredFaults: readonly Fault[] = [
     colour: "#566573",
     leastNodes: 1,
     on: ["watch-from-past", "watch-paused"],
-    blows: [compact],
+    actions: [compact],
     needs: ["admin"],
     chances: [0.2, 1],
     holdMs: [0, 0],
@@ -204,7 +204,7 @@ export const triggeredFaults: readonly Fault[] = [
     colour: "#21618c",
     leastNodes: 1,
     on: ["watch-from-past", "watch-from-future", "watch-progress"],
-    blows: [starve],
+    actions: [starve],
     needs: ["clients"],
     chances: [0.1, 0.5],
     holdMs: [100, 3_000],
@@ -215,7 +215,7 @@ export const triggeredFaults: readonly Fault[] = [
     summary: "kills, pauses or isolates nodes at any event that the system declares, the rare ones first",
     colour: "#784212",
     leastNodes: 1,
-    blows: [crash, crash, freeze, withLinks(isolate, crash)],
+    actions: [crash, crash, freeze, withLinks(isolate, crash)],
     needs: ["processes"],
     chances: [0.2, 0.5, 1],
     holdMs: [1, 2_000],
@@ -226,7 +226,7 @@ export const triggeredFaults: readonly Fault[] = [
     summary: "defragments a node at any event that the system declares: such as receiving a snapshot",
     colour: "#424949",
     leastNodes: 1,
-    blows: [defragment],
+    actions: [defragment],
     needs: ["maintenance"],
     chances: [1],
     holdMs: [0, 0],

@@ -24,7 +24,7 @@ export const quota: Fault = spanFault({
       evidence: { ...value, limited: nodes.filter((_, i) => outcomes[i]?.status === "fulfilled") },
       async heal() {
         const exceeded = await quotas.lift();
-        return { evidence: { exceeded }, bites: exceeded ? 1 : 0 };
+        return { evidence: { exceeded }, hits: exceeded ? 1 : 0 };
       },
     };
   },

@@ -1,4 +1,5 @@
 /** Faults of disks: slow, failing, full, lying, rotten. */
+import { disksOf } from "../../core/abilities.ts";
 import type { Cluster, DiskFault } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
@@ -34,20 +35,20 @@ function diskFault(
     async begin(cluster, value, random) {
       const { disks, processes } = abilities(cluster);
       const nodes = await resolveTarget(String(value.target), cluster, random);
-      for (const node of nodes) await disks.spoil(node, fault(value));
+      for (const node of nodes) await disks.inject(node, fault(value));
       return {
         evidence: { ...value, nodes },
         async heal() {
           const effects: { [node: string]: { readonly [effect: string]: number } } = {};
-          let bites = 0;
+          let hits = 0;
           for (const node of nodes) {
             if (blackout) await powerOff(cluster, node);
             const hit = await disks.heal(node);
             effects[node] = hit;
-            bites += total(hit);
+            hits += total(hit);
             await processes.start(node);
           }
-          return { evidence: { effects }, bites };
+          return { evidence: { effects }, hits };
         },
       };
     },
@@ -55,10 +56,9 @@ function diskFault(
 }
 
 function abilities(cluster: Cluster<unknown>) {
-  const { disks, processes } = cluster.can;
-  if (disks === undefined || processes === undefined)
-    throw new Error("this backend cannot inject disk faults");
-  return { disks, processes };
+  const { processes } = cluster.can;
+  if (processes === undefined) throw new Error("this backend cannot inject disk faults");
+  return { disks: disksOf(cluster), processes };
 }
 
 export const diskFaults: readonly Fault[] = [
@@ -137,7 +137,7 @@ function rot(
         if (node === undefined || processes.state(node) !== "running")
           throw new Error("the victim is not running");
         await processes.kill(node);
-        await disks.spoil(node, fault(value));
+        await disks.inject(node, fault(value));
         await processes.start(node);
         let hit: { readonly [effect: string]: number } = {};
         let refused = false;
@@ -159,7 +159,7 @@ function rot(
               removed = true;
             }
             if (refused) await members.add(node, false);
-            return { evidence: { hit, refused }, bites: total(hit) };
+            return { evidence: { hit, refused }, hits: total(hit) };
           },
         };
       }),

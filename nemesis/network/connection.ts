@@ -3,6 +3,7 @@
  * unavailable, connections are reset. The moment is found by counting requests or replies, since a time would hardly
  * ever fall between the two.
  */
+import { linksOf } from "../../core/abilities.ts";
 import type { Cluster, LinkFault, Turn } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";
@@ -14,7 +15,6 @@ import { sleep } from "../process/lifecycle.ts";
 import { type Damage, goOn, nthOf, type SpanFault, spanFault, total } from "../spans.ts";
 import { namesNodes } from "../targets.ts";
 import { drawEnds, type Ends, resolveEnds } from "./ends.ts";
-import { linksOf } from "./partition.ts";
 
 /** How many turns one span hits. Many are needed to exhaust a pool, or a budget of retries. */
 const HITS = [1, 1, 1, 2, 3, 8, 30];
@@ -53,12 +53,12 @@ async function inject(
 ): Promise<Damage> {
   const { aim } = fault;
   const pairs = aim?.at === "reply" ? ends.pairs.map(([from, to]) => [to, from] as const) : ends.pairs;
-  const handle = await linksOf(cluster).spoil(pairs, fault);
+  const handle = await linksOf(cluster).inject(pairs, fault);
   return {
     evidence: { ...value, ...(aim?.nth && { nth: aim.nth.join(" ") }), nodes: ends.victims },
     async heal() {
       const effects = await handle.heal();
-      return { evidence: effects, bites: total(effects) };
+      return { evidence: effects, hits: total(effects) };
     },
   };
 }
@@ -133,7 +133,7 @@ const outage = connectionFault({
       evidence,
       async heal() {
         const healed = await heal();
-        return { evidence: { ...healed.evidence, resets }, bites: healed.bites + resets };
+        return { evidence: { ...healed.evidence, resets }, hits: healed.hits + resets };
       },
     };
   },
@@ -164,7 +164,7 @@ export const reset: Fault = spanFault({
   }),
   async begin(cluster, value, random, runtime) {
     const ends = value.target === undefined ? undefined : await resolveEnds(cluster, value, random, "either");
-    const { onlyClients = false } = linksOf(cluster);
+    const { onlyClients } = linksOf(cluster);
     const next = (): readonly [NodeId, NodeId] | undefined => {
       if (ends !== undefined)
         return random.shuffle(ends.pairs).find(([from]) => !onlyClients || from === CLIENTS);
@@ -186,7 +186,7 @@ export const reset: Fault = spanFault({
       evidence: { ...value, ...(ends && { nodes: ends.victims }) },
       async heal() {
         await end();
-        return { evidence: { resets }, bites: resets };
+        return { evidence: { resets }, hits: resets };
       },
     };
   },

@@ -1,4 +1,5 @@
 /** Faults of packets between members: late, lost, doubled, out of order, few, garbled, held back. */
+import { linksOf } from "../../core/abilities.ts";
 import type { Ability, LinkFault } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
@@ -7,7 +8,6 @@ import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { spanFault, total } from "../spans.ts";
 import { drawTarget, resolveTarget } from "../targets.ts";
-import { linksOf } from "./partition.ts";
 
 /** All links from and to the victims; with `oneWay` only what they send. */
 function around(
@@ -52,12 +52,12 @@ function packetFault(
       const oneWay = value.oneWay === true;
       const links = linksOf(cluster);
       const pairs = around(links.onlyClients ? [...victims, CLIENTS] : cluster.nodes, victims, oneWay);
-      const handle = await links.spoil(pairs, fault(value));
+      const handle = await links.inject(pairs, fault(value));
       return {
         evidence: { ...value, nodes: victims },
         async heal() {
           const effects = await handle.heal();
-          return { evidence: effects, bites: total(effects) };
+          return { evidence: effects, hits: total(effects) };
         },
       };
     },

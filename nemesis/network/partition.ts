@@ -2,7 +2,8 @@
  * Partitions: who cannot hear whom. A grudge is a list of directed pairs whose messages vanish.
  * Shapes after Jepsen's nemesis namespace and Alquraan et al., OSDI 2018 (complete, partial and simplex partitions).
  */
-import type { Cluster, Lag, Links, Logs } from "../../core/cluster.ts";
+import { linksOf } from "../../core/abilities.ts";
+import type { Cluster, Lag, Logs } from "../../core/cluster.ts";
 import type { Fault, FaultOptions } from "../../core/fault.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
@@ -12,11 +13,6 @@ import { UsageError } from "../../core/usage-error.ts";
 import { type Damage, spanFault, total } from "../spans.ts";
 
 export type Grudge = readonly (readonly [from: NodeId, to: NodeId])[];
-
-export function linksOf({ can }: Cluster<unknown>): Links {
-  if (can.links === undefined) throw new Error("this backend cannot inject network faults");
-  return can.links;
-}
 
 /** Both directions between every member of `left` and every member of `right`. */
 export function cutBetween(left: readonly NodeId[], right: readonly NodeId[]): Grudge {
@@ -205,12 +201,12 @@ export const oneWay: Fault = spanFault({
 });
 
 async function cut(cluster: Cluster<unknown>, shape: string, pairs: Grudge): Promise<Damage> {
-  const handle = await linksOf(cluster).spoil(pairs, { cut: true });
+  const handle = await linksOf(cluster).inject(pairs, { cut: true });
   return {
     evidence: { shape, cut: written(pairs) },
     async heal() {
       const effects = await handle.heal();
-      return { evidence: effects, bites: total(effects) };
+      return { evidence: effects, hits: total(effects) };
     },
   };
 }
@@ -254,7 +250,7 @@ export const outrun: Fault = spanFault({
       async heal() {
         const lag = await outrunning(logs, victim, runtime);
         const healed = await heal();
-        return { evidence: { ...healed.evidence, lag }, bites: lag !== null && lag.dropped > 0 ? 1 : 0 };
+        return { evidence: { ...healed.evidence, lag }, hits: lag !== null && lag.dropped > 0 ? 1 : 0 };
       },
     };
   },
@@ -286,14 +282,14 @@ function flap(
   periodMs: number,
 ): Damage {
   let damage: Damage | undefined;
-  let bites = 0;
+  let hits = 0;
   let flips = 0;
   let over = false;
   let timer: Timer | undefined;
   const flip = async (): Promise<void> => {
     if (damage === undefined) damage = await cut(cluster, shape, pairs);
     else {
-      bites += (await damage.heal()).bites;
+      hits += (await damage.heal()).hits;
       damage = undefined;
     }
   };
@@ -312,7 +308,7 @@ function flap(
       timer?.cancel();
       await flipping;
       if (damage !== undefined) await flip();
-      return { evidence: { flips }, bites };
+      return { evidence: { flips }, hits };
     },
   };
 }

@@ -1,4 +1,5 @@
 /** Faults of a whole region: its nodes go down together, or it loses contact with everything outside it. */
+import { linksOf } from "../../core/abilities.ts";
 import type { Cluster } from "../../core/cluster.ts";
 import type { Fault, FaultOptions } from "../../core/fault.ts";
 import type { Json } from "../../core/history/op.ts";
@@ -7,7 +8,7 @@ import type { Random } from "../../core/runtime/random.ts";
 import { killAll } from "../process/lifecycle.ts";
 import { spanFault, total } from "../spans.ts";
 import { drawTarget, resolveTarget } from "../targets.ts";
-import { cutBetween, linksOf, written } from "./partition.ts";
+import { cutBetween, written } from "./partition.ts";
 
 function draw(random: Random, options: FaultOptions): { readonly target: string } {
   return { target: drawTarget(random, options, ["one", "one", "leaders"]) };
@@ -53,12 +54,12 @@ export const regionPartition: Fault = spanFault({
       (node) => nodes.includes(node) !== (regions.ofClients(node) === region),
     );
     const pairs = [...between, ...cutBetween(withoutClients, [CLIENTS])];
-    const handle = await linksOf(cluster).spoil(pairs, { cut: true });
+    const handle = await linksOf(cluster).inject(pairs, { cut: true });
     return {
       evidence: { region, nodes, cut: written(between), withoutClients },
       async heal() {
         const effects = await handle.heal();
-        return { evidence: effects, bites: total(effects) };
+        return { evidence: effects, hits: total(effects) };
       },
     };
   },

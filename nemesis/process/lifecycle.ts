@@ -45,11 +45,11 @@ async function outage(
   }
   return {
     evidence: { nodes: hit, effects },
-    bites: () => hit.length,
+    hits: () => hit.length,
     async heal() {
       const back: { [node: string]: Json } = {};
       for (const node of hit) back[node] = await up(ability, node);
-      return { evidence: { back }, bites: hit.length };
+      return { evidence: { back }, hits: hit.length };
     },
   };
 }
@@ -225,10 +225,10 @@ export const restart: Fault = spanFault({
         everyMs: Number(value.everyMs),
         power: value.power === true && power !== undefined,
       },
-      bites: () => struck.length,
+      hits: () => struck.length,
       async heal() {
         await end();
-        return { evidence: { struck }, bites: struck.length };
+        return { evidence: { struck }, hits: struck.length };
       },
     };
   },
@@ -265,10 +265,10 @@ export const rollingRestart: Fault = spanFault({
     });
     return {
       evidence: { downMs: Number(downMs), ...(target !== undefined && { nodes }) },
-      bites: () => restarted,
+      hits: () => restarted,
       async heal() {
         await end();
-        return { evidence: { restarted }, bites: restarted };
+        return { evidence: { restarted }, hits: restarted };
       },
     };
   },

@@ -79,8 +79,8 @@ it("says of a read that found two values that no moment shows both", () => {
 it("tells the state only where no words say why an operation does not fit", () => {
   const put = { name: "put", invoked: 0, completed: 1, steps: [["write", "x", 1]] } as const;
   const watch = { name: "watch", invoked: 2, completed: 3, steps: [["read", "x", 2]] } as const;
-  const told = (misfit?: string): string => {
-    const operations = [put, { ...watch, ...(misfit === undefined ? {} : { misfit }) }];
+  const told = (objection?: string): string => {
+    const operations = [put, { ...watch, ...(objection === undefined ? {} : { objection }) }];
     return counterexample({ guarantee: "", order: "revision", operations }, "a")?.text ?? "";
   };
   expect(told()).toContain("After the first, x is 1, and nothing can come next");

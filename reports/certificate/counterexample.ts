@@ -25,8 +25,8 @@ ${ends.map((end, i) => html`<div id="${id}-order${i}"${ends.length === 1 ? undef
 
 function attempt(operations: readonly Named[], { order, state, obstacles }: DeadEnd): Html {
   const at = (position: number): Named => operations[position] as Named;
-  // What is said of a misfit in words needs no state beside it.
-  const isAbstract = obstacles.every(({ operation }) => at(operation).misfit !== undefined);
+  // An objection in words needs no state beside it.
+  const isAbstract = obstacles.every(({ operation }) => at(operation).objection !== undefined);
   return html`${picture(operations, order)}
 <p>${order.length === 0 ? "Nothing can come first" : `After ${order.length === 1 ? "the first" : `these ${order.length}`}, ${isAbstract ? "" : `${holding(state)}, and `}nothing can come next`}:</p>
 <ul>${obstacles.map((obstacle) => html`<li>${at(obstacle.operation).name}: ${because(obstacle, at)}</li>`)}</ul>`;
@@ -47,8 +47,8 @@ function contents(values: readonly unknown[]): string {
 function because(obstacle: Obstacle, at: (position: number) => Named): string {
   if ("waitsFor" in obstacle)
     return `${at(obstacle.waitsFor).name} completed before it was invoked, so that has to come first.`;
-  const { misfit, steps } = at(obstacle.operation);
-  if (misfit !== undefined) return misfit;
+  const { objection, steps } = at(obstacle.operation);
+  if (objection !== undefined) return objection;
   const { step, held } = obstacle;
   const both = steps.filter(([act, object]) => act === "read" && object === step[1]);
   const [one, other] = both.map(([, , value]) => shown(value, 80));

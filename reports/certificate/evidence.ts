@@ -12,7 +12,7 @@ export interface Evidence {
 export interface Named extends Certified {
   readonly name: string;
   /** Why it cannot come next if its steps do not fit, where these are too abstract to tell. */
-  readonly misfit?: string;
+  readonly objection?: string;
 }
 
 /** What was asked for, in characters; beyond that, the function has to do. */

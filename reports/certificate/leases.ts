@@ -27,7 +27,7 @@ export function evidenceOfLock(
     const { f, output } = operation;
     if (f === "acquire")
       return [
-        { ...inTime(operation as Operation, swap(LOCK, null, taken(output.fence))), misfit: STILL_HELD },
+        { ...inTime(operation as Operation, swap(LOCK, null, taken(output.fence))), objection: STILL_HELD },
         ...endOfHold(client, operation),
       ];
     if (f !== "increment" || !output.written) return [];

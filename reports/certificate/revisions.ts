@@ -104,7 +104,7 @@ function evidenceOfStream(
     const asked = revision >= first && matches(range, key) && !filters.includes(`no-${type}`);
     const words = inWords(change);
     const heard = told.get(words) ?? [];
-    const misfit = asked
+    const objection = asked
       ? heard.length === 0
         ? "it never received that change, which its request includes."
         : `it received that change ${heard.length} times.`
@@ -113,7 +113,7 @@ function evidenceOfStream(
       order: "revision",
       operations: [
         atRevision(words, revision, [["append", asked ? share : "unrequested events", words]]),
-        { ...atRevision(`${name}, up to revision ${end}`, end + 0.5, [["list", share, heard]]), misfit },
+        { ...atRevision(`${name}, up to revision ${end}`, end + 0.5, [["list", share, heard]]), objection },
       ],
     };
   });

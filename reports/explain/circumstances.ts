@@ -109,7 +109,7 @@ export function elected({ node, term, from }: Leadership): NodeEvent {
 }
 
 /**
- * The outage of each node concerned that no fault's step states: a crash, or a blow of a fault that is aimed at events.
+ * The outage of each node concerned that no fault's step states: a crash, or an action of a fault that is aimed at events.
  * One that a step states is only marked, and one by a fault that is no suspect is left out.
  */
 export function outageSteps(violation: Violation<Recording>, { inWindow, likeliest }: Suspects): Candidate[] {

@@ -1,6 +1,6 @@
 /** Which faults the steps name: those in the window that evidence singles out, or else how many there were. */
 import type { Cause } from "../../core/cause.ts";
-import { type FaultSpan, fields, moatOf, strings } from "../../core/history/fault-spans.ts";
+import { coreIsolationOf, type FaultSpan, fields, strings } from "../../core/history/fault-spans.ts";
 import { UNNAMED_FAULT } from "../../core/history/formats/jepsen-faults.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { CRASH } from "../../core/result.ts";
@@ -31,9 +31,9 @@ const LOSSES: readonly string[] = ["Lost write", "Lost increment", "Stale read",
 
 export function suspectsOf(violation: Violation<Recording>, title: string): Suspects {
   const { run, scene, window } = violation;
-  const moat = moatOf(run.history);
+  const isolation = coreIsolationOf(run.history);
   const earlier = scene.spans
-    .map((span) => outsideOf(moat, span))
+    .map((span) => outsideOf(isolation, span))
     .filter((span) => struckAt(span, scene) <= window.until && tookEffect(span));
   const inWindow = earlier.filter(({ until }) => until >= window.from);
   const cause = causeOf(violation);
@@ -57,8 +57,8 @@ export function suspectsOf(violation: Violation<Recording>, title: string): Susp
 }
 
 /** A fault on processes may have found no victim, and was not healed if the run ended first. */
-export function tookEffect({ refused, bites, did, nodes }: FaultSpan): boolean {
-  return refused === undefined && bites !== 0 && !("effects" in fields(did) && nodes.length === 0);
+export function tookEffect({ refused, hits, did, nodes }: FaultSpan): boolean {
+  return refused === undefined && hits !== 0 && !("effects" in fields(did) && nodes.length === 0);
 }
 
 /** What experiments have shown, if they were about this violation. */
@@ -154,11 +154,16 @@ export function faultSteps(violation: Violation<Recording>, { inWindow, likelies
       steps.push({ text: "It also fails without any fault.", time: Number.MAX_SAFE_INTEGER, rank: 1.5 });
     else if (window.isBounded) steps.push({ text: "No fault took effect in between.", time, rank: 2.4 });
   }
-  const moat = moatOf(run.history);
-  if (moat === undefined || moat.from > until || moat.until < from || moat.core.length >= scene.nodes.length)
+  const isolation = coreIsolationOf(run.history);
+  if (
+    isolation === undefined ||
+    isolation.from > until ||
+    isolation.until < from ||
+    isolation.core.length >= scene.nodes.length
+  )
     return steps;
-  const text = `From ${at(moat.from)}, recovery is tested with only ${listed(moat.core)}.`;
-  return [...steps, { text, time: moat.from, rank: 2 }];
+  const text = `From ${at(isolation.from)}, recovery is tested with only ${listed(isolation.core)}.`;
+  return [...steps, { text, time: isolation.from, rank: 2 }];
 }
 
 function faultStep(

@@ -1,4 +1,4 @@
-/** Which messages a reader wants first. All of it is judged from their texts and times: none of it is a proof. */
+/** Which messages a reader wants first. These are heuristics on their texts and times, not proofs. */
 import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";

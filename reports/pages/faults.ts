@@ -1,9 +1,11 @@
 /** The section "Faults": what was injected, the evidence that it took effect, and how long service was interrupted. */
+
 import { Service } from "../../checkers/progress/service.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
-import { type FaultSpan, moatOf } from "../../core/history/fault-spans.ts";
+import { coreIsolationOf, type FaultSpan } from "../../core/history/fault-spans.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { FaultSummary, NodeEnd } from "../../core/result.ts";
+import { hitsOf } from "../../core/result.ts";
 import { tellSpan } from "../explain/fault-effects.ts";
 import { outsideOf } from "../explain/faults.ts";
 import type { Scene } from "../explain/scene.ts";
@@ -18,7 +20,7 @@ export function faultsSection(run: FinishedRun, scene: Scene, colourOf: (fault: 
   const healed = run.history.nemesis.some(({ f }) => f === "heal-all");
   const rows = faults.map(
     (summary) =>
-      html`<tr><td><span class="swatch" style="background:${colourOf(summary.fault)}"></span>${summary.fault}</td><td class="num">${summary.starts}</td><td class="num">${summary.bites}</td><td class="value">${evidence(scene.spans, summary, healed)}</td></tr>`,
+      html`<tr><td><span class="swatch" style="background:${colourOf(summary.fault)}"></span>${summary.fault}</td><td class="num">${summary.starts}</td><td class="num">${hitsOf(summary)}</td><td class="value">${evidence(scene.spans, summary, healed)}</td></tr>`,
   );
   return section("faults", "Faults", [
     rows.length === 0
@@ -30,24 +32,21 @@ export function faultsSection(run: FinishedRun, scene: Scene, colourOf: (fault: 
 }
 
 /** Effects are counted when a fault is healed: by itself, or with all others, if they were `healed`. */
-function evidence(
-  spans: readonly FaultSpan[],
-  { fault, starts, bites }: FaultSummary,
-  healed: boolean,
-): string {
+function evidence(spans: readonly FaultSpan[], summary: FaultSummary, healed: boolean): string {
+  const { fault, starts } = summary;
   if (starts === 0) return "never started in this run";
   const done = spans.filter((span) => span.fault === fault && span.refused === undefined);
   const uncounted = healed ? undefined : done.find((span) => span.healed === null);
-  if (bites === 0 && uncounted !== undefined)
+  if (hitsOf(summary) === 0 && uncounted !== undefined)
     return `never healed, so its effects were not counted: ${shown(uncounted.did, 160)}`;
-  if (bites === 0) return "none: it had no visible effect";
-  const best = done.find((span) => (span.bites ?? 0) > 0);
+  if (hitsOf(summary) === 0) return "none: it had no visible effect";
+  const best = done.find((span) => (span.hits ?? 0) > 0);
   return best === undefined ? "" : shown(best.healed ?? best.did, 160);
 }
 
 function spanTable({ history }: FinishedRun, { spans, nodes }: Scene): Html | undefined {
   if (spans.length === 0) return undefined;
-  const moat = moatOf(history);
+  const isolation = coreIsolationOf(history);
   const service = new Service(history);
   const waited = (from: Nanos, until: Nanos): string => {
     if (Number.isFinite(until)) return lasting(Math.max(0, until - from));
@@ -55,10 +54,10 @@ function spanTable({ history }: FinishedRun, { spans, nodes }: Scene): Html | un
   };
   const rows = spans
     .slice(0, MOST_ROWS)
-    .map((span) => outsideOf(moat, span))
+    .map((span) => outsideOf(isolation, span))
     .map(
       (span) =>
-        html`<tr><td class="num">${at(span.from)}</td><td class="num">${at(span.until)}</td><td>${span.fault}</td><td class="text">${shortened(tellSpan(span, nodes), 400)}</td><td class="num">${span.bites ?? ""}</td><td class="num">${waited(span.from, service.after(span.from))}</td><td class="num">${waited(span.until, service.everywhereAfter(span.until))}</td></tr>`,
+        html`<tr><td class="num">${at(span.from)}</td><td class="num">${at(span.until)}</td><td>${span.fault}</td><td class="text">${shortened(tellSpan(span, nodes), 400)}</td><td class="num">${span.hits ?? ""}</td><td class="num">${waited(span.from, service.after(span.from))}</td><td class="num">${waited(span.until, service.everywhereAfter(span.until))}</td></tr>`,
     );
   const numbers = ["Effects", "First success", "Recovery"].map((name) => ({ numbers: name }));
   return html`<details><summary>Every injection (${spans.length})</summary><p class="muted">First success: from the start of the fault until a request sent since then succeeded. Recovery: from its end until that was so on every node.</p>${table([{ numbers: "From" }, { numbers: "To" }, "Fault", "What it did", ...numbers], rows)}</details>`;

@@ -1,7 +1,9 @@
 /** What a report without a violation opens with: what was tested, and what was not. */
+
 import type { FinishedRun } from "../../core/finished-run.ts";
-import { moatOf } from "../../core/history/fault-spans.ts";
+import { coreIsolationOf } from "../../core/history/fault-spans.ts";
 import type { RunResult } from "../../core/result.ts";
+import { hitsOf } from "../../core/result.ts";
 import { counted, lasting, listed } from "../html/format.ts";
 import { type Content, type Html, html, shortened } from "../html/html.ts";
 import { figures } from "../html/section.ts";
@@ -17,7 +19,7 @@ export function summaryScreen(run: FinishedRun, origin: Origin, colourOf: (fault
     (type) => [type, history.client.reduce((count, op) => count + Number(op.type === type), 0)] as const,
   );
   const passed = result?.verdicts.filter(({ validity }) => validity === "valid") ?? [];
-  const faults = result?.faults.filter(({ bites }) => bites > 0) ?? [];
+  const faults = result?.faults.filter((fault) => hitsOf(fault) > 0) ?? [];
   const facts: (readonly [string, Content])[] = [
     [
       "Operations",
@@ -67,7 +69,7 @@ ${repeatBox(origin)}
 
 /** Whether a majority was cut off from the other nodes, to see that it recovers alone. */
 export function hasRecoveryPartition({ history, plan }: FinishedRun): boolean {
-  return (moatOf(history)?.core.length ?? plan.nodes) < plan.nodes;
+  return (coreIsolationOf(history)?.core.length ?? plan.nodes) < plan.nodes;
 }
 
 function verdictOf(result: RunResult | undefined): readonly [Tone, word: string] {
@@ -95,7 +97,7 @@ function headline({ result, history, torn }: FinishedRun, { source }: Origin): C
   }
   if (result.vacuous) return said("No anomaly", ` in ${operations}, but not every fault took effect`);
   if (source !== undefined) return said("No anomaly", ` in ${operations}`);
-  const faults = result.faults.reduce((sum, { starts, bites }) => sum + (bites > 0 ? starts : 0), 0);
+  const faults = result.faults.reduce((sum, fault) => sum + (hitsOf(fault) > 0 ? fault.starts : 0), 0);
   return said(
     "No anomaly",
     ` in ${operations} ${faults === 0 ? "without faults" : `under ${counted(faults, "fault")}`}`,
@@ -106,7 +108,7 @@ function headline({ result, history, torn }: FinishedRun, { source }: Origin): C
 function gapsOf({ result }: FinishedRun): string[] {
   if (result === undefined) return ["The whole history; to check what was recorded: npx faultline check RUN"];
   const unknown = result.verdicts.filter(({ validity }) => validity === "unknown");
-  const idle = result.vacuous ? result.faults.filter(({ bites }) => bites === 0) : [];
+  const idle = result.vacuous ? result.faults.filter((fault) => hitsOf(fault) === 0) : [];
   return [
     ...unknown.map(({ checker, reason }) => `${checker}: ${reason}`),
     ...idle.map(

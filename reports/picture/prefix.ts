@@ -7,11 +7,11 @@ import { Clients, hasTimes, type Item, type Link, operationsAt } from "./diagram
 import { lanesPicture } from "./lanes.ts";
 
 /** In one line, for the first screen. */
-export function prefixLine({ length, before, last, next: [misfit] }: Prefix): Html {
+export function prefixLine({ length, before, last, next: [violator] }: Prefix): Html {
   const shown = last.slice(-2);
   const state = (text: string): Html => html`<b class="state">${ends(text, 18)}</b>`;
   return html`<div class="prefix"><a href="#prefix">Longest linearizable prefix (${counted(length, "operation")})</a>
-<div>${state(last.at(-3)?.state ?? before)} ${shown.map((each) => html`<span class="update">${ends(each.text, 24)}</span> ${state(each.state)} `)}<span class="stuck"><span class="update misfit">${ends(misfit?.text ?? "", 24)}</span> impossible</span></div></div>`;
+<div>${state(last.at(-3)?.state ?? before)} ${shown.map((each) => html`<span class="update">${ends(each.text, 24)}</span> ${state(each.state)} `)}<span class="stuck"><span class="update violator">${ends(violator?.text ?? "", 24)}</span> impossible</span></div></div>`;
 }
 
 /** On lanes, and in words. */
@@ -49,11 +49,11 @@ export function prefixFigure(
   };
   const told = ({ event, text }: Prefix["next"][number]): Html =>
     html`process ${operations.get(event)?.process} <code>${text}</code>`;
-  const [misfit, ...others] = next;
-  return html`<p>The history of this object is linearizable until the completion of the operation in which ${misfit && told(misfit)}. ${length === 0 ? "No operation takes effect before it." : `One linearization up to there has ${counted(length, "operation")}; these are its last updates and its end.`}</p>
+  const [violator, ...others] = next;
+  return html`<p>The history of this object is linearizable until the completion of the operation in which ${violator && told(violator)}. ${length === 0 ? "No operation takes effect before it." : `One linearization up to there has ${counted(length, "operation")}; these are its last updates and its end.`}</p>
 <figure class="lanes">${lanesPicture(diagram, "The end of the longest linearizable prefix")}</figure>
 ${last.length === 0 ? undefined : html`<ol>${last.map((each) => html`<li>${told(each)}: the state is <code>${each.state}</code></li>`)}</ol>`}
-<p>In state <code>${state}</code> it is impossible that ${misfit && told(misfit)}${others.map((other) => html`, or that ${told(other)}`)}. ${open === 0 ? "No other order of the operations before it makes it possible." : `No other order makes it possible, whether or not the ${counted(open, "operation")} still running or of unknown outcome took effect.`}</p>`;
+<p>In state <code>${state}</code> it is impossible that ${violator && told(violator)}${others.map((other) => html`, or that ${told(other)}`)}. ${open === 0 ? "No other order of the operations before it makes it possible." : `No other order makes it possible, whether or not the ${counted(open, "operation")} still running or of unknown outcome took effect.`}</p>`;
 }
 
 /** Values that grow differ at their ends. */

@@ -31,5 +31,5 @@ svg.picture.narrow{display:none}
 .prefix .state{border:1.4px solid var(--ok);background:var(--ok-soft);border-radius:1em;padding:.15rem .6rem}
 .prefix .update{position:relative;border-bottom:1.5px solid;padding:0 .9rem .05rem .4rem;margin-bottom:.65rem;color:var(--muted)}
 .prefix .update::after{content:"";position:absolute;right:-5px;bottom:-5px;border:4px solid transparent;border-left:7px solid}
-.prefix .misfit,.prefix .stuck{color:var(--invalid);font-weight:700}.prefix .stuck{display:flex;align-items:flex-end;gap:.5rem;line-height:1.9}.prefix .stuck .update{line-height:1.4}
+.prefix .violator,.prefix .stuck{color:var(--invalid);font-weight:700}.prefix .stuck{display:flex;align-items:flex-end;gap:.5rem;line-height:1.9}.prefix .stuck .update{line-height:1.4}
 `;

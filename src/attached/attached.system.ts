@@ -132,7 +132,7 @@ describe("PostgreSQL, with TLS and a password in the URL", () => {
   it("does not count a command that fails", async () => {
     const failing = ["--command", `kill=echo --token=${TOKEN}; exit 3`];
     const { status, result, output } = await run(`run ${postgres} ${LOAD} -d 2 -y`, failing);
-    expect([status, result.faults]).toMatchObject([2, [{ fault: "kill", starts: 0, bites: 0 }]]);
+    expect([status, result.faults]).toMatchObject([2, [{ fault: "kill", starts: 0, hits: 0 }]]);
     expect(output).toContain("exited with 3");
   });
 

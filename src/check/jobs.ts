@@ -1,6 +1,6 @@
 /** Shares the work of checkers that decide objects separately among threads. */
 
-import { type Checker, type Divisible, isDivisible, type Judgement } from "../../core/checker.ts";
+import { type Checker, type Divisible, isDivisible, type PartialCheck } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import { closePool, workerPool } from "../campaign/executor/pool.ts";
 import type { SettleTask } from "./check-worker.ts";
@@ -40,23 +40,23 @@ interface Share extends Work {
 }
 
 async function help(checker: Divisible, share: Share): Promise<Checker> {
-  let judgement: Judgement;
+  let partial: PartialCheck;
   try {
-    judgement = checker.begin(share.history, PATIENCE);
+    partial = checker.begin(share.history, PATIENCE);
   } catch {
     // It fails again where all checkers are run, and there it is told.
     return checker;
   }
   // One object that takes long needs no help from others.
-  if (judgement.open.length > 1) await settle(judgement, share);
-  return { name: checker.name, check: (_, budget) => judgement.verdict(budget) };
+  if (partial.open.length > 1) await settle(partial, share);
+  return { name: checker.name, check: (_, budget) => partial.verdict(budget) };
 }
 
 async function settle(
-  judgement: Judgement,
+  partial: PartialCheck,
   { sources = {}, source, position, share, jobs }: Share,
 ): Promise<void> {
-  const { open, size } = judgement;
+  const { open, size } = partial;
   const threads = Math.min(jobs, open.length);
   const pool = workerPool("src/check/check-worker", threads);
   const steps = Math.floor(share / size);
@@ -67,7 +67,7 @@ async function settle(
       const excerpt = part.excerpt();
       const task: SettleTask = { sources, source, checker: position, object, excerpt, steps };
       try {
-        judgement.settle(object, await pool.run(task));
+        partial.settle(object, await pool.run(task));
       } catch {
         // What nobody settles is checked here in the end, which reports the error.
       }

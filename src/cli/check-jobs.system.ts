@@ -82,7 +82,7 @@ describe("a check with help", () => {
   ])("says to the letter what one without says: %s", (validity, wrong, code) => {
     const events = history(16_000, wrong);
     const [checker] = checkersOf({ model: "register", conventions: { nilIsUnknown: false, init: null } });
-    if (checker === undefined || !isDivisible(checker)) throw new Error("registers are judged apart");
+    if (checker === undefined || !isDivisible(checker)) throw new Error("registers are checked apart");
     // Else nobody is asked.
     expect(checker.begin(new History(events), 200_000).open.length).toBeGreaterThan(1);
     writeFileSync(join(home, "history.jsonl"), events.map((event) => `${JSON.stringify(event)}\n`).join(""));

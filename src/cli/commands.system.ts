@@ -223,7 +223,7 @@ describe("a run that is ended early", () => {
   it.each([
     ["SIGINT", 130],
     ["SIGTERM", 143],
-  ] as const)("by %s says how to judge what there is", async (signal, status) => {
+  ] as const)("by %s says how to check what there is", async (signal, status) => {
     const { ended, kill } = await running(20_000);
     kill(signal);
     const { code, err } = await ended;
@@ -235,7 +235,7 @@ describe("a run that is ended early", () => {
 
 describe("a failure", () => {
   it.each([[[]], [["--guided"]]])(
-    "found by a sweep %j is repeated by the line it prints, and judged the same again",
+    "found by a sweep %j is repeated by the line it prints, and checked the same again",
     (how) => {
       const { code, out } = faultline([
         ...["sweep", ...how, "--bug", "quorum-half", "--seeds", "40", "-d", "30s", "--shrink-budget", "0"],

@@ -34,7 +34,7 @@ export async function execute(input: PlanInput, store: string): Promise<StoredRu
           });
         },
         // Checkers do not pause, so a signal would not be heard: it shall end the process at once.
-        judging() {
+        checking() {
           deaf();
           status.announce(`${plan.workload}  seed ${plan.seed}  checking ${operations} operations`);
         },

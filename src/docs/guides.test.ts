@@ -82,7 +82,7 @@ describe("the examples", () => {
   it("hold on the clean build, under a fault that takes effect", async () => {
     const { result } = await runTally({ nodes: 3, duration: 20, seed: 2 });
     expect(result).toMatchObject({ validity: "valid", vacuous: false });
-    expect(result.faults[0]?.bites).toBeGreaterThan(0);
+    expect(result.faults[0]?.hits).toBeGreaterThan(0);
   });
 
   it("catch a client that repeats its writes", async () => {

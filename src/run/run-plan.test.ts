@@ -54,7 +54,7 @@ describe("a test that is put together by hand", () => {
   it("gets the faults that its plan names", async () => {
     const { result } = await run(byHand({ faults: ["kill"] }), sink);
     expect(result.faults).toMatchObject([{ fault: "kill" }]);
-    expect(result.faults[0].bites).toBeGreaterThan(0);
+    expect(result.faults[0].hits).toBeGreaterThan(0);
   });
 
   it("is not valid if the system never comes back after a kill", async () => {

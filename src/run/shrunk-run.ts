@@ -5,7 +5,7 @@ import { simulatedBackend } from "../../cluster/simulated/backend.ts";
 import { hasEndlessLoop } from "../../cluster/simulated/program-crash.ts";
 import type { Verdict } from "../../core/checker.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
-import { judge } from "../../core/runner/judge.ts";
+import { overallVerdict } from "../../core/runner/overall-verdict.ts";
 import { type Run, run } from "../../core/runner/run.ts";
 import { type Failure, shows } from "../../core/shrink/failure.ts";
 import { sizeOf } from "../../core/shrink/script.ts";
@@ -127,7 +127,7 @@ function without(ignoredIn: (run: Run) => readonly Failure[], finished: Run): Ru
     const isCleared = anomalies.length === 0 && verdict.anomalies.length > 0;
     return { ...verdict, anomalies, validity: isCleared ? "unknown" : verdict.validity };
   });
-  const { validity } = judge(verdicts, result.faults, result.nodeEnds);
+  const { validity } = overallVerdict(verdicts, result.faults, result.nodeEnds);
   return { ...finished, result: { ...result, verdicts, validity } };
 }
 

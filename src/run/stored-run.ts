@@ -35,7 +35,7 @@ export type RunSummary = Pick<StoredRun, "result" | "report" | "repeat"> & { rea
 export interface Progress {
   record(event: Op): void;
   /** The checkers begin. */
-  judging(): void;
+  checking(): void;
 }
 
 /** Runs `input` and leaves nothing on disk; each event goes to `record`. Throws UsageError if it cannot be run. */
@@ -76,7 +76,7 @@ export function runAndStoreIf(
   wanted: (run: Run, directory: RunDirectory) => boolean,
   checking: () => void = () => {},
 ): Promise<StoredRun | undefined> {
-  return runInto(input, project, store, { wanted, follow: () => ({ record() {}, judging: checking }) });
+  return runInto(input, project, store, { wanted, follow: () => ({ record() {}, checking }) });
 }
 
 interface Following {
@@ -108,7 +108,7 @@ async function runInto(
         journal.append(event);
         progress?.record(event);
       },
-      judging: () => progress?.judging(),
+      onChecking: () => progress?.checking(),
       messages: true,
       remains: directory.file("members"),
     });

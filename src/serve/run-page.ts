@@ -1,6 +1,7 @@
 /** One run: its verdict, and the way to everything that it left. */
 
 import { z } from "zod";
+import { hitsOf } from "../../core/result.ts";
 import { counted } from "../../reports/html/format.ts";
 import { type Html, html, shortened, shown } from "../../reports/html/html.ts";
 import type { StoredFile } from "../store/run-files.ts";
@@ -98,7 +99,7 @@ function verdicts(text: string): Html {
   const known = (validity: string): string =>
     validity === "valid" || validity === "invalid" ? validity : "unknown";
   return html`<section><h2>Checkers</h2>
-<p>${counted(counts.operations, "operation")} in ${counts.virtualSeconds} s. Faults: ${faults.length === 0 ? "none" : faults.map(({ fault, starts, bites }) => `${fault} (started ${starts} times, ${bites} effects)`).join(", ")}.</p>
+<p>${counted(counts.operations, "operation")} in ${counts.virtualSeconds} s. Faults: ${faults.length === 0 ? "none" : faults.map((each) => `${each.fault} (started ${each.starts} times, ${hitsOf(each)} effects)`).join(", ")}.</p>
 <div class="scroll"><table><thead><tr><th>Verdict</th><th>Checker</th><th>Why</th><th class="num">Checked</th></tr></thead><tbody>
 ${all.slice(0, 100).map(
   ({ checker, validity, reason, checked }) =>

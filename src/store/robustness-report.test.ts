@@ -108,7 +108,7 @@ function report(lastEvent: object, listed: readonly (readonly [string, object, n
   );
 }
 
-function judge() {
+function verdictOf() {
   const { history, format } = readHistory(directory);
   expect(format).toBe("report of etcd's robustness tests");
   const specification = guess(history);
@@ -127,22 +127,26 @@ const all = [
 ] as const;
 
 describe("a report of etcd's robustness tests", () => {
-  it("is judged, its watches telling what became of the write that timed out", () => {
+  it("is checked, its watches telling what became of the write that timed out", () => {
     report(event("put", "k3", { Value: "3" }, 4), all);
-    expect(judge()).toMatchObject({ reason: "all of etcd, watch hold", validity: "valid", anomalies: [] });
+    expect(verdictOf()).toMatchObject({
+      reason: "all of etcd, watch hold",
+      validity: "valid",
+      anomalies: [],
+    });
   });
 
   it("is invalid if a list lacks a key", () => {
     report(event("put", "k3", { Value: "3" }, 4), all.slice(1));
-    expect(judge()?.anomalies).toMatchObject([{ name: "lost write", guarantee: "reads at a revision" }]);
+    expect(verdictOf()?.anomalies).toMatchObject([{ name: "lost write", guarantee: "reads at a revision" }]);
   });
 
   it("is invalid if a watch reports a change that nobody made", () => {
     report(event("put", "k3", { Value: "7" }, 4), all);
-    expect(judge()?.anomalies.map(({ name }) => name)).toContain("phantom event");
+    expect(verdictOf()?.anomalies.map(({ name }) => name)).toContain("phantom event");
   });
 
-  it("is judged without the versions and creations that older reports lack", () => {
+  it("is checked without the versions and creations that older reports lack", () => {
     const old = (value: object) =>
       JSON.parse(
         JSON.stringify(value, (name, inner) => (/^(Version|IsCreate)$/.test(name) ? undefined : inner)),
@@ -162,7 +166,7 @@ describe("a report of etcd's robustness tests", () => {
         operation(3, 30, 40, put("k1", "2"), done(3)),
         old(operation(3, 50, 60, list, found(3, ["k1", { Value: value }, revision]))),
       );
-      return judge()?.validity;
+      return verdictOf()?.validity;
     };
     expect([listing("2", 3), listing("1", 2)]).toEqual(["valid", "invalid"]);
   });

@@ -1,6 +1,7 @@
 /** How long a message takes, and what faults do to those between two nodes. */
 
-import type { LinkFault, LinkHandle, Links } from "../../core/cluster.ts";
+import type { LinkControl } from "../../core/abilities.ts";
+import type { LinkFault, LinkHandle } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
 import { type Regions, regionsOf } from "../../core/regions.ts";
@@ -31,7 +32,7 @@ interface Link {
   nextSlot: Nanos;
 }
 
-export class Network implements Links {
+export class Network implements LinkControl {
   readonly regions: Regions | undefined;
   readonly #runtime: Runtime;
   readonly #conditions: Plan["network"];
@@ -77,7 +78,7 @@ export class Network implements Links {
     }
   }
 
-  async spoil(pairs: readonly (readonly [NodeId, NodeId])[], fault: LinkFault): Promise<LinkHandle> {
+  async inject(pairs: readonly (readonly [NodeId, NodeId])[], fault: LinkFault): Promise<LinkHandle> {
     // A cut counts even if nothing meets it: many correct nodes never use most links, and some use none.
     const active: ActiveFault = { ...fault, effects: fault.cut === true ? { links: pairs.length } : {} };
     const links = pairs.map(([from, to]) => this.#link(from, to));

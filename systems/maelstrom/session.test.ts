@@ -56,7 +56,7 @@ describe("regions", () => {
     const { session, inbox, say, pass } = await cluster({ regions });
     await pass(100);
     say("n0", "n1", { type: "first" });
-    await session.network.spoil([["n0", "n1"]], { delay: 20 * MS });
+    await session.network.inject([["n0", "n1"]], { delay: 20 * MS });
     say("n0", "n1", { type: "second" });
     const arrived: number[] = [];
     for (const ms of [49, 2, 18, 2]) arrived.push(await pass(ms).then(() => inbox.n1.length));
@@ -65,7 +65,7 @@ describe("regions", () => {
 
   it("cut clients off, but let a node that restarts meanwhile answer its init", async () => {
     const { session, inbox, start, pass, ask, violation } = await cluster({ regions });
-    await session.network.spoil(
+    await session.network.inject(
       [
         ["clients", "n0"],
         ["n0", "clients"],
@@ -195,7 +195,7 @@ describe("the network", () => {
     [{ hold: true }, (got: number[]) => got.length === 0, "held"],
   ])("under %j changes one direction only", async (fault, isAsExpected, effect) => {
     const { session, say, inbox, pass } = await cluster();
-    const handle = await session.network.spoil([["n0", "n1"]], fault);
+    const handle = await session.network.inject([["n0", "n1"]], fault);
     for (const i of hundred) {
       say("n0", "n1", { i });
       say("n1", "n0", { i });

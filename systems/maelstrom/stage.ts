@@ -1,4 +1,5 @@
 /** A session for the runner. What runs the nodes gives the rest: time, and what can be done to processes. */
+import { withAlias } from "../../core/abilities.ts";
 import type { Abilities, Ability } from "../../core/cluster.ts";
 import type { Stage } from "../../core/place.ts";
 import type { Plan } from "../../core/plan.ts";
@@ -29,7 +30,7 @@ export function stageOf<Api>(
     runtime,
     cluster: {
       nodes: session.names,
-      can: { ...hosts.can, links: session.network, packets: true, ...(regions && { regions }) },
+      can: { ...hosts.can, links: withAlias(session.network), packets: true, ...(regions && { regions }) },
       api: (node, process) =>
         connect({ ...shared, node, process, address: node, addressOf: (other) => other, network: undefined }),
       leaders: async () => [],

@@ -115,7 +115,7 @@ describe("the node", () => {
     expect(nodeEnds).toMatchObject([{ node: NODE, kind: "crash", reason: expect.stringContaining(name) }]);
   });
 
-  it("does not hang the run in an endless script, nor spoil the next", async () => {
+  it("does not hang the run in an endless script, nor affect the next", async () => {
     const endless = simulate(redis(), (scene) => connect(scene).eval("while true do end", 0));
     await expect(endless).rejects.toThrow(/db-1 cannot go on: it has computed for/);
     expect((await simulate(redis(), (scene) => connect(scene).ping())).value).toBe("PONG");

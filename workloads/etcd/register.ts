@@ -49,7 +49,7 @@ const Options = z.strictObject({
   staleRead: weight.default(1),
   /** How a cas is guarded: by the value, or by the revision at which a read before it saw the value. */
   compare: z.enum(["value", "mod-revision"]).default("value"),
-  /** What a read asks for. It is judged as linearizable either way: a serializable one shows the mistake. */
+  /** What a read asks for. It is checked as linearizable either way: a serializable one shows the mistake. */
   consistency: z.enum(["linearizable", "serializable"]).default("linearizable"),
 });
 type Options = z.infer<typeof Options>;

@@ -27,7 +27,7 @@ function create(factory: WorkloadFactory<never>, options: Options) {
   return factory.create({ nodes: ["n1"], concurrency: 5, timeout: 5e9, random: seededRandom(1), options });
 }
 
-async function judge(
+async function verdictOf(
   factory: WorkloadFactory<never>,
   options: Options,
   play: Partial<SingleCopyOptions>,
@@ -75,7 +75,7 @@ describe("planted bugs under faults", () => {
 describe.each(cases)("%s", (_, factory, options) => {
   it("finds nothing wrong with a single copy", async () => {
     for (let seed = 0; seed < 3; seed++) {
-      const { verdict, history } = await judge(factory as never, options, { seed });
+      const { verdict, history } = await verdictOf(factory as never, options, { seed });
       expect(verdict).toMatchObject({ validity: "valid", anomalies: [] });
       expect(verdict.evidence).toMatchObject({ strongestModels: ["strict-serializable"] });
       const writes = history.client.filter(
@@ -87,14 +87,14 @@ describe.each(cases)("%s", (_, factory, options) => {
 
   it("finds nothing wrong when answers get lost", async () => {
     for (let seed = 0; seed < 3; seed++) {
-      const { verdict } = await judge(factory as never, options, { seed, lost: 0.2 });
+      const { verdict } = await verdictOf(factory as never, options, { seed, lost: 0.2 });
       expect(verdict).toMatchObject({ validity: "valid", anomalies: [] });
     }
   });
 
   it("notices a key that looks empty now and then", async () => {
     let reads = 0;
-    const { verdict } = await judge(factory as never, options, {
+    const { verdict } = await verdictOf(factory as never, options, {
       distort: (request, answer) =>
         // Only where nothing is written: a guard would notice.
         request.kind === "txn" && request.success.some(({ kind }) => kind === "put")
@@ -107,11 +107,11 @@ describe.each(cases)("%s", (_, factory, options) => {
 
   it("notices a range that misses new keys, as a phantom; not where nothing reads ranges", async () => {
     const store = (): Store => new Store({ bug: "txn-range-misses-new" });
-    const { verdict } = await judge(factory as never, options, { store: store() });
+    const { verdict } = await verdictOf(factory as never, options, { store: store() });
     expect(verdict.validity).toBe("invalid");
     const names = Object.keys((verdict.evidence as { anomalies: object }).anomalies);
     expect(names.some((name) => /^G(-single|2)(-process|-realtime)?$/.test(name))).toBe(true);
-    const without = await judge(factory as never, { ...options, ranges: 0 }, { store: store() });
+    const without = await verdictOf(factory as never, { ...options, ranges: 0 }, { store: store() });
     expect(without.verdict.validity).toBe("valid");
   });
 
@@ -138,7 +138,7 @@ describe.each(cases)("%s", (_, factory, options) => {
 
   it("notices a transaction that fails although it took effect", async () => {
     let writes = 0;
-    const { verdict } = await judge(factory as never, options, {
+    const { verdict } = await verdictOf(factory as never, options, {
       distort(request, answer) {
         if (request.kind !== "txn" || answer.kind !== "txn" || !answer.succeeded) return answer;
         if (!request.success.some(({ kind }) => kind === "put") || ++writes % 10 !== 0) return answer;

@@ -8,7 +8,7 @@ import type { Launch } from "../../real/launch.ts";
 import type { MemberOptions } from "../../real/machines.ts";
 import { allPids, cpuSeconds } from "../../real/proc.ts";
 import { Collected, drain, launch, reasonOf, statusOf } from "../daemon/engine.ts";
-import type { Casing } from "./casing.ts";
+import type { ServiceContainer } from "./service-container.ts";
 
 /** Seconds that a container may take to end when it is asked to. */
 const GRACE = 10;
@@ -29,7 +29,7 @@ interface Life {
 }
 
 export class ContainerMember {
-  readonly #casing: Casing;
+  readonly #container: ServiceContainer;
   readonly #docker: Docker;
   readonly #options: MemberOptions;
   #life: Life | undefined;
@@ -39,9 +39,9 @@ export class ContainerMember {
   /** What is done to it is done in order. */
   #turn: Promise<unknown> = Promise.resolve();
 
-  constructor(casing: Casing, options: MemberOptions) {
-    this.#casing = casing;
-    this.#docker = casing.parts.docker;
+  constructor(container: ServiceContainer, options: MemberOptions) {
+    this.#container = container;
+    this.#docker = container.parts.docker;
     this.#options = options;
   }
 
@@ -51,7 +51,7 @@ export class ContainerMember {
   }
 
   get pid(): number | undefined {
-    return this.#casing.parts.daemon.apart === undefined ? this.#life?.pid : undefined;
+    return this.#container.parts.daemon.apart === undefined ? this.#life?.pid : undefined;
   }
 
   /** Those of its PID namespace: what `exec` starts is no child of the first. */
@@ -91,7 +91,7 @@ export class ContainerMember {
   }
 
   stop(): Promise<Json> {
-    const t = this.#casing.parts.service.settings.StopTimeout ?? GRACE;
+    const t = this.#container.parts.service.settings.StopTimeout ?? GRACE;
     return this.#end((container) => container.stop({ t }), "SIGTERM");
   }
 
@@ -116,7 +116,7 @@ export class ContainerMember {
   }
 
   async #begin(program: Launch): Promise<void> {
-    const container = await this.#casing.prepare(program, (step) => this.#runStep(step));
+    const container = await this.#container.prepare(program, (step) => this.#runStep(step));
     if (container === undefined) return;
     const started = await this.#run(container);
     if (started === undefined) return this.#options.ended(NOT_STARTED);
@@ -201,7 +201,7 @@ export class ContainerMember {
       life.expected = true;
       countServerCpu(cpuSeconds(this.pids()));
       // Docker thaws what it signals. Podman refuses to stop what is frozen, and may wait for ever to kill it.
-      if (life.paused && this.#casing.parts.daemon.engine === "Podman") await life.container.unpause();
+      if (life.paused && this.#container.parts.daemon.engine === "Podman") await life.container.unpause();
       await unlessOver(life.container, how(life.container));
       await life.exit;
       return { ...evidence, signal };

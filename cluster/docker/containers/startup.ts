@@ -3,8 +3,8 @@ import fs from "node:fs";
 import { join } from "node:path";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Condition } from "../service.ts";
-import { type Casing, NO_PROGRAM } from "./casing.ts";
 import { ContainerMember } from "./member.ts";
+import { NO_PROGRAM, type ServiceContainer } from "./service-container.ts";
 
 const POLL_MS = 100;
 const RESTART_MS = 500;
@@ -13,7 +13,7 @@ const HEALTHCHECK_MS = 10_000;
 const SHOWN = 15;
 
 interface Tracked {
-  readonly casing: Casing;
+  readonly container: ServiceContainer;
   readonly member: ContainerMember;
   started: boolean;
   completed: boolean;
@@ -34,13 +34,13 @@ export class Startup {
     this.#failed = failed;
   }
 
-  track(casing: Casing, member: ContainerMember): void {
-    this.#services.set(casing.parts.service.name, { casing, member, started: false, completed: false });
+  track(container: ServiceContainer, member: ContainerMember): void {
+    this.#services.set(container.parts.service.name, { container, member, started: false, completed: false });
   }
 
   /** Starts it as soon as it may be. Its log goes to `logs`. */
-  addHelper(casing: Casing, logs: string): void {
-    const { name, restarts } = casing.parts.service;
+  addHelper(container: ServiceContainer, logs: string): void {
+    const { name, restarts } = container.parts.service;
     const log = join(logs, `${name}.log`);
     const start = (): void => {
       this.start(name, () => member.start(NO_PROGRAM)).catch((error: Error) =>
@@ -55,9 +55,9 @@ export class Startup {
           `service ${name} ended at boot (${how === "SIGKILL" ? how : `exit code ${how}`})\n${tailOf(log)}`,
         );
     };
-    const member = new ContainerMember(casing, { log, ended });
+    const member = new ContainerMember(container, { log, ended });
     this.#helpers.push(member);
-    this.track(casing, member);
+    this.track(container, member);
     start();
   }
 
@@ -65,7 +65,7 @@ export class Startup {
   async start<T>(name: string, start: () => Promise<T>): Promise<T> {
     const own = this.#get(name);
     if (!own.started)
-      for (const [other, condition] of Object.entries(own.casing.parts.service.dependsOn ?? {}))
+      for (const [other, condition] of Object.entries(own.container.parts.service.dependsOn ?? {}))
         await this.#until(name, other, condition);
     if (this.#closed) throw new Error("the run has ended");
     const evidence = await start();
@@ -99,7 +99,7 @@ export class Startup {
     if (condition === "service_started") return undefined;
     if (condition === "service_completed_successfully")
       return service.completed ? undefined : "has not completed";
-    return service.member.exec(healthcheckOf(service.casing), HEALTHCHECK_MS).then(
+    return service.member.exec(healthcheckOf(service.container), HEALTHCHECK_MS).then(
       () => undefined,
       (error: Error) => `is not healthy: ${error.message}`,
     );
@@ -117,7 +117,7 @@ export class Startup {
 }
 
 /** The tester runs it, at its own pace: Podman does so only under systemd. Throws UsageError. */
-function healthcheckOf({ parts: { service, image } }: Casing): string[] {
+function healthcheckOf({ parts: { service, image } }: ServiceContainer): string[] {
   const [kind, ...words] = service.healthcheck ?? image.Config.Healthcheck?.Test ?? [];
   if (kind === "CMD") return words;
   if (kind === "CMD-SHELL") return ["/bin/sh", "-c", words.join(" ")];

@@ -12,7 +12,7 @@ import { MACHINE, machineLacks } from "../../processes/abilities.ts";
 import { lacksNamespaces, removeAbandoned } from "../../processes/namespaces.ts";
 import { checkLaunch } from "../../processes/programs.ts";
 import { environmentOf } from "../../real/mark.ts";
-import { Custody } from "../../real/resources.ts";
+import { RunResources } from "../../real/resources.ts";
 import { Channel } from "../channel.ts";
 import { type HostCalls, SAYS, type TesterCalls } from "../protocol.ts";
 import { receiverAt } from "../transfer.ts";
@@ -25,10 +25,10 @@ import { serveNodes } from "./nodes.ts";
 const CHECKING = 600;
 const OUTPUT_MS = 60_000;
 
-const custody = new Custody("cluster/processes/reaper", process.argv[2]);
-const inbox = join(custody.directory, "files");
+const resources = new RunResources("cluster/processes/reaper", process.argv[2]);
+const inbox = join(resources.directory, "files");
 const files = new BroughtFiles(inbox);
-process.chdir(custody.directory);
+process.chdir(resources.directory);
 // Programs of nodes find the Node that was brought.
 process.env.PATH += delimiter + dirname(process.execPath);
 process.stdout.write(`${SAYS}agent\n`);
@@ -42,7 +42,7 @@ let closed: Promise<void> | undefined;
 function close(): Promise<void> {
   closed ??= (async () => {
     await nodes?.close().catch(() => undefined);
-    await Promise.all([custody.close(), discovery?.close()]);
+    await Promise.all([resources.close(), discovery?.close()]);
     unlock();
   })();
   return closed;
@@ -65,7 +65,7 @@ channel.serve<HostCalls>({
     if ("holder" in locked) return locked.holder;
     unlock = locked.unlock;
     await removeAbandoned();
-    discovery = await Discovery.open(custody.mark, udpPort);
+    discovery = await Discovery.open(resources.mark, udpPort);
     return undefined;
   },
   findPeers: (peers) => (discovery as Discovery).find(peers),
@@ -74,13 +74,13 @@ channel.serve<HostCalls>({
   settle: () => files.settle(),
   check: ({ label, install }, launch, directory) => checkLaunch(label, install, launch, directory),
   async output([file = "", ...words]) {
-    const options = { env: environmentOf(custody.mark), timeout: OUTPUT_MS };
+    const options = { env: environmentOf(resources.mark), timeout: OUTPUT_MS };
     return (await promisify(execFile)(file, words, options)).stdout;
   },
   async build(layout) {
     await discovery?.close();
     if (layout.cwd !== undefined) process.chdir(layout.cwd);
-    nodes = await serveNodes(channel, custody, layout, inbox);
+    nodes = await serveNodes(channel, resources, layout, inbox);
     return nodes.directories;
   },
   rest() {

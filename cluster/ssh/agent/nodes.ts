@@ -9,7 +9,7 @@ import { processMachines } from "../../processes/machines.ts";
 import { ProcessClocks } from "../../real/clocks.ts";
 import type { Launch } from "../../real/launch.ts";
 import type { Member } from "../../real/machines.ts";
-import type { Custody } from "../../real/resources.ts";
+import type { RunResources } from "../../real/resources.ts";
 import { RealRuntime } from "../../real/runtime.ts";
 import { sampleStarvation } from "../../real/starvation.ts";
 import { mountDisks } from "../../real/storage.ts";
@@ -25,17 +25,17 @@ const LOG_PIECE = 1 << 16;
 /** `inbox` is where the tester's files arrive. */
 export async function serveNodes(
   channel: Channel<TesterCalls>,
-  custody: Custody,
+  resources: RunResources,
   layout: Layout,
   inbox: string,
 ): Promise<{ readonly directories: { readonly [node: NodeId]: string }; close(): Promise<void> }> {
   const { local } = layout;
   const [disks, fabric] = await Promise.all([
-    mountDisks(layout.disks, local, custody),
-    Overlay.create(custody, layout),
+    mountDisks(layout.disks, local, resources),
+    Overlay.create(resources, layout),
   ]);
   const launches = new Map<NodeId, Launch>();
-  const machines = await processMachines(custody, {
+  const machines = await processMachines(resources, {
     nodes: local,
     named: layout.hasNames ? layout.nodes : undefined,
     fabric,
@@ -48,7 +48,7 @@ export async function serveNodes(
 
   const nodes = new Map(
     local.map((node) => {
-      const log = join(custody.directory, `${node}.log`);
+      const log = join(resources.directory, `${node}.log`);
       const flush = follow(log, (bytes) => channel.notify("log", node, bytes));
       const ended = (how: number | string): void => {
         flush();
@@ -89,8 +89,8 @@ export async function serveNodes(
     },
     exec: async (node, command, timeoutMs) => memberOf(node).exec?.(command, timeoutMs),
     assertions: async (node) => (await memberOf(node).assertions?.()) ?? "",
-    spoil: async (pairs, fault) => linkFaults.push(await fabric.links.spoil(pairs, fault)) - 1,
-    unspoil: (fault) => (linkFaults[fault] as LinkHandle).heal(),
+    injectLinks: async (pairs, fault) => linkFaults.push(await fabric.links.inject(pairs, fault)) - 1,
+    healLinks: (fault) => (linkFaults[fault] as LinkHandle).heal(),
     hangUp: (node, other) =>
       fabric.reset(
         node,
@@ -112,7 +112,7 @@ export async function serveNodes(
       fs.rmSync(join(inbox, node), { recursive: true, force: true });
     },
     async keep(node) {
-      const copy = join(custody.directory, `${node}-kept`);
+      const copy = join(resources.directory, `${node}-kept`);
       await machines.storage(node).keep(copy);
       await sendFiles(channel, [[copy, "."]]);
     },

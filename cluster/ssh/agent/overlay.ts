@@ -8,7 +8,7 @@ import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import { Bridge, ip, SWITCH } from "../../processes/bridge.ts";
 import { startHere } from "../../real/packet-tunnel.ts";
-import type { Custody } from "../../real/resources.ts";
+import type { RunResources } from "../../real/resources.ts";
 import { quoted } from "../../shell.ts";
 import type { Layout } from "../protocol.ts";
 
@@ -20,14 +20,14 @@ const MTU = 1_230;
 export class Overlay extends Bridge {
   readonly #directory: string;
 
-  private constructor({ mark, directory }: Custody, { nodes, network }: Layout) {
+  private constructor({ mark, directory }: RunResources, { nodes, network }: Layout) {
     super(mark, nodes);
     this.network = network;
     this.#directory = join(directory, "namespaces");
   }
 
-  static async create(custody: Custody, layout: Layout): Promise<Overlay> {
-    const overlay = new Overlay(custody, layout);
+  static async create(resources: RunResources, layout: Layout): Promise<Overlay> {
+    const overlay = new Overlay(resources, layout);
     await overlay.#build(layout);
     return overlay;
   }

@@ -1,7 +1,9 @@
 /** What a hunt has found and covered: a fold over the results of its trials. */
+
 import { mergeAssertions } from "../../../core/assertions/summary.ts";
 import type { Validity } from "../../../core/checker.ts";
 import type { PlanInput } from "../../../core/plan.ts";
+import { hitsOf } from "../../../core/result.ts";
 import type { AssertionSummary } from "../../../core/runtime/assertions.ts";
 import { Sightings } from "../findings/sightings.ts";
 import type { Violation } from "../findings/signature.ts";
@@ -158,9 +160,10 @@ export class Ledger {
     tally.checked++;
     for (const [f, count] of Object.entries(successes))
       tally.successes.set(f, (tally.successes.get(f) ?? 0) + count);
-    for (const { fault, bites } of faults) {
+    for (const count of faults) {
+      const { fault } = count;
       const { drawn, effective } = tally.faults.get(fault) ?? { drawn: 0, effective: 0 };
-      tally.faults.set(fault, { drawn: drawn + 1, effective: effective + (bites > 0 ? 1 : 0) });
+      tally.faults.set(fault, { drawn: drawn + 1, effective: effective + (hitsOf(count) > 0 ? 1 : 0) });
     }
     for (const point of points) this.points.add(point);
   }

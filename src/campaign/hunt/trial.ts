@@ -3,7 +3,8 @@
 import { z } from "zod";
 import type { Validity, Verdict } from "../../../core/checker.ts";
 import type { PlanInput } from "../../../core/plan.ts";
-import type { FaultSummary, RunResult } from "../../../core/result.ts";
+import type { RunResult } from "../../../core/result.ts";
+import { type FaultCount, faultCountOf } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { template } from "../../../core/search/template.ts";
 import { UsageError } from "../../../core/usage-error.ts";
@@ -32,7 +33,7 @@ export interface Observation extends Pick<RunResult, "summary" | "counts" | "ass
   /** Of a run with violations. Like `verdicts`, it is missing in the journals of earlier releases. */
   readonly traits?: Traits;
   readonly verdicts?: readonly Pick<Verdict, "checker" | "validity" | "checked">[];
-  readonly faults: readonly Pick<FaultSummary, "fault" | "starts" | "bites">[];
+  readonly faults: readonly FaultCount[];
   /** By function, how often it succeeded. */
   readonly successes: { readonly [f: string]: number };
   readonly points: readonly string[];
@@ -103,7 +104,7 @@ export function observe(workload: string, run: Run, log?: Iterable<string>): Obs
     violations: violationsOf(run.result),
     ...(validity === "invalid" && { traits: traitsOf(run) }),
     verdicts: run.result.verdicts.map(({ checker, validity, checked }) => ({ checker, validity, checked })),
-    faults: faults.map(({ fault, starts, bites }) => ({ fault, starts, bites })),
+    faults: faults.map(faultCountOf),
     successes: Object.fromEntries(successes),
     points: Object.keys(reached),
     features: featuresOf(workload, run, log),

@@ -5,6 +5,7 @@
  */
 
 import type { PlanInput } from "../../../core/plan.ts";
+import { faultCountOf } from "../../../core/result.ts";
 import { planFlags } from "../../run/repeat-line.ts";
 import { notRepeated } from "../../run/repeatability.ts";
 import { type Executor, ExecutorError, reasonOf } from "../executor/executor.ts";
@@ -54,9 +55,9 @@ export function schedule(
   hands: Hands,
   executor: Pick<Executor, "machines">,
 ): () => Promise<void> | undefined {
-  const judged = done.filter(({ status }) => status !== "broken");
-  const over = new Set(judged.map(({ cell, seed }) => `${cell} ${seed}`));
-  const runner = new TrialRunner(judged, hands);
+  const completed = done.filter(({ status }) => status !== "broken");
+  const over = new Set(completed.map(({ cell, seed }) => `${cell} ${seed}`));
+  const runner = new TrialRunner(completed, hands);
   const queues = [true, false].map((simulated) => {
     const rest = dueIn(cells, (cell) => isSimulated(cell) === simulated, over);
     return { simulated, rest, head: rest.next().value };
@@ -189,7 +190,7 @@ class TrialRunner {
         ...(first && { failure: { checker: first.checker, anomaly: first.anomaly }, failures }),
         operations: counts.operations,
         seconds: counts.virtualSeconds,
-        faults: faults.map(({ fault, starts, bites }) => ({ fault, starts, bites })),
+        faults: faults.map(faultCountOf),
         figures,
         ...(phenomena && { phenomena }),
         ...(kept && { run: kept.run, repeat: kept.repeat }),

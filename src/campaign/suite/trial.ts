@@ -2,7 +2,7 @@
 
 import type { Tallies } from "../../../checkers/isolation/checker.ts";
 import type { Validity } from "../../../core/checker.ts";
-import type { FaultSummary, RunResult } from "../../../core/result.ts";
+import type { FaultCount, RunResult } from "../../../core/result.ts";
 import { anomaliesOf, type Failure, failuresOf } from "../../../core/shrink/failure.ts";
 import type { Observation } from "../hunt/trial.ts";
 
@@ -44,7 +44,7 @@ export interface Trial {
   readonly operations: number;
   /** Of the history: virtual, or of the wall clock. */
   readonly seconds: number;
-  readonly faults: readonly Pick<FaultSummary, "fault" | "starts" | "bites">[];
+  readonly faults: readonly FaultCount[];
   /** Missing on an internal error. */
   readonly figures?: Attempt["figures"];
   readonly phenomena?: Tallies;

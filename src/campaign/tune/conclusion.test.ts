@@ -19,7 +19,7 @@ interface Truth {
 }
 
 /** Runs of settings of which all is known; what a seed does, it does to all of them. */
-function judged(truths: { readonly [setting: string]: Truth }, seeds = 12, first = 0) {
+function concluded(truths: { readonly [setting: string]: Truth }, seeds = 12, first = 0) {
   const candidates = Object.entries(truths).map(([setting, { outage, elections, broken = false }]) => ({
     network: "lan",
     setting,
@@ -55,7 +55,7 @@ it("does not recommend a setting of which no run could be checked", () => {
 });
 
 describe("a conclusion", () => {
-  const conclusion = judged({
+  const conclusion = concluded({
     quick: { outage: 1, elections: 0 },
     "as quick": { outage: 1.001, elections: 0 },
     slow: { outage: 3, elections: 0 },
@@ -79,7 +79,10 @@ describe("a conclusion", () => {
 
   it("calls a setting bad that breaks a limit for sure, and only doubtful if that may be chance", () => {
     const study = { ...parseStudy(input, "s"), limits: { "false-elections": 0.1 } };
-    const { rated } = judged({ calm: { outage: 2, elections: 0 }, hasty: { outage: 1, elections: 0.8 } }, 20);
+    const { rated } = concluded(
+      { calm: { outage: 2, elections: 0 }, hasty: { outage: 1, elections: 0.8 } },
+      20,
+    );
     const again = conclude(
       study,
       rated.map((each) => ({ ...each, weather: [] })),
@@ -87,7 +90,7 @@ describe("a conclusion", () => {
     expect(again.rated.map(({ standing }) => standing)).toEqual(["best", "bad"]);
     const rare = conclude(
       { ...study, limits: { "false-elections": 0.01 } },
-      judged({ calm: { outage: 2, elections: 0 }, rare: { outage: 1, elections: 0.1 } }, 12).rated.map(
+      concluded({ calm: { outage: 2, elections: 0 }, rare: { outage: 1, elections: 0.1 } }, 12).rated.map(
         (each) => ({ ...each, weather: [] }),
       ),
     );
@@ -103,7 +106,7 @@ describe("a conclusion", () => {
   });
 
   it("says so if nothing keeps the limits", () => {
-    const { answer } = judged({ broken: { outage: 1, elections: 0, broken: true } });
+    const { answer } = concluded({ broken: { outage: 1, elections: 0, broken: true } });
     expect(answer).toBe("For lan: no configuration is within the limits.");
   });
 
@@ -111,7 +114,7 @@ describe("a conclusion", () => {
     // The mean of what luck adds is 0.5, that of a setting's own noise 0.05.
     const truth = 1 + 0.5 + 0.05;
     const studies = Array.from({ length: 100 }, (_, i) =>
-      judged({ one: { outage: 1, elections: 0 } }, 12, 100 * i),
+      concluded({ one: { outage: 1, elections: 0 } }, 12, 100 * i),
     );
     const held = studies.filter(({ rated: [one] }) => {
       const { low, high } = one?.figures.outage ?? { low: 0, high: 0 };

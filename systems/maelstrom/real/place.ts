@@ -3,7 +3,7 @@
 import fs from "node:fs";
 import { availableParallelism } from "node:os";
 import { processBackend } from "../../../cluster/processes/backend.ts";
-import { Custody } from "../../../cluster/real/resources.ts";
+import { RunResources } from "../../../cluster/real/resources.ts";
 import type { Ability, Processes } from "../../../core/cluster.ts";
 import type { NodeId } from "../../../core/history/op.ts";
 import type { Place } from "../../../core/place.ts";
@@ -41,7 +41,7 @@ export function processPlace<Api>(program: Program, connect: (context: ClientCon
     async boot(plan, { messages: isWatched, remains: logs }) {
       const command = program.command();
       if (logs !== undefined) fs.mkdirSync(logs, { recursive: true });
-      const custody = new Custody(REAPER);
+      const resources = new RunResources(REAPER);
       const runtime = new StallFreeRuntime(plan.seed);
       const session = new Session({
         runtime,
@@ -54,10 +54,10 @@ export function processPlace<Api>(program: Program, connect: (context: ClientCon
       const nodes = new Map(
         session.names.map((name, index) => [
           name,
-          new NodeProcess({ name, index, command, custody, session, runtime, logs }),
+          new NodeProcess({ name, index, command, resources, session, runtime, logs }),
         ]),
       );
-      return stageOf(session, hostsOf(nodes, runtime, custody), plan, connect);
+      return stageOf(session, hostsOf(nodes, runtime, resources), plan, connect);
     },
   };
 }
@@ -65,7 +65,7 @@ export function processPlace<Api>(program: Program, connect: (context: ClientCon
 function hostsOf(
   nodes: ReadonlyMap<NodeId, NodeProcess>,
   runtime: StallFreeRuntime,
-  custody: Custody,
+  resources: RunResources,
 ): Hosts {
   const node = (name: NodeId): NodeProcess => nodes.get(name) as NodeProcess;
   const processes: Processes = {
@@ -106,7 +106,7 @@ function hostsOf(
     }),
     async close() {
       stop();
-      await custody.close();
+      await resources.close();
     },
   };
 }

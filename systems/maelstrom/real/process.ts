@@ -6,7 +6,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { environmentOf } from "../../../cluster/real/mark.ts";
 import { signal } from "../../../cluster/real/proc.ts";
 import { ProcessSet } from "../../../cluster/real/process-set.ts";
-import type { Custody } from "../../../cluster/real/resources.ts";
+import type { RunResources } from "../../../cluster/real/resources.ts";
 import type { Json, NodeId } from "../../../core/history/op.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import type { Session } from "../session.ts";
@@ -22,7 +22,7 @@ export interface NodeProcessOptions {
   readonly name: NodeId;
   readonly index: number;
   readonly command: readonly string[];
-  readonly custody: Custody;
+  readonly resources: RunResources;
   readonly session: Session;
   readonly runtime: StallFreeRuntime;
   /** The directory of the logs; undefined if none are kept. */
@@ -48,11 +48,11 @@ export class NodeProcess {
   #isClosed = false;
 
   constructor(options: NodeProcessOptions) {
-    const { name, index, custody, logs } = options;
+    const { name, index, resources, logs } = options;
     this.#options = options;
-    this.#directory = join(custody.directory, "nodes", name);
+    this.#directory = join(resources.directory, "nodes", name);
     fs.mkdirSync(this.#directory, { recursive: true });
-    this.#set = process.platform === "linux" ? new ProcessSet(custody.mark, index, []) : undefined;
+    this.#set = process.platform === "linux" ? new ProcessSet(resources.mark, index, []) : undefined;
     this.#log = logs === undefined ? undefined : fs.openSync(join(logs, `${name}.log`), "a");
   }
 
@@ -63,10 +63,10 @@ export class NodeProcess {
 
   start(): Json {
     if (this.#current !== undefined || this.#isClosed) return null;
-    const { name, command, custody, session, runtime } = this.#options;
-    const pipes = openPipes(join(custody.directory, name));
+    const { name, command, resources, session, runtime } = this.#options;
+    const pipes = openPipes(join(resources.directory, name));
     const [file = "", ...args] = [...(this.#set?.prefix ?? []), ...command];
-    const env = environmentOf(custody.mark);
+    const env = environmentOf(resources.mark);
     const child = spawn(file, args, {
       cwd: this.#directory,
       env,

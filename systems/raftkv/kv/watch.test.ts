@@ -133,7 +133,7 @@ function broken(script: readonly Action[], bug: string): string[] {
   if (hub.hasPending) complaints.push("more to drain after all was drained");
 
   for (const [id, reader] of readers) {
-    for (const complaint of judge(reader, owed(reader, authority.revision), authority)) {
+    for (const complaint of complaintsOf(reader, owed(reader, authority.revision), authority)) {
       complaints.push(`${id}: ${complaint}`);
     }
   }
@@ -150,7 +150,7 @@ function wants({ request }: Reader, { type, kv }: WatchEvent): boolean {
   return isWithin(request.key, request.rangeEnd, kv.key) && request.filters?.includes(refused) !== true;
 }
 
-function judge({ request, start, told, ended }: Reader, owed: WatchEvent[], store: Store): string[] {
+function complaintsOf({ request, start, told, ended }: Reader, owed: WatchEvent[], store: Store): string[] {
   const complaints: string[] = [];
   const canceled = told.find((response) => response.kind === "canceled");
   if (!ended && told[0]?.kind !== "created") complaints.push("not created first");

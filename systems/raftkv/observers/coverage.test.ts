@@ -43,7 +43,7 @@ async function isolateLeader(cluster: Cluster<unknown>, to = true, from = true):
     ...(to ? [[other, leader as NodeId] as const] : []),
     ...(from ? [[leader as NodeId, other] as const] : []),
   ]);
-  await cluster.can.links?.spoil(pairs, { cut: true });
+  await cluster.can.links?.inject(pairs, { cut: true });
 }
 
 describe("sites", () => {

@@ -78,7 +78,7 @@ describe("ground truth", () => {
     expect(scene.found).toEqual(anomalies);
   });
 
-  it("is judged by every entry once, however many members apply it", async () => {
+  it("is checked by every entry once, however many members apply it", async () => {
     const scene = new Scene();
     const data = scene.propose(await scene.send("ok"));
     scene.apply(data, DONE, 1);
@@ -145,7 +145,7 @@ describe("ground truth", () => {
     });
   });
 
-  it("does not judge once two members hold different data after the same entry", async () => {
+  it("does not check once two members hold different data after the same entry", async () => {
     const scene = new Scene();
     await scene.send("ok");
     scene.truth.applied("n1", entry(1), 7);
@@ -160,7 +160,7 @@ describe("ground truth", () => {
     });
   });
 
-  it("does not judge reads, and nothing without a write", async () => {
+  it("does not check reads, and nothing without a write", async () => {
     const scene = new Scene();
     const read: KvRequest = { kind: "range", key: "k" };
     await scene.send("ok", read);

@@ -66,7 +66,7 @@ export class GroundTruth {
   readonly #byProposal = new Map<number, { readonly write: Write; readonly data: Uint8Array }[]>();
   /** Entries that made a revision and cannot be told to be what a client had sent, by that revision. */
   readonly #unknown = new Map<Revision, Unknown>();
-  /** Every member applies the same, or nothing is judged: one look at each entry is enough. */
+  /** Every member applies the same, or nothing is checked: one look at each entry is enough. */
   #seen: Index = 0;
   /** Hash of the state after each entry, by the first member that applied it, and where that runs. */
   readonly #states: number[] = [];
@@ -137,7 +137,7 @@ export class GroundTruth {
       this.#parted ??= { index, nodes: [node, this.#statesBy[index] as NodeId], time: this.#now() };
   }
 
-  /** Call it when nothing is under way any more. Undefined if there was no write to judge. */
+  /** Call it when nothing is under way any more. Undefined if there was no write to check. */
   verdict(): Verdict | undefined {
     if (this.#writes.length === 0) return undefined;
     if (this.#parted !== undefined) {
@@ -254,8 +254,8 @@ function result(command: Command, response: CommandResponse): { readonly [field:
     const put = done.find(
       (operation) => operation.kind === "put" && (operation.lease ?? NO_LEASE) !== NO_LEASE,
     );
-    const judged = command.compare.length === 0 ? {} : { held: succeeded };
-    return { ...judged, ...(put === undefined ? {} : target(put)) };
+    const outcome = command.compare.length === 0 ? {} : { held: succeeded };
+    return { ...outcome, ...(put === undefined ? {} : target(put)) };
   }
   if (command.kind === "lease-checkpoint")
     return { remaining: Object.fromEntries(command.leases.map(({ id, remaining }) => [id, remaining])) };

@@ -1,6 +1,6 @@
 /**
  * Writes down the way of every entry through the members' logs: who made it, who had it when, and who committed it on whose
- * word. For reports; nothing is judged here.
+ * word. For reports; nothing is checked here.
  *
  * Entries are numbered as they are first seen. Index and term would not tell them apart where it matters most: with two
  * leaders in one term, or when a disk gives back something else.

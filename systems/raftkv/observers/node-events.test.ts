@@ -143,7 +143,7 @@ it("tells what a member knows when it is started again: the state of its snapsho
     await api.request(put("b", "7"));
     await api.request(put("c", "7"));
     await can.processes.kill("n1");
-    await can.disks.spoil("n1", { kind: "truncate", file: "wal", bytes: 1 });
+    await can.disks.inject("n1", { kind: "truncate", file: "wal", bytes: 1 });
     await can.processes.start("n1");
     await cluster.ready(["n1"]);
   });

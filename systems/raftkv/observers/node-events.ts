@@ -1,6 +1,6 @@
 /**
  * Writes down what goes on inside members and shows in no message: what their disks hold, what they know after a restart
- * or a snapshot, and whom they take for members. For reports; nothing is judged here.
+ * or a snapshot, and whom they take for members. For reports; nothing is checked here.
  */
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";

@@ -221,7 +221,7 @@ describe("elections", () => {
     observer.sent(grant(2, 3, 2));
   });
 
-  it("judge a vote by the log it was decided on, not by what came before it was sent", () => {
+  it("check a vote by the log it was decided on, not by what came before it was sent", () => {
     const { observer, n3 } = committed();
     observer.sent(request(1, 3, 2, 1, 1));
     n3.follow(2);

@@ -42,11 +42,11 @@ export function inspect(dataDirectory: string): Inspection {
     const { size } = fs.statSync(join(directory, SNAPSHOT_DIRECTORY, name));
     lines.push(`  ${snapshotLine(disk, name, size)}`);
   }
-  return judge(disk, identity, lines);
+  return checkData(disk, identity, lines);
 }
 
 /** What a start would make of it. */
-function judge(disk: Disk, identity: Identity, lines: readonly string[]): Inspection {
+function checkData(disk: Disk, identity: Identity, lines: readonly string[]): Inspection {
   try {
     const { contents, snapshot, entries, hard } = complete(examine(disk, identity));
     const { incarnation, overwritten, tornBytes } = contents;

@@ -77,7 +77,7 @@ describe("a member that is behind", () => {
         const alone = (node: string) => {
           const others = cluster.nodes.filter((other) => other !== node);
           const pairs = others.flatMap((other) => [[node, other] as const, [other, node] as const]);
-          return links.spoil(pairs, { cut: true });
+          return links.inject(pairs, { cut: true });
         };
         await members.remove(replaced);
         await cluster.ready([leader, behind]);

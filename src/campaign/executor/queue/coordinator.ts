@@ -11,7 +11,6 @@ import { type Executor, ExecutorError, type TrialKind } from "../executor.ts";
 import { type Move, parseMoved } from "../moved-run.ts";
 import { type Connection, within } from "./connection.ts";
 import { Lanes } from "./lanes.ts";
-import { parcelKey, receiveRun } from "./parcel.ts";
 import {
   type Announcement,
   CAMPAIGNS,
@@ -25,6 +24,7 @@ import {
   removeCampaign,
 } from "./protocol.ts";
 import { Roster } from "./roster.ts";
+import { archiveKey, receiveRun } from "./run-archive.ts";
 
 export interface CoordinatorOptions {
   readonly project: Project;
@@ -222,8 +222,8 @@ export class Coordinator implements Executor {
     try {
       if (trial === undefined) return;
       const moves: Move[] = [];
-      for (const parcel of outcome.parcels) {
-        const move = await receiveRun(redis, this.#id, parcel, this.#options);
+      for (const archive of outcome.parcels) {
+        const move = await receiveRun(redis, this.#id, archive, this.#options);
         if (move === undefined) return void this.#open.set(id, trial);
         moves.push(move);
       }
@@ -231,7 +231,7 @@ export class Coordinator implements Executor {
     } catch (error) {
       trial?.reject(error);
     } finally {
-      for (const parcel of outcome.parcels) redis.unlink(parcelKey(this.#id, parcel)).catch(() => {});
+      for (const archive of outcome.parcels) redis.unlink(archiveKey(this.#id, archive)).catch(() => {});
     }
   }
 

@@ -39,7 +39,7 @@ export const Offer = z.object({
 });
 export type Offer = z.infer<typeof Offer>;
 
-export const Parcel = z.object({
+export const RunArchive = z.object({
   id: z.uuid(),
   chunks: z.number().int().min(1),
   /** Of the run on the worker. */
@@ -48,14 +48,14 @@ export const Parcel = z.object({
   /** Only for the repeat line: the coordinator never runs a plan of a reply. */
   input: z.looseObject({}),
 });
-export type Parcel = z.infer<typeof Parcel>;
+export type RunArchive = z.infer<typeof RunArchive>;
 
 export const Reply = z.object({
   trial: z.string(),
   worker: z.string(),
   cpuSeconds: z.number(),
   outcome: z.union([
-    z.object({ result: z.string(), parcels: z.array(Parcel) }),
+    z.object({ result: z.string(), parcels: z.array(RunArchive) }),
     z.object({ error: z.string(), stack: z.string() }),
   ]),
 });

@@ -9,8 +9,8 @@ import { reasonOf } from "../executor.ts";
 import type { Assignment, Completion } from "../threads.ts";
 import type { Admission } from "./admission.ts";
 import type { Connection } from "./connection.ts";
-import { sendRun } from "./parcel.ts";
-import { keyOf, type Parcel, prefixOf, QUEUES, type Reply } from "./protocol.ts";
+import { keyOf, prefixOf, QUEUES, type Reply, type RunArchive } from "./protocol.ts";
+import { sendRun } from "./run-archive.ts";
 import type { Slots } from "./slots.ts";
 
 /** What all shifts of a worker share. */
@@ -117,7 +117,7 @@ export class Shift {
     const store = join(this.#place.store, `outgoing-${randomUUID()}`);
     try {
       const { result, kept } = await this.#place.carryOut({ kind: job.name, task, store }, signal);
-      const parcels: Parcel[] = [];
+      const parcels: RunArchive[] = [];
       for (const run of kept) parcels.push(await sendRun(redis, this.#campaign, run));
       rmSync(store, { recursive: true, force: true });
       return { result, parcels };

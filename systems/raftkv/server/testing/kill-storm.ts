@@ -61,7 +61,7 @@ export async function killStorm(cluster: ServerCluster, storm: Storm): Promise<A
     await Promise.all(writers);
   }
   for (const server of servers) await server.serves();
-  return judge(servers, acknowledged, attempted);
+  return checkWrites(servers, acknowledged, attempted);
 }
 
 async function killAgainAndAgain(
@@ -87,7 +87,7 @@ async function killAgainAndAgain(
   }
 }
 
-async function judge(
+async function checkWrites(
   servers: readonly ServerProcess[],
   acknowledged: ReadonlyMap<string, string>,
   attempted: ReadonlyMap<string, string>,

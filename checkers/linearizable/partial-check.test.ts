@@ -40,7 +40,7 @@ const twice: Translation<never, AnyCall, never> = {
   },
 };
 
-describe.each(["register", "kv", "set", "fifo queue"])("a judgement of a %s with help", (name) => {
+describe.each(["register", "kv", "set", "fifo queue"])("a partial check of a %s with help", (name) => {
   const subject = subjects.find((candidate) => candidate.name === name) as Subject;
 
   it.each([
@@ -53,19 +53,19 @@ describe.each(["register", "kv", "set", "fifo queue"])("a judgement of a %s with
     for (let i = 0; i < 40; i++) {
       const whole = history(subject, random.fork(i));
       const steps = random.fork(i).pick([0, 10, 100, 1000, 10_000]);
-      const judgement = checker.begin(whole, random.fork(i).pick([0, 50, 500]));
-      for (const part of judgement.open) {
+      const partial = checker.begin(whole, random.fork(i).pick([0, 50, 500]));
+      for (const part of partial.open) {
         // As between threads: nothing is shared, and nothing but data goes over.
         const excerpt = structuredClone(part.excerpt());
-        const share = Math.floor(steps / judgement.size);
-        judgement.settle(
+        const share = Math.floor(steps / partial.size);
+        partial.settle(
           part.object,
           structuredClone(checker.settlement(historyOf(excerpt), part.object, share)),
         );
         seen.settled++;
       }
       const alone = checker.check(whole, new Budget(steps));
-      expect(judgement.verdict(new Budget(steps))).toEqual(alone);
+      expect(partial.verdict(new Budget(steps))).toEqual(alone);
       seen[alone.validity]++;
     }
     expect(Math.min(seen.invalid, seen.settled)).toBeGreaterThan(5);

@@ -7,7 +7,7 @@ import { workloads } from "../../workloads/index.ts";
 import type { Checker } from "../checker.ts";
 import { parseHistory } from "../history/notation.ts";
 import type { PlanInput } from "../plan.ts";
-import { EarlyJudge } from "./early-judge.ts";
+import { EarlyCheck } from "./early-check.ts";
 import { type Run, run } from "./run.ts";
 
 function play(input: PlanInput): Promise<Run> {
@@ -79,8 +79,8 @@ it("does not blame reads that may lag behind, and may yet catch up", () => {
     0 ok     add
     2999ms 1 invoke read
     3000ms 1 ok     read []`);
-  const condemns = (linearizable: boolean) =>
-    new EarlyJudge([setChecker({ linearizable }) as unknown as Checker], 1_000).condemns(events);
-  expect(condemns(false)).toBe(false);
-  expect(condemns(true)).toBe(true);
+  const rejects = (linearizable: boolean) =>
+    new EarlyCheck([setChecker({ linearizable }) as unknown as Checker], 1_000).findsViolation(events);
+  expect(rejects(false)).toBe(false);
+  expect(rejects(true)).toBe(true);
 });

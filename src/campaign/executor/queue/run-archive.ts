@@ -11,22 +11,22 @@ import { repeatLine } from "../../../run/repeat-line.ts";
 import { makeDirectory } from "../../../store/run-directory.ts";
 import { adoptRun, type Move } from "../moved-run.ts";
 import type { KeptRun } from "../threads.ts";
-import { keyOf, type Parcel } from "./protocol.ts";
+import { keyOf, type RunArchive } from "./protocol.ts";
 
 const CHUNK_BYTES = 1 << 20;
 
-export const parcelKey = (campaign: string, { id }: Pick<Parcel, "id">): string =>
+export const archiveKey = (campaign: string, { id }: Pick<RunArchive, "id">): string =>
   keyOf(campaign, `parcel:${id}`);
 
-export async function sendRun(redis: Redis, campaign: string, run: KeptRun): Promise<Parcel> {
+export async function sendRun(redis: Redis, campaign: string, run: KeptRun): Promise<RunArchive> {
   const id = randomUUID();
   let chunks = 0;
   await pipeline(
     tar.pack(run.path, { strict: false }),
     createGzip({ level: 1, chunkSize: CHUNK_BYTES }),
-    async (archive: AsyncIterable<Buffer>) => {
+    async (bytes: AsyncIterable<Buffer>) => {
       // Numbered, since a command may be sent twice when the connection breaks.
-      for await (const chunk of archive) await redis.hset(parcelKey(campaign, { id }), chunks++, chunk);
+      for await (const chunk of bytes) await redis.hset(archiveKey(campaign, { id }), chunks++, chunk);
     },
   );
   return { ...run, id, chunks };
@@ -36,13 +36,13 @@ export async function sendRun(redis: Redis, campaign: string, run: KeptRun): Pro
 export async function receiveRun(
   redis: Redis,
   campaign: string,
-  parcel: Parcel,
+  archive: RunArchive,
   { store, project }: { readonly store: string; readonly project: Project },
 ): Promise<Move | undefined> {
   let isWhole = true;
-  async function* archive(): AsyncGenerator<Buffer> {
-    for (let i = 0; i < parcel.chunks && isWhole; i++) {
-      const chunk = await redis.hgetBuffer(parcelKey(campaign, parcel), String(i));
+  async function* bytes(): AsyncGenerator<Buffer> {
+    for (let i = 0; i < archive.chunks && isWhole; i++) {
+      const chunk = await redis.hgetBuffer(archiveKey(campaign, archive), String(i));
       if (chunk === null) isWhole = false;
       else yield chunk;
     }
@@ -60,10 +60,10 @@ export async function receiveRun(
         gid: process.getgid?.() ?? 0,
       }),
     });
-    await pipeline(archive, createGunzip(), unpack);
+    await pipeline(bytes, createGunzip(), unpack);
     if (!isWhole) return undefined;
-    return await adoptRun(incoming, parcel, { store, project }, (run) =>
-      repeatLine(parcel.input, run, project),
+    return await adoptRun(incoming, archive, { store, project }, (run) =>
+      repeatLine(archive.input, run, project),
     );
   } catch (error) {
     if (isWhole) throw error;

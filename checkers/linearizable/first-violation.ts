@@ -16,8 +16,8 @@ const STEPS = 50_000;
 /** Steps times operations: a step copies the state, which may hold all that was written. */
 const WORK = 10_000_000;
 
-export interface Misfit<In, Out> {
-  readonly misfit: Action<In, Out>;
+export interface FirstViolation<In, Out> {
+  readonly violator: Action<In, Out>;
   /** The others that were invoked before it completed. */
   readonly begun: readonly Action<In, Out>[];
   /** A linearization of those that had completed by then, and of some that had not. */
@@ -25,11 +25,11 @@ export interface Misfit<In, Out> {
 }
 
 /** By bisection, which begins at `suspect`, the culprit of a witness. Undefined if it takes too long. */
-export function firstMisfit<State, In, Out>(
+export function firstViolation<State, In, Out>(
   model: Model<State, In, Out>,
   operations: ObjectHistory<In, Out>,
   suspect: Action<In, Out>,
-): Misfit<In, Out> | undefined {
+): FirstViolation<In, Out> | undefined {
   let horizon = suspect.completed;
   let actions = invokedBefore(operations, horizon);
   // In a register that stands for the model, an operation may last longer than it did.
@@ -49,11 +49,11 @@ export function firstMisfit<State, In, Out>(
     if (result.kind === "linearizable") [fits, order] = [middle, Array.from(result.order)];
     else fails = middle;
   }
-  const misfit = completions[fails];
+  const violator = completions[fails];
   return (
-    misfit && {
-      misfit,
-      begun: actions.filter((action) => action !== misfit && action.invoked < misfit.completed),
+    violator && {
+      violator,
+      begun: actions.filter((action) => action !== violator && action.invoked < violator.completed),
       order: order.map((position) => actions[position] as Action<In, Out>),
     }
   );
@@ -94,7 +94,7 @@ function linearizeUntil<State, In, Out>(
   const proposal = byOwnRules(model, cutWith({ completed: PENDING, output: undefined }), budget());
   if (proposal.kind === "violation") return proposal;
   if (proposal.kind === "linearizable") {
-    const order = withoutMisfits(model, cut, proposal.order);
+    const order = withoutIllegalSteps(model, cut, proposal.order);
     if (isLinearization(model, cut, order)) return { kind: "linearizable", order };
   }
   return search(model, cut, budget());
@@ -114,7 +114,7 @@ function byOwnRules<State, In, Out>(
 }
 
 /** The order without the operations whose results do not fit where they are. */
-function withoutMisfits<State, In, Out>(
+function withoutIllegalSteps<State, In, Out>(
   model: Model<State, In, Out>,
   actions: readonly Action<In, Out>[],
   order: Iterable<number>,

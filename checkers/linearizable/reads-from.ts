@@ -1,4 +1,4 @@
-/** Who wrote what each operation met: known wherever a value that somebody met was written once. */
+/** The reads-from relation: which write each operation observed. It is known if each observed value was written once. */
 import { type Accesses, INITIAL, NEVER, NONE } from "./accesses.ts";
 
 /** The writer of the initial value. */
@@ -8,7 +8,7 @@ export const NOBODY = -2;
  * Operations are numbers: their positions in the accesses. Values are those of the accesses, and some more: a value
  * that was written several times, and that nobody met, has one number for each of its writers.
  */
-export interface Ties {
+export interface ReadsFrom {
   readonly accesses: Accesses;
   /** How many values there are. */
   readonly values: number;
@@ -28,11 +28,11 @@ export interface Ties {
  * effect otherwise. `fork` is called for two compare-and-sets from one value, and `orphan` for an operation that met
  * a value that nobody wrote. Undefined if a value that was met or excluded has several writers.
  */
-export function tie(
+export function readsFromOf(
   accesses: Accesses,
   fork: (one: number, other: number) => void,
   orphan: (operation: number) => void,
-): Ties | undefined {
+): ReadsFrom | undefined {
   const { length, reads, writes, completed } = accesses;
   const sources = sourcesOf(accesses);
   if (sources === undefined) return undefined;

@@ -1,15 +1,16 @@
 /** What an aimed fault does when its moment has come. */
+import { linksOf } from "../../core/abilities.ts";
 import type { Cluster } from "../../core/cluster.ts";
 import { NotInjectedError } from "../../core/fault.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import type { Runtime } from "../../core/runtime/runtime.ts";
-import { cutBetween, cutTowards, linksOf } from "../network/partition.ts";
+import { cutBetween, cutTowards } from "../network/partition.ts";
 import { sleep } from "../process/lifecycle.ts";
 import { total } from "../spans.ts";
 
-/** A blow struck at the node where the event happened: breaks, waits, heals; resolves to the number of bites. */
-export type Blow = (
+/** Injects a fault at the node where the event happened, waits for `hold`, and heals it. Resolves to the number of hits. */
+export type FaultAction = (
   cluster: Cluster<unknown>,
   node: NodeId,
   hold: number,
@@ -17,9 +18,9 @@ export type Blow = (
   runtime: Runtime,
 ) => Promise<number>;
 
-function cutOff(pairs: typeof cutBetween): Blow {
+function cutOff(pairs: typeof cutBetween): FaultAction {
   return async (cluster, node, hold, _random, runtime) => {
-    const handle = await linksOf(cluster).spoil(pairs([node], cluster.nodes), { cut: true });
+    const handle = await linksOf(cluster).inject(pairs([node], cluster.nodes), { cut: true });
     runtime.trace("fault-cut", { victim: node, hold, isMuted: pairs === cutTowards });
     await sleep(runtime, hold);
     return total(await handle.heal());
@@ -30,7 +31,7 @@ export const isolate = cutOff(cutBetween);
 export const mute = cutOff(cutTowards);
 
 /** Every other time by a loss of power, where the run can lose it. */
-export const crash: Blow = async (cluster, node, hold, random, runtime) => {
+export const crash: FaultAction = async (cluster, node, hold, random, runtime) => {
   // By the end of this instant, what it has just said is on its way, and its disk may not know of it yet.
   await sleep(runtime, 0);
   const processes = cluster.can.processes;
@@ -41,7 +42,7 @@ export const crash: Blow = async (cluster, node, hold, random, runtime) => {
   return 1;
 };
 
-export const freeze: Blow = async (cluster, node, hold, _random, runtime) => {
+export const freeze: FaultAction = async (cluster, node, hold, _random, runtime) => {
   const processes = cluster.can.processes;
   if (processes === undefined || processes.state(node) !== "running") return 0;
   await processes.pause(node);
@@ -51,14 +52,14 @@ export const freeze: Blow = async (cluster, node, hold, _random, runtime) => {
 };
 
 /** Drops the history that a watch has yet to catch up with. A cluster without a leader refuses: that counts as no effect. */
-export const compact: Blow = async ({ can }) =>
+export const compact: FaultAction = async ({ can }) =>
   (await can.admin?.compact(0).then(
     () => 1,
     () => 0,
   )) ?? 0;
 
 /** While its clients read nothing, a node's watches fall behind; then they have to catch up, if they still can. */
-export const starve: Blow = async (cluster, node, hold, _random, runtime) => {
+export const starve: FaultAction = async (cluster, node, hold, _random, runtime) => {
   const handle = await cluster.can.clients?.stall(node);
   if (handle === undefined) return 0;
   runtime.trace("fault-stall", { victim: node, hold });
@@ -67,34 +68,34 @@ export const starve: Blow = async (cluster, node, hold, _random, runtime) => {
 };
 
 /** A node that is down or busy refuses: that counts as no effect. */
-export const defragment: Blow = async ({ can }, node) =>
+export const defragment: FaultAction = async ({ can }, node) =>
   (await can.maintenance?.defragment(node).then(
     () => 1,
     () => 0,
   )) ?? 0;
 
-/** `blow` where links can be cut, else `otherwise`. */
-export function withLinks(blow: Blow, otherwise: Blow): Blow {
+/** `action` where links can be cut, else `otherwise`. */
+export function withLinks(action: FaultAction, otherwise: FaultAction): FaultAction {
   return (cluster, ...rest) =>
-    (cluster.can.links !== undefined && cluster.nodes.length > 1 ? blow : otherwise)(cluster, ...rest);
+    (cluster.can.links !== undefined && cluster.nodes.length > 1 ? action : otherwise)(cluster, ...rest);
 }
 
-/** The blows that a span has struck. One that goes wrong rejects in `bites`: nobody has to know before. */
-export class Strikes {
+/** The actions that a span has started. If one fails, its error is kept until `hits` is called. */
+export class Injections {
   readonly victims: NodeId[] = [];
-  readonly #struck: Promise<number>[] = [];
+  readonly #running: Promise<number>[] = [];
 
-  add(node: NodeId, blow: Promise<number>): void {
-    blow.catch(() => undefined);
+  add(node: NodeId, action: Promise<number>): void {
+    action.catch(() => undefined);
     this.victims.push(node);
-    this.#struck.push(blow);
+    this.#running.push(action);
   }
 
   /** Resolves when all have been healed. It rejects only once, so that a heal that is tried again can succeed. */
-  async bites(): Promise<number> {
-    const outcomes = await Promise.allSettled(this.#struck);
+  async hits(): Promise<number> {
+    const outcomes = await Promise.allSettled(this.#running);
     const counts = outcomes.map((outcome) => (outcome.status === "fulfilled" ? outcome.value : 0));
-    this.#struck.splice(0, outcomes.length, ...counts.map((count) => Promise.resolve(count)));
+    this.#running.splice(0, outcomes.length, ...counts.map((count) => Promise.resolve(count)));
     for (const outcome of outcomes)
       if (outcome.status === "rejected" && !(outcome.reason instanceof NotInjectedError))
         throw outcome.reason;

@@ -25,7 +25,7 @@ const highWater: Model<number, Call, Json> = {
 };
 
 /** `text` is a history in any format that is known: Jepsen's EDN, JSON, a journal. */
-export function judgeHighWater(text: string): Verdict {
+export function checkHighWater(text: string): Verdict {
   return checkLinearizable(
     readHistory(text),
     highWater,
@@ -38,7 +38,7 @@ export function judgeHighWater(text: string): Verdict {
 }
 
 /** Against the model that the functions used suggest, as `faultline check` does. */
-export function judge(text: string): Verdict | undefined {
+export function checkHistory(text: string): Verdict | undefined {
   const history = readHistory(text);
   const checker = guess(history)?.checker({ nilIsUnknown: true, init: null });
   return checker?.check(history, new Budget(1_000_000));

@@ -3,9 +3,10 @@
 import { precedence, type Validity, type Verdict } from "../checker.ts";
 import { worst } from "../compose.ts";
 import type { FaultSummary, NodeEnd, RunResult } from "../result.ts";
+import { hitsOf } from "../result.ts";
 
 /** A `scripted` run says itself which of its faults are started. */
-export function judge(
+export function overallVerdict(
   verdicts: readonly Verdict[],
   faults: readonly FaultSummary[],
   nodeEnds: readonly NodeEnd[],
@@ -24,7 +25,7 @@ export function judge(
 
 /** What was asked for and not injected, each with its remedy. */
 function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly string[] {
-  const vain = asked.filter(({ bites }) => bites === 0);
+  const vain = asked.filter((fault) => hitsOf(fault) === 0);
   const unstarted = vain.filter(({ starts, failed }) => starts === 0 && failed === undefined);
   const say = (faults: readonly FaultSummary[], what: string): string[] =>
     faults.length === 0 ? [] : [`${faults.map(({ fault }) => fault).join(", ")} ${what}`];

@@ -16,7 +16,7 @@ import { SECOND } from "../runtime/runtime.ts";
 const FIRST: Nanos = 2 * SECOND;
 const GROWTH = 2;
 
-export class EarlyJudge {
+export class EarlyCheck {
   readonly #checkers: readonly Checker[];
   readonly #budget: number;
   #next = FIRST;
@@ -26,8 +26,8 @@ export class EarlyJudge {
     this.#budget = budget;
   }
 
-  /** To be asked after each event, with all events so far: whether it is time, and they violate a guarantee. */
-  condemns(events: readonly Op[]): boolean {
+  /** Call it after each event, with all events so far. Returns false while no check is due. */
+  findsViolation(events: readonly Op[]): boolean {
     const now = events.at(-1)?.time ?? 0;
     if (now < this.#next) return false;
     this.#next = now * GROWTH;

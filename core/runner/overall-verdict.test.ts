@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Anomaly, Verdict } from "../checker.ts";
-import { judge } from "./judge.ts";
+import { overallVerdict } from "./overall-verdict.ts";
 
 const broken = (name: string, guarantee: string, ...witness: number[]): Anomaly => {
   return { name, guarantee, explanation: "n1 did it", witness };
@@ -8,7 +8,7 @@ const broken = (name: string, guarantee: string, ...witness: number[]): Anomaly 
 
 function summary(...anomalies: readonly Anomaly[]): string {
   const verdict: Verdict = { checker: "custom", validity: "invalid", reason: "", checked: 1, anomalies };
-  return judge([verdict], [], []).summary;
+  return overallVerdict([verdict], [], []).summary;
 }
 
 it("names what was broken once", () => {
@@ -38,14 +38,14 @@ describe("a valid run", () => {
     [{ ...unstarted, idle: 2 }, "pause waited for an event that never came (add a fault"],
     [{ ...unstarted, starts: 2 }, "pause never took effect (raise --duration"],
   ])("is vacuous if one of its faults is missing, and says what helps: %j", (fault, said) => {
-    expect(judge([valid], [kill, fault], [])).toMatchObject({
+    expect(overallVerdict([valid], [kill, fault], [])).toMatchObject({
       vacuous: true,
       summary: expect.stringContaining(said),
     });
   });
 
   it("of a script need not start all faults, but one", () => {
-    expect(judge([valid], [kill, unstarted], [], true).vacuous).toBe(false);
-    expect(judge([valid], [unstarted], [], true).vacuous).toBe(true);
+    expect(overallVerdict([valid], [kill, unstarted], [], true).vacuous).toBe(false);
+    expect(overallVerdict([valid], [unstarted], [], true).vacuous).toBe(true);
   });
 });

@@ -38,7 +38,7 @@ const OUTPUT = "/.faultline-assertions";
 /** Runs a container to its end, and gives whether it succeeded. */
 export type RunStep = (container: Docker.Container) => Promise<boolean>;
 
-export class Casing {
+export class ServiceContainer {
   #parts: Parts;
   #made: { readonly container: Docker.Container; readonly options: string } | undefined;
   #mounted = false;

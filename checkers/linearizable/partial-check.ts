@@ -2,7 +2,7 @@
  * From the answers about single objects to a verdict on a history. Others may find answers before: what they found is
  * used where it is what would be found here, so the verdict does not depend on how the work was shared.
  */
-import { type Anomaly, Budget, type Judgement, type OpenPart, type Verdict } from "../../core/checker.ts";
+import { type Anomaly, Budget, type OpenPart, type PartialCheck, type Verdict } from "../../core/checker.ts";
 import type { Signature } from "../../core/history/op.ts";
 import type { Decision, Method } from "./decision.ts";
 import { type Part, partsOf, type Reading } from "./parts.ts";
@@ -20,7 +20,7 @@ interface Found {
   readonly spent: number;
 }
 
-export class LinearizabilityJudgement<S extends Signature, State, In, Out> implements Judgement {
+export class LinearizabilityCheck<S extends Signature, State, In, Out> implements PartialCheck {
   readonly #parts: readonly {
     readonly part: Part<S, State, In, Out>;
     readonly questions: readonly Question[];
