@@ -3,10 +3,12 @@ import { isIP } from "node:net";
 import type { Nanos } from "../../core/history/op.ts";
 import { hostNames } from "../../core/services.ts";
 import { CLIENTS, type SimulatedNetwork } from "../simulated/network.ts";
+import type { Remarks } from "./remarks.ts";
 
 /** TEST-NET-3 of RFC 5737: no real host has such an address. */
 export const SUBNET = "203.0.113";
 export const LOOPBACK = "127.0.0.1";
+const LOOPBACK_6 = "::1";
 const CLIENTS_NUMBER = 254;
 const FIRST_EPHEMERAL = 32_768;
 const EPHEMERAL_PORTS = 28_232;
@@ -26,18 +28,47 @@ export function isLocal(address: string): boolean {
   return address.startsWith("127.") || ["0.0.0.0", "::", "::1", "::ffff:127.0.0.1"].includes(address);
 }
 
-/** A port is named with its protocol: "tcp/80", "udp/53", "unix/PATH". */
+/** The address that a sender reaches by naming `address`: a wildcard stands for loopback. */
+export function destinationOf(address: string): string {
+  return address === "0.0.0.0" ? LOOPBACK : address === "::" ? LOOPBACK_6 : address.replace(/^::ffff:/, "");
+}
+
+export type Transport = "tcp" | "udp";
+
+export interface Route {
+  readonly host: string;
+  readonly port: string;
+}
+
+/** The simulator's name of a port on the interface that has `address`: "tcp/80", or on loopback "tcp/80@lo4". */
+function portAt(transport: Transport, port: number, address: string): string {
+  return `${transport}/${port}${isLocal(address) ? `@lo${isIP(destinationOf(address))}` : ""}`;
+}
+
+/** The ports that a socket takes by binding to `address`, one on each interface that the address covers. */
+export function portsAt(transport: Transport, port: number, address: string, ipv6Only = false): string[] {
+  const ipv4 = [addressAt(0), LOOPBACK];
+  const wildcards: { readonly [address: string]: string[] } = {
+    "0.0.0.0": ipv4,
+    "::": [...(ipv6Only ? [] : ipv4), LOOPBACK_6],
+  };
+  return (wildcards[address] ?? [address]).map((each) => portAt(transport, port, each));
+}
+
+/** A port is named with its protocol: "tcp/80", "udp/53@lo4", "unix/PATH". */
 export class Addresses {
   readonly #network: SimulatedNetwork;
+  readonly #remarks: Remarks;
   readonly #ofHosts = new Map<string, string>();
   readonly #ofNames = new Map<string, string>();
   readonly #hosts = new Map<string, string>();
-  /** The hosts that have ever listened on each port. */
+  /** The hosts that have ever listened on each port, on any interface. */
   readonly #owners = new Map<string, Set<string>>();
   readonly #ephemerals = new Map<string, number>();
 
-  constructor(network: SimulatedNetwork, nodes: readonly string[]) {
+  constructor(network: SimulatedNetwork, nodes: readonly string[], remarks: Remarks) {
     this.#network = network;
+    this.#remarks = remarks;
     for (const [i, node] of nodes.entries()) this.#ofHosts.set(node, addressAt(i));
     this.#ofHosts.set(CLIENTS, `${SUBNET}.${CLIENTS_NUMBER}`);
     for (const [host, address] of this.#ofHosts) this.#hosts.set(address, host);
@@ -61,14 +92,31 @@ export class Addresses {
     return this.#hosts.get(address.replace(/^::ffff:/, ""));
   }
 
-  /**
-   * The host that `from` reaches at an address. Many programs put all nodes on localhost, each with a port of its own:
-   * a port that only one host has ever opened is that host's.
-   */
-  route(from: string, address: string, port: string): string | undefined {
-    if (!isLocal(address)) return this.hostAt(address);
+  /** The host and the port that `from` reaches at an address; undefined if there is no such host. */
+  route(from: string, transport: Transport, number: number, address: string): Route | undefined {
+    const host = isLocal(address) ? this.#ownerOf(`${transport}/${number}`, from) : this.hostAt(address);
+    if (host === undefined) return undefined;
+    const port = portAt(transport, number, address);
+    if (!this.isOpen(host, port)) this.#explainRefusal(host, transport, number, address);
+    else if (isLocal(address) && host !== from && from !== CLIENTS)
+      this.#remarks.add(
+        "shared loopback",
+        `${from} reached ${host} at ${address} port ${number}, which works only where nodes share one network interface; give the program the addresses of its peers.`,
+      );
+    return { host, port };
+  }
+
+  /** Many programs put all nodes on localhost, each with a port of its own: a port that only one host has ever opened is that host's. */
+  #ownerOf(port: string, from: string): string {
     const [owner = from, ...others] = this.#owners.get(port) ?? [];
     return others.length === 0 ? owner : from;
+  }
+
+  /** The sender's address in what a socket of `host` sends to `address`; undefined if it is bound to loopback and cannot. */
+  sourceOf(host: string, bound: string | undefined, address: string): string | undefined {
+    if (bound === undefined || bound === "0.0.0.0" || bound === "::")
+      return !isLocal(address) ? this.of(host) : isIP(destinationOf(address)) === 6 ? LOOPBACK_6 : LOOPBACK;
+    return isLocal(bound) && !isLocal(address) && this.hostAt(address) !== host ? undefined : bound;
   }
 
   ephemeralPort(host: string): number {
@@ -96,13 +144,28 @@ export class Addresses {
     return there.latency() + back.latency();
   }
 
-  opened(host: string, port: string): void {
+  opened(host: string, transport: Transport, number: number): void {
+    const port = `${transport}/${number}`;
     this.#owners.set(port, (this.#owners.get(port) ?? new Set<string>()).add(host));
   }
 
-  close(host: string, port: string): void {
+  close(host: string, ports: readonly string[]): void {
     const { listeners, receivers } = this.#network.endpoint(host);
-    listeners.delete(port);
-    receivers.delete(port);
+    for (const port of ports) if (!listeners.delete(port)) receivers.delete(port);
+  }
+
+  /** A refusal looks the same whether or not the port is open on another interface, so the run says if it is. */
+  #explainRefusal(host: string, transport: Transport, number: number, address: string): void {
+    const bound = [this.of(host), LOOPBACK, LOOPBACK_6].filter((each) =>
+      this.isOpen(host, portAt(transport, number, each)),
+    );
+    if (bound.length === 0) return;
+    const remedy = isLocal(address)
+      ? `use ${bound[0]} to reach it`
+      : "let it listen on the `listen` address that `program` is given, or on 0.0.0.0";
+    this.#remarks.add(
+      `bound ${transport}/${number}`,
+      `${host} listens on ${transport.toUpperCase()} port ${number} only at ${bound.join(" and ")}, so it cannot be reached at ${address}; ${remedy}.`,
+    );
   }
 }

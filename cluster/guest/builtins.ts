@@ -67,7 +67,11 @@ const CHANGED: { readonly [name: string]: (guest: Guest) => object } = {
   }),
   v8: (guest) => ({
     deserialize: (bytes: Buffer) => guest.adopt(v8.deserialize(bytes)),
-    getHeapStatistics: () => ({ total_heap_size: 32e6, used_heap_size: 16e6, heap_size_limit: 4e9 }),
+    getHeapStatistics: () => ({
+      total_heap_size: 32e6,
+      used_heap_size: 16e6,
+      heap_size_limit: guest.heapLimit,
+    }),
     getHeapSpaceStatistics: () => [],
   }),
   vm: vmOf,
@@ -115,7 +119,6 @@ export function defineGlobals(guest: Guest): void {
   for (const name of ["MessageChannel", "MessagePort", "BroadcastChannel"] as const)
     realm.defineLazily(name, () => guest.local(portsOf)[name]);
   patchAtomics(guest);
-  if (guest.command.options.some((option) => /^--expose.gc/.test(option))) realm.define("gc", () => {});
 }
 
 /** Functions that refuse to be called or constructed. To import or extend them is harmless. */

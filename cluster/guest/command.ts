@@ -11,6 +11,8 @@ export interface NodeCommand {
   readonly args: readonly string[];
   /** Node's own options. */
   readonly options: readonly string[];
+  /** Those that tune Node, without their dashes, and their values. */
+  readonly flags: readonly (readonly [name: string, value: string])[];
   /** What `--require` and `--import` name. */
   readonly preloads: readonly { readonly specifier: string; readonly isModule: boolean }[];
   readonly envFiles: readonly { readonly file: string; readonly isOptional: boolean }[];
@@ -19,10 +21,13 @@ export interface NodeCommand {
   readonly tsconfig: string | undefined;
 }
 
-/** Options that tune the engine or its diagnostics, or switch on what guests always have. */
-const HARMLESS =
-  /^--(max[-_]|stack[-_]|no-(warnings|deprecation)|disable-warning|trace-|enable-source-maps|expose[-_]gc|unhandled-rejections=(throw|strict)|(no-)?experimental-((strip|transform)-types|require-module|detect-module|fetch|vm-modules)|dns-result-order|input-type)/;
-/** The same of a runner. Types are never checked. */
+/** Options that tune the engine or its diagnostics, or switch on what guests always have: see flags.ts. */
+const FLAG =
+  /^--(max[-_]|stack[-_]|no-warnings|(no|throw)-deprecation|disable-warning|trace-|enable-source-maps|expose[-_]gc|unhandled-rejections|(no-)?experimental-((strip|transform)-types|require-module|detect-module|fetch|vm-modules)|dns-result-order|input-type)/;
+/** Flags whose value may be the next word. */
+const VALUED_FLAG =
+  /^--(max-http-header-size|disable-warning|unhandled-rejections|dns-result-order|input-type|trace-event-(categories|file-pattern))$/;
+/** Options of a runner that change nothing here. Types are never checked. */
 const HARMLESS_FOR_RUNNERS = /^(--(no-cache|transpile-only|transpileOnly|esm|swc|files)|-T)$/;
 const VALUED = /^(-e|--eval|-r|--require|--import|--(experimental-)?loader|--env-file(-if-exists)?)$/;
 const TSCONFIG = /^(--tsconfig|--project|-P)$/;
@@ -81,8 +86,8 @@ function programRunner(program: string): Runner | undefined {
   return PROGRAMS.find(([pattern]) => pattern.test(program))?.[1];
 }
 
-/** Throws UsageError. */
-export function parseCommand(command: readonly (string | number)[]): NodeCommand {
+/** With `isLenient`, an unknown option is taken as a flag. Throws UsageError. */
+export function parseCommand(command: readonly (string | number)[], isLenient = false): NodeCommand {
   const refuse = (why: string): UsageError =>
     new UsageError(
       `the command ${command.join(" ").slice(0, 200)} cannot be simulated: ${why}, or use --place processes`,
@@ -91,6 +96,7 @@ export function parseCommand(command: readonly (string | number)[]): NodeCommand
   if (program === undefined) throw refuse(`${command[0]} is not Node; write it as node FILE ARGUMENTS`);
   const { words } = program;
   const options: string[] = [];
+  const flags: [name: string, value: string][] = [];
   const preloads: { specifier: string; isModule: boolean }[] = [];
   const envFiles: { file: string; isOptional: boolean }[] = [];
   let { runner } = program;
@@ -113,20 +119,25 @@ export function parseCommand(command: readonly (string | number)[]): NodeCommand
       continue;
     }
     options.push(word);
-    if (HARMLESS.test(word)) continue;
-    if (!VALUED.test(name)) throw refuse(`Node's option ${name} is not simulated; leave it out`);
-    const value = inline ?? words.shift() ?? "";
-    if (inline === undefined) options.push(value);
-    if (name === "-e" || name === "--eval") source = value;
+    const isFlag = !VALUED.test(name);
+    if (isFlag && !isLenient && !FLAG.test(name))
+      throw refuse(`Node's option ${name} is not simulated; leave it out`);
+    // NODE_OPTIONS has only options and their values.
+    const takesNext =
+      inline === undefined && (!isFlag || VALUED_FLAG.test(name) || (isLenient && words[0]?.[0] !== "-"));
+    const value = takesNext ? (words.shift() ?? "") : (inline ?? "");
+    if (takesNext) options.push(value);
+    if (isFlag) flags.push([name.replace(/^--?/, "").replaceAll("_", "-"), value]);
+    else if (name === "-e" || name === "--eval") source = value;
     else if (name.startsWith("--env-file")) envFiles.push({ file: value, isOptional: name !== "--env-file" });
     else if (runnerOf(value) !== undefined) runner ??= runnerOf(value);
     else if (name.endsWith("loader"))
       throw refuse(`the loader ${value} is not simulated; compile the program beforehand`);
     else preloads.push({ specifier: value, isModule: name === "--import" });
   }
-  const common = { options, preloads, envFiles, runner, tsconfig };
-  if (source !== undefined)
-    return { main: { source, isModule: options.includes("--input-type=module") }, args: words, ...common };
+  const common = { options, flags, preloads, envFiles, runner, tsconfig };
+  const isModule = flags.some(([name, value]) => name === "input-type" && value === "module");
+  if (source !== undefined) return { main: { source, isModule }, args: words, ...common };
   const [file, ...args] = words;
   if (file === undefined) throw refuse("it names no file; write it as node FILE ARGUMENTS");
   if (runner === "tsx" && file === "watch") throw refuse("tsx watch is not simulated; leave watch out");

@@ -31,10 +31,11 @@ export function startupCommand(guest: Guest): NodeCommand {
   }
   const { NODE_OPTIONS } = guest.process.env;
   if (NODE_OPTIONS === undefined) return command;
-  const added = parseCommand(["node", ...split(NODE_OPTIONS), "(from NODE_OPTIONS)"]);
+  // An environment is often shared with other deployments, so what is not simulated in it does not end the run.
+  const added = parseCommand(["node", ...split(NODE_OPTIONS), "--", "(from NODE_OPTIONS)"], true);
   return {
     ...command,
-    options: [...added.options, ...command.options],
+    flags: [...added.flags, ...command.flags],
     preloads: [...added.preloads, ...command.preloads],
     runner: command.runner ?? added.runner,
   };

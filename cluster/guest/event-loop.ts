@@ -18,6 +18,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import type { Addresses } from "./addresses.ts";
 import type { SocketFiles } from "./fs/sockets.ts";
 import type { GuestRecorder } from "./recording/recorder.ts";
+import type { Remarks } from "./remarks.ts";
 import type { Scheduler } from "./scheduler.ts";
 import type { Agenda } from "./threads/agenda.ts";
 
@@ -37,6 +38,7 @@ export interface Handle {
 export interface Surroundings {
   readonly scheduler: Scheduler;
   readonly addresses: Addresses;
+  readonly remarks: Remarks;
   /** Probability that a write to a socket arrives in two pieces. */
   readonly split: number;
   /** Puts what was sent into the trace hash. */
@@ -68,6 +70,8 @@ export class EventLoop {
   readonly storages = new Set<AsyncLocalStorage<unknown>>();
   /** `http.globalAgent`, with Node's settings. */
   agent = new Agent({ keepAlive: true, scheduling: "lifo", timeout: 5_000 });
+  /** `--max-http-header-size`. */
+  maxHeaderSize: number | undefined;
   /** For the network's choices, so that they do not depend on how much the program draws. */
   readonly tcpRandom: Random;
   readonly startedAt: Nanos;
@@ -123,6 +127,11 @@ export class EventLoop {
     const error = new UsageError(`${this.culprit()} uses ${what}, which is not simulated; ${remedy}`);
     if (this.alive) this.surroundings.scheduler.abort(error);
     throw error;
+  }
+
+  /** The run goes on without `what`, and its result says so. */
+  ignore(what: string, consequence: string): void {
+    this.surroundings.remarks.add(what, `The simulator ignored ${what}: ${consequence}.`);
   }
 
   /** A system call has had an effect outside the process. A fault may end the process here, before its next call. */

@@ -24,6 +24,7 @@ import { createProcess, type GuestProcess } from "./process.ts";
 import { Realm } from "./realm.ts";
 import { crashOf, placeOf } from "./stack.ts";
 import type { Thread } from "./threads/thread.ts";
+import { warningsOf } from "./warnings.ts";
 
 export interface GuestProgram {
   /** `node`, its options, a file and its arguments. */
@@ -90,6 +91,10 @@ export class Guest extends EventLoop {
   readonly loader: Loader;
   cwd: string;
   umask = 0o022;
+  /** Bytes. It is reported, and not enforced. */
+  heapLimit = 4e9;
+  /** `--unhandled-rejections`. */
+  rejectionMode = "throw";
   openFiles = new Map<number, OpenFile>();
   /** May be used at any time: the program gets the data in a callback of its own. */
   readonly stdin = {
@@ -225,7 +230,15 @@ export class Guest extends EventLoop {
 
   override rejected(reason: unknown, promise: unknown): void {
     this.guarded(() => {
-      if (!this.alive || this.process.emit("unhandledRejection", reason, promise)) return;
+      const mode = this.rejectionMode;
+      const isHeard = (): boolean => !this.alive || this.process.emit("unhandledRejection", reason, promise);
+      if ((mode !== "strict" && isHeard() && mode !== "warn") || mode === "none") return;
+      if (mode === "warn-with-error-code") this.process.exitCode = 1;
+      if (mode.startsWith("warn"))
+        return void this.local(warningsOf).emitWarning(
+          crashOf(reason).stack,
+          "UnhandledPromiseRejectionWarning",
+        );
       const wrapped = Object.assign(
         new Error(`a promise was rejected with ${inspect(reason)}, and not handled`),
         {
@@ -236,6 +249,7 @@ export class Guest extends EventLoop {
         types.isNativeError(reason) || reason instanceof Error ? reason : wrapped,
         "unhandledRejection",
       );
+      if (mode === "strict") isHeard();
     });
   }
 

@@ -43,7 +43,7 @@ async function play(
       1_000 * SECOND,
     );
     const { nodeEnds, traceHash } = stage.observed();
-    return { lines, ends: nodeEnds, traceHash };
+    return { lines, ends: nodeEnds, traceHash, remarks: stage.remarks() };
   } finally {
     await stage.close(false);
   }
@@ -84,6 +84,18 @@ describe("time", () => {
     };
     const { lines } = await play("setTimeout(() => console.log(process.uptime()), 2000)", { during });
     expect(lines).toEqual(["n1 10"]);
+  });
+
+  it("shows a pause as a delay of the event loop", async () => {
+    const during = async ({ can, sleep }) => {
+      await can.processes.pause("n1");
+      await sleep(2);
+      await can.processes.resume("n1");
+    };
+    const source = `const delays = require("perf_hooks").monitorEventLoopDelay({ resolution: 100 });
+      delays.enable();
+      setTimeout(() => console.log(Math.round(delays.min / 1e8), Math.floor(delays.max / 1.9e9)), 4000);`;
+    expect((await play(source, { during })).lines).toEqual(["n1 1 1"]);
   });
 
   it("ends an HTTP request whose headers never come", async () => {
@@ -232,6 +244,24 @@ describe("the network", () => {
     ["203.0.113.9", "n2 ENETUNREACH"],
   ])("leads from n2 to %s", async (address, line) => {
     expect((await play(talk(address), { plan: { nodes: 2, network: { split: 0 } } })).lines).toEqual([line]);
+  });
+
+  it("says if a node has reached another on localhost", async () => {
+    const remarks = async (address) => (await play(talk(address), { plan: { nodes: 2 } })).remarks;
+    expect(await remarks("localhost")).toEqual([
+      expect.stringMatching(/^n2 reached n1 at 127.0.0.1 port 80/),
+    ]);
+    expect(await remarks("n1")).toEqual([]);
+  });
+
+  it("does not lead to another node's loopback", async () => {
+    const source = `${talk("n1").replace("0.0.0.0", "localhost")}
+      const udp = require("dgram").createSocket("udp4").on("error", ({ code }) => console.log("udp", code));
+      if (process.env.NODE === "n1") udp.on("message", console.log).bind(53, "127.0.0.1");
+      else setTimeout(() => udp.connect(53, "n1", () => udp.send("x")), 3000);`;
+    const { lines, remarks } = await play(source, { plan: { nodes: 2 } });
+    expect(lines).toEqual(["n2 ECONNREFUSED", "n2 udp ECONNREFUSED"]);
+    expect(remarks).toEqual(["TCP port 80", "UDP port 53"].map((port) => expect.stringContaining(port)));
   });
 
   it("is cut by a partition", async () => {
@@ -567,6 +597,23 @@ describe("what is not simulated", () => {
       name: "UsageError",
       message: expect.stringMatching(message),
     });
+  });
+
+  it.each([
+    ["--max_old_space_size=64", "", "--max-old-space-size: the memory limit was not enforced"],
+    ["--env-file=env", "", "option --heapsnapshot-signal"],
+    ["--no-warnings", 'process.env.TZ = "Asia/Tokyo"; process.env.LANG = "C.UTF-8"', "the variable TZ"],
+    ["--no-warnings", 'require("dns").setServers(["203.0.113.9"])', "dns.setServers"],
+    ["--no-warnings", 'new PerformanceObserver(() => {}).observe({ entryTypes: ["gc", "http"] })', '"http"'],
+    [
+      "--no-warnings",
+      'require("http2").createServer().listen(80); require("http2").connect("http://n1").request({}, { weight: 1 })',
+      "priorities of HTTP/2",
+    ],
+  ])("is named in a remark if the program runs without it: %s %s", async (option, source, remark) => {
+    const files = { env: 'NODE_OPTIONS="--heapsnapshot-signal SIGUSR2"' };
+    const { lines, remarks } = await play(`${source}; console.log("ran")`, { options: [option], files });
+    expect([lines, remarks]).toEqual([["n1 ran"], [expect.stringContaining(remark)]]);
   });
 
   it("may be an addon that the program does without", async () => {

@@ -19,6 +19,7 @@ import { Guest, type GuestEnd, type GuestHandlers, type GuestHost, type GuestPro
 import { Sources } from "./modules/sources.ts";
 import { patchNode } from "./patches/index.ts";
 import type { GuestRecorder } from "./recording/recorder.ts";
+import { Remarks } from "./remarks.ts";
 import { Scheduler } from "./scheduler.ts";
 import { placeOf, programFrames } from "./stack.ts";
 import { Thread } from "./threads/thread.ts";
@@ -37,18 +38,20 @@ const SENT = "sent";
 export class Guests {
   readonly machines: Machines;
   /** For `simulation.attach` to return. */
-  readonly hooks: Required<Pick<SimulationHooks, "run" | "close" | "systemCalls" | "coverage">> = {
-    run: (done, limit) => this.#run(done, limit),
-    close: () => this.#close(),
-    coverage: () => this.#sources.counters.coverage,
-    systemCalls: {
-      subscribe: (listener) => {
-        const { callListeners } = this.#surroundings;
-        callListeners.add(listener);
-        return () => callListeners.delete(listener);
+  readonly hooks: Required<Pick<SimulationHooks, "run" | "close" | "systemCalls" | "coverage" | "remarks">> =
+    {
+      run: (done, limit) => this.#run(done, limit),
+      close: () => this.#close(),
+      coverage: () => this.#sources.counters.coverage,
+      remarks: () => this.#surroundings.remarks.all,
+      systemCalls: {
+        subscribe: (listener) => {
+          const { callListeners } = this.#surroundings;
+          callListeners.add(listener);
+          return () => callListeners.delete(listener);
+        },
       },
-    },
-  };
+    };
   readonly #surroundings: Surroundings;
   readonly #sources: Sources;
   readonly #syncsDirectories: boolean;
@@ -67,9 +70,11 @@ export class Guests {
     this.#syncsDirectories = syncsDirectories;
     this.#sources = new Sources(plan);
     simulation.frequent.add(SENT);
+    const remarks = new Remarks();
     this.#surroundings = {
       scheduler: new Scheduler(world, (loop, stack) => this.#endless(loop, stack)),
-      addresses: new Addresses(links, nodes),
+      addresses: new Addresses(links, nodes, remarks),
+      remarks,
       split: plan.network.split ?? SPLIT,
       callListeners: new Set(),
       sent(from, to, bytes) {

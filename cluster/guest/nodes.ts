@@ -152,7 +152,7 @@ export class GuestNodes {
       end.crash === undefined
         ? `(${describeEnd(end)})${advice}`
         : `with ${end.crash.name}: ${end.crash.message}`;
-    return bootFailure(this.#system.name, node, `ended at boot ${how}`, tail);
+    return bootFailure(this.#system.name, node, `ended at boot ${how}`, tail, this.guests.hooks.remarks());
   }
 
   #stop(node: NodeId): Promise<void> {

@@ -32,7 +32,7 @@ export function osOf(guest: Guest): object {
     availableParallelism: () => CORES,
     cpus: () => guest.adopt(Array.from({ length: CORES }, core)),
     getPriority: () => 0,
-    setPriority() {},
+    setPriority: () => guest.ignore("os.setPriority", "code took no time at any priority"),
     userInfo: () =>
       guest.adopt({ uid: USER, gid: USER, username: "node", homedir: directory, shell: "/bin/sh" }),
     networkInterfaces: () =>

@@ -1,5 +1,6 @@
 /** `performance` and `node:perf_hooks` of a guest. Node's keep one timeline for the process, in real time. */
 import { createHistogram } from "node:perf_hooks";
+import type { Nanos } from "../../core/history/op.ts";
 import type { Guest } from "./guest.ts";
 
 interface Entry {
@@ -15,7 +16,7 @@ type Mark = string | number | undefined;
 export interface PerfHooks {
   readonly performance: object;
   readonly PerformanceObserver: unknown;
-  monitorEventLoopDelay(): object;
+  monitorEventLoopDelay(options?: object): object;
 }
 
 export function perfHooksOf(guest: Guest): PerfHooks {
@@ -53,6 +54,9 @@ export function perfHooksOf(guest: Guest): PerfHooks {
     }
 
     observe({ type = "", entryTypes = [type] }: { type?: string; entryTypes?: string[] }): void {
+      // The collector never runs, as far as a program can tell.
+      for (const other of entryTypes.filter((each) => !["mark", "measure", "gc"].includes(each)))
+        guest.ignore(`a PerformanceObserver of "${other}"`, "it got no entries");
       observers.set(this, entryTypes);
     }
 
@@ -85,7 +89,29 @@ export function perfHooksOf(guest: Guest): PerfHooks {
     timerify: (timed: unknown) => timed,
     eventLoopUtilization: () => guest.adopt({ idle: now(), active: 0, utilization: 0 }),
   };
-  const monitorEventLoopDelay = (): object =>
-    Object.assign(createHistogram(), { enable: () => true, disable: () => true });
-  return { performance, PerformanceObserver, monitorEventLoopDelay };
+  return {
+    performance,
+    PerformanceObserver,
+    monitorEventLoopDelay: (options) => delayMonitor(guest, options),
+  };
+}
+
+/** As in Node, it records the time between the turns of a timer. Servers shed load by it, and so after a pause. */
+function delayMonitor(guest: Guest, { resolution = 10 } = {}): object {
+  const histogram = createHistogram();
+  let timer: NodeJS.Timeout | undefined;
+  let last: Nanos = 0;
+  const record = (): void => {
+    const now = guest.monotonic();
+    histogram.record(Math.max(1, Math.round(now - last)));
+    last = now;
+  };
+  const turn = (isOn: boolean): boolean => {
+    if (isOn === (timer !== undefined)) return false;
+    clearInterval(timer);
+    last = guest.monotonic();
+    timer = isOn ? setInterval(record, resolution).unref() : undefined;
+    return true;
+  };
+  return Object.assign(histogram, { enable: () => turn(true), disable: () => turn(false) });
 }

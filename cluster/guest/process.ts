@@ -13,6 +13,7 @@ import { modeOf } from "./fs/arguments.ts";
 import { directoryAt } from "./fs/system.ts";
 import type { Guest } from "./guest.ts";
 import { REPLACE } from "./patches/refusals.ts";
+import { warningsOf } from "./warnings.ts";
 
 export interface GuestProcess extends EventEmitter {
   readonly stdin: Readable;
@@ -79,8 +80,7 @@ export function createProcess(
     reallyExit: (code: number) => guest.exit(code),
     abort: () => kill(guest, pid, "SIGABRT"),
     kill: (target: number, signal: string | number = "SIGTERM") => kill(guest, target, signal),
-    emitWarning: (warning: string | Error, type?: unknown, code?: unknown) =>
-      warn(guest, warning, type, code),
+    emitWarning: (...args: unknown[]) => guest.local(warningsOf).emitWarning(...args),
     memoryUsage: Object.assign(() => guest.adopt({ ...MEMORY }), { rss: () => MEMORY.rss }),
     cpuUsage: () => guest.adopt({ user: 0, system: 0 }),
     resourceUsage: () => guest.adopt({ userCPUTime: 0, systemCPUTime: 0, maxRSS: MEMORY.rss / 1_000 }),
@@ -104,15 +104,29 @@ const BINDINGS: ReadonlyMap<string, object> = new Map<string, object>([
   ["util", types],
 ]);
 
+const LOCALE = [/^(C|POSIX|en_US)?(\.|$)/, "the locale was en-US"] as const;
+/** Variables that Node reads and a guest does not, with the values for which that makes no difference. */
+const UNSIMULATED = new Map<PropertyKey, readonly [harmless: RegExp, consequence: string]>([
+  ["TZ", [/^:?((Etc\/)?(UTC|GMT)0?)?$/i, "the time zone was UTC"]],
+  ["LANG", LOCALE],
+  ["LC_ALL", LOCALE],
+  ["NODE_DEBUG", [/^$/, "Node's modules logged nothing"]],
+  ["NODE_V8_COVERAGE", [/^$/, "use --coverage instead"]],
+]);
+
 /** Whatever is assigned becomes a string. */
 function environment(
   guest: Guest,
   variables: { readonly [name: string]: string | number },
 ): GuestProcess["env"] {
-  const strings = Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, String(value)]));
-  return new Proxy(guest.adopt(strings), {
-    set: (target, name, value) => Reflect.set(target, name, String(value)),
+  const env = new Proxy<GuestProcess["env"]>(guest.adopt({}), {
+    set(target, name, value) {
+      const [harmless, consequence = ""] = UNSIMULATED.get(name) ?? [];
+      if (harmless?.test(value) === false) guest.ignore(`the variable ${String(name)}`, consequence);
+      return Reflect.set(target, name, String(value));
+    },
   });
+  return Object.assign(env, variables);
 }
 
 function input(guest: Guest): Readable {
@@ -158,16 +172,4 @@ function kill(guest: Guest, pid: number, signal: string | number): true {
   for (const target of targets) if (target !== guest) sendSignal(guest, target, name);
   if (targets.includes(guest)) sendSignal(guest, guest, name);
   return guest.alive || guest.exit(undefined);
-}
-
-function warn(guest: Guest, given: string | Error, type: unknown, code: unknown): void {
-  const fields = typeof type === "object" ? Object(type) : { type, code };
-  const name = typeof fields.type === "string" ? fields.type : "Warning";
-  const coded = typeof fields.code === "string" ? { code: fields.code } : {};
-  const warning =
-    typeof given === "string" ? guest.adopt(Object.assign(new Error(given), { name }, coded)) : given;
-  process.nextTick(() => {
-    guest.print(2, `(node:${guest.process.pid}) ${warning.name}: ${warning.message}\n`);
-    guest.process.emit("warning", warning);
-  });
 }

@@ -95,6 +95,34 @@ it.each(NODES.flatMap((node) => kinds.map((kind) => ({ ...kind, node }))))(
   },
 );
 
+it.each(NODES)("a socket is reached only where it is bound, under %s", async (node) => {
+  const words = [testdata("bound-addresses.mjs"), "203.0.113.1"];
+  const interfaces = 'ip link set lo up && ip address add 203.0.113.1 dev lo && exec "$@"';
+  const real = await plain("/usr/bin/unshare", [
+    "-rn",
+    "/bin/sh",
+    "-c",
+    `PATH=/usr/sbin:/usr/bin; ${interfaces}`,
+    "sh",
+    node,
+    ...words,
+  ]);
+  expect(real).toContain("tcp 127.0.0.1 at 203.0.113.1: ECONNREFUSED");
+  expect(await asGuest(node, words)).toBe(real);
+});
+
+it("says why a node that listens on localhost does not come up", async () => {
+  const server = 'require("http").createServer().listen(8080, "localhost")';
+  const system = defineSystem({
+    name: "local",
+    ports: [8080],
+    program: () => ({ command: ["node", "-e", server] }),
+    clients: { "unique-ids": ({ http }) => ({ generate: () => http.get("/") }) },
+  });
+  const run = runInMemory({ system: "local", place: "simulated" }, projectOf({ systems: [system] }, "test"));
+  await expect(run).rejects.toThrow(/n1 listens on TCP port 8080 only at 127\.0\.0\.1, .* let it listen on/);
+});
+
 it.each([
   ["half-open.cjs", { faults: ["power"], target: "n1", seed: 2 }],
   ["stale-socket.cjs", { faults: ["kill"], seed: 1 }],

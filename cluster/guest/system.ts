@@ -54,6 +54,7 @@ export async function guestSystem(system: System, plan: Plan, watching: Watching
           }),
           systemCalls: guests.guests.hooks.systemCalls,
           coverage: guests.guests.hooks.coverage,
+          remarks: guests.guests.hooks.remarks,
           bootLog: (node) => guests.logs.latest(node)?.tail,
           checkedLogs: () => guests.logs.checked(),
           async run(isDone, limit) {

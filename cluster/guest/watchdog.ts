@@ -19,7 +19,7 @@ const [EVENT, LIMIT, EXCUSED] = [0, 1, 2];
 const state = new Int32Array(new SharedArrayBuffer(12));
 
 /** Runs in the other thread. */
-const WATCHER = `
+export const WATCHER = `
 const { workerData: { state, threadId, task } } = require("node:worker_threads");
 function usedMs() {
   if (task === undefined) return process.cpuUsage().user / 1000;

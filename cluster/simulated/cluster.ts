@@ -91,9 +91,9 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
   }
 
   #bootFailure(node: NodeId, what: string): UsageError {
-    const { system, allHooks } = this.#machines;
-    const log = allHooks.map((hooks) => hooks.bootLog?.(node)).find((lines) => lines !== undefined);
-    return bootFailure(system.name, node, what, log);
+    const { system, hooks, allHooks } = this.#machines;
+    const log = allHooks.map((each) => each.bootLog?.(node)).find((lines) => lines !== undefined);
+    return bootFailure(system.name, node, what, log, hooks.remarks?.());
   }
 
   /** A service that others depend on has to serve before they start. */

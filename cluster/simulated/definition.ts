@@ -141,6 +141,8 @@ export interface SimulationHooks
   context?(context: ClientContext): ClientContext;
   /** For guests: which blocks of their code have run. */
   coverage?(): Coverage;
+  /** For guests: sentences that go with the verdict, or with the error if a node does not boot. */
+  remarks?(): readonly string[];
   /** The last lines that a node has logged, for the error if it does not boot; undefined if it has no log. */
   bootLog?(node: NodeId): readonly string[] | undefined;
   /** What a pattern for fatal lines has found; undefined without one. All services' logs get one verdict. */

@@ -113,6 +113,10 @@ export class SimulatedStage<Api> implements Stage<Api> {
     for (const hooks of this.#machines.allHooks) await hooks.close?.();
     this.#world.stop();
   }
+
+  remarks(): readonly string[] {
+    return this.#machines.hooks.remarks?.() ?? [];
+  }
 }
 
 /** Names only: paths and lines would make a result differ from one machine to the next. */

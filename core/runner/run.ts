@@ -153,8 +153,8 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
   } finally {
     await stage.close(failed);
   }
-  const remarks = stage.remarks?.();
-  return remarks === undefined ? finished : { ...finished, result: { ...finished.result, remarks } };
+  const remarks = stage.remarks?.() ?? [];
+  return remarks.length === 0 ? finished : { ...finished, result: { ...finished.result, remarks } };
 }
 
 /** A run that had to be given up: the system never came to the end of the plan. */

@@ -2,6 +2,7 @@
  * The state of an HTTP/2 connection, and its sending half. As in Node, frames are made after the callback that asked
  * for them, and each call into Node's `http2` is a callback of its own, followed by its ticks and promises.
  */
+import { constants } from "node:http2";
 import {
   ErrorCode,
   Flag,
@@ -9,6 +10,7 @@ import {
   FrameType,
   FrameWriter,
   INITIAL_WINDOW,
+  MAX_FRAME,
   MAX_WINDOW,
   Setting,
 } from "../../../core/http2/frames.ts";
@@ -22,6 +24,7 @@ import { Stream } from "./stream.ts";
 /** Defaults of nghttp2. */
 const PEER_STREAMS = 100;
 const MAX_BLOCK = 64 * 1024;
+const MAX_PADDING = 256;
 /** In a header block: the table has no room from now on. */
 const EMPTY_TABLE = Buffer.of(0x20);
 
@@ -167,7 +170,7 @@ export class Connection {
     for (let at = 0; at === 0 || at < block.length; at += size) {
       const last = at + size >= block.length ? Flag.endHeaders : 0;
       const part = block.subarray(at, at + size);
-      if (at === 0) this.send(type, flags | last, stream, part);
+      if (at === 0) this.#sendPadded(type, flags | last, stream, part, MAX_FRAME);
       else this.send(FrameType.continuation, last, stream, part);
     }
     return true;
@@ -180,9 +183,33 @@ export class Connection {
   }
 
   sendData(stream: Stream, bytes: Buffer, end: boolean): void {
-    stream.credit -= bytes.length;
-    this.sendWindow -= bytes.length;
-    this.send(FrameType.data, end ? Flag.endStream : 0, stream.number, bytes);
+    const size = this.#sendPadded(
+      FrameType.data,
+      end ? Flag.endStream : 0,
+      stream.number,
+      bytes,
+      this.room(stream),
+    );
+    stream.credit -= size;
+    this.sendWindow -= size;
+  }
+
+  /** Pads as the option `paddingStrategy` asks, to at most `room` bytes. Returns the size of the payload. */
+  #sendPadded(type: number, flags: number, stream: number, content: Buffer, room: number): number {
+    const { paddingStrategy } = this.options;
+    const toAlign = paddingStrategy ? -(FRAME_HEADER + content.length) & 7 : 0;
+    const wanted = paddingStrategy === constants.PADDING_STRATEGY_MAX ? MAX_PADDING : toAlign;
+    // The byte that gives the length of the padding is a part of it.
+    const padding = Math.min(wanted, room - content.length);
+    const payload =
+      padding > 0 ? Buffer.concat([Buffer.of(padding - 1), content], content.length + padding) : content;
+    this.send(type, padding > 0 ? flags | Flag.padded : flags, stream, payload);
+    return payload.length;
+  }
+
+  /** RFC 9113 lets a peer do so, and newer versions of Node do. */
+  ignorePriority(): void {
+    this.loop.ignore("the priorities of HTTP/2 streams", "they did not change the order of frames");
   }
 
   /** Completes a write when the socket has taken the frames made so far. */

@@ -8,7 +8,7 @@ import { Connection, words } from "./connection.ts";
 import { type Binding, CALLBACKS, fieldsOf, type HeaderList } from "./native.ts";
 import { Receiver } from "./receiver.ts";
 import { packSettings, readSettings, type SessionOptions, type Settings, writeSettings } from "./settings.ts";
-import type { Stream } from "./stream.ts";
+import { DEFAULT_WEIGHT, type Stream } from "./stream.ts";
 
 /** Node's default for pings, and for settings. */
 const MAX_OUTSTANDING = 10;
@@ -91,7 +91,14 @@ export class Session {
     this.#connection.wake();
   }
 
-  request(headers: HeaderList, options: number): Stream | number {
+  request(
+    headers: HeaderList,
+    options: number,
+    parent = 0,
+    weight = DEFAULT_WEIGHT,
+    exclusive = false,
+  ): Stream | number {
+    if (parent !== 0 || weight !== DEFAULT_WEIGHT || exclusive) this.#connection.ignorePriority();
     const stream = this.#connection.create();
     if (typeof stream === "number") return stream;
     stream.isHeadRequest = fieldsOf(headers).some(([name, value]) => name === ":method" && value === "HEAD");

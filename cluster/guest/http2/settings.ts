@@ -67,6 +67,7 @@ export interface SessionOptions {
   readonly maxSessionMemory?: number;
   readonly maxSessionRejectedStreams?: number;
   readonly maxSettings?: number;
+  readonly paddingStrategy?: number;
   readonly peerMaxConcurrentStreams?: number;
   readonly remoteCustomSettings?: readonly number[];
   readonly streamResetBurst?: number;

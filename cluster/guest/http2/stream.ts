@@ -8,7 +8,7 @@ import { Failure, fieldsOf, type HeaderList, StreamOption } from "./native.ts";
 
 /** nghttp2's numbers. */
 const State = { idle: 1, open: 2, halfClosedLocal: 5, halfClosedRemote: 6, closed: 7 } as const;
-const DEFAULT_WEIGHT = 16;
+export const DEFAULT_WEIGHT = 16;
 const NOTHING = Buffer.alloc(0);
 
 interface Write {
@@ -79,6 +79,7 @@ export class Stream extends StreamHandle {
   priority(parent: number, weight: number, exclusive: boolean, silent: boolean): void {
     const payload = Buffer.of(0, 0, 0, 0, Math.min(Math.max(weight, 1), 256) - 1);
     payload.writeUInt32BE(parent + (exclusive ? 0x8000_0000 : 0));
+    this.#connection.ignorePriority();
     if (!silent) this.#connection.send(FrameType.priority, 0, this.number, payload);
   }
 

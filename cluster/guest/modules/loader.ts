@@ -6,6 +6,7 @@ import { UsageError } from "../../../core/usage-error.ts";
 import { runnerOf } from "../command.ts";
 import type { Method } from "../current.ts";
 import { startupCommand } from "../environment.ts";
+import { applyFlags } from "../flags.ts";
 import { fileSystemOf } from "../fs/system.ts";
 import type { Guest } from "../guest.ts";
 import { Addons } from "./addons.ts";
@@ -77,13 +78,13 @@ export class Loader {
       guest.uncaught(error);
     };
     try {
-      const { main, preloads, options, runner, tsconfig } = startupCommand(guest);
+      const { main, preloads, flags, runner, tsconfig } = startupCommand(guest);
+      applyFlags(guest, flags);
       const origin = join(guest.cwd, "source" in main && main.isModule ? "[eval].mjs" : "[eval]");
       const named = tsconfig ?? guest.process.env.TSX_TSCONFIG_PATH ?? guest.process.env.TS_NODE_PROJECT;
       this.#dialect = { runner, tsconfig: named && resolve(guest.cwd, named) };
       this.#main = "file" in main ? this.#locate(resolve(guest.cwd, main.file), origin, "require") : origin;
-      if (runner !== undefined || isTypeScript(this.#main) || options.includes("--enable-source-maps"))
-        this.mapStacks();
+      if (runner !== undefined || isTypeScript(this.#main)) this.mapStacks();
       // Code that `new Function` makes has no module to import from.
       guest.realm.define(IMPORT, this.#importFrom(this.#main));
       const imports = preloads.filter(({ isModule }) => isModule);

@@ -1,9 +1,10 @@
 /** Gives Node's UDP sockets the simulator's datagrams. */
 import { subscribe } from "node:diagnostics_channel";
+import { isIP } from "node:net";
 import { constants } from "node:os";
 import type { Nanos } from "../../../core/history/op.ts";
 import type { DatagramPort } from "../../../core/runtime/runtime.ts";
-import { isLocal, LOOPBACK } from "../addresses.ts";
+import { isLocal, portsAt } from "../addresses.ts";
 import { current, type Method, symbolOf } from "../current.ts";
 import { byReference, type Name, NetworkHandle, OWNER } from "./tcp.ts";
 
@@ -22,7 +23,8 @@ const LEAST_BUFFERS = { receive: 2_304, send: 4_608 };
 const { errno } = constants;
 /** libuv's flags for `reuseAddr` and `reusePort`. */
 const REUSE = 4 | 256;
-/** Settings without an effect here. */
+const IPV6_ONLY = 1;
+/** Settings without an effect on unicast within one subnet. */
 const IGNORED = [
   "recvStart",
   "recvStop",
@@ -38,29 +40,31 @@ class UdpHandle extends NetworkHandle {
   onmessage: ((size: number, handle: UdpHandle, data?: Buffer, from?: object) => void) | undefined;
   readonly #buffers = { receive: BUFFER, send: BUFFER };
   #port: DatagramPort<Datagram> | undefined;
+  #names: readonly string[] = [];
 
   bind(address: string, wanted: number | undefined, flags = 0): number {
     const { runtime, surroundings } = this.loop;
     const { addresses } = surroundings;
-    const port = wanted || addresses.ephemeralPort(runtime.node);
+    const port = Number(wanted) || addresses.ephemeralPort(runtime.node);
     if (!addresses.canBind(runtime.node, address)) return -errno.EADDRNOTAVAIL;
-    if (addresses.isOpen(runtime.node, `udp/${port}`))
+    const names = portsAt("udp", port, address, (flags & IPV6_ONLY) !== 0);
+    if (names.some((name) => addresses.isOpen(runtime.node, name)))
       return flags & REUSE
         ? this.loop.refuse("reuseAddr or reusePort to share a UDP port", "give each socket its own")
         : -errno.EADDRINUSE;
-    this.local = { address, port: Number(port) };
+    this.local = { address, port };
     if (!this.loop.alive) return 0;
-    addresses.opened(runtime.node, `udp/${port}`);
+    this.#names = names;
+    addresses.opened(runtime.node, "udp", port);
     this.loop.handles.add(this);
     const receive = this.loop.bound(({ data, from, refused }: Datagram) => {
       const { remote } = this;
       if (this.#port === undefined || (remote !== undefined && !isSame(remote, from))) return refused?.(0);
-      const sender = { address: from.address, family: "IPv4", port: from.port };
+      const sender = { address: from.address, family: `IPv${isIP(from.address)}`, port: from.port };
       this.onmessage?.(data.length, this, Buffer.from(data), this.loop.adopt(sender));
     });
-    this.#port = runtime.network.bind(`udp/${port}`, UDP, (_, datagram) =>
-      this.loop.run(() => receive(datagram)),
-    );
+    for (const name of names)
+      this.#port = runtime.network.bind(name, UDP, (_, datagram) => this.loop.run(() => receive(datagram)));
     return 0;
   }
 
@@ -82,16 +86,16 @@ class UdpHandle extends NetworkHandle {
     if (address.endsWith(".255") || /^2(2[4-9]|3\d)\./.test(address)) this.refuseMulticast();
     const data = Buffer.concat(parts);
     if (data.length > LARGEST) return -errno.EMSGSIZE;
-    const host = addresses.route(runtime.node, address, `udp/${port}`);
-    if (host !== undefined && this.#port !== undefined) {
-      const from = {
-        address: isLocal(address) ? LOOPBACK : addresses.of(runtime.node),
-        port: this.local?.port ?? 0,
-      };
+    const source = addresses.sourceOf(runtime.node, this.local?.address, address);
+    if (source === undefined) return -errno.EINVAL;
+    const route = addresses.route(runtime.node, "udp", port, address);
+    if (route !== undefined && this.#port !== undefined) {
+      const { host } = route;
+      const from = { address: source, port: this.local?.port ?? 0 };
       surroundings.sent(runtime.node, host, data);
       const refused = this.remote && this.#refusal();
-      this.#port.send(`${host}:udp/${port}`, { data, from, refused });
-      const roundTrip = refused && addresses.refusalOf(runtime.node, host, `udp/${port}`);
+      this.#port.send(`${host}:${route.port}`, { data, from, refused });
+      const roundTrip = refused && addresses.refusalOf(runtime.node, host, route.port);
       if (roundTrip !== undefined) refused?.(roundTrip);
       this.loop.called("send", host);
     }
@@ -128,7 +132,8 @@ class UdpHandle extends NetworkHandle {
 
   release(): void {
     const { surroundings, runtime, handles } = this.loop;
-    if (this.#port !== undefined) surroundings.addresses.close(runtime.node, `udp/${this.local?.port}`);
+    surroundings.addresses.close(runtime.node, this.#names);
+    this.#names = [];
     this.#port = undefined;
     handles.delete(this);
   }

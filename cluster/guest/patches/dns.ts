@@ -54,7 +54,10 @@ export function patchDns(): void {
         );
         return loop.adopt(promise);
       });
-  for (const owner of [dns, dns.promises]) intercept(owner, "setServers", () => {});
+  for (const [owner] of owners)
+    intercept(owner, "setServers", (loop) =>
+      loop.ignore("dns.setServers", "only the nodes' names were resolved"),
+    );
 }
 
 function answer(loop: EventLoop, query: Query, args: unknown[], callback: Method): void {

@@ -1,8 +1,9 @@
-/** The places where `http` reads a native clock, and the clients' `fetch`. */
+/** The places where `http` reads a native clock or an option of the process, and the clients' `fetch`. */
 import http from "node:http";
+import { createRequire } from "node:module";
 import { Socket } from "node:net";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
-import { current, intercept, symbolOf } from "../current.ts";
+import { current, intercept, interceptGetter, symbolOf } from "../current.ts";
 import { fetchOn } from "../fetch/fetch.ts";
 import { FETCH_CLASSES, undiciOf } from "../fetch/undici.ts";
 import { tcpHandleOf } from "./tcp.ts";
@@ -30,6 +31,7 @@ export function patchHttp(): void {
     return undefined;
   });
   patchConnectionLists();
+  patchHeaderLimit();
   if (new http.IncomingMessage(new Socket()).headers instanceof Object)
     intercept(http.IncomingMessage.prototype, "_addHeaderLines", function (loop, args, real) {
       // Node fills the object that it finds. A complete message gets its trailers.
@@ -38,6 +40,17 @@ export function patchHttp(): void {
     });
   intercept(globalThis, "fetch", fetchOn);
   for (const name of FETCH_CLASSES) patchFetchClass(name);
+}
+
+function patchHeaderLimit(): void {
+  const usual = http.maxHeaderSize;
+  const { HTTPParser } = createRequire(import.meta.url)("node:_http_common") as {
+    HTTPParser: { prototype: object };
+  };
+  interceptGetter(http, "maxHeaderSize", (loop) => loop.maxHeaderSize ?? usual);
+  intercept(HTTPParser.prototype, "initialize", function (loop, [type, resource, limit, ...rest], real) {
+    return real.call(this, type, resource, limit || (loop.maxHeaderSize ?? 0), ...rest);
+  });
 }
 
 let lastDate = { second: 0, text: "" };

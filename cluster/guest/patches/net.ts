@@ -31,7 +31,8 @@ type Listening = [
   flags?: number,
 ];
 
-/** A flag of libuv's. */
+/** Flags of libuv's. */
+const IPV6_ONLY = 1;
 const REUSE_PORT = 2;
 
 const normalize = Reflect.get(net, "_normalizeArgs") as (args: unknown[]) => Normalized;
@@ -95,7 +96,7 @@ function patchListening(): void {
     // A worker of a cluster has got its handle from the primary.
     if (this._handle) return real.apply(this, args);
     const handle = new ServerHandle(loop);
-    const code = handle.open(address, port ?? 0);
+    const code = handle.open(address, port ?? 0, (flags & IPV6_ONLY) !== 0);
     if (code === undefined) {
       this._handle = handle;
       return real.apply(this, args);

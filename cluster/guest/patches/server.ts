@@ -1,8 +1,9 @@
 /** What stands in for libuv's handle under Node's own `net.Server`. */
 import type { Connection, ConnectionHandlers } from "../../../core/runtime/runtime.ts";
+import { portsAt } from "../addresses.ts";
 import type { EventLoop } from "../event-loop.ts";
 import { type Code, type Name, NetworkHandle, type Segment, TCP, TcpHandle } from "./tcp.ts";
-import { type Bound, filesFor, unixPort } from "./unix.ts";
+import { filesFor, unixPort } from "./unix.ts";
 
 /** A new connection: the handle that Node gets, and what takes its events. */
 export interface Admission {
@@ -20,44 +21,47 @@ export class ServerHandle extends NetworkHandle {
   onconnection: ((error: number, client: Admission["client"]) => void) | undefined;
   /** The primary of a cluster replaces it. */
   admit = admit;
-  #port: string | undefined;
+  /** Empty unless it is open. */
+  #ports: readonly string[] = [];
   /** Of a Unix socket. */
   #path: string | undefined;
 
   /** `port` is -1 for a Unix socket, whose path is `address`. */
-  open(address: string | null, port: number): Code | undefined {
+  open(address: string | null, port: number, ipv6Only: boolean): Code | undefined {
     const { runtime, surroundings } = this.loop;
     const { addresses } = surroundings;
-    const bound = port === -1 ? this.#bindPath(address ?? "") : this.#bindPort(address ?? "::", port);
-    if ("code" in bound) return bound.code;
-    const name = bound.port;
-    if (addresses.isOpen(runtime.node, name)) return "EADDRINUSE";
+    const ports =
+      port === -1 ? this.#bindPath(address ?? "") : this.#bindPort(address ?? "::", port, ipv6Only);
+    if (typeof ports === "string") return ports;
+    if (ports.some((name) => addresses.isOpen(runtime.node, name))) return "EADDRINUSE";
     if (!this.loop.alive) return undefined;
-    this.#port = name;
-    addresses.opened(runtime.node, name);
+    this.#ports = ports;
+    if (this.local !== undefined) addresses.opened(runtime.node, "tcp", this.local.port);
     this.loop.handles.add(this);
-    runtime.network.listen(name, TCP, (connection) => {
-      const { client, handlers } = this.admit(this.loop, connection, this.local);
-      this.loop.run(() => (this.#port === undefined ? client.close() : this.onconnection?.(0, client)));
-      return handlers;
-    });
+    for (const name of ports)
+      runtime.network.listen(name, TCP, (connection) => {
+        const { client, handlers } = this.admit(this.loop, connection, this.local);
+        this.loop.run(() => (this.#ports.length === 0 ? client.close() : this.onconnection?.(0, client)));
+        return handlers;
+      });
     return undefined;
   }
 
-  #bindPort(address: string, port: number): Bound {
+  #bindPort(address: string, port: number, ipv6Only: boolean): string[] | Code {
     const { runtime, surroundings } = this.loop;
     const { addresses } = surroundings;
     this.local = { address, port: port || addresses.ephemeralPort(runtime.node) };
     return addresses.canBind(runtime.node, address)
-      ? { port: `tcp/${this.local.port}` }
-      : { code: "EADDRNOTAVAIL" };
+      ? portsAt("tcp", this.local.port, address, ipv6Only)
+      : "EADDRNOTAVAIL";
   }
 
-  #bindPath(path: string): Bound {
+  #bindPath(path: string): string[] | Code {
     this.#path = path;
     // Node gives the path as the address of a server whose handle has no name.
     Object.assign(this, { getsockname: undefined });
-    return unixPort(this.loop, path, "bind");
+    const bound = unixPort(this.loop, path, "bind");
+    return "code" in bound ? bound.code : [bound.port];
   }
 
   listen(): number {
@@ -73,14 +77,14 @@ export class ServerHandle extends NetworkHandle {
   }
 
   close(): void {
-    const path = this.#port === undefined ? undefined : this.#path;
+    const path = this.#ports.length === 0 ? undefined : this.#path;
     if (path !== undefined) filesFor(this.loop, path)?.unlink(path);
     this.release();
   }
 
   release(): void {
-    if (this.#port !== undefined) this.loop.surroundings.addresses.close(this.loop.runtime.node, this.#port);
-    this.#port = undefined;
+    this.loop.surroundings.addresses.close(this.loop.runtime.node, this.#ports);
+    this.#ports = [];
     this.loop.handles.delete(this);
   }
 }

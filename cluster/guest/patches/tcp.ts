@@ -11,7 +11,7 @@ import {
 import { CLIENTS } from "../../simulated/network.ts";
 import { End } from "../../simulated/stream.ts";
 import { type ByteProtocol, DEFAULT_KEEP_ALIVE, type KeepAlive } from "../../simulated/tcp.ts";
-import { isLocal, LOOPBACK } from "../addresses.ts";
+import { destinationOf, portsAt } from "../addresses.ts";
 import { symbolOf } from "../current.ts";
 import type { EventLoop, Handle } from "../event-loop.ts";
 import { deliver, READ_SIZE, readSizeOf } from "./reads.ts";
@@ -185,13 +185,15 @@ export class TcpHandle extends NetworkHandle {
     const { addresses } = surroundings;
     const isTcp = typeof port === "number";
     this.isUnix = !isTcp;
-    const target = isTcp ? { port: `tcp/${port}` } : unixPort(this.loop, address, "find");
-    const host = isTcp ? addresses.route(runtime.node, address, `tcp/${port}`) : runtime.node;
-    if (host === undefined || !this.loop.alive) return -errno.ENETUNREACH;
+    const target = isTcp
+      ? addresses.route(runtime.node, "tcp", port, address)
+      : { host: runtime.node, ...unixPort(this.loop, address, "find") };
+    if (target === undefined || !this.loop.alive) return -errno.ENETUNREACH;
     if (isTcp) {
-      const own = isLocal(address) ? LOOPBACK : addresses.of(runtime.node);
+      const own = addresses.sourceOf(runtime.node, this.local?.address, address);
+      if (own === undefined) return -errno.EINVAL;
       this.local = { address: own, port: this.local?.port || addresses.ephemeralPort(runtime.node) };
-      this.remote = { address: isLocal(address) ? LOOPBACK : address, port };
+      this.remote = { address: destinationOf(address), port };
     }
     this.#connected = (code) => {
       this.#connected = undefined;
@@ -201,7 +203,7 @@ export class TcpHandle extends NetworkHandle {
       this.loop.after(0, () => this.#closed || this.#connected?.(target.code));
       return 0;
     }
-    const connection = runtime.network.dial(`${host}:${target.port}`, TCP, this.#handlers());
+    const connection = runtime.network.dial(`${target.host}:${target.port}`, TCP, this.#handlers());
     diallers.set(connection, this);
     this.#attach(connection);
     return 0;
@@ -215,7 +217,9 @@ export class TcpHandle extends NetworkHandle {
   accept(connection: Connection<Segment>, server: Name | undefined): ConnectionHandlers<Segment> {
     const peer = connection instanceof End ? diallers.get(connection.dialler) : undefined;
     const mapped = (name: Name | undefined): Name | undefined =>
-      name && server?.address === "::" ? { ...name, address: `::ffff:${name.address}` } : name;
+      name && server?.address === "::" && isIP(name.address) === 4
+        ? { ...name, address: `::ffff:${name.address}` }
+        : name;
     this.isUnix = server === undefined;
     this.#peer = peer;
     if (peer !== undefined) peer.#peer = this;
@@ -291,11 +295,12 @@ export class TcpHandle extends NetworkHandle {
     this.socket?.destroy();
   }
 
-  bind(address: string, port: number | undefined): number {
+  bind(address: string, port = 0): number {
     const { runtime, surroundings } = this.loop;
     if (!surroundings.addresses.canBind(runtime.node, address)) return -errno.EADDRNOTAVAIL;
-    if (surroundings.addresses.isOpen(runtime.node, `tcp/${port}`)) return -errno.EADDRINUSE;
-    this.local = { address, port: port ?? 0 };
+    if (portsAt("tcp", port, address).some((name) => surroundings.addresses.isOpen(runtime.node, name)))
+      return -errno.EADDRINUSE;
+    this.local = { address, port };
     return 0;
   }
 

@@ -4,6 +4,8 @@ import { current, intercept, type Method, wrap } from "../current.ts";
 
 /** Reasons by promise. Node reports them before our ticks have run, which may still handle them. */
 export const rejections = new Map<unknown, unknown>();
+/** Node gives its other warnings once for the process, so a log with them would depend on the runs before. */
+const REPEATED_WARNINGS = ["MaxListenersExceededWarning", "TimeoutOverflowWarning"];
 const settled = Promise.resolve();
 
 export function patchTicks(): void {
@@ -30,8 +32,11 @@ export function patchTicks(): void {
         return true;
       },
   );
-  // Node gives each warning once for the process, so a log with it would depend on the runs before.
-  intercept(process, "emitWarning", () => {});
+  intercept(process, "emitWarning", ({ globals }, args) => {
+    const name = Object(args[0]).name ?? args[1];
+    if (globals !== globalThis && REPEATED_WARNINGS.includes(name))
+      Reflect.apply(globals.process.emitWarning, undefined, args);
+  });
   for (const name of ["run", "enterWith"])
     intercept(AsyncLocalStorage.prototype, name, function (loop, args, real) {
       loop.storages.add(this);

@@ -3,7 +3,7 @@ import type { EventLoop } from "../event-loop.ts";
 import type { SocketFiles } from "../fs/sockets.ts";
 import type { Code } from "./tcp.ts";
 
-export type Bound = { readonly port: string } | { readonly code: Code };
+type Bound = { readonly port: string } | { readonly code: Code };
 
 /** The port belongs to the socket's file, so it follows a rename, and is out of reach once the file is removed. */
 export function unixPort(loop: EventLoop, path: string, how: "bind" | "find"): Bound {

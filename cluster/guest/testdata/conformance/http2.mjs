@@ -153,3 +153,13 @@ const cancel = () => {
 for (; farewell === undefined && resets < 20_000; resets += 100) await Promise.all(Array.from({ length: 100 }, cancel));
 console.log("sent away", farewell, resets > 1_000);
 strict.close();
+
+// Padding makes frames longer, and counts against the window.
+for (const paddingStrategy of [0, 1, 2]) {
+  const padded = http2.createServer({ paddingStrategy }).on("stream", (stream) => stream.end("content"));
+  const client = http2.connect(await listen(padded));
+  const seen = await events(client.request());
+  console.log("padding", paddingStrategy, seen, client.state.effectiveRecvDataLength);
+  client.close();
+  padded.close();
+}
