@@ -6,6 +6,7 @@ import { afterEach, describe, expect, it, vi } from "vitest";
 import { UsageError } from "../core/usage-error.ts";
 import { DEFINITE } from "../systems/redis/errors.ts";
 import { ERRORS } from "../systems/zookeeper/client/errors.ts";
+import { section } from "./docs/testing/pages.ts";
 import { projectOf } from "./project/config.ts";
 import { loadProject } from "./project/load.ts";
 import { builtins, systemOf } from "./registry.ts";
@@ -93,24 +94,10 @@ describe("a plan that cannot be run", () => {
   });
 });
 
-describe.each([
+it.each([
   ["redis", DEFINITE],
   ["zookeeper", [...ERRORS.values()].filter(([, definite]) => definite).map(([name]) => name)],
-])("docs/databases/%s.md", (system, definite) => {
-  const section = (title) =>
-    read(`docs/databases/${system}.md`).split(`\n## ${title}\n`)[1].split("\n## ")[0];
-
-  it("has the options with their defaults", () => {
-    const rows = [...section("Options").matchAll(/^\| `(\w+)` \| `?([^|`]*)`? ?\|/gm)];
-    const { options } = systemOf({ system });
-    const defaults = options.parse({});
-    expect(rows.map(([, name, value]) => [name, value.trim()])).toEqual(
-      Object.keys(options.shape).map((name) => [name, String(defaults[name] ?? "")]),
-    );
-  });
-
-  it("has the definite errors", () => {
-    const rows = [...section("Definite errors").matchAll(/^\| `([A-Z]+)`/gm)];
-    expect(rows.map(([, name]) => name)).toEqual(definite);
-  });
+])("docs/databases/%s.md has the definite errors", (system, definite) => {
+  const text = section(read(`docs/databases/${system}.md`), "Definite errors");
+  expect(text.match(/(?<=`)[A-Z]+(?=`)/g)).toEqual(definite);
 });

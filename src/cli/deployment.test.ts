@@ -1,22 +1,13 @@
-/** The files of examples/queue, and the commands in docs/guides/queue.md, against the command line. */
+/** Compares the files of examples/queue with the command line. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import { parseAddress } from "../campaign/executor/queue/address.ts";
 import { huntCommand } from "./hunt.ts";
-import { mergeCommand } from "./merge.ts";
-import { suiteCommand } from "./suite.ts";
-import { sweepCommand } from "./sweep.ts";
 import { workerCommand } from "./worker.ts";
 
 const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
-const commands = {
-  hunt: huntCommand,
-  merge: mergeCommand,
-  suite: suiteCommand,
-  sweep: sweepCommand,
-  worker: workerCommand,
-};
+const commands = { hunt: huntCommand, worker: workerCommand };
 
 /** Throws if the command line would. */
 function flagsOf([name, ...words]: string[]) {
@@ -51,16 +42,6 @@ it("has a manifest whose commands are right, reach its Redis and write to a volu
     });
     expect([store, env[0].name]).toEqual([volumeMounts[0].mountPath, "FAULTLINE_QUEUE_PASSWORD"]);
   }
-});
-
-it("has a page whose commands are right", () => {
-  const lines = [
-    ...read("docs/guides/queue.md")
-      .replace(/\$\{\{.*?\}\}/g, "1")
-      .matchAll(/^(?: +- run: )?npx faultline (.*?)(?: +#.*)?$/gm),
-  ];
-  expect(lines.length).toBeGreaterThan(4);
-  for (const [, line] of lines) expect(() => flagsOf(line.split(/ +/)), line).not.toThrow();
 });
 
 it("does not install BullMQ with the package", () => {

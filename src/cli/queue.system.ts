@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { freePort, RedisServer } from "../campaign/executor/queue/testing/redis-server.ts";
+import { blocks, read } from "../docs/testing/pages.ts";
 import { background } from "./testing/background-command.ts";
 import { smallSuite, suiteOutputs } from "./testing/suite-outputs.ts";
 
@@ -63,6 +64,19 @@ const journalIn = (cwd: string) =>
     .trim()
     .split("\n")
     .map((line) => JSON.parse(line));
+
+it("runs the commands of docs/guides/queue.md", async () => {
+  const [example] = blocks(read("docs/guides/queue.md"), /^sh queue$/);
+  const [serve, search] = example.body
+    .replaceAll("redis://queue:6379", queue[1])
+    .split("\n")
+    .map((line) => line.split(" ").slice(2));
+  const serving = background([...serve, "--jobs", "1"], machine());
+  const { status, output } = await background([...search, ...SHORT, "--trials", "1"], machine()).ended;
+  expect(status, output).toBe(0);
+  serving.kill("SIGTERM");
+  expect(await serving.ended).toMatchObject({ status: 0 });
+});
 
 it("gives two coordinators at once what they find locally, prints no password, and leaves nothing", async () => {
   const [local, remote, swept] = [

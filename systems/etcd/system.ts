@@ -9,7 +9,7 @@ import { etcdTenancy } from "./tenancy.ts";
 
 export const etcd = defineSystem({
   name: "etcd",
-  summary: "etcd 3.4 to 3.7, as installed or named by etcd.binary",
+  summary: "etcd, as installed or named by etcd.binary; tested with 3.4 and 3.5",
   options: EtcdOptions,
   check,
   ...real,

@@ -1,16 +1,16 @@
 /** Which errors prove that a command had no effect. After any other, and after silence, the outcome is unknown. */
 import { DefiniteError } from "../../core/client.ts";
 
-/** The first words of error replies that the server sends instead of running the command; docs/databases/redis.md has their causes. */
+/** The first words of error replies that the server sends instead of running the command. */
 export const DEFINITE: readonly string[] = [
-  "READONLY",
-  "MASTERDOWN",
-  "NOREPLICAS",
-  "LOADING",
-  "MISCONF",
-  "OOM",
-  "BUSY",
-  "WRONGTYPE",
+  "READONLY", // the node is a replica
+  "MASTERDOWN", // a replica has lost its primary
+  "NOREPLICAS", // fewer replicas than min-replicas-to-write
+  "LOADING", // the node is loading its data
+  "MISCONF", // the node cannot write its snapshot or append-only file
+  "OOM", // maxmemory is reached
+  "BUSY", // a script is running
+  "WRONGTYPE", // the key holds another type
 ];
 
 /** A script may get such an error after it has written, so those of the clients write what is checked last. */
