@@ -4,73 +4,81 @@
  */
 
 import { z } from "zod";
+import { between, int, positive, share } from "./bounds.ts";
 import type { Json } from "./history/op.ts";
 import { inert } from "./inert.ts";
 import { RegionOptions } from "./regions.ts";
 import { UsageError } from "./usage-error.ts";
 
-const probability = z.number().min(0).max(1);
 const json: z.ZodType<Json> = z.json() as z.ZodType<Json>;
 
 export const NetworkOptions = z.strictObject({
-  /** Mean one-way latency between two nodes. */
-  latencyMs: z.number().min(0).max(10_000).default(1),
-  loss: probability.default(0),
-  duplicate: probability.default(0),
-  /** Send every message through its wire format. */
-  codec: inert(z.boolean()).default(false),
-  /** Messages on the wire per connection and direction; more count as buffered at the sender. */
-  window: z.number().int().min(1).default(64),
-  /** That a guest's write to a socket arrives in two pieces; 0.01 if left out. */
-  split: probability.optional(),
+  latencyMs: between(0, 10_000).default(1).describe("mean one-way latency between two nodes"),
+  loss: share.default(0).describe("probability that a packet is lost"),
+  duplicate: share.default(0).describe("probability that a packet is duplicated"),
+  codec: inert(z.boolean()).default(false).describe("send every message through its wire format"),
+  window: int(1)
+    .default(64)
+    .describe("messages in flight per connection and direction; a small window makes clients slow"),
+  split: share
+    .optional()
+    .describe("probability that a guest's write to a socket arrives in two pieces; 0.01 if left out"),
 });
 export const DiskOptions = z.strictObject({
-  /** Mean time of an fsync. */
-  syncMs: z.number().min(0).max(10_000).default(1),
+  syncMs: between(0, 10_000).default(1).describe("mean time of an fsync"),
 });
 export const ProcessorOptions = z.strictObject({
-  /** What a request of a client takes; others wait meanwhile. */
-  requestMs: z.number().min(0).max(10_000).default(0),
+  requestMs: between(0, 10_000).default(0).describe("CPU time of one client request; others queue"),
 });
 
 /** How containers are made, where members are containers. */
 export const DockerOptions = z.strictObject({
-  /**
-   * The image that those of members are built on. It needs Node, and nft and ss or else apt-get. By default
-   * node:22-slim, or where that can neither be found nor pulled, one made of this machine's own programs.
-   */
-  baseImage: z.string().min(1).optional(),
+  baseImage: z
+    .string()
+    .min(1)
+    .optional()
+    .describe(
+      "base image of the nodes, with Node, and `nft` and `ss` or else `apt-get`; by default `node:22-slim`, or else one built from this machine's programs",
+    ),
 });
 
 /** The machines of the backend `ssh`. Nothing of it is inert: a plan from data never chooses a host or a command. */
 export const SshOptions = z.strictObject({
-  hosts: z.array(z.string()).max(500).optional(),
-  /** Whom `ssh` logs in as. */
-  user: z.string().min(1).optional(),
-  /** What carries standard input and output to a host, in place of `ssh`: "docker exec -i". */
-  command: z.string().min(1).optional(),
-  /** Files and directories that go to the hosts, besides those that the nodes' commands name. */
-  copy: z.array(z.string().min(1)).optional(),
-  /** Where hosts exchange the packets of their nodes. */
-  udpPort: z.number().int().min(1).max(65_535).meta({ inert: false }).optional(),
+  hosts: z.array(z.string()).max(500).optional().describe("the machines that nodes run on"),
+  user: z.string().min(1).optional().describe("the user to log in as"),
+  command: z
+    .string()
+    .min(1)
+    .optional()
+    .describe("the command that reaches a host in place of `ssh`, such as `docker exec -i`"),
+  copy: z
+    .array(z.string().min(1))
+    .optional()
+    .describe("files and directories to copy to the hosts, besides those that commands name"),
+  udpPort: int(1, 65_535)
+    .meta({ inert: false })
+    .optional()
+    .describe("the port on which hosts exchange their nodes' packets; 14789 if left out"),
 });
 export type SshOptions = z.infer<typeof SshOptions>;
 
 /** How clients ask again, within their `timeout`, what can be asked twice without harm. */
 export const RetryOptions = z.strictObject({
-  /** Seconds without an answer until the first time; never if left out. */
-  after: z.number().positive().max(3_600).optional(),
-  /** By what each wait is longer than the one before. */
-  backoff: z.number().min(1).max(100).default(1),
+  after: positive(3_600)
+    .optional()
+    .describe("seconds until a read is retried, within `timeout`; writes are never retried"),
+  backoff: between(1, 100).default(1).describe("factor by which each wait grows"),
 });
 export type RetryOptions = z.infer<typeof RetryOptions>;
 
 /** Bounds on how long a system may fail to serve; what has none is not checked. */
 export const AvailabilityOptions = z.strictObject({
-  /** Seconds without any service while load and faults go on. */
-  outage: z.number().min(0).max(1_000_000).optional(),
-  /** Seconds after the end of a fault, from when on everything must be served until the next. */
-  recovery: z.number().min(0).max(1_000_000).optional(),
+  outage: between(0, 1_000_000)
+    .optional()
+    .describe("most seconds in which no client is served; checked only if set"),
+  recovery: between(0, 1_000_000)
+    .optional()
+    .describe("most seconds from the end of a fault until every operation is served; checked only if set"),
 });
 
 /** A version of the system: a binary, an image or whatever else its options take for one, or a map of its options. */
@@ -82,9 +90,8 @@ export type Version = z.infer<typeof Version>;
 
 /** What the fault `upgrade` does. */
 export const UpgradeOptions = z.strictObject({
-  to: Version,
-  /** Nodes go back to their first version afterwards. */
-  rollback: inert(z.boolean()).default(false),
+  to: Version.describe("the version that the fault `upgrade` installs"),
+  rollback: inert(z.boolean()).default(false).describe("nodes go back to their first version afterwards"),
 });
 
 /** The nemesis's call with which a script ends as other runs do: with recovery, and the workload's final reads. */
@@ -92,13 +99,11 @@ export const CONCLUDE = "conclude";
 
 /** One invocation of a scripted run. */
 export const ScriptedCall = z.strictObject({
-  /** Seconds since the start, to the nanosecond. It waits for its thread if that is busy. */
-  at: z.number().min(0).max(1_000_000),
-  /** A client thread; the nemesis if left out. */
-  thread: z.number().int().min(0).max(9_999).optional(),
-  f: z.string(),
-  key: z.string().optional(),
-  value: json.default(null),
+  at: between(0, 1_000_000).describe("seconds since the start; a call waits while its thread is busy"),
+  thread: int(0, 9_999).optional().describe("the client thread; the nemesis if left out"),
+  f: z.string().describe("the function"),
+  key: z.string().optional().describe("the key, if the workload has keys"),
+  value: json.default(null).describe("the argument"),
 });
 export type ScriptedCall = z.infer<typeof ScriptedCall>;
 
@@ -108,65 +113,88 @@ export function concludes(script: readonly ScriptedCall[]): boolean {
 
 /** What every plan has. The options of its system stand beside these fields, under the name of that system. */
 export const PlanFields = z.strictObject({
-  version: z.literal(1).default(1),
-  system: inert(z.string()),
-  place: inert(z.string()).default("simulated"),
-  workload: inert(z.string()).default("register"),
-  /** Which of the system's clients the workload uses; the first that fits if left out. */
-  client: inert(z.string()).optional(),
-  workloadOptions: z.record(z.string(), json).default({}),
-  faults: inert(z.array(z.string())).default(["partition", "kill", "pause", "clock"]),
-  /** Mean seconds between the starts of two faults. */
-  faultInterval: z.number().positive().max(86_400).default(10),
-  /** Restricts the victims of every fault. */
-  target: inert(z.string()).optional(),
-  /** Most systems allow fewer: see `parsePlan`. */
-  nodes: z.number().int().min(1).max(500).default(5),
-  /** For a system of services, by name: the number of its `replicas`, and its own options. `nodes` is their sum. */
+  version: z.literal(1).default(1).describe("format of the plan"),
+  system: inert(z.string()).describe("system under test; in a project, its first"),
+  place: inert(z.string())
+    .default("simulated")
+    .describe("the backend: `simulated`, `processes`, `docker`, `ssh` or `attached`"),
+  workload: inert(z.string()).default("register").describe("the workload"),
+  client: inert(z.string())
+    .optional()
+    .describe("which of the system's clients the workload uses; by default the first that fits"),
+  workloadOptions: z.record(z.string(), json).default({}).describe("options of the workload"),
+  faults: inert(z.array(z.string()))
+    .default(["partition", "kill", "pause", "clock"])
+    .describe("the faults to inject; `[]` for none"),
+  faultInterval: positive(86_400)
+    .default(10)
+    .describe("mean seconds between the starts of two faults of any kind"),
+  target: inert(z.string()).optional().describe("which nodes faults hit; random by default"),
+  nodes: int(1, 500)
+    .default(5)
+    .describe("number of nodes; at most 9, except for services and Maelstrom nodes"),
   services: z
-    .record(z.string(), z.object({ replicas: z.number().int().min(1).max(64).optional() }).catchall(json))
-    .optional(),
-  concurrency: z.number().int().min(1).max(10_000).default(10),
-  /** Operations per second of all clients together; 0 for as fast as answers come. */
-  rate: z.number().min(0).max(1_000_000).default(50),
-  /** Seconds of load and faults; recovery and final reads come on top. */
-  duration: z.number().positive().max(1_000_000).default(60),
-  /** Seconds a client waits for an answer before the outcome counts as unknown. */
-  timeout: z.number().positive().max(3_600).default(5),
-  seed: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).default(0),
-  /** A planted bug to switch on; "" for none. */
-  bug: inert(z.string()).default(""),
-  /** Steps each checker may take. */
-  budget: z.number().int().positive().max(Number.MAX_SAFE_INTEGER).default(20_000_000),
-  /** End the load soon after a guarantee is violated, and skip recovery and final reads. */
-  failFast: inert(z.boolean()).default(false),
-  /** Draw sizes, settings, network, disk and fault classes from the seed; what is set stays. */
-  swarm: inert(z.boolean()).default(false),
-  /** From this moment on, in seconds, all randomness is drawn from another seed; until then the run is that of `seed`. */
+    .record(z.string(), z.object({ replicas: int(1, 64).optional() }).catchall(json))
+    .optional()
+    .describe("for each service: `replicas`, and its own options"),
+  concurrency: int(1, 10_000).default(10).describe("client threads; thread i talks to node i modulo `nodes`"),
+  rate: between(0, 1_000_000)
+    .default(50)
+    .describe("operations per second of all clients together; 0 for no limit"),
+  duration: positive(1_000_000)
+    .default(60)
+    .describe("seconds of load and faults; recovery and final reads come on top"),
+  timeout: positive(3_600).default(5).describe("seconds until the outcome of a request counts as unknown"),
+  seed: int(0, Number.MAX_SAFE_INTEGER)
+    .default(0)
+    .describe("random seed; `faultline run` picks a new one unless it is set"),
+  bug: inert(z.string()).default("").describe("a planted bug to switch on"),
+  budget: z
+    .number()
+    .int()
+    .positive()
+    .max(Number.MAX_SAFE_INTEGER)
+    .default(20_000_000)
+    .describe("steps each checker may take before its verdict is unknown"),
+  failFast: inert(z.boolean())
+    .default(false)
+    .describe("stop soon after the first violation, without recovery and final reads"),
+  swarm: inert(z.boolean()).default(false).describe("pick what is not set at random from the seed"),
   future: z
     .strictObject({
-      at: z.number().min(0).max(1_000_000),
-      seed: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER),
+      at: between(0, 1_000_000).describe("seconds until the simulator is reseeded; needs `future.seed`"),
+      seed: int(0, Number.MAX_SAFE_INTEGER).describe("the random seed from then on"),
     })
-    .optional(),
-  /** Exactly these invocations, instead of what the workload and the faults would draw. */
-  script: inert(z.array(ScriptedCall)).optional(),
-  /** For guests: by the name of a module, the file or package that is loaded in its place. */
-  modules: z.record(z.string(), z.string().min(1)).optional(),
-  /** For guests: the packages or files whose native addons only compute, and so may be loaded. */
-  addons: z.array(z.string().min(1)).optional(),
-  /** By node, the version that it starts with, where that is not what the system's options say. */
-  nodeVersions: z.record(z.string(), Version).optional(),
-  upgrade: UpgradeOptions.optional(),
-  /** Where nodes and clients are, and the round trips in between. */
-  regions: inert(RegionOptions).optional(),
-  retry: RetryOptions.prefault({}),
-  availability: AvailabilityOptions.prefault({}),
-  docker: DockerOptions.prefault({}),
-  ssh: SshOptions.optional(),
-  network: NetworkOptions.prefault({}),
-  disk: DiskOptions.prefault({}),
-  processor: ProcessorOptions.prefault({}),
+    .optional()
+    .describe("reseeds the simulator in mid-run"),
+  script: inert(z.array(ScriptedCall))
+    .optional()
+    .describe("invocations that replace the workload and the fault schedule"),
+  modules: z
+    .record(z.string(), z.string().min(1))
+    .optional()
+    .describe("for guests: by a module's name, the file or package that is loaded in its place"),
+  addons: z
+    .array(z.string().min(1))
+    .optional()
+    .describe("for guests: the packages or files whose native addons may be loaded"),
+  nodeVersions: z
+    .record(z.string(), Version)
+    .optional()
+    .describe(
+      "by node, the version that it starts with: a binary, an image, or a map of the system's options",
+    ),
+  upgrade: UpgradeOptions.optional().describe("what the fault `upgrade` does"),
+  regions: inert(RegionOptions)
+    .optional()
+    .describe("where nodes and clients are, and the round trips between them"),
+  retry: RetryOptions.prefault({}).describe("how clients retry reads"),
+  availability: AvailabilityOptions.prefault({}).describe("bounds on outages"),
+  docker: DockerOptions.prefault({}).describe("settings of the backend `docker`"),
+  ssh: SshOptions.optional().describe("settings of the backend `ssh`"),
+  network: NetworkOptions.prefault({}).describe("the simulated network"),
+  disk: DiskOptions.prefault({}).describe("the simulated disks"),
+  processor: ProcessorOptions.prefault({}).describe("the simulated CPUs"),
 });
 
 /** The options of the built-in systems, which every plan has: each of them declares its own here. */

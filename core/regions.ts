@@ -27,15 +27,14 @@ const names = z
   .max(500, "lists more than 500 regions; it repeats if there are more nodes");
 
 const Fields = z.strictObject({
-  /** The region of the first node, the second, …; the list repeats if there are more nodes. */
-  nodes: names,
-  /** The same for the clients of each node; without it, clients are in their node's region. */
-  clients: names.optional(),
-  /** One time for all pairs of regions, or a matrix that has each pair in at least one direction. */
-  roundTripMs: z.union([z.number(), z.record(z.string(), z.record(z.string(), z.number()))], {
-    error: ({ input }) =>
-      `${firstWrongCell(input) ?? "expected milliseconds"}; write a number for all pairs, or a matrix such as { us: { eu: 80 } }`,
-  }),
+  nodes: names.describe("the region of each node; the list repeats if there are more nodes"),
+  clients: names.optional().describe("the region of each node's clients; that of the node unless set"),
+  roundTripMs: z
+    .union([z.number(), z.record(z.string(), z.record(z.string(), z.number()))], {
+      error: ({ input }) =>
+        `${firstWrongCell(input) ?? "expected milliseconds"}; write a number for all pairs, or a matrix such as { us: { eu: 80 } }`,
+    })
+    .describe("one round trip for all pairs of regions, or a matrix that has each pair"),
 });
 export type RegionOptions = z.infer<typeof Fields>;
 

@@ -1,5 +1,6 @@
 /** What is declared of a cluster that somebody else runs. None of it is part of a plan, so no stored run has it. */
 import { z } from "zod";
+import { positive } from "../../core/bounds.ts";
 import type { Endpoint } from "../../core/endpoint.ts";
 import type { SystemBase } from "../../core/system.ts";
 import type { SystemOfServices } from "../services/definition.ts";
@@ -50,21 +51,31 @@ const words = z.array(z.union([z.string(), z.number()]));
 const command = z.union([z.string(), words], "expected a line for the shell, or a list of words");
 
 export const Attachment = z.strictObject({
-  endpoints: z.union([z.array(secret)], "expected a list of URLs").optional(),
-  user: text.optional(),
-  password: secret.optional(),
-  headers: z.union([z.record(z.string(), secret)], "expected a map of texts").optional(),
-  cacert: text.optional(),
-  cert: text.optional(),
-  key: text.optional(),
-  insecureSkipTlsVerify: z.boolean().optional(),
-  commands: z.union([z.record(z.string(), command)], "expected a map of commands by name").optional(),
+  endpoints: z
+    .union([z.array(secret)], "expected a list of URLs")
+    .optional()
+    .describe("one URL for each node"),
+  user: text.optional().describe("the user to log in as"),
+  password: secret.optional().describe("its password, or `{ env: NAME }`"),
+  headers: z
+    .union([z.record(z.string(), secret)], "expected a map of texts")
+    .optional()
+    .describe("headers for every HTTP request"),
+  cacert: text.optional().describe("certificate authority of the endpoints"),
+  cert: text.optional().describe("client certificate"),
+  key: text.optional().describe("the client certificate's key"),
+  insecureSkipTlsVerify: z.boolean().optional().describe("connect although a certificate does not verify"),
+  commands: z
+    .union([z.record(z.string(), command)], "expected a map of commands by name")
+    .optional()
+    .describe("by name, the commands that inject and heal faults"),
   prefix: z
     .string()
     .regex(/^[\w/][\w/:.-]{0,31}$/, "use at most 32 letters, digits and _/:.-")
-    .optional(),
-  patience: z.number().positive().max(600).optional(),
-  directory: text.optional(),
+    .optional()
+    .describe("what the run's namespace begins with"),
+  patience: positive(600).optional().describe("seconds that a command, or the recovery, may take"),
+  directory: text.optional().describe("where commands run and relative paths start"),
 }) satisfies z.ZodType<Attachment>;
 
 /** How a built-in system keeps to its namespace in a cluster that holds other data. Its hooks replace the system's. */

@@ -19,19 +19,26 @@ const Words = z.array(Word, 'expected a list of words, such as ["redis-server", 
 const Path = z.string().refine((path) => !isAbsolute(path) && !/^\.\.?(?:\/|$)/.test(normalize(path)));
 
 const ProgramFields = z.strictObject({
-  command: Words.optional(),
-  commands: z.array(Words).default([]),
-  prepare: z.array(Words).default([]),
-  init: z.array(Words).default([]),
-  files: z.record(Path, z.string(), "expected texts by relative paths in the node's directory").default({}),
-  setup: z.array(Words).default([]),
-  ready: Words.optional(),
-  env: z.record(z.string(), Word).default({}),
-  user: z.string().min(1).optional(),
+  command: Words.optional().describe("the node's program and its arguments; no shell reads them"),
+  commands: z.array(Words).default([]).describe("several programs that run side by side"),
+  prepare: z
+    .array(Words)
+    .default([])
+    .describe("like `init`, and before it, for commands whose result a campaign may reuse"),
+  init: z.array(Words).default([]).describe("commands that run before a node's first start"),
+  files: z
+    .record(Path, z.string(), "expected texts by relative paths in the node's directory")
+    .default({})
+    .describe("texts by their path in the node's directory"),
+  setup: z.array(Words).default([]).describe("commands that run once, when the cluster is up"),
+  ready: Words.optional().describe("a command that succeeds when the node serves"),
+  env: z.record(z.string(), Word).default({}).describe("environment variables"),
+  user: z.string().min(1).optional().describe("the user that commands run as, if Faultline is root"),
   stopSignal: z
     .custom<NodeJS.Signals>((name) => String(name) in constants.signals, "expected a signal, such as SIGINT")
-    .default("SIGTERM"),
-  createDirectory: z.boolean().default(true),
+    .default("SIGTERM")
+    .describe("the signal for a graceful stop"),
+  createDirectory: z.boolean().default(true).describe("false if the program makes its directory itself"),
 });
 
 /** A `Program` whose `command` is among its `commands`. These are empty where an image's own command is meant. */

@@ -15,11 +15,19 @@ const Word = z
   .union([z.string(), z.number(), z.boolean()], "expected a string or a number")
   .transform(String);
 const ClientFields = z.strictObject({
-  command: z.array(Word).min(1),
-  env: z.record(z.string(), Word).optional(),
-  methods: z.array(z.enum(["setup", "cas", "browse", "leads"])).default([]),
-  singleKey: z.boolean().optional(),
-  leaseMs: z.union([z.number(), z.string()]).transform(Number).pipe(z.number().positive()).optional(),
+  command: z.array(Word).min(1).describe("the client program and its arguments"),
+  env: z.record(z.string(), Word).optional().describe("its environment variables"),
+  methods: z
+    .array(z.enum(["setup", "cas", "browse", "leads"]))
+    .default([])
+    .describe("the optional methods that it implements"),
+  singleKey: z.boolean().optional().describe("the system has one register, not one for each key"),
+  leaseMs: z
+    .union([z.number(), z.string()])
+    .transform(Number)
+    .pipe(z.number().positive())
+    .optional()
+    .describe("how long a lock lasts without renewal"),
 });
 
 /** What templates need to know of a client's context. */

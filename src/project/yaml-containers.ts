@@ -12,18 +12,24 @@ export function yamlContainers(
 ): Partial<SystemDefinition> {
   const Path = z.string().transform((path) => resolve(here, path));
   const Image = z.strictObject({
-    name: z.string().optional(),
-    build: Path.optional(),
-    copy: z.record(z.string(), Path).optional(),
-    entrypoint: z.array(z.string()).optional(),
-    dataDirectory: z.string().optional(),
-    workdir: z.string().optional(),
-    versionCommand: z.array(z.string()).optional(),
+    name: z.string().optional().describe("the image to run"),
+    build: Path.optional().describe("a folder with a Dockerfile"),
+    copy: z.record(z.string(), Path).optional().describe("files to add, by their path in the image"),
+    entrypoint: z.array(z.string()).optional().describe("replaces the image's entry point"),
+    dataDirectory: z.string().optional().describe("where a node keeps its data"),
+    workdir: z.string().optional().describe("the working directory"),
+    versionCommand: z
+      .array(z.string())
+      .optional()
+      .describe("a command that prints the version, for `imageVersion`"),
   });
   const Compose = z.strictObject({
-    file: Path,
-    nodes: z.array(z.string()).optional(),
-    env: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).optional(),
+    file: Path.describe("the compose file"),
+    nodes: z.array(z.string()).optional().describe("the services that are nodes"),
+    env: z
+      .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
+      .optional()
+      .describe("variables for the file"),
   });
   /** A string stands for the field `short`. */
   const configured = (name: string, value: unknown, short: string, schema: z.ZodType): object => {

@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { z } from "zod";
 import type { Program, ServiceNodeContext } from "../../cluster/real/definition.ts";
 import { withPaths } from "../../cluster/real/launch.ts";
+import { int } from "../../core/bounds.ts";
 import { parse, suggestion } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { builtinServices } from "../../systems/builtin-services.ts";
@@ -22,25 +23,32 @@ const Pattern = z.string().transform((source, context) => {
 });
 
 export const NodeFields = z.strictObject({
-  program: Fields.optional(),
-  image: z.unknown().optional(),
-  ports: z.array(z.number().int().min(1).max(65_535)).optional(),
+  program: Fields.optional().describe("how a node is started"),
+  image: z.unknown().optional().describe("the nodes' image: a name, or how to build one"),
+  ports: z
+    .array(int(1, 65_535))
+    .optional()
+    .describe("TCP ports of a node; it is up when the first accepts connections"),
   logs: z
     .strictObject({
       fatal: Pattern.optional(),
       expectedExit: Pattern.optional(),
       events: z.record(z.string(), Pattern).optional(),
     })
-    .optional(),
-  failoverMs: z.number().positive().optional(),
-  bootTimeoutMs: z.number().positive().optional(),
-  syncsDirectories: z.boolean().optional(),
+    .optional()
+    .describe("regular expressions for fatal lines, expected exits, and events that faults can be aimed at"),
+  failoverMs: z.number().positive().optional().describe("how long a failover may take"),
+  bootTimeoutMs: z.number().positive().optional().describe("how long a node may take to start"),
+  syncsDirectories: z
+    .boolean()
+    .optional()
+    .describe("the system syncs a directory after it creates or renames a file"),
 });
 
 const Deployment = z.object({
-  replicas: z.number().int().min(1).optional(),
-  dependsOn: z.array(z.string()).optional(),
-  restart: z.boolean().optional(),
+  replicas: int(1).optional().describe("number of nodes"),
+  dependsOn: z.array(z.string()).optional().describe("services that start before this one"),
+  restart: z.boolean().optional().describe("restart a node that exits by itself"),
 });
 const OwnService = NodeFields.extend({ ...Deployment.shape, ready: z.string().startsWith("/").optional() });
 /** Its other fields are options, which the service checks. */

@@ -16,20 +16,33 @@ import { NodeFields, nodeSettings, yamlServices } from "./yaml-services.ts";
 const Fields = z.record(z.string(), z.unknown());
 
 const SystemFile = z.strictObject({
-  name: z.string().regex(/^[A-Za-z0-9][\w-]*$/, "use letters, digits and dashes"),
-  summary: z.string().optional(),
-  options: Fields.default({}),
-  /** Summaries by name. */
-  bugs: z.record(z.string(), z.string()).default({}),
-  defaults: Fields.default({}),
+  name: z
+    .string()
+    .regex(/^[A-Za-z0-9][\w-]*$/, "use letters, digits and dashes")
+    .describe("letters, digits and dashes"),
+  summary: z.string().optional().describe("one sentence for `faultline list systems`"),
+  options: Fields.default({}).describe(
+    "defaults by name, which give the types; or `{ default: a, choices: [a, b] }`",
+  ),
+  bugs: z.record(z.string(), z.string()).default({}).describe("summaries by name, for `--bug`"),
+  defaults: Fields.default({}).describe("plan settings"),
   ...NodeFields.shape,
-  compose: z.unknown().optional(),
-  services: z.union([z.string(), Fields], "expected services by name, or a compose file").optional(),
-  entry: z.string().optional(),
-  quorum: z.enum(["all", "majority"]).optional(),
-  versions: z.strictObject({ isFinal: z.boolean() }).optional(),
-  clients: Fields,
-  attached: Attachment.optional(),
+  compose: z.unknown().optional().describe("a compose file, or `file`, `nodes` and `env`"),
+  services: z
+    .union([z.string(), Fields], "expected services by name, or a compose file")
+    .optional()
+    .describe("services by name, or a compose file"),
+  entry: z.string().optional().describe("the service that clients connect to"),
+  quorum: z
+    .enum(["all", "majority"])
+    .optional()
+    .describe("the nodes that must be up for the system to serve"),
+  versions: z
+    .strictObject({ isFinal: z.boolean() })
+    .optional()
+    .describe("`isFinal`: no node can go back once all are upgraded"),
+  clients: Fields.describe("by kind of client, the program that implements it"),
+  attached: Attachment.optional().describe("where the system runs already"),
 });
 
 const Scalar = z.union([z.string(), z.number(), z.boolean()]);

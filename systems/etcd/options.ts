@@ -1,32 +1,30 @@
 import { z } from "zod";
+import { int } from "../../core/bounds.ts";
 
 /** How etcd is run, where it is the system under test; the defaults are its own. */
 export const EtcdOptions = z.strictObject({
-  /** The program: a path, or a name to look for on the PATH. */
-  binary: z.string().default("etcd"),
-  /** In containers, an image to run instead, which has `etcd` on its path. */
-  image: z.string().min(1).optional(),
-  heartbeatMs: z.number().int().min(1).max(10_000).default(100),
-  electionMs: z.number().int().min(5).max(50_000).default(1_000),
-  snapshotCount: z.number().int().min(1).default(100_000),
-  compactionBatchLimit: z.number().int().min(1).default(1_000),
-  watchProgressMs: z.number().int().min(1).default(600_000),
-  /** Entries before a snapshot that a leader keeps for slow members. From 3.5.14; 5,000 before. */
-  catchUpEntries: z.number().int().min(1).optional(),
-  /** The pause between two batches of a compaction. From 3.5.16. */
-  compactionSleepMs: z.number().int().min(1).optional(),
-  /** How long, and for how many writes, the store's transaction stays open. */
-  batchIntervalMs: z.number().int().min(1).optional(),
-  batchLimit: z.number().int().min(1).optional(),
-  quotaBytes: z.number().int().min(1).optional(),
-  preVote: z.boolean().optional(),
-  /** The time that leases have left is replicated, and from 3.5.2 stored. */
-  leaseCheckpoints: z.boolean().optional(),
-  authToken: z.enum(["simple", "jwt"]).optional(),
-  /** Members compare hashes at their start, and then so often. */
-  corruptCheckMs: z.number().int().min(1).optional(),
-  /** Further flags, each word one item. */
-  flags: z.array(z.string()).default([]),
+  binary: z.string().default("etcd").describe("the program: a path, or a name to look for on the PATH"),
+  image: z.string().min(1).optional().describe("in Docker: any image with `etcd` on its PATH"),
+  heartbeatMs: int(1, 10_000).default(100).describe("time between heartbeats"),
+  electionMs: int(5, 50_000).default(1_000).describe("time without a heartbeat until an election"),
+  snapshotCount: int(1).default(100_000).describe("entries between two snapshots"),
+  compactionBatchLimit: int(1).default(1_000).describe("revisions compacted in one transaction"),
+  watchProgressMs: int(1).default(600_000).describe("interval of progress notifications"),
+  catchUpEntries: int(1)
+    .optional()
+    .describe("entries kept behind a snapshot for slow members; from 3.5.14, and 5000 before"),
+  compactionSleepMs: int(1).optional().describe("pause between two batches of a compaction; from 3.5.16"),
+  batchIntervalMs: int(1).optional().describe("how long the store's transaction stays open"),
+  batchLimit: int(1).optional().describe("writes in one transaction of the store"),
+  quotaBytes: int(1).optional().describe("size of the store at which writes are refused"),
+  preVote: z.boolean().optional().describe("Pre-Vote"),
+  leaseCheckpoints: z
+    .boolean()
+    .optional()
+    .describe("the remaining TTL of leases is replicated, and from 3.5.2 persisted"),
+  authToken: z.enum(["simple", "jwt"]).optional().describe("the kind of tokens"),
+  corruptCheckMs: int(1).optional().describe("members compare hashes at startup, and at this interval"),
+  flags: z.array(z.string()).default([]).describe("more flags, one word an item"),
 });
 export type EtcdOptions = z.infer<typeof EtcdOptions>;
 

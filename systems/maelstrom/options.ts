@@ -20,21 +20,25 @@ const nodeName = z
   );
 
 export const MaelstromOptions = z.strictObject({
-  /** The command that was tested. Only a record: what runs is what a flag or the project's config names. */
-  program: inert(z.string()).default(""),
-  /** n0, n1, … if left out. */
+  program: inert(z.string())
+    .default("")
+    .describe("a record of the command that was tested; a plan never starts it"),
   names: z
     .array(inert(nodeName))
     .refine((names) => new Set(names).size === names.length, "a name is there twice")
-    .optional(),
-  latencyDist: z.enum(DISTRIBUTIONS).default("constant"),
-  topology: z.enum(TOPOLOGIES).default("grid"),
-  /** Whether seq-kv may return old values, as sequential consistency allows. */
-  staleReads: z.boolean().default(true),
-  /** Of the messages that involve no client. */
-  maxMsgsPerOp: z.number().min(0).optional(),
-  /** What is copied to the terminal during a stored run. */
-  log: z.array(z.enum(["stderr", "send", "recv"])).default([]),
+    .optional()
+    .describe("names of the nodes; n0, n1, … if left out"),
+  latencyDist: z
+    .enum(DISTRIBUTIONS)
+    .default("constant")
+    .describe("distribution of latencies, whose mean is `network.latencyMs`"),
+  topology: z.enum(TOPOLOGIES).default("grid").describe("the topology that `broadcast` suggests"),
+  staleReads: z.boolean().default(true).describe("`seq-kv` may return old values"),
+  maxMsgsPerOp: z.number().min(0).optional().describe("limit on messages between servers per operation"),
+  log: z
+    .array(z.enum(["stderr", "send", "recv"]))
+    .default([])
+    .describe("what is copied to the terminal"),
 });
 export type MaelstromOptions = z.infer<typeof MaelstromOptions>;
 

@@ -21,11 +21,12 @@ import { mariadbTenancy } from "./tenancy.ts";
 
 const MariadbOptions = z.object({
   ...sqlOptions,
-  /** innodb_snapshot_isolation, whose default depends on the version. */
-  snapshotIsolation: z.boolean().default(false),
-  /** The server's program; by default Debian's, else `mariadbd` on the PATH. */
-  binary: z.string().min(1).optional(),
-  image: z.string().min(1).default("mariadb:10.11"),
+  snapshotIsolation: z
+    .boolean()
+    .default(false)
+    .describe("`innodb_snapshot_isolation`, on any version that has it"),
+  binary: z.string().min(1).optional().describe("the program `mariadbd`; by default Debian's, else the PATH"),
+  image: z.string().min(1).default("mariadb:10.11").describe("the image in Docker"),
 });
 export type MariadbOptions = z.output<typeof MariadbOptions>;
 

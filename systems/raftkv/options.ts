@@ -1,31 +1,54 @@
 import { z } from "zod";
+import { int } from "../../core/bounds.ts";
 import { DEFAULT_LIMITS } from "./node/options.ts";
 
 /** Settings of the built-in store in test runs. Sizes are small, so that short runs take snapshots and cut segments. */
 export const RaftKvOptions = z.strictObject({
-  tickMs: z.number().int().min(1).max(10_000).default(100),
-  electionTicks: z.number().int().min(2).max(1_000).default(10),
-  heartbeatTicks: z.number().int().min(1).max(100).default(1),
-  preVote: z.boolean().default(true),
-  checkQuorum: z.boolean().default(true),
-  readMode: z.enum(["safe", "lease"]).default("safe"),
-  snapshotEvery: z.number().int().min(5).default(1_000),
-  snapshotChunkBytes: z.number().int().min(64).default(524_288),
-  catchUpEntries: z.number().int().min(0).default(200),
-  catchUpBytes: z.number().int().min(1_024).default(DEFAULT_LIMITS.catchUpBytes),
-  maxBytesPerMessage: z.number().int().min(1).max(8_388_608).default(DEFAULT_LIMITS.maxBytesPerMessage),
-  maxUncommittedBytes: z.number().int().min(1).default(DEFAULT_LIMITS.maxUncommittedBytes),
-  maxUnappliedEntries: z.number().int().min(1).default(DEFAULT_LIMITS.maxUnappliedEntries),
-  maxAppliedPerTurn: z.number().int().min(1).default(DEFAULT_LIMITS.maxAppliedPerTurn),
-  maxEntriesPerMessage: z.number().int().min(1).default(64),
-  maxInflightMessages: z.number().int().min(1).default(64),
-  segmentBytes: z.number().int().min(512).default(1_048_576),
-  requestTimeoutMs: z.number().int().min(10).default(5_000),
-  peerTransport: z.enum(["stream", "datagram"]).default("stream"),
-  watchMaxEvents: z.number().int().min(1).default(1_000),
-  watchBuffer: z.number().int().min(1).default(64),
-  leaseCheckpoints: z.boolean().default(true),
-  leaseCheckpointMs: z.number().int().min(100).default(300_000),
+  tickMs: int(1, 10_000).default(100).describe("the unit of the raft timers"),
+  electionTicks: int(2, 1_000)
+    .default(10)
+    .describe("minimum election timeout; each is random, up to twice this"),
+  heartbeatTicks: int(1, 100).default(1).describe("ticks between heartbeats"),
+  preVote: z.boolean().default(true).describe("Pre-Vote (Raft dissertation, 9.6)"),
+  checkQuorum: z.boolean().default(true).describe("a leader without a quorum steps down"),
+  readMode: z
+    .enum(["safe", "lease"])
+    .default("safe")
+    .describe(
+      "how linearizable reads are confirmed: by a round of heartbeats, or by the leader's lease, which trusts clocks",
+    ),
+  snapshotEvery: int(5).default(1_000).describe("applied entries between two snapshots"),
+  snapshotChunkBytes: int(64)
+    .default(524_288)
+    .describe("size of the pieces that a snapshot is written and sent in"),
+  catchUpEntries: int(0).default(200).describe("entries kept behind a snapshot for slow followers"),
+  catchUpBytes: int(1_024)
+    .default(DEFAULT_LIMITS.catchUpBytes)
+    .describe("most bytes of those entries; applying as many also starts a snapshot"),
+  maxBytesPerMessage: int(1, 8_388_608)
+    .default(DEFAULT_LIMITS.maxBytesPerMessage)
+    .describe("bytes of entries in one message or batch; a larger entry goes alone"),
+  maxUncommittedBytes: int(1)
+    .default(DEFAULT_LIMITS.maxUncommittedBytes)
+    .describe("uncommitted bytes above which a leader refuses proposals"),
+  maxUnappliedEntries: int(1)
+    .default(DEFAULT_LIMITS.maxUnappliedEntries)
+    .describe("committed, unapplied entries above which a node refuses proposals"),
+  maxAppliedPerTurn: int(1)
+    .default(DEFAULT_LIMITS.maxAppliedPerTurn)
+    .describe("entries applied before other events get their turn"),
+  maxEntriesPerMessage: int(1).default(64).describe("entries in one append message"),
+  maxInflightMessages: int(1).default(64).describe("append messages in flight to one follower"),
+  segmentBytes: int(512).default(1_048_576).describe("size of a segment of the write-ahead log"),
+  requestTimeoutMs: int(10).default(5_000).describe("server-side request timeout"),
+  peerTransport: z
+    .enum(["stream", "datagram"])
+    .default("stream")
+    .describe("transport between simulated nodes"),
+  watchMaxEvents: int(1).default(1_000).describe("events in one watch response"),
+  watchBuffer: int(1).default(64).describe("responses buffered for a slow client before its watches pause"),
+  leaseCheckpoints: z.boolean().default(true).describe("replicate the remaining TTL of leases"),
+  leaseCheckpointMs: int(100).default(300_000).describe("time between two lease checkpoints"),
 });
 export type RaftKvOptions = z.infer<typeof RaftKvOptions>;
 

@@ -1,26 +1,43 @@
 /** How Redis is set up, and how its clients use it. */
 import { z } from "zod";
+import { int, share } from "../../core/bounds.ts";
 import type { Plan } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 
 export const RedisOptions = z.object({
-  /** By default `single` for one node and `sentinel` for more. */
-  topology: z.enum(["single", "sentinel", "independent"]).optional(),
-  persistence: z.enum(["aof-always", "aof-everysec", "rdb", "none"]).default("aof-always"),
-  /** Sentinel's `down-after-milliseconds`. */
-  downAfterMs: z.number().int().min(100).max(600_000).default(1_000),
-  /** `min-replicas-to-write`. */
-  minReplicas: z.number().int().min(0).default(0),
-  /** Replicas that must confirm a write, by `WAIT`, before it counts as acknowledged. */
-  wait: z.number().int().min(0).default(0),
-  /** The lock's time to live. */
-  lockMs: z.number().int().min(10).max(60_000).default(1_000),
-  /** Share of the counter's adds in which the holder pauses for twice `lockMs` before it writes. */
-  pauses: z.number().min(0).max(1).default(0),
-  /** Whether the counter rejects a write with an old fencing token. */
-  fencing: z.boolean().default(true),
-  binary: z.string().min(1).default("redis-server"),
-  image: z.string().min(1).default("redis:7.4"),
+  topology: z
+    .enum(["single", "sentinel", "independent"])
+    .optional()
+    .describe("by default `single` for one node, and `sentinel` for more"),
+  persistence: z
+    .enum(["aof-always", "aof-everysec", "rdb", "none"])
+    .default("aof-always")
+    .describe("how data is stored; `rdb` is a snapshot every second"),
+  downAfterMs: int(100, 600_000)
+    .default(1_000)
+    .describe("Sentinel's `down-after-milliseconds`; its `failover-timeout` is twice that"),
+  minReplicas: int(0).default(0).describe("`min-replicas-to-write`"),
+  wait: int(0)
+    .default(0)
+    .describe("replicas that must confirm each write by `WAIT`; with fewer, its outcome is unknown"),
+  lockMs: int(10, 60_000).default(1_000).describe("the lock's TTL"),
+  pauses: share
+    .default(0)
+    .describe("share of the counter's adds that pause for twice `lockMs` before they write"),
+  fencing: z
+    .boolean()
+    .default(true)
+    .describe("the counter rejects an old fencing token, which the holder gets by `INCR`"),
+  binary: z
+    .string()
+    .min(1)
+    .default("redis-server")
+    .describe("the server on processes; `valkey-server` for Valkey"),
+  image: z
+    .string()
+    .min(1)
+    .default("redis:7.4")
+    .describe("in Docker: any image with `redis-server` on its PATH"),
 });
 export type RedisOptions = z.infer<typeof RedisOptions>;
 

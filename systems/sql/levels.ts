@@ -6,9 +6,11 @@ import type { Json } from "../../core/history/op.ts";
 export const LEVELS = ["read-uncommitted", "read-committed", "repeatable-read", "serializable"] as const;
 
 export const sqlOptions = {
-  isolation: z.enum(LEVELS).default("serializable"),
-  /** Whether a transfer of `bank` locks the rows that it reads; by default, where the level allows lost updates. */
-  forUpdate: z.boolean().optional(),
+  isolation: z.enum(LEVELS).default("serializable").describe("the isolation level"),
+  forUpdate: z
+    .boolean()
+    .optional()
+    .describe("`bank` reads with `FOR UPDATE`; by default, where the level allows lost updates"),
 };
 export type SqlOptions = z.output<z.ZodObject<typeof sqlOptions>>;
 

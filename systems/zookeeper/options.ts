@@ -1,20 +1,26 @@
 /** How ZooKeeper is set up, and how its clients use it. */
 import { z } from "zod";
+import { int } from "../../core/bounds.ts";
 
 export const ZooKeeperOptions = z.object({
-  /** What precedes a read of the register workload: a write, a `sync`, or nothing. */
-  read: z.enum(["quorum", "sync", "local"]).default("quorum"),
-  sessionTimeoutMs: z.number().int().min(100).max(60_000).default(4_000),
-  /** `tickTime`. */
-  tickMs: z.number().int().min(10).max(10_000).default(500),
-  /** Ticks of silence after which a leader and a follower give each other up. */
-  syncLimit: z.number().int().min(1).max(1_000).default(5),
-  /** Transactions between snapshots. */
-  snapCount: z.number().int().min(2).default(100_000),
-  /** Whether the transaction log is synced before a write is acknowledged. */
-  forceSync: z.boolean().default(true),
-  /** The directory of an unpacked release, in place of Debian's package. */
-  home: z.string().min(1).optional(),
-  image: z.string().min(1).default("zookeeper:3.9"),
+  read: z
+    .enum(["quorum", "sync", "local"])
+    .default("quorum")
+    .describe(
+      "what precedes a read of `register`: a write, a `sync`, or nothing; ZooKeeper documents only the first as linearizable",
+    ),
+  sessionTimeoutMs: int(100, 60_000)
+    .default(4_000)
+    .describe("timeout of every session, and so the lock's lease"),
+  tickMs: int(10, 10_000).default(500).describe("`tickTime`"),
+  syncLimit: int(1, 1_000).default(5).describe("ticks of silence until leader and follower disconnect"),
+  snapCount: int(2).default(100_000).describe("transactions between snapshots"),
+  forceSync: z.boolean().default(true).describe("sync the log before a write is acknowledged"),
+  home: z.string().min(1).optional().describe("an unpacked binary release, in place of Debian's package"),
+  image: z
+    .string()
+    .min(1)
+    .default("zookeeper:3.9")
+    .describe("in Docker: any image with `zkServer.sh` on its PATH"),
 });
 export type ZooKeeperOptions = z.infer<typeof ZooKeeperOptions>;

@@ -1,6 +1,7 @@
 /** Clients take turns with one lock: each tries to acquire it, holds it for a moment, and releases it. */
 import { z } from "zod";
 import { freedWithin, type HoldsSignature, lockChecker } from "../../checkers/coordination/lock.ts";
+import { between } from "../../core/bounds.ts";
 import { DefiniteError, type Handlers } from "../../core/client.ts";
 import { concat, concurrencyLimit, once, synchronize } from "../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
@@ -17,10 +18,10 @@ import { parseOptions } from "../options.ts";
 import { type Behaviour, stateful } from "../stateful.ts";
 
 const Options = z.strictObject({
-  /** Longest time that a client holds the lock, or waits before it tries again. */
-  holdMs: z.number().min(1).max(600_000).default(200),
-  /** Share of a lease by which the nodes' clocks may run fast. */
-  clockDrift: z.number().min(0).max(0.9).default(0.1),
+  holdMs: between(1, 600_000).default(200).describe("longest hold, and longest wait before the next attempt"),
+  clockDrift: between(0, 0.9)
+    .default(0.1)
+    .describe("share of a lease by which the nodes' clocks may run fast"),
 });
 
 /** How often a release that definitely failed is invoked. */

@@ -63,11 +63,19 @@ function deliveryWorkload<Client extends BaseClient>(
 ): WorkloadFactory<SystemConnection<Client>> {
   const { name, summary, f, prefix } = delivery;
   const Options = z.strictObject({
-    guarantee: z.enum(GUARANTEES).default(delivery.guarantee),
-    retries: z.int().min(0).default(0),
+    guarantee: z.enum(GUARANTEES).default(delivery.guarantee).describe("the delivery guarantee to check"),
+    retries: z
+      .int()
+      .min(0)
+      .default(0)
+      .describe("how often a write of unknown outcome is sent again with the same id"),
     // Queues commonly take up to a minute to notice that a worker has died.
-    withinMs: Wait.default(120_000),
-    stableMs: Wait.default(60_000),
+    withinMs: Wait.default(120_000).describe(
+      "after healing, the time without a new effect until a missing one counts as lost",
+    ),
+    stableMs: Wait.default(60_000).describe(
+      "how long to wait for a duplicate when no effect is missing; lower it on real backends",
+    ),
     ...selectionOptions,
   });
   const args = argumentSource(name, (_: unknown, serial: number) => `${prefix}-${serial}`);

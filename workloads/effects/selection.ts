@@ -6,10 +6,10 @@ import { httpClient } from "../http/client.ts";
 import { type Effect, effectsUrl, readEffects } from "./record.ts";
 
 export const selectionOptions = {
-  /** The service that records them; "" if there is only one. */
-  effects: inert(z.string()).default(""),
-  /** Only effects whose path starts so count. */
-  path: inert(z.string()).default("/"),
+  effects: inert(z.string())
+    .default("")
+    .describe("the service that records the effects, if there are several"),
+  path: inert(z.string()).default("/").describe("only effects whose path starts with this count"),
 };
 
 export interface Selection {

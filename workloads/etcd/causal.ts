@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { causal as causalChecker } from "../../checkers/ordering/causal.ts";
 import { sessionGuarantees, type VersionedSignature } from "../../checkers/ordering/session.ts";
+import { int, share } from "../../core/bounds.ts";
 import type { Client } from "../../core/client.ts";
 import { untyped, type WorkloadFactory } from "../../core/workload.ts";
 import { parseOptions } from "../options.ts";
@@ -11,14 +12,12 @@ import { attemptRead, attemptWrite, ok } from "./outcome.ts";
 import type { Revision } from "./request.ts";
 
 const Options = z.strictObject({
-  keys: z.number().int().min(2).max(100).default(4),
-  /** Share of the operations that read. */
-  reads: z.number().min(0).max(1).default(0.6),
-  /**
-   * Read from one member alone. A member that restarts may have forgotten what it had shown, so the client keeps the
-   * session's promise, as Terry et al. let it: it drops answers older than what the session has seen.
-   */
-  serializable: z.boolean().default(false),
+  keys: int(2, 100).default(4).describe("keys in the pool"),
+  reads: share.default(0.6).describe("share of the operations that read"),
+  serializable: z
+    .boolean()
+    .default(false)
+    .describe("serializable reads; the client then drops responses that are older than its session"),
 });
 
 export const causal: WorkloadFactory<KvApi> = {

@@ -1,6 +1,7 @@
 /** Updates a configuration of several parts while others read and follow it: nobody ever holds a mix of versions. */
 import { z } from "zod";
 import { type ConfigSignature, configChecker, type Part } from "../../checkers/coordination/config.ts";
+import { int, positive, share } from "../../core/bounds.ts";
 import type { Client } from "../../core/client.ts";
 import { limit, repeat, untilOk } from "../../core/generator/combinators.ts";
 import { eachThread } from "../../core/generator/threads.ts";
@@ -15,16 +16,13 @@ import { attemptRead, attemptWrite, ok } from "./outcome.ts";
 import type { KeyValue, RequestOp } from "./request.ts";
 
 const Options = z.strictObject({
-  /** Parts of the configuration, a key for each. */
-  parts: z.number().int().min(1).max(50).default(5),
-  /** Share of the operations that update. */
-  updates: z.number().min(0).max(1).default(0.3),
-  /** Share of the operations that follow the changes. */
-  follows: z.number().min(0).max(1).default(0.2),
-  /** Whether an update is one transaction. If not, it puts one part after another. */
-  atomic: z.boolean().default(true),
-  /** Longest time that one operation follows; keep it below the plan's timeout. */
-  maxLifetimeMs: z.number().positive().max(3_600_000).default(900),
+  parts: int(1, 50).default(5).describe("keys of the configuration"),
+  updates: share.default(0.3).describe("share of the operations that update"),
+  follows: share.default(0.2).describe("share of the operations that watch the changes"),
+  atomic: z.boolean().default(true).describe("an update is one transaction; otherwise one put for each part"),
+  maxLifetimeMs: positive(3_600_000)
+    .default(900)
+    .describe("longest time that one `follow` lasts; keep it below `timeout`"),
 });
 
 const PREFIX = "config/";

@@ -13,11 +13,12 @@ import type { Compare, KeyValue, RequestOp } from "./request.ts";
 
 const Options = z.strictObject({
   ...counterOptions,
-  /**
-   * What a client does when it cannot know whether an add took effect: says so, adds again, or adds again under the
-   * name of the first attempt, so that both together count once.
-   */
-  retry: z.enum(["never", "blind", "named"]).default("never"),
+  retry: z
+    .enum(["never", "blind", "named"])
+    .default("never")
+    .describe(
+      "after an add of unknown outcome: do not retry, retry blindly, or retry with the same idempotency key",
+    ),
 });
 
 const KEY = "counter";

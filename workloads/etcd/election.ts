@@ -6,6 +6,7 @@
  */
 import { z } from "zod";
 import { type ElectionSignature, electionChecker } from "../../checkers/coordination/election.ts";
+import { between, int, positive } from "../../core/bounds.ts";
 import { limit, repeat, untilOk } from "../../core/generator/combinators.ts";
 import { eachThread } from "../../core/generator/threads.ts";
 import type { Call, Nanos } from "../../core/history/op.ts";
@@ -18,16 +19,15 @@ import { ElectionClient } from "./election-client.ts";
 import { patience } from "./wait-limit.ts";
 
 const Options = z.strictObject({
-  /** Seconds a lease lives without renewal. */
-  ttl: z.number().int().min(1).max(3_600).default(2),
-  /** A candidate gives up waiting after this time, and after three quarters of the plan's timeout. */
-  patienceMs: z.number().positive().max(3_600_000).default(3_000),
-  /** Most steps (proclamations and renewals) of one term. */
-  steps: z.number().int().min(1).max(1_000).default(4),
-  /** Longest time that one operation follows the leader; keep it below the plan's timeout. */
-  maxLifetimeMs: z.number().positive().max(3_600_000).default(900),
-  /** Most that servers' clocks may deviate over one ttl; see the checker. */
-  clockSlackMs: z.number().min(0).max(3_600_000).default(500),
+  ttl: int(1, 3_600).default(2).describe("seconds that a lease lasts without renewal"),
+  patienceMs: positive(3_600_000)
+    .default(3_000)
+    .describe("a client stops waiting after this time, or after three quarters of `timeout`"),
+  steps: int(1, 1_000).default(4).describe("most proclamations and renewals of one term"),
+  maxLifetimeMs: positive(3_600_000)
+    .default(900)
+    .describe("longest time that one `follow` lasts; keep it below `timeout`"),
+  clockSlackMs: between(0, 3_600_000).default(500).describe("greatest clock error of a server over one TTL"),
 });
 type Options = z.infer<typeof Options>;
 

@@ -9,6 +9,7 @@ import { z } from "zod";
 import { etcdChecker } from "../../checkers/etcd/checker.ts";
 import type { EtcdKeys, EtcdSignature } from "../../checkers/etcd/signature.ts";
 import { recordedWatches } from "../../checkers/etcd/watches.ts";
+import { int } from "../../core/bounds.ts";
 import type { Client } from "../../core/client.ts";
 import {
   concat,
@@ -35,29 +36,25 @@ import { WatchClient } from "./watch-client.ts";
 
 const weight = z.number().int().min(0).max(1000);
 const Options = z.strictObject({
-  keys: z.number().int().min(1).max(1000).default(10),
-  /** Shares of what is asked for. */
-  get: weight.default(15),
-  staleGet: weight.default(10),
-  getAt: weight.default(5),
-  range: weight.default(8),
-  staleRange: weight.default(5),
-  /** A range with a limit, sorted, of keys only, as a count, or at an old revision. */
-  list: weight.default(5),
-  put: weight.default(22),
-  delete: weight.default(8),
-  deleteRange: weight.default(2),
-  /** A put of one key, guarded by the revision of its last change. */
-  update: weight.default(10),
-  /** Several operations in one transaction. */
-  txn: weight.default(10),
-  grant: weight.default(2),
-  /** A put under a lease. */
-  leasedPut: weight.default(4),
-  revoke: weight.default(2),
-  compact: weight.default(2),
-  /** A watch of all keys, for some seconds; 0: none, nor at the end. */
-  watch: weight.default(15),
+  keys: int(1, 1000).default(10).describe("keys in the pool"),
+  get: weight.default(15).describe("weight of reads of one key"),
+  staleGet: weight.default(10).describe("weight of serializable reads of one key"),
+  getAt: weight.default(5).describe("weight of reads of one key at an old revision"),
+  range: weight.default(8).describe("weight of reads of all keys"),
+  staleRange: weight.default(5).describe("weight of serializable reads of all keys"),
+  list: weight
+    .default(5)
+    .describe("weight of reads with a limit, an order, keys only, a count or an old revision"),
+  put: weight.default(22).describe("weight of puts"),
+  delete: weight.default(8).describe("weight of deletes of one key"),
+  deleteRange: weight.default(2).describe("weight of deletes of a few keys"),
+  update: weight.default(10).describe("weight of puts that compare the key's mod revision"),
+  txn: weight.default(10).describe("weight of transactions of several operations"),
+  grant: weight.default(2).describe("weight of lease grants; these leases never expire"),
+  leasedPut: weight.default(4).describe("weight of puts under a lease"),
+  revoke: weight.default(2).describe("weight of revocations"),
+  compact: weight.default(2).describe("weight of compactions"),
+  watch: weight.default(15).describe("weight of watches of all keys; 0 for none"),
 });
 type Options = z.infer<typeof Options>;
 

@@ -8,6 +8,7 @@ import {
   lapse,
   tokenBound,
 } from "../../checkers/progress/lapse.ts";
+import { int } from "../../core/bounds.ts";
 import { stagger, timeLimit } from "../../core/generator/timing.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
@@ -28,16 +29,20 @@ const Options = z.strictObject({
   checks: z
     .array(z.enum(CHECKS))
     .min(1)
-    .default([...CHECKS]),
-  /** At least the election timeout of the servers. */
-  electionMs: z.number().int().min(1).max(50_000).default(1_000),
-  /** The servers are started with the rest. */
-  tokens: z.enum(["jwt", "simple"]).default("jwt"),
-  tokenTtlSeconds: z.number().int().min(2).max(3_600).default(3),
-  compaction: z.enum(["periodic", "revision"]).default("periodic"),
-  retentionSeconds: z.number().int().min(1).max(3_600).default(1),
-  retentionRevisions: z.number().int().min(1).max(1_000).default(10),
-  compactionSeconds: z.number().int().min(1).max(3_600).default(1),
+    .default([...CHECKS])
+    .describe("what to check"),
+  electionMs: int(1, 50_000).default(1_000).describe("at least the election timeout of the nodes"),
+  tokens: z
+    .enum(["jwt", "simple"])
+    .default("jwt")
+    .describe("`jwt` expires after its TTL, `simple` when it is unused for that long"),
+  tokenTtlSeconds: int(2, 3_600).default(3).describe("TTL of tokens"),
+  compaction: z.enum(["periodic", "revision"]).default("periodic").describe("mode of auto-compaction"),
+  retentionSeconds: int(1, 3_600).default(1).describe("the history that periodic compaction keeps"),
+  retentionRevisions: int(1, 1_000).default(10).describe("revisions that compaction by revision keeps"),
+  compactionSeconds: int(1, 3_600)
+    .default(1)
+    .describe("time between two compactions by revision; etcd takes only 300, for which a run does not wait"),
 });
 
 /** Throws UsageError. */

@@ -1,6 +1,7 @@
 /** Grants, renews, revokes and abandons leases with keys attached, and looks which keys and leases are left. */
 import { z } from "zod";
 import { type LeaseSignature, leaseChecker } from "../../checkers/coordination/lease.ts";
+import { between, int } from "../../core/bounds.ts";
 import { concat, limit, repeat, untilOk } from "../../core/generator/combinators.ts";
 import { eachThread } from "../../core/generator/threads.ts";
 import { sleep } from "../../core/generator/timing.ts";
@@ -16,15 +17,15 @@ import { attemptRead, attemptWrite, ok } from "./outcome.ts";
 
 const Options = z
   .strictObject({
-    /** Seconds; each lease draws its ttl between the two. */
-    minTtl: z.number().int().min(1).max(3_600).default(1),
-    maxTtl: z.number().int().min(1).max(3_600).default(12),
-    /** Leases that clients use at a time. */
-    pool: z.number().int().min(1).max(1_000).default(12),
-    /** Most that servers' clocks may deviate over one ttl; see the checker. */
-    clockSlackMs: z.number().min(0).max(3_600_000).default(500),
-    /** In peace, a lease must be gone this long after its ttl. */
-    expirySlackMs: z.number().min(0).max(3_600_000).default(10_000),
+    minTtl: int(1, 3_600).default(1).describe("shortest TTL, in seconds"),
+    maxTtl: int(1, 3_600).default(12).describe("longest TTL, in seconds"),
+    pool: int(1, 1_000).default(12).describe("leases in use at a time"),
+    clockSlackMs: between(0, 3_600_000)
+      .default(500)
+      .describe("greatest clock error of a server over one TTL"),
+    expirySlackMs: between(0, 3_600_000)
+      .default(10_000)
+      .describe("without faults, a lease must be gone this long after its TTL"),
   })
   .refine(({ minTtl, maxTtl }) => minTtl <= maxTtl, { path: ["minTtl"], message: "is greater than maxTtl" });
 

@@ -6,6 +6,7 @@
  */
 import { z } from "zod";
 import { type LockSignature, mutualExclusionChecker } from "../../checkers/coordination/mutual-exclusion.ts";
+import { between, int, positive, share } from "../../core/bounds.ts";
 import type { Client } from "../../core/client.ts";
 import { concurrencyLimit, limit, once, phases, repeat, untilOk } from "../../core/generator/combinators.ts";
 import { eachThread } from "../../core/generator/threads.ts";
@@ -22,23 +23,25 @@ import type { Compare, Revision } from "./request.ts";
 import { patience } from "./wait-limit.ts";
 
 const Options = z.strictObject({
-  /** Seconds a lease lives without renewal. */
-  ttl: z.number().int().min(1).max(3_600).default(2),
-  /** A client gives up waiting for the lock after this time, and after three quarters of the plan's timeout. */
-  patienceMs: z.number().positive().max(3_600_000).default(3_000),
-  /** Most steps (increments and renewals) of one hold. */
-  steps: z.number().int().min(1).max(1_000).default(4),
-  /** Share of the increments between whose read and write the owner pauses, for up to a ttl. */
-  pauses: z.number().min(0).max(1).default(0.05),
-  /**
-   * What makes sure that only the owner writes: a condition of the write itself (the fencing token), a look at the
-   * lock before it, or nothing. Only the first is enough.
-   */
-  guard: z.enum(["fence", "check", "none"]).default("fence"),
-  /** Whether the lock hangs on a lease. If not, it is a key that stays until its owner deletes it. */
-  leased: z.boolean().default(true),
-  /** Most that servers' clocks may deviate over one ttl; see the checker. */
-  clockSlackMs: z.number().min(0).max(3_600_000).default(500),
+  ttl: int(1, 3_600).default(2).describe("seconds that a lease lasts without renewal"),
+  patienceMs: positive(3_600_000)
+    .default(3_000)
+    .describe("a client stops waiting after this time, or after three quarters of `timeout`"),
+  steps: int(1, 1_000).default(4).describe("most increments and renewals of one hold"),
+  pauses: share
+    .default(0.05)
+    .describe("share of the increments in which the holder pauses between read and write, for up to a TTL"),
+  guard: z
+    .enum(["fence", "check", "none"])
+    .default("fence")
+    .describe(
+      "how the holder's write is guarded: by the fencing token, by a read before it, or not at all; only `fence` is safe",
+    ),
+  leased: z
+    .boolean()
+    .default(true)
+    .describe("the lock has a lease; otherwise it stays until its holder deletes it"),
+  clockSlackMs: between(0, 3_600_000).default(500).describe("greatest clock error of a server over one TTL"),
 });
 
 type Options = z.infer<typeof Options>;

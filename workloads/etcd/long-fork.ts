@@ -4,6 +4,7 @@ import {
   type LongForkSignature,
   longFork as longForkChecker,
 } from "../../checkers/transactions/long-fork.ts";
+import { int, share } from "../../core/bounds.ts";
 import { untyped, type WorkloadFactory } from "../../core/workload.ts";
 import { parseOptions } from "../options.ts";
 import { stateful } from "../stateful.ts";
@@ -11,12 +12,9 @@ import type { KvApi } from "./api.ts";
 import { attemptRead, attemptWrite, ok } from "./outcome.ts";
 
 const Options = z.strictObject({
-  /** Keys that are read together. */
-  group: z.number().int().min(2).max(100).default(4),
-  /** Share of the operations that read. */
-  reads: z.number().min(0).max(1).default(0.6),
-  /** Each member may lag behind; but all of them go through the same states. */
-  serializable: z.boolean().default(true),
+  group: int(2, 100).default(4).describe("keys that are read together"),
+  reads: share.default(0.6).describe("share of the operations that read"),
+  serializable: z.boolean().default(true).describe("serializable reads, which may lag behind"),
 });
 
 export const longFork: WorkloadFactory<KvApi> = {

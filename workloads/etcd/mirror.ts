@@ -4,6 +4,7 @@
  */
 import { z } from "zod";
 import { type Evidence, revisions, type Sight } from "../../checkers/etcd/revisions.ts";
+import { int, share } from "../../core/bounds.ts";
 import type { Client } from "../../core/client.ts";
 import { limit, phases, repeat, untilOk } from "../../core/generator/combinators.ts";
 import { eachThread } from "../../core/generator/threads.ts";
@@ -19,17 +20,18 @@ import { type Copied, MirroredCopy, PREFIX } from "./mirrored-copy.ts";
 import { attemptRead, attemptWrite, ok } from "./outcome.ts";
 
 const Options = z.strictObject({
-  keys: z.number().int().min(1).max(1_000).default(10),
-  /** Share of the writes that delete. */
-  deletes: z.number().min(0).max(1).default(0.2),
-  /** Share of the writes that compact instead. */
-  compactions: z.number().min(0).max(1).default(0.02),
-  /** From where a watch that ended goes on: after the last revision heard of, one too late, or now. */
-  resume: z.enum(["next", "next-but-one", "now"]).default("next"),
-  /** Watch for one response at a time, and then again. */
-  oneShot: z.boolean().default(false),
-  /** What to do if the revision to go on from is compacted: list all keys again, or go on with what is left. */
-  compacted: z.enum(["list", "go-on"]).default("list"),
+  keys: int(1, 1_000).default(10).describe("keys in the pool"),
+  deletes: share.default(0.2).describe("share of the writes that delete"),
+  compactions: share.default(0.02).describe("share of the writes that compact instead"),
+  resume: z
+    .enum(["next", "next-but-one", "now"])
+    .default("next")
+    .describe("where an ended watch resumes; only `next`, after the last event, is right"),
+  oneShot: z.boolean().default(false).describe("open a new watch for each response"),
+  compacted: z
+    .enum(["list", "go-on"])
+    .default("list")
+    .describe("after a compaction error: list all keys again, or go on with the events that are left"),
 });
 type Options = z.infer<typeof Options>;
 

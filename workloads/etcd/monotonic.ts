@@ -5,6 +5,7 @@ import {
   monotonic as monotonicChecker,
   type Stamped,
 } from "../../checkers/ordering/monotonic.ts";
+import { share } from "../../core/bounds.ts";
 import { limit, repeat, untilOk } from "../../core/generator/combinators.ts";
 import { eachThread } from "../../core/generator/threads.ts";
 import type { Call, Outcome } from "../../core/history/op.ts";
@@ -16,12 +17,12 @@ import { attemptRead, attemptWrite, ok } from "./outcome.ts";
 import type { Revision } from "./request.ts";
 
 const Options = z.strictObject({
-  /** Share of the operations that increment. */
-  increments: z.number().min(0).max(1).default(0.5),
-  /** Share of the reads that are of a past revision. */
-  past: z.number().min(0).max(1).default(0.3),
-  /** Read from one member alone, which may lag behind but must tell the truth of the revision it names. */
-  serializable: z.boolean().default(false),
+  increments: share.default(0.5).describe("share of the operations that increment"),
+  past: share.default(0.3).describe("share of the reads that are of a past revision"),
+  serializable: z
+    .boolean()
+    .default(false)
+    .describe("serializable reads, which may lag but must match the revision they name"),
 });
 
 const KEY = "monotonic";

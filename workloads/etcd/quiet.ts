@@ -6,6 +6,7 @@ import { z } from "zod";
 import { catchUp } from "../../checkers/progress/catch-up.ts";
 import type { QuietSignature, Release } from "../../checkers/progress/signature.ts";
 import { wakeUp } from "../../checkers/progress/wake-up.ts";
+import { between, positive } from "../../core/bounds.ts";
 import { eachThread } from "../../core/generator/threads.ts";
 import { timeLimit } from "../../core/generator/timing.ts";
 import type { Call, Nanos } from "../../core/history/op.ts";
@@ -18,15 +19,17 @@ import type { KvApi } from "./api.ts";
 import { PREFIX, QuietClient } from "./quiet-client.ts";
 
 const Options = z.strictObject({
-  /** Length of a burst of writes, and of the silence after it. */
-  burstMs: z.number().positive().max(3_600_000).default(2_000),
-  silenceMs: z.number().min(0).max(3_600_000).default(6_000),
-  /** Share of a burst's operations that hand a lock over. */
-  locks: z.number().min(0).max(0.5).default(0.1),
-  /** How long a node may stay behind without any step forward. */
-  catchUpMs: z.number().min(1_000).max(300_000).default(30_000),
-  /** How long a client waits, counting only its pauses between reads that succeed. */
-  patienceMs: z.number().min(100).max(3_600_000).default(1_500),
+  burstMs: positive(3_600_000).default(2_000).describe("length of a burst"),
+  silenceMs: between(0, 3_600_000)
+    .default(6_000)
+    .describe("time between two bursts, with only local reads and watches"),
+  locks: between(0, 0.5).default(0.1).describe("share of a burst's operations that hand a lock over"),
+  catchUpMs: between(1_000, 300_000)
+    .default(30_000)
+    .describe("how long a node may lag without progress; raise it for election timeouts above a few seconds"),
+  patienceMs: between(100, 3_600_000)
+    .default(1_500)
+    .describe("how long a client waits to be woken; raise it for ticks above half a second"),
 });
 type Options = z.infer<typeof Options>;
 

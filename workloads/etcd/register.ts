@@ -45,12 +45,15 @@ export type RegisterSignature = {
 
 const Options = z.strictObject({
   ...registerOptions,
-  /** Share of the serializable reads. */
-  staleRead: weight.default(1),
-  /** How a cas is guarded: by the value, or by the revision at which a read before it saw the value. */
-  compare: z.enum(["value", "mod-revision"]).default("value"),
-  /** What a read asks for. It is checked as linearizable either way: a serializable one shows the mistake. */
-  consistency: z.enum(["linearizable", "serializable"]).default("linearizable"),
+  staleRead: weight.default(1).describe("weight of serializable reads"),
+  compare: z
+    .enum(["value", "mod-revision"])
+    .default("value")
+    .describe("what a cas compares: the value, or the revision at which the client last read it"),
+  consistency: z
+    .enum(["linearizable", "serializable"])
+    .default("linearizable")
+    .describe("what a read requests; it is checked as linearizable either way"),
 });
 type Options = z.infer<typeof Options>;
 

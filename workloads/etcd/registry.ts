@@ -8,6 +8,7 @@ import {
   type RegistrySignature,
   registryChecker,
 } from "../../checkers/coordination/registry.ts";
+import { between, int, positive, share } from "../../core/bounds.ts";
 import type { Client } from "../../core/client.ts";
 import { concat, limit, repeat, untilOk } from "../../core/generator/combinators.ts";
 import { eachThread } from "../../core/generator/threads.ts";
@@ -23,21 +24,23 @@ import { attemptRead, attemptWrite, ok } from "./outcome.ts";
 
 const Options = z
   .strictObject({
-    /** Seconds; each entry draws its ttl between the two. */
-    minTtl: z.number().int().min(1).max(3_600).default(1),
-    maxTtl: z.number().int().min(1).max(3_600).default(5),
-    /** Most renewals of one entry. */
-    renewals: z.number().int().min(0).max(1_000).default(6),
-    /** Share of the instances that leave without a word. */
-    crashes: z.number().min(0).max(1).default(0.5),
-    /** Whether an entry hangs on a lease. If not, it stays until its instance deletes it. */
-    leased: z.boolean().default(true),
-    /** Longest time that one operation follows; keep it below the plan's timeout. */
-    maxLifetimeMs: z.number().positive().max(3_600_000).default(900),
-    /** Most that servers' clocks may deviate over one ttl; see the checker. */
-    clockSlackMs: z.number().min(0).max(3_600_000).default(500),
-    /** In peace, an entry must be gone this long after its ttl. */
-    expirySlackMs: z.number().min(0).max(3_600_000).default(10_000),
+    minTtl: int(1, 3_600).default(1).describe("shortest TTL, in seconds"),
+    maxTtl: int(1, 3_600).default(5).describe("longest TTL, in seconds"),
+    renewals: int(0, 1_000).default(6).describe("most renewals of one entry"),
+    crashes: share.default(0.5).describe("share of the instances that crash without deregistering"),
+    leased: z
+      .boolean()
+      .default(true)
+      .describe("entries have leases; otherwise they stay until they are deleted"),
+    maxLifetimeMs: positive(3_600_000)
+      .default(900)
+      .describe("longest time that one `follow` lasts; keep it below `timeout`"),
+    clockSlackMs: between(0, 3_600_000)
+      .default(500)
+      .describe("greatest clock error of a server over one TTL"),
+    expirySlackMs: between(0, 3_600_000)
+      .default(10_000)
+      .describe("without faults, an entry must be gone this long after its TTL"),
   })
   .refine(({ minTtl, maxTtl }) => minTtl <= maxTtl, { path: ["minTtl"], message: "is greater than maxTtl" });
 type Options = z.infer<typeof Options>;

@@ -4,6 +4,7 @@
  */
 import { z } from "zod";
 import { type ReplicaSignature, replicaChecker } from "../../checkers/etcd/replica.ts";
+import { int, share } from "../../core/bounds.ts";
 import { eachThread } from "../../core/generator/threads.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
@@ -15,11 +16,11 @@ import type { KvApi } from "./api.ts";
 import { attemptRead, attemptWrite, ok } from "./outcome.ts";
 
 const Options = z.strictObject({
-  keys: z.number().int().min(1).max(1_000).default(10),
-  /** Share of the operations that ask for a hash. */
-  hashes: z.number().min(0).max(1).default(0.3),
-  /** Hashes are asked for at revisions that are multiples of this, so that members are asked for the same. */
-  every: z.number().int().min(1).max(10_000).default(10),
+  keys: int(1, 1_000).default(10).describe("keys in the pool"),
+  hashes: share.default(0.3).describe("share of the operations that request a hash"),
+  every: int(1, 10_000)
+    .default(10)
+    .describe("hashes are requested at multiples of this revision, so that nodes can be compared"),
 });
 type Options = z.infer<typeof Options>;
 

@@ -13,6 +13,7 @@ import {
   type RightsSignature,
   type Span,
 } from "../../checkers/etcd/authorization.ts";
+import { int, share } from "../../core/bounds.ts";
 import type { Client } from "../../core/client.ts";
 import type { Call, Outcome } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
@@ -27,17 +28,12 @@ import { attemptWrite, ok } from "./outcome.ts";
 import type { AuthRequest, RequestOp, TxnRequest } from "./request.ts";
 
 const Options = z.strictObject({
-  keys: z.number().int().min(1).max(1_000).default(4),
-  /** Users at a time. */
-  users: z.number().int().min(1).max(1_000).default(3),
-  /** Share of the operations that bring in a new user. */
-  newcomers: z.number().min(0).max(1).default(0.02),
-  /** Share of the operations that change rights. */
-  changes: z.number().min(0).max(1).default(0.25),
-  /** Whether users send nested transactions. */
-  nested: z.boolean().default(true),
-  /** Whether a user gets rights to spans that begin at the same key and end at different ones. */
-  sameStart: z.boolean().default(true),
+  keys: int(1, 1_000).default(4).describe("keys that permissions cover"),
+  users: int(1, 1_000).default(3).describe("users at a time"),
+  newcomers: share.default(0.02).describe("share of the operations that add a user"),
+  changes: share.default(0.25).describe("share of the operations that change permissions"),
+  nested: z.boolean().default(true).describe("users send nested transactions"),
+  sameStart: z.boolean().default(true).describe("a user gets several ranges that begin at the same key"),
 });
 type Options = z.infer<typeof Options>;
 

@@ -4,6 +4,7 @@ import {
   type SequentialSignature,
   sequential as sequentialChecker,
 } from "../../checkers/ordering/sequential.ts";
+import { int, share } from "../../core/bounds.ts";
 import type { Call } from "../../core/history/op.ts";
 import { untyped, type WorkloadFactory } from "../../core/workload.ts";
 import { parseOptions } from "../options.ts";
@@ -12,10 +13,8 @@ import type { KvApi } from "./api.ts";
 import { attemptRead, attemptWrite, ok } from "./outcome.ts";
 
 const Options = z.strictObject({
-  /** Parts of each key. */
-  parts: z.number().int().min(2).max(100).default(5),
-  /** Share of the operations that read. */
-  reads: z.number().min(0).max(1).default(0.5),
+  parts: int(2, 100).default(5).describe("parts of each key"),
+  reads: share.default(0.5).describe("share of the operations that read"),
 });
 
 /** Keys of which a part is written or read now and then. */

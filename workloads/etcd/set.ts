@@ -11,8 +11,10 @@ import type { KvApi } from "./api.ts";
 
 const Options = z.strictObject({
   ...setOptions,
-  /** Serializable reads may be stale; a stale element is then no anomaly, but reads are prefixes. */
-  serializable: z.boolean().default(false),
+  serializable: z
+    .boolean()
+    .default(false)
+    .describe("serializable reads; only the final ones must then be complete"),
 });
 
 const PREFIX = "set/";

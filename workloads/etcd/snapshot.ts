@@ -6,6 +6,7 @@
 import { z } from "zod";
 import { type Evidence, revisions, type Sight } from "../../checkers/etcd/revisions.ts";
 import { type Entry, type SnapshotSignature, snapshotChecker } from "../../checkers/etcd/snapshot.ts";
+import { int, share } from "../../core/bounds.ts";
 import type { Client } from "../../core/client.ts";
 import { limit, repeat, untilOk } from "../../core/generator/combinators.ts";
 import { eachThread } from "../../core/generator/threads.ts";
@@ -19,16 +20,11 @@ import { attemptRead, attemptWrite, ok } from "./outcome.ts";
 import type { KeyValue } from "./request.ts";
 
 const Options = z.strictObject({
-  /** A restore is one transaction, which etcd limits to 128 operations. */
-  keys: z.number().int().min(1).max(100).default(20),
-  /** Keys fetched by one request of a backup. */
-  page: z.number().int().min(1).max(1_000).default(5),
-  /** Whether all pages are read at the revision of the first, or each at the newest. */
-  pinned: z.boolean().default(true),
-  /** Share of the writes that delete. */
-  deletes: z.number().min(0).max(1).default(0.2),
-  /** Share of the writes that compact instead. */
-  compactions: z.number().min(0).max(1).default(0.02),
+  keys: int(1, 100).default(20).describe("keys in the pool; a restore is one transaction, which etcd limits"),
+  page: int(1, 1_000).default(5).describe("keys fetched by one request of a backup"),
+  pinned: z.boolean().default(true).describe("all pages are read at the revision of the first"),
+  deletes: share.default(0.2).describe("share of the writes that delete"),
+  compactions: share.default(0.02).describe("share of the writes that compact instead"),
 });
 type Options = z.infer<typeof Options>;
 

@@ -1,16 +1,15 @@
 /** How the workloads of transactions read before they write. */
-import { z } from "zod";
+
 import type { Entry, MicroOp } from "../../checkers/transactions/transaction.ts";
+import { int, share } from "../../core/bounds.ts";
 import { transactionOptions } from "../transactions/load.ts";
 import type { KvApi } from "./api.ts";
 import type { Compare, KeyValue, RangeRequest, RangeResponse, ResponseOp, Revision } from "./request.ts";
 
 export const shapeOptions = {
   ...transactionOptions,
-  /** Keys of a group: those that a range reads together. */
-  group: z.number().int().min(1).max(100).default(3),
-  /** Share of the reads that read a whole group. */
-  ranges: z.number().min(0).max(1).default(0.2),
+  group: int(1, 100).default(3).describe("keys of a group, which a range reads together"),
+  ranges: share.default(0.2).describe("share of the reads that read a whole group"),
 };
 
 /** Keys of micro-operations on one key, once each, in order. */

@@ -8,6 +8,7 @@
 import { z } from "zod";
 import { watchChecker } from "../../checkers/watch/checker.ts";
 import type { Change, WatchRequest, WatchSignature } from "../../checkers/watch/signature.ts";
+import { int, positive, share } from "../../core/bounds.ts";
 import { eachThread } from "../../core/generator/threads.ts";
 import type { Call, Nanos, Op, Process, Thread } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
@@ -22,20 +23,14 @@ import { WatchClient } from "./watch-client.ts";
 
 const Options = z
   .strictObject({
-    keys: z.number().int().min(1).max(1_000).default(10),
-    /** Share of the threads that watch. */
-    watchers: z.number().min(0).max(1).default(0.5),
-    /** Share of the writes that delete. */
-    deletes: z.number().min(0).max(1).default(0.25),
-    /** Share of the writes that change several keys at once. */
-    txns: z.number().min(0).max(1).default(0.15),
-    /** Share of the writes that compact instead. */
-    compactions: z.number().min(0).max(1).default(0.05),
-    /** Share of the watches that stay open for another operation, each time. */
-    kept: z.number().min(0).max(1).default(0.6),
-    /** How long one operation watches, as far as the plan's timeout lets it. */
-    minLifetimeMs: z.number().positive().max(3_600_000).default(300),
-    maxLifetimeMs: z.number().positive().max(3_600_000).default(4_000),
+    keys: int(1, 1_000).default(10).describe("keys in the pool"),
+    watchers: share.default(0.5).describe("share of the threads that watch"),
+    deletes: share.default(0.25).describe("share of the writes that delete"),
+    txns: share.default(0.15).describe("share of the writes that change several keys at once"),
+    compactions: share.default(0.05).describe("share of the writes that compact instead"),
+    kept: share.default(0.6).describe("share of the watches that stay open for another operation"),
+    minLifetimeMs: positive(3_600_000).default(300).describe("shortest time that one operation watches"),
+    maxLifetimeMs: positive(3_600_000).default(4_000).describe("longest such time, within `timeout`"),
   })
   .refine(({ minLifetimeMs, maxLifetimeMs }) => minLifetimeMs <= maxLifetimeMs, {
     path: ["minLifetimeMs"],

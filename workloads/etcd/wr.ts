@@ -27,8 +27,10 @@ import {
 
 const Options = z.strictObject({
   ...shapeOptions,
-  /** Read first, then write on the condition that nothing read has changed; else do both in one request. */
-  optimistic: z.boolean().default(true),
+  optimistic: z
+    .boolean()
+    .default(true)
+    .describe("read first, then write if nothing that was read has changed; otherwise both in one request"),
 });
 
 const PREFIX = "wr/";

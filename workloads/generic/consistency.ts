@@ -1,9 +1,13 @@
 /** Options of workloads that also suit systems whose reads lag behind. */
 import { z } from "zod";
+import { between } from "../../core/bounds.ts";
 
 export const consistencyOptions = {
-  /** With `eventual`, reads may be stale, but the final ones must show every acknowledged write. */
-  consistency: z.enum(["linearizable", "eventual"]).default("linearizable"),
-  /** With `eventual`: how long the healed nodes get to converge before the final reads. */
-  settleMs: z.number().min(0).max(600_000).default(5_000),
+  consistency: z
+    .enum(["linearizable", "eventual"])
+    .default("linearizable")
+    .describe("with `eventual`, only the final reads must show every acknowledged add"),
+  settleMs: between(0, 600_000)
+    .default(5_000)
+    .describe("with `eventual`, the time to converge before the final reads"),
 };

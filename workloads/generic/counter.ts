@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import { type CounterSignature, counterChecker } from "../../checkers/collections/counter.ts";
+import { int, share } from "../../core/bounds.ts";
 import { lift } from "../../core/generator/combinators.ts";
 import type { Call } from "../../core/history/op.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
@@ -14,12 +15,9 @@ import { parseOptions, settlingMs } from "../options.ts";
 import { consistencyOptions } from "./consistency.ts";
 
 export const counterOptions = {
-  /** Share of the operations that read. */
-  reads: z.number().min(0).max(1).default(0.4),
-  /** Greatest amount of one add; the least is 1. */
-  most: z.number().int().min(1).max(1_000_000).default(5),
-  /** Share of the adds that take away instead. */
-  negative: z.number().min(0).max(1).default(0),
+  reads: share.default(0.4).describe("share of the operations that read"),
+  most: int(1, 1_000_000).default(5).describe("greatest amount of one add"),
+  negative: share.default(0).describe("share of the adds that subtract"),
 };
 const Options = z.strictObject({ ...counterOptions, ...consistencyOptions });
 

@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { queue as fifoChecker } from "../../checkers/collections/queue.ts";
 import { type QueueSignature, totalQueue } from "../../checkers/collections/total-queue.ts";
+import { share } from "../../core/bounds.ts";
 import { isDefinite } from "../../core/client.ts";
 import { concurrencyLimit, phases } from "../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
@@ -16,13 +17,11 @@ import { parseOptions } from "../options.ts";
 import { stateful } from "../stateful.ts";
 
 export const queueOptions = {
-  /** Share of the operations that enqueue. */
-  enqueues: z.number().min(0).max(1).default(0.5),
+  enqueues: share.default(0.5).describe("share of the operations that enqueue"),
 };
 const Options = z.strictObject({
   ...queueOptions,
-  /** Whether the order is checked. */
-  fifo: z.boolean().default(true),
+  fifo: z.boolean().default(true).describe("check the order, besides losses and duplicates"),
 });
 
 export const genericQueue: WorkloadFactory<SystemConnection<QueueClient>> = {

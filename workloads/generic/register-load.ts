@@ -3,6 +3,7 @@
  * seen. A key is replaced by a fresh one after a number of operations: short histories per key are cheap to check.
  */
 import { z } from "zod";
+import { int } from "../../core/bounds.ts";
 import { concat, concurrencyLimit } from "../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
 import type { Call, Json } from "../../core/history/op.ts";
@@ -22,14 +23,11 @@ type RegisterCalls = {
 export const weight = z.number().int().min(0).max(1000);
 
 export const registerOptions = {
-  /** Registers in use at a time. */
-  keys: z.number().int().min(1).max(1000).default(3),
-  /** Operations on one register before it is replaced. */
-  opsPerKey: z.number().int().min(1).max(1_000_000).default(200),
-  /** Shares of the functions. */
-  read: weight.default(4),
-  write: weight.default(2),
-  cas: weight.default(3),
+  keys: int(1, 1000).default(3).describe("registers in use at a time"),
+  opsPerKey: int(1, 1_000_000).default(200).describe("operations on one register before it is replaced"),
+  read: weight.default(4).describe("weight of reads"),
+  write: weight.default(2).describe("weight of writes"),
+  cas: weight.default(3).describe("weight of compare-and-sets"),
 };
 
 type LoadOptions = { readonly [K in keyof typeof registerOptions]: number } & { readonly staleRead?: number };

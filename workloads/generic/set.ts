@@ -3,6 +3,7 @@
 import { z } from "zod";
 import { type SetSignature, setChecker } from "../../checkers/collections/set.ts";
 import { causalReverse } from "../../checkers/ordering/causal-reverse.ts";
+import { share } from "../../core/bounds.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Call } from "../../core/history/op.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
@@ -16,8 +17,7 @@ import { stateful } from "../stateful.ts";
 import { consistencyOptions } from "./consistency.ts";
 
 export const setOptions = {
-  /** Share of the operations that read the whole set. */
-  reads: z.number().min(0).max(1).default(0.1),
+  reads: share.default(0.1).describe("share of the operations that read the whole set"),
 };
 const Options = z.strictObject({ ...setOptions, ...consistencyOptions });
 

@@ -26,8 +26,8 @@ const REPEATS = 0.05;
 
 const setOptions = {
   settleMs,
-  maxMedianLatencyMs: z.number().min(0).optional(),
-  maxLatencyMs: z.number().min(0).optional(),
+  maxMedianLatencyMs: z.number().min(0).optional().describe("limit on the median stable latency"),
+  maxLatencyMs: z.number().min(0).optional().describe("limit on the greatest stable latency"),
 };
 
 function finalReads<S extends Signature>(afterMs: number): OpGenerator<S> {

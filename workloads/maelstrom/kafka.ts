@@ -1,5 +1,5 @@
 /** Logs like Kafka's: clients send to keys, poll them from offsets of their own, commit those, and resume from there. */
-import { z } from "zod";
+
 import { kafkaWithoutEnds } from "../../checkers/collections/kafka.ts";
 import {
   type ConsumerSignature,
@@ -7,6 +7,7 @@ import {
   type Offsets,
   offsetsChecker,
 } from "../../checkers/collections/offsets.ts";
+import { int } from "../../core/bounds.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Handlers } from "../../core/client.ts";
 import { concat } from "../../core/generator/combinators.ts";
@@ -30,10 +31,8 @@ import {
 import { ATTEMPTS, finalCall, type Load, maelstromWorkload, onEachNode, settleMs } from "./workload.ts";
 
 const kafkaOptions = {
-  /** Keys in use at a time. */
-  keys: z.number().int().min(1).max(1000).default(4),
-  /** A key is replaced by a fresh one after so many sends. */
-  writesPerKey: z.number().int().min(1).max(1_000_000).default(16),
+  keys: int(1, 1000).default(4).describe("keys in use at a time"),
+  writesPerKey: int(1, 1_000_000).default(16).describe("sends to a key before it is replaced"),
   settleMs,
 };
 

@@ -26,13 +26,16 @@ type Write = "append" | "w";
 
 const txnOptions = {
   ...transactionOptions,
-  writesPerKey: transactionOptions.writesPerKey.unwrap().default(16),
+  writesPerKey: transactionOptions.writesPerKey
+    .unwrap()
+    .default(16)
+    .describe("writes to a key before it is replaced"),
   consistency: z
     .array(z.enum(consistencyModels.map(({ name }) => name)))
     .min(1)
-    .default(["strict-serializable"]),
-  /** Whether all nodes must hold the same in the end. */
-  converge: z.boolean().default(false),
+    .default(["strict-serializable"])
+    .describe("the consistency models to check"),
+  converge: z.boolean().default(false).describe("all nodes must hold the same data in the end"),
   settleMs,
 };
 

@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import { successRate } from "../../checkers/progress/success-rate.ts";
+import { between, share } from "../../core/bounds.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Handlers } from "../../core/client.ts";
 import { limit, repeat, untilOk } from "../../core/generator/combinators.ts";
@@ -22,13 +23,13 @@ export interface MaelstromWorkload extends WorkloadFactory<MaelstromClient> {
   readonly options: readonly string[];
 }
 
-/** The least share of the operations that must succeed. */
-const availability = z.number().min(0).max(1).optional();
+const availability = share.optional().describe("least share of the operations that must succeed");
 
 const SETTLE_MS = 10_000;
 const LONGEST_SETTLE_MS = 600_000;
-/** How long healed nodes get to converge before the final reads. */
-export const settleMs = z.number().min(0).max(LONGEST_SETTLE_MS).default(SETTLE_MS);
+export const settleMs = between(0, LONGEST_SETTLE_MS)
+  .default(SETTLE_MS)
+  .describe("how long healed nodes get to converge before the final reads");
 
 export interface Load<S extends Signature> {
   readonly generator: OpGenerator<S>;

@@ -1,6 +1,7 @@
 /** Moves money between accounts in transactions; the total must not change. */
 import { z } from "zod";
 import { type BankSignature, bankChecker } from "../../checkers/transactions/bank.ts";
+import { int, share } from "../../core/bounds.ts";
 import { DefiniteError } from "../../core/client.ts";
 import { lift } from "../../core/generator/combinators.ts";
 import type { Call } from "../../core/history/op.ts";
@@ -13,13 +14,10 @@ import { finalReads } from "../final-reads.ts";
 import { parseOptions } from "../options.ts";
 
 const Options = z.strictObject({
-  accounts: z.number().int().min(2).max(1_000).default(8),
-  /** Of each account at the start. */
-  balance: z.number().int().min(1).max(1_000_000).default(100),
-  /** Most that one transfer moves. */
-  maxTransfer: z.number().int().min(1).max(1_000_000).default(5),
-  /** Share of the operations that read all accounts. */
-  reads: z.number().min(0).max(1).default(0.4),
+  accounts: int(2, 1_000).default(8).describe("number of accounts"),
+  balance: int(1, 1_000_000).default(100).describe("initial balance of each account"),
+  maxTransfer: int(1, 1_000_000).default(5).describe("greatest amount of a transfer"),
+  reads: share.default(0.4).describe("share of the operations that read all accounts"),
 });
 
 const READ: Call<BankSignature> = { f: "read", value: null };

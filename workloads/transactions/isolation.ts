@@ -4,6 +4,7 @@ import { isolationChecker } from "../../checkers/isolation/checker.ts";
 import { PHENOMENA, type Phenomenon } from "../../checkers/isolation/phenomena.ts";
 import { probe } from "../../checkers/isolation/schedules.ts";
 import type { Row, StatementSignature } from "../../checkers/isolation/statements.ts";
+import { int, positive } from "../../core/bounds.ts";
 import type { Handlers } from "../../core/client.ts";
 import type { Json, Outcome } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
@@ -17,17 +18,21 @@ import { parseOptions } from "../options.ts";
 import { interleaving } from "./interleaving.ts";
 
 const Options = z.strictObject({
-  /** Those to provoke, in turn. */
   phenomena: z
     .array(z.enum(PHENOMENA))
     .min(1)
-    .default([...PHENOMENA]),
-  /** Those that the isolation level allows. */
-  allow: z.array(z.enum(PHENOMENA)).default([]),
-  /** Probes of each phenomenon; 0 for as many as the duration allows. */
-  rounds: z.number().int().min(0).max(1_000_000).default(0),
-  /** A read or write that takes longer is taken for blocked. */
-  blockedMs: z.number().positive().max(600_000).default(200),
+    .default([...PHENOMENA])
+    .describe("the anomalies to provoke, in turn"),
+  allow: z
+    .array(z.enum(PHENOMENA))
+    .default([])
+    .describe("the anomalies that the isolation level allows: counted, but no failure"),
+  rounds: int(0, 1_000_000)
+    .default(0)
+    .describe("attempts at each anomaly; 0 for as many as the duration allows"),
+  blockedMs: positive(600_000)
+    .default(200)
+    .describe("a statement that takes longer counts as blocked; at most a quarter of `timeout`"),
 });
 
 /** Connecting and committing are slow by themselves, and seldom blocked. */

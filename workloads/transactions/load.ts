@@ -1,20 +1,17 @@
 /** The transactions that clients draw, and how they get simpler. */
-import { z } from "zod";
+
 import type { MicroOp, TransactionSignature } from "../../checkers/transactions/transaction.ts";
+import { int, share } from "../../core/bounds.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
 import { simplifier } from "../../core/workload.ts";
 import { fewer } from "../simpler.ts";
 import { stateful } from "../stateful.ts";
 
 export const transactionOptions = {
-  /** Keys in use at a time. */
-  keys: z.number().int().min(1).max(1000).default(3),
-  /** A key is replaced by a fresh one after so many writes. */
-  writesPerKey: z.number().int().min(1).max(10_000).default(32),
-  /** Most micro-operations of one transaction. */
-  maxOps: z.number().int().min(1).max(100).default(4),
-  /** Share of the micro-operations that read. */
-  reads: z.number().min(0).max(1).default(0.5),
+  keys: int(1, 1000).default(3).describe("keys, or groups of keys, in use at a time"),
+  writesPerKey: int(1, 10_000).default(32).describe("writes to a key before it is replaced"),
+  maxOps: int(1, 100).default(4).describe("most micro-operations of one transaction"),
+  reads: share.default(0.5).describe("share of the micro-operations that read"),
 };
 
 type Shape = { readonly [K in keyof typeof transactionOptions]: number } & {

@@ -14,8 +14,10 @@ import { simplerTransactions, transactionOptions, transactions } from "./load.ts
 
 const Options = z.strictObject({
   ...transactionOptions,
-  /** The consistency model that the system guarantees. */
-  consistency: z.enum(consistencyModels.map(({ name }) => name)).default("strict-serializable"),
+  consistency: z
+    .enum(consistencyModels.map(({ name }) => name))
+    .default("strict-serializable")
+    .describe("the consistency model to check"),
 });
 
 /** Either kind of client, whose results are not trusted. */

@@ -4,6 +4,7 @@
  */
 
 import { z } from "zod";
+import { int } from "../../../core/bounds.ts";
 import { combinations, type PlanInput, parse } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { Plan, parsePlan } from "../../../systems/plan.ts";
@@ -15,29 +16,34 @@ const name = z.string().regex(/^[A-Za-z0-9][\w.-]*$/, "is not a name; use letter
 const settings = z.record(z.string(), z.json());
 
 export const Matrix = z.strictObject({
-  name,
-  /** Settings of the plan that all its cells share, over those of the suite. */
-  base: settings.default({}),
-  /** By path of a setting, such as raftkv.preVote, the values it takes. */
-  vary: z.record(z.string(), z.array(z.json()).min(1)).default({}),
-  /** Seeds of each cell. */
-  seeds: z.number().int().min(1).max(1_000_000).default(1),
-  first: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).default(0),
-  /** How often a run that failed on a real cluster is tried again, to tell how often it fails. */
-  reruns: z.number().int().min(0).max(100).default(2),
-  /** Findings that are known, as "checker: anomaly": told, but no reason for the suite to fail. */
-  known: z.array(z.string()).default([]),
-  /** Whether a machine that cannot run it refuses the suite, or leaves it out and says so. */
-  required: z.boolean().default(true),
-  /** Each cell is a hunt of `seeds` trials, which draws what the cell does not set. */
-  hunt: z.boolean().optional(),
+  name: name.describe("unique in the suite"),
+  base: settings.default({}).describe("plan settings that override those of the suite"),
+  vary: z
+    .record(z.string(), z.array(z.json()).min(1))
+    .default({})
+    .describe("for each setting, by its path, the values that it takes; every combination is a cell"),
+  seeds: int(1, 1_000_000).default(1).describe("seeds of each cell"),
+  first: int(0, Number.MAX_SAFE_INTEGER).default(0).describe("the first seed"),
+  reruns: int(0, 100).default(2).describe("how often a run that failed on a real cluster is repeated"),
+  known: z
+    .array(z.string())
+    .default([])
+    .describe("findings, as `checker: anomaly`, that are reported but do not fail the suite"),
+  required: z
+    .boolean()
+    .default(true)
+    .describe("if false, a machine that cannot run the matrix skips it with a note"),
+  hunt: z
+    .boolean()
+    .optional()
+    .describe("each cell is a hunt of `seeds` trials, which picks what the cell does not set"),
 });
 export type Matrix = z.infer<typeof Matrix>;
 
 export const Suite = z.strictObject({
-  name,
-  base: settings.default({}),
-  matrices: z.array(Matrix).min(1),
+  name: name.describe("names its directory; letters, digits, dots and dashes"),
+  base: settings.default({}).describe("plan settings that all cells share"),
+  matrices: z.array(Matrix).min(1).describe("what to run"),
 });
 export type Suite = z.infer<typeof Suite>;
 export type SuiteInput = z.input<typeof Suite>;

@@ -1,6 +1,7 @@
 /** A study: which configurations to compare, in which networks, and by what. */
 
 import { z } from "zod";
+import { int } from "../../../core/bounds.ts";
 import { combinations, type PlanInput, parse, suggestion } from "../../../core/plan.ts";
 import { RegionOptions } from "../../../core/regions.ts";
 import { UsageError } from "../../../core/usage-error.ts";
@@ -20,26 +21,43 @@ const metric = z.string().refine((name) => metricNames.includes(name), {
 const settings = z.record(z.string(), z.json());
 
 export const Study = z.strictObject({
-  name: z.string().regex(/^[A-Za-z0-9][\w.-]*$/, "is not a valid name; use letters, digits, dots and dashes"),
-  question: z.string().min(1),
-  /** Settings of the plan that all runs share. */
-  base: settings.default({}),
-  /** Built-in networks; `lan` if there are neither these nor `regions`. */
-  networks: z.array(z.string()).min(1).optional(),
-  /** More networks, by name: each is the `regions` of a plan. */
-  regions: z.record(z.string().min(1), RegionOptions).optional(),
-  /** The configurations to compare: for each name, plan settings by path. */
-  settings: z.record(z.string(), settings).default({}),
-  /** By path of a setting, the values it takes: every combination is a configuration, too. */
-  vary: z.record(z.string(), z.array(z.json()).min(1)).default({}),
-  metrics: z.array(metric).min(1),
-  /** By metric, its maximum; its minimum if more is better. */
-  limits: z.record(metric, z.number()).default({}),
-  /** The metric to choose by among the configurations within the limits; without it the study only describes. */
-  goal: metric.optional(),
-  /** Runs of each setting in each network: the same seeds for all. */
-  seeds: z.number().int().min(2).max(10_000).default(12),
-  first: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).default(0),
+  name: z
+    .string()
+    .regex(/^[A-Za-z0-9][\w.-]*$/, "is not a valid name; use letters, digits, dots and dashes")
+    .describe("letters, digits, dots and dashes"),
+  question: z.string().min(1).describe("the heading of the output"),
+  base: settings.default({}).describe("plan settings that all runs share"),
+  networks: z
+    .array(z.string())
+    .min(1)
+    .optional()
+    .describe("built-in networks; `lan` if there are no `regions` either"),
+  regions: z
+    .record(z.string().min(1), RegionOptions)
+    .optional()
+    .describe("more networks: for each name, the `regions` of a plan"),
+  settings: z
+    .record(z.string(), settings)
+    .default({})
+    .describe("the configurations: for each name, plan settings"),
+  vary: z
+    .record(z.string(), z.array(z.json()).min(1))
+    .default({})
+    .describe(
+      "for each setting, by its path, the values that it takes; every combination is a configuration",
+    ),
+  metrics: z.array(metric).min(1).describe("what to measure"),
+  limits: z
+    .record(metric, z.number())
+    .default({})
+    .describe("the maximum of a metric, or its minimum if more is better"),
+  goal: metric
+    .optional()
+    .describe(
+      "the metric that ranks the configurations within the limits; without it, the study only measures",
+    ),
+  seeds: int(2, 10_000).default(12).describe("runs of each configuration in each network"),
+  first: int(0, Number.MAX_SAFE_INTEGER).default(0).describe("the first seed"),
 });
 export type Study = Omit<z.infer<typeof Study>, "networks"> & { readonly networks: readonly string[] };
 export type StudyInput = z.input<typeof Study>;

@@ -1,32 +1,28 @@
 import { z } from "zod";
+import { int } from "../../../core/bounds.ts";
 
 const feature = z.boolean().default(true);
 
 /** Each feature can be switched off, so that a known bug of a server does not hide others. */
 export const Options = z.strictObject({
-  /** Malformed requests: empty keys, duplicate keys, too many operations, inverted ranges, negative revisions, … */
-  invalid: feature,
-  /** With `invalid`: values of enumerations that crash releases of etcd, after which nothing more is checked. */
-  fatal: z.boolean().default(false),
-  nested: feature,
-  /** Ranges at compacted and future revisions, and more of those on forbidden keys, inside transactions that write. */
-  txnRevisions: feature,
-  compactions: feature,
-  leases: feature,
-  /** A lease that expires while it is used. */
-  expiry: feature,
-  watches: feature,
-  /** Locks and elections. */
-  locks: feature,
-  auth: feature,
-  /** Permissions of one role that begin at the same key. */
-  sameStart: feature,
-  alarms: feature,
-  /** Status, hashes, snapshots, defragmentation, downgrades that are refused, transfers of leadership, and changes of members that are refused. */
-  maintenance: feature,
-  /** Calls that the client cancels, and watches that it does not read. */
-  stalls: feature,
-  /** Size of the occasional large value; 0 for none. */
-  largeBytes: z.number().int().min(0).max(1_000_000).default(10_000),
+  invalid: feature.describe("malformed requests, such as empty keys or inverted ranges"),
+  fatal: z.boolean().default(false).describe("with `invalid`: also the enumeration values that crash etcd"),
+  nested: feature.describe("nested transactions"),
+  txnRevisions: feature.describe(
+    "reads of compacted or future revisions and of forbidden keys, in transactions that write",
+  ),
+  compactions: feature.describe("compactions"),
+  leases: feature.describe("leases, and keys attached to them"),
+  expiry: feature.describe("a lease that expires while it is used"),
+  watches: feature.describe("watches"),
+  locks: feature.describe("locks and elections; they need `leases`"),
+  auth: feature.describe("users, roles and permissions"),
+  sameStart: feature.describe("permissions of one role that begin at the same key"),
+  alarms: feature.describe("NOSPACE and CORRUPT alarms"),
+  maintenance: feature.describe(
+    "status, hashes, snapshots, defragmentation, leadership transfers, and impossible downgrades and membership changes",
+  ),
+  stalls: feature.describe("cancelled calls, abandoned lock waiters, and watches that are not read"),
+  largeBytes: int(0, 1_000_000).default(10_000).describe("size of the occasional large value; 0 for none"),
 });
 export type Options = z.infer<typeof Options>;
