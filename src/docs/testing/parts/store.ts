@@ -19,7 +19,12 @@ export const storeParts = (): Parts => ({
   ),
   "server-bugs": table(
     ["Bug", "Mutation", "Workload", "Checker"],
-    serverBugs.map(({ name, mutation, workload, checker }) => [code(name), mutation, code(workload), checker]),
+    serverBugs.map(({ name, mutation, workload, checker }) => [
+      code(name),
+      mutation,
+      code(workload),
+      checker,
+    ]),
   ),
   mutants: table(
     ["Mutant", "Mutation", "Why nothing breaks"],
