@@ -18,7 +18,7 @@ const Word = z.union([z.string(), z.number()], "expected a string or a number").
 const Words = z.array(Word, 'expected a list of words, such as ["redis-server", "redis.conf"]').min(1);
 const Path = z.string().refine((path) => !isAbsolute(path) && !/^\.\.?(?:\/|$)/.test(normalize(path)));
 
-const ProgramFields = z.strictObject({
+export const ProgramFields = z.strictObject({
   command: Words.optional().describe("the node's program and its arguments; no shell reads them"),
   commands: z.array(Words).default([]).describe("several programs that run side by side"),
   prepare: z

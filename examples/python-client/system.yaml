@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=../../schemas/system.json
 # npx faultline run --system ./system.yaml                         is valid
 # npx faultline run --system ./system.yaml --set kv.cache=true     finds stale reads
 name: kv

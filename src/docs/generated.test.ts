@@ -1,9 +1,9 @@
 /** What stands between `<!--NAME-->` and `<!--/-->` in a page is made from the source. `npm run docs` rewrites it. */
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { pages, read, root } from "./testing/pages.ts";
 import type { Parts } from "./testing/parts/markdown.ts";
 import { storeParts } from "./testing/parts/store.ts";
-import { pages, read, root } from "./testing/pages.ts";
 
 const REGION = /^<!--([\w:-]+)-->\n[\s\S]*?^<!--\/-->$/gm;
 const parts: Parts = { ...storeParts() };

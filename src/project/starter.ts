@@ -26,6 +26,8 @@ const system = maelstrom({
 export default defineConfig({ systems: [system] });
 `;
 
+const SCHEMA = "# yaml-language-server: $schema=node_modules/faultline/schemas/suite.json\n";
+
 const SUITES: { readonly [starter in Starter]: string } = {
   simulated: `# npx faultline suite suite.yaml
 name: nightly
@@ -107,7 +109,7 @@ export function starterFiles(starter: Starter): ReadonlyMap<string, string> {
   return new Map([
     ["faultline.config.ts", isMaelstrom ? MAELSTROM_CONFIG : CONFIG],
     ...names.map((name) => [name, readFileSync(new URL(name, folder), "utf8")] as const),
-    ["suite.yaml", SUITES[starter]],
+    ["suite.yaml", SCHEMA + SUITES[starter]],
     [".github/workflows/faultline.yml", workflow(starter === "service" ? SERVERS : "")],
   ]);
 }

@@ -14,7 +14,7 @@ import { compile, nodeVariables } from "./yaml-templates.ts";
 const Word = z
   .union([z.string(), z.number(), z.boolean()], "expected a string or a number")
   .transform(String);
-const ClientFields = z.strictObject({
+export const ClientFields = z.strictObject({
   command: z.array(Word).min(1).describe("the client program and its arguments"),
   env: z.record(z.string(), Word).optional().describe("its environment variables"),
   methods: z

@@ -5,11 +5,7 @@ import { type Plan, parse } from "../../core/plan.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { compile } from "./yaml-templates.ts";
 
-export function yamlContainers(
-  { image, compose }: { readonly image?: unknown; readonly compose?: unknown },
-  prefix: string,
-  here: string,
-): Partial<SystemDefinition> {
+export function containerFields(here: string): { readonly Image: z.ZodType; readonly Compose: z.ZodType } {
   const Path = z.string().transform((path) => resolve(here, path));
   const Image = z.strictObject({
     name: z.string().optional().describe("the image to run"),
@@ -31,6 +27,15 @@ export function yamlContainers(
       .optional()
       .describe("variables for the file"),
   });
+  return { Image, Compose };
+}
+
+export function yamlContainers(
+  { image, compose }: { readonly image?: unknown; readonly compose?: unknown },
+  prefix: string,
+  here: string,
+): Partial<SystemDefinition> {
+  const { Image, Compose } = containerFields(here);
   /** A string stands for the field `short`. */
   const configured = (name: string, value: unknown, short: string, schema: z.ZodType): object => {
     if (value === undefined) return {};

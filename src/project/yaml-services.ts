@@ -45,12 +45,15 @@ export const NodeFields = z.strictObject({
     .describe("the system syncs a directory after it creates or renames a file"),
 });
 
-const Deployment = z.object({
+export const Deployment = z.object({
   replicas: int(1).optional().describe("number of nodes"),
   dependsOn: z.array(z.string()).optional().describe("services that start before this one"),
   restart: z.boolean().optional().describe("restart a node that exits by itself"),
 });
-const OwnService = NodeFields.extend({ ...Deployment.shape, ready: z.string().startsWith("/").optional() });
+export const OwnService = NodeFields.extend({
+  ...Deployment.shape,
+  ready: z.string().startsWith("/").optional(),
+});
 /** Its other fields are options, which the service checks. */
 const BuiltinService = Deployment.extend({ use: z.string() }).loose();
 

@@ -1,5 +1,4 @@
 /** A system described in YAML: the fields of `defineSystem`, with templates in place of functions (docs/guides/yaml-systems.md). */
-import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { z } from "zod";
 import { Attachment } from "../../cluster/attached/definition.ts";
@@ -8,14 +7,14 @@ import { UsageError } from "../../core/usage-error.ts";
 import { withComposeServices } from "../../systems/compose.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { planOf } from "../settings/spellings.ts";
-import { parseSettings } from "../settings/text.ts";
+import { readSettings } from "../store/settings-file.ts";
 import { yamlClients } from "./yaml-clients.ts";
 import { yamlContainers } from "./yaml-containers.ts";
 import { NodeFields, nodeSettings, yamlServices } from "./yaml-services.ts";
 
 const Fields = z.record(z.string(), z.unknown());
 
-const SystemFile = z.strictObject({
+export const SystemFile = z.strictObject({
   name: z
     .string()
     .regex(/^[A-Za-z0-9][\w-]*$/, "use letters, digits and dashes")
@@ -46,13 +45,17 @@ const SystemFile = z.strictObject({
 });
 
 const Scalar = z.union([z.string(), z.number(), z.boolean()]);
-const Choice = z
+export const Choice = z
   .strictObject({ default: Scalar, choices: z.array(Scalar).min(1) })
   .refine((option) => option.choices.includes(option.default), "the default is not among the choices");
 
 /** Paths in the file are relative to its folder. Throws UsageError that names the file and the field. */
 export function readSystemFile(path: string): SystemDefinition {
-  const fields = parse(SystemFile, parseSettings(readText(path), path), path);
+  const fields = parse(
+    SystemFile,
+    readSettings(path, "a system is a map with a name, a program and clients"),
+    path,
+  );
   const { options, bugs, defaults, compose, services, versions, clients, attached, ...rest } = fields;
   const here = dirname(resolve(path));
   const schemas = Object.entries(options).map(([name, value]) => [
@@ -73,16 +76,6 @@ export function readSystemFile(path: string): SystemDefinition {
     ...yamlClients(clients, path, here),
   };
   return typeof compose === "string" ? withComposeServices(system, resolve(here, compose)) : system;
-}
-
-function readText(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch (error) {
-    throw new UsageError(
-      `${path}: cannot be read: ${(error as NodeJS.ErrnoException).code ?? String(error)}`,
-    );
-  }
 }
 
 /** An option has the type of its default. */

@@ -20,7 +20,7 @@ const liquid = new Liquid({
 });
 
 const LOOP = /^\s*(\w+)\s+in\s+(\S.*)$/;
-const Splice = z.strictObject({
+export const Splice = z.strictObject({
   if: z.string().optional(),
   for: z.string().regex(LOOP, "write NAME in LIST, such as peer in peers").optional(),
   items: z.array(z.unknown()),

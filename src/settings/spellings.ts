@@ -14,8 +14,8 @@ const MILLISECONDS: Settings = {
   h: 3_600_000,
   d: 86_400_000,
 };
-const NUMBER = /^-?\d+(\.\d+)?$/;
-const TIME_PART = /(\d+(?:\.\d+)?) ?(ms|min|sec|[smhd]) ?/gy;
+export const NUMBER = /^-?\d+(\.\d+)?$/;
+export const TIME_PART = /(\d+(?:\.\d+)?) ?(ms|min|sec|[smhd]) ?/gy;
 
 /** "90", "90s", "1.5m", "1m30s", "250ms" as seconds. Throws UsageError that begins with `name`. */
 export function seconds(name: string, text: string): number;
@@ -74,7 +74,7 @@ export function nodesOf({ nodes, system, place, ssh }: Settings, complete: Compl
   );
 }
 
-const FLAG_NAMES: ReadonlyMap<string, string> = new Map([
+export const FLAG_NAMES: ReadonlyMap<string, string> = new Map([
   ["fault-interval", "faultInterval"],
   ["fail-fast", "failFast"],
 ]);
@@ -97,7 +97,7 @@ function withSettings(plan: Settings, settings: Settings, source: string): Recor
   return result;
 }
 
-const TIMES = [
+export const TIMES = [
   "duration",
   "faultInterval",
   "timeout",
@@ -107,8 +107,8 @@ const TIMES = [
   "future.at",
 ];
 const NODES = PlanFields.shape.nodes.parse(undefined);
-const LISTS = ["regions.nodes", "regions.clients", "addons", "ssh.hosts", "ssh.copy"];
-const NUMBERS = ["nodes", "rate", "seed", "budget"];
+export const LISTS = ["regions.nodes", "regions.clients", "addons", "ssh.hosts", "ssh.copy"];
+export const NUMBERS = ["nodes", "rate", "seed", "budget"];
 
 /**
  * `plan` with the values that are spelled as in flags turned into those of its schema; what is no text is left to that.

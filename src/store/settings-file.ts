@@ -4,12 +4,13 @@ import { UsageError } from "../../core/usage-error.ts";
 import { LIMITS, mebibytes } from "../settings/limits.ts";
 import { parseSettings } from "../settings/text.ts";
 
-/** The map in a YAML or JSON file. Throws UsageError; `expected` says what it should hold. */
+/** The map in a YAML or JSON file, without the `$schema` that editors read. Throws UsageError; `expected` says what it should hold. */
 export function readSettings(path: string, expected: string): Record<string, unknown> {
   const value = parseSettings(readText(path), path);
   if (typeof value !== "object" || value === null || Array.isArray(value))
     throw new UsageError(`${path}: ${expected}`);
-  return { ...value };
+  const { $schema: _, ...settings } = value as Record<string, unknown>;
+  return settings;
 }
 
 /** The same for a suite or study that is none of the `builtin` ones. `fields` are those that it must have. */
