@@ -134,7 +134,7 @@ async function workEmpty(url: string): Promise<void> {
     jobs: 128,
     store: "store",
     leaseMs: 10_000,
-    carryOut: async () => ({ result: "null", kept: [] }),
+    runTrial: async () => ({ result: "null", kept: [] }),
     log: () => {},
   });
   console.log("ready");

@@ -221,7 +221,7 @@ export interface Snapshots {
 }
 
 export interface Logs {
-  /** What a member lacks of its leader's log. Rejects if nobody leads, or one of the two does not respond. */
+  /** What a member lacks of its leader's log. Rejects if there is no leader, or one of the two does not respond. */
   lag(node: NodeId): Promise<Lag>;
 }
 /** A type, so that it is also Json. */

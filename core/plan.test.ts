@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { z } from "zod";
 import { parsePlan } from "../systems/plan.ts";
-import { suggestion } from "./plan.ts";
+import { parse, suggestion } from "./plan.ts";
 import { UsageError } from "./usage-error.ts";
 
 describe("a plan", () => {
@@ -53,4 +54,12 @@ describe("a suggestion", () => {
   it("names the only choice", () => {
     expect(suggestion("docker", ["simulated"])).toBe("there is only simulated");
   });
+});
+
+it.each([
+  [z.string(), '"question" is required (a string)'],
+  [z.enum(["yes", "no"]), '"question" is required (yes or no)'],
+  [z.union([z.string(), z.number()]), '"question" is required'],
+])("a missing field is reported as required (%#)", (question, message) => {
+  expect(() => parse(z.object({ question }), {}, "study.yaml")).toThrow(new UsageError(`study.yaml: ${message}`));
 });

@@ -252,10 +252,20 @@ export function parse<T>(schema: z.ZodType<T>, value: unknown, source: string): 
   const problems = new Map<string, string>();
   for (const issue of parsed.error.issues) {
     const where = issue.path.map(String).join(".");
-    if (!problems.has(where))
-      problems.set(where, (where === "" ? "" : `${where}: `) + wording(schema, issue));
+    if (!problems.has(where)) problems.set(where, problemAt(where, schema, issue));
   }
   throw new UsageError(`${source}: ${[...problems.values()].join("; ")}`);
+}
+
+function problemAt(where: string, schema: z.ZodType, issue: z.core.$ZodIssue): string {
+  if (where === "") return wording(schema, issue);
+  if (issue.input === undefined) {
+    const required = `"${where}" is required`;
+    if (issue.code === "invalid_type") return `${required} (${TYPES[issue.expected] ?? issue.expected})`;
+    if (issue.code === "invalid_value") return `${required} (${issue.values.map(String).join(" or ")})`;
+    if (issue.code === "invalid_union" && issue.message === "Invalid input") return required;
+  }
+  return `${where}: ${wording(schema, issue)}`;
 }
 
 function wording(schema: z.ZodType, issue: z.core.$ZodIssue): string {
@@ -283,7 +293,7 @@ function wording(schema: z.ZodType, issue: z.core.$ZodIssue): string {
 const TYPES: { readonly [expected: string]: string } = {
   int: "a whole number",
   number: "a number",
-  string: "a text",
+  string: "a string",
   boolean: "true or false",
   array: "a list",
   object: "a map of settings",

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { toothlessFaults } from "./result.ts";
+import { ineffectiveFaults } from "./result.ts";
 
 const struck = (fault: string, starts: number, bites: number) => ({
   faults: [{ fault, colour: "#000", starts, bites }],
@@ -10,24 +10,24 @@ describe("faults that make several runs vacuous", () => {
 
   it("are those that took effect in no run", () => {
     const runs = [struck("kill", 2, 0), struck("kill", 1, 1), struck("pause", 3, 0)];
-    expect(toothlessFaults(runs, { swarm: true })).toEqual(["pause"]);
+    expect(ineffectiveFaults(runs, { swarm: true })).toEqual(["pause"]);
   });
 
   it("include those that were asked for and never started, or never drawn", () => {
-    expect(toothlessFaults(onlyPause, {})).toEqual(["kill"]);
-    expect(toothlessFaults(onlyPause, { swarm: true, faults: ["kill", "pause", "clock"] })).toEqual([
+    expect(ineffectiveFaults(onlyPause, {})).toEqual(["kill"]);
+    expect(ineffectiveFaults(onlyPause, { swarm: true, faults: ["kill", "pause", "clock"] })).toEqual([
       "kill",
       "clock",
     ]);
   });
 
   it("do not include those that a swarm drew by itself, or a script left out, and that never started", () => {
-    expect(toothlessFaults(onlyPause, { swarm: true })).toEqual([]);
-    expect(toothlessFaults(onlyPause, { faults: ["kill", "pause"], script: [] })).toEqual([]);
+    expect(ineffectiveFaults(onlyPause, { swarm: true })).toEqual([]);
+    expect(ineffectiveFaults(onlyPause, { faults: ["kill", "pause"], script: [] })).toEqual([]);
   });
 
   it("are all if none was ever started", () => {
-    expect(toothlessFaults([struck("kill", 0, 0)], { swarm: true })).toEqual(["kill"]);
-    expect(toothlessFaults([{ faults: [] }], {})).toEqual([]);
+    expect(ineffectiveFaults([struck("kill", 0, 0)], { swarm: true })).toEqual(["kill"]);
+    expect(ineffectiveFaults([{ faults: [] }], {})).toEqual([]);
   });
 });

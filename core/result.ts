@@ -168,7 +168,7 @@ export function exitCode(result: Pick<RunResult, "validity" | "vacuous">): 0 | 1
  * One that a swarm drew by itself, or that a script leaves out, was not asked for: it counts only if it was started,
  * or if no fault at all was.
  */
-export function toothlessFaults(
+export function ineffectiveFaults(
   results: readonly { readonly faults: readonly FaultCount[] }[],
   { faults: named, swarm, script }: Pick<PlanInput, "faults" | "swarm" | "script">,
 ): readonly string[] {

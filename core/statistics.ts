@@ -75,10 +75,10 @@ export function likelier(
 }
 
 /**
- * How likely it is that chance alone makes something at least as rare in `a`, compared with `b`, as it was: Fisher's
- * exact test, one-sided.
+ * The p-value of Fisher's exact test, one-sided: the probability that an outcome is at least this rare in `a`, compared
+ * with `b`, by coincidence.
  */
-export function byChance(
+export function pValue(
   a: { readonly times: number; readonly tries: number },
   b: { readonly times: number; readonly tries: number },
 ): number {

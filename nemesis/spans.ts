@@ -149,7 +149,7 @@ export function awaitMoment(
       unsubscribe();
       reject(
         new Error(
-          `${node === undefined ? "no member said" : `${node} did not say`} ${event} within ${PATIENCE / SECOND} seconds`,
+          `${node === undefined ? "no node reported" : `${node} did not report`} ${event} within ${PATIENCE / SECOND} seconds`,
         ),
       );
     });

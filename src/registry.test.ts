@@ -63,7 +63,7 @@ describe("what can strike", () => {
     const attempt = () => faultsFor(parsePlan({ place: "docker" }));
     expect(attempt).toThrow(UsageError);
     expect(attempt).toThrow(
-      /^backend docker: no Docker daemon answers at unix:\/\/\/nowhere\/docker\.sock \(.*\): /,
+      /^backend docker: no Docker daemon responds at unix:\/\/\/nowhere\/docker\.sock \(.*\): /,
     );
   });
 });

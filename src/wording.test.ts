@@ -1,4 +1,4 @@
-/** What users read is in the field's terms: the manual, the command line's texts, and what `faultline list` prints. */
+/** What users read is in the field's terms: the manual, every message in the source, and what `faultline list` prints. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -11,6 +11,13 @@ import { builtins } from "./registry.ts";
 const root = fileURLToPath(new URL("..", import.meta.url));
 const read = (path: string) => readFileSync(join(root, path), "utf8");
 const filesIn = (folder: string) => readdirSync(join(root, folder)).map((name) => `${folder}/${name}`);
+
+const sources = "bench checkers cluster core examples nemesis reports src systems workloads"
+  .split(" ")
+  .flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true }).map((path) => `${folder}/${path}`),
+  )
+  .filter((path) => path.endsWith(".ts") && !/node_modules|^src\/(compatibility\/|wording)/.test(path));
 
 /** A private word, and what the field says. JavaScript's promises are left alone. */
 const DIALECT = [
@@ -28,6 +35,9 @@ const DIALECT = [
   ["weather", "network conditions"],
   ["knobs?", "setting"],
   ["harness broke", "internal error"],
+  ["(not|be) a text", "a string"],
+  ["deeds?", "operation, effect"],
+  ["quarry", "target"],
 ];
 
 function dialectIn(text: string): string[] {
@@ -43,7 +53,7 @@ const proseOf = (page: string) => page.replace(/^```[\s\S]*?^```$|`[^`\n]*`|\]\(
 
 function stringsOf(source: string): string {
   const code = source.replace(/\/\*[\s\S]*?\*\/|^\s*\/\/.*$/gm, "").replace(/\$\{[^{}]*\}/g, "");
-  return (code.match(/"[^"\n]* [^"\n]*"|`[^`]*`/g) ?? []).join("\n");
+  return (code.match(/"[^"\n]*"|`[^`]*`/g) ?? []).filter((text) => text.includes(" ")).join("\n");
 }
 
 const inFiles = (paths: readonly string[], textOf: (content: string) => string) =>
@@ -60,8 +70,8 @@ it("keeps it out of the manual", () => {
 });
 
 it("keeps it out of help, output and errors", () => {
-  const commands = filesIn("src/cli").filter((path) => /(?<!\.test|\.system)\.ts$/.test(path));
-  expect(inFiles(commands, stringsOf)).toEqual([]);
+  const shipped = sources.filter((path) => !/\.(test|system)\.ts$|\/test(ing|data)\/|^bench/.test(path));
+  expect(inFiles(shipped, stringsOf)).toEqual([]);
 });
 
 it("keeps it out of what is listed", () => {
@@ -70,13 +80,6 @@ it("keeps it out of what is listed", () => {
   const texts = [...listed.map(({ summary }) => summary), ...mutants.map(({ mutation }) => mutation)];
   expect(dialectIn(texts.join("\n"))).toEqual([]);
 });
-
-const sources = "bench checkers cluster core examples nemesis reports src systems workloads"
-  .split(" ")
-  .flatMap((folder) =>
-    readdirSync(join(root, folder), { recursive: true }).map((path) => `${folder}/${path}`),
-  )
-  .filter((path) => path.endsWith(".ts") && !/node_modules|^src\/(compatibility\/|wording)/.test(path));
 
 /** Words that were names once, and the files that keep one as a deprecated alias, a stored key or a label of a seed. */
 const RETIRED: readonly (readonly [words: RegExp, keptIn?: RegExp])[] = [

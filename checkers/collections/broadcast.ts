@@ -46,7 +46,7 @@ export function stableLatency(
           );
       }
       const verdict = findings.verdict("stable-latency", checked, "messages", {
-        doubt: within.length === 0 ? "the run did not come to its end" : undefined,
+        doubt: within.length === 0 ? "the run did not finish" : undefined,
       });
       return verdict.validity === "valid" ? { ...verdict, reason: within.join("; ") } : verdict;
     },

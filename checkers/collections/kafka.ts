@@ -154,7 +154,7 @@ class LogCheck {
         "unexpected message",
         "log: nothing from nowhere",
         [act.completeIndex],
-        () => `${who(act)} polled ${text} from ${key}, which nobody had tried to send by then.`,
+        () => `${who(act)} polled ${text} from ${key}, which no client had tried to send by then.`,
         { key, value: text },
       );
     else if (sender.type === "fail")
@@ -252,7 +252,7 @@ class LogCheck {
         "log: nothing acknowledged is lost",
         [sender.completeIndex, reader.completeIndex],
         () =>
-          `${who(sender)} had ${text} acknowledged in ${key} at offset ${offset}. Nobody ever polled it, though ${who(reader)} got to ${seen} at offset ${reached}.`,
+          `${who(sender)} had ${text} acknowledged in ${key} at offset ${offset}. No consumer ever polled it, though ${who(reader)} got to ${seen} at offset ${reached}.`,
         { key, element: text, offset },
       );
     }
@@ -292,7 +292,7 @@ class LogCheck {
           "log: nothing acknowledged is lost",
           [sender.completeIndex, poll.completeIndex],
           () =>
-            `${who(sender)} had ${text} acknowledged in ${key} at offset ${offset}. Nobody ever polled it, and the final polls by ${who(poll)} end at offset ${end}.`,
+            `${who(sender)} had ${text} acknowledged in ${key} at offset ${offset}. No consumer ever polled it, and the final polls by ${who(poll)} end at offset ${end}.`,
           { key, element: text, offset },
         );
       }

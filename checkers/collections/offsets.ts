@@ -90,7 +90,7 @@ class Consumers {
           "log: consumers resume where they committed",
           [call.completeIndex],
           () =>
-            `list_committed_offsets gave ${who(call)} offset ${offset} of ${key}, but nobody had committed that far.`,
+            `list_committed_offsets gave ${who(call)} offset ${offset} of ${key}, but no client had committed that far.`,
           { key, offset },
         );
       }

@@ -107,7 +107,7 @@ function checkLeftBehind(
         "queue: first in, first out",
         [first.completeIndex, second.invokeIndex, by.completeIndex],
         () =>
-          `${name(first.enqueue)} was in the queue before ${who(second.enqueue)} began to enqueue ${name(second.enqueue)}; ${who(by)} ${did(by)} ${name(second.enqueue)}, and nobody ever ${name(first.enqueue)}.`,
+          `${name(first.enqueue)} was in the queue before ${who(second.enqueue)} began to enqueue ${name(second.enqueue)}; ${who(by)} ${did(by)} ${name(second.enqueue)}, and no client ever ${name(first.enqueue)}.`,
         { element: first.enqueue.input, laterElement: second.enqueue.input },
       );
     },

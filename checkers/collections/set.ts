@@ -198,7 +198,7 @@ function checkOrigin({ add, firstRead, value }: Element, findings: Findings): vo
       "unexpected element",
       "set: nothing from nowhere",
       [firstRead.completeIndex],
-      () => `${who(firstRead)} read element ${value}, which nobody had tried to add by then.`,
+      () => `${who(firstRead)} read element ${value}, which no client had tried to add by then.`,
       { value },
     );
   else if (add.type === "fail")

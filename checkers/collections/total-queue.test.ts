@@ -30,7 +30,7 @@ describe("total queue checker", () => {
     const verdict = check(enqueue(1) + enqueue(2) + dequeue(2) + drain());
     expect(found(verdict)).toEqual([["lost element", [1, 6, 7]]]);
     expect(verdict.anomalies[0]?.explanation).toBe(
-      "Element 1 was enqueued by process 0, yet nobody ever dequeued it and the last drain, by process 2, did not find it.",
+      "Element 1 was enqueued by process 0, yet no client ever dequeued it and the last drain, by process 2, did not find it.",
     );
   });
 

@@ -96,7 +96,7 @@ export const totalQueue: Checker<QueueSignature> = {
         "queue: what goes in comes out",
         [enqueue.completeIndex, lastDrain.invokeIndex, lastDrain.completeIndex],
         () =>
-          `Element ${JSON.stringify(enqueue.input)} was enqueued by ${who(enqueue)}, yet nobody ever dequeued it and the last ${lastDrain.f}, by ${who(lastDrain)}, did not find it${excuse > 0 ? `; ${gone.length} elements are missing, and only ${excuse} dequeues had an unknown outcome` : ""}.`,
+          `Element ${JSON.stringify(enqueue.input)} was enqueued by ${who(enqueue)}, yet no client ever dequeued it and the last ${lastDrain.f}, by ${who(lastDrain)}, did not find it${excuse > 0 ? `; ${gone.length} elements are missing, and only ${excuse} dequeues had an unknown outcome` : ""}.`,
         { element: enqueue.input, ...(excuse === 0 && { affected: gone.length, outOf: acknowledged }) },
       );
     return findings.verdict("total-queue", counts.dequeued, "elements", {
@@ -147,7 +147,7 @@ function checkOrigin(value: Value, fate: Fate, findings: Findings): void {
         "unexpected element",
         "queue: nothing from nowhere",
         [by.completeIndex],
-        () => `${who(by)} ${did(by)} ${name}, which nobody had enqueued.`,
+        () => `${who(by)} ${did(by)} ${name}, which no client had enqueued.`,
         { value },
       );
     else {

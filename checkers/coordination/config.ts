@@ -95,7 +95,7 @@ class ConfigCheck {
       this.#views++;
       const version = this.#wholeVersion(sight, view);
       if (version === undefined) continue;
-      if (version < last) this.#condemnReturn(sight, last, version);
+      if (version < last) this.#reportRegression(sight, last, version);
       first ??= version;
       last = Math.max(last, version);
     }
@@ -128,7 +128,7 @@ class ConfigCheck {
         "configuration: made by an update",
         [sight.completeIndex],
         () => {
-          return `${who(sight)} saw version ${one.version} made by update ${one.token}, which nobody had requested.`;
+          return `${who(sight)} saw version ${one.version} made by update ${one.token}, which no client had requested.`;
         },
         { version: one.version },
       );
@@ -223,7 +223,7 @@ class ConfigCheck {
     );
   }
 
-  #condemnReturn(sight: Sight, last: number, version: number): void {
+  #reportRegression(sight: Sight, last: number, version: number): void {
     this.#findings.add(
       "version went back",
       "configuration: versions grow",

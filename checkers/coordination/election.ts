@@ -130,7 +130,7 @@ class ElectionCheck {
   }
 
   verdict() {
-    const idle = this.#sights.length === 0 ? "nobody observed the leader" : undefined;
+    const idle = this.#sights.length === 0 ? "no client observed the leader" : undefined;
     return this.#findings.verdict("election", this.#tenures.length, "terms", {
       doubt: idle,
       evidence: {
@@ -231,7 +231,7 @@ class ElectionCheck {
         by: sight,
         how:
           leader === null
-            ? "was shown that nobody led"
+            ? "was shown that there was no leader"
             : `was shown the candidate of term ${leader.term} as the leader`,
         isSight: true,
       });
@@ -260,7 +260,7 @@ class ElectionCheck {
     const writer = this.#writers.get(value);
     const accepted = this.#accepted.get(value);
     if (writer === undefined || writer.invokeIndex > sight.completeIndex)
-      found("proclamation from nowhere", [], "which nobody had requested");
+      found("proclamation from nowhere", [], "which no client had requested");
     // Who gave up a campaign may have led without learning of it.
     else if (
       writer.f === "proclaim" &&
@@ -288,7 +288,7 @@ class ElectionCheck {
     checkTokens(this.#tenures, this.#findings, {
       name,
       guarantee: "election: terms grow",
-      office: "leadership",
+      resource: "leadership",
     });
     const leaders = new Map<number, Tenure>();
     for (const tenure of this.#tenures) {
@@ -321,7 +321,7 @@ class ElectionCheck {
       const { by, how, isSight, revision, floor } = highest;
       const isDoubted = isSight && sign.how === PROCLAIMED;
       if (isDoubted) this.#doubted.add(by);
-      // Whoever was shown that nobody led has seen no rival.
+      // Whoever was shown that there was no leader has seen no rival.
       const hasRival = isDoubted && floor <= revision;
       const begun = this.#tenures.find(({ token }) => token === sign.term)?.begun.completeIndex;
       this.#findings.add(

@@ -98,7 +98,7 @@ export function overlaps<T extends Tenure, N extends { readonly begun: Act }>(
 export function checkTokens(
   tenures: readonly Tenure[],
   findings: Findings,
-  { name, guarantee, office }: { readonly name: string; readonly guarantee: string; readonly office: string },
+  { name, guarantee, resource }: { readonly name: string; readonly guarantee: string; readonly resource: string },
 ): void {
   visitPrecedents(
     tenures.map(({ begun, token }) => ({ ...begun, token })),
@@ -110,7 +110,7 @@ export function checkTokens(
         guarantee,
         [earlier.completeIndex, later.invokeIndex, later.completeIndex],
         () =>
-          `${who(earlier)} was given the ${office} with token ${earlier.token}, then ${who(later)} with token ${later.token}, which is not greater.`,
+          `${who(earlier)} was given the ${resource} with token ${earlier.token}, then ${who(later)} with token ${later.token}, which is not greater.`,
         { token: later.token, earlierToken: earlier.token },
       );
     },

@@ -23,7 +23,7 @@ export interface LockCheckerOptions {
   readonly clockDrift: number;
 }
 
-const FENCES = { name: "fencing token went back", guarantee: "fencing tokens grow", office: "lock" };
+const FENCES = { name: "fencing token went back", guarantee: "fencing tokens grow", resource: "lock" };
 
 export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSignature> {
   return {
@@ -42,7 +42,7 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
             const lease = Number.isFinite(earlier.guaranteedUntil)
               ? ", and its lease cannot have expired"
               : "";
-            return `${who(later.begun)} acquired the lock while ${who(earlier.begun)} held it: that one had not begun to release it${lease}.`;
+            return `${who(later.begun)} acquired the lock while ${who(earlier.begun)} held it: the holder had not invoked its release${lease}.`;
           },
           { processes: [earlier.begun.process, later.begun.process] },
         );

@@ -57,7 +57,7 @@ export interface MutualExclusionOptions {
 type Acquire = OperationOf<LockSignature, "acquire"> & { readonly type: "ok" };
 type Increment = OperationOf<LockSignature, "increment"> & { readonly type: "ok" };
 
-const FENCES = { name: "fencing token went back", guarantee: "fencing tokens grow", office: "lock" };
+const FENCES = { name: "fencing token went back", guarantee: "fencing tokens grow", resource: "lock" };
 
 interface Hold extends Tenure {
   readonly acquire: Acquire;
@@ -102,7 +102,7 @@ function checkOwnership(history: History<LockSignature>, findings: Findings): vo
         "mutual exclusion",
         [acquire.invokeIndex, acquire.completeIndex],
         () =>
-          `${who(acquire)} was given the lock when ${acquire.output.ownership}, the key of its own place in the queue, was gone: whoever has lost its place must be refused, or anybody else may get the lock, too.`,
+          `${who(acquire)} was given the lock when ${acquire.output.ownership}, the key of its own place in the queue, was gone: a client that has lost its place must be refused, or another client may get the lock too.`,
         { key: acquire.output.ownership },
       );
 }
@@ -189,7 +189,7 @@ function interval({ invokeIndex, completeIndex }: Interval): Interval {
 
 /** No two guarded writes start from the same value, and none starts behind a write that was already acknowledged. */
 function checkIncrements(written: readonly Increment[], findings: Findings): void {
-  const condemn = (first: Increment, second: Increment) =>
+  const reportConflict = (first: Increment, second: Increment) =>
     findings.add(
       "lost update under lock",
       "guarded writes are not lost",
@@ -202,14 +202,14 @@ function checkIncrements(written: readonly Increment[], findings: Findings): voi
   for (const increment of written) {
     const twin = startedFrom.get(increment.output.before);
     if (twin === undefined) startedFrom.set(increment.output.before, increment);
-    else if (twin.output.revision <= increment.output.revision) condemn(twin, increment);
-    else condemn(increment, twin);
+    else if (twin.output.revision <= increment.output.revision) reportConflict(twin, increment);
+    else reportConflict(increment, twin);
   }
   visitPrecedents(
     written,
     (increment) => increment.output.before,
     (later, earlier) => {
-      if (later.output.before < earlier.output.before) condemn(earlier, later);
+      if (later.output.before < earlier.output.before) reportConflict(earlier, later);
     },
   );
 }

@@ -112,7 +112,7 @@ class RegistryCheck {
   }
 
   verdict() {
-    const blind = this.#holdings.length === 0 ? "nobody looked at the registry" : undefined;
+    const blind = this.#holdings.length === 0 ? "no client read the registry" : undefined;
     return this.#findings.verdict("registry", this.#entries.size, "entries", {
       doubt: blind,
       evidence: { entries: this.#entries.size, looks: this.#holdings.length, seenToEnd: this.#vanished },
@@ -189,7 +189,7 @@ class RegistryCheck {
         () => {
           const why = asked
             ? `whose registration had failed (${entry.register.error})`
-            : "which nobody had registered";
+            : "which no client had registered";
           return `${who(by)} found instance ${id} at revision ${revision}, ${why}.`;
         },
         { instance: id },
@@ -263,7 +263,7 @@ class RegistryCheck {
       "registry: entries stay while their lease lives",
       [tenure.begun.completeIndex, ...tenure.renewal, missed.completeIndex],
       () =>
-        `Instance ${id} of ${who(tenure.begun)} had at least ${seconds(left)} left of its lease, and nobody had requested its end, but ${who(missed)} found it gone.`,
+        `Instance ${id} of ${who(tenure.begun)} had at least ${seconds(left)} left of its lease, and no client had requested its end, but ${who(missed)} found it gone.`,
       { instance: id, leftNs: left },
     );
   }

@@ -48,7 +48,7 @@ export function problemsOf<A extends Attempt>(
       { name, id, attempts, count, isPermanent, explanation: `${id} ${what}` },
     ];
     if (count > 0 && outcome === "none")
-      return problem("unexpected effect", true, "has an effect, but no client asked for it");
+      return problem("unexpected effect", true, "has an effect, but no client requested it");
     if (count > 0 && outcome === "fail")
       return problem("effect of a failed write", true, "has an effect, although its write failed");
     if (count > 1 && guarantee !== "at-least-once")

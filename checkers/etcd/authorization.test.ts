@@ -2,14 +2,14 @@ import { describe, expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
-import { authorizationChecker, type RightsSignature } from "./authorization.ts";
+import { authorizationChecker, type PermissionsSignature } from "./authorization.ts";
 
 /** Events in a line: "0 grant 1" invokes, "0 ok" completes; each process does one thing at a time. */
 class Script {
-  readonly #events: Op<RightsSignature>[] = [];
+  readonly #events: Op<PermissionsSignature>[] = [];
   readonly #open = new Map<number, { readonly f: string; readonly value: unknown }>();
 
-  invoke<F extends keyof RightsSignature>(process: number, f: F, value: RightsSignature[F]["in"]): this {
+  invoke<F extends keyof PermissionsSignature>(process: number, f: F, value: PermissionsSignature[F]["in"]): this {
     this.#open.set(process, { f, value });
     return this.#add({ process, type: "invoke", f, value });
   }
@@ -23,10 +23,10 @@ class Script {
     );
   }
 
-  does<F extends keyof RightsSignature>(
+  does<F extends keyof PermissionsSignature>(
     process: number,
     f: F,
-    value: RightsSignature[F]["in"],
+    value: PermissionsSignature[F]["in"],
     output: unknown = null,
   ): this {
     return this.invoke(process, f, value).end(process, "ok", output);
@@ -34,12 +34,12 @@ class Script {
 
   #add(fields: object): this {
     const index = this.#events.length;
-    this.#events.push({ index, time: index, node: "n1", ...fields } as unknown as Op<RightsSignature>);
+    this.#events.push({ index, time: index, node: "n1", ...fields } as unknown as Op<PermissionsSignature>);
     return this;
   }
 
   verdict() {
-    return authorizationChecker.check(new History<RightsSignature>(this.#events), new Budget(0));
+    return authorizationChecker.check(new History<PermissionsSignature>(this.#events), new Budget(0));
   }
 
   found(): readonly string[] {

@@ -17,7 +17,7 @@ export type Span = { readonly from: number; readonly to: number };
 /** Reads and writes, each in the ways in which one can be put: `both` reads what it replaces. */
 export type AccessRequest = Span & { readonly access: "read" | "write" | "both"; readonly how: string };
 
-export type RightsSignature = {
+export type PermissionsSignature = {
   /** Makes the administrator, and switches authentication on. */
   setup: { in: null; out: null };
   /** Brings in a user with a role of its own that permits nothing. Every name is used once. */
@@ -31,8 +31,8 @@ export type RightsSignature = {
   act: { in: AccessRequest & { readonly user: string }; out: { readonly allowed: boolean } };
 };
 
-type Setting = OperationOf<RightsSignature, "enrol" | "grant" | "revoke" | "suspend" | "reinstate">;
-type Act = OperationOf<RightsSignature, "act"> & { readonly type: "ok" };
+type Setting = OperationOf<PermissionsSignature, "enrol" | "grant" | "revoke" | "suspend" | "reinstate">;
+type Act = OperationOf<PermissionsSignature, "act"> & { readonly type: "ok" };
 
 /** What can be set apart from the rest: the permissions on one span, or the possession of the role. */
 interface Register {
@@ -50,12 +50,12 @@ const IN_WORDS: { readonly [how: string]: string } = {
   "delete with previous": "delete that returns what it deletes",
 };
 
-export const authorizationChecker: Checker<RightsSignature> = {
+export const authorizationChecker: Checker<PermissionsSignature> = {
   name: "authorization",
   check: (history) => checkPermissions(history),
 };
 
-function checkPermissions(history: History<RightsSignature>) {
+function checkPermissions(history: History<PermissionsSignature>) {
   const findings = new Findings();
   const registers = registersByUser(history);
   // Until authentication is on, everybody may do everything.
@@ -135,7 +135,7 @@ function checkPermissions(history: History<RightsSignature>) {
 }
 
 /** Of users that were enrolled for certain; the possession of the role comes first. */
-function registersByUser(history: History<RightsSignature>): ReadonlyMap<string, readonly Register[]> {
+function registersByUser(history: History<PermissionsSignature>): ReadonlyMap<string, readonly Register[]> {
   const registers = new Map<string, Register[]>();
   for (const enrolment of history.byFunction("enrol"))
     if (enrolment.type === "ok")

@@ -161,7 +161,7 @@ describe("etcd", () => {
       "the range by process 1 (event 2) shows that there was a revision 3, but no write accounts for it: none was acknowledged with it, and none of unknown outcome had begun by then. The last acknowledged write before it made revision 2: the put by process 0 (event 0).",
     );
     expect(told(lost(0, "a", 1) + put(1, "b", 2, 2) + get(1, { key: "c" }, 4))).toContain(
-      "nobody was left to make it: up to there 2 revisions belong to no acknowledged write, and only 1 of unknown outcome had begun by then.",
+      "no write was left to make it: up to there 2 revisions belong to no acknowledged write, and only 1 of unknown outcome had begun by then.",
     );
   });
 

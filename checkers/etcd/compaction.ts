@@ -86,7 +86,7 @@ function checkRefusal(
     GUARANTEE,
     eventsOf(record),
     () =>
-      `${told(record)} was refused as compacted at revision ${revision}, but nobody had compacted it away.`,
+      `${told(record)} was refused as compacted at revision ${revision}, but no compaction had removed it.`,
     { revision },
   );
 }

@@ -310,7 +310,7 @@ export class Execution {
       return;
     }
     if (rank < 0)
-      this.#found("value never written", STATE, () => `shows ${entry.key}, which nobody ever put`);
+      this.#found("value never written", STATE, () => `shows ${entry.key}, which no client ever put`);
     else
       this.#found("wrong answer", FITTING, () => `shows ${entry.key} out of its place, twice or unrequested`);
   }
@@ -441,7 +441,7 @@ export class Execution {
       "lost update",
       GUARDS,
       () =>
-        `succeeded on the condition that${within} the ${IN_WORDS[target] ?? target} of ${key} was ${operator} ${show(operand)}${which}, but ${last === undefined ? "nobody had put it" : `${toldOf(last.by)} had changed it at revision ${last.modified}${numbers}`}`,
+        `succeeded on the condition that${within} the ${IN_WORDS[target] ?? target} of ${key} was ${operator} ${show(operand)}${which}, but ${last === undefined ? "no client had put it" : `${toldOf(last.by)} had changed it at revision ${last.modified}${numbers}`}`,
       keyspace.ranks(failing),
       last === undefined ? [] : [last.by],
       { key, target, operator, operand, missedRevision: last?.modified },

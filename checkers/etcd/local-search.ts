@@ -1,5 +1,5 @@
 /**
- * Looks for the writes that made the revisions that nobody owns by changing a complete guess, one move at a time,
+ * Looks for the writes that made the revisions without a known write by changing a complete guess, one move at a time,
  * where it does not fit: focused Metropolis search (S. Seitz, M. Alava and P. Orponen, 2005). Unlike backtracking it
  * does not undo the thousands of good choices between a mistake and its consequence, but it proves nothing: its guess
  * only tells the replay what to try first.

@@ -182,7 +182,7 @@ export function show(value: Json): string {
 
 function gone(last: Version | undefined): string {
   return last === undefined
-    ? "missing, and nobody had put it"
+    ? "missing, and no client had put it"
     : `missing since revision ${last.modified}, by ${told(last.by)}`;
 }
 

@@ -88,8 +88,8 @@ function checkRealTime({ replies }: Timeline, findings: Findings): void {
 }
 
 /** Nothing is shown of a revision after the one that was current. */
-function checkFuture({ recollections, replies, writes }: Timeline, findings: Findings): void {
-  for (const { at, record } of recollections) {
+function checkFuture({ pastReads, replies, writes }: Timeline, findings: Findings): void {
+  for (const { at, record } of pastReads) {
     const { revision } = record.output;
     const owner = writes.get(at);
     const own = owner !== undefined && replies.at(owner).invokeIndex === record.invokeIndex;
@@ -151,7 +151,7 @@ function checkGaps(timeline: Timeline, deadlines: Deadlines, findings: Findings)
     const lack =
       available === 0
         ? "no write accounts for it: none was acknowledged with it, and none of unknown outcome had begun by then"
-        : `nobody was left to make it: up to there ${missing} revisions belong to no acknowledged write, and only ${available} of unknown outcome had begun by then`;
+        : `no write was left to make it: up to there ${missing} revisions belong to no acknowledged write, and only ${available} of unknown outcome had begun by then`;
     findings.add(
       "revision without a write",
       ORDER,

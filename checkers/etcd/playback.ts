@@ -5,10 +5,10 @@ import type { Mismatch, Origins } from "./mismatch.ts";
 import type { Deadlines } from "./order.ts";
 import type { EtcdRecord } from "./signature.ts";
 import { Store } from "./store.ts";
-import type { Recollection, Timeline } from "./timeline.ts";
+import type { PastRead, Timeline } from "./timeline.ts";
 
 /** A reply, or the part of one that shows an older state. */
-export type Observation = EtcdRecord | Recollection;
+export type Observation = EtcdRecord | PastRead;
 
 export class Playback {
   readonly store: Store;
@@ -19,7 +19,7 @@ export class Playback {
   readonly #timeline: Timeline;
   /**
    * What shows a state, by its revision: that of `first + i` is at #order[#starts[i]] up to #order[#starts[i + 1]]. The
-   * position of a reply; minus one and that of a recollection.
+   * position of a reply; minus one and that of a past read.
    */
   readonly #starts: Int32Array;
   readonly #order: Int32Array;
@@ -34,13 +34,13 @@ export class Playback {
 
   /** Compares all that shows the state of a revision with the store; reports what differs. */
   observe(revision: number, differs: (mismatches: readonly Mismatch[], what?: Observation) => void): void {
-    const { replies, recollections, first, leases } = this.#timeline;
+    const { replies, pastReads, first, leases } = this.#timeline;
     const { mismatches } = this.execution;
     const from = this.#starts[revision - first] as number;
     const to = this.#starts[revision - first + 1] as number;
     for (let i = from; i < to; i++) {
       const at = this.#order[i] as number;
-      const what = at >= 0 ? replies.at(at).record : (recollections[-1 - at] as Recollection);
+      const what = at >= 0 ? replies.at(at).record : (pastReads[-1 - at] as PastRead);
       compare(this.execution, what, revision);
       if (mismatches.length > 0) differs(mismatches, what);
     }
@@ -55,10 +55,10 @@ export function compare(execution: Execution, what: Observation, revision: numbe
   else execution.recall(what.record, what.range, what.answer, revision);
 }
 
-/** Replies and recollections, counted and sorted by revision. */
+/** Replies and pastReads, counted and sorted by revision. */
 function byRevision({
   replies,
-  recollections,
+  pastReads,
   first,
   last,
 }: Timeline): readonly [starts: Int32Array, order: Int32Array] {
@@ -70,7 +70,7 @@ function byRevision({
     const { revision, role } = replies.at(i);
     if (role === "observes") count(revision);
   }
-  for (const { at } of recollections) count(at);
+  for (const { at } of pastReads) count(at);
   for (let i = 1; i < starts.length; i++) starts[i] = (starts[i] as number) + (starts[i - 1] as number);
   const order = new Int32Array(starts[starts.length - 1] as number);
   const next = starts.slice();
@@ -84,7 +84,7 @@ function byRevision({
     const { revision, role } = replies.at(i);
     if (role === "observes") add(revision, i);
   }
-  recollections.forEach(({ at }, i) => {
+  pastReads.forEach(({ at }, i) => {
     add(at, -1 - i);
   });
   return [starts, order];

@@ -144,7 +144,7 @@ export class Replay {
 
   #exhausted(revision: number): string {
     const doubt = this.#furthest === undefined ? "" : ` (${this.#furthest.mismatch.explain()})`;
-    return `the budget ran out at revision ${revision} of ${this.#timeline.last}, while writes of unknown outcome were tried for revisions that nobody owns${doubt}`;
+    return `the budget ran out at revision ${revision} of ${this.#timeline.last}, while writes of unknown outcome were tried for revisions without a known write${doubt}`;
   }
 
   /** Makes the change of a revision. */

@@ -45,7 +45,7 @@ export const replicaChecker: Checker<ReplicaSignature> = {
         continue;
       }
       if (other.node !== hash.node) compared.add(state);
-      if (other.output.hash !== hash.output.hash) condemn(other, hash, findings);
+      if (other.output.hash !== hash.output.hash) reportConflict(other, hash, findings);
     }
     const alone = compared.size === 0 ? "no two nodes returned the hash of the same state" : undefined;
     return findings.verdict("replica", hashes, "hashes", {
@@ -55,7 +55,7 @@ export const replicaChecker: Checker<ReplicaSignature> = {
   },
 };
 
-function condemn(one: Hash, other: Hash, findings: Findings): void {
+function reportConflict(one: Hash, other: Hash, findings: Findings): void {
   const same = one.node === other.node;
   findings.add(
     same ? "hash changed" : "replicas differ",

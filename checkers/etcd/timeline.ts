@@ -29,7 +29,7 @@ type Transaction = EtcdRecord & { readonly f: "txn" };
 type Showing = Answered & { readonly f: "range" | "txn" };
 
 /** A part of a reply that shows an older state. */
-export interface Recollection {
+export interface PastRead {
   readonly at: number;
   readonly record: Showing;
   readonly range: EtcdRange;
@@ -61,7 +61,7 @@ export class Timeline {
   readonly replies: Replies;
   /** By revision: the place among the replies of the acknowledged write that made it; of several, the first. */
   readonly writes: ByRevision<number>;
-  readonly recollections: Recollection[] = [];
+  readonly pastReads: PastRead[] = [];
   /** Acknowledged grants and revocations by revision; a revocation that deleted keys made that revision. */
   readonly leases = new Map<number, EtcdRecord[]>();
   /** Writes of unknown outcome, by invocation. */
@@ -160,10 +160,10 @@ export class Timeline {
         break;
       case "txn":
         role = record.output.results.some(hasChanged) ? "writes" : "observes";
-        this.#addRecollections(record, record.input, record.output.succeeded, record.output.results);
+        this.#addPastReads(record, record.input, record.output.succeeded, record.output.results);
         break;
       case "range":
-        if ((record.input.revision ?? 0) > 0) this.#addRecollection(record, record.input, record.output);
+        if ((record.input.revision ?? 0) > 0) this.#addPastRead(record, record.input, record.output);
         else role = "observes";
         break;
     }
@@ -172,20 +172,20 @@ export class Timeline {
     this.replies.push(row, revision, role);
   }
 
-  #addRecollection(record: Showing, range: EtcdRange, answer: EtcdRangeResult): void {
+  #addPastRead(record: Showing, range: EtcdRange, answer: EtcdRangeResult): void {
     const at = range.revision as number;
     this.last = Math.max(this.last, at);
-    this.recollections.push({ at, record, range, answer });
+    this.pastReads.push({ at, record, range, answer });
   }
 
-  #addRecollections(record: Showing, txn: EtcdTxn, succeeded: boolean, results: readonly EtcdResult[]): void {
+  #addPastReads(record: Showing, txn: EtcdTxn, succeeded: boolean, results: readonly EtcdResult[]): void {
     const branch: readonly EtcdOperation[] | undefined = succeeded ? txn.success : txn.failure;
     branch?.forEach((operation, i) => {
       const result = results[i];
       if (operation.kind === "range" && result?.kind === "range" && (operation.revision ?? 0) > 0)
-        this.#addRecollection(record, operation, result);
+        this.#addPastRead(record, operation, result);
       else if (operation.kind === "txn" && result?.kind === "txn")
-        this.#addRecollections(record, operation, result.succeeded, result.results);
+        this.#addPastReads(record, operation, result.succeeded, result.results);
     });
   }
 

@@ -1,4 +1,4 @@
-/** What is known to have happened to each key, whoever made the revisions that nobody owns. */
+/** What is known to have happened to each key, whoever made the revisions without a known write. */
 import type { Json } from "../../core/history/op.ts";
 import type { Gaps } from "./gaps.ts";
 import { between } from "./key-histories.ts";

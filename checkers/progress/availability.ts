@@ -46,7 +46,7 @@ export function availability({ outage, recovery }: Bounds): Checker {
           "availability",
           [invokeIndex],
           () => {
-            return `From ${seconds(invokeTime)} on, nobody was served for ${seconds(back - invokeTime)}; ${seconds(outage)} are allowed.`;
+            return `From ${seconds(invokeTime)} on, no request was served for ${seconds(back - invokeTime)}; ${seconds(outage)} are allowed.`;
           },
           { elapsedNs: back - invokeTime, limitNs: outage },
         );

@@ -32,11 +32,11 @@ export function successRate(least: number): Checker {
           { succeeded, operations: counted.length },
         );
       const verdict = findings.verdict("success-rate", counted.length, "operations", {
-        doubt: isDecided ? undefined : "the run did not come to its end",
+        doubt: isDecided ? undefined : "the run did not finish",
         evidence: { succeeded, excused },
       });
       const besides =
-        excused === 0 ? "" : `; ${excused} more met a killed or paused node, or a stalled tester`;
+        excused === 0 ? "" : `; ${excused} more went to a killed or paused node, or ran while Faultline was stalled`;
       return verdict.validity === "unknown" ? verdict : { ...verdict, reason: summary + besides };
     },
   };

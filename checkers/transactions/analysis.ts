@@ -2,7 +2,7 @@
 import type { Budget } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
-import { listReason, type Reason, registerReason, tellCycle } from "./cycle-explanation.ts";
+import { listReason, type Reason, registerReason, explainCycle } from "./cycle-explanation.ts";
 import { findCycles } from "./cycles.ts";
 import { Dependencies } from "./dependencies.ts";
 import { Discoveries } from "./discoveries.ts";
@@ -65,7 +65,7 @@ function conclude(
   addProcessOrder(table, dependencies);
   addRealTimeOrder(table, dependencies);
   findCycles(table, dependencies, discoveries, budget, (edges, _, shortest) =>
-    tellCycle(table, edges, shortest, reason),
+    explainCycle(table, edges, shortest, reason),
   );
   const ruledOut = new Set<string>();
   for (const name of discoveries.counts.keys()) for (const model of ruledOutBy(name)) ruledOut.add(model);

@@ -102,7 +102,7 @@ function checkBalances(read: AnyRead, options: BankCheckerOptions, findings: Fin
       "unexpected account",
       "bank: no accounts but the given",
       [read.completeIndex],
-      () => `${who(read)} read all accounts${at}, and found ${unknown.join(", ")}, which nobody opened.`,
+      () => `${who(read)} read all accounts${at}, and found ${unknown.join(", ")}, which does not exist.`,
       { accounts: unknown },
     );
   if (accounts.length > 0 && Object.keys(balances).length === 0 && (total !== 0 || at !== "")) {

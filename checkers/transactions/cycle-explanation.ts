@@ -12,7 +12,7 @@ import { eventOf, show, showTransaction, whoRan } from "./wording.ts";
 /** Why the first of two transactions, which have these names, has to come before the second. */
 export type Reason = (edge: CycleEdge, from: string, to: string) => string;
 
-export function tellCycle(
+export function explainCycle(
   table: TransactionTable,
   edges: readonly CycleEdge[],
   shortest: boolean,

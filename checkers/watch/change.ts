@@ -65,7 +65,7 @@ export function proof(entry: Entry): number {
 export function witnessOf(entry: Entry): string {
   if (entry.write !== undefined) return `acknowledged to ${who(entry.write)}`;
   const claim = entry.claims[0];
-  if (claim === undefined) return "seen by nobody";
+  if (claim === undefined) return "seen by no client";
   return claim.next === undefined
     ? `seen by ${who(claim.by)}`
     : `which is known from the event of revision ${claim.next.revision}: ${who(claim.by)} received it there as the previous value`;

@@ -456,7 +456,7 @@ export class CheckedWatch {
         "ends with the right compaction error",
         [],
         () =>
-          `${this.#self} was canceled because of a compaction at revision ${revision}, which nobody had requested.`,
+          `${this.#self} was canceled because of a compaction at revision ${revision}, which no client had requested.`,
         { compacted: revision },
       );
   }

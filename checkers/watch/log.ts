@@ -413,7 +413,7 @@ export class EventLog {
       if (claim === undefined || entry.write !== undefined) continue;
       const put = this.#puts.get(entry.value);
       if (put === undefined || put.invokeIndex > claim.by.completeIndex)
-        this.#phantom(claim.event, claim.by, undefined, "nobody had tried to put that value");
+        this.#phantom(claim.event, claim.by, undefined, "no client had tried to put that value");
       else if (put.type === "fail")
         this.#phantom(
           claim.event,

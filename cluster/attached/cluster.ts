@@ -73,7 +73,7 @@ export class AttachedCluster<Api> implements Cluster<Api> {
       this.entry.map(async (node) => {
         const leads = await this.#send(node, this.#hooks.leads, LEADER_TIMEOUT).catch(() => undefined);
         const term = typeof leads === "number" ? leads : leads === true ? 0 : undefined;
-        if (term !== undefined) this.#parts.runtime.tell(node, "seen-leading", { term });
+        if (term !== undefined) this.#parts.runtime.traceAt(node, "seen-leading", { term });
         return term === undefined ? [] : [{ node, term }];
       }),
     );
@@ -173,5 +173,5 @@ export async function retried(
 }
 
 function missing(what: string): never {
-  throw new UsageError(`a client asks for ${what}, which has no endpoint; add one as SERVICE=URL`);
+  throw new UsageError(`a client requests ${what}, which has no endpoint; add one as SERVICE=URL`);
 }

@@ -58,7 +58,7 @@ export const Attachment = z.strictObject({
   user: text.optional().describe("the user to log in as"),
   password: secret.optional().describe("its password, or `{ env: NAME }`"),
   headers: z
-    .union([z.record(z.string(), secret)], "expected a map of texts")
+    .union([z.record(z.string(), secret)], "expected a map of strings")
     .optional()
     .describe("headers for every HTTP request"),
   cacert: text.optional().describe("certificate authority of the endpoints"),

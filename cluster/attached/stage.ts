@@ -93,7 +93,7 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
     redact: (event) => redactor.event(event),
     async drive(work, limit) {
       const late = wait(runtime, limit + PATIENCES * (can.recovery?.bound ?? 0));
-      const stuck = late.then(() => "the run did not come to its end");
+      const stuck = late.then(() => "the run did not finish");
       return Promise.race([stuck, work.then(() => undefined)]).catch((error: Error) => {
         // Campaigns store the message.
         if (error instanceof UsageError) throw new UsageError(redactor.text(error.message));
@@ -109,7 +109,7 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
       const isRemoved = system.tenancy !== undefined || attached.commands[CLEANUP] !== undefined;
       return [
         plan.faults.length === 0
-          ? `Checked a calm cluster, without faults: ${nodes}.`
+          ? `Checked the cluster without faults: ${nodes}.`
           : `Attached to ${nodes}.`,
         ...[...commands.failures, ...left].map((text) => `Warning: ${text}.`),
         ...(isRemoved

@@ -64,7 +64,7 @@ export function parseTarget(text: string, position: number, login: Login, system
   if (tenancy !== undefined && [...url.searchParams.keys()].some((key) => key !== "sslmode"))
     refuse("has a parameter other than sslmode; use --user, --password, --cacert, --cert and --key");
   const isPlain = mode === "disable" || SECURE.includes(`${scheme}s`);
-  if (isPlain && wantsTls) refuse("asks for no TLS, but certificates are given; change one of the two");
+  if (isPlain && wantsTls) refuse("disables TLS, but certificates are given; change one of the two");
   // As in libpq, `require` verifies only if there is an authority.
   const tls = { ...login.tls, skipVerify: skipVerify || (mode === "require" && ca === undefined) };
   const decoded = (part: string): string | undefined => {

@@ -86,7 +86,7 @@ async function trial(daemon: Daemon): Promise<Survey> {
     return { ...daemon, cannot: await network.prepareFaults(true) };
   } catch (error) {
     return {
-      lacks: `${daemon.engine} ${daemon.version} answers, but cannot run a cluster: ${reasonOf(error)}`,
+      lacks: `${daemon.engine} ${daemon.version} responds, but cannot run a cluster: ${reasonOf(error)}`,
     };
   } finally {
     network?.close();

@@ -148,6 +148,6 @@ export abstract class Bridge implements Fabric, Switch {
 /** The address of one of `nodes` in a network that begins with these three bytes. */
 export function addressIn(network: string, nodes: readonly NodeId[], node: NodeId): string {
   const index = nodes.indexOf(node);
-  if (index < 0) throw new Error(`no member is called ${node}`);
+  if (index < 0) throw new Error(`no node is called ${node}`);
   return `${network}.${FIRST_MEMBER + index}`;
 }

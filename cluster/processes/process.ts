@@ -188,7 +188,7 @@ export class ProcessMember implements Member {
   }
 
   #run(life: Life, commands: readonly (readonly string[])[]): readonly Started[] {
-    if (life.expected) throw new Error("it was told to end");
+    if (life.expected) throw new Error("it was stopped");
     const log = fs.openSync(this.#options.log, "a");
     try {
       life.commands = commands.map((command) => startCommand(this.#options.host, life.session, command, log));

@@ -104,14 +104,14 @@ export class NodeEvents implements Events {
     for (const kind of log.eventsIn(lines, (role) => this.#traceRole(node, role))) {
       if (kind === "become-leader") this.#elected = node;
       // Not under its own kind: explainers would expect the details that the simulator's events have.
-      this.#runtime.tell(node, "logged", { event: kind });
+      this.#runtime.traceAt(node, "logged", { event: kind });
       this.#announce(node, kind);
     }
   }
 
   #traceRole(node: NodeId, role: Role): void {
     this.#roles.set(node, role);
-    this.#runtime.tell(node, "role", { ...role });
+    this.#runtime.traceAt(node, "role", { ...role });
   }
 
   #announce(node: NodeId, kind: string): void {

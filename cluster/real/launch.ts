@@ -27,7 +27,7 @@ export const ProgramFields = z.strictObject({
     .describe("like `init`, and before it, for commands whose result a campaign may reuse"),
   init: z.array(Words).default([]).describe("commands that run before a node's first start"),
   files: z
-    .record(Path, z.string(), "expected texts by relative paths in the node's directory")
+    .record(Path, z.string(), "expected file contents by relative paths in the node's directory")
     .default({})
     .describe("texts by their path in the node's directory"),
   setup: z.array(Words).default([]).describe("commands that run once, when the cluster is up"),

@@ -34,7 +34,7 @@ function processesOf(nodes: Nodes): Processes {
     pause: (node) =>
       nodes.inject(node, "pause", (member) => nodes.clocks.exclusively(node, () => member.pause())),
     resume(node) {
-      nodes.runtime.tell(node, "resume", {});
+      nodes.runtime.traceAt(node, "resume", {});
       return nodes.resume(node);
     },
     state: (node) => nodes.get(node).member.state,

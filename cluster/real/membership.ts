@@ -114,7 +114,7 @@ export class Membership implements Members {
     const listed = await this.#probes.sendToAny((context) => this.#operations.list(context), except);
     return listed.map(({ id, address, learner }) => {
       const node = this.#nodes.names.find((name) => this.#nodes.get(name).spec.address === address);
-      if (node === undefined) throw new Error(`a member at ${address} is none of ours`);
+      if (node === undefined) throw new Error(`a member at ${address} does not belong to this run`);
       return { id, learner, node };
     });
   }

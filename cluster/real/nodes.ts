@@ -24,7 +24,7 @@ import type { RealRuntime } from "./runtime.ts";
 import { planOfNode } from "./versions.ts";
 
 /** What a fault is told that aimed at a node of the core. */
-export const SPARED = "spared: it belongs to the core that has to recover";
+export const SPARED = "skipped: the node belongs to the quorum whose recovery is being tested";
 const FAILOVER_MS = 2_000;
 
 export interface RealNode {
@@ -179,7 +179,7 @@ export class Nodes {
     // An SDK empties the file when its program starts.
     if (own.member.state === "dead") await this.collectAssertions(node);
     if (this.#stopped) throw new Error("the cluster has been stopped");
-    this.runtime.tell(node, "start", {});
+    this.runtime.traceAt(node, "start", {});
     if (own.member.state === "dead") {
       own.log.begin(own.disk !== "sound" || own.leaving);
       own.restartedAt = this.hasReached("load") && !this.hasReached("final") ? this.now() : undefined;
@@ -200,7 +200,7 @@ export class Nodes {
   /** Injects a fault into a node, unless it belongs to the core. */
   async inject(node: NodeId, what: string, fault: (member: Member) => Promise<Json>): Promise<Json> {
     if (this.core.has(node)) return SPARED;
-    this.runtime.tell(node, what, {});
+    this.runtime.traceAt(node, what, {});
     return fault(this.get(node).member);
   }
 

@@ -166,7 +166,7 @@ class Relay {
 
   async #next(): Promise<string> {
     const { value, done } = await this.#answers.next();
-    if (done === true) throw new Error("the process that holds packets back has ended");
+    if (done === true) throw new Error("the process that delays packets has ended");
     return value;
   }
 }

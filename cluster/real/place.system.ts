@@ -305,7 +305,7 @@ describe.each([...combinations, onHosts])(
       const { core } = (await recovery?.healCore()) ?? { core: [] };
       expect(core).toHaveLength(2);
       await stage.cluster.ready(core);
-      expect(await processes.kill(core[0] as string)).toMatch(/spared/);
+      expect(await processes.kill(core[0] as string)).toMatch(/skipped/);
       await recovery?.releaseCore();
       for (const node of stage.cluster.nodes) await processes.start(node);
       await stage.cluster.ready(stage.cluster.nodes);

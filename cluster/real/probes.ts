@@ -144,7 +144,7 @@ export class Probes {
   /** Rejects if there is none. */
   async leader(): Promise<NodeId> {
     const [leader] = await this.leaders();
-    if (leader === undefined) throw new Error("nobody leads");
+    if (leader === undefined) throw new Error("there is no leader");
     return leader;
   }
 
@@ -153,7 +153,7 @@ export class Probes {
     const { definition } = this.#nodes.get(node).service;
     const leads = await this.send(node, async (context) => definition.leads?.(context), timeout);
     const term = typeof leads === "number" ? leads : leads === true ? 0 : undefined;
-    if (term !== undefined) this.#nodes.runtime.tell(node, "seen-leading", { term });
+    if (term !== undefined) this.#nodes.runtime.traceAt(node, "seen-leading", { term });
     return term;
   }
 

@@ -29,7 +29,7 @@ export class NodeQuotas implements Quotas {
   async lift(): Promise<boolean> {
     await this.restore();
     const [leader] = await this.#probes.leaders();
-    if (leader === undefined) throw new Error("nobody leads");
+    if (leader === undefined) throw new Error("there is no leader");
     await this.clear(leader);
     const exceeded = this.#exceeded;
     this.#exceeded = false;
@@ -56,7 +56,7 @@ export class NodeQuotas implements Quotas {
     const own = this.#nodes.get(node);
     own.spec = { ...own.spec, options };
     if (own.member.state === "dead") return;
-    this.#nodes.runtime.tell(node, "kill", {});
+    this.#nodes.runtime.traceAt(node, "kill", {});
     await own.member.kill();
     await this.#nodes.start(node);
   }

@@ -83,7 +83,7 @@ async function leaveOne({ nodes, probes, members, progress }: Restoring): Promis
   await probes.serves(leader);
   await kill(needed);
   if (before === undefined || (await probes.term(leader)) !== before)
-    throw new Error(`${leader} did not lead all the while`);
+    throw new Error(`${leader} did not stay leader`);
   for (;;) {
     const { committed, applied } = await progress(leader);
     if (applied >= committed) return leader;

@@ -3,9 +3,9 @@ import { RealRuntime } from "./runtime.ts";
 
 it("keeps of the boot only the last role of each node", () => {
   const runtime = new RealRuntime(1);
-  runtime.tell("n1", "start", {});
-  runtime.tell("n1", "role", { leads: false, term: 1 });
-  runtime.tell("n1", "role", { leads: true, term: 2 });
+  runtime.traceAt("n1", "start", {});
+  runtime.traceAt("n1", "role", { leads: false, term: 1 });
+  runtime.traceAt("n1", "role", { leads: true, term: 2 });
   runtime.begin();
   expect(runtime.events).toMatchObject([
     { kind: "began" },

@@ -34,8 +34,8 @@ export class RealRuntime implements Runtime {
       this.#events.filter(({ kind }) => kind === "role").map((event) => [event.node, event]),
     );
     this.#events = [];
-    this.tell("tester", "began", { wall: Date.now() });
-    for (const { node, kind, detail } of roles.values()) this.tell(node, kind, detail);
+    this.traceAt("tester", "began", { wall: Date.now() });
+    for (const { node, kind, detail } of roles.values()) this.traceAt(node, kind, detail);
   }
 
   timer(delay: Nanos, body: () => void): Timer {
@@ -66,11 +66,11 @@ export class RealRuntime implements Runtime {
   }
 
   trace(kind: string, detail: { readonly [field: string]: Json } = {}): void {
-    this.tell("tester", kind, detail);
+    this.traceAt("tester", kind, detail);
   }
 
   /** The same for what happened at a member. */
-  tell(node: string, kind: string, detail: { readonly [field: string]: Json }): void {
+  traceAt(node: string, kind: string, detail: { readonly [field: string]: Json }): void {
     this.#events.push({ time: this.clock.monotonic(), node, kind, detail });
   }
 

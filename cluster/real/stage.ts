@@ -84,7 +84,7 @@ class RealStage<Api> implements Stage<Api> {
   #within(work: Promise<void>, limit: Nanos): Promise<string | undefined> {
     return new Promise((resolve, reject) => {
       const timer = this.runtime.timer(limit, () =>
-        resolve(`the run did not come to its end: no progress after ${Math.round(limit / SECOND)} seconds`),
+        resolve(`the run did not finish: no progress after ${Math.round(limit / SECOND)} seconds`),
       );
       work.then(
         () => {

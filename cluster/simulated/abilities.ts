@@ -9,7 +9,7 @@ import type { Machines } from "./machines.ts";
 import { CLIENTS, type Injection } from "./network.ts";
 
 /** What a fault is told that aimed at a node of the core. */
-const SPARED = "spared: it belongs to the core that has to recover";
+const SPARED = "skipped: the node belongs to the quorum whose recovery is being tested";
 const RECOVERY_BOUND: Nanos = 60 * SECOND;
 
 /** What the simulator can do to any system, and what this system adds. */
@@ -55,12 +55,12 @@ class Injector {
   #hardware(machines: Machines): Abilities {
     return {
       processes: {
-        kill: async (node) => this.#strike(node, (host) => this.#kill(host)),
+        kill: async (node) => this.#injectAt(node, (host) => this.#kill(host)),
         // Unless the node has a goodbye of its own, its kernel closes its connections either way.
         stop: async (node) => {
           const { hooks } = machines.service(node);
           if (hooks.stop === undefined || this.#core.has(node))
-            return this.#strike(node, (host) => this.#kill(host));
+            return this.#injectAt(node, (host) => this.#kill(host));
           await hooks.stop(node);
           return { incarnation: machines.host(node).incarnations };
         },
@@ -71,7 +71,7 @@ class Injector {
           return { incarnation: machines.host(node).incarnations };
         },
         pause: async (node) =>
-          this.#strike(node, (host) => {
+          this.#injectAt(node, (host) => {
             host.pause();
             return null;
           }),
@@ -84,7 +84,7 @@ class Injector {
       power: {
         // Faults that choose between a kill and a power loss meet nodes that can only be killed.
         off: async (node) =>
-          this.#strike(node, (host) =>
+          this.#injectAt(node, (host) =>
             machines.service(node).lacks?.power === undefined ? this.#powerOff(host) : this.#kill(host),
           ),
       },
@@ -98,19 +98,19 @@ class Injector {
           machines.calm.disturb();
           return machines.links.reset(a, b);
         },
-        resetClients: async (node) => this.#strike(node, () => machines.links.reset(node, CLIENTS)),
+        resetClients: async (node) => this.#injectAt(node, () => machines.links.reset(node, CLIENTS)),
       }),
       clients: {
         stall: async (node) => this.#inject([[node, CLIENTS]], { hold: true }),
       },
       clocks: {
         jump: async (node, by) =>
-          this.#strike(node, (host) => {
+          this.#injectAt(node, (host) => {
             host.jump(by);
             return { offset: host.clock.offset };
           }),
         drift: async (node, rate) =>
-          this.#strike(node, (host) => {
+          this.#injectAt(node, (host) => {
             host.drift(rate);
             return { rate };
           }),
@@ -123,7 +123,7 @@ class Injector {
       },
       disks: withAlias<DiskControl>({
         inject: async (node, fault) =>
-          this.#strike(node, (host) => {
+          this.#injectAt(node, (host) => {
             machines.service(node).hooks.onDiskFault?.(node, fault);
             return host.disk.inject(fault);
           }),
@@ -146,7 +146,7 @@ class Injector {
   }
 
   /** Damages a node, unless it belongs to a core that must be left in peace. */
-  #strike(node: NodeId, damage: (host: Host) => Json): Json {
+  #injectAt(node: NodeId, damage: (host: Host) => Json): Json {
     if (this.#core.has(node)) return SPARED;
     const evidence = damage(this.#machines.host(node));
     this.#machines.calm.disturb();

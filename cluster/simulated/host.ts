@@ -22,7 +22,7 @@ import { type Actor, WALL_EPOCH, type World } from "../../core/runtime/world.ts"
 import type { DiskLoss } from "../disk/tree.ts";
 import { type DiskOptions, SimulatedDisk } from "./disk.ts";
 import type { Endpoint, SimulatedNetwork } from "./network.ts";
-import { laborious, type Work } from "./processor.ts";
+import { withCpuCost, type Work } from "./processor.ts";
 
 export class Host {
   readonly name: NodeId;
@@ -234,7 +234,7 @@ class Incarnation implements NodeRuntime, Actor {
     this.clock = host.clock;
     this.random = random;
     const attached = network.attach(endpoint, this);
-    this.network = host.work === undefined ? attached : laborious(attached, this, host.work);
+    this.network = host.work === undefined ? attached : withCpuCost(attached, this, host.work);
     this.disk = host.disk.mount(this);
   }
 

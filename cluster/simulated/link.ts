@@ -27,7 +27,7 @@ export const LOCAL_AREA: LatencyProfile = {
   tail: 20 * MILLISECOND,
 };
 
-export interface Weather {
+export interface NetworkConditions {
   readonly latency: LatencyProfile;
   /** Probability that a datagram is lost, or a segment of a stream sent again. */
   readonly loss: number;
@@ -61,7 +61,7 @@ export class Link<Q extends Queue = Queue> {
   cut = false;
   /** Directions of connections that go this way, oldest first. */
   readonly pipes = new Set<Q>();
-  readonly #weather: Weather;
+  readonly #conditions: NetworkConditions;
   readonly #random: Random;
   readonly #chaos: Random;
   readonly #base: Nanos;
@@ -70,16 +70,16 @@ export class Link<Q extends Queue = Queue> {
   /** When the next message may leave under a limit of the rate. */
   #nextSlot: Nanos = 0;
 
-  constructor(from: string, to: string, lane: Lane, weather: Weather, random: Random) {
+  constructor(from: string, to: string, lane: Lane, conditions: NetworkConditions, random: Random) {
     this.from = from;
     this.to = to;
     this.lane = lane;
-    this.#weather = weather;
+    this.#conditions = conditions;
     this.#random = random;
     this.#chaos = random.fork("chaos");
-    const { mean } = weather.latency;
+    const { mean } = conditions.latency;
     const local = from === to ? MICROSECOND : Math.round(mean / 2 + random.fork("base").next() * mean);
-    this.#base = local + (weather.distance?.(from, to) ?? 0);
+    this.#base = local + (conditions.distance?.(from, to) ?? 0);
   }
 
   get faulty(): boolean {
@@ -114,12 +114,12 @@ export class Link<Q extends Queue = Queue> {
 
   /** The time a message takes without faults. */
   latency(): Nanos {
-    const { jitter, tailProbability, tail } = this.#weather.latency;
+    const { jitter, tailProbability, tail } = this.#conditions.latency;
     const random = this.#random;
     let latency = this.#base + random.exponential(jitter);
     if (random.chance(tailProbability)) {
       latency += random.exponential(tail);
-      this.#weather.late?.(Math.ceil(latency));
+      this.#conditions.late?.(Math.ceil(latency));
     }
     return Math.ceil(latency);
   }
@@ -127,9 +127,9 @@ export class Link<Q extends Queue = Queue> {
   /** When a segment of a stream that is sent now arrives. It always does: loss is delay. */
   segmentArrival(now: Nanos): Nanos {
     let arrival = now + this.latency();
-    if (this.#weather.loss > 0 && this.#random.chance(this.#weather.loss)) {
+    if (this.#conditions.loss > 0 && this.#random.chance(this.#conditions.loss)) {
       arrival += this.retransmission();
-      this.#weather.reached?.("segment-sent-again");
+      this.#conditions.reached?.("segment-sent-again");
     }
     return this.#faults.length === 0 ? arrival : this.#faultyArrival(now, arrival);
   }
@@ -141,7 +141,7 @@ export class Link<Q extends Queue = Queue> {
       const { loss } = active.fault;
       if (loss !== undefined && this.#chaos.chance(loss)) {
         arrival += this.#lostSegment(loss);
-        this.#weather.reached?.("segment-sent-again");
+        this.#conditions.reached?.("segment-sent-again");
         active.count("delayed");
       }
     }
@@ -150,17 +150,17 @@ export class Link<Q extends Queue = Queue> {
 
   /** Time until a segment that was lost once is tried again. */
   retransmission(): Nanos {
-    const { retransmit } = this.#weather;
+    const { retransmit } = this.#conditions;
     return Math.ceil(retransmit / 2 + this.#random.next() * retransmit);
   }
 
   /** When the copies of a datagram that is sent now arrive; empty if it is lost. A blocked link is not considered. */
   datagramArrivals(now: Nanos): Nanos[] {
-    const weather = this.#weather;
+    const conditions = this.#conditions;
     let arrival = now + this.latency();
     let copies = 1;
-    let lost = weather.loss > 0 && this.#random.chance(weather.loss);
-    if (weather.duplicate > 0 && this.#random.chance(weather.duplicate)) copies++;
+    let lost = conditions.loss > 0 && this.#random.chance(conditions.loss);
+    if (conditions.duplicate > 0 && this.#random.chance(conditions.duplicate)) copies++;
     for (const active of this.#faults) {
       const { loss, corrupt, duplicate, reorder } = active.fault;
       arrival += this.#faultDelay(active);
@@ -182,10 +182,10 @@ export class Link<Q extends Queue = Queue> {
       }
     }
     if (lost) {
-      weather.reached?.("datagram-lost");
+      conditions.reached?.("datagram-lost");
       return [];
     }
-    if (copies > 1) weather.reached?.("datagram-duplicated");
+    if (copies > 1) conditions.reached?.("datagram-duplicated");
     const first = this.#limited(now, arrival, SECOND);
     if (first === undefined) return [];
     const arrivals = [first];
@@ -235,7 +235,7 @@ export class Link<Q extends Queue = Queue> {
 
   /** Doubles the wait while the repetition is lost too, as TCP does, up to six times. */
   #lostSegment(loss: number): Nanos {
-    let wait = this.#weather.retransmit;
+    let wait = this.#conditions.retransmit;
     let total = wait;
     for (let tries = 0; tries < 6 && this.#chaos.chance(loss); tries++) {
       wait *= 2;
@@ -246,7 +246,7 @@ export class Link<Q extends Queue = Queue> {
 
   /** Enough to be overtaken by a few later messages. */
   #reordering(): Nanos {
-    const { mean, jitter } = this.#weather.latency;
+    const { mean, jitter } = this.#conditions.latency;
     return Math.ceil(this.#chaos.exponential(5 * (mean + jitter)));
   }
 

@@ -637,11 +637,11 @@ describe("datagrams", () => {
     return { numbers, effects: injection?.effects() ?? {}, pair, port, injection };
   }
 
-  it("arrive once and in order in fair weather", () => {
+  it("arrive once and in order on a perfect network", () => {
     expect(shower(500, {}).numbers).toEqual(range(0, 499));
   });
 
-  it("are lost and doubled by the weather", () => {
+  it("are lost and doubled by the network conditions", () => {
     const reached: string[] = [];
     const { numbers } = shower(1000, {
       loss: 0.1,
@@ -865,7 +865,7 @@ describe("network", () => {
     expect(times(true)).toEqual(times(false));
   });
 
-  it("does not let a fault on a link shift the weather of what passes", () => {
+  it("does not let a fault on a link shift the latencies of other messages", () => {
     const arrivals = (fault: LinkFault) => {
       const pair = new Pair({});
       const times = new Map<number, number>();

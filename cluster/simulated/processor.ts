@@ -12,7 +12,7 @@ import { CLIENTS } from "./network.ts";
 export type Work = (message: unknown) => Nanos;
 
 /** `network` for a node that has `work` with the messages of clients. Nodes speak to each other past the line. */
-export function laborious(network: Network, runtime: Runtime, work: Work): Network {
+export function withCpuCost(network: Network, runtime: Runtime, work: Work): Network {
   const { clock } = runtime;
   /** When everything that has come is done. */
   let free: Nanos = clock.monotonic();

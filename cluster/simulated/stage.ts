@@ -53,12 +53,12 @@ export class SimulatedStage<Api> implements Stage<Api> {
         failure = { error };
       },
     );
-    const hopeless = (): string | UsageError | undefined =>
+    const bootFailure = (): string | UsageError | undefined =>
       this.#isUp ? undefined : this.cluster.abandonBoot();
     const run = this.#machines.hooks.run ?? world.run.bind(world);
-    const verdict = await run(() => settled || hopeless() !== undefined, world.now + limit);
+    const verdict = await run(() => settled || bootFailure() !== undefined, world.now + limit);
     if (failure !== undefined) throw failure.error;
-    const reason = verdict === "done" && !settled ? hopeless() : undefined;
+    const reason = verdict === "done" && !settled ? bootFailure() : undefined;
     if (reason instanceof UsageError) throw reason;
     const at = `after ${(world.now / 1e9).toFixed(1)} virtual seconds`;
     switch (verdict) {
@@ -67,7 +67,7 @@ export class SimulatedStage<Api> implements Stage<Api> {
       case "storm":
         return `the nodes kept each other busy without end (an event storm) ${at}`;
       case "limit":
-        return `the run did not come to its end: no progress ${at}`;
+        return `the run did not finish: no progress ${at}`;
       case "stuck":
         return `a node was in an endless loop ${at}`;
       case "idle":

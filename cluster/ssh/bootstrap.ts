@@ -103,7 +103,7 @@ export class Connection {
         const last = this.#messages.trim().split("\n").slice(-2).join(" ");
         reject(new UsageError(last.replace(/[\s\p{Cc}]+/gu, " ").replace(/\.$/, "") || how));
       };
-      timer = setTimeout(fail, timeoutMs, `no answer after ${timeoutMs / 1_000} s`);
+      timer = setTimeout(fail, timeoutMs, `no response after ${timeoutMs / 1_000} s`);
       void this.#ended.then(fail);
       stdout.on("data", (bytes: Buffer) => {
         text += bytes.toString("latin1");

@@ -109,7 +109,7 @@ export function simulate<S extends Signature>(
     const due = pending[0]?.at ?? Number.POSITIVE_INFINITY;
     if (step.kind === "op" && step.at <= time) {
       const { thread, call } = step;
-      if (!free.includes(thread)) throw new Error(`the generator wants thread ${thread}, which is not free`);
+      if (!free.includes(thread)) throw new Error(`the generator chose thread ${thread}, which is not free`);
       generator = step.rest;
       free = free.filter((other) => other !== thread);
       const invocation: Op = {

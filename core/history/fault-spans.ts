@@ -97,8 +97,8 @@ export function coreIsolationOf({ nemesis, end }: History): CoreIsolation | unde
 
 /** Whether it hit only these nodes. Of what names no victims, nobody knows. */
 function isWithin({ nodes, cut }: FaultSpan, core: readonly NodeId[]): boolean {
-  const struck = [...nodes, ...cut.flat()];
-  return struck.length > 0 && struck.every((node) => core.includes(node));
+  const victims = [...nodes, ...cut.flat()];
+  return victims.length > 0 && victims.every((node) => core.includes(node));
 }
 
 /** Healing ends with waiting for the cluster, or a quorum, to serve: by then nothing is broken there any more. */

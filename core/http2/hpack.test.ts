@@ -61,10 +61,10 @@ describe("header fields", () => {
     refused([0x80], "there is no entry 0");
     refused([0x82, 0x20], "in the middle");
     refused([0x3f, 0xe2, 0x1f], "a table of");
-    refused([0x40, 0x05, 0x61], "in the middle of a text");
+    refused([0x40, 0x05, 0x61], "in the middle of a string");
     refused([0x7f, 0x80, 0x80, 0x80, 0x80, 0x80, 0x01], "too large");
     refused([0x7f, 0x80], "in the middle of a number");
-    refused([0x04], "before a text");
+    refused([0x04], "before a string");
     refused([0x04, 0x81, 0x18], "Huffman");
   });
 

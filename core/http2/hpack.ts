@@ -136,15 +136,15 @@ export class HeaderDecoder {
 
   #string(): string {
     const first = this.#block[this.#at];
-    if (first === undefined) throw broken("they end before a text");
+    if (first === undefined) throw broken("they end before a string");
     const length = this.#integer(7);
     const end = this.#at + length;
-    if (end > this.#block.length) throw broken("they end in the middle of a text");
+    if (end > this.#block.length) throw broken("they end in the middle of a string");
     const from = this.#at;
     this.#at = end;
     if (first < 0x80) return this.#block.toString("latin1", from, end);
     const text = decodeHuffman(this.#block.subarray(from, end));
-    if (text === undefined) throw broken("a text is not in the Huffman code");
+    if (text === undefined) throw broken("a string is not in the Huffman code");
     return text;
   }
 }

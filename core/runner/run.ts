@@ -184,7 +184,7 @@ class Recording<Api> {
   readonly #starts = new Map<string, number>();
   readonly #failures = new Map<string, number>();
   /** A guarantee was violated while the load went on, and the plan asked to stop then. */
-  #condemned = false;
+  #hasFailed = false;
   readonly phases: { [phase: string]: Nanos } = {};
 
   constructor(test: Test<Api>, stage: Stage<Api>, record: (event: Op) => void) {
@@ -221,11 +221,11 @@ class Recording<Api> {
         const { final } = this.phases;
         if (final !== undefined && (event.type === "fail" || event.type === "info"))
           this.#healer.finalFailed(event.time - final - (plan.timeout + 1) * SECOND);
-        if (early === undefined || this.#condemned) return;
+        if (early === undefined || this.#hasFailed) return;
         events.push(event);
         const hasCrashed = this.phases.recovery === undefined && recovery?.hasCrashed?.() === true;
         if (!hasCrashed && !early.findsViolation(events)) return;
-        this.#condemned = true;
+        this.#hasFailed = true;
         this.#driver.cease();
       },
     });
@@ -241,7 +241,7 @@ class Recording<Api> {
     this.#enter("load");
     if (plan.script !== undefined) {
       await this.#driver.phase(scripted(plan.script));
-      if (concludes(plan.script) && !this.#condemned) await this.#conclude();
+      if (concludes(plan.script) && !this.#hasFailed) await this.#conclude();
       this.#enter("end");
       this.#driver.close();
       return;
@@ -268,7 +268,7 @@ class Recording<Api> {
     if (schedules.length > 0) load.push(nemesis(any(...schedules)));
     await this.#driver.phase(timeLimit(duration, any(...load)));
     // The verdict is known: nothing is gained by healing a system that has failed.
-    if (!this.#condemned) await this.#conclude();
+    if (!this.#hasFailed) await this.#conclude();
     this.#enter("end");
     this.#driver.close();
   }
@@ -349,7 +349,7 @@ class Recording<Api> {
     if (call.f === "heal-all") return this.#healer.healAll();
     const { verb, fault: name } = faultCall(call.f);
     const injector = this.#injectors.get(name || verb);
-    if (injector === undefined) throw new Error(`no fault answers to ${call.f}`);
+    if (injector === undefined) throw new Error(`no fault has the function ${call.f}`);
     if (verb === "start") this.#starts.set(name, (this.#starts.get(name) ?? 0) + 1);
     try {
       return await injector.invoke(call.f, call.value);

@@ -71,7 +71,7 @@ export class Schedule {
       if (step.at > now) return { kind: "wait", until: step.at };
       const { thread, call } = step;
       const index = this.#free.indexOf(thread);
-      if (index < 0) throw new Error(`the generator wants thread ${thread}, which is not free`);
+      if (index < 0) throw new Error(`the generator chose thread ${thread}, which is not free`);
       this.#generator = step.rest;
       this.#free = this.#free.toSpliced(index, 1);
       return { kind: "start", thread, process: this.process(thread), call };

@@ -32,7 +32,7 @@ export function withoutStarved(
     const anomalies = verdict.anomalies.filter((anomaly) => !isStarved(anomaly));
     if (verdict.validity !== "invalid" || anomalies.length === verdict.anomalies.length) return verdict;
     if (anomalies.length > 0) return { ...verdict, anomalies };
-    const reason = `${verdict.anomalies[0]?.name} while this machine was short of CPU; run it with less beside it`;
+    const reason = `${verdict.anomalies[0]?.name} while this machine was short of CPU; run it on a less busy machine`;
     return { ...verdict, validity: "unknown", reason, anomalies };
   });
 }

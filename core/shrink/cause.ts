@@ -28,7 +28,7 @@ const INSTANT = 0.001;
 /** Runs a plan in the simulator; undefined if the budget does not allow it. */
 export type Experiment = (plan: Plan) => Promise<Run | undefined>;
 
-/** The most telling runs come first, so the budget can end at any time. */
+/** The most relevant runs come first, so the budget can end at any time. */
 export async function experimentOn(
   { plan, run, failure }: Found,
   experiment: Experiment,
@@ -37,8 +37,8 @@ export async function experimentOn(
   const injections = plan.script?.filter((call) => injectedBy(call) !== undefined) ?? [];
   const proved = provedAt(run, failure);
   const last = injections.findLast(({ at }) => at < proved)?.at;
-  const telling = last === undefined ? [0] : [last + INSTANT, last];
-  const curve = new Curve([...telling, proved, 0], (future) =>
+  const relevant = last === undefined ? [0] : [last + INSTANT, last];
+  const curve = new Curve([...relevant, proved, 0], (future) =>
     fails({ ...withoutInjections(plan, ({ at }) => at >= future.at), future }),
   );
   const arms = injectedIn(plan, run.result).map((fault) => {
@@ -57,7 +57,7 @@ export async function experimentOn(
       }
   };
   await compare(FEWEST);
-  await curve.fill(FEWEST, telling);
+  await curve.fill(FEWEST, relevant);
   await curve.fill(1);
   await curve.bisect(FEWEST, Math.max(2 * INSTANT, proved / 256));
   await curve.fill(FEWEST);

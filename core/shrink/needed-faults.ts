@@ -4,7 +4,7 @@ import { faultCall } from "../history/fault-call.ts";
 import { IDLE } from "../history/op.ts";
 import type { Plan, ScriptedCall } from "../plan.ts";
 import type { RunResult } from "../result.ts";
-import { byChance } from "../statistics.ts";
+import { pValue } from "../statistics.ts";
 import { unitsOf } from "./script.ts";
 
 /** One in twenty, and a little for rounding. */
@@ -19,7 +19,7 @@ export function counting({ runs, failed }: Tally, fails: boolean | undefined): T
 }
 
 export function evidenceOf(fault: string, having: Tally, without: Tally): FaultEvidence {
-  const chance = byChance({ times: 0, tries: without.runs }, { times: having.failed, tries: having.runs });
+  const chance = pValue({ times: 0, tries: without.runs }, { times: having.failed, tries: having.runs });
   return { fault, with: having, without, isNeeded: without.failed === 0 && chance < CHANCE };
 }
 

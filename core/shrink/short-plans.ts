@@ -36,14 +36,14 @@ export function calm(plan: Plan, space: PlanSpace): readonly Plan[] {
     plan,
     tunables.filter((name) => hints.variants?.includes(name) !== true),
   );
-  const telling = hints.faults?.(plan) ?? Object.fromEntries(plan.faults.map((fault) => [fault, INTERVAL]));
-  const struck = Object.entries(telling).map(([fault, interval]) => ({
+  const relevant = hints.faults?.(plan) ?? Object.fromEntries(plan.faults.map((fault) => [fault, INTERVAL]));
+  const injected = Object.entries(relevant).map(([fault, interval]) => ({
     ...narrowed(slowed(usual), space),
     faults: [fault],
     faultInterval: Math.min(plan.faultInterval, interval),
     rate: SLOW.rate / 2,
   }));
-  return [...struck, withFewClients(plan)];
+  return [...injected, withFewClients(plan)];
 }
 
 /** On a good network: with such low limits, nodes might never catch up on a bad one, and for no other reason. */

@@ -1,7 +1,7 @@
 /** The blocks of the user's code that tell failing runs from passing ones. The runs are those made anyway while shrinking. */
 import { type Block, blockId, type Coverage, covered } from "../coverage.ts";
 import type { Run } from "../runner/run.ts";
-import { byChance } from "../statistics.ts";
+import { pValue } from "../statistics.ts";
 import { isPassed } from "./contrast.ts";
 import { type Failure, shows } from "./failure.ts";
 
@@ -47,7 +47,7 @@ export class Neighbours {
       .filter((block) => inFailing.get(blockId(block)) === failing.length)
       .map((block) => ({ block, passing: inPassing.get(blockId(block)) ?? 0 }))
       .filter(({ passing: times }) => times <= MOST_PASSING * passing.length)
-      .filter(({ passing: times }) => byChance({ times, tries: passing.length }, always) < CHANCE);
+      .filter(({ passing: times }) => pValue({ times, tries: passing.length }, always) < CHANCE);
     // A block stands for those in its lines that are no more suspect.
     const blocks = found
       .sort((a, b) => a.passing - b.passing || linesOf(b.block) - linesOf(a.block))

@@ -22,14 +22,14 @@ function aimedAtCalls({ on, actions, whom, ...described }: CallTrigger): Fault {
     needs: ["processes"],
     draw: (random) => ({ whom: random.pick(whom), holdMs: random.between(1, 1_000) }),
     async begin(cluster, value, random, runtime, calls) {
-      if (calls === undefined) throw new Error("this fault has to hear the calls of clients");
+      if (calls === undefined) throw new Error("this fault needs to observe the clients' operations");
       const known = [...calls.latencies.keys()].sort();
       const f = value.f ?? (known.length > 0 ? random.fork("f").pick(known) : null);
       // Asked beforehand: an answer would come too late for the moment.
       const [leader] = value.whom === "leader" ? await cluster.leaders() : [];
       const action = random.fork("blow").pick(actions);
       const injections = new Injections();
-      const strike = async (node: NodeId, lag: number): Promise<number> => {
+      const fire = async (node: NodeId, lag: number): Promise<number> => {
         if (lag > 0) await sleep(runtime, lag);
         return action(cluster, node, Number(value.holdMs) * MILLISECOND, random.fork(node), runtime);
       };
@@ -39,7 +39,7 @@ function aimedAtCalls({ on, actions, whom, ...described }: CallTrigger): Fault {
         const latency = on === CALL_BEGUN ? (calls.latencies.get(String(detail.f)) ?? 0) : 0;
         const lag = Math.round(random.fork("lag").next() * Math.min(latency, LONGEST_LAG));
         for (const victim of value.whom === "all" ? cluster.nodes : [leader ?? node])
-          injections.add(victim, strike(victim, lag));
+          injections.add(victim, fire(victim, lag));
       });
       return {
         evidence: { ...value, on, f },

@@ -49,7 +49,7 @@ export function atSystemCall(
   calls: SystemCalls,
   { victims, patience, random, named }: Aim,
   runtime: Runtime,
-  strike: (node: NodeId) => Promise<Json>,
+  fire: (node: NodeId) => Promise<Json>,
 ): Promise<Hit | undefined> {
   const chance = random.fork("chance").pick(CHANCES);
   const counts = new Map<string, number>();
@@ -72,7 +72,7 @@ export function atSystemCall(
       if (!isChosen) return;
       unsubscribe();
       timer.cancel();
-      const hit = { call, effect: strike(call.node) };
+      const hit = { call, effect: fire(call.node) };
       // The nemesis must not go on within a callback of the program.
       runtime.timer(0, () => resolve(hit));
     });

@@ -18,7 +18,7 @@ const SETTLING = 2 * SECOND;
 export async function withAbsence(cluster: Cluster<unknown>, begin: () => Promise<Damage>): Promise<Damage> {
   const count = (change: number) => absences.set(cluster, (absences.get(cluster) ?? 0) + change);
   if ((absences.get(cluster) ?? 0) > 0 && cluster.nodes.length < ROOM_FOR_TWO)
-    throw new Error("a member is missing already: none can be spared");
+    throw new Error("a member is missing already, so no other can be removed");
   const damage = await begin();
   count(1);
   return {

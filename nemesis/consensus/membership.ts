@@ -37,7 +37,7 @@ export const membership: Fault = spanFault({
     withAbsence(cluster, async () => {
       const members = membersOf(cluster);
       const { voters } = await members.list();
-      if (voters.length < 3) throw new Error(`only ${voters.length} voters are left: none can be spared`);
+      if (voters.length < 3) throw new Error(`only ${voters.length} voters are left, so none can be removed`);
       const victim = random.pick(voters);
       const others = voters.length < ROOM_FOR_A_PAIR ? [victim] : voters.filter((node) => node !== victim);
       const second = value.paired === true ? random.pick(others) : undefined;

@@ -68,7 +68,7 @@ function triggered(trigger: Trigger): Fault {
       const injections = new Injections();
       const heard = new Map<string, number>();
       let count = 0;
-      const strike = async (event: ClusterEvent, stream: Random): Promise<number> => {
+      const fire = async (event: ClusterEvent, stream: Random): Promise<number> => {
         const lag = stream.fork("lag").below(Number(value.lagMs) * MILLISECOND + 1);
         if (lag > 0) await sleep(runtime, lag);
         const action = stream.fork("blow").pick(trigger.actions);
@@ -80,7 +80,7 @@ function triggered(trigger: Trigger): Fault {
         heard.set(event.kind, nth);
         // Some of a system's events come with every request: rare ones shall get as many actions.
         const chance = Number(value.chance) / (trigger.on === undefined ? nth ** 2 : 1);
-        if (stream.fork("strike").chance(chance)) injections.add(event.node, strike(event, stream));
+        if (stream.fork("strike").chance(chance)) injections.add(event.node, fire(event, stream));
       });
       return {
         evidence: { ...value, on },

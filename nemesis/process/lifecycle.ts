@@ -85,7 +85,7 @@ function abrupt(
     }),
     async begin(cluster, value, random, runtime) {
       const victims = await resolveTarget(String(value.target), cluster, random);
-      const strike = (done = {}): Promise<Damage> =>
+      const fire = (done = {}): Promise<Damage> =>
         outage(
           cluster,
           victims,
@@ -94,17 +94,17 @@ function abrupt(
           done,
         );
       const { systemCalls } = cluster.can;
-      if (systemCalls === undefined || value.aimMs === undefined) return strike();
+      if (systemCalls === undefined || value.aimMs === undefined) return fire();
       const since = runtime.clock.monotonic();
       if (value.atStartup === true) {
-        const { heal } = await strike();
+        const { heal } = await fire();
         await sleep(runtime, REBOOT);
         await heal();
       }
       const patience = Number(value.aimMs) * MILLISECOND;
       const aim = { victims, patience, random: random.fork("aim"), named: namedCall(value) };
       const hit = await atSystemCall(systemCalls, aim, runtime, (node) => down(cluster, node));
-      const { evidence, heal } = await strike(hit && { [hit.call.node]: await hit.effect });
+      const { evidence, heal } = await fire(hit && { [hit.call.node]: await hit.effect });
       const waitedMs = Math.round((runtime.clock.monotonic() - since) / MILLISECOND);
       return { evidence: { ...evidence, waitedMs, ...(hit && { afterSystemCall: { ...hit.call } }) }, heal };
     },

@@ -48,8 +48,8 @@ export function certify(
     ({ invokeIndex, completeIndex }) => events.has(invokeIndex) || events.has(completeIndex),
   );
   for (const { order, operations } of find?.(client as never, chosen as never) ?? []) {
-    const telling = operations.filter(({ steps }) => steps.length > 0);
-    if (telling.length <= MOST && contradictory(telling)) return { guarantee, order, operations: telling };
+    const relevant = operations.filter(({ steps }) => steps.length > 0);
+    if (relevant.length <= MOST && contradictory(relevant)) return { guarantee, order, operations: relevant };
   }
   return undefined;
 }

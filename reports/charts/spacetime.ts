@@ -90,9 +90,9 @@ export function frameAround(
       ({ sent, arrived }) =>
         (sent >= from && sent <= until) || (arrived !== null && arrived >= from && arrived <= until),
     );
-    const telling = within.filter((message) => !isQuiet(message));
-    const chosen = [telling];
-    let count = telling.length;
+    const relevant = within.filter((message) => !isQuiet(message));
+    const chosen = [relevant];
+    let count = relevant.length;
     for (const lost of [true, false]) {
       const quiet = within.filter((message) => isQuiet(message) && (message.arrived === null) === lost);
       if (count + quiet.length > MOST_MESSAGES) continue;

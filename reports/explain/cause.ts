@@ -4,26 +4,26 @@ import { areApart, noReturn, rate, rise } from "../../core/shrink/futures.ts";
 import { at, counted, listed } from "../html/format.ts";
 
 /** For a terminal. */
-export function tellCause(cause: Cause): string[] {
+export function describeCause(cause: Cause): string[] {
   const { futures, suspects } = cause;
   return [
-    ...tellFaults(cause),
+    ...describeFaults(cause),
     // One future of each moment shows nothing.
-    ...(futures?.moments.some((moment) => moment.futures > 1) ? [tellRise(futures.moments)] : []),
+    ...(futures?.moments.some((moment) => moment.futures > 1) ? [describeRise(futures.moments)] : []),
     ...(suspects?.blocks.map(
-      (block) => `Suspect: ${block.file}:${block.line}:${block.column + 1} ${tellRuns(suspects, block)}.`,
+      (block) => `Suspect: ${block.file}:${block.line}:${block.column + 1} ${describeRuns(suspects, block)}.`,
     ) ?? []),
   ];
 }
 
-export function tellFaults({ faults, removed, repeated }: Cause): string[] {
+export function describeFaults({ faults, removed, repeated }: Cause): string[] {
   const run = repeated === undefined ? "the shrunk run fails" : "a run failed";
   const without = removed.length === 0 ? "any" : listed(removed);
   return [
     ...(repeated?.runs
       ? [`The shrunk plan fails in ${repeated.failed} of ${counted(repeated.runs, "new run")}.`]
       : []),
-    ...faults.map(tellFault),
+    ...faults.map(describeFault),
     ...(faults.length === 0 ? [`Needs no fault: ${run} without ${without}.`] : []),
     ...(faults.length > 0 && removed.length > 0
       ? [`Does not need ${without}: ${run} without ${removed.length > 1 ? "them" : "it"}.`]
@@ -31,17 +31,17 @@ export function tellFaults({ faults, removed, repeated }: Cause): string[] {
   ];
 }
 
-function tellFault({ fault, with: having, without, isNeeded }: FaultEvidence): string {
+function describeFault({ fault, with: having, without, isNeeded }: FaultEvidence): string {
   if (without.runs === 0) return `May need ${fault}: the budget left no run to check that.`;
   const runs = `fails in ${having.failed} of ${counted(having.runs, "run")} with it, and in ${without.failed} of ${without.runs} without`;
   if (having.failed + without.failed === 0)
     return `May need ${fault}: ${counted(having.runs + without.runs, "run")} with other seeds passed, with it or without.`;
   if (without.failed > 0) return `Does not need ${fault}: ${runs}.`;
-  return isNeeded ? `Needs ${fault}: ${runs}.` : `May need ${fault}: ${runs}, which may be chance.`;
+  return isNeeded ? `Needs ${fault}: ${runs}.` : `May need ${fault}: ${runs}, which may be coincidence.`;
 }
 
 /** In a sentence or two: whether a moment decided, which, and from when on it was lost. Needs two moments. */
-export function tellRise(moments: readonly Moment[]): string {
+export function describeRise(moments: readonly Moment[]): string {
   const { from, to } = rise(moments);
   const [first, last] = [moments[0], moments.at(-1)] as [Moment, Moment];
   const lost = noReturn(moments);
@@ -58,7 +58,7 @@ export function tellRise(moments: readonly Moment[]): string {
 }
 
 /** How often a suspect block ran. */
-export function tellRuns({ failing, passing }: Suspects, block: Suspects["blocks"][number]): string {
+export function describeRuns({ failing, passing }: Suspects, block: Suspects["blocks"][number]): string {
   return `ran in ${failing} of ${counted(failing, "failing run")}, and in ${block.passing} of ${passing} passing`;
 }
 

@@ -5,7 +5,7 @@ import { at, whose } from "../html/format.ts";
 import { shown } from "../html/html.ts";
 
 /** Of changed operations, only the one that completed the proof: those before it merely set the stage. */
-export function tellContrasts(
+export function describeContrasts(
   { result }: Pick<FinishedRun, "result">,
   proof: readonly Operation[],
 ): string[] {

@@ -30,7 +30,7 @@ export function faultLabel({ fault, nodes: hit, cut, did }: FaultSpan, nodes: re
 }
 
 /** Its label, with the rest of its evidence that is plain values. */
-export function tellSpan(span: FaultSpan, nodes: readonly NodeId[]): string {
+export function describeSpan(span: FaultSpan, nodes: readonly NodeId[]): string {
   if (span.refused !== undefined) return `${span.fault} could not be started: ${span.refused}`;
   const aimed = [...new Set(strings(fields(span.healed).struck))];
   const details = [

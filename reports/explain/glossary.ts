@@ -49,7 +49,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "lost effect": ["Lost effect", "{id} never took effect"],
   "effect without commit": ["Effect without commit", "{id} has an effect, but no committed row"],
   "effect of a failed write": ["Effect of a failed write", "{id} has an effect, although its write failed"],
-  "unexpected effect": ["Unexpected effect", "{id} has an effect, but no client asked for it"],
+  "unexpected effect": ["Unexpected effect", "{id} has an effect, but no client requested it"],
   "lost row": ["Lost write", "{id} was acknowledged, but has no committed row"],
   "overlapping terms": ["Two leaders", "the terms {term} and {otherTerm} overlap"],
   "invariant violation": [
@@ -208,7 +208,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
     IN_STATE,
     "a client released a lock that it did not hold",
   ],
-  "refusal of a free lock": ["Free lock refused", IN_STATE, "a client was refused a lock that nobody held"],
+  "refusal of a free lock": ["Free lock refused", IN_STATE, "a client was refused a lock that was free"],
   "refusal of its holder": ["Lock release refused", IN_STATE, "the holder could not release its lock"],
   "revision without a write": [
     "Revision gap",
@@ -242,7 +242,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "false compaction": [
     "Spurious compaction error",
     "revision {revision} was refused, but no compaction covers it",
-    "a watch was canceled for a compaction at revision {compacted} that nobody requested",
+    "a watch was canceled for a compaction at revision {compacted} that no client requested",
   ],
   "refusal of a past revision": ["Spurious future-revision error", "revision {revision} already existed"],
   "missed delete at a compaction": [
@@ -324,7 +324,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "forbidden act": ["Permission bypass", "{user}'s {request} was served without {permissions} permission"],
   "refused right": ["Permitted request denied", "{user}'s {request} was denied despite its permission"],
   "causal reverse": ["Causal reverse", "a read saw {laterElement} without the earlier {element}"],
-  "unexpected account": ["Garbage read", "nobody opened {accounts}"],
+  "unexpected account": ["Garbage read", "a read found unknown accounts: {accounts}"],
   "impossible sum": ["Impossible counter value", "no choice of the adds sums to {value}"],
   "uncommitted offset": ["Uncommitted offset", "offset {offset} of {key} was returned, but never committed"],
   "no replication": ["No replication", "no write reached another node, such as {value} to key {key}"],

@@ -52,7 +52,7 @@ const GUARANTEES: { readonly [name: string]: string } = {
   "snapshot isolation": SNAPSHOT,
   "sequential consistency":
     "All clients see one order of operations, which respects the order of each process.",
-  "causal consistency": "Whoever sees a write also sees all that it depends on.",
+  "causal consistency": "A client that sees a write also sees all that it depends on.",
   "read your writes": "A session sees its own writes.",
   "monotonic reads": "A session reads nothing older than it has read before.",
   "monotonic writes": "The writes of a session take effect in order.",

@@ -10,7 +10,7 @@ import { faultLabel } from "./fault-effects.ts";
 import { callOf, presenceOf, resultOf } from "./operations.ts";
 import { dataLosses } from "./power-loss.ts";
 import { CLIENTS, isAbout, leavesOf } from "./subject.ts";
-import { concernedIn, MOST_DRAWN, struckAt, suspectsOf, tookEffect } from "./suspects.ts";
+import { concernedIn, MOST_DRAWN, effectiveAt, suspectsOf, tookEffect } from "./suspects.ts";
 import { factsOf, type Violation } from "./violation.ts";
 
 export interface LifeEvent {
@@ -235,7 +235,7 @@ function faults(violation: Violation, title: string, from: Nanos): LifeEvent[] {
     const isNear = span.from <= window.until && span.until >= from && tookEffect(span);
     if (!isNear && role === undefined) return [];
     const label = faultLabel(span, scene.nodes);
-    const begins: LifeEvent = { time: struckAt(span, scene), node: "", kind: "fault", text: label, role };
+    const begins: LifeEvent = { time: effectiveAt(span, scene), node: "", kind: "fault", text: label, role };
     // When a node is back has a row of its own.
     const ends = span.until <= window.until && span.until > span.doneBy && !("effects" in Object(span.did));
     return ends ? [begins, { time: span.until, node: "", kind: "fault", text: `${label} ends` }] : [begins];

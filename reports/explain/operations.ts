@@ -91,12 +91,7 @@ function summary(value: Json, keys: readonly Json[], length: number, isResult: b
     keys.some((key) => String(key) === name)
       ? -1
       : [...BARE, "error", "revision", ...(String(item).length > LONG ? [""] : []), name].indexOf(name);
-  const parts = scalars
-    .sort((a, b) => rank(a) - rank(b))
-    .map(
-      ([name, item]) =>
-        `${BARE.includes(name) ? "" : name === "revision" ? "rev " : `${name}${Number.isNaN(Number(name)) ? " " : ": "}`}${literal(item)}`,
-    );
+  const parts = scalars.sort((a, b) => rank(a) - rank(b)).map(([name, item]) => labelled(name, item));
   const nested = keys.includes(own.key ?? null) ? undefined : entryIn(own, keys, isResult);
   const [inner] = Object.values(own);
   if (nested !== undefined) parts.splice(isResult ? 1 : 0, 0, nested);
@@ -109,6 +104,15 @@ function summary(value: Json, keys: readonly Json[], length: number, isResult: b
     // Entries of a table, such as accounts, would look complete.
     else if (scalars.every(([name]) => !Number.isNaN(Number(name)))) return `${text}…`;
   return text;
+}
+
+/** "amount 3", "rev 101". A value that starts with its field's name, such as "id-4", needs no label. */
+function labelled(name: string, item: Json): string {
+  const value = literal(item);
+  if (BARE.includes(name)) return value;
+  if (!Number.isNaN(Number(name))) return `${name}: ${value}`;
+  if (value.startsWith(`${name}-`) || value.startsWith(`${name}_`)) return value;
+  return `${name === "revision" ? "rev" : name} ${value}`;
 }
 
 /** "k=3": the only place deep in a value that is about one of the keys. Of a request, the key alone. */

@@ -6,15 +6,15 @@ import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { IDLE } from "../../core/history/op.ts";
 import { at, sentence } from "../html/format.ts";
-import { tellContrasts } from "./contrasts.ts";
+import { describeContrasts } from "./contrasts.ts";
 import { findingIn } from "./explain.ts";
 import type { Explainer, Explanation } from "./explainer.ts";
-import { tellSpan } from "./fault-effects.ts";
+import { describeSpan } from "./fault-effects.ts";
 import type { Finding } from "./finding.ts";
 import { definitionOf } from "./guarantees.ts";
 import { headlineOf } from "./headline.ts";
 import type { Scene } from "./scene.ts";
-import { struckAt, suspectsOf } from "./suspects.ts";
+import { effectiveAt, suspectsOf } from "./suspects.ts";
 import { listedOperations, type Violation, violationOf } from "./violation.ts";
 
 /** Its `witness` is the whole proof, with what is related to the checker's. */
@@ -33,7 +33,7 @@ const MOST_FAULTS = 6;
  * Undefined if no invalid verdict names an anomaly, and no node crashed. Of a history that others recorded, it is not
  * known what their faults did, or that there were none.
  */
-export function tellStory(
+export function storyOf(
   run: FinishedRun,
   scene: Scene,
   explainer: Explainer = {},
@@ -51,7 +51,7 @@ export function tellStory(
     { title: "Faults", sentences: areFaultsKnown ? faults(violation, finding.title) : [] },
     { title: "Inside the cluster", sentences: own.causes ?? [] },
     { title: "Consequences", sentences: own.effects ?? [] },
-    { title: "What it depends on", sentences: tellContrasts(run, proof) },
+    { title: "What it depends on", sentences: describeContrasts(run, proof) },
     { title: "State of the nodes", sentences: own.beliefs ?? [] },
     {
       title: `Guarantee: ${anomaly.guarantee}`,
@@ -61,12 +61,12 @@ export function tellStory(
     { title: "Configuration", sentences: own.setting ?? [] },
   ].filter(({ sentences }) => sentences.length > 0);
   const { column, tables } = own;
-  const struck = finding.faults.flatMap(({ index, label }) =>
+  const injected = finding.faults.flatMap(({ index, label }) =>
     scene.spans
       .filter((span) => span.index === index)
-      .map((span) => ({ title: `Fault: ${label}`, time: struckAt(span, scene) })),
+      .map((span) => ({ title: `Fault: ${label}`, time: effectiveAt(span, scene) })),
   );
-  const moments = own.moments ?? struck.slice(0, 1);
+  const moments = own.moments ?? injected.slice(0, 1);
   return {
     ...violation,
     headline: finding.headline,
@@ -87,7 +87,7 @@ function faults(violation: Violation, title: string): string[] {
   return [...new Set([...likeliest, ...inWindow])]
     .slice(0, MOST_FAULTS)
     .sort((a, b) => a.from - b.from)
-    .map((span) => `From ${at(span.from)} to ${at(span.until)}: ${tellSpan(span, scene.nodes)}.`);
+    .map((span) => `From ${at(span.from)} to ${at(span.until)}: ${describeSpan(span, scene.nodes)}.`);
 }
 
 /** The first of each other name. */

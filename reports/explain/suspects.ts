@@ -34,7 +34,7 @@ export function suspectsOf(violation: Violation<Recording>, title: string): Susp
   const isolation = coreIsolationOf(run.history);
   const earlier = scene.spans
     .map((span) => outsideOf(isolation, span))
-    .filter((span) => struckAt(span, scene) <= window.until && tookEffect(span));
+    .filter((span) => effectiveAt(span, scene) <= window.until && tookEffect(span));
   const inWindow = earlier.filter(({ until }) => until >= window.from);
   const cause = causeOf(violation);
   if (cause?.faults.length === 0) return { inWindow, likeliest: [] };
@@ -116,7 +116,7 @@ export function isCausedBy(span: FaultSpan, node: NodeId, time: Nanos): boolean 
 }
 
 /** When it took effect: a kill may have waited for its moment. */
-export function struckAt(span: FaultSpan, scene: Scene): Nanos {
+export function effectiveAt(span: FaultSpan, scene: Scene): Nanos {
   return outageBy(span, scene)?.from ?? span.from;
 }
 
@@ -175,7 +175,7 @@ function faultStep(
   const { run, scene, window } = violation;
   // How long a node stays down is in the picture.
   const isInstant = outageBy(span, scene)?.kind === "down" || at(span.from) === at(span.until);
-  const begun = struckAt(span, scene);
+  const begun = effectiveAt(span, scene);
   const when = isInstant
     ? `at ${at(begun)}`
     : `from ${at(begun)}${span.until > window.until ? "" : ` to ${at(span.until)}`}`;

@@ -11,7 +11,7 @@ import { event } from "../testdata/trace.ts";
 import { findingOf } from "./explain.ts";
 import { lifeOf } from "./life.ts";
 import { sceneOf } from "./scene.ts";
-import { type Story, tellStory } from "./story.ts";
+import { type Story, storyOf } from "./story.ts";
 
 type Script = readonly (readonly string[])[];
 const set = setChecker({ linearizable: true });
@@ -111,7 +111,7 @@ describe("a lost element", () => {
     ];
     const run = runOf(set, script, { trace, files });
     expect(stepsOf(run)[1]).toMatch(/at 4.000 s: power loss on n1; db.json lost a page.* db.js:7/);
-    const story = tellStory(run, sceneOf(run)) as Story;
+    const story = storyOf(run, sceneOf(run)) as Story;
     const life = lifeOf(story, story.witness, story.finding.title).events.map(({ text }) => text);
     expect(life.join("; ")).toMatch(
       /^write db.new; rename db.new → db.json; .*add 2.*db.json lost a page.*read → \[1\]$/,

@@ -52,15 +52,15 @@ export function relevanceOf(
     (message.decoded === undefined &&
       exchanges.length > 0 &&
       (/^(FIN$|PING|TLS )/.test(message.what) || isProbe(message) || isReplication(message)));
-  const telling = exchanges.filter(([first]) => !routine.has(first));
-  const concerns = concerning(witness.slice(-MOST), telling);
-  const related = new Set(telling.filter((exchange) => exchange.some(concerns)).flat());
+  const relevant = exchanges.filter(([first]) => !routine.has(first));
+  const concerns = concerning(witness.slice(-MOST), relevant);
+  const related = new Set(relevant.filter((exchange) => exchange.some(concerns)).flat());
   return {
     isRoutine,
     isRelated: (message) =>
       message.decoded ? related.has(message) : !isRoutine(message) && concerns(message),
     unanswered: new Set(
-      telling.flatMap(([first, ...responses]) =>
+      relevant.flatMap(([first, ...responses]) =>
         first.decoded?.role === "request" &&
         first.arrived !== null &&
         responses.every(({ arrived }) => arrived === null)
@@ -69,7 +69,7 @@ export function relevanceOf(
       ),
     ),
     repeats: repeatsAmong(
-      telling.flat().filter(({ to, sent, arrived }) => to !== CLIENTS && sent >= load && arrived !== null),
+      relevant.flat().filter(({ to, sent, arrived }) => to !== CLIENTS && sent >= load && arrived !== null),
     ),
   };
 }

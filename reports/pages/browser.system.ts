@@ -655,7 +655,7 @@ it("shows a run whose tester died", async () => {
   const base = synthetic(50, (i) => `v${i}`);
   const { page, trouble } = await open({ ...base, result: undefined, torn: true }, "torn");
   expect(await text(page.locator("#verdict .badge"))).toBe("UNFINISHED");
-  expect(await text(page.locator("#verdict h1"))).toContain("the tester died");
+  expect(await text(page.locator("#verdict h1"))).toContain("Faultline was killed");
   expect(trouble).toEqual([]);
 });
 

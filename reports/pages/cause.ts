@@ -2,7 +2,7 @@
 import type { Cause, Suspects } from "../../core/cause.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { drawn } from "../charts/charts.ts";
-import { tellFaults, tellRise, tellRuns } from "../explain/cause.ts";
+import { describeFaults, describeRise, describeRuns } from "../explain/cause.ts";
 import type { Scene } from "../explain/scene.ts";
 import { Html, html, shortened } from "../html/html.ts";
 import { section } from "../html/section.ts";
@@ -16,7 +16,7 @@ export async function causeSection({ result }: FinishedRun, scene: Scene): Promi
     "cause",
     "Cause",
     html`<p class="muted">Found by running the shrunk run again with changes, and looking for ${shortened(failure.anomaly, 200)} (${failure.checker}).</p>
-<h3>Faults</h3><ul>${tellFaults(cause).map((sentence) => html`<li>${sentence}</li>`)}</ul>
+<h3>Faults</h3><ul>${describeFaults(cause).map((sentence) => html`<li>${sentence}</li>`)}</ul>
 ${suspects && suspectLines(suspects)}${futures && (await likelihood(futures, scene))}`,
   );
 }
@@ -31,13 +31,13 @@ function suspectLines(suspects: Suspects): Html {
       );
       return html`${String(line + i).padStart(4)}  ${before}<mark>${own}</mark>${after}\n`;
     });
-    return html`<p><code>${file}:${line}</code> <span class="muted">${tellRuns(suspects, block)}</span></p><pre>${numbered}</pre>`;
+    return html`<p><code>${file}:${line}</code> <span class="muted">${describeRuns(suspects, block)}</span></p><pre>${numbered}</pre>`;
   })}`;
 }
 
 async function likelihood(futures: NonNullable<Cause["futures"]>, { spans }: Scene): Promise<Html> {
   const [svg = ""] = await drawn([likelihoodChart(futures, spans)]);
   const runs = futures.moments.reduce((sum, moment) => sum + moment.futures, 0);
-  return html`<h3>When it became inevitable</h3><p>${tellRise(futures.moments)}</p>
+  return html`<h3>When it became inevitable</h3><p>${describeRise(futures.moments)}</p>
 <figure><div class="chart">${new Html(svg)}</div><figcaption class="muted">A future is this run up to a moment, then with another seed and without the script's later faults. ${runs} futures in all; the band is the 95 % interval.</figcaption></figure>`;
 }

@@ -21,9 +21,9 @@ type Counts = { -readonly [outcome in keyof Outcomes]: number };
 
 /** An operation counts for every fault that was in force at any moment between its question and its answer. */
 export function exercised(operations: readonly Operation[], spans: readonly FaultSpan[]): Exercise {
-  const struck = spans.filter(({ refused }) => refused === undefined);
-  const kinds = [...new Set(struck.map(({ fault }) => fault))];
-  const stretches = kinds.map((kind) => new Stretches(struck.filter(({ fault }) => fault === kind)));
+  const injected = spans.filter(({ refused }) => refused === undefined);
+  const kinds = [...new Set(injected.map(({ fault }) => fault))];
+  const stretches = kinds.map((kind) => new Stretches(injected.filter(({ fault }) => fault === kind)));
   const faults = ["", ...kinds];
   const table = new Map<string, Counts[]>();
   for (const { f, type, invokeTime, completeTime } of operations) {

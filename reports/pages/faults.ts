@@ -6,7 +6,7 @@ import { coreIsolationOf, type FaultSpan } from "../../core/history/fault-spans.
 import type { Nanos } from "../../core/history/op.ts";
 import type { FaultSummary, NodeEnd } from "../../core/result.ts";
 import { hitsOf } from "../../core/result.ts";
-import { tellSpan } from "../explain/fault-effects.ts";
+import { describeSpan } from "../explain/fault-effects.ts";
 import { outsideOf } from "../explain/faults.ts";
 import type { Scene } from "../explain/scene.ts";
 import { at, lasting } from "../html/format.ts";
@@ -57,7 +57,7 @@ function spanTable({ history }: FinishedRun, { spans, nodes }: Scene): Html | un
     .map((span) => outsideOf(isolation, span))
     .map(
       (span) =>
-        html`<tr><td class="num">${at(span.from)}</td><td class="num">${at(span.until)}</td><td>${span.fault}</td><td class="text">${shortened(tellSpan(span, nodes), 400)}</td><td class="num">${span.hits ?? ""}</td><td class="num">${waited(span.from, service.after(span.from))}</td><td class="num">${waited(span.until, service.everywhereAfter(span.until))}</td></tr>`,
+        html`<tr><td class="num">${at(span.from)}</td><td class="num">${at(span.until)}</td><td>${span.fault}</td><td class="text">${shortened(describeSpan(span, nodes), 400)}</td><td class="num">${span.hits ?? ""}</td><td class="num">${waited(span.from, service.after(span.from))}</td><td class="num">${waited(span.until, service.everywhereAfter(span.until))}</td></tr>`,
     );
   const numbers = ["Effects", "First success", "Recovery"].map((name) => ({ numbers: name }));
   return html`<details><summary>Every injection (${spans.length})</summary><p class="muted">First success: from the start of the fault until a request sent since then succeeded. Recovery: from its end until that was so on every node.</p>${table([{ numbers: "From" }, { numbers: "To" }, "Fault", "What it did", ...numbers], rows)}</details>`;

@@ -5,7 +5,7 @@ import { History } from "../../core/history/history.ts";
 import { NEMESIS } from "../../core/history/op.ts";
 import type { Futures } from "../../core/shrink/futures.ts";
 import { parsePlan } from "../../systems/plan.ts";
-import { tellRise } from "../explain/cause.ts";
+import { describeRise } from "../explain/cause.ts";
 import { happened, renderFutures } from "./futures.ts";
 
 const moment = (at: number, failed: number): Moment => ({ at, futures: 20, failed });
@@ -28,19 +28,19 @@ const run: FinishedRun = {
 };
 
 it("tells where the likelihood rises, and from when on it was lost", () => {
-  expect(tellRise([moment(0, 1), moment(1, 2), moment(2, 19), moment(3, 20)])).toBe(
+  expect(describeRise([moment(0, 1), moment(1, 2), moment(2, 19), moment(3, 20)])).toBe(
     "The likelihood rises most between 1.000 s and 2.000 s: from 2 of 20 futures to 19 of 20. From 2.000 s on, most futures fail.",
   );
-  expect(tellRise([moment(0, 0), moment(1, 0), moment(2, 9)])).toMatch(
+  expect(describeRise([moment(0, 0), moment(1, 0), moment(2, 9)])).toMatch(
     /even at the end, most futures go well/,
   );
 });
 
 it("names no moment where chance alone can explain the difference", () => {
-  expect(tellRise([moment(0, 16), moment(1, 17), moment(2, 20)])).toMatch(
+  expect(describeRise([moment(0, 16), moment(1, 17), moment(2, 20)])).toMatch(
     /^No moment stands out: 16 of 20 .* at 0.000 s/,
   );
-  expect(tellRise([moment(0, 4), moment(1, 8), moment(2, 12), moment(3, 16)])).toMatch(
+  expect(describeRise([moment(0, 4), moment(1, 8), moment(2, 12), moment(3, 16)])).toMatch(
     /^No moment stands out: 4 of 20 .* 16 of 20/,
   );
 });

@@ -5,7 +5,7 @@ import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import { NEMESIS } from "../../core/history/op.ts";
 import { bounds, type Futures, rate, rise } from "../../core/shrink/futures.ts";
 import { type Chart, chartLook, drawn, type Spec } from "../charts/charts.ts";
-import { tellRise } from "../explain/cause.ts";
+import { describeRise } from "../explain/cause.ts";
 import { htmlDocument } from "../html/document.ts";
 import { Html, html, shown } from "../html/html.ts";
 import { styleSheet } from "../html/style.ts";
@@ -30,7 +30,7 @@ export async function renderFutures(futures: Futures, run: FinishedRun, repeat: 
   const body = html`
 <header class="invalid">
 <h1>When was it lost?</h1>
-<p>${tellRise(moments)}</p>
+<p>${describeRise(moments)}</p>
 <p class="muted">The failure: ${failure.anomaly} (${failure.checker}), proved at ${time(futures.proved)}. For each moment, the run was reseeded there, ${Math.max(...moments.map((moment) => moment.futures))} times at most. The run: <code>${repeat}</code></p>
 </header>
 <section>

@@ -7,7 +7,7 @@ import { remarksOf } from "../../core/result.ts";
 import { type ChartInput, charts, drawn } from "../charts/charts.ts";
 import type { Explainer } from "../explain/explainer.ts";
 import { type Scene, sceneOf } from "../explain/scene.ts";
-import { tellStory } from "../explain/story.ts";
+import { storyOf } from "../explain/story.ts";
 import { htmlDocument } from "../html/document.ts";
 import { type Content, embedded, Html, html, shortened } from "../html/html.ts";
 import { pageScript } from "../html/script.ts";
@@ -98,7 +98,7 @@ async function detailsOf(
   const part = <T>(what: string, make: () => T): T | undefined => attempt(what, make, omit);
   const told = (by?: Explainer) => {
     const scene = sceneOf(run, by?.leaders);
-    return { scene, story: tellStory(run, scene, by, { areFaultsKnown: isOwn }) };
+    return { scene, story: storyOf(run, scene, by, { areFaultsKnown: isOwn }) };
   };
   const { scene, story } = (explainer &&
     part(`what the explainer of ${run.plan.system} adds`, () => told(explainer))) ??

@@ -82,7 +82,7 @@ function verdictOf(result: RunResult | undefined): readonly [Tone, word: string]
 function headline({ result, history, torn }: FinishedRun, { source }: Origin): Content {
   const said = (title: string, rest: string): Html => html`<b>${title}</b>${shortened(rest, 300)}`;
   if (result === undefined)
-    return said("No verdict", torn ? ": the tester died during this run" : ": this run did not finish");
+    return said("No verdict", torn ? ": Faultline was killed during this run" : ": this run did not finish");
   if (result.validity === "invalid") return said("Invalid", `: ${result.summary}`);
   const { succeeded, rows } = history;
   const operations = `${counted(succeeded, "operation")}${succeeded < rows.length ? ` that succeeded (of ${rows.length})` : ""}`;

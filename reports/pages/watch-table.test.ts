@@ -59,7 +59,7 @@ it("shows what a watch missed, heard twice, too late, otherwise, or unasked", ()
   expect(rows(asked(3), told(put("a", 4), put("b", 3)))?.[0]).toBe("3 put b = v3 | told, after revision 4");
   expect(rows(asked(4), told(put("a", 4, "v3")))).toEqual(["4 put a = v4 | put a = v3, told"]);
   expect(rows(asked(4), told(put("a", 4), put("x", 5)))?.at(-1)).toBe(
-    "5 put x = v5 | told, though it had not asked for that",
+    "5 put x = v5 | told, though its request excludes that",
   );
 });
 

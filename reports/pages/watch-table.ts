@@ -117,7 +117,7 @@ function rowsOf(
       {
         revision,
         change,
-        told: `${same ? "" : `${describe(event)}, `}${words.join("; again ")}${wanted ? "" : `, though ${revision < first ? "that is before its start" : "it had not asked for that"}`}`,
+        told: `${same ? "" : `${describe(event)}, `}${words.join("; again ")}${wanted ? "" : `, though ${revision < first ? "that is before its start" : "its request excludes that"}`}`,
         isRight: isRight && wanted && same,
       },
     ];

@@ -41,8 +41,8 @@ export function withoutAStep(finding: Finding): Finding {
 /** Lanes show the order in real time by themselves, so a chain of such edges goes. */
 export function withOneContradiction(finding: Finding): Finding {
   if (finding.cycle || finding.edges.length === 1) return finding;
-  const telling = finding.edges.filter(({ kind }) => kind !== "realtime");
+  const relevant = finding.edges.filter(({ kind }) => kind !== "realtime");
   // One contradiction is enough, and that which clients saw comes first.
-  const seen = telling.filter(({ to }) => "operation" in to);
-  return { ...finding, edges: seen.length > 0 ? seen : telling };
+  const seen = relevant.filter(({ to }) => "operation" in to);
+  return { ...finding, edges: seen.length > 0 ? seen : relevant };
 }

@@ -4,7 +4,7 @@ import type { History, Operation } from "../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { Edge, Finding, FindingOperation, Ref, Step } from "../explain/finding.ts";
 import type { Scene } from "../explain/scene.ts";
-import { struckAt } from "../explain/suspects.ts";
+import { effectiveAt } from "../explain/suspects.ts";
 import { Clients, type Diagram, hasTimes, type Item, type Lane, type Link, operationsAt } from "./diagram.ts";
 
 const MOST_FAULTS = 3;
@@ -196,7 +196,7 @@ function faultsOf(finding: Finding, scene: Scene): (FaultSpan & { readonly label
     .flatMap(({ index, label }) =>
       scene.spans
         .filter((span) => span.index === index)
-        .map((span) => ({ ...span, from: struckAt(span, scene), label })),
+        .map((span) => ({ ...span, from: effectiveAt(span, scene), label })),
     )
     .filter((span, i) => i < MOST_FAULTS || isNamed(span))
     .sort((a, b) => a.from - b.from);

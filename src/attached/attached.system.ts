@@ -170,7 +170,7 @@ it("checks a calm Redis, and leaves other keys alone", async () => {
   const { status, result } = await run(
     `run --system redis --endpoints ${url} --cacert ca.crt -w counter ${LOAD} -d 2`,
   );
-  expect([status, result.remarks?.[0]]).toEqual([0, expect.stringContaining("calm cluster")]);
+  expect([status, result.remarks?.[0]]).toEqual([0, expect.stringContaining("without faults")]);
   expect(servers.sh("sh redis-cli keys '*'; sh redis-cli get counter")).toBe("counter\n7");
 });
 

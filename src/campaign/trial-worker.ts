@@ -1,7 +1,7 @@
 /** What a worker thread or process of an executor does. */
 import type { Project } from "../project/config.ts";
 import { loadProject, type Sources } from "../project/load.ts";
-import { type Assignment, type Completion, carryOut } from "./executor/threads.ts";
+import { type Assignment, type Completion, runTrial } from "./executor/threads.ts";
 import { trialKinds } from "./trial-kinds.ts";
 import { zooTrial } from "./zoo/trial.ts";
 
@@ -14,5 +14,5 @@ export default async function work(
   task: Assignment & { readonly sources: Sources; readonly port?: { postMessage(text: string): void } },
 ): Promise<Completion> {
   project ??= await loadProject(task.sources);
-  return carryOut(task, [...trialKinds, zooTrial], project, () => task.port?.postMessage("checking"));
+  return runTrial(task, [...trialKinds, zooTrial], project, () => task.port?.postMessage("checking"));
 }

@@ -29,6 +29,6 @@ export default async function settle({
 }: SettleTask): Promise<unknown> {
   project ??= await loadProject(sources);
   const own = checkersOf(source, project)[checker];
-  if (own === undefined || !isDivisible(own)) throw new Error(`checker ${checker} cannot be helped`);
+  if (own === undefined || !isDivisible(own)) throw new Error(`checker ${checker} cannot run on several threads`);
   return own.settlement(historyOf(excerpt), object, steps);
 }

@@ -4,7 +4,7 @@ import { stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
 import { bounds, rate } from "../../core/shrink/futures.ts";
-import { tellRise } from "../../reports/explain/cause.ts";
+import { describeRise } from "../../reports/explain/cause.ts";
 import { exploreAndStore, type StoredFutures } from "../run/futures.ts";
 import { simulatedPlan } from "../run/gate/stored-plan.ts";
 import { RunDirectory } from "../store/run-directory.ts";
@@ -64,7 +64,7 @@ function print({ failure, proved, moments, happenings, page }: StoredFutures): v
       `  ${moment.at.toFixed(3).padStart(9)} s  ${share} ${pc.dim(interval)} of ${moment.futures}  ${pc.red(bar)}\n`,
     );
   }
-  stdout.write(`${pc.bold(tellRise(moments))}\n`);
+  stdout.write(`${pc.bold(describeRise(moments))}\n`);
   if (happenings.length > SHOWN) stdout.write(`  … ${happenings.length - SHOWN} more before\n`);
   for (const { at, who, what } of happenings.slice(-SHOWN))
     stdout.write(`  ${at.toFixed(3).padStart(9)} s  ${printable(`${who.padEnd(10)}  ${what}`)}\n`);

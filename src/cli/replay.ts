@@ -9,7 +9,7 @@ import pc from "picocolors";
 import { exitCode } from "../../core/result.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { isDeterministic } from "../registry.ts";
-import { newRun, partingOfTwo, storedRun } from "../run/replay.ts";
+import { newRun, differenceOfTwoRuns, storedRun } from "../run/replay.ts";
 import { withDefaults } from "../run/resolve.ts";
 import {
   addInspectOptions,
@@ -66,7 +66,7 @@ export function replayCommand(): Command {
     printJson({ identical: difference === undefined, events, difference, result, otherBuild });
     if (difference !== undefined) {
       const reason =
-        otherBuild === undefined ? await partingOfTwo(plan, project()) : `${otherBuild} ${ONE_BUILD}`;
+        otherBuild === undefined ? await differenceOfTwoRuns(plan, project()) : `${otherBuild} ${ONE_BUILD}`;
       const lines = difference.split("\n").map(printable).join("\n");
       stdout.write(`${pc.red(pc.bold("DIFFERENT"))}  ${lines}\n${reason}\n`);
       process.exitCode = 1;

@@ -6,7 +6,7 @@ import pc from "picocolors";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import { exitCode } from "../../core/result.ts";
 import type { Failure } from "../../core/shrink/failure.ts";
-import { tellCause } from "../../reports/explain/cause.ts";
+import { describeCause } from "../../reports/explain/cause.ts";
 import { counted } from "../../reports/html/format.ts";
 import { isDeterministic } from "../registry.ts";
 import { admittedPlan } from "../run/gate/stored-plan.ts";
@@ -144,7 +144,7 @@ function printRun(shrunk: StoredRun & Pick<ShrunkRun, "failure">, effort: string
   const name = pc.red(printable(`${failure.anomaly} (${failure.checker})`));
   stdout.write(`${pc.bold("Shrunk")} to ${extent(plan)} in ${effort}: ${name}\n`);
   const headlines = new Set([headlineOf(shrunk), ...(isVerbose() ? [result.summary] : [])]);
-  for (const line of [...headlines, ...scriptLines(plan), ...(result.cause ? tellCause(result.cause) : [])])
+  for (const line of [...headlines, ...scriptLines(plan), ...(result.cause ? describeCause(result.cause) : [])])
     stdout.write(`  ${printable(line)}\n`);
   const again = isDeterministic(plan) ? "repeat" : "rerun (not deterministic)";
   stdout.write(`  report: ${report}\n  ${again}: ${pc.bold(repeat)}\n`);

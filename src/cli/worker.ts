@@ -67,7 +67,7 @@ async function work(flags: WorkerFlags): Promise<void> {
     jobs,
     store: flags.store,
     leaseMs: Math.round(lease * 1_000),
-    carryOut: (assignment, signal) => pool.run({ ...assignment, sources: sources() }, { signal }),
+    runTrial: (assignment, signal) => pool.run({ ...assignment, sources: sources() }, { signal }),
     log,
   });
   const stop = signalled().then(() =>

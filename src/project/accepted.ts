@@ -19,7 +19,7 @@ const Acceptance = z.strictObject({
   id: FindingId,
   reason: z.union(
     [z.string().trim().min(1, "is empty"), z.number().transform(String)],
-    "is required (a text)",
+    "is required (a string)",
   ),
   date: z.string().optional(),
   headline: z.string().optional(),

@@ -149,7 +149,7 @@ function requireSystem(system: SystemDefinition, registry: Registry): void {
       registry.workloads.filter((each) => each.name !== "none" && !each.connect).map(clientOf),
     );
     throw new UsageError(
-      `system ${name} has no client that a workload asks for; give its clients one of ${[...kinds].join(", ")}, or give it workloads: [defineWorkload(…)]`,
+      `system ${name} has no client that a workload uses; give its clients one of ${[...kinds].join(", ")}, or give it workloads: [defineWorkload(…)]`,
     );
   }
   if (options !== undefined && typeof options.safeParse !== "function")

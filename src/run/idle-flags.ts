@@ -55,7 +55,7 @@ function whyIdle(path: string, plan: Plan, input: PlanInput, registry: Registry)
   if (field === "target" && input.faults !== undefined) {
     const faults = registry.faults.filter(({ name }) => plan.faults.includes(name));
     const services = servicesOf(systemOf(plan, registry), plan);
-    if (faults.length > 0 && !faults.some((fault) => heedsTarget(fault, services, plan)))
+    if (faults.length > 0 && !faults.some((fault) => usesTarget(fault, services, plan)))
       return `${plan.target} does not apply to ${plan.faults.join(", ")} (see docs/reference/faults.md)`;
   }
   if ((field === "docker" || field === "ssh") && plan.place !== field) return `the backend is ${plan.place}`;
@@ -70,7 +70,7 @@ function whyIdle(path: string, plan: Plan, input: PlanInput, registry: Registry)
 const DRAWS = 8;
 
 /** Found by trying, so that it holds for a user's faults too. */
-function heedsTarget(fault: Fault, services: readonly ServiceNodes[], plan: Plan): boolean {
+function usesTarget(fault: Fault, services: readonly ServiceNodes[], plan: Plan): boolean {
   const { target, regions } = plan;
   const firstCall = (seed: number, aim: { readonly target?: string }): string => {
     const options = {

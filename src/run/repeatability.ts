@@ -62,6 +62,6 @@ export async function replayed(first: Run, plan: Plan, registry: Registry): Prom
 export function notRepeated({ nondeterminism }: Pick<RunResult, "nondeterminism">, otherwise: string): Error {
   if (nondeterminism === undefined) return new Error(otherwise);
   return new UsageError(
-    `${nondeterminism}\nSomething real reaches the program or its clients; see docs/debugging/determinism.md`,
+    `${nondeterminism}\nThe program or its clients depend on something outside the simulation; see docs/debugging/determinism.md`,
   );
 }

@@ -152,7 +152,7 @@ async function repeat(plan: Plan, was: Remembered, project: Project): Promise<Re
 }
 
 /** Whether this build repeats the run at all. */
-export async function partingOfTwo(plan: Plan, project: Project): Promise<string> {
+export async function differenceOfTwoRuns(plan: Plan, project: Project): Promise<string> {
   const difference = await firstDifference(resolve(plan, project), project);
   if (difference !== undefined) return `Two runs of this build differ: ${difference}`;
   return "Two runs of this build are equal, so either the stored run or the code of the system under test has changed.";

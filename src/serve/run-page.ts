@@ -35,7 +35,7 @@ const Result = z.object({
 
 const PARTS: { readonly [path: string]: string } = {
   "plan.json": "the plan",
-  "history.jsonl": "the journal: what clients and the nemesis asked and learnt",
+  "history.jsonl": "the journal: the invocations and completions of clients and the nemesis",
   "trace.jsonl": "the nodes' internal events",
   "messages.jsonl": "messages between hosts",
   "files.jsonl": "file operations of guests",
@@ -73,7 +73,7 @@ ${result === undefined ? undefined : verdicts(result)}
 <tbody>${files.map(({ path, bytes }) => {
     const parts = path.split("/");
     return html`<tr><td><a class="item" href="${address("runs", run.workload, run.name, "text", ...parts)}">${path}</a></td>
-<td>${Object.hasOwn(PARTS, path) ? PARTS[path] : parts[0] === "members" ? "what a member left" : ""}</td><td class="num">${bytes}</td>
+<td>${Object.hasOwn(PARTS, path) ? PARTS[path] : parts[0] === "members" ? "the files of a node" : ""}</td><td class="num">${bytes}</td>
 <td><a href="${address("runs", run.workload, run.name, "files", ...parts)}">download</a></td></tr>
 `;
   })}</tbody></table></div></section>

@@ -140,8 +140,8 @@ export class Session {
   /** It ended by itself; `how` goes on from its name. */
   died(name: NodeId, how: string): void {
     const { stderr, lastInput } = this.#node(name);
-    const telling = stderr.findLast((line) => COMPLAINT.test(line)) ?? stderr.at(-1);
-    const logged = telling === undefined ? "" : ` It logged: ${telling}.`;
+    const relevant = stderr.findLast((line) => COMPLAINT.test(line)) ?? stderr.at(-1);
+    const logged = relevant === undefined ? "" : ` It logged: ${relevant}.`;
     this.violate(name, DIED, `${name} ${how}.${logged} The last message to it was ${quoted(lastInput)}`);
   }
 

@@ -7,7 +7,7 @@ it.each([
     "cannot join the cluster: http://10.0.0.2:2380 knows of no member at http://10.0.0.3:2380: it has to be added",
     false,
   ],
-  ["cannot join the cluster: there is nobody to ask", false],
+  ["cannot join the cluster: there is no peer to contact", false],
   ["the log is damaged", false],
 ])("a member that ends with '%s' does so for want of others: %s", (reason, isAbandoned) => {
   const line = JSON.stringify({ level: 60, msg: "cannot start", reason });

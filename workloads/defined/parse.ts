@@ -145,7 +145,7 @@ function operationOf(f: string, built: unknown, where: string): ParsedOperation 
   const args = argumentSource(`${where}.args`, parsed.args ?? null);
   if (!isUnique(args) && retries > 0)
     throw new UsageError(
-      `${where} has retries, but no argument tells a retry from another call; add id: uniqueId to its args`,
+      `${where} has retries, but no argument distinguishes a retry from another call; add id: uniqueId to its args`,
     );
   const invariants = propertiesOf<[Json, Json]>(invariant, `${where}.invariant`).map((each) => ({
     ...each,

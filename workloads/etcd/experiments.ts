@@ -39,7 +39,7 @@ function comparisons({ compare: [first, another] = [] }: EtcdTxn): Experiment[] 
         passing: `it is not the ${other} that is compared instead`,
         failing: `the outcome fits a comparison of the ${other} instead of the ${name}`,
       },
-      change: `in which a key has version 2, create revision 3 and last revision 4, and a txn asks whether its ${name} is ${operand}`,
+      change: `in which a key has version 2, create revision 3 and last revision 4, and a txn checks whether its ${name} is ${operand}`,
       calls: [...before, { f: "txn", value: { compare: [{ key, target, operator: "=", operand }] } }],
     }));
 }
@@ -73,14 +73,14 @@ export const appendExperiments: Experimenter = (calls, { facts }) => {
 };
 
 /** What is allowed wrongly may be checked against the wrong right, or not at all. */
-export const rightsExperiments: Experimenter = (calls, { name }) => {
+export const permissionExperiments: Experimenter = (calls, { name }) => {
   const without = calls.filter(({ f }) => f !== "grant");
   const means = {
     passing:
-      "such a request is checked, but against too little: in the failing run, the right that had been granted was taken to cover it, which it does not",
+      "such a request is checked, but against too little: in the failing run, the permission that had been granted was taken to cover it, which it does not",
     failing: "it does not matter what was granted",
   };
   return name === "forbidden act" && without.length < calls.length
-    ? [{ change: "in which nobody is granted any right", means, calls: without }]
+    ? [{ change: "in which no user is granted any permission", means, calls: without }]
     : [];
 };

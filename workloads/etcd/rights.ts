@@ -10,7 +10,7 @@ import {
   type Access,
   type AccessRequest,
   authorizationChecker,
-  type RightsSignature,
+  type PermissionsSignature,
   type Span,
 } from "../../checkers/etcd/authorization.ts";
 import { int, share } from "../../core/bounds.ts";
@@ -23,7 +23,7 @@ import { parseOptions } from "../options.ts";
 import { replaced } from "../simpler.ts";
 import { type Behaviour, stateful } from "../stateful.ts";
 import { ApiError, type KvApi, type KvRequest } from "./api.ts";
-import { rightsExperiments } from "./experiments.ts";
+import { permissionExperiments } from "./experiments.ts";
 import { attemptWrite, ok } from "./outcome.ts";
 import type { AuthRequest, RequestOp, TxnRequest } from "./request.ts";
 
@@ -50,27 +50,27 @@ export const rights: WorkloadFactory<KvApi> = {
   summary: "grants and revokes permissions on key ranges: users can do exactly what is permitted",
   // A change of a right and an act that it concerns have to meet.
   narrow: { users: 1, keys: 2, newcomers: 0, changes: 0.5 },
-  experiments: rightsExperiments,
-  simpler: simplifier<RightsSignature>({ act: simplerAct }),
+  experiments: permissionExperiments,
+  simpler: simplifier<PermissionsSignature>({ act: simplerAct }),
   swarm: {
     weight: 3,
     options: { keys: [2, 4, 8], users: [1, 3], newcomers: [0.02, 0.1], changes: [0.1, 0.25, 0.5] },
   },
   create({ options }) {
     const parsed = parseOptions("rights", Options, options);
-    return untyped<RightsSignature, KvApi>({
+    return untyped<PermissionsSignature, KvApi>({
       name: "rights",
-      generator: stateful<RightsSignature, Memory>(
+      generator: stateful<PermissionsSignature, Memory>(
         { setup: "due", enrolled: 0, users: [] },
         behaviour(parsed),
       ),
       checkers: [authorizationChecker],
-      open: (api) => new RightsClient(api),
+      open: (api) => new PermissionsClient(api),
     });
   },
 };
 
-function behaviour(options: Options): Behaviour<RightsSignature, Memory> {
+function behaviour(options: Options): Behaviour<PermissionsSignature, Memory> {
   const { users: most, newcomers, changes } = options;
   return {
     draw(memory, _thread, random, { time }) {
@@ -117,7 +117,7 @@ function drawChange(
   spans: readonly Span[],
   { keys, sameStart }: Options,
   random: Random,
-): Call<RightsSignature> {
+): Call<PermissionsSignature> {
   const draw = random.below(100);
   if (draw < 10) return { f: "suspend", value: { user } };
   if (draw < 25) return { f: "reinstate", value: { user } };
@@ -177,7 +177,7 @@ function drawAccess({ keys, nested }: Options, random: Random): AccessRequest {
 }
 
 /** The plainest request that takes the same right, or one of the two; and fewer keys. */
-function simplerAct(act: RightsSignature["act"]["in"]): Simpler<typeof act>[] {
+function simplerAct(act: PermissionsSignature["act"]["in"]): Simpler<typeof act>[] {
   const { how, access, from, to } = act;
   const write = how.includes("put") ? "put" : "delete";
   const span = to - from > 1 ? [from, to - 1] : [];
@@ -193,7 +193,7 @@ const ROOT = "root";
 /** How often a request is tried that was refused because rights have changed since its user logged in. */
 const LOGINS = 3;
 
-class RightsClient implements Client<RightsSignature> {
+class PermissionsClient implements Client<PermissionsSignature> {
   readonly #api: KvApi;
   /** The auth revision of the last login, which goes stale whenever rights change. */
   #login: number | undefined;
@@ -202,7 +202,7 @@ class RightsClient implements Client<RightsSignature> {
     this.#api = api;
   }
 
-  readonly invoke: Client<RightsSignature>["invoke"] = {
+  readonly invoke: Client<PermissionsSignature>["invoke"] = {
     setup: () =>
       this.#change(null, [
         { kind: "user-add", name: ROOT, password: "", noPassword: true },
@@ -252,9 +252,9 @@ class RightsClient implements Client<RightsSignature> {
   async #act({
     user,
     ...attempt
-  }: RightsSignature["act"]["in"]): Promise<Outcome<{ readonly allowed: boolean }>> {
+  }: PermissionsSignature["act"]["in"]): Promise<Outcome<{ readonly allowed: boolean }>> {
     const way = WAYS.find(({ how }) => how === attempt.how);
-    if (way === undefined) throw new TypeError(`nobody knows how to ${attempt.how}`);
+    if (way === undefined) throw new TypeError(`there is no way to ${attempt.how}`);
     for (let logins = 1; ; logins++) {
       this.#login ??= await this.#authRevision();
       try {

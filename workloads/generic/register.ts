@@ -54,7 +54,7 @@ export const genericRegister: WorkloadFactory<SystemConnection<RegisterClient>> 
       checkers: [linearizable(register(), asRegisterCall)],
       setup(client) {
         if (client.cas === undefined && options.cas !== undefined && asked.cas > 0)
-          throw new UsageError("the option cas asks for a method cas, which it does not have");
+          throw new UsageError("the option cas requires a method cas, which it does not have");
         load = fitted(asked, client);
         requireWeight(load, "read", "write", "cas");
         return client.setup?.();

@@ -33,12 +33,12 @@ export async function survey(): Promise<Survey> {
   let host = "its socket";
   try {
     host = endpoint(process.env);
-    return await Promise.race([describe(await connect()), impatience()]);
+    return await Promise.race([describe(await connect()), timeout()]);
   } catch (error) {
     if (error instanceof UsageError) return { lacks: error.message };
     const { code } = error as NodeJS.ErrnoException;
     return {
-      lacks: `no Docker daemon answers at ${host} (${code ?? reasonOf(error)}): ${remedy(code, host)}`,
+      lacks: `no Docker daemon responds at ${host} (${code ?? reasonOf(error)}): ${remedy(code, host)}`,
     };
   }
 }
@@ -63,7 +63,7 @@ function whyApart({ Name, KernelVersion, SecurityOptions }: Info): string | unde
   return undefined;
 }
 
-function impatience(): Promise<never> {
+function timeout(): Promise<never> {
   return new Promise((_, reject) => {
     setTimeout(() => reject(new Error(`silent for ${PATIENCE_MS / 1000} s`)), PATIENCE_MS).unref();
   });

@@ -11,7 +11,7 @@ import { Lanes } from "./lanes.ts";
 import { closePool, workerPool } from "./pool.ts";
 import { connect } from "./queue/connection.ts";
 import { Coordinator } from "./queue/coordinator.ts";
-import { type Assignment, type Completion, carryOut } from "./threads.ts";
+import { type Assignment, type Completion, runTrial } from "./threads.ts";
 
 export const TRIAL_WORKER = "src/campaign/trial-worker";
 /** Seconds. */
@@ -59,7 +59,7 @@ export async function openExecutor(session: Session, needs: Needs, lineage: stri
   const pool = sources && workerPool(TRIAL_WORKER, lanes.count, runtime);
   const run = (kind: TrialKind, task: unknown, checking: () => void): Promise<Completion> => {
     const assignment: Assignment = { kind: kind.name, task, store };
-    if (pool === undefined) return carryOut(assignment, [kind], project, checking);
+    if (pool === undefined) return runTrial(assignment, [kind], project, checking);
     if (!needs.overlaps) return pool.run({ ...assignment, sources });
     const { port1, port2: port } = new MessageChannel();
     port1.once("message", checking).unref();

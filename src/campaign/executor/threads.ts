@@ -27,14 +27,14 @@ export interface KeptRun extends RunNames {
 }
 
 /** A thread's side. `checking` is called when a run of `keepIf` no longer needs its cluster. */
-export async function carryOut(
+export async function runTrial(
   { kind: name, task, store }: Assignment,
   kinds: readonly TrialKind[],
   project: Project,
   checking?: () => void,
 ): Promise<Completion> {
   const kind = kinds.find((each) => each.name === name);
-  if (kind === undefined) throw new Error(`no kind of trial is called ${name}`);
+  if (kind === undefined) throw new Error(`there is no kind of trial called ${name}`);
   const kept: KeptRun[] = [];
   const result = await kind.run(task, {
     project,

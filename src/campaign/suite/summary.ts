@@ -1,5 +1,5 @@
 /** What a suite came to: cell by cell, and finding by finding, beside what it came to before. */
-import { toothlessFaults } from "../../../core/result.ts";
+import { ineffectiveFaults } from "../../../core/result.ts";
 import { isMostlyUnknown } from "../hunt/summary.ts";
 import { type IsolationRow, isolationTable } from "./isolation-table.ts";
 import { type Cell, isSimulated, type Suite } from "./suite.ts";
@@ -150,7 +150,7 @@ function summaryOf(cell: Cell, trials: readonly Trial[]): CellSummary {
   const count = (status: Trial["status"]) => trials.filter((trial) => trial.status === status).length;
   // Of what a hunt draws, some faults find nothing to hit, and some runs are too short to decide.
   const isAsked = (fault: string): boolean => !cell.hunt || cell.plan.faults?.includes(fault) === true;
-  const toothless = toothlessFaults(trials, cell.plan).filter(isAsked);
+  const toothless = ineffectiveFaults(trials, cell.plan).filter(isAsked);
   const numbers = {
     valid: count("valid"),
     invalid: count("invalid"),

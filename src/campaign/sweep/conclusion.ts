@@ -2,7 +2,7 @@
 import { describeUnmet, mergeAssertions, unmetAssertions } from "../../../core/assertions/summary.ts";
 import type { Validity } from "../../../core/checker.ts";
 import type { Plan, PlanInput } from "../../../core/plan.ts";
-import { toothlessFaults } from "../../../core/result.ts";
+import { ineffectiveFaults } from "../../../core/result.ts";
 import { type PairCoverage, type PairRun, pairCoverage } from "../../../core/search/pairs.ts";
 import { sitesOf } from "../../../systems/raftkv/coverage-points.ts";
 import { builtins, isDeterministic, type Registry, systemOf } from "../../registry.ts";
@@ -115,7 +115,7 @@ function coverageOf(
   project: Registry,
 ): Pick<SweepSummary, "reason" | "unreached" | "coverage"> {
   // The faults of a pair are requested, not random.
-  const toothless = toothlessFaults(results, pairs === undefined ? input : { faults: input.faults });
+  const toothless = ineffectiveFaults(results, pairs === undefined ? input : { faults: input.faults });
   const hasPoints = systemOf(plan, project) === systemOf({}, builtins) && isDeterministic(plan);
   const unreached = hasPoints ? unreachedSites(plan.workload, results).map(({ name }) => name) : [];
   const assertions = mergeAssertions(results.map((result) => result.assertions));
@@ -131,7 +131,7 @@ function coverageOf(
   ].find((line) => line !== false);
   const coverage = {
     vacuousRuns: results.filter(({ validity, vacuous }) => validity === "valid" && vacuous).length,
-    neverInjected: toothlessFaults(results, {}).filter((fault) => !toothless.includes(fault)),
+    neverInjected: ineffectiveFaults(results, {}).filter((fault) => !toothless.includes(fault)),
     points: hasPoints ? sitesOf(plan.workload).length : 0,
     sometimes: { count: sometimes.length, met: sometimes.filter(({ passed }) => passed > 0).length },
   };

@@ -31,7 +31,7 @@ export class Disagreement extends Error {
   readonly outcomes: readonly [unknown, unknown];
 
   constructor(step: Pick<Step, "what" | "kind">, outcomes: readonly [unknown, unknown]) {
-    super(`the first answers ${JSON.stringify(outcomes[0])}\nthe second ${JSON.stringify(outcomes[1])}`);
+    super(`the first returns ${JSON.stringify(outcomes[0])}\nthe second ${JSON.stringify(outcomes[1])}`);
     this.step = step;
     this.outcomes = outcomes;
   }

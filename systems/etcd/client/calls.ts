@@ -351,7 +351,7 @@ export function lockCall({ name, lease }: Locking): UnaryCall<{ readonly key: By
 export function campaignCall({ name, lease }: Locking, value: Bytes): UnaryCall<KvResponses["lock"]> {
   const request = { name: fromBytes(name), lease: BigInt(lease), value: fromBytes(value) };
   return unary(ElectionService.campaign, request, ({ leader }) => {
-    if (leader === undefined) throw new Error("a campaign that was won by nobody");
+    if (leader === undefined) throw new Error("a campaign without a winner");
     return { kind: "lock", key: toBytes(leader.key), revision: Number(leader.rev) };
   });
 }

@@ -152,6 +152,6 @@ function toOp({ response }: pb.ResponseOp): kv.ResponseOp {
     case "responseTxn":
       return toTxnResponse(response.responseTxn);
     case undefined:
-      throw new Error("an answer without its operation");
+      throw new Error("a response without its operation");
   }
 }

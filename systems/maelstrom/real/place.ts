@@ -89,7 +89,7 @@ function hostsOf(
       for (const each of nodes.values()) each.start();
       const overdue = new Promise<string>((resolve) =>
         runtime.timer(limit, () =>
-          resolve(`the run did not come to its end within ${Math.round(limit / SECOND)} seconds`),
+          resolve(`the run did not finish within ${Math.round(limit / SECOND)} seconds`),
         ),
       );
       // Nodes are not left running while the checkers work.

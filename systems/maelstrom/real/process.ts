@@ -93,7 +93,7 @@ export class NodeProcess {
       (error) => void died(() => session.died(name, `could not be started: ${error.message}`)),
     );
     child.on("exit", (code, ended) => void died(() => session.exited(name, code, ended)));
-    runtime.tell(name, "process-started", { pid: child.pid ?? null });
+    runtime.traceAt(name, "process-started", { pid: child.pid ?? null });
     session.started(name, (line) => pipes.stdin.write(`${line}\n`));
     return { pid: child.pid ?? null };
   }
@@ -104,7 +104,7 @@ export class NodeProcess {
     if (incarnation === undefined) return "was not running";
     this.#current = undefined;
     session.killed(name);
-    runtime.tell(name, "process-ended");
+    runtime.traceAt(name, "process-ended");
     this.#signal(incarnation, "SIGKILL");
     await this.#set?.kill();
     incarnation.pipes.stdin.destroy();

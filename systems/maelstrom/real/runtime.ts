@@ -39,7 +39,7 @@ export class StallFreeRuntime implements Runtime {
     };
     this.clock = { monotonic, wall: () => began * MILLISECOND + monotonic() };
     this.random = seededRandom(seed);
-    this.tell("tester", "began", { wall: began });
+    this.traceAt("tester", "began", { wall: began });
   }
 
   timer(delay: Nanos, body: () => void): Timer {
@@ -71,10 +71,10 @@ export class StallFreeRuntime implements Runtime {
   }
 
   trace(kind: string, detail: { readonly [field: string]: Json } = {}): void {
-    this.tell("tester", kind, detail);
+    this.traceAt("tester", kind, detail);
   }
 
-  tell(node: string, kind: string, detail: { readonly [field: string]: Json } = {}): void {
+  traceAt(node: string, kind: string, detail: { readonly [field: string]: Json } = {}): void {
     this.events.push({ time: this.clock.monotonic(), node, kind, detail });
   }
 

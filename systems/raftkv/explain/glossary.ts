@@ -115,7 +115,7 @@ const STALLS: { readonly [name in Stall]?: string } = {
   "missing checkpoint": "leader {node} did not record a lease's remaining TTL",
   "missing snapshot": "{node} did not take or finish a snapshot that was due",
   "log not truncated": "{node} keeps log that a snapshot replaces",
-  "resource leak": "{node} keeps what nobody needs",
+  "resource leak": "{node} keeps unused resources",
 };
 
 export const anomalies: { readonly [name: string]: Entry } = Object.fromEntries([

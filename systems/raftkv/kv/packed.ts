@@ -95,7 +95,7 @@ export class PackedReader {
   text(): string {
     const length = this.integer();
     const from = this.#at;
-    if (length > this.#bytes.length - from) throw new RangeError("a text goes beyond the end");
+    if (length > this.#bytes.length - from) throw new RangeError("a string goes beyond the end");
     this.#at = from + length;
     return this.#bytes.toString("latin1", from, this.#at);
   }

@@ -45,7 +45,7 @@ export async function askMembers(
   log: Log,
 ): Promise<{ readonly clusterId: number; readonly member: MemberId }> {
   const deadline = liveClock.monotonic() + PATIENCE;
-  let problem = "there is nobody to ask";
+  let problem = "there is no peer to contact";
   while (liveClock.monotonic() < deadline) {
     for (const node of nodes) {
       const answer = await ask(node, self, security, log);
@@ -84,7 +84,7 @@ export function ask(
       loop.end();
       resolve(answer);
     };
-    const timer = setTimeout(() => finish("no answer"), ATTEMPT_MS);
+    const timer = setTimeout(() => finish("no response"), ATTEMPT_MS);
     const connection = network.dial(`${node}:${MEMBERS_PORT}`, membersProtocol, {
       message: (message) => {
         if (message.type === "members") finish(message);

@@ -79,6 +79,6 @@ function askHolder(address: string): Promise<string | undefined> {
     socket.on("error", (error: NodeJS.ErrnoException) => {
       gone = error.code === "ECONNREFUSED" || error.code === "ENOENT";
     });
-    socket.on("close", () => resolve(gone ? undefined : answer || "(it does not answer)"));
+    socket.on("close", () => resolve(gone ? undefined : answer || "(it does not respond)"));
   });
 }

@@ -107,7 +107,7 @@ function* resume(disk: Disk, contents: WalContents, bug: string): Generator<void
   if ((entries[0] !== undefined && entries[0].index !== base + 1) || last < newest)
     throw new WalError(
       `the log begins at entry ${entries[0]?.index ?? newest + 1} and needs a snapshot of what came before: one up to ` +
-        `entry ${newest} had been saved, but is missing or damaged${base === 0 ? "" : `, and the newest sound one ends at ${base}`}`,
+        `entry ${newest} had been saved, but is missing or damaged${base === 0 ? "" : `, and the newest intact one ends at ${base}`}`,
     );
   const hard = { ...contents.hard, commit: Math.max(contents.hard.commit, base) };
   return { contents, snapshot, entries, hard, unsaved: false };

@@ -77,7 +77,7 @@ describe("settings", () => {
     ["a: [", "f is not YAML"],
     ["- a", "f has to be a mapping of settings"],
     ["data_dir: x", 'f: there is no setting "data_dir"; did you mean data-dir?'],
-    ["name: [x]", "f: name has to be a text, a number or a boolean"],
+    ["name: [x]", "f: name has to be a string, a number or a boolean"],
   ])("are refused in a file: %s", (text, message) => {
     expect(() => fromFile(text, "f")).toThrow(message);
   });
@@ -141,11 +141,11 @@ describe("a configuration", () => {
   });
 
   it.each([
-    [{ name: "a,b" }, '--name "a,b" has to be a text without "," and "="'],
+    [{ name: "a,b" }, '--name "a,b" has to be a string without "," and "="'],
     [{ "listen-peer-urls": "127.0.0.1:2380" }, '"127.0.0.1:2380" has to be http(s)://host:port'],
     [{ "listen-peer-urls": "http://127.0.0.1" }, "has to be http(s)://host:port"],
     [{ "listen-peer-urls": "http://somewhere:2380" }, "somewhere has to be an IP address, or localhost"],
-    [{ "listen-peer-urls": "http://0.0.0.0:2380" }, "--initial-advertise-peer-urls is needed"],
+    [{ "listen-peer-urls": "http://0.0.0.0:2380" }, "--initial-advertise-peer-urls is required"],
     [{ "listen-client-urls": "https://127.0.0.1:1" }, "an https URL needs --cert-file and --key-file"],
     [{ "listen-metrics-urls": "https://127.0.0.1:1,http://127.0.0.1:2" }, "cannot be mixed"],
     [{ "cert-file": "/dev/null" }, "--cert-file and --key-file have to be given together"],

@@ -154,7 +154,7 @@ export function configureFounder(given: Given): FounderConfiguration {
 function memberName(read: Reader): string {
   const name = read.text("name");
   if (name !== "" && !name.includes(",") && !name.includes("=")) return name;
-  throw new SettingsError(`--name ${JSON.stringify(name)} has to be a text without "," and "="`);
+  throw new SettingsError(`--name ${JSON.stringify(name)} has to be a string without "," and "="`);
 }
 
 /** The store lives in the heap, of which the rest of the member, and what is not collected yet, need their part too. */
@@ -173,7 +173,7 @@ function advertised(read: Reader, name: string, listen: readonly URL[]): string[
   const urls = read.urls(name, false, listen);
   for (const { hostname } of urls)
     if (hostname === "0.0.0.0" || hostname === "[::]")
-      throw new SettingsError(`--${name} is needed: nobody can be reached at ${hostname}`);
+      throw new SettingsError(`--${name} is required: no peer or client can connect to ${hostname}`);
   return urls.map(withoutSlash);
 }
 

@@ -105,7 +105,7 @@ function snapshotLine(disk: Disk, name: string, bytes: number): string {
     const names = members.map(
       ({ id, name, learner }) => `${name ?? hexId(id)}${learner ? " (learner)" : ""}`,
     );
-    return `${size}, sound: at ${meta.index} (term ${meta.term}), members ${names.join(", ")}`;
+    return `${size}, intact: at ${meta.index} (term ${meta.term}), members ${names.join(", ")}`;
   } catch (error) {
     if (!(error instanceof SnapshotError)) throw error;
     return `${size}, DAMAGED: ${error.message}`;

@@ -53,7 +53,7 @@ describe("a snapshot in a file", () => {
       refuse(copy);
       refuse(bytes.subarray(0, at));
     }
-    // Its checksum is right, but it is none of ours.
+    // Its checksum is right, but it does not belong to this run.
     refuse(Buffer.concat([...snapshotBlobs([Buffer.alloc(700, "x")])]));
     refuse(Buffer.concat([...snapshotBlobs([...frames()].slice(0, -1))]));
     expect(fs.readdirSync(home).sort()).toEqual(["bad", "saved"]);

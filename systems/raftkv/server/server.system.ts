@@ -31,7 +31,7 @@ async function leaderOf(servers: readonly ServerProcess[]): Promise<ServerProces
     const { header, leader } = await server.post("maintenance/status", {});
     if ((header as { readonly member_id: string }).member_id === leader) return server;
   }
-  throw new Error("nobody leads");
+  throw new Error("there is no leader");
 }
 
 describe("three servers", () => {

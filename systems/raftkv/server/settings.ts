@@ -246,7 +246,7 @@ export function fromFile(text: string, path: string): Given {
         throw new SettingsError(`${path}: there is no setting ${JSON.stringify(field)}${suggestion(name)}`);
       const isList = Array.isArray(value) && name === "log-outputs";
       if (typeof value === "object" && !isList)
-        throw new SettingsError(`${path}: ${field} has to be a text, a number or a boolean`);
+        throw new SettingsError(`${path}: ${field} has to be a string, a number or a boolean`);
       given.set(name, String(value));
     }
   };

@@ -117,7 +117,7 @@ export class Operator {
     const [leader] = this.#roster.leaders();
     const [theirs, own] = [leader?.node?.log, this.#roster.machine(node).node?.log];
     if (leader?.node === undefined || theirs === undefined || own === undefined)
-      throw new Error(`nobody leads, or ${node} is down`);
+      throw new Error(`there is no leader, or ${node} is down`);
     return {
       // A leader without a quorum appends for ever, and never drops anything.
       entries: Math.max(0, leader.node.applied - own.lastIndex),

@@ -24,7 +24,7 @@ import {
   compareReply,
   compareTranscript,
   type Mismatch,
-  tellsRevision,
+  reportsRevision,
 } from "./observation.ts";
 import { Search, type Step, type Unknown } from "./search.ts";
 import { type ApiCall, type ApiRequest, type ApiSignature, mayWrite, ROOT } from "./signature.ts";
@@ -185,7 +185,7 @@ function comparisonsOf(
   if ("error" in reply) return [{ compare }];
   if (request.kind === "lock")
     return [{ compare }, { compare: (state) => compareOwner(state, request, reply) }];
-  return [{ compare, ...(tellsRevision(request) && { revision: reply.revision }) }];
+  return [{ compare, ...(reportsRevision(request) && { revision: reply.revision }) }];
 }
 
 /** A lock that is given up joins the queue and leaves it. */

@@ -26,7 +26,7 @@ import { EXPIRING, expire } from "./model/leases.ts";
 import { keyOf, ownerOf } from "./model/locks.ts";
 import { expectationOf } from "./model/model.ts";
 import { INITIAL, type State } from "./model/state.ts";
-import { tellsRevision } from "./observation.ts";
+import { reportsRevision } from "./observation.ts";
 import type { Options } from "./options.ts";
 import {
   type ApiCall,
@@ -191,7 +191,7 @@ function learn(memory: Memory, event: Op<ApiSignature>, thread: Thread): Memory 
  */
 function agendaAfter(request: ApiRequest, agenda: readonly ApiRequest[]): readonly ApiRequest[] {
   if (agenda.length > 0) return agenda;
-  const keyed = tellsRevision(request) && serviceOf(request) !== "lease" && request.kind !== "compact";
+  const keyed = reportsRevision(request) && serviceOf(request) !== "lease" && request.kind !== "compact";
   return keyed || request.kind === "lock" ? [READ_ALL] : [request, READ_ALL];
 }
 
@@ -223,7 +223,7 @@ function learnReply(memory: Memory, { request }: ApiCall, reply: Reply): Memory 
     const head = { revision: reply.revision, kvs, events: [], previous: undefined };
     return { ...memory, agenda, state: { ...state, head } };
   }
-  const surprised = tellsRevision(request) && reply.revision !== state.head.revision && agenda.length === 0;
+  const surprised = reportsRevision(request) && reply.revision !== state.head.revision && agenda.length === 0;
   return {
     ...memory,
     agenda: surprised ? [READ_ALL] : agenda,

@@ -40,7 +40,7 @@ function found(name: string, detail: string, after?: State): Comparison {
 }
 
 /** Whether the header of the response has the revision at which the request took effect. */
-export function tellsRevision(request: ApiRequest): boolean {
+export function reportsRevision(request: ApiRequest): boolean {
   if (request.kind === "lock" || request.kind === "leader") return false;
   if (request.kind === "lease-grant" || request.kind === "lease-revoke") return true;
   return ["kv", "lock", "election"].includes(serviceOf(request));
@@ -55,7 +55,7 @@ export function compareReply(
   if ("error" in reply) return compareRefusal(state, request, reply, circumstances);
   const { errors, after, response } = expectationOf(state, request, circumstances.user, reply.response);
   const { revision } = after.head;
-  const wrongRevision = tellsRevision(request) && reply.revision !== revision;
+  const wrongRevision = reportsRevision(request) && reply.revision !== revision;
   const wrong = wrongRevision
     ? `the header's revision is ${reply.revision}, expected ${revision}`
     : Object.keys({ ...response, ...(request.kind === "put" && reply.response) })

@@ -24,7 +24,7 @@ export class Admission {
   /** The task as its kind's schema reads it. Throws UsageError that says why it is refused. */
   admit(name: string, data: unknown): unknown {
     const kind = this.#kinds.find((each) => each.name === name);
-    if (kind === undefined) throw new UsageError(`no kind of trial is called ${name}`);
+    if (kind === undefined) throw new UsageError(`there is no kind of trial called ${name}`);
     const plan = this.#gate
       .schema("a trial", "start the worker with")
       .superRefine((each) => this.#requireRunnable(each));

@@ -47,7 +47,7 @@ export async function connect({ shown, tls, ...server }: QueueAddress): Promise<
   });
   if (await within(CONNECT_MS, first)) return { shown, redis, bullmq, trouble: () => trouble };
   redis.disconnect();
-  const reason = trouble ?? "no answer";
+  const reason = trouble ?? "no response";
   throw new ExecutorError(`the queue at ${shown} cannot be reached (${reason}); ${remedy(reason, tls)}`);
 }
 

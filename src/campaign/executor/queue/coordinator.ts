@@ -241,7 +241,7 @@ export class Coordinator implements Executor {
     without.redis += POLL_MS;
     without.workers = this.#roster.fitting.length > 0 ? 0 : without.workers + POLL_MS;
     if (without.redis >= QUIET_MS) {
-      const reason = trouble() ?? this.#refused ?? this.#lastError ?? "no answer";
+      const reason = trouble() ?? this.#refused ?? this.#lastError ?? "no response";
       this.#complain(without.redis, `the queue at ${shown} does not work (${reason})`);
     } else if (without.workers >= QUIET_MS) {
       const [first] = this.#roster.refusing;

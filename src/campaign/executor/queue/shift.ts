@@ -14,7 +14,7 @@ import { sendRun } from "./run-archive.ts";
 import type { Slots } from "./slots.ts";
 
 /** What all shifts of a worker share. */
-export interface Workplace {
+export interface ShiftOptions {
   readonly connection: Connection;
   readonly name: string;
   readonly jobs: number;
@@ -25,7 +25,7 @@ export interface Workplace {
   /** Milliseconds after a worker's death until its trials go to others. */
   readonly leaseMs: number;
   /** Rejects when `signal` aborts. */
-  carryOut(assignment: Assignment, signal: AbortSignal): Promise<Completion>;
+  runTrial(assignment: Assignment, signal: AbortSignal): Promise<Completion>;
   /** Since the last call. */
   cpuSeconds(): number;
 }
@@ -38,12 +38,12 @@ export class Shift {
   refusal: string | undefined;
   replies = 0;
   readonly #campaign: string;
-  readonly #place: Workplace;
+  readonly #place: ShiftOptions;
   readonly #workers: readonly Worker[];
   readonly #abandoned = new AbortController();
   #isClosing = false;
 
-  constructor(campaign: string, place: Workplace) {
+  constructor(campaign: string, place: ShiftOptions) {
     this.#campaign = campaign;
     this.#place = place;
     setMaxListeners(0, this.#abandoned.signal);
@@ -116,7 +116,7 @@ export class Shift {
     }
     const store = join(this.#place.store, `outgoing-${randomUUID()}`);
     try {
-      const { result, kept } = await this.#place.carryOut({ kind: job.name, task, store }, signal);
+      const { result, kept } = await this.#place.runTrial({ kind: job.name, task, store }, signal);
       const parcels: RunArchive[] = [];
       for (const run of kept) parcels.push(await sendRun(redis, this.#campaign, run));
       rmSync(store, { recursive: true, force: true });

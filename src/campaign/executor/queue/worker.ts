@@ -19,10 +19,10 @@ import {
   POLL_MS,
   removeCampaign,
 } from "./protocol.ts";
-import { Shift, type Workplace } from "./shift.ts";
+import { Shift, type ShiftOptions } from "./shift.ts";
 import { Slots } from "./slots.ts";
 
-export interface WorkerOptions extends Pick<Workplace, "jobs" | "store" | "leaseMs" | "carryOut"> {
+export interface WorkerOptions extends Pick<ShiftOptions, "jobs" | "store" | "leaseMs" | "runTrial"> {
   readonly project: Project;
   readonly kinds: readonly TrialKind[];
   readonly allowances: readonly Allowance[];
@@ -43,7 +43,7 @@ export class QueueWorker {
   readonly name = `${hostname()}:${process.pid}`;
   /** In containers, host and pid may be the same for all. */
   readonly #id = randomUUID();
-  readonly #place: Workplace;
+  readonly #place: ShiftOptions;
   readonly #fingerprint: Fingerprint;
   readonly #log: (message: string) => void;
   readonly #campaigns = new Map<string, Membership>();

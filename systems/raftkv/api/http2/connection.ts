@@ -249,7 +249,7 @@ export class Connection implements StreamHost {
         this.#settings(flags, id, payload);
         return;
       case FrameType.pushPromise:
-        throw new ConnectionError(ErrorCode.protocol, "clients promise nothing");
+        throw new ConnectionError(ErrorCode.protocol, "clients may not push");
       case FrameType.ping:
         this.#ping(flags, id, payload);
         return;

@@ -150,7 +150,7 @@ export class RequestRules {
     if (request.kind === "lock")
       report(
         "waiter not woken",
-        `${name} has not responded to ${keyOf(request)}, with nobody before it in the queue, for ${how}.`,
+        `${name} has not responded to ${keyOf(request)}, although it was first in the queue, for ${how}.`,
       );
     else report("unanswered request", `${name} has not responded to a ${request.kind} request for ${how}.`);
   }
