@@ -1,11 +1,14 @@
-/** What any node does, whatever its system: it receives a message, syncs a file, logs a line. Faults are aimed at that. */
+/**
+ * The activity of any node, whatever its system: it receives a message, syncs a file, logs a line. Faults can be aimed
+ * at it.
+ */
 import type { SystemCall, SystemCalls } from "./cluster.ts";
 import type { NodeId } from "./history/op.ts";
 import { template } from "./search/template.ts";
 
 /** The name of the activity that is a line of the log. */
 export const LOG_LINE = "log";
-/** A system may print unique words without end. */
+/** The limit on remembered log templates, since a system may print unique words forever. */
 const MOST_TEMPLATES = 1_000;
 
 /** Reports each line of a log the first time that any node prints one like it. */

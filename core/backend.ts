@@ -1,4 +1,4 @@
-/** A backend: a way to run systems. With a system and one of its clients, it gives the place of a run. */
+/** A backend is a way to run systems. Given a system and one of its clients, it returns the `Place` of a run. */
 import type { Place } from "./place.ts";
 import type { PlanInput } from "./plan.ts";
 import type { SwarmHints } from "./search/hints.ts";
@@ -6,24 +6,24 @@ import type { ClientContext, SystemBase } from "./system.ts";
 import type { WorkloadFactory } from "./workload.ts";
 
 export interface Backend<System extends SystemBase = SystemBase> {
-  /** What `--place` says. */
+  /** The value of `--place`. */
   readonly name: string;
   /** One sentence for `faultline list backends`. */
   readonly summary: string;
-  /** The same plan gives the same run, in virtual time: it can be replayed and shrunk. */
+  /** Whether the same plan gives the same run, in virtual time, so that it can be replayed and shrunk. */
   readonly deterministic: boolean;
-  /** Whether the system says how its nodes run here. */
+  /** Whether the system defines how its nodes run on this backend. */
   runs(system: System): boolean;
-  /** Whether it runs the system only if a plan says so: it is not the system's default. */
+  /** Whether it runs the system only if a plan names this backend, and never by default. */
   isOptional?(system: System): boolean;
-  /** All runs share one cluster, so they take turns. */
+  /** Whether all runs share one cluster, and so must run one at a time. */
   readonly isShared?: boolean;
-  /** What follows for a plan from a cluster that exists: its size, and the usual faults. Throws UsageError. */
+  /** Fills in what an existing cluster decides about a plan: its size, and the default faults. Throws UsageError. */
   complete?(input: PlanInput, system: System): PlanInput;
-  /** Why the workload may not run there; undefined if it may. */
+  /** The reason why the workload may not run on this backend; undefined if it may. */
   refuses?(workload: WorkloadFactory<unknown>, system: System): string | undefined;
-  /** What a hunt may draw there, in place of the system's `swarm`. */
+  /** What a hunt may draw on this backend, instead of the system's `swarm`. */
   swarm?(system: System): SwarmHints;
-  /** `connect` makes what `Cluster.api` gives. */
+  /** `connect` creates the clients that `Cluster.api` returns. */
   place<Api>(system: System, connect: (context: ClientContext) => Api): Place<Api>;
 }

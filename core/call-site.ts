@@ -1,9 +1,9 @@
-/** What a replay of a finding records of guests: the lines of the user's code behind messages and file operations. */
+/** The call sites that the replay of a finding records: the lines of a guest's code behind messages and file operations. */
 import type { Nanos, NodeId } from "./history/op.ts";
 
 /** The innermost line of the user's code, outside Node and node_modules, after source maps. */
 export interface CallSite {
-  /** From the working directory, if it is below it. */
+  /** The path, relative to the working directory if the file is below it. */
   readonly file: string;
   readonly line: number;
   /** The line itself, trimmed; "" if the file cannot be read. */
@@ -16,9 +16,9 @@ export interface FileOperation {
   readonly node: NodeId;
   /** "create", "write", "truncate", "fsync", "rename", "link", "unlink", "mkdir", … */
   readonly call: string;
-  /** From the node's data directory, if it is below it. Of a rename, the new name. */
+  /** The path, relative to the node's data directory if it is below it. For a rename, it is the new name. */
   readonly path: string;
-  /** Of a rename, the old name. */
+  /** The old name, for a rename. */
   readonly from?: string;
   /** Missing unless it is certain. */
   readonly site?: CallSite;

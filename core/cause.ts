@@ -1,6 +1,6 @@
-/** What running a failure again, with changes, has shown of its cause. Each statement has the runs that it rests on. */
+/** The cause of a failure, as found by running it again with changes. Each statement comes with the counts of its runs. */
 
-/** Of so many runs, so many failed in the same way. */
+/** How many runs were made, and how many of them failed in the same way. */
 export interface Tally {
   readonly runs: number;
   readonly failed: number;
@@ -11,13 +11,13 @@ export interface Cause {
   readonly failure: { readonly checker: string; readonly anomaly: string };
   /** The kinds of faults that are left in the shrunk run. Empty if the failure needs no fault. */
   readonly faults: readonly FaultEvidence[];
-  /** The other kinds of the run that was shrunk: it failed without all of them. */
+  /** The other fault kinds of the original run, which the failure does not need. */
   readonly removed: readonly string[];
-  /** On a real cluster: new runs of the shrunk plan. */
+  /** How often new runs of the shrunk plan failed. Only real clusters have this. */
   readonly repeated?: Tally;
-  /** In the simulator. Its times are those of the shrunk run. */
+  /** Only simulated runs have futures. Their times are those of the shrunk run. */
   readonly futures?: { readonly proved: number; readonly moments: readonly Moment[] } | undefined;
-  /** Of guests, if any lines stand out. */
+  /** The suspect lines of a guest's code, if any stand out. */
   readonly suspects?: Suspects;
 }
 
@@ -25,7 +25,7 @@ export interface FaultEvidence {
   readonly fault: string;
   readonly with: Tally;
   readonly without: Tally;
-  /** No run failed without it, and so many failed with it that chance does not explain the difference. */
+  /** Whether no run failed without the fault, and so many failed with it that the difference is significant. */
   readonly isNeeded: boolean;
 }
 
@@ -42,15 +42,15 @@ export interface Suspects {
   readonly failing: number;
   readonly passing: number;
   readonly blocks: readonly {
-    /** From the working directory. */
+    /** The path, relative to the working directory. */
     readonly file: string;
     readonly line: number;
-    /** Where it begins in that line, from 0; and where it ends, if it does so there. */
+    /** The column at which the block begins, from 0, and the one at which it ends if that is in the same line. */
     readonly column: number;
     readonly endColumn?: number;
-    /** Its first lines, whole. */
+    /** The block's first source lines. */
     readonly source: readonly string[];
-    /** The passing runs in which it ran. */
+    /** How many passing runs executed the block. */
     readonly passing: number;
   }[];
 }

@@ -62,8 +62,8 @@ export function familyOf(guarantee: string): string {
 }
 
 /**
- * Smaller is reported first: what clients could see, since that is what the cluster guarantees, then what broke inside, and
- * then what merely took too long, which the others may explain.
+ * The rank of an anomaly; smaller is reported first. Anomalies that clients saw come first, then internal violations,
+ * and then timeouts, which the others may explain.
  */
 export function precedence({ guarantee, witness }: Pick<Anomaly, "guarantee" | "witness">): number {
   if (familyOf(guarantee) === "liveness") return 2;
@@ -112,9 +112,9 @@ export interface Checker<S extends Signature = Signature> {
 
 /** A checker that decides parts of a history separately, so that other threads can help. */
 export interface Divisible<S extends Signature = Signature> extends Checker<S> {
-  /** Checks what takes few steps, about `patience` in all. */
+  /** Starts a check, and decides the cheap parts within about `patience` steps in all. */
   begin(history: History<S>, patience: number): PartialCheck;
-  /** What is to be said about one object, within so many steps for each question about it: plain data. */
+  /** Decides one object, with at most `steps` steps for each question about it. The result is plain data. */
   settlement(history: History<S>, object: string, steps: number): unknown;
 }
 
@@ -122,20 +122,20 @@ export function isDivisible<S extends Signature>(checker: Checker<S>): checker i
   return "begin" in checker;
 }
 
-/** A check that was begun, in which others may settle what is still open. */
+/** A check that was started, and whose open parts other threads may decide. */
 export interface PartialCheck {
   /** How many questions there are in all. */
   readonly size: number;
-  /** What takes long, the largest first. */
+  /** The parts that take long to decide, the largest first. */
   readonly open: readonly OpenPart[];
-  /** Takes what `Divisible.settlement` said. */
+  /** Takes the result of `Divisible.settlement`. */
   settle(object: string, settlement: unknown): void;
-  /** That of `Checker.check`, whatever others have settled or not. */
+  /** Returns the same verdict as `Checker.check`, whichever parts other threads have decided. */
   verdict(budget: Budget): Verdict;
 }
 
 export interface OpenPart {
   readonly object: string;
-  /** What happened to the object. */
+  /** The part of the history that concerns the object. */
   excerpt(): Excerpt;
 }

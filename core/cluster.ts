@@ -1,4 +1,4 @@
-/** A cluster under test: its members, how to speak to one, and what can be done to it. */
+/** A cluster under test: its nodes, how to connect to one, and which faults can be injected. */
 
 import type { Json, Nanos, NodeId, Process } from "./history/op.ts";
 import type { Regions } from "./regions.ts";

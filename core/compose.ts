@@ -1,4 +1,4 @@
-/** Several checkers as one: the worst verdict wins. */
+/** Combines several checkers into one. The worst verdict wins. */
 
 import { Budget, type Checker, type Validity, type Verdict } from "./checker.ts";
 import type { History } from "./history/history.ts";
@@ -8,7 +8,7 @@ import { UsageError } from "./usage-error.ts";
 /** Thrown by a checker for a history that it cannot read: the message is the reason of its `unknown`. */
 export class Uncheckable extends Error {}
 
-/** From harmless to grave. A proven violation outweighs everything that could not be checked. */
+/** The validities in rising severity. A proven violation outweighs everything that could not be checked. */
 const SEVERITY: readonly Validity[] = ["valid", "unknown", "invalid"];
 
 /** The gravest of some validities; `unknown` for none at all, for nothing was checked. */
@@ -34,7 +34,7 @@ export function checkAll<S extends Signature>(
   });
 }
 
-/** One verdict on several. Its reason is that of the first of the gravest. */
+/** Combines verdicts. The reason is that of the first among the most severe. */
 export function combine(name: string, verdicts: readonly Verdict[]): Verdict {
   const validity = worst(verdicts.map((verdict) => verdict.validity));
   const decisive = verdicts.filter((verdict) => verdict.validity === validity);

@@ -15,16 +15,16 @@ export interface Block {
 }
 
 export interface ModuleCoverage {
-  /** All that the module has, outer ones first. Runs of one thread share this array. */
+  /** All blocks of the module, outer ones first. Runs of one thread share this array. */
   readonly blocks: readonly Block[];
-  /** How often each was entered, on all nodes together. */
+  /** How often each block was entered, on all nodes together. */
   readonly counts: Uint32Array;
 }
 
-/** Of each module that a guest has loaded, except those in node_modules. */
+/** The coverage of each module that a guest has loaded, except those in node_modules. */
 export type Coverage = readonly ModuleCoverage[];
 
-/** The same in every run of one version of the code. */
+/** An id that is the same in every run of one version of the code. */
 export function blockId({ file, line, column, name }: Block): string {
   return `${file}:${line}:${column}${name === undefined ? "" : ` ${name}`}`;
 }

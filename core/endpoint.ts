@@ -30,7 +30,7 @@ export interface EndpointTls {
   checkServerIdentity(name: string, certificate: object): Error | undefined;
 }
 
-/** What Node's `request` needs to reach an endpoint and log in, with further `headers`. */
+/** The options with which Node's `request` reaches an endpoint and logs in, with further `headers`. */
 export function httpOptionsOf(endpoint: Endpoint | undefined, headers: Endpoint["headers"] = {}): object {
   if (endpoint === undefined) return { headers };
   const { tls, authority, user, password } = endpoint;

@@ -1,8 +1,8 @@
 /**
- * A fault: a kind of damage, packed with its schedule, its cure and its colour in the plots.
+ * A fault: a kind of damage, with its schedule, its heal and its colour in the plots.
  *
  * The nemesis is one process of the history. Its calls are `start-NAME` and `heal-NAME`; what lies between is a
- * span. A completion carries evidence that the fault bit; a fault without any makes the run vacuous.
+ * span. A completion carries evidence that the fault took effect; a fault without any makes the run vacuous.
  */
 import type { Ability, Cluster, Events } from "./cluster.ts";
 import type { OpGenerator } from "./generator/generator.ts";
@@ -14,13 +14,13 @@ import type { ServiceNodes } from "./services.ts";
 /** `in` says what to do in terms that do not depend on the run ("isolate the leader"), `out` what was done to whom. */
 export type FaultSignature = Signature;
 
-/** What the start of a fault may wait for, as `after` in its value: that a member says what happened to it. */
+/** An event of a node that the start of a fault waits for. It is given as `after` in the start's value. */
 export interface Moment {
   /** As in the trace of a run: "become-leader", "snapshot-sent", …; or of a client: "call-begun", "call-acknowledged". */
   readonly event: string;
   /** The function of the client's call; any if left out. */
   readonly f?: string;
-  /** Any member if left out. */
+  /** The node that reports the event; any if left out. */
   readonly node?: NodeId;
 }
 
@@ -29,7 +29,7 @@ export const CALL_ACKNOWLEDGED = "call-acknowledged";
 
 /** The calls of clients, as events at the node that each was sent to. Their `detail` names the function, `f`. */
 export interface Calls extends Events {
-  /** By function, how long its last acknowledged call took. */
+  /** For each function, the latency of its last acknowledged call. */
   readonly latencies: ReadonlyMap<string, Nanos>;
 }
 

@@ -1,4 +1,4 @@
-/** A run as it is stored: what reports and comparisons read. */
+/** A stored run, as reports and comparisons read it. */
 import type { FileOperation } from "./call-site.ts";
 import type { ClusterEvent } from "./cluster.ts";
 import type { History } from "./history/history.ts";
@@ -10,22 +10,22 @@ import type { MessageRecord, RunResult } from "./result.ts";
 export interface FinishedRun {
   readonly plan: Plan;
   readonly history: History;
-  /** The journal ended in the middle of a line: the tester died. */
+  /** Whether the journal ends in the middle of a line, because Faultline was killed. */
   readonly torn: boolean;
   readonly trace: readonly ClusterEvent[];
   readonly messages: readonly MessageRecord[];
-  /** Of guests in a run that failed, oldest first. A long run keeps its last ones. */
+  /** The file operations of guests in a failed run, oldest first. A long run keeps only its last ones. */
   readonly files?: readonly FileOperation[];
-  /** What members logged, oldest first; undefined where they were simulated. */
+  /** The log lines of the nodes, oldest first; undefined for simulated nodes. */
   readonly logs?: readonly { readonly node: NodeId; readonly lines: Iterable<LogLine> }[];
-  /** Undefined if the tester died before the verdict. */
+  /** Undefined if Faultline was killed before the verdict. */
   readonly result: RunResult | undefined;
   /** Parts that are empty here because they were too large to read. */
   readonly omitted?: readonly ("trace" | "messages")[];
 }
 
 export interface LogLine {
-  /** When, by the member's own clock, in milliseconds since 1970. */
+  /** The time on the node's own clock, in milliseconds since 1970. */
   readonly wall: number;
   readonly text: string;
 }

@@ -1,4 +1,4 @@
-/** Link faults in force, and which connections, requests and replies they hit: the same on every backend. */
+/** Active link faults, and which connections, requests and replies they hit. Every backend shares this logic. */
 import type { LinkFault, Turn } from "./cluster.ts";
 import type { Nanos } from "./history/op.ts";
 
@@ -13,7 +13,7 @@ export type LinkEffect =
   | "refused"
   | "resets";
 
-/** A fault in force on some links, and what it has done on them. */
+/** A fault that is active on some links, with the counts of its effects. */
 export class ActiveFault {
   readonly fault: LinkFault;
   readonly effects: { [effect: string]: number } = {};
@@ -27,7 +27,7 @@ export class ActiveFault {
     if (times > 0) this.effects[effect] = (this.effects[effect] ?? 0) + times;
   }
 
-  /** Counts a request or a reply on one of its links. Returns how late it makes it; Infinity if it is lost. */
+  /** Counts a request or a reply on one of the fault's links. Returns its delay; Infinity if it is lost. */
   aimAt(turn: Turn): Nanos {
     const { aim } = this.fault;
     if (aim?.at !== turn) return 0;
@@ -38,7 +38,7 @@ export class ActiveFault {
   }
 }
 
-/** How late the faults of a link make a request or a reply that is sent now. */
+/** The delay that a link's faults add to a request or a reply that is sent now. */
 export function aimAt(faults: readonly ActiveFault[], turn: Turn): Nanos | "lost" {
   const delay = faults.reduce((sum, active) => sum + active.aimAt(turn), 0);
   return delay === Infinity ? "lost" : delay;
@@ -51,7 +51,10 @@ export function refuses(faults: readonly ActiveFault[]): boolean {
   return refusing.length > 0;
 }
 
-/** Whether one of them makes requests or replies late. When none does any more, those that wait are released. */
+/**
+ * Whether one of the faults delays requests or replies. When the last such fault is healed, the waiting ones are
+ * released.
+ */
 export function isDelaying(faults: readonly ActiveFault[]): boolean {
   return faults.some(({ fault }) => fault.aim?.delay !== undefined);
 }

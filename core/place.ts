@@ -1,4 +1,4 @@
-/** A place: where a system runs. Simulated, as processes, in containers. */
+/** A `Place` is a system on a backend: simulated, as processes, or in containers. */
 
 import type { FileOperation } from "./call-site.ts";
 import type { Verdict } from "./checker.ts";

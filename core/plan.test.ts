@@ -61,5 +61,7 @@ it.each([
   [z.enum(["yes", "no"]), '"question" is required (yes or no)'],
   [z.union([z.string(), z.number()]), '"question" is required'],
 ])("a missing field is reported as required (%#)", (question, message) => {
-  expect(() => parse(z.object({ question }), {}, "study.yaml")).toThrow(new UsageError(`study.yaml: ${message}`));
+  expect(() => parse(z.object({ question }), {}, "study.yaml")).toThrow(
+    new UsageError(`study.yaml: ${message}`),
+  );
 });

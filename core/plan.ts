@@ -31,7 +31,7 @@ export const ProcessorOptions = z.strictObject({
   requestMs: between(0, 10_000).default(0).describe("CPU time of one client request; others queue"),
 });
 
-/** How containers are made, where members are containers. */
+/** How containers are created on the backend `docker`. */
 export const DockerOptions = z.strictObject({
   baseImage: z
     .string()
@@ -62,7 +62,7 @@ export const SshOptions = z.strictObject({
 });
 export type SshOptions = z.infer<typeof SshOptions>;
 
-/** How clients ask again, within their `timeout`, what can be asked twice without harm. */
+/** How clients retry requests that are safe to repeat, within their `timeout`. */
 export const RetryOptions = z.strictObject({
   after: positive(3_600)
     .optional()
@@ -71,7 +71,7 @@ export const RetryOptions = z.strictObject({
 });
 export type RetryOptions = z.infer<typeof RetryOptions>;
 
-/** Bounds on how long a system may fail to serve; what has none is not checked. */
+/** Limits on how long a system may be unavailable. A limit that is not set is not checked. */
 export const AvailabilityOptions = z.strictObject({
   outage: between(0, 1_000_000)
     .optional()
@@ -244,11 +244,11 @@ function shown(value: Json): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 
-/** What `schema` makes of `value`. Throws UsageError that begins with `source`. */
+/** Parses `value` with `schema`. Throws a UsageError that begins with `source`. */
 export function parse<T>(schema: z.ZodType<T>, value: unknown, source: string): T {
   const parsed = schema.safeParse(value, { reportInput: true });
   if (parsed.success) return parsed.data;
-  // Two checks of one field may both fail; the first says enough.
+  // Two checks of one field may both fail, and only the first is reported.
   const problems = new Map<string, string>();
   for (const issue of parsed.error.issues) {
     const where = issue.path.map(String).join(".");
@@ -316,16 +316,16 @@ function bare(schema: unknown): unknown {
   return wrapped ? bare(schema.unwrap()) : schema;
 }
 
-/** What a person who wrote `name` may have meant: the names a slip or two away, or else all. */
+/** Suggests what was meant by `name`: the names that are one or two typos away, or else all of them. */
 export function suggestion(name: string, names: readonly string[]): string {
-  // Two slips in a long name, one in a short; a digit is no slip: n9 is not n1.
+  // A long name may have two typos, and a short one may have one. Another digit is not a typo: n9 is not n1.
   const slips = name.length > 3 ? 2 : 1;
   const close = names.filter((candidate) => !/\d$/.test(name) && distance(candidate, name) <= slips);
   if (close.length > 0) return `did you mean ${close.join(" or ")}?`;
   return names.length === 1 ? `there is only ${names[0]}` : `there are ${names.join(", ")}`;
 }
 
-/** Edit distance of Levenshtein, but for case. */
+/** The Levenshtein distance, ignoring case. */
 function distance(a: string, b: string): number {
   const [left, right] = [a.toLowerCase(), b.toLowerCase()];
   let row = Array.from({ length: right.length + 1 }, (_, j) => j);

@@ -10,7 +10,7 @@ import { MILLISECOND } from "./runtime/runtime.ts";
 /** All clients, as one end of a link. */
 export const CLIENTS = "clients";
 
-/** Beyond this, connections time out before they open. */
+/** The longest round trip. With a longer one, connections time out before they open. */
 const LONGEST_MS = 2_000;
 /** No dots: a region's name is part of a setting's path. */
 const NAME = /^[A-Za-z][\w-]*$/;
@@ -105,7 +105,7 @@ export function regionNames({ nodes, clients = [] }: RegionOptions): readonly st
 
 type MaybeRegional = { readonly regions?: RegionOptions | undefined };
 
-/** Between any two of the plan's regions; 0 without regions. */
+/** The longest round trip between any two of the plan's regions; 0 without regions. */
 export function longestRoundTripMs({ regions }: MaybeRegional): number {
   if (regions === undefined) return 0;
   const used = regionNames(regions);
@@ -119,7 +119,7 @@ export function leastNodes({ regions }: MaybeRegional): number {
   return Math.max(1, covering(regions?.nodes), covering(regions?.clients));
 }
 
-/** Those of the cluster `sizes` that have room for the plan's regions; else the smallest that has. */
+/** The cluster `sizes` that are large enough for the plan's regions; if none is, the smallest size that is. */
 export function sizesFor(plan: MaybeRegional, sizes: readonly number[]): readonly number[] {
   const least = leastNodes(plan);
   const fitting = sizes.filter((size) => size >= least);
@@ -142,7 +142,7 @@ export function withFewerNodes<
   return nodes < plan.nodes ? { ...plan, nodes, regions: once } : plan;
 }
 
-/** For a backend that places nodes in regions wherever it can delay packets. */
+/** Adds the ability `regions`, for a backend that supports regions whenever it can delay packets. */
 export function withRegions({ regions }: MaybeRegional, abilities: readonly Ability[]): ReadonlySet<Ability> {
   return new Set(
     regions !== undefined && abilities.includes("packets") ? [...abilities, "regions"] : abilities,
@@ -162,7 +162,7 @@ export interface Regions {
   roundTrip(a: string, b: string): Nanos;
 }
 
-/** Undefined if the plan has none. */
+/** Returns undefined if the plan has no regions. */
 export function regionsOf(plan: MaybeRegional, nodes: readonly NodeId[]): Regions | undefined {
   const { regions } = plan;
   if (regions === undefined) return undefined;

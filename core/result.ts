@@ -1,4 +1,4 @@
-/** What a run came to. Holds nothing that differs between two runs of one plan in the simulator. */
+/** The result of a run. It holds nothing that differs between two simulated runs of one plan. */
 
 import type { CallSite } from "./call-site.ts";
 import type { Cause } from "./cause.ts";
@@ -59,7 +59,7 @@ export function withSignature(end: NodeEnd): NodeEnd {
   return { ...end, signature: end.reason.split(": ", 2).join(": ").replace(/\d+/g, "#") };
 }
 
-/** The checker that stands for a node that crashed. */
+/** The checker name under which a node's crash is reported. */
 export const CRASH = "crash";
 
 export type MessageFields = { readonly type: string; readonly [field: string]: Json };
@@ -152,7 +152,7 @@ export interface Contrast {
   readonly answer?: Json;
 }
 
-/** Whether a run came to its last reads; a script says itself what is worth doing. */
+/** Whether a run reached its final reads. A script chooses its own operations, and need not have any. */
 export function cameToItsEnd({ script }: Pick<Plan, "script">, phases: RunResult["phases"]): boolean {
   return script !== undefined || (phases.final !== undefined && phases.abandoned === undefined);
 }
@@ -164,9 +164,9 @@ export function exitCode(result: Pick<RunResult, "validity" | "vacuous">): 0 | 1
 }
 
 /**
- * The faults that make several runs of one plan vacuous: those that the plan names and that took effect in no run.
- * One that a swarm drew by itself, or that a script leaves out, was not asked for: it counts only if it was started,
- * or if no fault at all was.
+ * The faults that make several runs of one plan vacuous: those that the plan names and that took effect in no run. One
+ * that a swarm drew by itself, or that a script leaves out, was not requested: it counts only if it was started, or if
+ * no fault at all was.
  */
 export function ineffectiveFaults(
   results: readonly { readonly faults: readonly FaultCount[] }[],

@@ -1,4 +1,4 @@
-/** The services of a plan, and the names of their nodes. A plan alone tells them, so a stored run needs no code. */
+/** The services of a plan, and the names of their nodes. The plan alone determines them, so a stored run needs no code. */
 import type { NodeId } from "./history/op.ts";
 import type { PlanInput } from "./plan.ts";
 

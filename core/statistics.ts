@@ -1,35 +1,37 @@
-/** What a few measurements tell: middles, shares and differences, each with the bounds that so few can guarantee. */
+/** Statistics for small samples: medians, proportions and differences, each with a confidence interval. */
 import type { Random } from "./runtime/random.ts";
 
-/** A median with the bounds between which the true one lies in 95 of 100 such measurements, as far as so few can tell. */
+/** A median with its 95 % confidence interval, as far as the sample is large enough for one. */
 export interface Estimate {
   readonly median: number;
   readonly low: number;
   readonly high: number;
 }
 
-/** Something measured, with the bounds between which it lies in 95 of 100 such measurements. */
+/** A measured value with its 95 % confidence interval. */
 export interface Interval {
   readonly value: number;
   readonly low: number;
   readonly high: number;
 }
 
-/** The lower of the two middle values of an even number; NaN of none. */
+/** For an even number of values, returns the lower of the two in the middle; for none, NaN. */
 export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
   return sorted[(sorted.length - 1) >> 1] ?? Number.NaN;
 }
 
 /**
- * Median and its interval by order statistics, which assumes nothing of the distribution: between the k-th smallest
- * and the k-th largest value lies the true median unless fewer than k values fell on one side of it, which a coin
- * decides for each (David & Nagaraja, Order Statistics, 3rd ed., section 7.1). With fewer than 6 values even the extremes give less than 95 %.
+ * The median and its confidence interval by order statistics, which assumes nothing about the distribution. The true
+ * median lies between the k-th smallest and the k-th largest value, unless fewer than k values fell on one side of it;
+ * each value does so with probability 1/2 (David & Nagaraja, Order Statistics, 3rd ed., section 7.1). With fewer than 6
+ * values even the extremes give less than 95 %.
  */
 export function estimate(values: readonly number[]): Estimate {
   const sorted = [...values].sort((a, b) => a - b);
   const n = sorted.length;
-  // How likely at most k of n fair coins show heads; twice that has to stay within 5 %. In logarithms, for many coins.
+  // Twice the probability of at most k heads in n fair coin tosses must stay within 5 %. Logarithms avoid underflow for
+  // large n.
   let k = 0;
   for (let exactly = -n * Math.LN2, atMost = Math.exp(exactly); 2 * atMost <= 0.05; k++) {
     exactly += Math.log((n - k) / (k + 1));
@@ -44,8 +46,8 @@ export function estimate(values: readonly number[]): Estimate {
 }
 
 /**
- * How likely it is what happened `times` of `tries` times: the score interval of Wilson (JASA 22, 1927), which stays
- * within 0 and 1 and holds for few tries too. Without a try it may be anything.
+ * The probability of an outcome that was seen in `times` of `tries` trials, with Wilson's score interval (JASA 22,
+ * 1927), which stays within 0 and 1 and is valid for few trials. Without any trial, the interval is all of that range.
  */
 export function likelihood(times: number, tries: number): Interval {
   if (tries === 0) return { value: 0, low: 0, high: 1 };
@@ -58,7 +60,7 @@ export function likelihood(times: number, tries: number): Interval {
 }
 
 /**
- * How much likelier something is in `b` than in `a`: the difference of two shares, with bounds made of those of both
+ * The difference between the proportions of `b` and `a`, with an interval that is derived from both of theirs
  * (Newcombe, Statistics in Medicine 17, 1998, method 10).
  */
 export function likelier(
@@ -95,10 +97,10 @@ export function pValue(
 const RESAMPLES = 1_000;
 
 /**
- * Any statistic of samples, each a list of independent blocks, with its interval by the percentile bootstrap (Efron &
- * Tibshirani, An Introduction to the Bootstrap, 1993, section 13.3): each sample is drawn anew from its own blocks,
- * with repetition. What belongs together, such as all that one seed gave or a stretch of one run, is one block.
- * Draws that give no number do not count; NaN without any.
+ * Any statistic of samples, with its interval by the percentile bootstrap (Efron & Tibshirani, An Introduction to the
+ * Bootstrap, 1993, section 13.3). Each sample is a list of independent blocks, and is resampled from them with
+ * replacement. Correlated values, such as those of one seed or of one interval of a run, form one block. Resamples that
+ * give no number are ignored; the result is NaN if none gives one.
  */
 export function resampled<T>(
   samples: readonly (readonly T[])[],
@@ -115,7 +117,7 @@ export function resampled<T>(
   return { value: statistic(samples), low: at(0.025), high: at(0.975) };
 }
 
-/** Whether a difference is more than chance explains. */
+/** Whether a difference is statistically significant: its interval excludes 0. */
 export function isCertain({ low, high }: Pick<Interval, "low" | "high">): boolean {
   return low > 0 || high < 0;
 }

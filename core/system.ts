@@ -89,7 +89,7 @@ export function optionsOf<Options>(system: SystemBase<Options>, plan: PlanInput,
 }
 
 const NO_OPTIONS = z.object({});
-/** By schema and name. zod compiles each new schema, which costs more than a short run. */
+/** A cache by schema and name. zod compiles each new schema, which costs more than a short run. */
 const fieldSchemas = new WeakMap<z.ZodType, Map<string, z.ZodType<{ readonly [name: string]: unknown }>>>();
 
 /** Parses `given` strictly, as the field `name` of `source`. Throws UsageError. */
@@ -105,14 +105,14 @@ export function parseOptions(
   return parse<{ readonly [name: string]: unknown }>(schema, { [name]: given }, source)[name];
 }
 
-/** A schema that refuses unknown fields: a misspelt option must not pass for its default. */
+/** Makes a schema reject unknown fields, so that a misspelt option is not silently replaced by its default. */
 function strictly(options: z.ZodType): z.ZodType {
   return options instanceof z.ZodObject && options.def.catchall === undefined ? options.strict() : options;
 }
 
 const LooseFields = PlanFields.loose();
 
-/** An input that was checked before, with every default filled in. Throws UsageError. */
+/** Fills in every default of an input that was validated before. Throws UsageError. */
 export function completePlan(input: PlanInput, system: SystemBase): Plan {
   const fields = parse(LooseFields, { ...input, system: system.name }, "plan");
   return { ...fields, [system.name]: optionsOf(system, input) } as unknown as Plan;

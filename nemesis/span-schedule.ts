@@ -3,7 +3,7 @@
  * whatever else happens.
  *
  * Gaps are exponential, so one may outlast the load. Until the fault has taken effect once, such a gap is wrapped
- * around into the time that is left: a fault that was asked for is injected.
+ * around into the time that is left: a requested fault is always injected.
  */
 import type { FaultOptions } from "../core/fault.ts";
 import type { Context, OpGenerator, Step } from "../core/generator/generator.ts";
@@ -12,7 +12,7 @@ import { type Call, type Json, type Nanos, NEMESIS, type Op } from "../core/hist
 import type { Random } from "../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../core/runtime/runtime.ts";
 
-/** A load has to be longer to have room for a fault: clients would hardly feel one that was squeezed into it. */
+/** A load must be longer than this to get a fault. In a shorter one, clients would hardly notice it. */
 const NO_ROOM: Nanos = SECOND;
 
 export interface Spans {
@@ -30,7 +30,7 @@ export function spanSchedule(spans: Spans, options: FaultOptions): OpGenerator {
   return first.withinLoad(options.load?.from ?? 0);
 }
 
-/** What to do next, and when: drawn once, for `next` may be asked at any time. */
+/** The next step and its time. It is drawn once, since `next` may be called at any time. */
 interface Turn {
   readonly round: number;
   readonly due: Nanos;
@@ -86,7 +86,7 @@ class SpanSchedule implements OpGenerator {
   update({ time }: Context, { process, type, f, value }: Op): OpGenerator {
     if (process !== NEMESIS || type === "invoke") return this;
     const { bites: hits = 0, nodes, waitedMs } = fields(value);
-    // The time that a start has waited for its moment is no part of the span.
+    // The time that a start has waited for its event does not count towards the span.
     if (f === `start-${this.#spans.name}` && typeof waitedMs === "number")
       return this.#with({ ...this.#turn, due: this.due + waitedMs * MILLISECOND });
     if (this.#tookEffect) return this;
@@ -96,13 +96,13 @@ class SpanSchedule implements OpGenerator {
     return f === `start-${this.#spans.name}` && missed ? this.withinLoad(time) : this;
   }
 
-  /** The same, but due early enough for clients to feel the fault, if that is still possible at `now`. */
+  /** The same schedule, but due early enough for clients to notice the fault, if that is still possible at `now`. */
   withinLoad(now: Nanos): SpanSchedule {
     const { load, span } = this.#options;
     if (load === undefined || load.until - load.from <= NO_ROOM) return this;
     const latest = Math.round(load.until - Math.min(span, (load.until - load.from) / 4));
     if (this.due <= latest || now >= latest) return this;
-    // Never at once: a start that is refused takes no time, and would be tried for ever.
+    // The delay is never 0: a refused start takes no time, and would be retried forever.
     return this.#with({ ...this.#turn, due: now + Math.max(1, (this.due - latest) % (latest - now)) });
   }
 

@@ -27,7 +27,7 @@ export interface Healed {
   readonly idle?: boolean;
 }
 
-/** How long a start waits for its moment. */
+/** How long a start waits for its event. */
 const PATIENCE: Nanos = 60 * SECOND;
 
 export interface SpanFault extends Spans, Pick<Fault, "destructive" | "provokedBy" | "awaits"> {
@@ -128,7 +128,7 @@ class SpanInjector implements Injector {
   }
 }
 
-/** Resolves when it has come. Where members do not say what they do, at once. */
+/** Resolves when the event occurs. If the nodes do not report such events, it resolves at once. */
 export function awaitMoment(
   { event, node, f }: Moment,
   cluster: Cluster<unknown>,
@@ -157,8 +157,8 @@ export function awaitMoment(
 }
 
 /**
- * Begins what a fault does as long as it is in force. The function returned ends it, resolves when it has ended, and
- * rejects if it went wrong: nobody has to know before.
+ * Starts the background work of an active fault. The returned function stops it, resolves when it has ended, and
+ * rejects if it has failed at any time.
  */
 export function goOn(work: (over: () => boolean) => Promise<void>): () => Promise<void> {
   let over = false;
@@ -173,7 +173,7 @@ export function goOn(work: (over: () => boolean) => Promise<void>): () => Promis
   };
 }
 
-/** Which of the events that it counts a fault hits. A script may give one number, or none for the first. */
+/** The positions of the counted events that a fault hits. A script may give one number, or none for the first event. */
 export function nthOf({ nth = 1 }: Fields): number[] {
   const all = [nth].flat();
   if (all.every((each) => Number.isInteger(each) && Number(each) > 0)) return all.map(Number);

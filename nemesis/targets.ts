@@ -1,4 +1,4 @@
-/** Whom a fault hits. A target is drawn as a name and resolved to members only when the fault starts. */
+/** Chooses the victims of a fault. A target is drawn as a name, and resolved to nodes only when the fault starts. */
 import type { Cluster } from "../core/cluster.ts";
 import type { FaultOptions } from "../core/fault.ts";
 import type { NodeId } from "../core/history/op.ts";

@@ -1,4 +1,4 @@
-/** Where systems run. A system's default is the first that can run it. */
+/** The built-in backends. A system's default is the first that can run it. */
 import { dockerBackend } from "../cluster/docker/backend.ts";
 import { simulatorWithGuests } from "../cluster/guest/backend.ts";
 import { processBackend } from "../cluster/processes/backend.ts";

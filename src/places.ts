@@ -13,7 +13,7 @@ export const places: readonly Place<KvApi>[] = backends.map((backend) => {
   const systems = builtins.systems
     .filter((system) => isNative(system) && backend.runs(system))
     .map(({ name }) => name);
-  // The test brings its own workload: all that counts of the plan's is its client.
+  // The test brings its own workload, so only the client of the plan's workload is used.
   const bound = (plan: Plan): Place<KvApi> =>
     placeOf({ ...plan, place: backend.name, workload: "none", client: "etcd" }, builtins) as Place<KvApi>;
   return {

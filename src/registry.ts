@@ -66,7 +66,7 @@ export function isNative(system: SystemDefinition): boolean {
   return system === raftkv || system === etcd;
 }
 
-/** Looks a name up; throws UsageError that lists what there is, the likeliest first. */
+/** Looks up a name. Throws a UsageError that lists the known names, the closest first. */
 export function lookUp<T extends { readonly name: string }>(
   kind: string,
   name: string,
@@ -105,12 +105,12 @@ export function systemOf(
   throw new UsageError(`system ${system} is unknown; ${hint}${remedy}`);
 }
 
-/** Of the systems that are loaded: a stored run of any other gets the report that holds for every system. */
+/** Only a loaded system has an explainer. A stored run of any other system gets the generic report. */
 export function explainerOf({ system }: Pick<Plan, "system">, registry = builtins): Explainer | undefined {
   return registry.systems.find(({ name }) => name === system)?.explain;
 }
 
-/** The kind of client that a workload asks for. */
+/** The kind of client that a workload needs. */
 export function clientOf({ client }: { readonly client?: string | undefined }): string {
   return client ?? "etcd";
 }
@@ -124,7 +124,7 @@ export function connectorOf(
   return workload.connect ?? connector(system.clients, clientOf(workload), isTaken);
 }
 
-/** Those that a plan of this system can name: its own first, and none that only another system has. */
+/** The workloads that a plan of this system can name: its own first, and none that only another system has. */
 function workloadsKnown(
   system: SystemDefinition | undefined,
   registry: Registry,

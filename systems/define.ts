@@ -1,4 +1,4 @@
-/** The seam between Faultline and what it tests: one value, of which each part of the framework reads its own fields. */
+/** Defines a system under test as one value, from which each part of Faultline reads its own fields. */
 
 import type { AttachedSystem } from "../cluster/attached/definition.ts";
 import type { ContainerSystem } from "../cluster/docker/definition.ts";

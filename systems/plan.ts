@@ -26,7 +26,7 @@ const anyOptions = z.record(z.string(), z.json()).optional();
  */
 export function parsePlan(value: unknown, source = "plan"): Plan {
   const { system, script, services } = Object(value) as { readonly [field: string]: unknown };
-  // The first wrong call says enough; a complaint about each of a million would fill the heap.
+  // Only the first invalid call is reported: an error for each of a million calls would fill the heap.
   const wrong = Array.isArray(script)
     ? script.findIndex((call) => !ScriptedCall.safeParse(call).success)
     : -1;

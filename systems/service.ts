@@ -17,7 +17,10 @@ export function serviceOf<Options>(
   return { ...Object.fromEntries(shared), replicas, dependsOn, restart, settings };
 }
 
-/** A system's `check` is not among them: it asks for the driver of its clients, and words its advice for `--nodes`. */
+/**
+ * The fields that a service takes over from its system. `check` is left out: it requires the driver of the system's
+ * clients, and its advice is about `--nodes`.
+ */
 const SHARED = [
   "name",
   "options",

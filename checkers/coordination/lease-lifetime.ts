@@ -98,7 +98,11 @@ export function overlaps<T extends Tenure, N extends { readonly begun: Act }>(
 export function checkTokens(
   tenures: readonly Tenure[],
   findings: Findings,
-  { name, guarantee, resource }: { readonly name: string; readonly guarantee: string; readonly resource: string },
+  {
+    name,
+    guarantee,
+    resource,
+  }: { readonly name: string; readonly guarantee: string; readonly resource: string },
 ): void {
   visitPrecedents(
     tenures.map(({ begun, token }) => ({ ...begun, token })),

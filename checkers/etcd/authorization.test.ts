@@ -9,7 +9,11 @@ class Script {
   readonly #events: Op<PermissionsSignature>[] = [];
   readonly #open = new Map<number, { readonly f: string; readonly value: unknown }>();
 
-  invoke<F extends keyof PermissionsSignature>(process: number, f: F, value: PermissionsSignature[F]["in"]): this {
+  invoke<F extends keyof PermissionsSignature>(
+    process: number,
+    f: F,
+    value: PermissionsSignature[F]["in"],
+  ): this {
     this.#open.set(process, { f, value });
     return this.#add({ process, type: "invoke", f, value });
   }

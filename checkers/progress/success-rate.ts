@@ -36,7 +36,9 @@ export function successRate(least: number): Checker {
         evidence: { succeeded, excused },
       });
       const besides =
-        excused === 0 ? "" : `; ${excused} more went to a killed or paused node, or ran while Faultline was stalled`;
+        excused === 0
+          ? ""
+          : `; ${excused} more went to a killed or paused node, or ran while Faultline was stalled`;
       return verdict.validity === "unknown" ? verdict : { ...verdict, reason: summary + besides };
     },
   };

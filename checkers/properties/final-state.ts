@@ -1,4 +1,4 @@
-/** A user's check of the end state: it holds once the system has had time to settle. */
+/** Runs a user's check of the final state, which must hold once the system has had time to settle. */
 import type { Checker } from "../../core/checker.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import { Findings } from "../findings.ts";
@@ -14,7 +14,7 @@ export interface Functions {
   readonly retried: readonly string[];
 }
 
-/** Which writes a user's check is about is not known. Up to so many, all are shown. */
+/** It is unknown which writes a user's check is about, so all are shown if there are at most this many. */
 const SHOWN_WRITES = 6;
 
 export function finalStateChecker(property: FinalProperty, functions: Functions, within: Nanos): Checker {

@@ -1,4 +1,4 @@
-/** A user's own checks: how they are called, and how a mistake in one is told from a violation. */
+/** Calls a user's checks, and distinguishes a bug in a check from a violation. */
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Json } from "../../core/history/op.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -10,7 +10,7 @@ import { UsageError } from "../../core/usage-error.ts";
 export type Holds = boolean | string;
 
 export interface Property<Subject extends readonly unknown[]> {
-  /** As the user named it, if at all. */
+  /** The name that the user gave it, if any. */
   readonly name: string | undefined;
   /** Its place in the definition, for errors: "workload shop: final.check". */
   readonly where: string;

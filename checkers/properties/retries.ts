@@ -1,9 +1,12 @@
-/** Calls that a client repeats with the same arguments, an idempotency key among them, stand for one operation. */
+/**
+ * Joins retries: calls that a client repeats with the same arguments, including an idempotency key, count as one
+ * operation.
+ */
 import { canonical } from "../../core/history/canonical.ts";
 import { History, type Operation } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 
-/** What is needed of an operation to tell what became of it. */
+/** The fields of an operation that decide its outcome. */
 export type Attempt = Pick<Operation, "f" | "type" | "input" | "output">;
 
 /** The operations of one function, by outcome. An operation that was retried counts once. */

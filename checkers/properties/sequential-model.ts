@@ -43,7 +43,7 @@ export function modelChecker(definition: SequentialModel, functions: Functions):
   };
 }
 
-/** States are canonical JSON: equal ones have one key, and each step gets a copy that it may change. */
+/** States are canonical JSON, so equal states have the same key, and each step gets a copy that it may change. */
 function modelOf(
   { where, init, key, step }: SequentialModel,
   { writes }: Functions,

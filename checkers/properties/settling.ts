@@ -1,6 +1,6 @@
 /**
- * The reads of the end state, as far as the history shows that the system had time to settle. A shrunk script may read
- * at any moment, so nothing here relies on a generator.
+ * Finds the reads of the final state, and how long the history shows that the system had to settle. A shrunk script may
+ * read at any moment, so nothing here relies on a generator.
  */
 import { canonical } from "../../core/history/canonical.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
@@ -16,7 +16,10 @@ export interface LastRead {
   readonly read: Operation & { readonly type: "ok" };
   /** The last read that returned a new state. Replicas that disagree for good return the same states by turns. */
   readonly since: Operation;
-  /** The time between the two, in which the system made no progress: one that works off a backlog has not settled. */
+  /**
+   * The time between those two reads, in which the state did not change. A system that works off a backlog has not
+   * settled.
+   */
   readonly quiet: Nanos;
 }
 

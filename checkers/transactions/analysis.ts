@@ -2,7 +2,7 @@
 import type { Budget } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
-import { listReason, type Reason, registerReason, explainCycle } from "./cycle-explanation.ts";
+import { explainCycle, listReason, type Reason, registerReason } from "./cycle-explanation.ts";
 import { findCycles } from "./cycles.ts";
 import { Dependencies } from "./dependencies.ts";
 import { Discoveries } from "./discoveries.ts";

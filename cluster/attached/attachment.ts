@@ -1,4 +1,4 @@
-/** The cluster that a system is attached to, from all that is declared of it. */
+/** Builds the description of an attached cluster from all its declarations. */
 import { resolve } from "node:path";
 import { env } from "node:process";
 import type { NodeId } from "../../core/history/op.ts";
@@ -22,8 +22,8 @@ const PATIENCE_SECONDS = 120;
 const HEADER = /^[\w!#$%&'*+.^`|~-]+:[\t -~]*$/;
 
 /**
- * Later layers override earlier ones. One with endpoints also drops those that have others: their login and commands
- * were meant for another cluster.
+ * Later layers override earlier ones. A layer with endpoints also drops the layers that have other endpoints, since
+ * their login and commands were meant for another cluster.
  */
 export function applying(layers: readonly Attachment[]): readonly Attachment[] {
   const last = layers.findLast(({ endpoints }) => endpoints !== undefined);
@@ -81,7 +81,7 @@ export function attach(system: AttachedSystem, given: readonly Attachment[]): At
   };
 }
 
-/** What a command knows of a node. `index` counts the nodes of its service from 0. */
+/** The variables of a command for a node. `index` counts the nodes of its service from 0. */
 export function variablesOf(node: NodeId, { name, host, port }: Target, index: number): NodeVariables {
   return { node, name: name ?? node, host, port, id: index + 1, index };
 }

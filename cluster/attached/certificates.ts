@@ -54,7 +54,7 @@ export interface TlsSettings extends Certificates {
   readonly skipVerify: boolean;
 }
 
-/** For a connection that is meant for `host`, whatever address it is opened to. */
+/** The TLS options for a connection to `host`, whichever address it is opened to. */
 export function tlsFor(host: string, { ca, cert, key, skipVerify }: TlsSettings): EndpointTls {
   return {
     ...(ca !== undefined && { ca }),

@@ -1,6 +1,6 @@
 /**
- * Files in the temporary directory that say which runs of this user have a namespace in which cluster. Runs take turns
- * by them, and find what a run has left whose reaper was killed too. They hold no endpoint and no secret.
+ * Claims are files in the temporary directory that say which runs of this user have a namespace in which cluster. Runs
+ * use them to take turns, and to clean up after a run whose reaper was killed too. They hold no endpoint and no secret.
  */
 import { createHash } from "node:crypto";
 import fs from "node:fs";
@@ -14,11 +14,11 @@ const FILE = "faultline-attached-";
 const POLL_MS = 100;
 
 const Claim = z.object({
-  /** What the run's reaper was started with, and what its namespace ends with. */
+  /** The run's mark: its reaper was started with it, and its namespace ends with it. */
   mark: z.string().regex(/^[\da-f]{12}$/),
   prefix: z.string(),
   cluster: z.string(),
-  /** It runs commands, so no other run may use the cluster meanwhile. */
+  /** Whether the run executes commands, so that no other run may use the cluster meanwhile. */
   isExclusive: z.boolean(),
   reaper: z.number().int().min(2),
   /** The process that waits for the reaper if it is interrupted. */

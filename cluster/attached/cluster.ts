@@ -115,7 +115,7 @@ export class AttachedCluster<Api> implements Cluster<Api> {
     this.#parts.runtime.stop();
   }
 
-  /** Rejects in the end, also if the system's code ignores its timeout. */
+  /** Always settles, even if the system's code ignores its timeout. */
   async #send<T>(
     node: NodeId,
     request: ((context: ServiceContext) => Promise<T>) | undefined,
@@ -156,7 +156,7 @@ export class AttachedCluster<Api> implements Cluster<Api> {
   }
 }
 
-/** Tries until `attempt` resolves, at least twice, or rejects as it last did once `limit` has passed. */
+/** Calls `attempt` until it resolves, at least twice. After `limit`, rejects with its last error. */
 export async function retried(
   runtime: RealRuntime,
   attempt: () => Promise<void>,

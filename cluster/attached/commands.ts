@@ -11,10 +11,10 @@ export interface Command {
 export type CommandsByName = { readonly [name: string]: Command | undefined };
 
 const NODE_VARIABLES = ["node", "name", "host", "port", "id", "index"] as const;
-/** Their values have no character that a shell reads, so they stay text between any quotes. */
+/** The values have no character that a shell interprets, so they stay text between any quotes. */
 export type NodeVariables = { readonly [name in (typeof NODE_VARIABLES)[number]]: string | number };
 
-/** By fault, the command that heals it. */
+/** The command that heals each fault. */
 const HEALS = new Map(Object.entries({ kill: "start", stop: "start", pause: "resume", partition: "heal" }));
 /** A supervisor may start a node again. */
 const HEAL_OPTIONAL = ["kill", "stop"];
@@ -33,7 +33,7 @@ export function faultsOf(names: readonly string[]): string[] {
   return names.filter((name) => !others.includes(name) && !name.startsWith("heal-"));
 }
 
-/** Whom a command names: a node and a peer, a node, or nobody. */
+/** Whether a command names a node and a peer, only a node, or no node. */
 export function scopeOf(command: Command): "pair" | "node" | "cluster" {
   const names = variablesIn(command);
   if (names.some((name) => name.startsWith("peer."))) return "pair";
@@ -74,7 +74,7 @@ export function checkCommands(commands: CommandsByName): void {
   }
 }
 
-/** With the values of its variables. */
+/** The command with the values of its variables filled in. */
 export function filled(
   command: Command,
   namespace: string,

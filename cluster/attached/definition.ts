@@ -41,7 +41,7 @@ export interface Attachment {
   readonly directory?: string | undefined;
 }
 
-// No message of these quotes the value, which may be a secret.
+// No error message of these schemas quotes the value, which may be a secret.
 const text = z.union([z.string()], "expected text; put it in quotes");
 const secret = z.union(
   [z.string(), z.strictObject({ env: z.string() })],

@@ -10,13 +10,13 @@ import type { Command } from "./commands.ts";
 const SHOWN_BYTES = 64 * 1_024;
 
 export interface Failure {
-  /** Continues "the command": "exited with 1". */
+  /** Completes the sentence "the command …", for example with "exited with 1". */
   readonly how: string;
   /** The end of what it printed. */
   readonly output: string;
 }
 
-/** Undefined if it exits with 0 in time. What it has started in the background goes on. */
+/** Returns undefined if the command exits with 0 in time. Processes that it has started in the background keep running. */
 export async function execute({ text, directory }: Command, timeoutMs: number): Promise<Failure | undefined> {
   const [program = "", ...words] = typeof text === "string" ? ["sh", "-c", text] : text.map(String);
   // A server that the command starts inherits its output, and would die of a pipe that closes with the run.

@@ -17,7 +17,7 @@ export class CommandFaults implements Commands {
   readonly #namespace: string;
   readonly #nodes: ReadonlyMap<NodeId, NodeVariables>;
   readonly #reaper: ReaperHandle;
-  /** By label, how many injections share a fault that is in force. */
+  /** How many injections share each active fault, by label. */
   readonly #inForce = new Map<string, number>();
 
   constructor(
@@ -95,7 +95,7 @@ export class CommandFaults implements Commands {
     return { processes, links: withAlias(links), connections: true, commands: this, recovery };
   }
 
-  /** The command runs for the node that must no longer hear its peer. */
+  /** Runs the partition command for the node that must no longer receive from its peer. */
   async #cut(pairs: readonly (readonly [NodeId, NodeId])[]): ReturnType<LinkControl["inject"]> {
     const { partition } = this.#attached.commands;
     const cut: (readonly [NodeId, NodeId])[] = [];

@@ -1,4 +1,4 @@
-/** Which node of a plan each endpoint is. */
+/** Maps the endpoints to the nodes of a plan. */
 import type { NodeId } from "../../core/history/op.ts";
 import { type Plan, type PlanInput, suggestion } from "../../core/plan.ts";
 import { withReplicas } from "../../core/services.ts";
@@ -12,13 +12,13 @@ import type { AttachedSystem } from "./definition.ts";
 import type { Target } from "./targets.ts";
 
 export interface Layout {
-  /** Those that have endpoints. The others are left alone. */
+  /** The services that have endpoints. The others are left alone. */
   readonly services: readonly Service<AttachedSystem>[];
   readonly targets: ReadonlyMap<NodeId, Target>;
   readonly variables: ReadonlyMap<NodeId, NodeVariables>;
 }
 
-/** `input` with as many nodes as there are endpoints. Throws UsageError if it asks for another number. */
+/** `input` with as many nodes as there are endpoints. Throws UsageError if it names another number. */
 export function sized(input: PlanInput, system: AttachedSystem, { targets }: Attached): PlanInput {
   if (system.services === undefined) {
     requireCount("nodes", input.nodes, targets);

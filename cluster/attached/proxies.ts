@@ -11,8 +11,8 @@ export interface Proxies {
 }
 
 /**
- * Each proxy has a loopback address of its own and the port of its endpoint, which serves clients that know only their
- * `address`. Where that port is taken or privileged, it has any; and macOS has only 127.0.0.1.
+ * Each proxy has its own loopback address and the port of its endpoint, for clients that know only their `address`. It
+ * takes any free port if that one is taken or privileged, and on macOS, which has only 127.0.0.1.
  */
 export async function openProxies(targets: ReadonlyMap<NodeId, Target>): Promise<Proxies> {
   const network = `127.${randomInt(1, 255)}.${randomInt(0, 255)}`;

@@ -15,7 +15,7 @@ import { endpointOf } from "./targets.ts";
 
 export interface Charge {
   readonly attached: Attached;
-  /** The name of the system's. */
+  /** The name of the system's tenancy. */
   readonly tenancy: string | undefined;
   readonly mark: string;
   readonly isExclusive: boolean;
@@ -28,7 +28,7 @@ export interface Labelled {
 }
 
 export type Order =
-  /** Answered when it is the run's turn. */
+  /** The reply comes when no other run blocks this one. */
   | { readonly kind: "begin"; readonly charge: Charge }
   /** Clients may write from now on. */
   | { readonly kind: "use" }
@@ -46,7 +46,7 @@ const REQUEST_MS = 5_000;
 const INTERRUPTED_MS = 10_000;
 const SHOWN_LINES = 5;
 
-/** The whole of the reaper's program. */
+/** The main function of the reaper's process. */
 export function serveAsReaper(tenancies: readonly Tenancy[]): void {
   let reaper: Reaper | undefined;
   let turn: Promise<unknown> = Promise.resolve();
@@ -77,7 +77,7 @@ class Reaper {
   readonly #tenancy: Tenancy | undefined;
   readonly #claim: Claim;
   readonly #redactor: Redactor;
-  /** By the label of each fault in force. */
+  /** The heal of each active fault, by label. */
   readonly #heals = new Map<string, Labelled>();
   readonly #said = new Set<string>();
   #isUsed = false;
@@ -103,7 +103,7 @@ class Reaper {
     return [];
   }
 
-  /** No order is obeyed from now on. */
+  /** Ignores all further orders. */
   abandon(): void {
     this.#isAbandoned = true;
   }
@@ -152,7 +152,7 @@ class Reaper {
   async #inject(fault: Labelled, heal: Labelled | undefined): Promise<Reply> {
     const failure = await this.#run(fault);
     if (failure === undefined && heal !== undefined) this.#heals.set(fault.label, heal);
-    // It may have done a part of its work. If it has done nothing, its heal may well fail.
+    // The failed command may have had a partial effect, so it is healed. If it had none, the heal may fail too.
     else if (heal !== undefined) await execute(heal.command, this.#attached.patienceMs);
     return failure === undefined ? [] : [failure];
   }
@@ -190,7 +190,7 @@ class Reaper {
     return cleanup && this.#run({ label: CLEANUP, command: filled(cleanup, namespace) });
   }
 
-  /** A command's text and output may hold secrets that nobody has declared, so only the terminal gets them. */
+  /** A command's text and output may hold undeclared secrets, so only the terminal gets them. */
   async #run({ label, command }: Labelled): Promise<string | undefined> {
     const failure = await execute(command, this.#attached.patienceMs);
     if (failure === undefined) return undefined;

@@ -8,7 +8,7 @@ const LOST = "the process that runs the commands was killed, so faults may be in
 export class ReaperHandle {
   readonly #child: ChildProcess;
   readonly #exited: Promise<void>;
-  /** Orders are answered in turn. */
+  /** Orders get their replies in order. */
   readonly #waiting: ((reply: Reply) => void)[] = [];
 
   constructor(mark: string) {

@@ -2,11 +2,14 @@
 import type { Json, Op } from "../../core/history/op.ts";
 import type { Target } from "./targets.ts";
 
-/** A shorter secret is replaced only as a whole word, and not in values: it may be one by chance. */
+/** A shorter secret is replaced only as a whole word, and not in values, which may contain it by coincidence. */
 export const LONG = 8;
 const SECRET_NAME = "(?:pass(?:word|wd|phrase)?|secret|token|credentials?|api[_-]?key|access[_-]?key)";
 const VALUE = `(?:"([^"]+)"|'([^']+)'|([^\\s"']+))`;
-/** How commands and errors carry a secret: in a URL, after a telling name, and in the options of the usual tools. */
+/**
+ * The patterns in which commands and errors carry a secret: in a URL, after a name that suggests one, and in the
+ * options of common tools.
+ */
 const CARRIERS = [
   `://[^\\s/:@]*:([^\\s/@]+)@`,
   `\\b(?:Bearer|Basic) ([\\w.~+/=-]{${LONG},})`,
@@ -22,7 +25,10 @@ const IN_COMMANDS = [
   ),
 ];
 
-/** What the targets log in with, what the commands seem to, and the variables of `env` whose names say so. */
+/**
+ * Collects the targets' logins, what looks like a secret in the commands, and the variables of `env` whose names
+ * suggest one.
+ */
 export function secretsOf(
   targets: readonly Target[],
   commands: readonly string[],
@@ -67,7 +73,7 @@ export class Redactor {
     this.#long = anyOf(this.#secrets.filter(({ length }) => length >= LONG));
   }
 
-  /** For messages. */
+  /** Redacts a message. */
   text(text: string): string {
     return CARRIERS.reduce(
       (rest, pattern) =>

@@ -29,7 +29,7 @@ const PATIENCES = 10;
 export interface StageOptions<Api> {
   readonly plan: Plan;
   readonly system: AttachedSystem;
-  /** With no commands but those that the plan's faults may run. */
+  /** The cluster, with only the commands that the plan's faults may run. */
   readonly attached: Attached;
   readonly isProxied: boolean;
   connect(context: ClientContext): Api;
@@ -108,9 +108,7 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
       const nodes = [...layout.targets].map(([node, target]) => `${node} ${shown(target)}`).join(", ");
       const isRemoved = system.tenancy !== undefined || attached.commands[CLEANUP] !== undefined;
       return [
-        plan.faults.length === 0
-          ? `Checked the cluster without faults: ${nodes}.`
-          : `Attached to ${nodes}.`,
+        plan.faults.length === 0 ? `Checked the cluster without faults: ${nodes}.` : `Attached to ${nodes}.`,
         ...[...commands.failures, ...left].map((text) => `Warning: ${text}.`),
         ...(isRemoved
           ? []

@@ -1,4 +1,7 @@
-/** From the endpoints that a user writes to those that clients get. No error quotes one, since it may hold a password. */
+/**
+ * Turns the endpoints that a user writes into those that clients get. No error quotes an endpoint, since it may hold a
+ * password.
+ */
 import { isIPv6 } from "node:net";
 import type { Endpoint } from "../../core/endpoint.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -7,17 +10,17 @@ import type { AttachedSystem } from "./definition.ts";
 
 /** A node of the cluster, as plain data. */
 export interface Target extends Pick<Endpoint, "port" | "path" | "user" | "password" | "headers"> {
-  /** What stood before the `=`. */
+  /** The name before the `=`. */
   readonly name: string | undefined;
   readonly scheme: string;
-  /** Of an IPv6 address, without brackets. */
+  /** An IPv6 address has no brackets here. */
   readonly host: string;
   /** With its `?`, or empty. */
   readonly query: string;
   readonly tls: TlsSettings | undefined;
 }
 
-/** What holds for all endpoints. A URL's own user and password go first. */
+/** The login for all endpoints. A URL's own user and password take precedence. */
 export type Login = Pick<Target, "user" | "password" | "headers"> & { readonly tls: TlsSettings };
 
 const PORTS: { readonly [scheme: string]: number } = {
@@ -92,7 +95,7 @@ export function shown(target: Target): string {
   return `${target.scheme}://${authorityOf(target)}${target.path}`;
 }
 
-/** `via` is the proxy before it, if there is one. */
+/** `via` is the proxy in front of the target, if there is one. */
 export function endpointOf(
   target: Target,
   namespace: string,

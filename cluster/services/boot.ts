@@ -1,9 +1,9 @@
-/** What every backend does alike when it boots: the order of start, and the error if a node does not come up. */
+/** The part of booting that all backends share: the start order, and the error for a node that does not come up. */
 import type { NodeId } from "../../core/history/op.ts";
 import type { ServiceNodes } from "../../core/services.ts";
 import { UsageError } from "../../core/usage-error.ts";
 
-/** Calls `start` for each service once it has resolved for all that the service depends on. */
+/** Calls `start` for each service, after the calls for all its dependencies have resolved. */
 export async function inOrder<Each extends ServiceNodes>(
   services: readonly Each[],
   start: (service: Each) => Promise<void>,
@@ -21,14 +21,14 @@ export async function inOrder<Each extends ServiceNodes>(
   await Promise.all(services.map(once));
 }
 
-/** A node's port refuses connections, which is the cause whichever step of the boot was waiting for it. */
+/** A node's port refuses connections. This is reported as the cause, whichever step of the boot was waiting. */
 export class PortClosed extends Error {
   constructor(port: number, cause: unknown) {
     super(`has not opened its port ${port}: ${cause instanceof Error ? cause.message : String(cause)}`);
   }
 }
 
-/** A node that never served proves nothing of the system: its set-up is wrong. `log` is the end of the node's. */
+/** The error for a node that never served. That is a wrong setup, not a finding. `log` is the end of the node's log. */
 export function bootFailure(
   system: string,
   node: NodeId,

@@ -1,4 +1,4 @@
-/** What a system says of its services. How the nodes of one run is declared by each backend, as for a whole system. */
+/** The fields with which a system declares its services. Each backend declares the fields for how their nodes run. */
 import type { NodeId } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { ServiceNodes, StandIn } from "../../core/services.ts";

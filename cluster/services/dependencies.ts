@@ -1,4 +1,4 @@
-/** Which service depends on which: as each declares, or else as its program shows by the addresses that it reads. */
+/** Finds the dependencies between services: those that are declared, or else the addresses that each program reads. */
 import { suggestion } from "../../core/plan.ts";
 import type { ServiceAddresses } from "../../core/services.ts";
 import { optionsOf } from "../../core/system.ts";
@@ -9,7 +9,7 @@ import type { Service } from "./services.ts";
 
 type Graph = Map<string, string[]>;
 
-/** By service, and without a cycle. Throws UsageError. */
+/** Returns the dependencies of each service, which have no cycle. Throws UsageError. */
 export function dependenciesOf(
   services: readonly Service[],
   system: SystemOfServices,

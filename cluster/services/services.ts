@@ -1,6 +1,6 @@
 /**
- * The services of one run. Every backend runs services, and a system that names none is its own only one. Each service
- * sees the plan as if it were the whole system, so what was written for a system serves as a service unchanged.
+ * The services of one run. Every backend runs services, and a system that declares none counts as one service. Each
+ * service sees the plan as if it were the whole system, so a system's definition works as a service unchanged.
  */
 import type { NodeId } from "../../core/history/op.ts";
 import { type Plan, suggestion } from "../../core/plan.ts";
@@ -17,13 +17,13 @@ export interface Service<System = SystemOfServices> extends ServiceNodes {
   readonly definition: System & Pick<ServiceBase, "ports" | "url" | "restart">;
   /** The plan with the service's replicas as `nodes`, and its options under the name of its definition. */
   readonly plan: Plan;
-  /** Clients connect to it. */
+  /** Whether clients connect to this service. */
   readonly isEntry: boolean;
 }
 
 const known = new WeakMap<Plan, WeakMap<object, readonly Service[]>>();
 
-/** In the order of their nodes. `plan` is complete: see `withServices`. Throws UsageError. */
+/** Returns the services in the order of their nodes. `plan` must have passed `withServices`. Throws UsageError. */
 export function servicesOf<System extends SystemOfServices>(
   system: System,
   plan: Plan,
@@ -78,7 +78,7 @@ export function addressesOf(
   return Object.fromEntries(entries);
 }
 
-/** What the clients and probes of one of the service's nodes get. */
+/** The context for the clients and probes of one node of the service. */
 export function contextIn(
   { name, definition }: Service,
   services: ServiceAddresses,
@@ -141,7 +141,7 @@ function chooseEntry(services: readonly Service[], { name, entry }: SystemOfServ
   return (outermost.at(-1) ?? listening.at(-1) ?? services.at(-1)) as Service;
 }
 
-/** The system's own `setup` and `ready` speak to the service that its clients do. */
+/** Adds the system's own `setup` and `ready` to the service that its clients connect to. */
 function asEntry(service: Service, system: SystemOfServices, plan: Plan): Service {
   const own = service.definition;
   const ofSystem = (context: ServiceContext): ServiceContext => ({

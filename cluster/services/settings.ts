@@ -5,7 +5,7 @@ import { parseOptions } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { ServiceBase, SystemOfServices } from "./definition.ts";
 
-/** Each node takes an address of one /24 network, and without root two. */
+/** Each node takes one address of a /24 network, or two without root. */
 const MOST_NODES = 64;
 
 /** `input` with all settings of the system's services, and the number of nodes that follows. Throws UsageError. */
@@ -25,7 +25,7 @@ export function withServices<Input extends PlanInput>(input: Input, system: Syst
   const nodes = nodesOf({ nodes: 0, services }).length;
   if (nodes > MOST_NODES)
     throw new UsageError(`services: ${nodes} replicas in all are too many; the limit is ${MOST_NODES}`);
-  // A stored plan has both, and a change of its replicas must not need another flag.
+  // A stored plan has both `nodes` and replicas, and changing its replicas must not need a second flag.
   const isWhole = names.every((each) => given[each]?.replicas !== undefined);
   if (input.nodes !== undefined && input.nodes !== nodes && !isWhole)
     throw new UsageError(

@@ -1,4 +1,7 @@
-/** When a node that has ended by itself is started again, as Kubernetes or systemd would, and not reported as a crash. */
+/**
+ * Decides whether a node that exited is restarted, as Kubernetes or systemd would, instead of being reported as a
+ * crash.
+ */
 import type { Nanos } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import type { Service } from "./services.ts";
@@ -8,7 +11,7 @@ export const RESTART_DELAY: Nanos = SECOND;
 const STARTING: Nanos = 10 * SECOND;
 
 export interface Incarnation {
-  /** It started after the boot, and before the last fault was healed and all nodes served. */
+  /** Whether the program started after the boot, and before all faults were healed and all nodes served. */
   readonly startedAmidFaults: boolean;
   readonly age: Nanos;
 }

@@ -22,7 +22,7 @@ import { type Actor, WALL_EPOCH, type World } from "../../core/runtime/world.ts"
 import type { DiskLoss } from "../disk/tree.ts";
 import { type DiskOptions, SimulatedDisk } from "./disk.ts";
 import type { Endpoint, SimulatedNetwork } from "./network.ts";
-import { withCpuCost, type Work } from "./processor.ts";
+import { type Work, withCpuCost } from "./processor.ts";
 
 export class Host {
   readonly name: NodeId;

@@ -1,4 +1,4 @@
-/** What the nemesis broke, from when to when, and to whom: read from its own operations in the history. */
+/** Reads from the nemesis's operations in a history which faults were active, when, and on which nodes. */
 import { faultCall } from "./fault-call.ts";
 import type { History } from "./history.ts";
 import type { Json, Nanos, NodeId, Op } from "./op.ts";
@@ -6,30 +6,30 @@ import type { Json, Nanos, NodeId, Op } from "./op.ts";
 export interface FaultSpan {
   readonly fault: string;
   readonly from: Nanos;
-  /** The end of the history if it was never healed. */
+  /** When the fault was healed; the end of the history if it never was. */
   readonly until: Nanos;
-  /** When its start was answered: what was asked of the cluster had been done by then. */
+  /** When its start completed. The fault was fully injected by then. */
   readonly doneBy: Nanos;
-  /** Indexes of the nemesis's events: what it asked for and what it did. */
+  /** The indexes of the nemesis's invocation and completion of the start. */
   readonly index: number;
-  /** Victims, if it had any by name. */
+  /** The victims, if the fault names any. */
   readonly nodes: readonly NodeId[];
-  /** Directed pairs that could not hear each other. */
+  /** The directed pairs of nodes between which messages were dropped. */
   readonly cut: readonly (readonly [from: NodeId, to: NodeId])[];
-  /** What was done, as recorded. */
+  /** The evidence of the start, as recorded. */
   readonly did: Json;
-  /** What healing it found, as recorded. */
+  /** The evidence of the heal, as recorded. */
   readonly healed: Json;
-  /** Visible effects, where the fault counted them. */
+  /** The number of visible effects, if the fault counted them. */
   readonly hits: number | undefined;
-  /** Why it could not be done; undefined if it was. */
+  /** Why the fault could not be injected; undefined if it was. */
   readonly refused: string | undefined;
 }
 
 /** Faults that are instant without saying so, in runs stored by a8c6e02. */
 const INSTANT: ReadonlySet<string> = new Set(["compact", "defragment", "restore", "snapshot", "transfer"]);
 
-/** What operators do is done when it is answered (`instant: true`): nothing stays broken until it is healed. */
+/** An operator's action (`instant: true`) is over when it completes: it leaves nothing to heal. */
 function isInstant(fault: string, did: Json): boolean {
   return fields(did).instant === true || INSTANT.has(fault);
 }
@@ -39,9 +39,9 @@ export type Fields = { readonly [field: string]: Json };
 export function faultSpans(history: History): FaultSpan[] {
   const end = history.end;
   const spans: FaultSpan[] = [];
-  /** By fault, the position of its open span. */
+  /** The position of each fault's open span. */
   const open = new Map<string, number>();
-  /** When the nemesis began what it does now. */
+  /** When the nemesis invoked its current operation. */
   let begunAt: Nanos = 0;
   const close = (fault: string, until: Nanos, healed: Json): void => {
     const position = open.get(fault);
@@ -51,7 +51,7 @@ export function faultSpans(history: History): FaultSpan[] {
     const hits = fields(healed).bites;
     spans[position] = {
       ...span,
-      // Links are whole as soon as they are healed; a node that was down is back when its start is answered.
+      // Links work as soon as the heal is invoked. A node that was down is back only when its start completes.
       until: isInstant(fault, span.did) ? span.until : span.cut.length > 0 ? begunAt : until,
       healed,
       hits: typeof hits === "number" ? hits : undefined,
@@ -95,13 +95,13 @@ export function coreIsolationOf({ nemesis, end }: History): CoreIsolation | unde
   return { from: asked.time, until, core: strings(fields(healed.value).core) };
 }
 
-/** Whether it hit only these nodes. Of what names no victims, nobody knows. */
+/** Whether the fault hit only these nodes. False if it names no victims. */
 function isWithin({ nodes, cut }: FaultSpan, core: readonly NodeId[]): boolean {
   const victims = [...nodes, ...cut.flat()];
   return victims.length > 0 && victims.every((node) => core.includes(node));
 }
 
-/** Healing ends with waiting for the cluster, or a quorum, to serve: by then nothing is broken there any more. */
+/** How long a heal waited for the cluster, or a quorum, to serve. No fault is active there during that wait. */
 function waited(healed: Json): Nanos {
   const { bound, recovered } = fields(healed);
   if (typeof recovered === "number") return recovered;
@@ -134,7 +134,7 @@ function complete(spans: FaultSpan[], open: Map<string, number>, fault: string, 
     spans[position] = { ...span, until: event.time, refused: error };
     return;
   }
-  // One that had to wait for its moment broke nothing before.
+  // A fault that waited for an event had no effect before that event.
   const from = fields(span.did).after === undefined ? span.from : event.time;
   const did = fields(event.value);
   const until = isInstant(fault, did) ? event.time : span.until;
@@ -149,12 +149,12 @@ function complete(spans: FaultSpan[], open: Map<string, number>, fault: string, 
   };
 }
 
-/** Evidence as a record; empty if it is none. */
+/** The evidence as a record; empty if it is not an object. */
 export function fields(value: Json): Fields {
   return value !== null && typeof value === "object" && !Array.isArray(value) ? (value as Fields) : {};
 }
 
-/** The texts in evidence that is a list. */
+/** The strings of a list in the evidence. */
 export function strings(value: Json | undefined): readonly string[] {
   return Array.isArray(value) ? value.filter((item) => typeof item === "string") : [];
 }

@@ -1,5 +1,5 @@
 /**
- * The vocabulary of a history: what clients asked for, and what they learnt.
+ * The vocabulary of a history: the requests of clients, and their outcomes.
  *
  * An *operation* is an invocation and, perhaps, a completion. Both are events of one totally ordered list, the
  * history; the order is the index in that list and never a clock.

@@ -75,7 +75,7 @@ export function invocationAt(c: Columns, row: number): Op {
   } as Op;
 }
 
-/** The completion of one row, as it was added; there must be one. */
+/** The completion of one row, as it was added. The row must have one. */
 export function completionAt(c: Columns, row: number): Op {
   const key = c.keyRepeated[row] === 1 ? c.keys[c.key[row] as number] : undefined;
   const node = c.nodes[c.completeNode[row] as number];

@@ -1,6 +1,6 @@
 /**
- * The driver: the thin shell that does what the schedule says, in virtual or in real time.
- * It writes an invocation down before the operation is sent, and a completion after its answer arrived.
+ * The driver executes the schedule, in virtual or in real time. It records an invocation before the request is sent,
+ * and a completion after the response has arrived.
  */
 import type { OpGenerator } from "../generator/generator.ts";
 import {
@@ -23,11 +23,11 @@ export interface DriverOptions extends WorkerOptions {
   readonly concurrency: number;
   /** Performs a call of the nemesis; resolves to evidence. */
   readonly nemesis: (call: Call) => Promise<Json>;
-  /** Takes each event, in order, before anything follows from it. */
+  /** Receives each event in order, before the driver acts on it. */
   readonly record: (event: Op) => void;
 }
 
-/** An `Op` in the making: fields that do not apply are missing, as in the journal. */
+/** An `Op` under construction. Fields that do not apply are left out, as in the journal. */
 interface Event {
   readonly index: number;
   readonly time: Nanos;
@@ -75,12 +75,12 @@ export class Driver {
     });
   }
 
-  /** Begins nothing more in this phase, which resolves when what is under way has ended. */
+  /** Starts no more operations in this phase. The phase resolves when the pending ones have completed. */
   cease(): void {
     this.#schedule.follow(nothing);
   }
 
-  /** Begins nothing more and records nothing more, whatever is still under way. */
+  /** Stops starting and recording operations, even if some are pending. */
   close(): void {
     this.#closed = true;
     this.#finish = undefined;

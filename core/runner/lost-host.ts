@@ -1,11 +1,11 @@
-/** A run that has lost one of its machines proves nothing about the system: nobody saw what became of its nodes. */
+/** A run that has lost a host proves nothing about the system, because the nodes on that host were not observed. */
 import type { Verdict } from "../checker.ts";
 import type { ClusterEvent } from "../cluster.ts";
 
-/** An event of the trace, with a sentence as its `reason`. */
+/** The kind of the trace event for a lost host. Its `reason` is a sentence. */
 export const HOST_LOST = "host-lost";
 
-/** If the trace has such an event, the verdicts with one on the loss first, and none of them invalid. */
+/** If a host was lost, puts a verdict about the loss first, and lets no verdict be invalid. */
 export function withLostHost(
   verdicts: readonly Verdict[],
   trace: readonly ClusterEvent[],

@@ -1,11 +1,11 @@
-/** From many verdicts to one: the worst wins, and a run that proved too little says so. */
+/** Combines the verdicts of a run: the worst one wins, and a run whose faults had no effect is vacuous. */
 
 import { precedence, type Validity, type Verdict } from "../checker.ts";
 import { worst } from "../compose.ts";
 import type { FaultSummary, NodeEnd, RunResult } from "../result.ts";
 import { hitsOf } from "../result.ts";
 
-/** A `scripted` run says itself which of its faults are started. */
+/** In a `scripted` run, the script decides which faults are started. */
 export function overallVerdict(
   verdicts: readonly Verdict[],
   faults: readonly FaultSummary[],
@@ -23,7 +23,7 @@ export function overallVerdict(
   };
 }
 
-/** What was asked for and not injected, each with its remedy. */
+/** Describes the requested faults that were not injected or had no effect, each with its remedy. */
 function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly string[] {
   const vain = asked.filter((fault) => hitsOf(fault) === 0);
   const unstarted = vain.filter(({ starts, failed }) => starts === 0 && failed === undefined);
@@ -65,7 +65,7 @@ function summarise(
       .sort((a, b) => precedence(a) - precedence(b));
     if (anomaly === undefined) return broken[0]?.reason ?? "a guarantee was violated";
     const { name, guarantee, explanation } = anomaly;
-    // An invariant of raft is named after what it guarantees.
+    // A Raft invariant has the same name as its guarantee.
     return `${guarantee} does not hold${guarantee.endsWith(name) ? "" : ` (${name})`}: ${explanation}`;
   }
   if (validity === "unknown") {

@@ -80,9 +80,9 @@ export interface Run {
   readonly coverage?: Coverage;
 }
 
-/** Longest time, beyond the plan's duration, that setting up, recovering and final reads may take together. */
+/** How long setup, recovery and final reads may take together, beyond the plan's duration. */
 const GRACE: Nanos = 900 * SECOND;
-/** Round trips between regions on top of that: enough for two recoveries of 30 slow elections each. */
+/** Extra grace, in round trips between regions: enough for two recoveries of 30 slow elections each. */
 const GRACE_ROUND_TRIPS = 1_500;
 /** How often a workload's setup is tried. */
 const SETUPS = 30;
@@ -157,7 +157,7 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
   return remarks.length === 0 ? finished : { ...finished, result: { ...finished.result, remarks } };
 }
 
-/** A run that had to be given up: the system never came to the end of the plan. */
+/** The verdict for a run that was aborted because it did not finish. */
 function cutShort(reason: string, events: number): Verdict {
   return {
     checker: "progress",
@@ -183,7 +183,7 @@ class Recording<Api> {
   readonly #injectors = new Map<string, Injector>();
   readonly #starts = new Map<string, number>();
   readonly #failures = new Map<string, number>();
-  /** A guarantee was violated while the load went on, and the plan asked to stop then. */
+  /** A violation was found during the load, and the plan has `failFast`. */
   #hasFailed = false;
   readonly phases: { [phase: string]: Nanos } = {};
 
@@ -231,7 +231,7 @@ class Recording<Api> {
     });
   }
 
-  /** All phases; resolves when the last operation has ended. */
+  /** Runs all phases, and resolves when the last operation has completed. */
   async play(): Promise<void> {
     const { plan, workload, faults } = this.#test;
     const { cluster } = this.#stage;
@@ -256,7 +256,7 @@ class Recording<Api> {
         nodes: cluster.nodes,
         services: servicesFor(fault.needs, cluster.services),
         regions: cluster.can.regions?.names,
-        // Each kind starts so rarely that all together start as often as the plan says.
+        // The interval grows with the number of fault kinds, so that the overall rate is that of the plan.
         interval: Math.round(plan.faultInterval * faults.length * SECOND),
         span: Math.round((plan.faultInterval / 2) * SECOND),
         load: { from, until: from + duration },
@@ -267,13 +267,13 @@ class Recording<Api> {
     });
     if (schedules.length > 0) load.push(nemesis(any(...schedules)));
     await this.#driver.phase(timeLimit(duration, any(...load)));
-    // The verdict is known: nothing is gained by healing a system that has failed.
+    // After a violation the verdict is known, so recovery and final reads are skipped.
     if (!this.#hasFailed) await this.#conclude();
     this.#enter("end");
     this.#driver.close();
   }
 
-  /** Nothing is broken yet, but a slow cluster may cut a request off. */
+  /** Setup is retried: no fault is active yet, but a request to a slow cluster may time out. */
   async #setUp(setup: () => Promise<void>): Promise<void> {
     for (let attempt = 1; ; attempt++) {
       try {
@@ -285,7 +285,7 @@ class Recording<Api> {
     }
   }
 
-  /** Recovery and final reads. */
+  /** Runs the recovery phase and the final reads. */
   async #conclude(): Promise<void> {
     const { workload, faults } = this.#test;
     const { cluster } = this.#stage;
@@ -303,12 +303,12 @@ class Recording<Api> {
     if (!(await this.#healer.outlast(this.#driver.phase(clients(workload.final))))) this.#enter("abandoned");
   }
 
-  /** What is still under way in a run that was given up is none of its history. */
+  /** Stops recording. Operations that complete after an aborted run are not part of its history. */
   close(): void {
     this.#driver.close();
   }
 
-  /** Time of the history. */
+  /** The current time on the history's clock. */
   now(): Nanos {
     return this.#driver.now();
   }
@@ -361,7 +361,7 @@ class Recording<Api> {
   }
 }
 
-/** The event as the history has it: a fault that is able to compact says so before it acts. */
+/** Marks the invocation of a fault that may compact the store, so that checkers know before it happens. */
 function announced(event: Op, faults: readonly Fault[]): Op {
   if (event.process !== NEMESIS || event.type !== "invoke") return event;
   const { verb, fault } = faultCall(event.f);

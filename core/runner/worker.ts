@@ -16,7 +16,7 @@ export interface WorkerOptions {
   readonly timeout: Nanos;
 }
 
-/** What a thrown value says, without a stack: stacks hold paths and would differ between machines. */
+/** The message of a thrown value. The stack is left out, since its paths differ between machines. */
 export function describeError(error: unknown): string {
   if (error instanceof Error)
     return error.name === "Error" ? error.message : `${error.name}: ${error.message}`;
@@ -31,7 +31,7 @@ export class Worker {
   #process: Process | undefined;
   #client: Client<Signature> | undefined;
   #abort: AbortController | undefined;
-  /** The node that the client was opened for, and the one that it has said that its requests go to. */
+  /** The node that the client was opened for, and the node that it last reported through `servedBy`. */
   node: NodeId | undefined;
   servedBy: NodeId | undefined;
 
@@ -55,7 +55,7 @@ export class Worker {
 
   /**
    * Calls `done` once, or `misused` if the handler rejects with a UsageError. After `info` the client is closed, so a
-   * late reply finds nobody at home.
+   * late reply is dropped.
    */
   invoke(call: Call, done: (outcome: Outcome) => void, misused: (error: UsageError) => void): void {
     const client = this.#client;
@@ -74,7 +74,7 @@ export class Worker {
       settle({ type: "info", error: "no answer in time" }),
     );
     const handler = client.invoke[call.f];
-    // A generator is typed; only a script can ask for what there is not.
+    // Generators are typed, so only a script can name an unknown function.
     if (handler === undefined)
       throw new UsageError(
         `script: the workload has no function ${call.f}; ${suggestion(call.f, Object.keys(client.invoke))}`,

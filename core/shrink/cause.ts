@@ -20,9 +20,9 @@ import {
 } from "./needed-faults.ts";
 import type { Found } from "./shrinking.ts";
 
-/** Futures of each moment, where the budget lasts. */
+/** How many futures are run from each moment, if the budget allows. */
 const FUTURES = 10;
-/** Seconds: the resolution of the report's times. */
+/** The resolution of the report's times, in seconds. */
 const INSTANT = 0.001;
 
 /** Runs a plan in the simulator; undefined if the budget does not allow it. */
@@ -70,7 +70,7 @@ export async function experimentOn(
   };
 }
 
-/** Whether a plan fails in the same way. None is run twice, and what is known costs no budget. */
+/** Tests whether a plan fails in the same way. Results are cached, and a cached one costs no budget. */
 function remembering(experiment: Experiment, failure: Failure): (plan: Plan) => Promise<boolean | undefined> {
   const known = new Map<string, boolean>();
   return async (plan) => {

@@ -1,8 +1,8 @@
 /**
- * What a small failing run depends on, found by experiment: its script is run again with one thing changed.
+ * Finds by experiment what a small failing run depends on: its script is run again with one thing changed.
  *
- * Any change gives a run another course, so that one run which passes proves nothing. A change counts if the script as it
- * is fails with many seeds, and with the change with none of them.
+ * Any change alters the whole run, so one passing run proves nothing. A change counts if the original script
+ * fails with many seeds, and the changed one with none of them.
  */
 
 import type { Plan, ScriptedCall } from "../plan.ts";
@@ -18,18 +18,19 @@ import { operationsOf, scripted } from "./script.ts";
 import { variations } from "./variations.ts";
 
 const SEEDS = 20;
-/** With the seed that was known to fail: 6 of the others against none come about by chance once in a hundred times (Fisher). */
+/** How many seeds must fail, including the known one. 6 of the others against none has p = 0.01 in Fisher's test. */
 const OFTEN = 7;
 /** A longer script has too many variations to run, or to read. */
 const MOST_CALLS = 16;
-/** Of the simulator, in one run: some ten milliseconds. */
+/** The limit on simulated events in one run, which is some ten milliseconds of CPU time. */
 const MOST_EVENTS = 10_000;
 
 type Play = (plan: Plan) => Promise<Run>;
 
 /**
- * Of `failed`, which is the run of `plan` in the simulator. Undefined if that is no short script, if it fails too rarely
- * with other seeds, or if it only took too long. At most 40 runs for each variation; the same every time.
+ * The contrasts of `failed`, which is the simulated run of `plan`. Undefined if that is not a short script, if it fails
+ * too rarely with other seeds, or if it only took too long. Makes at most 40 runs for each variation, and is
+ * deterministic.
  */
 export async function contrasts(
   plan: Plan,
@@ -69,7 +70,10 @@ export async function contrasts(
   return { seeds: SEEDS, failing, cures, ...(experiments.length > 0 && { experiments }) };
 }
 
-/** Only of a failure that takes neither a fault nor a race: then one run of each experiment says all. */
+/**
+ * Runs the workload's experiments, but only for a failure that needs neither a fault nor a race, so that one run of
+ * each decides.
+ */
 async function experiment(
   plan: Plan,
   { history, result }: Run,
@@ -95,7 +99,7 @@ async function experiment(
       value: input,
     }));
   const control = await inTurn(calls);
-  // By whatever name: a cycle of transactions has another one once they do not overlap.
+  // Any anomaly of the checker counts: a cycle of transactions has another name once they do not overlap.
   const anomaly = anomaliesOf(control.result, failure.checker).at(0);
   const outcomes = [];
   for (const { change, means, calls: changed } of anomaly === undefined ? [] : experiments(calls, anomaly)) {
@@ -113,7 +117,7 @@ async function experiment(
   return outcomes;
 }
 
-/** Whether a run breaks no promise, and the checker that had objected could check it. */
+/** Whether a run violates no guarantee, and the checker of the original failure was able to check it. */
 export function isPassed(
   { result: { validity, verdicts } }: Pick<Run, "result">,
   { checker }: Failure,
@@ -125,9 +129,9 @@ export function isPassed(
 /** The runs of a script with one seed after another, its own first. */
 class Courses {
   readonly #run: Play;
-  /** The second at which the cluster was ready for the script, in the run that its times are of. */
+  /** The time in seconds at which the cluster was ready, in the run that the script's times come from. */
   readonly #begun: number;
-  /** The same of others, by the plan without its script. */
+  /** The same time for other runs, keyed by the plan without its script. */
   readonly #ready = new Map<string, number>();
 
   constructor(run: Play, begun: number) {
@@ -135,7 +139,7 @@ class Courses {
     this.#begun = begun;
   }
 
-  /** The first election takes longer with one seed than with another: calls keep their distance from its end. */
+  /** The first election takes longer with some seeds, so calls are shifted to keep their distance from its end. */
   async *of(plan: Plan): AsyncGenerator<Run> {
     for (let i = 0; i < SEEDS; i++) {
       const idle = { ...plan, seed: (plan.seed + i) % 2 ** 53, script: [] };
@@ -147,7 +151,7 @@ class Courses {
     }
   }
 
-  /** The first run, if none breaks any promise, and the checker that had objected could check many. */
+  /** The first run, if no run violates a guarantee, and the checker of the original failure was able to check many. */
   async passing(plan: Plan, failure: Failure): Promise<Run | undefined> {
     const checked: Run[] = [];
     try {

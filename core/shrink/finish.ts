@@ -12,16 +12,19 @@ import { reduce, toScript } from "./reduce.ts";
 import { operationsOf, scripted } from "./script.ts";
 import { callsOf, SEEDS, type Shrinking, THINNED, TOLERABLE } from "./shrinking.ts";
 
-/** The part of the whole budget after which times stay as they are. */
+/** After this share of the whole budget, times are no longer rounded. */
 const SETTLED = 0.98;
-/** A fault that waits for an event begins to wait that long before, at most. */
+/** A fault that waits for an event starts waiting at most this long before it. */
 const WAIT: Nanos = 200 * MILLISECOND;
 /** Seconds after the end of a run at which a call is added. */
 const LINGER = 0.1;
 /** Times are rounded to these, in seconds, the coarsest that still fails. */
 const ROUNDING = [0.1, 0.01, 0.001];
 
-/** From a script to the plainest one. What clients saw stays, unless a search has failed to make it small. */
+/**
+ * Simplifies a script as far as possible. An anomaly that clients saw is kept, unless the search has failed to make it
+ * small.
+ */
 export async function finish(shrinking: Shrinking, isGiven: boolean): Promise<void> {
   shrinking.budget = { from: 0, size: 1 };
   shrinking.allowed = THINNED;
@@ -43,8 +46,8 @@ export async function finish(shrinking: Shrinking, isGiven: boolean): Promise<vo
 }
 
 /**
- * Comes last, and keeps script and seed: a default may be weaker than what was tested, and with it the search would
- * find failures that the tested system does not have.
+ * Resets options to their defaults. This comes last, and keeps script and seed: a default may be weaker than what was
+ * tested, so a search with it would find failures that the tested system does not have.
  */
 async function resetOptions(shrinking: Shrinking): Promise<void> {
   shrinking.allowed = 1;
@@ -54,7 +57,7 @@ async function resetOptions(shrinking: Shrinking): Promise<void> {
     await shrinking.accept(space.reset(shrinking.plan, [name]));
 }
 
-/** A script ends with its last call: takes out those that are there only so that it lasts until the failure. */
+/** A script ends with its last call. This removes the calls that only make it last until the failure. */
 async function idleToEnd(shrinking: Shrinking): Promise<void> {
   const { plan, run, failure } = shrinking.best;
   const { script = [] } = plan;
@@ -64,9 +67,9 @@ async function idleToEnd(shrinking: Shrinking): Promise<void> {
 }
 
 /**
- * Lets a plainer function stand in for one call, in its place or after all others; true if one did. One defect has many
- * symptoms, and a read that misses a write is easier to follow than two revisions that do not fit. So the symptom may
- * change, as long as clients see one, and the run has any signature of the first, such as the rule that broke inside.
+ * Replaces one call by a simpler function, in its place or after all others, and returns whether it did. One bug has
+ * many symptoms, and a read that misses a write is easier to follow than two inconsistent revisions. So the symptom may
+ * change, as long as clients see one and the run keeps a signature of the original, such as the broken invariant.
  */
 async function substitute(shrinking: Shrinking): Promise<boolean> {
   const { plan, run, failure } = shrinking.best;
@@ -86,7 +89,7 @@ async function substitute(shrinking: Shrinking): Promise<boolean> {
   return false;
 }
 
-/** A fault whose end does not matter lasts until the run is over, and that is as soon as it can be. */
+/** Removes the heals that do not matter, so that those faults last until the end of the run. */
 async function thinHeals(shrinking: Shrinking): Promise<void> {
   for (const call of shrinking.plan.script ?? [])
     if (call.thread === undefined && (faultCall(call.f).verb === "heal" || call.f === IDLE))
@@ -97,8 +100,8 @@ async function thinHeals(shrinking: Shrinking): Promise<void> {
 }
 
 /**
- * Lets faults wait for what a member had just done, instead of a time: that says why they begin when they do, and
- * holds when the rest of the run takes another course.
+ * Lets faults wait for the node's preceding event instead of a time. That explains why they start when they do, and
+ * still works when the rest of the run changes.
  */
 async function trigger(shrinking: Shrinking): Promise<void> {
   for (const i of (shrinking.plan.script ?? []).keys()) {
@@ -131,7 +134,7 @@ async function settle(shrinking: Shrinking): Promise<void> {
   }
 }
 
-/** Lets each operation wait for the one before it, where that still fails: what overlaps is then part of the failure. */
+/** Makes each operation wait for the previous one, if the run still fails. Any remaining overlap is part of the failure. */
 async function untangle(shrinking: Shrinking): Promise<void> {
   for (let i = 1; i < (shrinking.plan.script?.length ?? 0) && !shrinking.isOver; i++) {
     const { script = [] } = shrinking.plan;
@@ -146,7 +149,7 @@ async function untangle(shrinking: Shrinking): Promise<void> {
   }
 }
 
-/** What a member did last before second `at` of the history, and a time at which to begin to wait for it. */
+/** The last event of a node before second `at` of the history, and a time at which to start waiting for it. */
 function momentBefore(
   { trace, result }: Run,
   at: number,

@@ -13,7 +13,7 @@ import { callsOf, type Found, SEEDS, type Shrinking, TOLERABLE } from "./shrinki
 
 /** Seconds before and after the span of a fault from which operations are kept. */
 const NEAR = 0.5;
-/** Operations that are kept on each side of the moment at which a fault hit. */
+/** How many operations are kept on each side of the moment at which a fault hit. */
 const CLOSEST = 2;
 /** With fewer operations before it, a fault that counts requests or calls has to hit an earlier one. */
 const EARLY_HITS = [1, 2, 3, 4];
@@ -21,7 +21,7 @@ const EARLY_HITS = [1, 2, 3, 4];
 interface Parts {
   readonly spans: readonly Unit[];
   readonly operations: readonly ScriptedCall[];
-  /** What shows the failure: the recovery, and the operations of the witness. */
+  /** The calls that show the failure: the recovery, and the operations of the witness. */
   readonly ending: readonly ScriptedCall[];
 }
 
@@ -38,7 +38,7 @@ export async function focus(shrinking: Shrinking): Promise<void> {
   };
   // A fault that is not aimed hits the right moment with some seeds only.
   if (await fails([last], SEEDS)) return;
-  // A race needs operations far from any fault, and then no further guess is worth a run.
+  // A race needs operations far from any fault. If all spans together do not fail, no subset is worth a run.
   if (spans.length > 1 && (await fails(spans, 2))) await ddmin(spans, fails);
 }
 

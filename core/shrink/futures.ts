@@ -1,7 +1,7 @@
 /**
- * When a failing run was lost: for moments of the run, how often it still fails in the same way if all randomness is drawn
- * anew from that moment on. Where the likelihood rises lies what made the failure inevitable; what comes before did
- * not matter, and what comes after only showed it.
+ * Finds when a failure became inevitable. A future of a run is the same run, reseeded at some moment. For each moment,
+ * this measures how many futures fail in the same way. The cause lies where that probability rises: earlier events did
+ * not matter, and later ones only showed the failure.
  */
 import type { Moment } from "../cause.ts";
 import type { Plan } from "../plan.ts";
@@ -13,9 +13,9 @@ import { type Failure, failureOf, lastWitness, shows } from "./failure.ts";
 export interface ExploreOptions {
   /** Runs a plan in the simulator. */
   readonly run: (plan: Plan) => Promise<Run>;
-  /** The part of the budget that is used up, asked before every run but those of the first pass. */
+  /** The share of the budget that is used up. It is called before every run, except those of the first pass. */
   readonly spent: () => number;
-  /** Called with what is known before every run. */
+  /** Called before every run, with the results so far. */
   readonly progress?: (moments: readonly Moment[]) => void;
 }
 
@@ -27,22 +27,22 @@ export interface Futures {
   readonly moments: readonly Moment[];
 }
 
-/** Stretches of equal length that the run is cut into at first. */
+/** The run is first divided into this many intervals of equal length. */
 const STRETCHES = 16;
-/** How much longer than to its proof a run lasts, in seconds: at least, and as a part of the time before. */
+/** How much longer than until its proof a run lasts: at least this many seconds, and this share of the time before. */
 const SLACK = 1;
 const SLACK_PART = 0.25;
-/** Futures of each moment, and those of them that are drawn before it is known where the likelihood rises. */
+/** How many futures each moment gets, and how many of them are run before it is known where the probability rises. */
 const FUTURES = 20;
 const FIRST = 8;
-/** None of so many futures against all of so many comes about by chance once in twenty times. */
+/** The fewest futures with which none against all is significant (p = 0.05). */
 export const FEWEST = 3;
-/** The stretch in which the likelihood rises is halved no further than to this part of the run. */
+/** The interval in which the probability rises is bisected down to this share of the run. */
 const FINEST = 1 / 1024;
 
 /**
- * Draws futures of a run that fails: some of all moments in turn, then of moments between the two where the likelihood
- * rises most, and at last the rest of all. It can end at any time. Throws UsageError if the run does not fail.
+ * Runs futures of a failing run: a few for every moment, then for moments between the two where the probability rises
+ * most, and finally the rest for all. It can stop at any time. Throws UsageError if the run does not fail.
  */
 export async function explore(plan: Plan, options: ExploreOptions): Promise<Futures> {
   const first = await options.run(plan);
@@ -70,7 +70,7 @@ export async function explore(plan: Plan, options: ExploreOptions): Promise<Futu
 /** Whether the run fails with this future; undefined if the budget is used up. */
 export type Draw = (future: NonNullable<Plan["future"]>) => Promise<boolean | undefined>;
 
-/** The likelihood of a failure over the time of its run, measured one future at a time. */
+/** The probability of a failure over the time of its run, measured one future at a time. */
 export class Curve {
   readonly #draw: Draw;
   readonly #moments: Moment[];
@@ -80,19 +80,19 @@ export class Curve {
     this.#moments = [...new Set(times)].map((at) => ({ at, futures: 0, failed: 0 }));
   }
 
-  /** Those that have a future, in the order of time. */
+  /** The moments that have a future, in the order of time. */
   get moments(): Moment[] {
     return this.#moments.filter(({ futures }) => futures > 0).sort((a, b) => a.at - b.at);
   }
 
-  /** Futures of all moments in turn, or of those at `times`, until each has as many. */
+  /** Runs futures for all moments in turn, or for those at `times`, until each has `futures` of them. */
   async fill(futures: number, times?: readonly number[]): Promise<void> {
     for (let pass = 1; pass <= futures; pass++)
       for (const [position, { at }] of this.#moments.entries())
         if (times?.includes(at) ?? true) await this.#raise(position, pass);
   }
 
-  /** Halves the stretch in which the likelihood rises most, down to `finest` seconds. */
+  /** Bisects the interval in which the probability rises most, down to `finest` seconds. */
   async bisect(futures: number, finest: number): Promise<void> {
     while (this.moments.length > 1) {
       const { from, to } = rise(this.moments);
@@ -113,7 +113,7 @@ export class Curve {
   }
 }
 
-/** The two neighbouring moments between which the likelihood rises most; of several pairs, the first. */
+/** The two neighbouring moments between which the probability rises most; the first such pair if there are several. */
 export function rise(moments: readonly Moment[]): { readonly from: Moment; readonly to: Moment } {
   const pairs = moments.slice(1).map((to, i) => ({ from: moments[i] as Moment, to }));
   return pairs.reduce((best, pair) =>
@@ -121,13 +121,13 @@ export function rise(moments: readonly Moment[]): { readonly from: Moment; reado
   );
 }
 
-/** Whether two likelihoods differ by more than so few futures can make them differ by chance. */
+/** Whether the failure rates of two moments differ significantly. */
 export function areApart(less: Moment, more: Moment): boolean {
   const isSharp = rate(less) === 0 && rate(more) === 1 && Math.min(less.futures, more.futures) >= FEWEST;
   return isSharp || bounds(less)[1] < bounds(more)[0];
 }
 
-/** The first moment from which on, at each that was tried, at least half of the futures failed. */
+/** The first moment from which on at least half of the futures failed, at every moment that was tried. */
 export function noReturn(moments: readonly Moment[]): Moment | undefined {
   const last = moments.findLastIndex((moment) => rate(moment) < 0.5);
   return moments[last + 1];
@@ -138,15 +138,15 @@ export function rate({ futures, failed }: Moment): number {
   return futures === 0 ? 0 : failed / futures;
 }
 
-/** Between which bounds the share lies that fails of all futures, at 95 %. */
+/** The 95 % confidence interval of the share of futures that fail. */
 export function bounds({ futures, failed }: Moment): readonly [low: number, high: number] {
   const { low, high } = likelihood(failed, futures);
   return [low, high];
 }
 
 /**
- * The run with less load after the proof, if it fails all the same at the same time: what is asked is whether this
- * failure happens again, not whether another one does in the time that is left.
+ * The run with less load after the proof, if it still fails at the same time. The question is whether this failure
+ * happens again, not whether another one does in the remaining time.
  */
 async function shortened(
   plan: Plan,
@@ -161,7 +161,7 @@ async function shortened(
   return shows(again.result, failure) && provedAt(again, failure) === proved ? short : plan;
 }
 
-/** In seconds: the last operation of its witness, or else the end of the run. */
+/** The time in seconds of the last operation of the failure's witness, or else of the end of the run. */
 export function provedAt({ history, result }: Pick<Run, "history" | "result">, failure: Failure): number {
   const witness = lastWitness(result, failure);
   const crash = result.nodeEnds.find(({ kind }) => kind === "crash");

@@ -7,7 +7,7 @@ import type { RunResult } from "../result.ts";
 import { pValue } from "../statistics.ts";
 import { unitsOf } from "./script.ts";
 
-/** One in twenty, and a little for rounding. */
+/** The significance level: 0.05, and a little more for rounding. */
 const CHANCE = 0.051;
 /** The first step of the recovery cuts the other nodes off, so a script that has it is not free of faults. */
 const HEAL_CORE = "heal-core";

@@ -1,4 +1,4 @@
-/** Makes a script of a failing run, and takes out of it every call and setting that the failure does not need. */
+/** Turns a failing run into a script, and removes every call and setting that the failure does not need. */
 import { fields } from "../history/fault-spans.ts";
 import { IDLE } from "../history/op.ts";
 import { CONCLUDE, type ScriptedCall } from "../plan.ts";
@@ -18,11 +18,11 @@ import {
 import { callsOf, SEEDS, type Shrinking, TOLERABLE } from "./shrinking.ts";
 import { variations } from "./variations.ts";
 
-/** Seeds that it is worth to take out all there is. */
+/** How many seeds a step may try if it would remove everything. Smaller steps get fewer. */
 const WORTH = 40;
 const WORTH_IF_COSTLY = 2;
 
-/** From a plan that draws what to do to one that says it, as far as the failure. */
+/** Replaces a plan that draws its operations by a script of them, up to the failure. */
 export async function toScript(shrinking: Shrinking): Promise<void> {
   const { plan, run, failure } = shrinking.best;
   const witness = lastWitness(run.result, failure);
@@ -39,8 +39,8 @@ export async function toScript(shrinking: Shrinking): Promise<void> {
 }
 
 /**
- * Where the final reads show the failure, they are left to the workload. As calls they would cost a run each to take out,
- * and would not adapt to a smaller run.
+ * If the final reads show the failure, they are left to the workload. As scripted calls they would cost a run each to
+ * remove, and would not adapt to a smaller run.
  */
 async function toConcludingScript(shrinking: Shrinking, witness: number | undefined): Promise<boolean> {
   const { plan, run } = shrinking.best;
@@ -52,7 +52,7 @@ async function toConcludingScript(shrinking: Shrinking, witness: number | undefi
   return shrinking.accept(scripted(plan, [...scriptOf(history, plan.concurrency, end), conclusion]));
 }
 
-/** The shortest beginning of the script that fails, by bisection: what comes after the failure cannot matter. */
+/** Bisects for the shortest prefix of the script that fails, since calls after the failure cannot matter. */
 async function cut(shrinking: Shrinking): Promise<void> {
   const script = shrinking.plan.script ?? [];
   let passes = 0;
@@ -64,14 +64,14 @@ async function cut(shrinking: Shrinking): Promise<void> {
   }
 }
 
-/** Until no call can go and none can be simpler: one that is simpler may need fewer others. */
+/** Repeats until no call can be removed or simplified, since a simpler call may need fewer others. */
 export async function reduce(shrinking: Shrinking, allowed: number): Promise<void> {
   shrinking.allowed = allowed;
   do await thin(shrinking, 0);
   while ((await renumber(shrinking)) || (await simplify(shrinking)));
 }
 
-/** Takes out writes that are there only to count up to a revision that others name. True if there was any. */
+/** Removes writes that only count up to a revision that other calls name. Returns whether there were any. */
 async function renumber(shrinking: Shrinking): Promise<boolean> {
   const named = shrinking.hints.revisions;
   const before = shrinking.best;
@@ -92,7 +92,10 @@ async function renumber(shrinking: Shrinking): Promise<boolean> {
   return shrinking.best !== before;
 }
 
-/** Takes from settings and calls what the failure does not need, since a reader would suspect it. True if there was any. */
+/**
+ * Removes from settings and calls what the failure does not need, since a reader would suspect it. Returns whether
+ * anything changed.
+ */
 async function simplify(shrinking: Shrinking): Promise<boolean> {
   const before = shrinking.best;
   for (let i = 0; shrinking.plan.script !== undefined && !shrinking.isOver; ) {
@@ -107,7 +110,7 @@ async function simplify(shrinking: Shrinking): Promise<boolean> {
   return shrinking.best !== before;
 }
 
-/** Takes out faults and operations, in parts no smaller than `least` of what is left. */
+/** Removes faults and operations, in chunks no smaller than the share `least` of what is left. */
 export async function thin(shrinking: Shrinking, least: number): Promise<void> {
   for (let before = Infinity; callsOf(shrinking.plan) < before; ) {
     before = callsOf(shrinking.plan);
@@ -116,7 +119,7 @@ export async function thin(shrinking: Shrinking, least: number): Promise<void> {
   }
 }
 
-/** The more a step would take out, the more seeds it is worth. */
+/** The more a step would remove, the more seeds it gets. */
 async function thinUnits(shrinking: Shrinking, kind: "faults" | "operations", least: number): Promise<void> {
   const { script } = shrinking.plan;
   if (script === undefined) return;

@@ -16,14 +16,14 @@ import { counting, evidenceOf, injectedIn, NO_RUNS, withoutFault } from "./neede
 export interface RerunOptions {
   /** Runs a plan, and resolves to whether it failed in the same way. Rejects with UsageError if it cannot be run. */
   readonly fails: (plan: Plan) => Promise<boolean>;
-  /** Seconds of real time since the start, and how many there are. */
+  /** The seconds of real time since the start, and the budget for them. */
   readonly elapsed: () => number;
   readonly budget: number;
 }
 
-/** Runs of a smaller plan before it is taken or given up. */
+/** How often a smaller plan is run before it is accepted or rejected. */
 const TRIES = 2;
-/** A run lasts so much longer than to the proof of the failure. */
+/** A run lasts this many times as long as it took to prove the failure. */
 const SLACK = 1.25;
 
 /** `run` is that of `plan`, and shows `failure`. */
@@ -80,7 +80,7 @@ class Reruns {
       for (let i = 0; i < TRIES && (i === 0 || fails === (needs === "always")); i++)
         fails = await this.#fails(plan, reserve);
     } catch (error) {
-      // Some smaller plans are none, such as a partition of one node.
+      // Some smaller plans cannot be run, such as a partition of one node.
       if (error instanceof UsageError) return false;
       throw error;
     }
@@ -89,7 +89,7 @@ class Reruns {
     return true;
   }
 
-  /** Of new runs: those by which a plan was chosen would flatter it. */
+  /** Counts the failures of new runs. The runs by which the plan was chosen would bias the result. */
   async tally(plan: Plan): Promise<Tally> {
     let tally = NO_RUNS;
     for (let i = 0; i < FEWEST; i++) tally = counting(tally, await this.#fails(plan, 0));

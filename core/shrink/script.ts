@@ -1,4 +1,4 @@
-/** What a run did, as a script that does it again, and the units that can be taken out of one. */
+/** Turns a history into a script that repeats it, and splits a script into units that can be removed. */
 import { faultCall } from "../history/fault-call.ts";
 import type { History, Operation } from "../history/history.ts";
 import { type Json, NEMESIS } from "../history/op.ts";
@@ -6,7 +6,7 @@ import { CONCLUDE, type Plan, type ScriptedCall } from "../plan.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import type { ShrinkHints } from "../workload.ts";
 
-/** The invocations of a history, the nemesis's and the cures at the end included, that come before event `end`. */
+/** The invocations of a history, the nemesis's and the final heals included, that come before event `end`. */
 export function scriptOf(history: History, concurrency: number, end: number): readonly ScriptedCall[] {
   const script: ScriptedCall[] = [];
   for (const { index, type, time, process, f, key, value } of history.events) {
@@ -28,7 +28,7 @@ export function operationsOf(
   { client }: History,
 ): (Operation | undefined)[] {
   const became = new Map<ScriptedCall, Operation | undefined>();
-  // A thread takes its calls one after another: of each, the operations that are left, the last first.
+  // A thread runs its calls in order. This holds the remaining operations of each thread, the last first.
   const left = Array.from({ length: concurrency }, (): Operation[] => []);
   for (const operation of client.toReversed()) left[operation.process % concurrency]?.push(operation);
   for (const call of joined([script]))
@@ -36,7 +36,7 @@ export function operationsOf(
   return script.map((call) => became.get(call));
 }
 
-/** A script, of which `history` is a run, as it does the same with other seeds, too. */
+/** Rewrites a script, of which `history` is a run, so that it does the same with other seeds. */
 export function portable(plan: Plan, history: History, hints: ShrinkHints): Plan {
   const valueFor = hints.portable?.(history);
   if (valueFor === undefined || plan.script === undefined) return plan;
@@ -45,8 +45,8 @@ export function portable(plan: Plan, history: History, hints: ShrinkHints): Plan
 }
 
 /**
- * A value as it is if revision `gone` is never made: in the `named` fields, that and all later ones count one less. `name`
- * is that of the value itself.
+ * The value as it would be without revision `gone`: in the `named` fields, that revision and all later ones are one
+ * less. `name` is the field of the value itself.
  */
 export function renumbered(value: Json, named: readonly string[], gone: number, name = ""): Json {
   if (typeof value === "number") return named.includes(name) && value >= gone ? value - 1 : value;
@@ -105,7 +105,7 @@ export function scripted(plan: Plan, script: readonly ScriptedCall[]): Plan {
   };
 }
 
-/** Faults and client operations of a script: how large it is to a reader. */
+/** Counts the faults and client operations of a script, which is its size for a reader. */
 export function sizeOf(script: readonly ScriptedCall[]): {
   readonly faults: number;
   readonly operations: number;

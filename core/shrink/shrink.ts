@@ -1,7 +1,7 @@
 /**
  * Shrinks a failing simulated run: to a short one first, then to a simpler configuration (descend), to a script of its
- * calls, from which everything goes that can go (ddmin), and at last to plainer values and rounder times. Every step is
- * a run that was seen to fail with one of the signatures that the first run had.
+ * calls, from which all unneeded calls are removed (ddmin), and at last to plainer values and rounder times. Every step
+ * is a run that was seen to fail with one of the signatures that the first run had.
  */
 
 import type { Plan } from "../plan.ts";

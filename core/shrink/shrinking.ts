@@ -36,31 +36,31 @@ export interface Found {
   readonly failure: Failure;
 }
 
-/** The part of the whole budget after which no more calls are taken out. */
+/** After this share of the whole budget, no more calls are removed. */
 export const THINNED = 0.95;
-/** With more calls than that it is not worth insisting on what clients saw, after the first round. */
+/** If more calls than this are left after the first round, the shrinker stops insisting on an anomaly that clients saw. */
 export const TOLERABLE = 10;
-/** Seeds tried where another course of events may do with less. */
+/** How many seeds are tried when a different run may fail with less. */
 export const SEEDS = 4;
 
 export class Shrinking {
   readonly options: ShrinkOptions;
   readonly hints: ShrinkHints;
   readonly space: PlanSpace;
-  /** What the first run failed with, those that clients saw first. */
+  /** The failures of the original run, those that clients saw first. */
   readonly all: readonly Failure[];
-  /** What a run may fail with for now. */
+  /** The failures that currently count. */
   failures: readonly Failure[];
-  /** Whether clients have to see something, whichever signature is kept. */
+  /** Whether clients must see an anomaly, whichever signature is kept. */
   needsSymptom = false;
   best: Found;
-  /** The stretch of the budget that is this round's, and the part of that which may be used for now. */
+  /** This round's range of the budget, and the share of it that may be used at the moment. */
   budget = { from: 0, size: 1 };
   allowed = 1;
   runs = 1;
-  /** The part of the budget that the longest run took: none is begun with less left. */
+  /** The share of the budget that the longest run took. No run starts with less than that left. */
   #costliest = 0;
-  /** Costly plans that have passed: the stages come back to the same ones. */
+  /** A cache of costly plans that have passed, since the stages try the same ones again. */
   readonly #passed = new Set<string>();
 
   constructor(options: ShrinkOptions, failures: readonly Failure[], first: Found) {
@@ -109,7 +109,7 @@ export class Shrinking {
     this.options.progress?.(found.plan);
   }
 
-  /** Whether a script fails without the planted bug, too: then it says nothing of that. */
+  /** Whether a script also fails without the planted bug, and so says nothing about it. */
   async #failsAnyway(plan: Plan, failure: Failure): Promise<boolean> {
     if (plan.bug === "" || plan.script === undefined) return false;
     this.runs++;
@@ -133,7 +133,7 @@ export class Shrinking {
         return undefined;
       return { plan, run, failure };
     } catch (error) {
-      // Some simpler plans are none: a partition of one node, a knob that contradicts another.
+      // Some simpler plans cannot be run: a partition of one node, or a setting that contradicts another.
       if (error instanceof UsageError) return undefined;
       throw error;
     }

@@ -1,20 +1,23 @@
-/** The blocks of the user's code that tell failing runs from passing ones. The runs are those made anyway while shrinking. */
+/**
+ * Finds the blocks of the user's code that distinguish failing runs from passing ones, from the runs that shrinking
+ * makes anyway.
+ */
 import { type Block, blockId, type Coverage, covered } from "../coverage.ts";
 import type { Run } from "../runner/run.ts";
 import { pValue } from "../statistics.ts";
 import { isPassed } from "./contrast.ts";
 import { type Failure, shows } from "./failure.ts";
 
-/** A block may have run in so many of the passing runs: most mistakes do no harm now and then. */
+/** A suspect block may have run in this share of the passing runs, since most bugs are sometimes harmless. */
 const MOST_PASSING = 1 / 3;
-/** Stricter than usual, since a program has many blocks. */
+/** The significance level. It is stricter than usual, since a program has many blocks. */
 const CHANCE = 0.01;
 /** If more blocks are equally suspect, none stands out. */
 const MOST_BLOCKS = 6;
 
 interface Neighbour extends Pick<Run, "result"> {
   readonly coverage: Coverage;
-  /** What its clients called. */
+  /** The functions that its clients called. */
   readonly functions: ReadonlySet<string>;
 }
 
@@ -25,7 +28,7 @@ export interface SuspectBlocks {
 }
 
 export class Neighbours {
-  /** By trace hash: a run that was made twice is no more evidence. */
+  /** The runs by trace hash, since a repeated run is no further evidence. */
   readonly #runs = new Map<string, Neighbour>();
 
   add(run: Run): void {
@@ -48,7 +51,7 @@ export class Neighbours {
       .map((block) => ({ block, passing: inPassing.get(blockId(block)) ?? 0 }))
       .filter(({ passing: times }) => times <= MOST_PASSING * passing.length)
       .filter(({ passing: times }) => pValue({ times, tries: passing.length }, always) < CHANCE);
-    // A block stands for those in its lines that are no more suspect.
+    // A block hides the blocks in its lines that are not more suspect.
     const blocks = found
       .sort((a, b) => a.passing - b.passing || linesOf(b.block) - linesOf(a.block))
       .filter(({ block }, i) => found.slice(0, i).every((other) => !isWithin(block, other.block)));
@@ -61,7 +64,7 @@ function functionsOf({ history }: Run): Set<string> {
   return new Set(history.client.map(({ f }) => f));
 }
 
-/** By the id of a block, in how many of the runs it ran. */
+/** In how many of the runs each block ran, by its id. */
 function runsByBlock(runs: readonly Neighbour[]): Map<string, number> {
   const counts = new Map<string, number>();
   for (const { coverage } of runs)

@@ -1,4 +1,7 @@
-/** A script with one thing plainer: what shrinking tries last, and what tells which details a failure depends on. */
+/**
+ * Variations of a script with one thing simplified. Shrinking tries them last, and they show which details a failure
+ * depends on.
+ */
 
 import { fields } from "../history/fault-spans.ts";
 import type { Json } from "../history/op.ts";
@@ -17,9 +20,9 @@ export interface Variation {
   readonly call?: number;
 }
 
-/** The times of a script were made for these: that it passes with others says nothing of its failure. */
+/** The script's times depend on these settings, so a run that passes with other values says nothing about the failure. */
 const TIMING: readonly string[] = ["network.latencyMs", "disk.syncMs"];
-/** Of each kind, so many of a fault's hits are tried alone. */
+/** How many of a fault's hits of each kind are tried alone. */
 const MOST_HITS = 8;
 
 /**
@@ -64,7 +67,10 @@ export function variations(
   return [...smaller, ...single, ...settings, ...calls];
 }
 
-/** A fault that counts requests or replies with one hit, or an earlier one: then fewer calls have to come before it. */
+/**
+ * Variations in which a fault that counts requests or replies has one hit, or an earlier one, so that fewer calls must
+ * precede it.
+ */
 function earlierHits({
   thread,
   value,

@@ -1,6 +1,6 @@
 /**
- * The messages of one TCP connection, out of its bytes. The protocol is recognised from the client's first bytes. From
- * the first byte that is not understood, the rest of the connection stays bytes.
+ * Decodes the bytes of one TCP connection into messages. The protocol is recognised from the client's first bytes. From
+ * the first byte that is not understood, the rest of the connection is shown as bytes.
  */
 import type { Decoded } from "./decoded.ts";
 import { Http1Parser } from "./http1.ts";
@@ -12,7 +12,7 @@ import { RespParser } from "./resp.ts";
 import { finished, summaryOf } from "./text.ts";
 
 export interface Message<Tag> {
-  /** That of its last byte. */
+  /** The tag of its last byte. */
   readonly tag: Tag;
   readonly what: string;
   readonly decoded?: Decoded;
@@ -27,13 +27,13 @@ export interface Listener<Tag> {
   heard(message: Message<Tag>): void;
 }
 
-/** A longer message is not waited for. */
+/** A longer message is not decoded. */
 const LONGEST = 16 * 1024 * 1024;
-/** Of a TLS record: type, version (2), length (2). */
+/** The header of a TLS record: type, version (2 bytes), length (2 bytes). */
 const TLS_HEADER = 5;
 const TLS_DATA = 23;
 
-/** How each protocol begins, and what the beginning of that looks like. */
+/** For each protocol, the pattern of its opening, and that of an incomplete opening. */
 const OPENINGS = {
   http2: [/^PRI \* HTTP\/2/, /^PRI \* HTTP\/$/],
   http1: [/^[A-Z-]+ \S+ HTTP\/1\.[01]\r/, /^[A-Z-]{1,20}( [/*h]\S*( [HTP/.01]*)?| )?$/],
@@ -50,7 +50,7 @@ export class Conversation<Tag> {
   readonly #tags: { [side in Side]?: Tag } = {};
   #side: Side = "client";
   #parser: Parser | "none" | undefined;
-  /** What TLS carries. */
+  /** The conversation inside TLS. */
   #inner: Conversation<Tag> | undefined;
 
   constructor(listener: Listener<Tag>) {
@@ -80,7 +80,7 @@ export class Conversation<Tag> {
 
   /** What is left of incomplete messages becomes bytes. */
   end(): void {
-    // Those of a known protocol may be half of a login.
+    // Incomplete bytes of a known protocol may be half of a login, so they are not shown.
     const isPrivate = typeof this.#parser === "object";
     this.#parser = "none";
     this.#inner?.end();
@@ -104,7 +104,7 @@ export class Conversation<Tag> {
     }
   }
 
-  /** Undefined if it takes more bytes to tell. */
+  /** Returns undefined if more bytes are needed to decide. */
   #recognise(): Parser | "none" | undefined {
     const start = this.#unread.client.toString("latin1", 0, 16_384);
     const answer = this.#unread.server.toString("latin1", 0, 9);

@@ -45,7 +45,7 @@ interface Message {
   readonly headers: readonly Field[];
   body: Body;
   readonly isChunked: boolean;
-  /** Bytes of the body or of the present chunk; infinite for a body that ends with the connection. */
+  /** The bytes left of the body or of the current chunk; infinite for a body that ends with the connection. */
   left: number;
   isAtTrailers: boolean;
 }

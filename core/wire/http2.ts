@@ -5,7 +5,7 @@ import { Body, headerOf, httpRequest, httpText } from "./http1.ts";
 import type { Output, Parser, Request, Side } from "./parser.ts";
 import type { Schemas } from "./protobuf.ts";
 
-/** By gRPC's code. */
+/** The names of gRPC's status codes, by number. */
 const STATUSES =
   `OK CANCELLED UNKNOWN INVALID_ARGUMENT DEADLINE_EXCEEDED NOT_FOUND ALREADY_EXISTS PERMISSION_DENIED
   RESOURCE_EXHAUSTED FAILED_PRECONDITION ABORTED OUT_OF_RANGE UNIMPLEMENTED INTERNAL UNAVAILABLE DATA_LOSS
@@ -19,13 +19,13 @@ const PRIORITY = 5;
 interface Half {
   headers: readonly Field[];
   readonly body: Body;
-  /** Of a gRPC message that is not whole. */
+  /** The bytes of an incomplete gRPC message. */
   rest: Buffer;
 }
 
 interface Stream extends Record<Side, Half> {
   readonly id: number;
-  /** The latest. */
+  /** The latest request. */
   request?: Request;
 }
 

@@ -16,15 +16,18 @@ export interface RequestDetails extends Pick<Decoded, "protocol" | "operation"> 
 /** Where a parser puts each message when its last byte has been read. */
 export interface Output {
   request(details: RequestDetails): Request;
-  /** `to` is only a protocol if the server was not asked. */
+  /** `to` is just the protocol if the server sent the message without a request. */
   response(to: Request | Decoded["protocol"], text: string, isError?: boolean): void;
   /** What belongs to the connection and to no exchange. */
   note(text: string): void;
 }
 
 export interface Parser {
-  /** Takes bytes from the front of those that `side` has sent. Returns how many: 0 to wait for more. Throws on nonsense. */
+  /**
+   * Consumes bytes from the front of those that `side` has sent, and returns how many; 0 waits for more. Throws if they
+   * are malformed.
+   */
   read(side: Side, bytes: Buffer): number;
-  /** Another protocol follows. */
+  /** Whether the connection has switched to another protocol. */
   readonly isOver?: boolean;
 }

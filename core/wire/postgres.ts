@@ -2,11 +2,11 @@
 import type { Output, Parser, Request, Side } from "./parser.ts";
 import { cut, MASK, namesSecret, textOf, unlessSecret } from "./text.ts";
 
-/** In place of a version, in the first message. */
+/** The first message has this code in place of a version if it cancels a query. */
 const CANCEL = 80_877_102;
 const ENCRYPTION = [80_877_103, 80_877_104];
 const MOST_ROWS = 5;
-/** Characters of a statement, so that its parameters are shown too. */
+/** How many characters of a statement are shown, which leaves room for its parameters. */
 const STATEMENT = 280;
 
 /** What the server has yet to complete. ReadyForQuery completes a "query" or a "sync", and all before it. */
@@ -64,7 +64,7 @@ export class PostgresParser implements Parser {
     this.#pending.push({ kind: "query", request });
   }
 
-  /** Messages with passwords are among those that are passed over. */
+  /** Messages with passwords are skipped. */
   #fromClient(type: string, fields: Fields): void {
     if (type === "Q") this.#request("query", fields.text(), []);
     else if (type === "P") this.#statements.set(fields.text(), fields.text());
@@ -159,7 +159,7 @@ class Fields {
     return Array.from({ length: this.skip(2).readUInt16BE() }, (_, i) => item(i));
   }
 
-  /** As SQL would write it. */
+  /** The next value, as an SQL literal. */
   value(isBinary: boolean): string {
     const length = this.int(4);
     if (length < 0) return "null";

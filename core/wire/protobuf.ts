@@ -13,7 +13,10 @@ import { MASK, textOf } from "./text.ts";
 
 const DEEPEST = 8;
 const MOST_FIELDS = 40;
-/** Without a schema, the secrets of such a method cannot be told from its other fields. */
+/**
+ * Matches the methods whose messages may hold secrets, which cannot be distinguished from other fields without a
+ * schema.
+ */
 const LOGIN = /auth|login|signin|password|secret|token|credential/i;
 
 export class Schemas {

@@ -9,7 +9,7 @@ const ROUTINE = /^(AUTH|HELLO|CLIENT|SELECT|INFO|PING|QUIT|COMMAND|READONLY)$/;
 const PUBLISHED = /^[ps]?message$/;
 const SUBSCRIPTION = /^[ps]?(un)?subscribe$/;
 const MOST_ITEMS = 40;
-/** Characters of a script, which is followed by what it works on. */
+/** How many characters of a script are shown, which leaves room for its keys and arguments. */
 const SCRIPT = 60;
 
 export class RespParser implements Parser {
@@ -56,7 +56,7 @@ export class RespParser implements Parser {
   }
 }
 
-/** Undefined if it is not whole. */
+/** Returns undefined if the value is incomplete. */
 function valueAt(bytes: Buffer, start: number): { readonly value: Value; readonly end: number } | undefined {
   if (start >= bytes.length) return undefined;
   const type = bytes.toString("latin1", start, start + 1);

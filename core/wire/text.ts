@@ -1,9 +1,9 @@
 /** Messages as text for a report, which is sent around: short, and without secrets. */
 
 export const MASK = "*".repeat(3);
-/** Characters of a message. */
+/** How many characters of a message are shown. */
 const LONGEST = 400;
-/** Bytes of a body or a value that are looked at. */
+/** How many bytes of a body or a value are read. */
 export const LOOKED_AT = 2_000;
 
 const SECRET =
@@ -25,7 +25,7 @@ export function unlessSecret(name: string, value: string): string {
   return namesSecret(name) || (/token/i.test(name) && value.length >= SHORTEST_TOKEN) ? MASK : value;
 }
 
-/** In one line, masked, and cut. */
+/** Puts text on one line, masks its secrets, and truncates it. */
 export function finished(text: string): string {
   const line = text
     .replace(/\s+/g, " ")
@@ -39,7 +39,7 @@ export function cut(text: string, length: number): string {
   return text.length > length ? `${text.slice(0, length - 1)}…` : text;
 }
 
-/** Text as it is, and of binary data the length. `bytes` may be only the first of `length`. */
+/** Returns text as it is, and for binary data its length. `bytes` may be only the first of `length`. */
 export function textOf(bytes: Buffer, length = bytes.length): string {
   const text = bytes.toString("utf8", 0, LOOKED_AT);
   const unreadable = /(?!\s)[\p{Cc}\uFFFD]/gu;

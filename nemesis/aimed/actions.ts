@@ -1,4 +1,4 @@
-/** What an aimed fault does when its moment has come. */
+/** The actions that a triggered fault takes when its event occurs. */
 import { linksOf } from "../../core/abilities.ts";
 import type { Cluster } from "../../core/cluster.ts";
 import { NotInjectedError } from "../../core/fault.ts";
@@ -30,9 +30,9 @@ function cutOff(pairs: typeof cutBetween): FaultAction {
 export const isolate = cutOff(cutBetween);
 export const mute = cutOff(cutTowards);
 
-/** Every other time by a loss of power, where the run can lose it. */
+/** Kills the node, half of the time by a power loss if the backend has that. */
 export const crash: FaultAction = async (cluster, node, hold, random, runtime) => {
-  // By the end of this instant, what it has just said is on its way, and its disk may not know of it yet.
+  // Waits until the end of this instant: the node's last messages are then sent, but its writes may not be on disk.
   await sleep(runtime, 0);
   const processes = cluster.can.processes;
   if (processes === undefined || processes.state(node) !== "running") return 0;

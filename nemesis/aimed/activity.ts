@@ -8,9 +8,12 @@ import { crash, freeze, Injections, isolate, withLinks } from "./actions.ts";
 import { kindOf } from "./system-calls.ts";
 
 const ACTIONS = [crash, crash, freeze, withLinks(isolate, crash)];
-/** The chance of the first activity of a kind in a span. The nth has 1/n² of it, so rare kinds are hit as often as frequent ones. */
+/**
+ * The probability of firing at the first activity of a kind in a span. The nth gets 1/n² of it, so rare kinds are hit
+ * as often as frequent ones.
+ */
 const CHANCES = [0.05, 0.15, 0.4];
-/** A new line of the log comes only once. */
+/** A new log line occurs only once, so its probability is higher. */
 const CHANCE_OF_LOG_LINE = 0.5;
 
 export const ioHunt: Fault = spanFault({

@@ -12,7 +12,7 @@ import { crash, type FaultAction, freeze, Injections, isolate, withLinks } from 
 interface CallTrigger extends Pick<Fault, "name" | "summary" | "colour"> {
   readonly on: typeof CALL_BEGUN | typeof CALL_ACKNOWLEDGED;
   readonly actions: readonly FaultAction[];
-  /** To draw from: the node that was called, the leader, or all. */
+  /** The possible victims: the node that was called, the leader, or all nodes. */
   readonly whom: readonly ("called" | "leader" | "all")[];
 }
 
@@ -25,7 +25,7 @@ function aimedAtCalls({ on, actions, whom, ...described }: CallTrigger): Fault {
       if (calls === undefined) throw new Error("this fault needs to observe the clients' operations");
       const known = [...calls.latencies.keys()].sort();
       const f = value.f ?? (known.length > 0 ? random.fork("f").pick(known) : null);
-      // Asked beforehand: an answer would come too late for the moment.
+      // The leader is looked up beforehand, since the lookup would take too long once the call has begun.
       const [leader] = value.whom === "leader" ? await cluster.leaders() : [];
       const action = random.fork("blow").pick(actions);
       const injections = new Injections();

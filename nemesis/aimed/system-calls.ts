@@ -1,6 +1,7 @@
 /**
  * Aims a fault at the gap after a system call. Calls are of one kind if they have the same name and a similar target.
- * Each kind has the same chance, however rare it is, and a choice depends on no other kind, so it survives shrinking.
+ * Each kind has the same probability, however rare it is, and a choice depends on no other kind, so it survives
+ * shrinking.
  */
 import type { SystemCall, SystemCalls } from "../../core/cluster.ts";
 import type { FaultOptions } from "../../core/fault.ts";
@@ -10,9 +11,12 @@ import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../../core/runtime/runtime.ts";
 import { nthOf } from "../spans.ts";
 
-/** Other faults wait meanwhile. */
+/** The wait is limited, since it blocks other faults. */
 const LONGEST_WAIT: Nanos = 2 * SECOND;
-/** The chance of the first call of a kind. With a small one, frequent kinds are passed over for rare ones. */
+/**
+ * The probability of firing at the first call of a kind. With a small one, frequent kinds are skipped in favour of rare
+ * ones.
+ */
 const CHANCES = [1 / 2, 1 / 4, 1 / 8];
 
 /** Fields of a fault's value: how long it may wait for a call, and whether it restarts its victims first. */
@@ -44,7 +48,7 @@ export interface Hit {
   readonly effect: Promise<Json>;
 }
 
-/** Runs `strike` right after a call of a victim. Resolves to undefined if no call was chosen in time. */
+/** Runs `fire` right after a call of a victim. Resolves to undefined if no call was chosen in time. */
 export function atSystemCall(
   calls: SystemCalls,
   { victims, patience, random, named }: Aim,
@@ -73,7 +77,7 @@ export function atSystemCall(
       unsubscribe();
       timer.cancel();
       const hit = { call, effect: fire(call.node) };
-      // The nemesis must not go on within a callback of the program.
+      // The nemesis must not continue inside a callback of the program.
       runtime.timer(0, () => resolve(hit));
     });
   });

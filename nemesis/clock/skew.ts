@@ -1,4 +1,4 @@
-/** Faults of clocks. The tester's own clock is never touched. */
+/** Clock faults. Faultline's own clock is never changed. */
 import type { Clocks, Cluster } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { NodeId } from "../../core/history/op.ts";

@@ -1,4 +1,4 @@
-/** What operators do: compact, defragment, snapshot, restore. Meant to be harmless, and where bugs live. */
+/** Operators' actions as faults: compact, defragment, snapshot, restore. They should be harmless, but often hide bugs. */
 import type { Ability, Cluster, Snapshots } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import { type Fields, fields } from "../../core/history/fault-spans.ts";
@@ -32,7 +32,7 @@ function adminFault(
   });
 }
 
-/** What checkers read of a compaction, from what `Admin.compact` returned. */
+/** The evidence of a compaction that checkers read, made from the result of `Admin.compact`. */
 export function compactionEvidence(effect: Json): Fields {
   const { revision } = fields(effect);
   return typeof revision === "number" ? { compactedTo: revision } : {};

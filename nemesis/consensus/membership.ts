@@ -17,10 +17,10 @@ function membersOf(cluster: Cluster<unknown>): Members {
 }
 
 /**
- * A span removes a member (wiped, so that it never returns under its old identity) and the heal brings one in, as a
- * learner first every other time: the cluster is back at its size once healed. With `estranged` it joins and is
- * promoted while it cannot reach a member that probably follows, which costs no quorum. With `paired`, two removals are
- * requested at once: of two members where they can be spared, else of the same.
+ * The start removes a member and wipes it, so that it never returns under its old identity. The heal adds one, as a
+ * learner first every other time, which restores the cluster's size. With `estranged`, the new member joins and is
+ * promoted while it cannot reach a probable follower, which costs no quorum. With `paired`, two removals are requested
+ * at once: of two members if the cluster is large enough, else of the same member.
  */
 export const membership: Fault = spanFault({
   name: "membership",
@@ -61,7 +61,7 @@ export const membership: Fault = spanFault({
     }),
 });
 
-/** Cuts a node off from one that does not lead, if this place can cut links. */
+/** Partitions a node from one that is not the leader, if the backend can cut links. */
 async function estrange(cluster: Cluster<unknown>, node: NodeId): Promise<LinkHandle | undefined> {
   const leaders = await cluster.leaders();
   const other = cluster.nodes.find((name) => name !== node && !leaders.includes(name));
@@ -70,7 +70,7 @@ async function estrange(cluster: Cluster<unknown>, node: NodeId): Promise<LinkHa
     : cluster.can.links && linksOf(cluster).inject(cutBetween([node], [other]), { cut: true });
 }
 
-/** A request without an answer may still take effect, so that the heal is due in any case. */
+/** A request without a response may still take effect, so the heal must run in any case. */
 async function attempt(request: Promise<Json>): Promise<Json> {
   try {
     return await request;
@@ -95,8 +95,9 @@ export const transfer: Fault = spanFault({
 });
 
 /**
- * A transfer that is likely to fail: the leader must notice, and go on. With `deaf`, a leader that is the victim is still
- * heard: then the transfer succeeds behind its back, sooner than any election could, and it must not rely on its lease.
+ * A leadership transfer that is likely to fail: the leader must notice that, and continue. With `deaf`, the leader's
+ * own messages still arrive. The transfer then succeeds without its knowledge, sooner than any election could, and it
+ * must not rely on its lease.
  */
 export const transferCut: Fault = spanFault({
   name: "transfer-cut",

@@ -1,6 +1,7 @@
 /**
- * Readers against a deposed leader. A frozen leader wakes up to the news that it was deposed, and one that is cut off
- * has time to notice; this one wakes up alone, its clients' reads waiting, just after its successor has begun to commit.
+ * Provokes stale reads from a former leader. A paused leader learns of its successor when it resumes, and a partitioned
+ * one has time to notice. This one resumes in a partition, with its clients' reads waiting, just after its successor
+ * has begun to commit.
  */
 import { linksOf } from "../../core/abilities.ts";
 import type { Fault } from "../../core/fault.ts";

@@ -1,7 +1,7 @@
 /**
- * Faults that wait for their moment. A random schedule rarely hits between a leader's first append and its first
- * commit; a listener on the protocol's own events always does. Figure 8 of the raft paper was not met in 540,000
- * simulated seconds of blind faults, and within half a CPU-second by isolating fresh leaders.
+ * Faults that are triggered by protocol events. A random schedule rarely hits between a leader's first append and its
+ * first commit; a listener on the protocol's events always does. Figure 8 of the Raft paper did not occur in 540,000
+ * simulated seconds of random faults, and occurred within half a CPU-second when new leaders were isolated.
  */
 import type { Ability, ClusterEvent } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
@@ -23,9 +23,9 @@ import { listen, sourcesOf } from "../aimed/events.ts";
 import { sleep } from "../process/lifecycle.ts";
 import { spanFault } from "../spans.ts";
 
-/** What most actions can do with. */
+/** The abilities that most actions need. */
 const USUAL: readonly Ability[] = ["links", "processes"];
-/** The share of a system's kinds of events that one span listens to, if the fault names none. */
+/** The share of the system's event types that one injection subscribes to, if the fault names none. */
 const SHARE = 0.4;
 
 interface Trigger {
@@ -37,9 +37,9 @@ interface Trigger {
   readonly on?: readonly string[];
   readonly provokedBy?: string;
   readonly actions: readonly FaultAction[];
-  /** What they take; the usual unless said otherwise. */
+  /** The abilities that the actions need; `USUAL` by default. */
   readonly needs?: readonly Ability[];
-  /** Probability of firing at each such event, and how long to hold, drawn per span. */
+  /** The probabilities of firing at an event, and the times to hold the fault. Each span draws one of each. */
   readonly chances: readonly number[];
   readonly holdMs: readonly [low: number, high: number];
   /** Longest wait between event and action; every other span fires at once, before any message arrives. */
@@ -78,7 +78,7 @@ function triggered(trigger: Trigger): Fault {
         const stream = random.fork(count++);
         const nth = (heard.get(event.kind) ?? 0) + 1;
         heard.set(event.kind, nth);
-        // Some of a system's events come with every request: rare ones shall get as many actions.
+        // Some events come with every request, so the probability is scaled down to give rare events as many actions.
         const chance = Number(value.chance) / (trigger.on === undefined ? nth ** 2 : 1);
         if (stream.fork("strike").chance(chance)) injections.add(event.node, fire(event, stream));
       });

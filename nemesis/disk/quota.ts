@@ -1,4 +1,4 @@
-/** A store that reaches its own quota, and has to refuse writes without doing them. */
+/** A fault in which a store reaches its quota, and has to refuse writes without applying them. */
 import type { Fault } from "../../core/fault.ts";
 import { spanFault } from "../spans.ts";
 import { drawTarget, resolveTarget } from "../targets.ts";
@@ -18,7 +18,7 @@ export const quota: Fault = spanFault({
     const { quotas } = cluster.can;
     if (quotas === undefined) throw new Error("this backend cannot set quotas");
     const nodes = await resolveTarget(String(value.target), cluster, random);
-    // The heal is due for those that were limited, also if another was down.
+    // The nodes that were limited must be healed, even if another node was down.
     const outcomes = await Promise.allSettled(nodes.map((node) => quotas.limit(node, Number(value.room))));
     return {
       evidence: { ...value, limited: nodes.filter((_, i) => outcomes[i]?.status === "fulfilled") },

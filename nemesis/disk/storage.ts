@@ -1,4 +1,4 @@
-/** Faults of disks: slow, failing, full, lying, rotten. */
+/** Disk faults: slow, failing, full, lying and corrupt disks. */
 import { disksOf } from "../../core/abilities.ts";
 import type { Cluster, DiskFault } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
@@ -13,8 +13,8 @@ import { drawTarget, resolveTarget, type Target } from "../targets.ts";
 type Drawn = { readonly [field: string]: Json };
 
 /**
- * Injects a fault into the victims' disks for a span. A member whose disk fails gives up by itself, and is started again by the
- * cure. `blackout` ends the span with a loss of power, which is when a disk that lied is found out.
+ * Injects a fault into the victims' disks for a span. A node whose disk fails exits by itself, and the heal starts it
+ * again. `blackout` ends the span with a power loss, which exposes a disk that lied about its syncs.
  */
 function diskFault(
   name: string,
@@ -107,7 +107,7 @@ export const diskFaults: readonly Fault[] = [
 ];
 
 /**
- * Damages what one member's disk has kept, and restarts it so that it reads. It may repair a torn tail; otherwise it
+ * Corrupts the durable data of one node, and restarts it so that it reads them. It may repair a torn tail; otherwise it
  * must refuse to start, and is then replaced by a new member with an empty disk.
  */
 function rot(
@@ -152,7 +152,8 @@ function rot(
               refused = await refuses(cluster, node, runtime);
             }
             if (refused && !removed) {
-              // An earlier request may have gone through without an answer. Before any, a stale list would mislead.
+              // An earlier request may have taken effect without a response. Before the first request, a stale list
+              // would mislead.
               const gone = asked && !(await members.list()).voters.includes(node);
               asked = true;
               if (!gone) await members.remove(node);
@@ -169,7 +170,7 @@ function rot(
 /** How long a member may take to read its disk. */
 const READING = 30 * SECOND;
 
-/** Whether a member that was started gives up instead of serving. */
+/** Whether a node that was started exits instead of serving. */
 async function refuses(cluster: Cluster<unknown>, node: NodeId, runtime: Runtime): Promise<boolean> {
   const { processes } = abilities(cluster);
   const deadline = runtime.clock.monotonic() + READING;
@@ -183,8 +184,8 @@ async function refuses(cluster: Cluster<unknown>, node: NodeId, runtime: Runtime
 }
 
 /**
- * Each hits one member at a time. Flipped bits are found by checksums, and the member is replaced. A log whose
- * durable tail is gone cannot be told from one that was torn by a loss of power: what it held is forgotten.
+ * Each of these faults hits one node at a time. Checksums detect flipped bits, and the member is replaced. A log that
+ * lost its durable tail looks like one that a power loss has torn, so its entries are silently lost.
  */
 export const rotFaults: readonly Fault[] = [
   rot(

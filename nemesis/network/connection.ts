@@ -16,13 +16,13 @@ import { type Damage, goOn, nthOf, type SpanFault, spanFault, total } from "../s
 import { namesNodes } from "../targets.ts";
 import { drawEnds, type Ends, resolveEnds } from "./ends.ts";
 
-/** How many turns one span hits. Many are needed to exhaust a pool, or a budget of retries. */
+/** How many requests or replies one span hits. Many are needed to exhaust a pool, or a budget of retries. */
 const HITS = [1, 1, 1, 2, 3, 8, 30];
 /** The most turns from one hit to the next: within a transaction or a retry, or some operations later. */
 const GAPS = [3, 6, 12];
 /** A shorter span often meets too few requests. */
 const LEAST_LENGTH = 500 * MILLISECOND;
-/** For a script that names none. */
+/** The delay for a script that names none. */
 const DELAY_MS = 5_000;
 
 function drawNth(random: Random): number[] {
@@ -34,7 +34,7 @@ function drawNth(random: Random): number[] {
   });
 }
 
-/** As often between `least` and twice that as between `most` and half of it. */
+/** A log-uniform draw: each doubling between `least` and `most` is equally likely. */
 function logUniform(random: Random, least: number, most: number): number {
   return Math.round(least * (most / least) ** random.next());
 }
@@ -150,7 +150,7 @@ async function resetBetween(
   return typeof count === "number" ? count : 0;
 }
 
-/** Connections die with a reset, between members and towards clients: streams must be resumed. */
+/** Resets connections, between nodes and to clients, so that streams must be resumed. */
 export const reset: Fault = spanFault({
   name: "reset",
   summary: "resets open connections of nodes and clients",

@@ -1,4 +1,4 @@
-/** Whose connections a fault hits. */
+/** Chooses whose connections a fault hits. */
 import type { Cluster } from "../../core/cluster.ts";
 import type { FaultOptions } from "../../core/fault.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";
@@ -17,7 +17,7 @@ export interface Ends {
 
 /**
  * Unless the plan names a target, a system of services is mostly hit where one service uses another. The rest is for
- * clients, and for connections that nobody has declared.
+ * clients, and for undeclared connections.
  */
 export function drawEnds(random: Random, options: FaultOptions, side: Side): Fields {
   const { services = [] } = options;

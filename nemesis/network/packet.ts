@@ -1,4 +1,4 @@
-/** Faults of packets between members: late, lost, doubled, out of order, few, garbled, held back. */
+/** Packet faults between nodes: delay, loss, duplication, reordering, rate limits, corruption and stalls. */
 import { linksOf } from "../../core/abilities.ts";
 import type { Ability, LinkFault } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
@@ -27,7 +27,7 @@ function around(
 
 type Drawn = { readonly [field: string]: Json };
 
-/** One kind of link damage; `fault` turns what was drawn into what the links are told. */
+/** Defines one packet fault. `fault` turns the drawn values into the fault of the links. */
 function packetFault(
   name: string,
   summary: string,

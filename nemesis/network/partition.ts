@@ -1,6 +1,6 @@
 /**
- * Partitions: who cannot hear whom. A grudge is a list of directed pairs whose messages vanish.
- * Shapes after Jepsen's nemesis namespace and Alquraan et al., OSDI 2018 (complete, partial and simplex partitions).
+ * Network partitions. A grudge is a list of directed pairs whose messages vanish. Shapes after Jepsen's nemesis
+ * namespace and Alquraan et al., OSDI 2018 (complete, partial and simplex partitions).
  */
 import { linksOf } from "../../core/abilities.ts";
 import type { Cluster, Lag, Logs } from "../../core/cluster.ts";
@@ -19,12 +19,12 @@ export function cutBetween(left: readonly NodeId[], right: readonly NodeId[]): G
   return [...cutTowards(left, right), ...cutTowards(right, left)];
 }
 
-/** What `from` sends does not arrive at `to`; answers do. Nobody is cut off from itself. */
+/** Drops what `from` sends to `to`, but not the other direction. No node is cut off from itself. */
 export function cutTowards(from: readonly NodeId[], to: readonly NodeId[]): Grudge {
   return from.flatMap((a) => to.filter((b) => b !== a).map((b) => [a, b] as const));
 }
 
-/** As the history names what was cut. */
+/** The cut links in the history's notation. */
 export function written(grudge: Grudge): readonly string[] {
   return grudge.map(([from, to]) => `${from}>${to}`);
 }
@@ -65,12 +65,12 @@ const shapes = {
     split([leader, ...random.shuffle(others(nodes, leader))], Math.ceil(nodes.length / 2) - 1),
   "leader-in-majority": (nodes: readonly NodeId[], random: Random, leader: NodeId) =>
     split([leader, ...random.shuffle(others(nodes, leader))], Math.floor(nodes.length / 2) + 1),
-  /** It hears everybody, nobody hears it. */
+  /** The leader receives from all nodes, and none receives from it. */
   mute: (nodes: readonly NodeId[], random: Random, leader: NodeId) => {
     const victim = random.chance(0.5) ? leader : random.pick(nodes);
     return cutTowards([victim], nodes);
   },
-  /** Everybody hears it, it hears nobody. */
+  /** All nodes receive from the leader, and it receives from none. */
   deaf: (nodes: readonly NodeId[], random: Random, leader: NodeId) => {
     const victim = random.chance(0.5) ? leader : random.pick(nodes);
     return cutTowards(nodes, [victim]);
@@ -82,7 +82,7 @@ const shapes = {
 export type Shape = keyof typeof shapes;
 export const partitionShapes = Object.keys(shapes) as readonly Shape[];
 
-/** The pairs a shape cuts. `leader` is used by those that look for it. */
+/** The pairs that a shape cuts. Only the shapes around the leader use `leader`. */
 export function grudge(shape: Shape, nodes: readonly NodeId[], random: Random, leader: NodeId): Grudge {
   return shapes[shape](nodes, random, leader);
 }
@@ -101,8 +101,8 @@ function split(nodes: readonly NodeId[], at: number = Math.floor(nodes.length / 
 }
 
 /**
- * A grudge in words: "n1,n2|n3" cuts the groups off from each other, nodes that are not named from nobody. A service
- * stands for its nodes: "api|db".
+ * Parses a grudge: "n1,n2|n3" cuts the groups off from each other, and nodes that are not named keep all their links. A
+ * service stands for its nodes: "api|db".
  */
 export function parseGrudge(
   text: string,
@@ -121,12 +121,12 @@ export function parseGrudge(
   return groups.flatMap((group, i) => groups.slice(i + 1).flatMap((other) => cutBetween(group, other)));
 }
 
-/** Whether a plan's target says what partitions cut, and nothing of the victims of other faults. */
+/** Whether a plan's target describes a partition, and so does not restrict the victims of other faults. */
 export function isCut(target: string): boolean {
   return target.includes("|") || Object.hasOwn(shapes, target);
 }
 
-/** The shape a plan's target asks for, or one of `usual`. */
+/** The shape that the plan's target names, or else one of `usual`. */
 function drawShape(random: Random, { target, services }: FaultOptions, usual: readonly Shape[]): string {
   if (target !== undefined && isCut(target)) return target;
   const cuts = services === undefined ? [] : serviceCuts(services, target, random, usual);
@@ -134,8 +134,8 @@ function drawShape(random: Random, { target, services }: FaultOptions, usual: re
 }
 
 /**
- * Where traffic flows: between a service, or one of its nodes, and what it depends on; and within a cluster that others
- * depend on. With a `target` that names a service or a node, only those that concern it.
+ * The cuts where traffic flows: between a service, or one of its nodes, and what it depends on; and within a cluster
+ * that others depend on. With a `target` that names a service or a node, only the cuts that concern it.
  */
 function serviceCuts(
   services: readonly ServiceNodes[],
@@ -211,14 +211,14 @@ async function cut(cluster: Cluster<unknown>, shape: string, pairs: Grudge): Pro
   };
 }
 
-/** How often a lag is looked at. As long as it grows in between, the wait goes on. */
+/** The interval at which the lag is polled. The wait continues as long as the lag grows. */
 const LOOK = 2 * SECOND;
-/** How often at most: the nemesis does nothing else meanwhile, and some systems write by themselves for ever. */
+/** The limit on polls: the nemesis does nothing else meanwhile, and some systems write by themselves forever. */
 const MOST_LOOKS = 150;
 
-/** Waits until the leader has dropped what `node` lacks, or until that is not to be expected. */
+/** Waits until the leader has compacted the entries that `node` lacks, or until that is no longer likely. */
 async function outrunning(logs: Logs, node: NodeId, runtime: Runtime): Promise<Lag | null> {
-  // Without a leader, nobody runs ahead.
+  // Without a leader there is no lag.
   const look = () => logs.lag(node).catch(() => null);
   let lag = await look();
   for (let looks = 0, before = -1; looks < MOST_LOOKS; looks++) {
@@ -230,7 +230,7 @@ async function outrunning(logs: Logs, node: NodeId, runtime: Runtime): Promise<L
   return lag;
 }
 
-/** Its end is not drawn, but comes when the moment is there that others have to hope for. */
+/** This partition has no random length: it ends when the leader has compacted what the victim lacks. */
 export const outrun: Fault = spanFault({
   name: "outrun",
   summary: "isolates a follower until the leader has compacted its log and must send a snapshot",

@@ -1,4 +1,4 @@
-/** Faults of processes: killed, stopped, frozen, restarted, and machines that lose their power. */
+/** Process faults: kills, stops, pauses, restarts and power losses. */
 import type { Cluster, Processes } from "../../core/cluster.ts";
 import { type Fault, type FaultOptions, NotInjectedError } from "../../core/fault.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
@@ -70,9 +70,8 @@ const anyone: readonly Target[] = ["one", "one", "minority", "majority", "leader
 const REBOOT: Nanos = 10 * MILLISECOND;
 
 /**
- * A fault that ends processes at once. Where system calls are reported, it may wait for one: by time alone it could
- * not come between two synchronous calls, and would hardly ever come between others. `ofGuests` are
- * its targets there.
+ * A fault that ends processes at once. If system calls are reported, it may wait for one: a timer cannot fire between
+ * two synchronous calls, and would rarely fire between others. `ofGuests` are its targets in that case.
  */
 function abrupt(
   down: (cluster: Cluster<unknown>, node: NodeId) => Promise<Json>,
@@ -120,7 +119,7 @@ export const kill: Fault = spanFault({
   ...abrupt((cluster, node) => processes(cluster).kill(node)),
 });
 
-/** A compaction is answered before it is applied. */
+/** A compaction is acknowledged before it is applied. */
 export const compactKill: Fault = spanFault({
   name: "compact-kill",
   summary: "compacts the store at its newest revision, and kills nodes during the compaction",
@@ -129,7 +128,7 @@ export const compactKill: Fault = spanFault({
   stretch: 0.5,
   draw: (random, options) => ({
     target: drawTarget(random, options, anyone),
-    // As often between 5 and 10 ms as between 320 and 640.
+    // Log-uniform between 5 and 640 ms.
     afterMs: 5 * 2 ** (7 * random.next()),
   }),
   async begin(cluster, value, random, runtime) {
@@ -183,8 +182,8 @@ export const power: Fault = spanFault({
 });
 
 /**
- * Kills and starts within milliseconds, several times in a span: quicker than a message takes, so that a member can
- * meet its own past (a vote it forgot, an append it acknowledged).
+ * Kills and restarts a node within milliseconds, several times in a span. That is faster than a message, so the node
+ * can receive responses to its previous incarnation: to a vote that it forgot, or an append that it acknowledged.
  */
 export const restart: Fault = spanFault({
   name: "restart",
@@ -234,7 +233,7 @@ export const restart: Fault = spanFault({
   },
 });
 
-/** One node after the other, each back before the next goes: what an operator does to deploy. */
+/** Restarts one node after the other, each once the previous one is back, as an operator does to deploy. */
 export const rollingRestart: Fault = spanFault({
   name: "rolling-restart",
   summary: "stops (SIGTERM) and restarts every node, or every replica of a service, in turn",

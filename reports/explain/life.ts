@@ -10,7 +10,7 @@ import { faultLabel } from "./fault-effects.ts";
 import { callOf, presenceOf, resultOf } from "./operations.ts";
 import { dataLosses } from "./power-loss.ts";
 import { CLIENTS, isAbout, leavesOf } from "./subject.ts";
-import { concernedIn, MOST_DRAWN, effectiveAt, suspectsOf, tookEffect } from "./suspects.ts";
+import { concernedIn, effectiveAt, MOST_DRAWN, suspectsOf, tookEffect } from "./suspects.ts";
 import { factsOf, type Violation } from "./violation.ts";
 
 export interface LifeEvent {

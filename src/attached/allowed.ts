@@ -4,7 +4,7 @@ import type { Fault } from "../../core/fault.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { commandFault } from "../../nemesis/command.ts";
 
-/** By client. They keep to their namespace, and their checkers allow for the writes of others. */
+/** The allowed workloads, by client. They stay within their namespace, and their checkers tolerate the writes of others. */
 const WORKLOADS: { readonly [client: string]: readonly string[] } = {
   etcd: [
     ...[
@@ -34,7 +34,7 @@ const WORKLOADS: { readonly [client: string]: readonly string[] } = {
   ),
 };
 
-/** Those that the proxies inject into the connections of the run's own clients. */
+/** The faults that the proxies inject into the connections of the run's own clients. */
 export const LINK_FAULTS: readonly string[] = [
   ...[
     "lost-request",
@@ -50,7 +50,7 @@ export const LINK_FAULTS: readonly string[] = [
   ],
 ];
 
-/** By fault, the commands that it runs on the nodes that it chooses. */
+/** The commands that each fault runs on the nodes that it chooses. */
 const COMMANDS = new Map<string, readonly string[]>([
   ["kill", ["kill"]],
   ["stop", ["stop"]],
@@ -70,7 +70,7 @@ export function isAllowed({ name, client = "etcd" }: WorkloadFactory<unknown>): 
   return Object.hasOwn(WORKLOADS, client) && WORKLOADS[client]?.includes(name) === true;
 }
 
-/** The form that a built-in fault, or one that a command gives, takes; or why it is refused. */
+/** The variant of a built-in fault, or of a command's fault, for an attached cluster; or the reason why it is refused. */
 export function adapted(fault: Fault, commands: CommandsByName, nodes: number): Fault | string {
   const { name, colour } = fault;
   if (LINK_FAULTS.includes(name)) return { ...fault, needs: ["links", "connections"], leastNodes: 1 };

@@ -25,7 +25,7 @@ export interface Attaching {
   isConfirmed: boolean;
 }
 
-/** What a project says. Its own workloads and faults are the user's word. */
+/** What a project declares. Its own workloads and faults are trusted to be safe on the cluster. */
 export interface Declared {
   readonly attached?: { readonly [system: string]: Attachment | undefined } | undefined;
   readonly workloads?: readonly WorkloadFactory<unknown>[] | undefined;
@@ -95,7 +95,7 @@ export function attachedBackend(
     }),
     swarm(system): SwarmHints {
       const { workloads, onlyFor, notFor, options = {} } = system.swarm ?? {};
-      // The other options are those of servers, which are not Faultline's to set.
+      // The other options configure the servers, which Faultline does not start.
       const drawn = Object.entries(options).filter(([name]) => system.tenancy?.clientOptions.includes(name));
       const kept = {
         ...(workloads && { workloads }),

@@ -23,7 +23,7 @@ export function intentions(inputs: readonly PlanInput[], registry: Registry): st
   );
 }
 
-/** Nobody is asked about a plan that will be refused. */
+/** The user is not asked to confirm a plan that will be refused. */
 function runnable(input: PlanInput, registry: Registry): Plan[] {
   try {
     return [assemble(resolve(input, registry), registry).plan];

@@ -1,6 +1,6 @@
 /**
- * The engine of every campaign. A source hands trials to an executor. What comes of them is appended to a journal and
- * folded into a ledger, from which the conclusion is drawn. To resume is to fold the journal again before going on.
+ * The engine of every campaign. A source hands trials to an executor. Their results are appended to a journal and
+ * folded into a ledger, which computes the conclusion. Resuming folds the journal again, and then continues.
  */
 import { randomUUID } from "node:crypto";
 import { basename } from "node:path";
@@ -25,40 +25,40 @@ export interface Engine<Entry> {
   spent(): Spent;
   /** Seconds until the budget ends. */
   remaining(): number;
-  /** Appends the entry to the journal, and has the ledger absorb it. */
+  /** Appends the entry to the journal, and folds it into the ledger. */
   record(entry: Entry): void;
 }
 
 export interface Campaign<Entry, Outcome> extends Ledger<Entry, Outcome>, Needs {
-  /** Seconds after which no trial is begun. */
+  /** The number of seconds after which no new trial starts. */
   readonly budget?: number | undefined;
   readonly tally: Tally;
-  /** Called when the journal has been absorbed. */
+  /** Called after the existing journal has been folded into the ledger. */
   start?(engine: Engine<Entry>): void;
-  /** Begins the next trial, if one is due, and resolves when it is recorded. */
+  /** Starts the next trial, if there is one, and resolves when its result is recorded. */
   next(engine: Engine<Entry>): Promise<void> | undefined;
-  /** The same for trials that an interruption left open. They run whatever the budget. */
+  /** Like `next`, for trials that an interruption left unfinished. They run even if the budget is used up. */
   reopen?(engine: Engine<Entry>): Promise<void> | undefined;
-  /** Writes what must outlast the process besides the journal. Called every minute, and at the end. */
+  /** Writes the state that must outlast the process, besides the journal. Called every minute, and at the end. */
   save?(): void;
-  /** Called in place of `conclude`. */
+  /** Called instead of `conclude` if the campaign is interrupted. */
   interrupted?(spent: Spent): void;
 }
 
 export interface Journal<Entry> {
   readonly path: string;
-  /** ISO 8601. */
+  /** When the campaign started, in ISO 8601. */
   readonly started: string;
   /** The command that resumes it. */
   readonly resume: string;
-  /** Has `ledger` absorb the entries so far, and gives what they took. */
+  /** Folds the existing entries into `ledger`, and returns what they cost. */
   replay(ledger: Pick<Ledger<Entry, unknown>, "absorb">): Spent;
   append(entry: Entry): void;
   /** Called after the conclusion. */
   finish(): void;
 }
 
-/** Milliseconds. */
+/** The interval between progress reports, in milliseconds. */
 const REPORTING = 250;
 const SAVING = 60_000;
 
@@ -81,7 +81,7 @@ export async function conduct<Entry, Outcome>(
     spent: () => ({ seconds: seconds(), cpuSeconds: before.cpuSeconds + executor.cpuSeconds() }),
     remaining: () => (campaign.budget ?? Number.POSITIVE_INFINITY) - seconds(),
     record(entry) {
-      // An abandoned trial is still due.
+      // An abandoned trial is not recorded, so it runs again when the campaign is resumed.
       if (isOver) return;
       journal?.append(entry);
       campaign.absorb(entry);

@@ -19,16 +19,19 @@ import type { Session } from "./session.ts";
 /** Sweep, hunt, zoo or tune. Its functions throw UsageError, and write nothing. */
 export interface CampaignKind<Settings, Entry, Outcome, Event = never>
   extends Merging<Settings, Entry, Outcome, Event> {
-  /** A shard may have no outcome of its own. */
+  /** Opens the campaign. A shard may have no outcome of its own. */
   open(settings: Settings, session: Session<Event>, origin: Origin): Campaign<Entry, Outcome | undefined>;
 }
 
-/** A suite has only this part: it starts and resumes from a directory of its own. */
+/**
+ * The part of a campaign that merges shards. A suite has only this part, since it starts and resumes from its own
+ * directory.
+ */
 export interface Merging<Settings, Entry, Outcome, Event = never> {
   readonly command: Stored["command"];
-  /** Those that the directory was created with, past the gate. */
+  /** The settings that the directory was created with, after they have passed the gate. */
   settings(directory: CampaignDirectory, gate: Gate): Settings;
-  /** What the ledger takes for granted of an entry. `plan` is the gate's schema. */
+  /** The schema of the fields of an entry that the ledger relies on. `plan` is the gate's schema. */
   outline(plan: z.ZodType<PlanInput>): z.ZodType;
   /** The ledger of all shards together. This machine may lack what is needed to run their trials. */
   join(
@@ -39,14 +42,14 @@ export interface Merging<Settings, Entry, Outcome, Event = never> {
 }
 
 export interface Origin {
-  /** ISO 8601. */
+  /** When the campaign started, in ISO 8601. */
   readonly started: string;
   readonly shard: Shard;
 }
 
 /** A shard that is merged. */
 export interface Part<Entry> extends Origin, Pick<Journal<Entry>, "path" | "replay"> {
-  /** Why it cannot be merged, if it lacks trials. */
+  /** The error for a shard that lacks trials. */
   incomplete(): UsageError;
 }
 
@@ -82,7 +85,7 @@ export function createDirectory(
   return CampaignDirectory.create(store, { version: 1, command, started, shard, fingerprint, settings });
 }
 
-/** `changes` replace settings that it began with. Rejects with UsageError. */
+/** `changes` override the settings that the campaign started with. Rejects with UsageError. */
 export async function resume<Settings, Entry, Outcome, Event>(
   kind: CampaignKind<Settings, Entry, Outcome, Event>,
   path: string,
@@ -106,7 +109,7 @@ export function reopenDirectory(command: string, path: string, session: Session)
     [`the ${its}`, fingerprint],
     ["this command", fingerprintOf(session.project)],
   ] as const;
-  // A merge takes the shard's word for the project that its results are about.
+  // A merge trusts the project that a shard has recorded, so a shard must be resumed in the same project.
   const refusal = shard === undefined ? undefined : projectDifference(...sides);
   if (refusal !== undefined) throw new UsageError(`${path} was started with ${refusal}`);
   const other = difference(...sides);
@@ -114,7 +117,7 @@ export function reopenDirectory(command: string, path: string, session: Session)
   return directory;
 }
 
-/** Concludes as the campaign would have in one piece. Rejects with UsageError. */
+/** Concludes as if the campaign had run without shards. Rejects with UsageError. */
 export async function merge<Settings, Entry, Outcome, Event>(
   kind: Merging<Settings, Entry, Outcome, Event>,
   shards: Shards,
@@ -161,7 +164,7 @@ function entriesIn<Entry>(directory: CampaignDirectory, kind: Recording, { gate 
   return directory.trials(kind.outline(gate.schema(directory.path)));
 }
 
-/** An entry that ends a trial says what the campaign had taken by then. */
+/** What the campaign had spent so far, if the entry is one that ends a trial. */
 function spentAt(entry: unknown): Spent | undefined {
   const { seconds = 0, cpuSeconds } = entry as Partial<Spent>;
   return cpuSeconds === undefined ? undefined : { seconds, cpuSeconds };
@@ -216,7 +219,7 @@ export function resumeLine(
   return `npx faultline ${command} --resume ${quote(path)}${flagsToRead(plans, session)}${queue}${own}`;
 }
 
-/** What a command needs in order to take up a campaign of these plans: the system's file, and allowances. */
+/** The flags that a command needs to resume or merge a campaign of these plans: the system's file, and allowances. */
 function flagsToRead(plans: readonly PlanInput[], { project }: Pick<Session, "project">): string {
   const files = Object.values(project.systemFiles ?? {}).map((file) => `--system ${quote(file)}`);
   return [...configFlags(project), ...files, ...new Gate(project).flagsFor(plans)]

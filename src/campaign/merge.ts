@@ -1,4 +1,4 @@
-/** The verdict of a campaign of any kind from its shards. */
+/** Merges the shards of a campaign of any kind into its verdict. */
 import { fingerprintOf } from "../project/fingerprint.ts";
 import { findShards } from "../store/shards.ts";
 import { hunts } from "./hunt/campaign.ts";
@@ -24,7 +24,7 @@ export type Merged =
   | { readonly command: "tune"; readonly outcome: Conclusion }
   | { readonly command: "zoo"; readonly outcome: Zoo };
 
-/** Of the shards at or below `paths`. Rejects with UsageError. */
+/** Merges the shards at or below `paths`. Rejects with UsageError. */
 export async function mergeShards(paths: readonly string[], session: Session<OwnEvent>): Promise<Merged> {
   const shards = findShards(paths, fingerprintOf(session.project));
   const { command } = shards[0].campaign;

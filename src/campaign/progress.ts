@@ -1,4 +1,4 @@
-/** How far a campaign has come, while it runs or when it is interrupted. */
+/** The progress of a campaign, while it runs or when it is interrupted. */
 
 /** Counts of trials. */
 export interface Tally {

@@ -1,4 +1,4 @@
-/** How a campaign is run, as opposed to what it runs, and what it reports on the way. */
+/** A session says how a campaign is run, as opposed to what it runs, and receives its events. */
 
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
@@ -17,17 +17,17 @@ export interface Session<Own = never> {
   readonly project: Project;
   /** The files from which worker threads load the project. Without them, trials run in the calling thread. */
   readonly sources?: Sources | undefined;
-  /** For the plans in a directory that is resumed or merged. */
+  /** The gate for the plans in a directory that is resumed or merged. */
   readonly gate: Gate;
   readonly store: string;
   /** A file that also gets the page of a hunt. */
   readonly page?: string | undefined;
-  /** Trials at a time; by default one per core. */
+  /** How many trials run at once; by default one per core. */
   readonly jobs?: number | undefined;
   /** `timeout` is in seconds. */
   readonly queue?: { readonly address: QueueAddress; readonly timeout?: number | undefined } | undefined;
   readonly shard?: Shard | undefined;
-  /** CPU-seconds for each finding. */
+  /** CPU-seconds for shrinking each finding. */
   readonly shrinkBudget?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Awaited before the first trial; rejects to refuse the campaign. */
@@ -41,7 +41,7 @@ export type CampaignEvent =
   /** Trials begin. `resume` is the command that continues them, if they are recorded. */
   | { readonly kind: "started"; readonly resume: string | undefined }
   | ({ readonly kind: "progress" } & Progress)
-  /** No more trials run. What follows does not heed the signal. */
+  /** No more trials run. The work that follows ignores the abort signal. */
   | { readonly kind: "stopped" }
   | { readonly kind: "shrinking"; readonly best: Plan; readonly cpuSeconds: number; readonly budget: number }
   | { readonly kind: "shrunk"; readonly run: ShrunkRun }

@@ -1,11 +1,11 @@
-/** What a worker thread or process of an executor does. */
+/** The entry point of an executor's worker threads and processes. */
 import type { Project } from "../project/config.ts";
 import { loadProject, type Sources } from "../project/load.ts";
 import { type Assignment, type Completion, runTrial } from "./executor/threads.ts";
 import { trialKinds } from "./trial-kinds.ts";
 import { zooTrial } from "./zoo/trial.ts";
 
-// A process would go on with its trial after its parent was killed.
+// Otherwise a process would continue its trial after its parent was killed.
 process.once("disconnect", () => process.exit());
 
 let project: Project | undefined;

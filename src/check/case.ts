@@ -34,9 +34,9 @@ export interface Case {
   readonly budget: number;
   /** What was read, what checks it, and what was left out, in lines. */
   readonly about: readonly string[];
-  /** The run, if it is one of ours and checked by its own checkers. */
+  /** The run, if Faultline recorded it and it is checked by its own checkers. */
   readonly run?: FinishedRun;
-  /** The workload that a file is only said to be of. */
+  /** The workload that the user claims the file to be of. */
   readonly claimed?: string;
   readonly model?: ModelCase;
 }
@@ -61,7 +61,7 @@ export function requireFlags(flags: CheckRequest): void {
   initOf(init);
 }
 
-/** The usual names of models that are separated by commas. Throws UsageError. */
+/** Normalizes a list of model names that are separated by commas. Throws UsageError. */
 function consistencyOf(text: string): string {
   const names = text.split(",").map((name) => consistencyName(name.trim()));
   return names.map((name) => lookUp("consistency model", name, consistencyModels).name).join(",");

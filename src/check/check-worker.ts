@@ -1,4 +1,4 @@
-/** What a worker thread of a check does: settles what is to be said about one object. */
+/** The worker thread of a check, which decides one object at a time. */
 
 import { isDivisible } from "../../core/checker.ts";
 import { type Excerpt, historyOf } from "../../core/history/excerpt.ts";
@@ -13,7 +13,7 @@ export interface SettleTask {
   readonly checker: number;
   readonly object: string;
   readonly excerpt: Excerpt;
-  /** For each question about the object. */
+  /** The step budget for each question about the object. */
   readonly steps: number;
 }
 
@@ -29,6 +29,7 @@ export default async function settle({
 }: SettleTask): Promise<unknown> {
   project ??= await loadProject(sources);
   const own = checkersOf(source, project)[checker];
-  if (own === undefined || !isDivisible(own)) throw new Error(`checker ${checker} cannot run on several threads`);
+  if (own === undefined || !isDivisible(own))
+    throw new Error(`checker ${checker} cannot run on several threads`);
   return own.settlement(historyOf(excerpt), object, steps);
 }

@@ -7,7 +7,7 @@ import type { SettleTask } from "./check-worker.ts";
 import type { CheckRequest } from "./request.ts";
 import { type CheckerSource, checkersOf } from "./source.ts";
 
-/** Steps that are taken before threads are started: some tenths of a second. */
+/** How many steps are taken before threads are started. That is some tenths of a second. */
 const PATIENCE = 200_000;
 
 interface Work extends Partial<Pick<CheckRequest, "project" | "sources">> {
@@ -17,7 +17,10 @@ interface Work extends Partial<Pick<CheckRequest, "project" | "sources">> {
   readonly checkers: readonly Checker[];
 }
 
-/** The same checkers, some of which know already what they will find: their verdicts are the same as without help. */
+/**
+ * Returns the same checkers, after worker threads have decided their slow parts. The verdicts are the same as without
+ * threads.
+ */
 export async function withHelp(work: Work, steps: number, jobs: number): Promise<readonly Checker[]> {
   if (jobs < 2) return work.checkers;
   const divisible = checkersOf(work.source, work.project).length;
@@ -44,10 +47,10 @@ async function help(checker: Divisible, share: Share): Promise<Checker> {
   try {
     partial = checker.begin(share.history, PATIENCE);
   } catch {
-    // It fails again where all checkers are run, and there it is told.
+    // It fails again when all checkers are run, and is reported there.
     return checker;
   }
-  // One object that takes long needs no help from others.
+  // Threads do not help with a single slow object.
   if (partial.open.length > 1) await settle(partial, share);
   return { name: checker.name, check: (_, budget) => partial.verdict(budget) };
 }
@@ -69,7 +72,7 @@ async function settle(
       try {
         partial.settle(object, await pool.run(task));
       } catch {
-        // What nobody settles is checked here in the end, which reports the error.
+        // An object that no worker decided is checked in this thread at the end, which reports the error.
       }
     }
   };

@@ -55,7 +55,7 @@ export function historyPage(
   const given = DECISIVE.flatMap((flag) =>
     flags[flag] === undefined ? [] : [`--${flag}`, quote(flags[flag])],
   );
-  // Nothing tells which processes are one client, so each has a lane of its own.
+  // The history does not say which processes are one client, so each gets its own lane.
   const concurrency = history.columns.process.reduce((most, each) => Math.max(most, each), 0) + 1;
   const plan = { ...parsePlan({ faults: [] }), concurrency };
   const notes = [...about, ...hints, ...(hasTimes(history) ? [] : [NO_TIMES])];
@@ -81,8 +81,8 @@ export function requireOtherFile(output: string, flag: string, history: string):
 }
 
 /**
- * `given` is the flag that named `output`, if one did. Only a link that the user named, and that is not beside a history
- * that may have come from anybody, is written through. Throws UsageError.
+ * `given` is the flag that named `output`, if any. A link is followed only if the user named it, and if it is not
+ * beside the history, which may be untrusted. Throws UsageError.
  */
 export function writePage(output: string, page: string, given: string | undefined, history: string): void {
   const flag = given ?? "--page";

@@ -1,4 +1,4 @@
-/** Where the checkers of a history come from, as plain data: a thread makes them anew, as they cannot be sent. */
+/** Describes the checkers of a history as plain data, from which a worker thread creates them again. */
 
 import { type Conventions, specifications } from "../../checkers/catalogue/catalogue.ts";
 import type { Checker } from "../../core/checker.ts";

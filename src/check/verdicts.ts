@@ -1,4 +1,4 @@
-/** The verdicts on a case. None is valid that rests on a guess about the history. */
+/** Computes the verdicts of a case. A verdict that rests on a guess about the history is never valid. */
 
 import type { Conventions } from "../../checkers/catalogue/catalogue.ts";
 import { needsOrder, observesNothing } from "../../checkers/catalogue/observations.ts";
@@ -29,7 +29,7 @@ export interface CheckLimits {
   readonly jobs: number;
 }
 
-/** Other readings are tried on histories up to so many operations, with so many steps each. */
+/** Other interpretations are tried on histories up to this many operations, with this many steps each. */
 const HINTS = { operations: 50_000, steps: 200_000 };
 
 /** With a budget in time: the steps of the first attempt, and by how much they grow at most. */
@@ -43,7 +43,8 @@ export async function checkCase(
   request: CheckRequest,
 ): Promise<Checked> {
   if (time === undefined) return checkWithin(given, new Budget(steps ?? given.budget), jobs, request);
-  // Searches count steps. They begin anew with more, as long as that fits into the time and takes them further.
+  // Searches count steps, not time. They restart with more steps, as long as that fits into the time and makes
+  // progress.
   const [end, most] = [Date.now() + 1_000 * time, steps ?? Number.MAX_SAFE_INTEGER];
   for (let [total, spent] = [Math.min(FIRST_STEPS, most), -1]; ; ) {
     const [budget, started] = [new Budget(total), Date.now()];
@@ -95,7 +96,10 @@ function sourceOf(
   return { model, conventions: { ...conventions, ...other } };
 }
 
-/** A workload's checkers trust the values of its clients: one that throws was given others. */
+/**
+ * A workload's checkers trust the values of its clients, so an exception means that the history is not of this
+ * workload.
+ */
 function checkClaimed(
   { name, claimed, history }: Case,
   checkers: readonly Checker[],
@@ -144,7 +148,7 @@ function withDoubts(
   return verdict;
 }
 
-/** What only the run itself could see is taken as it was recorded. */
+/** Verdicts that need the run's internal state are taken as they were recorded. */
 function recorded({ run }: Case, again: readonly Verdict[]): readonly Verdict[] {
   const checked = new Set(again.map((verdict) => verdict.checker));
   return (run?.result?.verdicts ?? [])

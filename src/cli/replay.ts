@@ -9,7 +9,7 @@ import pc from "picocolors";
 import { exitCode } from "../../core/result.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { isDeterministic } from "../registry.ts";
-import { newRun, differenceOfTwoRuns, storedRun } from "../run/replay.ts";
+import { differenceOfTwoRuns, newRun, storedRun } from "../run/replay.ts";
 import { withDefaults } from "../run/resolve.ts";
 import {
   addInspectOptions,

@@ -144,7 +144,11 @@ function printRun(shrunk: StoredRun & Pick<ShrunkRun, "failure">, effort: string
   const name = pc.red(printable(`${failure.anomaly} (${failure.checker})`));
   stdout.write(`${pc.bold("Shrunk")} to ${extent(plan)} in ${effort}: ${name}\n`);
   const headlines = new Set([headlineOf(shrunk), ...(isVerbose() ? [result.summary] : [])]);
-  for (const line of [...headlines, ...scriptLines(plan), ...(result.cause ? describeCause(result.cause) : [])])
+  for (const line of [
+    ...headlines,
+    ...scriptLines(plan),
+    ...(result.cause ? describeCause(result.cause) : []),
+  ])
     stdout.write(`  ${printable(line)}\n`);
   const again = isDeterministic(plan) ? "repeat" : "rerun (not deterministic)";
   stdout.write(`  report: ${report}\n  ${again}: ${pc.bold(repeat)}\n`);

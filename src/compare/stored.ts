@@ -27,7 +27,7 @@ export function compare(a: string, b: string): Comparison {
 
 function kindOf(path: string): Comparison["kind"] {
   if (SuiteDirectory.isAt(path)) return "suites";
-  // Of a run, any file will do.
+  // Any file of a run stands for the run.
   const isFile = existsSync(path) && statSync(path).isFile();
   return isFile && RunDirectory.find(dirname(path)) === undefined ? "tunings" : "runs";
 }

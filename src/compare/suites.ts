@@ -1,4 +1,4 @@
-/** Two times that a suite was run, or two suites with cells in common. */
+/** Compares two runs of a suite, or two suites with cells in common. */
 import { isCertain, likelier, likelihood } from "../../core/statistics.ts";
 import type { CellState, CellSummary, SuiteSummary } from "../campaign/suite/summary.ts";
 import type { Trial } from "../campaign/suite/trial.ts";
@@ -6,7 +6,7 @@ import { type Difference, namesIn, type Section, type Standing } from "./compari
 import { alone } from "./runs.ts";
 import { compareTrials } from "./trials.ts";
 
-/** The better the later. What was not run is neither. */
+/** The states from worst to best. A cell that was not run is neither better nor worse. */
 const ORDER: readonly CellState[] = ["invalid", "unknown", "vacuous", "known", "valid"];
 
 export interface FinishedSuite {
@@ -48,7 +48,7 @@ function findings(a: SuiteSummary, b: SuiteSummary): readonly Difference[] {
     const [before, after] = [a, b].map(({ findings: all }) =>
       all.find(({ signature }) => signature === name),
     );
-    // Both are asked in the cells where either saw it: there it can happen.
+    // Both are counted in the cells where either saw the finding, since only there is it known to be possible.
     const where = new Set([...(before?.cells ?? []), ...(after?.cells ?? [])]);
     const tried = (suite: SuiteSummary): number =>
       suite.cells.filter(({ id }) => where.has(id)).reduce((sum, cell) => sum + trialsOf(cell), 0);

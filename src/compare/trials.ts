@@ -1,6 +1,6 @@
 /**
- * How clients fared in two suites, by the trials that both ran: pair by pair, so that neither the plan nor the faults
- * that a seed drew make a difference.
+ * Compares the clients' results in two suites. Trials are paired by plan and seed, so that neither the plan nor the
+ * drawn faults make a difference.
  */
 import type { Interval } from "../../core/statistics.ts";
 import { grouped } from "../campaign/suite/summary.ts";
@@ -11,12 +11,12 @@ import { POINTS, RATIO } from "./load.ts";
 
 interface Figure {
   readonly name: string;
-  /** Less of it is better. */
+  /** The metric, of which less is better. */
   readonly metric: string;
-  /** To a scale where differences of different trials compare, and back. */
+  /** Converts to a scale on which the differences of different trials are comparable, and back. */
   readonly to: (value: number) => number;
   readonly from: (value: number) => number;
-  /** On that scale, what is no reason to stop a build. */
+  /** On that scale, a difference up to this size does not fail a build. */
   readonly least: number;
 }
 
@@ -35,7 +35,7 @@ interface Pair {
   readonly b: number;
 }
 
-/** Each figure for all trials together, and for the cells in which it surely differs. */
+/** Compares each figure for all trials together, and for the cells in which it differs significantly. */
 export function compareTrials(a: readonly Trial[], b: readonly Trial[]): readonly Difference[] {
   const after = new Map(b.map((trial) => [`${trial.cell} ${trial.seed}`, trial]));
   const compared = FIGURES.flatMap((figure) => {
@@ -65,7 +65,7 @@ export function compareTrials(a: readonly Trial[], b: readonly Trial[]): readonl
   });
 }
 
-/** How likely chance alone made the difference, on average, so much larger than `least`. */
+/** The p-value of the mean difference exceeding `least`. */
 function likelihoodOf(pairs: readonly Pair[], least: number, tests: number): number {
   const sign = Math.sign(total(pairs));
   const excess = pairs.map(({ a, b }) => sign * (b - a) - least);

@@ -5,7 +5,9 @@ import { expect, it } from "vitest";
 type Begin = Parameters<typeof spanFault>[0]["begin"];
 
 async function runWith(begin: Begin, sink: object) {
-  const test = assemble(parsePlan({ nodes: 3, duration: 2, rate: 20, faults: [], faultInterval: 0.5, seed: 1 }));
+  const test = assemble(
+    parsePlan({ nodes: 3, duration: 2, rate: 20, faults: [], faultInterval: 0.5, seed: 1 }),
+  );
   const needs = ["links", "disks"] as const;
   const fault = spanFault({ name: "own", summary: "", colour: "red", needs, draw: () => ({}), begin });
   return (await run({ ...test, faults: [fault] }, { record() {}, messages: false, ...sink })).result;

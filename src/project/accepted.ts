@@ -1,5 +1,5 @@
 /**
- * `faultline.accepted.yaml`: the findings that a project knows and lives with. An entry has all that is needed to
+ * `faultline.accepted.yaml` lists the findings that a project has accepted. An entry holds all that is needed to
  * recognize its bug, since a fresh checkout has no store.
  */
 import { existsSync, realpathSync } from "node:fs";
@@ -12,7 +12,7 @@ import { parseSettings } from "../settings/text.ts";
 import { writeWhole } from "../store/run-files.ts";
 import { readText } from "../store/settings-file.ts";
 
-/** In the working directory, beside the project's config. */
+/** The file is in the working directory, beside the project's config. */
 export const ACCEPTED = "faultline.accepted.yaml";
 
 const Acceptance = z.strictObject({
@@ -26,7 +26,7 @@ const Acceptance = z.strictObject({
   system: z.string(),
   backend: z.string(),
   patterns: z.array(Pattern).min(1),
-  /** It has not passed the gate. */
+  /** This plan is untrusted: it has not passed the gate. */
   plan: z.record(z.string(), z.unknown()).optional(),
 });
 export type Acceptance = z.infer<typeof Acceptance>;
@@ -37,7 +37,7 @@ const HEADER = `# Findings that are shown and fail no hunt, written by "faultlin
 accepted:
 `;
 
-/** None if there is no file. Throws UsageError. */
+/** Returns no entries if the file does not exist. Throws UsageError. */
 export function readAccepted(file = ACCEPTED): readonly Acceptance[] {
   if (!existsSync(file)) return [];
   try {
@@ -51,7 +51,7 @@ export function readAccepted(file = ACCEPTED): readonly Acceptance[] {
   }
 }
 
-/** Adds the entries, or renews the reason of those that it has; comments stay. Throws UsageError. */
+/** Adds the entries, or updates the reason of existing ones. Comments in the file are kept. Throws UsageError. */
 export function writeAccepted(entries: readonly Acceptance[], file = ACCEPTED): void {
   const before = readAccepted(file).map(({ id }) => id);
   const text = existsSync(file) ? textOf(file) : "";
@@ -75,7 +75,7 @@ export function writeAccepted(entries: readonly Acceptance[], file = ACCEPTED): 
   writeWhole(existsSync(file) ? realpathSync(file) : file, document.toString({ lineWidth: 0 }));
 }
 
-/** To the parser a lone carriage return ends no line, so the first comment would swallow the file. */
+/** The YAML parser does not end a line at a lone carriage return, so the first comment would swallow the file. */
 function textOf(file: string): string {
   return readText(file).replace(/\r(?!\n)/g, "\n");
 }

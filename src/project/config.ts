@@ -1,4 +1,4 @@
-/** What a project adds to Faultline, and the registry that follows. JavaScript has no compiler to check it, so this does. */
+/** Validates a project's config, which may be untyped JavaScript, and builds the registry from it. */
 import type { Attachment } from "../../cluster/attached/definition.ts";
 import { withServices } from "../../cluster/services/settings.ts";
 import type { Fault } from "../../core/fault.ts";
@@ -36,16 +36,16 @@ export function defineConfig(config: Config): Config {
   return config;
 }
 
-/** A registry, and where it came from: a repeat line must lead to the same. */
+/** A registry with the files that it was loaded from, which a repeat line has to name. */
 export interface Project extends Registry {
   readonly configFile?: string;
-  /** By the name of a system, what `--system` said. */
+  /** The argument of `--system` for each system, by name. */
   readonly systemFiles?: { readonly [system: string]: string };
   /** Flags of this command that no plan holds. They end its repeat and resume lines. */
   readonly flags?: readonly string[] | undefined;
 }
 
-/** The function that tells each kind from anything else. */
+/** For each list of the config, the method by which its entries are recognized. */
 const KINDS = { systems: undefined, workloads: "create", faults: "open", checkers: "check" } as const;
 /** Names become directories, fields of plans and words of commands. */
 const NAME = /^[A-Za-z0-9][\w-]*$/;
@@ -122,7 +122,7 @@ function requireUnique(kind: string, names: readonly string[]): void {
   if (twice !== undefined) throw new UsageError(`there is a ${kind} ${twice} already; choose another name`);
 }
 
-/** They may have the names of other systems' workloads and of built-in ones, whose place they take. */
+/** A system's own workloads may reuse the names of other systems' workloads and of built-in ones, which they override. */
 function requireOwnWorkloads({ name, workloads = [] }: SystemDefinition): void {
   try {
     requireShape({ workloads });

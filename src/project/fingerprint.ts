@@ -1,4 +1,7 @@
-/** What must be equal on two machines for a trial to mean the same on both: the build and the project's sources. */
+/**
+ * A fingerprint of the build and the project's sources. Two machines need equal ones for a trial to give the same
+ * result.
+ */
 import { createHash } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
@@ -8,7 +11,7 @@ import type { Project } from "./config.ts";
 
 export const Fingerprint = z.object({
   build: z.string(),
-  /** Hashes, by path from the config or system file. */
+  /** The hash of each file, by its path relative to the config or system file. */
   files: z.record(z.string(), z.string()),
 });
 export type Fingerprint = z.infer<typeof Fingerprint>;
@@ -37,7 +40,7 @@ function entriesIn(flag: string): readonly string[] {
     : [file];
 }
 
-/** A file and the code that it names, directly or not: imports, and the programs that its nodes run. */
+/** A file and all the code that it refers to, directly or not: imports, and the programs that its nodes run. */
 function filesFrom(entry: string): ReadonlyMap<string, string | Buffer> {
   const read = (path: string) =>
     SOURCE.test(path) ? readFileSync(path, "utf8").replaceAll("\r\n", "\n") : readFileSync(path);
@@ -65,14 +68,14 @@ function codeAt(path: string): string | undefined {
 
 type Side = readonly [name: string, fingerprint: Fingerprint];
 
-/** How two sides differ, and what helps; undefined if they do not. */
+/** Describes how two fingerprints differ, with the remedy; undefined if they are equal. */
 export function difference([one, a]: Side, [other, b]: Side): string | undefined {
   if (a.build !== b.build)
     return `another build of Faultline: ${one} has ${a.build}, ${other} ${b.build}; install the same on both`;
   return projectDifference([one, a], [other, b]);
 }
 
-/** The same, whatever their builds: a later release opens what an earlier one wrote. */
+/** Like `difference`, but ignores the builds, since a later release opens what an earlier one wrote. */
 export function projectDifference([one, a]: Side, [other, b]: Side): string | undefined {
   const file = Object.keys({ ...a.files, ...b.files }).find((name) => a.files[name] !== b.files[name]);
   if (file === undefined) return undefined;

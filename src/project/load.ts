@@ -30,7 +30,7 @@ const ENDINGS = ["", ".ts", ".mts", ".js", ".mjs", ".yaml", ".yml"];
 
 /** The config file of a directory, if it has one. Throws UsageError if it has several. */
 export function findConfig(directory: string): string | undefined {
-  // A stored run may have come from anybody.
+  // A run directory may be untrusted, so a config in it is never loaded.
   if (["plan.json", "history.jsonl"].every((file) => existsSync(join(directory, file)))) return undefined;
   const found = CONFIG_FILES.filter((file) => existsSync(join(directory, file)));
   if (found.length > 1) throw new UsageError(`${found.join(" and ")} are both here; keep one of them`);
@@ -95,7 +95,7 @@ async function importDefault<Value>(file: string, expected: string): Promise<Val
     import(new URL(`src/index${code.extension}`, code.root).href),
     import("../../checkers/index.ts"),
   ]);
-  // The file gets this very installation, whether or not its folder has one.
+  // The file's imports of the package resolve to this installation, whether or not its folder has another.
   const virtualModules = { faultline, "faultline/checkers": checkers };
   const jiti = createJiti(import.meta.url, { fsCache: false, interopDefault: true, virtualModules });
   let exported: unknown;
@@ -111,7 +111,7 @@ async function importDefault<Value>(file: string, expected: string): Promise<Val
   return exported as Value;
 }
 
-/** One line, with the place in the user's code or the command that helps. */
+/** Describes a load error in one line, with the location in the user's code or the command that helps. */
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const [, missing] = /Cannot find (?:module|package) '((?:@[\w.-]+\/)?\w[\w.-]*)/.exec(error.message) ?? [];

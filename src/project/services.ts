@@ -1,4 +1,4 @@
-/** Checks the services of a user's system, which no compiler has seen if it is JavaScript or YAML. */
+/** Validates the services of a user's system, which may be untyped JavaScript or YAML. */
 import { suggestion } from "../../core/plan.ts";
 import { CLIENTS } from "../../core/regions.ts";
 import { UsageError } from "../../core/usage-error.ts";

@@ -101,7 +101,7 @@ ${preparation}      - run: npm ci
         with: { name: store, path: store }
 `;
 
-/** Their contents, by their paths in the project. */
+/** Returns the contents of the files, by their paths in the project. */
 export function starterFiles(starter: Starter): ReadonlyMap<string, string> {
   const isMaelstrom = starter === "maelstrom";
   const folder = new URL(isMaelstrom ? "maelstrom/" : `starter-${starter}/`, EXAMPLES);

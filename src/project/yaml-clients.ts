@@ -30,7 +30,7 @@ export const ClientFields = z.strictObject({
     .describe("how long a lock lasts without renewal"),
 });
 
-/** What templates need to know of a client's context. */
+/** The part of a client's context that templates use. */
 type Target = Pick<
   ServiceContext,
   "node" | "nodes" | "addressOf" | "options" | "plan" | "services" | "endpoint"
@@ -75,7 +75,7 @@ export function yamlClients(
   const leading = programs.find(({ leads }) => leads);
   return {
     clients: Object.fromEntries(programs.map(({ kind, open }) => [kind, open])),
-    // A mistake in a template shows before anything boots.
+    // Evaluates the templates, so that a mistake shows before anything boots.
     check(plan: Plan, options: unknown): void {
       const all = servicesOf(this as SystemDefinition, plan);
       const [{ nodes }, addressOf] = [entryOf(all), (name: string) => name];

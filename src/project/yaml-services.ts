@@ -80,7 +80,7 @@ export function yamlServices(
   return Object.fromEntries(services);
 }
 
-/** An option's value in which a word that begins with ./ or ../ is a path from the folder `here`. */
+/** Resolves the words of an option's value that begin with ./ or ../ against the folder `here`. */
 function beside(here: string, value: unknown): unknown {
   if (Array.isArray(value)) return value.map((each) => beside(here, each));
   return typeof value === "string" && /^\.\.?\/\S*$/.test(value) ? resolve(here, value) : value;
@@ -97,7 +97,7 @@ export function nodeSettings(fields: z.output<typeof NodeFields>, prefix: string
   };
 }
 
-/** The backend checks the fields of what this gives. */
+/** The backend validates the fields of the returned program. */
 function programOf(fields: unknown, where: string, here: string): (node: ServiceNodeContext) => Program {
   const template = compile(fields, where);
   return (node) => {

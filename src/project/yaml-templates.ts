@@ -86,7 +86,7 @@ function explained<T>(where: string, variables: Variables, body: () => T): T {
   }
 }
 
-/** What the templates of both nodes and clients can name. `here` is the folder of the YAML file. */
+/** The variables that the templates of both nodes and clients can use. `here` is the folder of the YAML file. */
 export function nodeVariables(
   {
     name,

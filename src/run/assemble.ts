@@ -1,4 +1,4 @@
-/** How a plan becomes a test: its names looked up, its system put on its backend. */
+/** Turns a plan into a test: looks up its names, and puts its system on its backend. */
 
 import { availability } from "../../checkers/progress/availability.ts";
 import { liveness } from "../../checkers/progress/liveness.ts";
@@ -32,7 +32,7 @@ import {
 import { canInject, formOn, requireEvents, requireFaults, requireVersions } from "./guards.ts";
 import { NO_REGIONS } from "./region-guards.ts";
 
-/** What checks every run, whatever its workload. */
+/** The checkers that every run gets, whatever its workload. */
 export const everyRun: readonly Checker[] = [stats, liveness];
 
 /** Everything a run needs, checked before anything boots. Throws UsageError. */
@@ -92,7 +92,7 @@ function withEntry(system: SystemDefinition, { service }: WorkloadFactory<unknow
   return service === undefined || system.services === undefined ? system : { ...system, entry: service };
 }
 
-/** A system without a readiness probe is ready when the workload's client gets an answer. */
+/** A system without a readiness probe is ready when the workload's client gets a response. */
 function withProbe(
   system: SystemDefinition,
   { probe }: WorkloadFactory<unknown>,
@@ -110,8 +110,9 @@ function requireBug({ bug }: Plan, { name, bugs = [] }: SystemDefinition): void 
 }
 
 /**
- * Which faults can be injected into a cluster of this plan, and which cannot, by what the machine lacks for them: ""
- * stands for what the place never has. Throws UsageError if the plan's system cannot be run at the place at all.
+ * Returns the faults that can be injected into this plan's cluster, and the others grouped by what the machine lacks
+ * for them. The key "" groups those that the backend never supports. Throws UsageError if the backend cannot run the
+ * system.
  */
 export function faultsFor(
   plan: Plan,
@@ -125,7 +126,7 @@ export function faultsFor(
     const reasons = missing.map((ability) =>
       ability === "regions" ? NO_REGIONS : (place.lacks?.(ability) ?? ""),
     );
-    // With one thing missing for good, no command helps.
+    // If the backend never has one of the abilities, no remedy for the others helps.
     const reason = reasons.includes("") ? "" : [...new Set(reasons)].join("; ");
     cannot.set(reason, [...(cannot.get(reason) ?? []), fault.name]);
   }
@@ -146,7 +147,10 @@ export function checkersOfPlan(
   };
 }
 
-/** The checkers beside the workload's. A script says itself what is worth doing, and need not heal what it breaks. */
+/**
+ * The checkers beside the workload's. A scripted run gets fewer: it chooses its own operations, and need not heal its
+ * faults.
+ */
 export function checkersFor(plan: Plan, registry: Registry): readonly Checker[] {
   const {
     script,

@@ -1,9 +1,9 @@
-/** What follows a verdict only explains it, so its failure costs neither the verdict nor the exit code. */
+/** Work after a verdict only explains it, so a failure there must change neither the verdict nor the exit code. */
 import { attempt } from "../../core/attempt.ts";
 
 let warning = (sentence: string): void => process.emitWarning(sentence);
 
-/** Replaces Node's warnings as the place where omissions are reported. */
+/** Sends the warnings of `bestEffort` to `warn` instead of Node's warnings. */
 export function reportOmissionsTo(warn: (sentence: string) => void): void {
   warning = warn;
 }

@@ -1,4 +1,4 @@
-/** The cause of a simulated failure, from the runs that shrinking makes anyway and a few more. */
+/** Finds the cause of a simulated failure, from the runs that shrinking makes anyway and a few more. */
 import { relative } from "node:path";
 import type { Cause, Suspects } from "../../core/cause.ts";
 import type { Plan } from "../../core/plan.ts";
@@ -9,13 +9,13 @@ import { injectedIn } from "../../core/shrink/needed-faults.ts";
 import { Neighbours, type SuspectBlocks } from "../../core/shrink/suspects.ts";
 import { readText } from "../store/settings-file.ts";
 
-/** Lines that are kept of a suspect block. */
+/** How many source lines of a suspect block are kept. */
 const QUOTED = 4;
 
 export class Experiments {
   readonly #run: (plan: Plan) => Promise<Run>;
   readonly #neighbours = new Neighbours();
-  /** For as long as the shrinker holds on to the plan. */
+  /** A run is cached as long as the shrinker keeps a reference to its plan. */
   readonly #runs = new WeakMap<Plan, Run>();
   /** The kinds of faults of the first run. */
   #injected: readonly string[] | undefined;
@@ -24,7 +24,7 @@ export class Experiments {
     this.#run = run;
   }
 
-  /** Runs a plan, and learns from it. */
+  /** Runs a plan, and records the run as evidence for the cause. */
   async run(plan: Plan): Promise<Run> {
     const run = await this.#run(plan);
     this.#injected ??= injectedIn(plan, run.result);
@@ -33,7 +33,7 @@ export class Experiments {
     return run;
   }
 
-  /** Of the shrunk `plan`. Begins no run that is likely to take more CPU-seconds than are `left`. */
+  /** Returns the cause of the shrunk `plan`. Starts no run that is likely to take more CPU-seconds than are `left`. */
   async causeOf(plan: Plan, failure: Failure, left: () => number): Promise<Cause> {
     const run = this.#runs.get(plan) ?? (await this.run(plan));
     let cost = 0;
@@ -70,7 +70,7 @@ function quoted({ blocks, ...runs }: SuspectBlocks): Suspects {
   };
 }
 
-/** None of a file that only a source map names. */
+/** Returns no lines for a file that exists only in a source map. */
 function linesOf(file: string): string[] {
   try {
     return readText(file).split(/\r?\n/);

@@ -1,4 +1,4 @@
-/** The futures of a stored run, and their page in its directory. */
+/** Explores the futures of a stored run, and writes their page into its directory. */
 import { join } from "node:path";
 import { cpuClock } from "../../cluster/cpu-time.ts";
 import type { Moment } from "../../core/cause.ts";
@@ -12,7 +12,7 @@ import { repeatLine } from "./repeat-line.ts";
 import { runInMemory } from "./stored-run.ts";
 
 export interface StoredFutures extends Futures {
-  /** In the stretch in which the likelihood rises most. */
+  /** The events of the interval in which the probability of failure rises most. */
   readonly happenings: readonly Happening[];
   readonly page: string;
 }

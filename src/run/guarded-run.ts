@@ -13,7 +13,7 @@ import { requireFaults } from "./guards.ts";
  */
 export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
   const { plan, place } = test;
-  // A field at its default was most likely not set: the test's own parts count then.
+  // A field at its default was probably not set, so the test's own parts take precedence.
   const unset = parsePlan({});
   if (plan.system !== unset.system && !place.systems.includes(plan.system))
     throw new UsageError(

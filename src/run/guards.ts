@@ -1,4 +1,4 @@
-/** What a plan must keep to before anything boots, whether it came from the command line or from code. */
+/** Validates a plan before anything boots, whether it came from the command line or from code. */
 
 import type { Ability } from "../../core/cluster.ts";
 import { CALL_ACKNOWLEDGED, CALL_BEGUN, type Fault } from "../../core/fault.ts";
@@ -14,7 +14,7 @@ import type { SystemDefinition } from "../../systems/define.ts";
 import { lookUp } from "../registry.ts";
 import { requireRegions } from "./region-guards.ts";
 
-/** The form that a fault takes at a place, or why it is refused there. */
+/** The variant of a fault that this backend runs, or the reason why it refuses the fault. */
 export function formOn(place: Place<unknown>, fault: Fault): Fault | string {
   return place.adapt?.(fault) ?? fault;
 }
@@ -30,7 +30,7 @@ function hears({ awaits }: Fault, events: readonly string[] | undefined): boolea
   return awaits === undefined || events === undefined || awaits.some((event) => events.includes(event));
 }
 
-/** Throws UsageError unless `chosen` can be injected at the place as the plan says. `known` are offered instead. */
+/** Throws UsageError unless the backend can inject `chosen` as the plan says. The error suggests faults from `known`. */
 export function requireFaults(
   chosen: readonly Fault[],
   plan: Plan,

@@ -1,4 +1,4 @@
-/** Flags that change nothing in the run that they describe. */
+/** Finds flags that have no effect on the run, so that the user can be warned. */
 import { servicesOf } from "../../cluster/services/services.ts";
 import type { Fault } from "../../core/fault.ts";
 import { limit } from "../../core/generator/combinators.ts";
@@ -12,7 +12,7 @@ import { parsePlan } from "../../systems/plan.ts";
 import { isDeterministic, type Registry, systemOf } from "../registry.ts";
 import { withDefaults } from "./resolve.ts";
 
-/** What of a run's flags can be without effect. */
+/** The flags of a run that can be without effect. */
 interface Flags {
   readonly faultInterval?: string;
   readonly target?: string;
@@ -66,10 +66,10 @@ function whyIdle(path: string, plan: Plan, input: PlanInput, registry: Registry)
   return undefined;
 }
 
-/** Draws of a fault that are compared: by chance one may be what the target asks for. */
+/** How many draws of a fault are compared, since a single one may match the target by coincidence. */
 const DRAWS = 8;
 
-/** Found by trying, so that it holds for a user's faults too. */
+/** Whether the fault's draws depend on `--target`. This is sampled, so that it works for a user's faults too. */
 function usesTarget(fault: Fault, services: readonly ServiceNodes[], plan: Plan): boolean {
   const { target, regions } = plan;
   const firstCall = (seed: number, aim: { readonly target?: string }): string => {

@@ -1,4 +1,4 @@
-/** What a plan with regions must keep to before anything boots. */
+/** Validates a plan with regions before anything boots. */
 import type { Ability } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
@@ -12,7 +12,7 @@ import { targets } from "../../nemesis/targets.ts";
 /** Why the faults of regions cannot be injected into any other plan. */
 export const NO_REGIONS = "only in plans with regions";
 
-/** Throws UsageError. `able` is what the place can do with this plan. */
+/** Throws UsageError. `able` holds the backend's abilities for this plan. */
 export function requireRegions(
   plan: Plan,
   place: Place<unknown>,
@@ -36,7 +36,7 @@ export function requireRegions(
     throw new UsageError(`regions: ${taken} is the name of a node or a target; rename the region`);
   const longestTo = (others: readonly string[]): number =>
     Math.max(...nodes.map((node) => Math.max(...others.map((other) => regions.roundTrip(node, other)))));
-  // To connect and to send the request; then to forward it to a leader, and to replicate it.
+  // A request needs round trips to connect, to be sent, to be forwarded to the leader, and to be replicated.
   const needed = (2 * longestTo([CLIENTS]) + 2 * longestTo(nodes)) / SECOND;
   if (plan.timeout <= needed)
     throw new UsageError(

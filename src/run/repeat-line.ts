@@ -30,14 +30,14 @@ export function repeatLine(input: PlanInput, directory: Stored, project: Project
     .trimEnd();
 }
 
-/** The words that choose this system of the project. */
+/** The flags that select this system of the project. */
 export function systemFlags(system: string | undefined, project: Project): readonly string[] {
   const name = system ?? systemOf({}, project).name;
   const isImplied = name === parsePlan({}).system && project.configFile === undefined;
   return isImplied ? [] : [...configFlags(project), "--system", quote(project.systemFiles?.[name] ?? name)];
 }
 
-/** None for the config that is found without a flag. */
+/** Returns no flags for the config file that is found by default. */
 export function configFlags({ configFile }: Project): readonly string[] {
   return configFile === undefined || /^faultline\.config\.m?[jt]s$/.test(configFile)
     ? []
@@ -61,7 +61,7 @@ export function storedRunLine(command: string, plan: PlanInput, directory: Store
 /** The flags that say the same as `input`: paste them behind `faultline run` to repeat it. `defaults` are the system's. */
 export function planFlags(given: PlanInput, defaults: PlanInput = {}): string {
   const words: string[] = [];
-  // What is set to its default says nothing, unless a swarm would draw it.
+  // A setting at its default is left out, unless a swarm would draw it.
   const input = given.swarm === true ? given : withoutDefaults(given, defaults);
   const { workload, faults, faultInterval, duration, timeout, failFast, swarm, version: _, ...rest } = input;
   if (workload !== undefined) words.push("--workload", quote(workload));
@@ -88,7 +88,7 @@ export function planFlags(given: PlanInput, defaults: PlanInput = {}): string {
   return words.join(" ");
 }
 
-/** By path. A swarm draws nothing of services, so what they have by default goes without saying. */
+/** The defaults of services, by path. A swarm never draws them, so they can always be left out. */
 function settingsIn(
   group: string,
   settings: object,
@@ -115,8 +115,8 @@ function withoutDefaults(input: PlanInput, changed: PlanInput): PlanInput {
   };
   return Object.fromEntries(
     Object.entries(input).flatMap(([name, value]) => {
-      // Names of what was run are worth their place.
-      // Without `nodes`, each host would get one.
+      // The names of what was run are always shown. So is `nodes` with hosts, since each host would otherwise get one
+      // node.
       const isNamed = name === "workload" || name === "seed" || (name === "nodes" && input.ssh !== undefined);
       const left = isNamed ? value : kept(value, defaults[name]);
       return left === undefined ? [] : [[name, left]];

@@ -1,4 +1,4 @@
-/** Whether a simulated plan gives the same run again, and if not, where two runs part. */
+/** Checks that a simulated plan gives the same run again, and finds where two runs diverge. */
 
 import { simulatedBackend } from "../../cluster/simulated/backend.ts";
 import {
@@ -17,7 +17,7 @@ import { assemble } from "./assemble.ts";
 import { bestEffort } from "./best-effort.ts";
 
 const UNRECORDED = { record: () => {}, messages: false };
-/** A valid run of more events is not worth a second one. */
+/** A valid run with more events than this is not repeated. */
 const CHEAP = 50_000;
 
 /** The first event in which two more runs of the plan differ, and what led up to it; undefined if they are equal. */
@@ -58,7 +58,7 @@ export async function replayed(first: Run, plan: Plan, registry: Registry): Prom
   return { ...first, result: { ...result, nondeterminism, notes: [...result.notes, nondeterminism] } };
 }
 
-/** The error for a stored run that came out otherwise than an earlier one: the system's mistake if a leak was found. */
+/** The error for a replay that differs from the stored run. It blames the system if nondeterminism was found. */
 export function notRepeated({ nondeterminism }: Pick<RunResult, "nondeterminism">, otherwise: string): Error {
   if (nondeterminism === undefined) return new Error(otherwise);
   return new UsageError(

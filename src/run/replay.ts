@@ -20,24 +20,24 @@ import { firstDifference } from "./repeatability.ts";
 import { resolve } from "./resolve.ts";
 import { runInMemory } from "./stored-run.ts";
 
-/** A run that can be made again. */
+/** A run that can be replayed. */
 export interface Replayable {
-  /** As the gate has admitted it. */
+  /** The plan, after it has passed the gate. */
   readonly plan: Plan;
   /** Undefined for a report by itself, and for a run that was not stored. */
   readonly directory?: RunDirectory;
-  /** A sentence, if it was made by another build. */
+  /** A warning, if the run was made by another build. */
   readonly otherBuild?: string | undefined;
   replay(): Promise<Replay>;
 }
 
 export interface Replay {
-  /** What was run again. */
+  /** The plan that was replayed. */
   readonly plan: Plan;
-  /** Where the two runs part, in words; undefined if they are the same. */
+  /** Describes where the two runs diverge; undefined if they are equal. */
   readonly difference: string | undefined;
   readonly events: number;
-  /** What the second run came to; undefined if the first did not end. */
+  /** The result of the second run; undefined if the first did not finish. */
   readonly result: RunResult | undefined;
   readonly coverage: Coverage | undefined;
 }
@@ -46,7 +46,7 @@ export interface Replay {
 export function storedRun(given: string, project: Project, gate: Gate): Replayable {
   const path = locateReport(given);
   const beside = RunDirectory.find(dirname(path));
-  // Where the journal is at hand, it shows the first event that differs.
+  // With the journal, the replay can show the first event that differs.
   const isOfRun =
     basename(path) === "report.html" && beside !== undefined && existsSync(beside.file("history"));
   const page = isOfRun ? undefined : readPage(path);
@@ -79,7 +79,7 @@ export function newRun(input: PlanInput, project: Project): Replayable {
   return { plan, replay: async () => repeat(plan, await remember(plan, project), project) };
 }
 
-/** A report has the hash of its history, so that a difference shows, but not where it begins. */
+/** A report holds only the hash of its history, so a replay detects a difference but cannot locate it. */
 async function replayReport(plan: Plan, { history, result }: RunRecord, project: Project): Promise<Replay> {
   const now = await remember(plan, project, result === undefined ? history.events : undefined);
   const { events, hash } = digestOf(result === undefined ? now.lines.slice(0, history.events) : now.lines);
@@ -104,7 +104,7 @@ async function replayReport(plan: Plan, { history, result }: RunRecord, project:
 
 /** `plan` is that of `directory`. Throws UsageError if that holds nothing. */
 export async function replayRun(plan: Plan, directory: RunDirectory, project: Project): Promise<Replay> {
-  // Also refuses what is no journal.
+  // This also rejects a file that is not a journal.
   const { result, history } = directory.read({ trace: [], messages: [] });
   const text = readFileSync(directory.file("history"), "utf8");
   const lines = text.slice(0, text.lastIndexOf("\n")).split("\n");
@@ -121,7 +121,7 @@ interface Remembered {
   readonly traceHash: string | undefined;
 }
 
-/** Ends the run after about `most` events: what came after a run that did not end may be hours. */
+/** Stops after about `most` events, since the rest of an unfinished run may take hours. */
 async function remember(
   plan: Plan,
   project: Project,
@@ -151,7 +151,7 @@ async function repeat(plan: Plan, was: Remembered, project: Project): Promise<Re
   };
 }
 
-/** Whether this build repeats the run at all. */
+/** Runs the plan twice, and describes whether this build is deterministic. */
 export async function differenceOfTwoRuns(plan: Plan, project: Project): Promise<string> {
   const difference = await firstDifference(resolve(plan, project), project);
   if (difference !== undefined) return `Two runs of this build differ: ${difference}`;

@@ -1,4 +1,4 @@
-/** A failure of a real cluster, made smaller by running again, and stored with its report. */
+/** Shrinks a failure of a real cluster by running smaller plans, and stores the result with its report. */
 import { uptime } from "node:process";
 import { isDeepStrictEqual } from "node:util";
 import type { Plan } from "../../core/plan.ts";
@@ -33,7 +33,7 @@ export async function rerunAndStore(
   const [failure, ...others] = result === undefined ? [] : failuresOf(result);
   if (result === undefined || failure === undefined)
     throw new UsageError("the run has no violation: there is nothing to shrink");
-  // One mistake has several symptoms, and chance decides which a run shows.
+  // One bug has several symptoms, and each run shows a random one of them.
   const failures = [failure, ...others.filter(({ checker }) => !LIVENESS.has(checker))];
   const began = uptime();
   const elapsed = (): number => uptime() - began;
@@ -58,7 +58,7 @@ export async function rerunAndStore(
   if (failed.size > 0) (shrunk?.directory ?? original).pointLatest(store);
   for (const other of failed.values()) if (other !== shrunk) other.directory.remove();
   if (shrunk === undefined) return { runs, seconds: elapsed(), shrunk };
-  // What was found holds for the symptom that is left, which may not be the original's first.
+  // The cause holds for the symptom of the shrunk run, which may not be the first of the original.
   const cause = { ...found, failure: sameFailure(failures, shrunk.result) ?? failure };
   await storeCause(shrunk.directory, cause, ["original", original], project, shrunk.repeat);
   await storeCause(original, cause, ["shrunk", shrunk.directory], project);

@@ -1,4 +1,4 @@
-/** From what a user asks for to the whole plan of a run. */
+/** Completes a user's partial plan into the full plan of a run. */
 
 import { withServices } from "../../cluster/services/settings.ts";
 import type { Fault } from "../../core/fault.ts";
@@ -40,7 +40,7 @@ export function withDefaults(stated: PlanInput, registry: Registry): PlanInput {
     system: system.name,
   };
   const asked = withServices(given, system);
-  // What a system says a swarm draws from counts for more than the faults of its usual run.
+  // The faults that a system declares for swarms take precedence over those of its default run.
   const declared = system.swarm?.faults ?? system.swarm?.allFaultsExcept;
   if (asked.swarm === true && declared !== undefined) return { ...asked, faults: input.faults };
   if (asked.faults !== undefined || asked.swarm === true) return asked;
@@ -59,7 +59,7 @@ export function placeIn({ place, system: name }: PlanInput, registry: Registry):
   return place ?? system?.defaults?.place ?? (system && defaultPlace(system, registry));
 }
 
-/** The first backend that runs a system without being asked to. */
+/** The first backend that can run the system and is not optional for it. */
 export function defaultPlace(system: SystemDefinition, { backends }: Registry): string | undefined {
   return backends.find((backend) => backend.runs(system) && backend.isOptional?.(system) !== true)?.name;
 }
@@ -81,7 +81,7 @@ export function resolve(input: PlanInput, registry = builtins, drawing: SwarmOpt
   return withBuiltinOptions({ ...plan, workloadOptions, client: clientOf(workload), [system.name]: options });
 }
 
-/** Throws UsageError if what is set can be no run at all, whichever part of it a seed draws. */
+/** Throws UsageError if the settings cannot be run, whatever a seed draws. */
 export function requireRunnable(input: PlanInput, registry = builtins): void {
   const frame = { ...input, faults: input.faults ?? [] };
   // A seed that draws a fault also draws the options that it needs.

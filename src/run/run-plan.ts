@@ -56,7 +56,7 @@ export async function assertValid<Options>(
   const repeats = isDeterministic(withDefaults(first, project));
   for (let i = 0; i < seeds; i++) {
     const input = { ...first, seed: (first.seed ?? 0) + i };
-    // Only what fails is stored, where it can be had again.
+    // A deterministic run can be repeated, so it is stored only if it fails.
     if (repeats && exitCode((await runInMemory(input, project)).result) === 0) continue;
     const found = await runAndStore(input, project, store);
     if (!repeats && exitCode(found.result) === 0) continue;

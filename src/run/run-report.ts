@@ -1,4 +1,4 @@
-/** The report of a stored run, made to be sent: it holds the run's plan, and no path of this machine. */
+/** Renders the report of a stored run for sharing: it holds the run's plan, and no path of this machine. */
 import { basename, dirname } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { TOO_LARGE } from "../../cluster/heap.ts";
@@ -28,7 +28,7 @@ export interface RunReportOptions {
   /** Where the report is going to be written. */
   readonly file?: string;
   readonly around?: Nanos | undefined;
-  /** What of the run is still in memory. */
+  /** The parts of the run that are still in memory, and so need not be read. */
   readonly known?: RunParts;
 }
 

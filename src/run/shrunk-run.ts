@@ -1,4 +1,4 @@
-/** A failing simulated run, made small, stored with its report, and put into words. */
+/** Shrinks a failing simulated run, stores it with its report, and describes it. */
 
 import { cpuClock } from "../../cluster/cpu-time.ts";
 import { simulatedBackend } from "../../cluster/simulated/backend.ts";
@@ -21,7 +21,7 @@ import { type RunLocation, storeCause, storedAt } from "./run-report.ts";
 import { runAndStoreShrunk, type StoredRun } from "./stored-run.ts";
 
 export interface ShrunkRun extends StoredRun {
-  /** What it has in common with the run it came from. */
+  /** The failure that it shares with the original run. */
   readonly failure: Failure;
   readonly runs: number;
   readonly cpuSeconds: number;
@@ -31,18 +31,18 @@ interface Shrinking {
   readonly store: string;
   /** CPU-seconds. */
   readonly budget: number;
-  /** Anomalies that do not count: an easier bug in the same run would take the place of the one that is wanted. */
+  /** Anomalies that do not count. Otherwise an easier bug in the same run would replace the one being shrunk. */
   readonly ignored?: ((run: Run) => readonly Failure[]) | undefined;
   /** The stored run of the plan, which gets the cause too, and a link to the shrunk run. */
   readonly original?: RunLocation | undefined;
 }
 
-/** Calls listed of a shrunk run; the plan has all. */
+/** How many calls of a shrunk run are listed. The plan has all of them. */
 const SHOWN = 20;
-/** What the experiments get: this part of the budget is kept for them, and they use no more than so many CPU-seconds. */
+/** The share of the budget that is reserved for experiments, and their limit in CPU-seconds. */
 const EXPERIMENTS = { part: 1 / 4, seconds: 10 };
 
-/** A script is as small as its author wanted it. */
+/** A scripted run is not shrunk: its author chose its size. */
 export function isShrinkable({ plan, result }: Pick<StoredRun, "plan" | "result">): boolean {
   return (
     result.validity === "invalid" &&
@@ -131,7 +131,7 @@ function without(ignoredIn: (run: Run) => readonly Failure[], finished: Run): Ru
   return { ...finished, result: { ...result, verdicts, validity } };
 }
 
-/** How large a plan is, in words. */
+/** Describes the size of a plan. */
 export function extent({ nodes, faults, duration, rate, script }: Plan): string {
   if (script === undefined)
     return `${nodes} nodes, faults ${faults.join("+") || "none"}, ${duration} s at ${rate} operations a second`;

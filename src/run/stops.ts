@@ -22,7 +22,7 @@ export function guestsOf(plan: Plan, project: Project): NodeId[] {
   );
 }
 
-/** None if the run has no finding. A step on a node that is no guest stops on any. */
+/** Empty if the run has no finding. A step on a node that is not a guest stops on any node. */
 export function stepsOf(run: FinishedRun, project: Project): StepStop[] {
   const finding = findingOf(run, explainerOf(run.plan, project));
   const guests = guestsOf(run.plan, project);

@@ -1,4 +1,4 @@
-/** Runs one plan with everything a person wants kept: journal, trace, result, report. */
+/** Runs one plan, and stores its journal, trace, result and report. */
 
 import { simulatedBackend } from "../../cluster/simulated/backend.ts";
 import { hasEndlessLoop } from "../../cluster/simulated/program-crash.ts";
@@ -31,10 +31,10 @@ export interface StoredRun extends Run {
 /** Plain data, so that a worker can send it. Its plan is only shown. */
 export type RunSummary = Pick<StoredRun, "result" | "report" | "repeat"> & { readonly plan: Untrusted<Plan> };
 
-/** Follows a run, to show how far it is. */
+/** Receives the progress of a run, in order to display it. */
 export interface Progress {
   record(event: Op): void;
-  /** The checkers begin. */
+  /** Called when checking starts. */
   checking(): void;
 }
 
@@ -57,7 +57,7 @@ export async function runAndStore(
   return (await runInto(input, project, store, { follow })) as StoredRun;
 }
 
-/** The same for a shrunk plan, with what experiments have shown. */
+/** Like `runAndStore`, for a shrunk plan. It also stores the results of the experiments. */
 export async function runAndStoreShrunk(
   plan: Plan,
   project: Project,
@@ -68,7 +68,7 @@ export async function runAndStoreShrunk(
   return (await runInto(plan, project, store, { cause, original })) as StoredRun;
 }
 
-/** The same, but the directory is removed, and `latest` left alone, unless the finished run is `wanted`. */
+/** Like `runAndStore`, but removes the directory and leaves `latest` unchanged unless the finished run is `wanted`. */
 export function runAndStoreIf(
   input: PlanInput,
   project: Project,
@@ -115,7 +115,7 @@ async function runInto(
     if (wanted?.(first, directory) === false) return void directory.remove();
     if (wanted !== undefined) directory.pointLatest(store);
     directory.writeTrace(first.trace, first.messages);
-    // The verdict is safe before more runs are made, which may be interrupted.
+    // The verdict is stored first, since the further runs may be interrupted.
     directory.writeResult(first.result);
     const finished = await replayed(first, plan, project);
     if (finished.files !== undefined) directory.writeCallSites(finished.messages, finished.files);

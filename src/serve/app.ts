@@ -1,7 +1,7 @@
 /**
- * The pages of `faultline serve`. What they show comes from systems that misbehave and from directories that somebody
- * sent, and the browser that shows them is logged in elsewhere: values are escaped, files are served as text, a report
- * runs in a sandbox without an origin, and only requests that this site's own pages make can start anything.
+ * The pages of `faultline serve`. What they show comes from systems that misbehave and from untrusted directories, and
+ * the browser that shows them is logged in elsewhere: values are escaped, files are served as text, a report runs in a
+ * sandbox without an origin, and only requests that this site's own pages make can start anything.
  */
 import { isIP } from "node:net";
 import { hostname } from "node:os";
@@ -26,24 +26,24 @@ import { textPage } from "./text-page.ts";
 
 export interface ServeOptions {
   readonly store: string;
-  /** Names beside addresses and localhost by which this server may be asked for. */
+  /** The host names, besides addresses and localhost, under which this server accepts requests. */
   readonly names: readonly string[];
   readonly replays: Replays;
   readonly choices: Choices;
-  /** The line that repeats the run of a directory. Throws if its plan is none. */
+  /** The line that repeats the run of a directory. Throws if its plan is invalid. */
   readonly repeat: (directory: string) => string;
-  /** The page that holds the run of the second directory against that of the first. */
+  /** The page that compares the run of the second directory with that of the first. */
   readonly compare: (a: string, b: string) => Promise<string>;
 }
 
 const PAGE_POLICY =
   "default-src 'none'; style-src 'self'; script-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
-/** A report has a script of its own, which may do nothing but draw: it has no origin, and can ask nobody. */
+/** A report has its own script, which may only draw: it has no origin, and can send no request. */
 const REPORT_POLICY =
   "sandbox allow-scripts; default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'; base-uri 'none'";
 const FILE_POLICY = "sandbox; default-src 'none'; frame-ancestors 'none'";
 
-/** Of a plan or a result: what is longer is cut, and then not understood. */
+/** The size limit for a plan or a result. A longer one is truncated, and then fails to parse. */
 const MOST_BYTES = 1 << 26;
 
 export function serveApp({ store, names, replays, choices, repeat, compare }: ServeOptions): Hono {
@@ -51,14 +51,14 @@ export function serveApp({ store, names, replays, choices, repeat, compare }: Se
   const app = new Hono();
 
   app.use(async (c, next) => {
-    // A name could be made to lead here by whoever owns it (DNS rebinding); an address cannot.
+    // The owner of a host name could point it at this server (DNS rebinding). That is not possible with an address.
     if (!isOurs(c.req.header("host"), names))
       return c.text("This server is not known by that name; use its address, or localhost.\n", 421);
     c.header("Content-Security-Policy", PAGE_POLICY);
     c.header("X-Content-Type-Options", "nosniff");
     c.header("Cross-Origin-Resource-Policy", "same-origin");
     c.header("Cross-Origin-Opener-Policy", "same-origin");
-    // With none, browsers would hide the origin of our own forms.
+    // With "no-referrer", browsers would hide the origin of our own forms.
     c.header("Referrer-Policy", "same-origin");
     c.header("Cache-Control", "no-cache");
     return next();
@@ -236,7 +236,7 @@ export function serveApp({ store, names, replays, choices, repeat, compare }: Se
   }
 }
 
-/** Offered for a comparison. */
+/** How many other runs are offered for a comparison. */
 const OTHERS = 30;
 
 /** The newest others of the same workload. */
@@ -315,7 +315,7 @@ function archive(directory: string, folder: string, files: readonly StoredFile[]
   zip.end();
   const output = Readable.from(zip.outputStream);
   zip.on("error", (error) => output.destroy(error as Error));
-  // Who leaves off reads no file to its end.
+  // If the client disconnects, the current file is not read to its end.
   output.once("close", () => current?.destroy());
   return output;
 }

@@ -8,7 +8,7 @@ import type { RunState } from "../store/run-list.ts";
 export interface PageParts {
   readonly title: string;
   readonly body: Html;
-  /** Seconds after which the page is asked for again. */
+  /** The number of seconds after which the browser reloads the page. */
   readonly refresh?: number;
 }
 
@@ -82,12 +82,12 @@ export function select(
   return html`<label>${label} <select name="${name}">${option("", "any")}${values.map((value) => option(value, value))}</select></label>`;
 }
 
-/** A path of ours: parts that are names from elsewhere stay parts. */
+/** Builds a URL path. Each part is encoded, so an untrusted name cannot add segments. */
 export function address(...parts: readonly string[]): string {
   return `/${parts.map(encodeURIComponent).join("/")}`;
 }
 
-/** A page that has nothing but something to say. */
+/** A page that only shows a message. */
 export function notice(title: string, ...paragraphs: readonly Content[]): Html {
   return html`<section><h1>${title}</h1>${paragraphs.map((paragraph) => html`<p>${paragraph}</p>`)}</section>`;
 }

@@ -1,4 +1,4 @@
-/** One run: its verdict, and the way to everything that it left. */
+/** The page of one run: its verdict, and links to all its files. */
 
 import { z } from "zod";
 import { hitsOf } from "../../core/result.ts";
@@ -11,11 +11,11 @@ import type { Replay } from "./replays.ts";
 
 export interface RunPage {
   readonly run: ListedRun;
-  /** The files as they are found: nothing says that we wrote them. */
+  /** The raw contents of the files, which are untrusted. */
   readonly plan: string;
   readonly result: string | undefined;
   readonly files: readonly StoredFile[];
-  /** The line that repeats it; undefined if its plan is none. */
+  /** The line that repeats the run; undefined if its plan is invalid. */
   readonly repeat: string | undefined;
   readonly replays: readonly Replay[];
   /** The run that it was shrunk from. */
@@ -24,7 +24,7 @@ export interface RunPage {
   readonly others: readonly ListedRun[];
 }
 
-/** As much of a result as is shown here. */
+/** The part of a result that this page shows. */
 const Result = z.object({
   verdicts: z.array(
     z.object({ checker: z.string(), validity: z.string(), reason: z.string(), checked: z.number() }),

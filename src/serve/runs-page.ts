@@ -4,14 +4,14 @@ import { type Html, html, shortened } from "../../reports/html/html.ts";
 import { begun, type ListedRun, type RunList, STATES } from "../store/run-list.ts";
 import { address, notice, select, tone } from "./layout.ts";
 
-/** What a person looks for; a field that is missing or "" matches all. */
+/** A search filter. A field that is missing or "" matches all runs. */
 export interface Filter {
   readonly workload?: string;
   readonly verdict?: string;
   readonly system?: string;
   readonly place?: string;
   readonly bug?: string;
-  /** In the headline, the summary, the name or the bug, whatever the case. */
+  /** Text to find in the headline, the summary, the name or the bug, ignoring case. */
   readonly text?: string;
 }
 export const FILTERS = ["workload", "verdict", "system", "place", "bug", "text"] as const;
@@ -22,7 +22,7 @@ export interface Choices {
 }
 
 const PER_PAGE = 100;
-/** Runs looked at before others are answered: a search may have to read tens of thousands. */
+/** How many runs are read before other requests get a turn. A search may have to read tens of thousands. */
 const TURN = 20;
 
 export async function runsPage(
@@ -52,7 +52,7 @@ export async function runsPage(
     }
     matches++;
     if (matches > skipped) shown.push(run);
-    // One more than fits tells that there is another page.
+    // One run more than fits shows that there is another page.
     if (shown.length > PER_PAGE) break;
   }
   const withShrunk = (run: ListedRun): Html[] => [

@@ -4,7 +4,7 @@ import { badge, minute, suiteSentence } from "../campaign/suite/page.ts";
 import type { Night } from "../store/suite-directory.ts";
 import { address, notice } from "./layout.ts";
 
-/** Nights shown side by side. */
+/** How many nights are shown side by side. */
 export const NIGHTS = 30;
 
 export function suitesPage(

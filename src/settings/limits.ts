@@ -16,7 +16,7 @@ export const LIMITS = {
   yamlBytes: MEBIBYTE,
   /** Scripts, which may be long, are written as JSON. */
   jsonBytes: 16 * MEBIBYTE,
-  /** Of a suite or a study. */
+  /** The cells of a suite or a study. */
   cells: 10_000,
   /** The plans of all cells together, as JSON. */
   cellBytes: 16 * MEBIBYTE,

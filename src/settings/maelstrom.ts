@@ -1,4 +1,4 @@
-/** Maelstrom's settings, as a plan. */
+/** Translates Maelstrom's settings into a plan. */
 import { consistencyModels, consistencyName } from "../../checkers/transactions/bounded-models.ts";
 import type { Json } from "../../core/history/op.ts";
 import type { PlanInput } from "../../core/plan.ts";
@@ -111,7 +111,7 @@ function workloadOptionsOf(workload: string, flags: MaelstromFlags, warn: Warn):
     if (value === undefined) continue;
     const users = maelstromWorkloads.filter((each) => each.options.includes(option)).map(({ name }) => name);
     if (users.includes(workload)) options[option] = value;
-    // A limit that is ignored would seem to be kept.
+    // An unsupported limit is refused, since ignoring it would look as if it had been met.
     else if (flag.endsWith("-latency"))
       throw new UsageError(`${flag}: only ${users.join(" and ")} measure stable latencies; leave it out`);
     else warn(`${flag} has no effect: it is for ${users.join(", ")}`);

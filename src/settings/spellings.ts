@@ -30,7 +30,7 @@ export function seconds(name: string, text: string | undefined): number | undefi
     (sum, [, count, unit = ""]) => sum + Number(count) * Number(MILLISECONDS[unit]),
     0,
   );
-  // To the nanosecond, so that 1.1h is 3960 and not a hair more.
+  // Rounds to the nanosecond, so that 1.1h is exactly 3960.
   return Math.round(total * 1e6) / 1e9;
 }
 
@@ -111,8 +111,8 @@ export const LISTS = ["regions.nodes", "regions.clients", "addons", "ssh.hosts",
 export const NUMBERS = ["nodes", "rate", "seed", "budget"];
 
 /**
- * `plan` with the values that are spelled as in flags turned into those of its schema; what is no text is left to that.
- * Throws UsageError that begins with `source`.
+ * Converts the values of `plan` that are spelled as in flags into those of its schema. Values that are not strings are
+ * left to the schema. Throws a UsageError that begins with `source`.
  */
 function normalized(plan: Settings, source: string, complete: Complete): Record<string, unknown> {
   let result = { ...plan };

@@ -30,7 +30,7 @@ function parseLong(text: string, source: string): unknown {
   );
 }
 
-/** Looks at the tokens alone for what would cost the parser minutes, or its heap. */
+/** Scans the tokens for input that would cost the parser minutes, or exhaust its heap. */
 function bounded(text: string, source: string): string {
   let depth = 0;
   let aliases = 0;

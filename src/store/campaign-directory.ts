@@ -2,8 +2,8 @@
  * A campaign that has a queue or a shard, on disk: `STORE/campaigns/COMMAND-TIME[-2of8]/`.
  *
  *   campaign.json  what is run, which shard of it, and by which build and project
- *   trials.jsonl   what came of each trial, written when it is over
- *   finished       there once the command has come to its end
+ *   trials.jsonl   the result of each trial, written when it ends
+ *   finished       exists once the command has finished
  *
  * The shard of a suite has the files of a suite's directory as well.
  */
@@ -32,7 +32,7 @@ const Campaign = z.object({
   started: z.iso.datetime(),
   shard: Shard.optional(),
   fingerprint: Fingerprint,
-  /** The command's own. */
+  /** The settings of the command. */
   settings: z.record(z.string(), z.unknown()),
 });
 export type Campaign = z.infer<typeof Campaign>;
@@ -76,14 +76,14 @@ export class CampaignDirectory {
     return new CampaignDirectory(path, campaign);
   }
 
-  /** Those at `path` or below it. Throws UsageError. */
+  /** The campaigns at `path` or below it. Throws UsageError. */
   static find(path: string, depth = DEPTH): readonly CampaignDirectory[] {
     if (CampaignDirectory.isAt(path)) return [CampaignDirectory.open(path)];
     const folders = depth === 0 ? [] : foldersIn(path).filter((name) => name !== "node_modules");
     return folders.toSorted().flatMap((name) => CampaignDirectory.find(join(path, name), depth - 1));
   }
 
-  /** Where its runs are. */
+  /** The store that holds its runs. */
   get store(): string {
     return join(this.path, "..", "..");
   }
@@ -97,7 +97,7 @@ export class CampaignDirectory {
     return parse(schema, this.campaign.settings, join(this.path, CAMPAIGN));
   }
 
-  /** `outline` checks what the reader takes for granted. Throws UsageError. */
+  /** `outline` validates the fields that the reader relies on. Throws UsageError. */
   trials<T>(outline: z.ZodType): Iterable<T> {
     return this.#trials.read((line, source) => outlined<T>(outline, parseJson(line, source), source));
   }
@@ -116,7 +116,7 @@ export function stampOf(time: string): string {
   return time.replaceAll(":", "").replace("T", "-").slice(0, 17);
 }
 
-/** `name`, or `name-1` and so on if another process has taken it. Gives the path. */
+/** Creates `name`, or `name-1` and so on if another process has taken it, and returns the path. */
 export function makeNewDirectory(parent: string, name: string): string {
   makeDirectory(parent);
   for (let attempt = 0; ; attempt++) {

@@ -9,7 +9,7 @@ import { writeWhole } from "./run-files.ts";
 /** Where c8 looks by default. */
 const FOLDER = join("coverage", "tmp");
 
-/** Gives the path of the file. c8 adds up all files in the folder, so a run that is repeated replaces its own. */
+/** Returns the path of the file. c8 adds up all files in the folder, so a run that is repeated replaces its own. */
 export function writeCoverage(coverage: Coverage, traceHash: string): string {
   const byFile = new Map<string, { readonly block: Block; readonly count: number }[]>();
   for (const { blocks, counts } of coverage)

@@ -9,11 +9,11 @@ import { UsageError } from "../../core/usage-error.ts";
 /** Small enough for the caches of a processor: twice as fast as a megabyte. */
 const PIECE = 1 << 16;
 const NEWLINE = 10;
-/** Node unpacks synchronously only as a whole. */
+/** The size limit for gzip, since Node's synchronous API unpacks a file only as a whole. */
 const MAX_UNPACKED = 1 << 30;
 
 const GZIP = "1f8b";
-/** What other files begin with, and what to do about them. */
+/** The magic bytes of files that cannot be read, each with its remedy. */
 const UNREADABLE: readonly (readonly [mark: string, remedy: string])[] = [
   ["504b0304", "is a zip archive or a spreadsheet; unpack it, or save it as CSV"],
   ["28b52ffd", "is packed with zstd; pipe it in: zstd -dc FILE | faultline check -"],
@@ -26,7 +26,7 @@ export function isStandardInput(path: string): boolean {
   return path === "-" || path === "/dev/stdin";
 }
 
-/** A piece is valid until the next is asked for. Throws FormatError and UsageError. */
+/** A piece is valid until the next one is requested. Throws FormatError and UsageError. */
 export function* piecesOf(path: string): Generator<Uint8Array> {
   let count = 0;
   for (const piece of streamedPieces(path)) {
@@ -35,7 +35,7 @@ export function* piecesOf(path: string): Generator<Uint8Array> {
   }
 }
 
-/** The same for a reader that keeps nothing, and so may go on in a heap that is nearly full. */
+/** Like `piecesOf`, for a reader that keeps nothing, and so may continue in a heap that is nearly full. */
 export function streamedPieces(path: string): Generator<Uint8Array> {
   return decoded(rawPieces(path));
 }
@@ -46,7 +46,7 @@ export function* textOf(pieces: Iterable<Uint8Array>): Generator<string> {
   yield decoder.end();
 }
 
-/** At least `length` bytes of the beginning, if there are so many, and all pieces again. */
+/** Returns at least the first `length` bytes, if there are that many, and an iterator that still yields all pieces. */
 export function peek(
   pieces: Generator<Uint8Array>,
   length: number,

@@ -22,20 +22,20 @@ const FindingRecord = z.object({
   backend: z.string(),
   headline: z.string(),
   patterns: z.array(Pattern).min(1),
-  /** Experiments have shown that the first pattern needs its faults. */
+  /** Whether experiments have shown that the first pattern needs its faults. */
   isProven: z.boolean().default(false),
   /** The shrunk plan, if there is one, then its trial's. They have not passed the gate. */
   plans: z.array(z.record(z.string(), z.unknown())),
   /** A hash of what the last campaign that saw it was given. */
   given: z.number(),
-  /** When the first and the last campaign began that saw it, ISO 8601; how many did, and in how many trials. */
+  /** The start times, in ISO 8601, of the first and the last campaign that saw it; how many did, and in how many trials. */
   first: z.string(),
   last: z.string(),
   campaigns: count,
   trials: count,
-  /** Campaigns since the last that could say nothing of it. */
+  /** How many campaigns since the last one could neither confirm nor rule it out. */
   misses: count,
-  /** When the campaign began in which its plans passed. */
+  /** The start time of the campaign in which its plans passed. */
   gone: z.string().optional(),
 });
 export type FindingRecord = z.infer<typeof FindingRecord>;

@@ -47,7 +47,7 @@ function record(
   const text = head.toString();
   const format = detectFormat(new TextSource([text]));
   if (format === journal) {
-    // From its bytes: journals are the longest histories.
+    // A journal is parsed from its bytes, since journals are the longest histories.
     const reader = new JournalReader(all);
     naming(path, reader, () => reader.record(recorder));
     return { ...format, torn: reader.torn };

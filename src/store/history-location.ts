@@ -13,11 +13,11 @@ export interface HistoryLocation {
   readonly path: string;
   /** The directory of the test, if the path that was given is one or leads to one. */
   readonly directory?: string;
-  /** Of a store: how many tests it has besides. */
+  /** For a store, how many other tests it has. */
   readonly others?: number;
 }
 
-/** Of a store, the test that `latest` points at, or else the newest. Throws UsageError if there is no history. */
+/** For a store, finds the test that `latest` points at, or else the newest. Throws UsageError if there is no history. */
 export function locateHistory(path: string): HistoryLocation {
   if (isStandardInput(path)) return { path };
   if (!existsSync(path)) throw new UsageError(`${path}: no such file; expected a history or a run directory`);
@@ -56,7 +56,7 @@ function testsIn(store: string, depth: number): { readonly name: string; readonl
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** One that can be listed. */
+/** Whether `path` is a directory that can be listed. */
 function isDirectory(path: string): boolean {
   try {
     accessSync(path, constants.R_OK);

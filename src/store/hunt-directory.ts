@@ -1,7 +1,7 @@
 /**
  * What a hunt leaves for its readers: `STORE/hunts/SYSTEM/TIME/`.
  *
- *   summary.json   what `--json` prints
+ *   summary.json   the output of `--json`
  *   index.html     the page that a person opens
  *   junit.xml      for build servers
  *   summary.md     for the page of a job
@@ -18,7 +18,7 @@ const tracked = {
   accepted: z.string().exactOptional(),
 };
 
-/** As much of a summary as later hunts and `serve` show. */
+/** The part of a summary that later hunts and `serve` show. */
 const PastHunt = z.object({
   started: z.string(),
   place: z.string(),
@@ -29,7 +29,7 @@ const PastHunt = z.object({
   coverage: z.object({ features: z.number() }),
 });
 export type PastHunt = z.infer<typeof PastHunt> & {
-  /** Of its directory. */
+  /** The name of its directory. */
   readonly name: string;
   readonly page: string;
 };
@@ -41,7 +41,7 @@ export class HuntDirectory {
     this.path = makeNewDirectory(join(store, "hunts", system), stampOf(started));
   }
 
-  /** Gives the file's path. */
+  /** Returns the file's path. */
   write(name: "summary.json" | "index.html" | "junit.xml" | "summary.md", text: string): string {
     writeWhole(join(this.path, name), text);
     return join(this.path, name);
@@ -53,12 +53,18 @@ export function huntedSystems(store: string): readonly string[] {
   return foldersIn(store).includes("hunts") ? foldersIn(join(store, "hunts")).toSorted() : [];
 }
 
-/** The page of a hunt; undefined if there is no such hunt. Only names that are listed lead anywhere. */
+/**
+ * The page of a hunt; undefined if there is no such hunt. Only listed names are resolved, so no name can escape the
+ * store.
+ */
 export function huntPage(store: string, system: string, name: string): string | undefined {
   return namesOf(store, system).includes(name) ? join(store, "hunts", system, name, "index.html") : undefined;
 }
 
-/** The newest that are `wanted`. One whose summary is missing or damaged is left out, and one that was resumed comes once. */
+/**
+ * The newest hunts that are `wanted`. One with a missing or damaged summary is left out, and a resumed one is listed
+ * once.
+ */
 export function pastHunts(
   store: string,
   system: string,

@@ -12,7 +12,7 @@ export class LineLog {
     this.#file = file;
   }
 
-  /** What `read` makes of each line; `source` is its file and number. A last line that was cut short is left out. */
+  /** Yields the result of `read` for each line; `source` is the file and line number. A truncated last line is left out. */
   *read<T>(read: (line: string, source: string) => T): Generator<T> {
     let number = 0;
     for (const bytes of this.#wholeLines()) {
@@ -43,7 +43,7 @@ export class LineLog {
     truncateSync(this.#file, length);
   }
 
-  /** Each with its line break. */
+  /** Yields each complete line with its line break. */
   *#wholeLines(): Generator<Buffer> {
     if (!existsSync(this.#file)) return;
     const descriptor = openSync(this.#file, "r");

@@ -1,4 +1,4 @@
-/** Texts without the directories of this machine, for files that are sent to others. */
+/** Removes this machine's directories from text, for files that are sent to others. */
 
 import { existsSync, realpathSync } from "node:fs";
 import { homedir } from "node:os";
@@ -15,7 +15,7 @@ export function localPaths(run?: string): (text: string) => string {
   return (text) => text.replace(pattern, (_, path: string) => names.get(path) as string);
 }
 
-/** The same for a command line, which must still mean the same files: its shell puts the directories back. */
+/** Like `localPaths`, for a command line, which must still name the same files: its shell expands the directories again. */
 export function portableCommand(line: string): string {
   const pattern = patternOf([homedir(), resolve()]);
   return line.replace(/(?:'[^']*'|"'"|\\'|[^\s'])+/g, (word) =>
@@ -34,7 +34,7 @@ export function portableCommand(line: string): string {
   );
 }
 
-/** A file's path from the working directory, by way of no link such as store/latest, which moves on. */
+/** A file's path relative to the working directory, with links resolved, since store/latest changes. */
 export function fromHere(file: string): string {
   const folder = existsSync(dirname(file)) ? realpathSync(dirname(file)) : dirname(file);
   return relative(".", join(folder, basename(file)));

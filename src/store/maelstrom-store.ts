@@ -16,7 +16,7 @@ const MODELS = new Map([
 /** The test's options are printed within so many bytes. */
 const HEAD = 1 << 18;
 
-/** From the jepsen.log beside a history; nothing if there is none, or if it is not Maelstrom's. */
+/** Reads the jepsen.log beside a history. The result is empty if there is none, or if it is not Maelstrom's. */
 export function maelstromOrigin(history: string): Origin {
   const log = join(dirname(history), "jepsen.log");
   if (!/^(?:history\.|jepsen\.log$)/.test(basename(history)) || !existsSync(log)) return {};

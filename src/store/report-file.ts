@@ -17,7 +17,7 @@ const Outline = z.object({
   plan: z.looseObject({}),
   /** Missing if the run recorded none. */
   build: Build.optional(),
-  /** Of the journal. */
+  /** The length and hash of the journal. */
   history: z.object({ events: z.number().int().nonnegative(), hash: z.string() }),
   /** Missing if the run did not end. */
   result: z.object({ validity: z.string(), summary: z.string(), traceHash: z.string() }).optional(),
@@ -27,7 +27,7 @@ export type RunRecord = Omit<z.infer<typeof Outline>, "plan"> & { readonly plan:
 
 export const RECORD_VERSION = 1;
 
-/** No report is that large. */
+/** A file above this size cannot be a report. */
 const LARGEST = 256 << 20;
 
 export function digestOf(lines: Iterable<string>): RunRecord["history"] {
@@ -71,8 +71,8 @@ export function recordIn(page: string, path: string): RunRecord {
 }
 
 /**
- * A report's own command names it by its place in the store, STORE/WORKLOAD/TIME-seedN/report.html. Whoever was sent the
- * file has it as ./report.html, which stands in if it is of that workload and seed.
+ * A report's own command names it by its place in the store, STORE/WORKLOAD/TIME-seedN/report.html. A recipient has the
+ * file as ./report.html, which is used instead if it has that workload and seed.
  */
 export function locateReport(path: string): string {
   const [, workload, seed, file] = /([^/]+)\/[\d-]+-seed(\d+)(?:-\d+)?\/(report\.html)$/.exec(path) ?? [];

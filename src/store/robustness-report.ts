@@ -13,7 +13,7 @@ export const ROBUSTNESS_REPORT = "report of etcd's robustness tests";
 
 const FILES = { operations: "operations.json", watches: "watch.json" } as const;
 
-/** The folders of its clients; none if it is no such report. */
+/** The folders of the report's clients; empty if `path` is not such a report. */
 function clientsOf(path: string): readonly string[] {
   if (!existsSync(path) || !statSync(path).isDirectory()) return [];
   const clients = readdirSync(path).filter((name) => /^client-\d+$/.test(name));

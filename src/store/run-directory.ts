@@ -6,9 +6,9 @@
  *   system.json    what --system said, if it named a file: for repeat lines, and never loaded
  *   history.jsonl  the journal, written while the run goes on
  *   trace.jsonl    what nodes traced: elections, commits, snapshots, fault spans
- *   messages.jsonl messages between hosts, where the place can see them
+ *   messages.jsonl messages between hosts, if the backend can see them
  *   files.jsonl    what guests did to their files, if the run failed
- *   members/       what members left behind, where they are processes: n1.log, …, and n1/, … if the run failed
+ *   members/       what nodes left behind, if they are processes: n1.log, …, and n1/, … if the run failed
  *   result.json    verdicts and evidence; missing if the run did not finish
  *   cause.json     what experiments have shown while it was shrunk; it is read as a field of the result
  *   related.json   the run that it was shrunk from, and the one that it was shrunk to
@@ -71,7 +71,7 @@ export type RunParts = Partial<Pick<FinishedRun, "history" | "trace" | "messages
 
 /** Bytes of heap for a byte of JSON lines, with a margin. */
 const HEAP_PER_BYTE = 2;
-/** What rendering takes for a run of any length, mostly for the library of the charts. */
+/** The memory that rendering takes for a run of any length, mostly for the chart library. */
 const RENDERING = 32 * MEGABYTE;
 
 const SystemRecord = z.object({ file: z.string() });
@@ -171,7 +171,7 @@ export class RunDirectory {
     if (messages.length > 0) writeLines(this.file("messages"), messages);
   }
 
-  /** What a replay has recorded. Its messages replace the earlier ones. */
+  /** Stores what a replay has recorded. Its messages replace the earlier ones. */
   writeCallSites(messages: readonly MessageRecord[], files: readonly FileOperation[]): void {
     if (messages.length > 0) writeLines(this.file("messages"), messages);
     if (files.length > 0) writeLines(this.file("files"), files);
@@ -209,14 +209,14 @@ export class RunDirectory {
     return { store, own: relative(store, path) };
   }
 
-  /** Remembers `other`, unless that is in another store. */
+  /** Records a link to `other`, unless that is in another store. */
   relate(relation: Relation, other: RunDirectory): void {
     const { store, own } = other.location;
     if (store !== this.location.store) return;
     writeWhole(this.file("related"), `${JSON.stringify({ ...this.related(), [relation]: own }, null, 2)}\n`);
   }
 
-  /** Paths within the store, of those that are still there. */
+  /** The paths within the store of the related runs that still exist. */
   related(): { readonly [relation in Relation]?: string } {
     try {
       const all = Object.entries(RelatedRuns.parse(readJson(this.file("related"), readText)));
@@ -228,7 +228,7 @@ export class RunDirectory {
     }
   }
 
-  /** For reading the run. To run it again, it has to pass the gate. Throws UsageError. */
+  /** The plan, for reading only: to be run again, it has to pass the gate. Throws UsageError. */
   plan(): Plan {
     const file = this.file("plan");
     const plan = readJson(file, readText);
@@ -273,7 +273,7 @@ export class RunDirectory {
     };
   }
 
-  /** The same without the messages, and then without the trace, if they would leave no room to explain the run. */
+  /** Like `read`, but leaves out the messages, and then the trace, if they would leave no memory to explain the run. */
   readWhatFits(known: RunParts = {}): FinishedRun {
     let bytes = this.#heapToRender();
     const omitted = (["trace", "messages"] as const).filter((part) => {
@@ -300,7 +300,7 @@ export class RunDirectory {
     return HEAP_PER_BYTE * (statSync(this.file(part), { throwIfNoEntry: false })?.size ?? 0);
   }
 
-  /** What all members logged, where they are programs. */
+  /** The log lines of all nodes that are programs. */
   *logLines(): Generator<string, void> {
     if (!existsSync(this.file("members"))) return;
     for (const name of readdirSync(this.file("members")).sort())
@@ -311,7 +311,7 @@ export class RunDirectory {
     rmSync(this.path, { recursive: true, force: true });
   }
 
-  /** Read when they are looked at: they may be longer than all the rest. */
+  /** The logs are read lazily, since they may be larger than all the rest. */
   #logs(): NonNullable<FinishedRun["logs"]> {
     const directory = this.file("members");
     return readdirSync(directory)
@@ -323,7 +323,7 @@ export class RunDirectory {
   }
 }
 
-/** Part by part, as `recursive` never returns where a file system refuses without a reason, such as /proc. */
+/** Creates one level at a time, since `recursive` hangs on a file system that refuses without a reason, such as /proc. */
 export function makeDirectory(path: string): void {
   if (existsSync(path) && statSync(path).isDirectory()) return;
   if (dirname(path) !== path) makeDirectory(dirname(path));
@@ -341,7 +341,7 @@ function unwritable(path: string, error: unknown): UsageError {
   return new UsageError(`${path}: cannot be written (${reason}); name another directory with --store`);
 }
 
-/** Values that are written at a time: all lines of a long run are more than one string can hold. */
+/** How many values are written at a time. All lines of a long run do not fit in one string. */
 const BATCH = 5_000;
 
 function writeLines(path: string, values: readonly unknown[]): void {

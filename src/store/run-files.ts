@@ -1,7 +1,4 @@
-/**
- * The files of a directory that somebody else may have filled: only regular files in it, never one behind a link,
- * whatever their names say.
- */
+/** Reads the files of an untrusted directory: only its regular files, and never one behind a link. */
 import {
   closeSync,
   constants,
@@ -21,13 +18,13 @@ import { join, sep } from "node:path";
 import type { Readable } from "node:stream";
 
 export interface StoredFile {
-  /** From the directory, with slashes. */
+  /** The path relative to the directory, with slashes. */
   readonly path: string;
   readonly bytes: number;
   readonly modified: Date;
 }
 
-/** No device or pipe is waited for, and no link followed. */
+/** These flags neither wait for a device or pipe, nor follow a link. */
 const FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
 
 /** Names of the folders in a folder; links to folders are none. */
@@ -98,7 +95,10 @@ export function irregularFile(directory: string): string | undefined {
   return irregular(".")[0] ?? foldersIn(directory).flatMap(irregular)[0];
 }
 
-/** Written aside and renamed: the file is whole, or as it was. A link in its place is replaced, not followed. */
+/**
+ * Writes a temporary file and renames it, so the file is either complete or unchanged. A link in its place is replaced,
+ * not followed.
+ */
 export function writeWhole(path: string, text: string): void {
   const aside = `${path}.part`;
   try {

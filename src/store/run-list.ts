@@ -1,6 +1,6 @@
 /**
- * The runs of a store, newest first. A store holds tens of thousands, and a result may be long: a run is told by the
- * first lines of its plan and its result, and only if somebody asks for it.
+ * Lists the runs of a store, newest first. A store holds tens of thousands, and a result may be long, so only the first
+ * lines of a run's plan and result are read, and only on demand.
  */
 import { join } from "node:path";
 import type { Json } from "../../core/history/op.ts";
@@ -11,7 +11,7 @@ import { foldersIn, readPart } from "./run-files.ts";
 export const STATES = ["valid", "invalid", "unknown", "vacuous", "unfinished"] as const;
 export type RunState = (typeof STATES)[number];
 
-/** What is known of a run without reading it. Texts are as they were found. */
+/** What is known of a run from the first lines of its files. Its strings are not validated. */
 export interface ListedRun {
   /** The two parts of its path in the store. */
   readonly workload: string;
@@ -19,7 +19,7 @@ export interface ListedRun {
   readonly state: RunState;
   /** The verdict in one sentence; "" if there is none. */
   readonly summary: string;
-  /** That of its report if it is invalid, else the summary. */
+  /** The headline of its report if the run is invalid, else the summary. */
   readonly headline: string;
   /** The path in the store of the run that it was shrunk from. */
   readonly original: string | undefined;
@@ -30,16 +30,16 @@ export interface ListedRun {
   readonly bug: string;
 }
 
-/** As RunDirectory names them. */
+/** Matches the names that RunDirectory gives to runs. */
 const NAME = /^(\d{4}-\d\d-\d\d-\d{6})-seed/;
-/** Enough for what is told here, and far from enough for a long result. */
+/** How many bytes of a file are read: enough for the listed fields, and far less than a long result. */
 const HEAD = 4_096;
 /** A report's headline follows its style sheet. */
 const REPORT_HEAD = 65_536;
 
 export class RunList {
   readonly store: string;
-  /** Runs that are over do not change. */
+  /** A cache of finished runs, which do not change. */
   readonly #known = new Map<string, ListedRun>();
 
   constructor(store: string) {
@@ -53,7 +53,7 @@ export class RunList {
       .sort();
   }
 
-  /** Newest first; reads a run when it is its turn. */
+  /** Yields the runs newest first, and reads each one lazily. */
   *newest(workload?: string): Generator<ListedRun> {
     const names = foldersIn(this.store)
       .filter((folder) => workload === undefined || folder === workload)
@@ -68,7 +68,7 @@ export class RunList {
 
   /** The run of these names; undefined if there is none. */
   find(workload: string, name: string): ListedRun | undefined {
-    // Names that are listed lead nowhere else.
+    // Only listed names are accepted, so none can escape the store.
     const isThere =
       foldersIn(this.store).includes(workload) && foldersIn(join(this.store, workload)).includes(name);
     return isThere && NAME.test(name) ? this.#read(workload, name) : undefined;
@@ -128,7 +128,7 @@ function headlineIn(report: string): string | undefined {
 
 type Head = { readonly [field: string]: Json };
 
-/** The plain fields in the first lines of a file of ours: each has a line of its own. */
+/** The top-level fields in the first lines of a file that Faultline wrote, which has one field per line. */
 function headOf(file: string): Head | undefined {
   const text = readPart(file, 0, HEAD)?.toString("utf8");
   if (text === undefined) return undefined;
@@ -143,7 +143,7 @@ function parsed(value: string): Json {
   try {
     return JSON.parse(value) as Json;
   } catch {
-    // An escape that is none.
+    // The escape sequence is invalid.
     return null;
   }
 }

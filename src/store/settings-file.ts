@@ -13,7 +13,7 @@ export function readSettings(path: string, expected: string): Record<string, unk
   return settings;
 }
 
-/** The same for a suite or study that is none of the `builtin` ones. `fields` are those that it must have. */
+/** Reads a suite or study that is not one of the `builtin` ones. `fields` are those that it must have. */
 export function readNamed(
   kind: string,
   path: string,

@@ -1,4 +1,4 @@
-/** The shards that a merge is given: all of one campaign, each once, and finished. */
+/** Finds the shards for a merge, and checks that they are of one campaign, distinct, and finished. */
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { UsageError } from "../../core/usage-error.ts";
@@ -9,7 +9,7 @@ import { CampaignDirectory } from "./campaign-directory.ts";
 
 export type Shards = readonly [CampaignDirectory, ...CampaignDirectory[]];
 
-/** Missing shards that a message names. */
+/** How many missing shards a message names. */
 const NAMED = 20;
 
 /** The shards at or below `paths`, in their order. `here` is the merging project. Throws UsageError. */

@@ -1,6 +1,6 @@
 /**
- * JSON that Faultline wrote, read back. It may have been cut short or edited since, so its outline is checked: what
- * readers take for granted. Fields that later releases add pass through.
+ * Reads back JSON that Faultline wrote. It may have been truncated or edited since, so the fields that readers rely on
+ * are validated. Fields that later releases add pass through.
  */
 import { readFileSync } from "node:fs";
 import { z } from "zod";

@@ -2,8 +2,8 @@
  * A suite on disk: `STORE/suites/NAME/TIME/`.
  *
  *   suite.json     the suite as it is run
- *   trials.jsonl   what came of each trial, written when it is over
- *   summary.json   what all of it came to; this and what follows are written anew when the suite goes on
+ *   trials.jsonl   the result of each trial, written when it ends
+ *   summary.json   the overall result; this file and the following are rewritten when the suite is resumed
  *   index.html     the page that a person opens
  *   junit.xml      for build servers
  *   summary.md     for the page of a job
@@ -34,7 +34,7 @@ export type Output = "index.html" | "junit.xml" | "summary.md";
 
 export class SuiteDirectory {
   readonly path: string;
-  /** ISO 8601. */
+  /** When the suite started, in ISO 8601. */
   readonly started: string;
   readonly suite: Suite;
   readonly #trials: LineLog;
@@ -46,7 +46,7 @@ export class SuiteDirectory {
     this.#trials = new LineLog(join(path, TRIALS));
   }
 
-  /** A new one for a suite that starts now. Throws UsageError. */
+  /** Creates the directory for a suite that starts now. Throws UsageError. */
   static create(store: string, suite: Suite, now: Date): SuiteDirectory {
     RunDirectory.requireWritable(store);
     const started = now.toISOString();
@@ -57,7 +57,7 @@ export class SuiteDirectory {
     );
   }
 
-  /** In a directory that is there already: that of a shard. */
+  /** Uses an existing directory, that of a shard. */
   static createAt(path: string, suite: Suite, started: string): SuiteDirectory {
     writeWhole(join(path, SUITE), `${JSON.stringify({ started, suite }, null, 2)}\n`);
     return new SuiteDirectory(path, started, suite);
@@ -67,7 +67,7 @@ export class SuiteDirectory {
     return existsSync(join(path, SUITE));
   }
 
-  /** One that was begun before. Throws UsageError. */
+  /** Opens the directory of a suite that was started before. Throws UsageError. */
   static open(path: string): SuiteDirectory {
     const file = join(path, SUITE);
     if (!SuiteDirectory.isAt(path))
@@ -79,7 +79,7 @@ export class SuiteDirectory {
     return new SuiteDirectory(path, started, parseSuite(suite, file));
   }
 
-  /** Trials that are over. A line that was cut short by a crash is left out, and its trial is due again. */
+  /** The finished trials. A line that a crash has truncated is left out, so its trial runs again. */
   trials(): readonly Trial[] {
     return latest([...this.#trials.read(parseTrial)]);
   }
@@ -103,7 +103,7 @@ export class SuiteDirectory {
     return file;
   }
 
-  /** What the same suite came to before this one, newest first. */
+  /** The summaries of earlier runs of the same suite, newest first. */
   earlier(): readonly SuiteSummary[] {
     return nightsIn(dirname(resolve(this.path)))
       .flatMap(({ summary }) => summary ?? [])
@@ -112,9 +112,9 @@ export class SuiteDirectory {
   }
 }
 
-/** One time that a suite was run. */
+/** One run of a suite. */
 export interface Night {
-  /** Of its directory. */
+  /** The name of its directory. */
   readonly name: string;
   /** Undefined if it is under way, or was interrupted. */
   readonly summary: SuiteSummary | undefined;
@@ -140,7 +140,8 @@ function summaryIn(path: string): SuiteSummary | undefined {
   try {
     return text === undefined ? undefined : parseSummary(text, SUMMARY);
   } catch {
-    // As good as missing: --resume writes it anew from the trials, and no later night fails for it.
+    // A damaged summary counts as missing: --resume rewrites it from the trials, and no later night fails because of
+    // it.
     return undefined;
   }
 }

@@ -37,7 +37,7 @@ function parsed(content: string): Json {
   }
 }
 
-/** Reads the record, cuts off a line that a power loss tore, and makes the rest durable before anybody sees it. */
+/** Reads the record, cuts off a line that a power loss tore, and makes the rest durable before it is served. */
 function recover(): number {
   const lines = existsSync(FILE) ? readFileSync(FILE, "utf8").split("\n").slice(0, -1) : [];
   let length = 0;

@@ -1,4 +1,4 @@
-/** Where the arguments of operations come from, and how they get simpler. */
+/** Generates the arguments of operations, and simplifies them for the shrinker. */
 import { mistake, recordable } from "../../checkers/properties/property.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Json } from "../../core/history/op.ts";
@@ -54,14 +54,14 @@ export function uniqueId(_: Random, serial: number): string {
 export interface ArgumentSource {
   /** Throws UsageError. */
   draw(random: Random, serial: number): Json;
-  /** Other values that it can draw, each with one part simpler. */
+  /** Returns other values that it can draw, each with one part simplified. */
   simpler(value: Json): Json[];
 }
 
-/** One in so many values of an arbitrary is small or extreme, about as in fast-check's own runs. */
+/** One in this many values of an arbitrary is small or extreme, about as in fast-check's own runs. */
 const BIAS = 4;
 const SAMPLES = 200;
-/** Simpler values that are tried for one argument. */
+/** How many simpler values are tried for one argument. */
 const TRIED = 2;
 
 /** Throws UsageError. */
@@ -139,13 +139,13 @@ function isShorter(a: string, b: string): boolean {
   return a.length === b.length ? a < b : a.length < b.length;
 }
 
-/** The first values of a list, as far as they come before `value`. */
+/** The first values of the list that come before `value`. */
 function before(value: Json, values: readonly Json[]): Json[] {
   const position = values.findIndex((other) => JSON.stringify(other) === JSON.stringify(value));
   return values.slice(0, Math.min(Math.max(0, position), TRIED));
 }
 
-/** The methods of fast-check's `Random`. */
+/** Gives a seeded `Random` the methods of fast-check's `Random`. */
 function adapted(random: Random): object {
   const word = (): bigint => BigInt(random.below(0x1_0000_0000));
   const nextBigInt = (min: bigint, max: bigint): bigint => {

@@ -5,7 +5,7 @@ import type { Json, Outcome } from "../../core/history/op.ts";
 export class AttemptLog {
   readonly attempts: Attempt[] = [];
 
-  /** One workload may be run several times. */
+  /** Forgets all operations, since one workload may be run several times. */
   clear(): void {
     this.attempts.length = 0;
   }

@@ -74,7 +74,7 @@ export class DefinedClient {
       end?(): unknown;
       on?(event: string, listener: () => void): unknown;
     };
-    // Drivers also emit the error of a broken connection, which would end this process if nobody listened.
+    // Drivers also emit the error of a broken connection, which would end this process without a listener.
     if (typeof methods.on === "function") methods.on("error", () => {});
     return {
       context: { ...given, client, effects: (name) => readEffects(given, name) },

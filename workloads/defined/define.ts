@@ -1,4 +1,4 @@
-/** From a workload's definition to a workload. */
+/** Builds a workload from a user's definition. */
 import { z } from "zod";
 import { finalStateChecker } from "../../checkers/properties/final-state.ts";
 import { invariantCheckers } from "../../checkers/properties/invariant.ts";

@@ -1,4 +1,4 @@
-/** What a user writes for `defineWorkload`. */
+/** The types of the argument of `defineWorkload`. */
 import type { Holds } from "../../checkers/properties/property.ts";
 import type { Outcomes } from "../../checkers/properties/retries.ts";
 import type { Json } from "../../core/history/op.ts";

@@ -1,4 +1,4 @@
-/** Checks a workload's definition, which no compiler may have seen, and brings it into one form. */
+/** Validates a workload's definition, which may be untyped JavaScript, and normalizes it. */
 import { z } from "zod";
 import type { FinalProperty, Functions } from "../../checkers/properties/final-state.ts";
 import type { Invariant } from "../../checkers/properties/invariant.ts";
@@ -44,9 +44,9 @@ export interface ParsedWorkload {
 
 const NAME = /^[A-Za-z0-9][\w-]*$/;
 const OPERATIONS = "({ read, write }) => ({ add: write({ args, run }) })";
-/** The history's function of the final read, and the plan's options beside the weights. */
+/** Names that an operation cannot have: the function of the final read, and the plan's options beside the weights. */
 const RESERVED: readonly string[] = [FINAL, "withinMs", "stableMs"];
-/** The runner gives up on a run 15 minutes after its load. */
+/** The limit for waits, because the runner aborts a run 15 minutes after its load. */
 const LONGEST_WAIT_MS = 300_000;
 
 const isFunction = (value: unknown): boolean => typeof value === "function";
@@ -184,7 +184,7 @@ function propertiesOf<Subject extends unknown[]>(
   }));
 }
 
-/** A misspelt field must not pass for one that was left out. */
+/** Parses strictly, so that a misspelt field is not taken for a missing one. */
 function fieldsOf<Schema extends z.ZodObject>(
   schema: Schema,
   given: unknown,

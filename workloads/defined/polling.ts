@@ -18,19 +18,19 @@ interface Progress {
   readonly began?: Nanos;
   /** When the last read was invoked. */
   readonly invoked?: Nanos;
-  /** The states that were read, and when the last new one was. */
+  /** The distinct states that were read, and the time at which the last new one appeared. */
   readonly states: readonly string[];
   readonly changed?: Nanos;
-  /** Since when every read has held. */
+  /** The time since which every read has passed the checks. */
   readonly holdsSince?: Nanos | undefined;
-  /** When the next read is due, or what else there is to do. */
+  /** The time of the next read, or whether to wait or to end. */
   readonly next: Nanos | "wait" | "end";
-  /** Failed reads after the deadline. */
+  /** How many reads failed after the deadline. */
   readonly failures: number;
 }
 
 const FIRST_PAUSE: Nanos = 250 * MILLISECOND;
-/** A state that is wrong and still changes after this time is given up as unknown. */
+/** If the state is wrong but still changes after this time, the verdict is unknown. */
 const LONGEST_PROGRESS: Nanos = 300 * SECOND;
 /** A script repeats the times of the reads, while the recovery before them may take longer than it did. */
 const MARGIN = 1.1;

@@ -4,7 +4,7 @@ import { excerpt, FormatError } from "./text-source.ts";
 
 const SECOND = 1e9;
 
-/** Nanoseconds of the unit that ends the name of a field. */
+/** The suffixes by which a field's name gives a unit of time, each with its length in nanoseconds. */
 const UNITS: readonly (readonly [suffix: RegExp, nanos: number])[] = [
   [/(?:[\W_](?:ns|nanos)|Ns|Nanos)\W*$/, 1],
   [/(?:[\W_](?:us|µs|micros)|Us|Micros)\W*$/, 1e3],
@@ -30,19 +30,25 @@ export function isNever(time: Json | undefined): boolean {
   return typeof time === "string" && (NEVER.test(time) || Number(time) >= 9e18);
 }
 
-/** Turns the times of one history into ticks: numbers in the same order, small enough to be exact. */
+/** Turns the times of one history into ticks: numbers in the same order that are small enough to be exact. */
 export class Clock {
   #origin: number | undefined;
   #exactOrigin: bigint | undefined;
   #unit: number | undefined;
   #fractional = false;
 
-  /** Nanoseconds of a tick, once all times are read. The unit is for display: it never changes an order. */
+  /**
+   * The nanoseconds in a tick, known once all times are read. The unit is only for display, and never changes the
+   * order.
+   */
   get tick(): number {
     return this.#unit ?? (this.#fractional ? SECOND : 1);
   }
 
-  /** Undefined for no time; Jepsen writes -1 for that. `unit` is that of the field's name. Throws FormatError. */
+  /**
+   * Returns undefined for a missing time, which Jepsen writes as -1. `unit` comes from the field's name. Throws
+   * FormatError.
+   */
   read(time: Json | undefined, unit?: number): number | undefined {
     if (time === undefined || time === null || time === "") return undefined;
     if (typeof time === "number") return time < 0 ? undefined : this.#ofNumber(time, unit);

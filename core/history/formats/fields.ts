@@ -42,7 +42,7 @@ interface Field {
 
 const TIMES: readonly Role[] = ["time", "start", "end", "duration"];
 
-/** Undefined for a name that means nothing here. */
+/** Returns undefined for a name that is not recognized. */
 export function fieldNamed(name: string): Field | undefined {
   const [bare, unit] = splitUnit(name);
   const plain = bare.toLowerCase().replace(/[^\p{L}\d]/gu, "");
@@ -59,7 +59,7 @@ export type Fields = { readonly [R in Role]: Json | undefined } & { readonly lay
 /** Which name has which role, among the names of a record. */
 type Layout = { readonly [R in Role]?: Field };
 
-/** Layouts that are remembered: a history has a handful. */
+/** How many layouts are cached. A history has only a few. */
 const MOST_LAYOUTS = 64;
 
 export class FieldReader {
@@ -120,7 +120,7 @@ export function isObject(value: Json | undefined): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Answers of etcd's workloads have the store's revision beside their value. */
+/** Responses of etcd's workloads have the store's revision beside their value. */
 export function hasRevision(value: Json | undefined): value is JsonObject {
   return isObject(value) && "revision" in value;
 }

@@ -1,7 +1,7 @@
 /**
- * Independent keys as Jepsen writes them: the value of every operation is a pair of the key and what would be the
- * value without it, `[12 [3 4]]`. That looks like any other pair, so the whole history decides: all clients invoke
- * with pairs, no answer names another key, and some pair makes sense only with a key: that of a read, `[12 nil]`, of a
+ * Independent keys as Jepsen writes them: the value of every operation is a pair of the key and what would be the value
+ * without it, `[12 [3 4]]`. That looks like any other pair, so the whole history decides: all clients invoke with
+ * pairs, no completion names another key, and some pair makes sense only with a key: that of a read, `[12 nil]`, of a
  * compare-and-set or an insert around another pair, or of a transaction around its steps.
  */
 import { type Built, type Columns, NONE } from "../columns.ts";
@@ -10,7 +10,10 @@ import { excerpt, FormatError } from "./text-source.ts";
 /** Whether values are pairs of a key and a value. */
 export type Keys = "pairs" | "none";
 
-/** Takes the keys out of the values, if they are in there. Throws FormatError if they are said to be, and are not. */
+/**
+ * Splits the keys from the values, if the values are pairs. Throws FormatError if `--keys pairs` is given and they are
+ * not.
+ */
 export function withKeysApart(built: Built, told?: Keys): Built {
   const { columns } = built;
   if (told === "none" || (told === undefined && !areKeyed(columns))) return built;

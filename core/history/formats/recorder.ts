@@ -1,6 +1,6 @@
 /**
- * Makes a history of events that were recorded elsewhere. They stream into columns in the order of the file; what
- * needs all of them, their order in time and the keys in their values, is settled in the end.
+ * Builds a history from events that were recorded elsewhere. They stream into columns in the order of the file. Their
+ * order in time and the keys in their values are decided at the end, since that needs all events.
  */
 import { type Built, ColumnsBuilder, gathered, NONE } from "../columns.ts";
 import { History } from "../history.ts";
@@ -22,7 +22,7 @@ export interface RecordedEvent {
   readonly process: Json | undefined;
   readonly f: string;
   readonly value: Json;
-  /** Its place in the order, if the format gives one. */
+  /** Its position in the history, if the format gives one. */
   readonly index?: number | undefined;
   /** In ticks of the recorder's clock. */
   readonly time?: number | undefined;
@@ -31,7 +31,7 @@ export interface RecordedEvent {
   readonly error?: string | undefined;
 }
 
-/** What is found out from the history unless it is given. */
+/** Options that are inferred from the history unless they are given. */
 export interface ReadOptions {
   /** Whether the lines or the times give the order of events. */
   readonly order?: "file" | "time" | undefined;
@@ -50,7 +50,7 @@ export interface Recording {
 /** Nanoseconds between two events without times. */
 const UNTIMED = 1_000_000;
 
-/** Whether its times only count its events, as those of a history that was recorded without any do. */
+/** Whether the history's times only count its events, as they do if it was recorded without times. */
 export function lacksTimes({ columns }: History): boolean {
   const { length, invokeTime, invokeIndex } = columns;
   return invokeIndex.subarray(0, length).every((index, row) => invokeTime[row] === index * UNTIMED);
@@ -65,7 +65,7 @@ export class Recorder {
   readonly #builder = new ColumnsBuilder((process) => this.#processes.name(process));
   readonly values: Values = this.#builder.values;
   #events = 0;
-  /** What the nemesis is at, and whether a real invocation began it. */
+  /** The nemesis's pending function, and whether a real invocation began it. */
   #nemesis: { readonly f: string; readonly invoked: boolean } | undefined;
   #lastIndex = NONE;
   #lastTime = Number.NEGATIVE_INFINITY;
@@ -84,7 +84,7 @@ export class Recorder {
     this.#options = options;
   }
 
-  /** Events so far. */
+  /** The number of events so far. */
   get length(): number {
     return this.#events;
   }
@@ -93,7 +93,7 @@ export class Recorder {
     return this.#events === 0;
   }
 
-  /** Takes what an export says of itself; its keys and its order need no guessing. */
+  /** Takes the metadata of an export, so that its keys and its order need not be inferred. */
   declare(origin: Origin): void {
     this.origin = { ...this.origin, ...origin };
     this.#options = { ...this.#options, keys: this.#options.keys ?? "none" };
@@ -111,7 +111,7 @@ export class Recorder {
     else this.addCoded(index, time, process, type, f, this.values.encode(value), key, node, error);
   }
 
-  /** The same for an event of a client whose value is a code of `values`. */
+  /** Like `add`, for a client's event whose value is already a code of `values`. */
   addCoded(
     index: number | undefined,
     time: number | undefined,
@@ -130,7 +130,7 @@ export class Recorder {
     this.#builder.addCoded(this.#events++, time ?? Number.NaN, process, type, f, value, key, node, reason);
   }
 
-  /** A whole operation, which its times place among the others. */
+  /** Adds a whole operation, whose times decide its position among the others. */
   addOperation(invocation: RecordedEvent, completion: RecordedEvent): void {
     this.#seen.operations = true;
     this.#seen.anonymous ||= invocation.process === undefined;
@@ -138,7 +138,7 @@ export class Recorder {
     this.add({ ...completion, index: undefined });
   }
 
-  /** To be called once, after the last event; `torn` if more was cut off. Throws FormatError. */
+  /** Call it once, after the last event. `torn` says that the file was cut off after that. Throws FormatError. */
   finish(torn = false): Recording {
     if (torn) this.origin = { ...this.origin, unfinished: true };
     if (this.isEmpty)
@@ -228,7 +228,7 @@ export class Recorder {
     return true;
   }
 
-  /** Jepsen's nemesis has only events of type info: in turn, what it begins and how that ended. */
+  /** Jepsen's nemesis has only events of type info, which alternate between invocation and completion. */
   #addNemesis({ type, f, value, time = Number.NaN, key, node, error }: RecordedEvent): void {
     const add = (event: Pick<Op, "type" | "f" | "value"> & { readonly error?: string }): void =>
       this.#builder.add({ index: this.#events++, time, process: NEMESIS, ...event } as Op);

@@ -12,7 +12,7 @@ import { excerpt, FormatError } from "./text-source.ts";
 
 type Type = Op["type"];
 
-/** An error that is not said to be a definite failure may hide an effect. */
+/** An error counts as indefinite unless its name says that it is definite, since it may hide an effect. */
 export const TYPE_NAMES: { readonly [T in Type]: readonly string[] } = {
   invoke: ["invoke", "call", "start", "begin", "request"],
   ok: ["ok", "return", "success", "end", "response"],
@@ -28,7 +28,7 @@ function typeNamed(name: Json | undefined): Type | undefined {
   return TYPES.get(name) ?? (typeof name === "string" ? TYPES.get(word(name).toLowerCase()) : undefined);
 }
 
-/** Without the blanks around it, and the colon of a keyword that was converted to a string. */
+/** Trims a name, and removes the colon of a keyword that was converted to a string. */
 function word(name: string): string {
   return name.trim().replace(/^:/, "");
 }
@@ -39,7 +39,7 @@ const READ = /^(?:read|get)$/i;
 export class RecordReader {
   readonly #recorder: Recorder;
   readonly #fields = new FieldReader();
-  /** Of a history that begins with a completion. */
+  /** The events of a history that begins with a completion. */
   readonly #completions: RecordedEvent[] = [];
   /** The time of the last event that had a real one. */
   #latest: number | undefined;
@@ -84,7 +84,7 @@ export class RecordReader {
   /** To be called after the last record. */
   end(): void {
     const recorder = this.#recorder;
-    // As in examples written by hand: all began at once, each in a process of its own.
+    // Hand-written examples have no invocations: all operations count as concurrent, each in its own process.
     for (const invoked of [true, false])
       for (const [process, event] of this.#completions.entries())
         recorder.add({ ...event, process, index: undefined, type: invoked ? "invoke" : event.type });
@@ -155,7 +155,7 @@ export class RecordReader {
     if (f === undefined || f === null) {
       const pending = this.#recorder.pendingFunction(process);
       if (pending !== undefined) return pending;
-      // Elle's own examples leave out that all they do is transactions.
+      // Elle's own examples have no function name, since all their operations are transactions.
       if (Array.isArray(value) && value.every(Array.isArray)) return "txn";
     }
     throw new FormatError(`an operation has the name of its function in :f, not ${excerpt(f)}`);
@@ -199,7 +199,7 @@ function listIn(record: { readonly [field: string]: Json }, { start }: Fields): 
   return lists.length === 1 && start === undefined ? (lists[0] as readonly Json[]) : undefined;
 }
 
-/** Undefined if the record does not say. */
+/** Returns undefined if the record has no type. */
 function typeOf(fields: Fields): Type | undefined {
   const { type, success, unknown, value, output, f } = fields;
   if (unknown === true && typeNamed(type) !== "invoke") return "info";
@@ -210,7 +210,7 @@ function typeOf(fields: Fields): Type | undefined {
   }
   if (success === true) return "ok";
   if (success === false) return errorOf(fields) === undefined ? "fail" : "info";
-  // A `result` of "ok" or "timeout" beside the value, and not a text that was read.
+  // A `result` of "ok" or "timeout" beside the value is a status, not a string that was read.
   const isStatus = value !== undefined && (value !== null || !READ.test(String(f)));
   return isStatus ? typeNamed(output) : undefined;
 }

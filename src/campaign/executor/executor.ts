@@ -1,4 +1,4 @@
-/** The seam between what decides which trials to run (a campaign) and what runs them (threads, a queue). */
+/** The interface between a campaign, which decides which trials to run, and the threads or queue that run them. */
 
 import type { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
@@ -12,11 +12,11 @@ import type { RunDirectory } from "../../store/run-directory.ts";
 export interface TrialContext {
   readonly project: Project;
   /**
-   * Runs a plan into a new run directory. If that is on another machine, the directory travels to the coordinator's
+   * Runs a plan into a new run directory. If that is on another machine, the directory is sent to the coordinator's
    * store, and its path is corrected wherever the trial's result has it.
    */
   keep(plan: PlanInput): Promise<StoredRun>;
-  /** The same, but the directory is removed unless `wanted`, which sees the finished run, says otherwise. */
+  /** Like `keep`, but removes the directory unless `wanted` returns true for the finished run. */
   keepIf(
     plan: PlanInput,
     wanted: (run: Run, directory: RunDirectory) => boolean,
@@ -26,7 +26,7 @@ export interface TrialContext {
 /** A named function from a task to a result. Both travel as JSON: no Map, Set, NaN or class instance. */
 export interface TrialKind<Task = unknown, Result = unknown> {
   readonly name: string;
-  /** The schema of a task that came from elsewhere. `plan` is the gate's, for every plan in it. */
+  /** The schema of a task that came from another process. `plan` is the gate's schema, which it must use for every plan. */
   task(plan: z.ZodType<PlanInput>): z.ZodType<Task>;
   /** Whether a worker runs only one such task at a time, whatever its number of jobs. */
   isSerial?(task: Task): boolean;
@@ -34,25 +34,25 @@ export interface TrialKind<Task = unknown, Result = unknown> {
 }
 
 export interface Executor {
-  /** That run trials at the moment; at least 1. */
+  /** How many machines run trials at the moment; at least 1. */
   readonly machines: number;
   /** Rejects on an internal error in the trial, or with ExecutorError. */
   run<Task, Result>(kind: TrialKind<Task, Result>, task: Task): Promise<Result>;
   /**
-   * Calls `step` over and over, as many calls at a time as keep all workers busy. A lane ends when its `step` gives
-   * false. Resolves when all have ended; rejects as soon as one step does.
+   * Calls `step` repeatedly, in as many concurrent lanes as keep all workers busy. A lane ends when its `step` returns
+   * false. Resolves when all lanes have ended, and rejects as soon as one step does.
    */
   saturate(step: () => Promise<boolean>): Promise<void>;
-  /** Used so far, by this process and all workers. */
+  /** The CPU time that this process and all workers have used so far. */
   cpuSeconds(): number;
-  /** Abandons the trials that are under way. */
+  /** Abandons the running trials. */
   close(): Promise<void>;
 }
 
-/** No trial can be run any more. That says nothing of the trial that was waiting: it is still due. */
+/** The executor cannot run trials any more. The waiting trial is not at fault, and runs again on resume. */
 export class ExecutorError extends UsageError {}
 
-/** An error and what caused it, in a line. */
+/** Describes an error and its cause in one line. */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   return error.cause === undefined ? error.message : `${error.message}: ${reasonOf(error.cause)}`;

@@ -1,6 +1,6 @@
 /** `Executor.saturate` for a fixed number of jobs. */
 export class Lanes {
-  /** Trials that may be under way. */
+  /** How many trials may run at once. */
   readonly count: number;
   readonly #jobs: number;
   #occupied = 0;
@@ -12,7 +12,7 @@ export class Lanes {
     this.count = jobs + (spare ? 1 : 0);
   }
 
-  /** A trial takes a job. The function returned releases it, and may be called again. */
+  /** Takes a job for a trial. The returned function releases it, and is safe to call twice. */
   occupy(): () => void {
     let isHeld = true;
     this.#occupied++;

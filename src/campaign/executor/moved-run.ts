@@ -1,4 +1,4 @@
-/** A run that was made in another store, by a worker or a shard, becomes one of this store. */
+/** Imports a run that a worker or a shard made in another store. */
 import { copyFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Project } from "../../project/config.ts";
@@ -7,7 +7,7 @@ import { storeReport } from "../../run/run-report.ts";
 import { makeDirectory, RunDirectory } from "../../store/run-directory.ts";
 import { filesOf } from "../../store/run-files.ts";
 
-/** How results name a run. */
+/** The fields by which a result refers to a stored run. */
 export interface RunNames {
   readonly path: string;
   readonly repeat: string;

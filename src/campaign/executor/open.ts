@@ -14,22 +14,25 @@ import { Coordinator } from "./queue/coordinator.ts";
 import { type Assignment, type Completion, runTrial } from "./threads.ts";
 
 export const TRIAL_WORKER = "src/campaign/trial-worker";
-/** Seconds. */
+/** The default of `--queue-timeout`, in seconds. */
 export const QUEUE_TIMEOUT = 60;
 
-/** What a campaign asks of its executor. */
+/** What a campaign requires of its executor. */
 export interface Needs {
-  /** As they are written: the gate must know them to resume the campaign. */
+  /** The plans as the user wrote them. The gate must know them to resume the campaign. */
   readonly plans: readonly PlanInput[];
-  /** Trials at a time, in place of the session's. */
+  /** How many trials run at once. It overrides the session's `jobs`. */
   readonly jobs?: number | undefined;
-  /** Trials run real clusters, so the next one may boot while one is checked. */
+  /** Whether the next trial may boot its real cluster while the previous one is being checked. */
   readonly overlaps?: boolean;
   /** Whether each trial needs a process to itself, to measure its CPU time. */
   readonly isTimed?: boolean;
 }
 
-/** Trials at a time on this machine. Simulations cannot share a thread, nor runs a cluster that is already there. */
+/**
+ * How many trials run at once on this machine. Simulations cannot share a thread, and runs cannot share an attached
+ * cluster.
+ */
 export function jobsIn(session: Session, needs: Needs): number {
   const { sources, jobs = availableParallelism() } = session;
   return isShared(session, needs) ? 1 : (needs.jobs ?? (sources === undefined ? 1 : jobs));
@@ -41,12 +44,15 @@ function isShared({ project }: Session, { plans }: Needs): boolean {
   );
 }
 
-/** For a campaign to call before it writes anything. Rejects with UsageError if the queue cannot be reached. */
+/** Rejects with UsageError if the queue cannot be reached. A campaign calls it before it writes anything. */
 export async function requireQueue({ queue }: Session): Promise<void> {
   if (queue !== undefined) (await connect(queue.address)).redis.disconnect();
 }
 
-/** The caller closes it. `lineage` is the same when the campaign is resumed, and for no other. Rejects with UsageError. */
+/**
+ * Opens an executor, which the caller closes. `lineage` identifies the campaign, also after it is resumed. Rejects with
+ * UsageError.
+ */
 export async function openExecutor(session: Session, needs: Needs, lineage: string): Promise<Executor> {
   const { project, sources, store, queue } = session;
   if (queue !== undefined) {

@@ -1,8 +1,8 @@
-/** Worker threads or processes. */
+/** A pool of worker threads or processes. */
 import Tinypool from "tinypool";
 import { program } from "../../../cluster/installation.ts";
 
-/** How long workers get to end. A thread that is blocked in a system call never does. */
+/** How long to wait for workers to end. A thread that is blocked in a system call never does. */
 const CLOSING_MS = 3_000;
 
 const pools = new Set<Tinypool>();
@@ -33,7 +33,7 @@ export function workerPool(
   return pool;
 }
 
-/** Abandons the tasks that are under way. */
+/** Closes the pool, and abandons its running tasks. */
 export function closePool(pool: Tinypool): Promise<void> {
   pools.delete(pool);
   return new Promise((resolve) => {

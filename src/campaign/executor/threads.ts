@@ -1,4 +1,4 @@
-/** Trials on worker threads of this process. */
+/** Runs trials on worker threads of this process. */
 
 import type { PlanInput } from "../../../core/plan.ts";
 import type { Project } from "../../project/config.ts";
@@ -6,7 +6,7 @@ import { runAndStore, runAndStoreIf } from "../../run/stored-run.ts";
 import type { TrialKind } from "./executor.ts";
 import type { RunNames } from "./moved-run.ts";
 
-/** What a thread is sent. */
+/** The message that a thread receives. */
 export interface Assignment {
   readonly kind: string;
   readonly task: unknown;
@@ -14,9 +14,9 @@ export interface Assignment {
   readonly store: string;
 }
 
-/** What it sends back. */
+/** The message that a thread sends back. */
 export interface Completion {
-  /** JSON, so that a result is the same value from a thread as from a queue. */
+  /** The result as JSON, so that it is the same value from a thread as from a queue. */
   readonly result: string;
   readonly kept: readonly KeptRun[];
 }
@@ -26,7 +26,7 @@ export interface KeptRun extends RunNames {
   readonly input: PlanInput;
 }
 
-/** A thread's side. `checking` is called when a run of `keepIf` no longer needs its cluster. */
+/** Runs in the worker thread. `checking` is called when a run of `keepIf` no longer needs its cluster. */
 export async function runTrial(
   { kind: name, task, store }: Assignment,
   kinds: readonly TrialKind[],

@@ -43,7 +43,10 @@ export function figureOf(path: string, failure: Failure | undefined, project: Pr
   };
 }
 
-/** A run may show other bugs too. What clients saw of a broken invariant is its own. */
+/**
+ * Keeps the verdicts of this failure, since a run may show other bugs too. A broken invariant keeps the anomalies that
+ * clients saw.
+ */
 function only(failure: Failure | undefined, run: FinishedRun): FinishedRun {
   const { result } = run;
   if (result === undefined || failure === undefined || isInvariant(failure) || !shows(result, failure))

@@ -1,6 +1,7 @@
 /**
- * From failing trials to bugs. A trial that a known pattern explains belongs to that finding. One of the rest is shrunk,
- * which gives a new pattern, and so on until all are explained. The simulator is behind `Lab`, so this file runs nothing.
+ * Groups failing trials by bug. A trial that a known pattern explains belongs to that finding. One of the rest is
+ * shrunk, which gives a new pattern, and so on until all are explained. The simulator is behind `Lab`, so this file
+ * runs nothing.
  */
 import { ASSERTIONS } from "../../../core/assertions/verdict.ts";
 import type { PlanInput } from "../../../core/plan.ts";
@@ -25,7 +26,7 @@ export interface Known {
   readonly id: string;
   readonly patterns: readonly Pattern[];
   readonly isAccepted: boolean;
-  /** What its stored plans do now; undefined if that is not known. */
+  /** The result of running its stored plans again; undefined if that is not known. */
   readonly plans: "fail" | "pass" | undefined;
 }
 
@@ -33,7 +34,7 @@ export interface Reduction<Run> {
   readonly run: Run;
   /** The violations of the shrunk run, the wanted one first. */
   readonly shows: readonly [Evidence, ...Evidence[]];
-  /** So little is left that all of it is likely to be needed. */
+  /** Whether so little is left that all of it is likely to be needed. */
   readonly isMinimal: boolean;
 }
 
@@ -50,13 +51,13 @@ export interface Lab<Run> {
 export interface Group<Run> {
   readonly known: Known | undefined;
   readonly patterns: Pattern[];
-  /** The first is its example. */
+  /** The first case is the group's example. */
   readonly cases: Case[];
-  /** Of the first case. */
+  /** The result of shrinking the first case. */
   reduction?: Reduction<Run> | undefined;
 }
 
-/** For each signature; later cases are grouped as on real backends. */
+/** How many cases of each signature are shrunk. Later ones are grouped as on real backends. */
 const MOST_SHRUNK = 4;
 /** For each finding: the plans that are run without one of its functions, and the cases with more faults that are shrunk. */
 const PROBED = 4;
@@ -102,7 +103,10 @@ class Grouping<Run> {
     }
   }
 
-  /** Nearly every trial calls every function, so a bug of one function explains the failures of another. */
+  /**
+   * Nearly every trial calls every function, so the pattern of one function's bug also explains the failures of
+   * another. Running plans without that function separates them.
+   */
   async tryOtherFunctions({ cases }: Group<Run>): Promise<void> {
     const trials = cases.flatMap((failing) => failing.plans.map((plan) => ({ failing, plan })));
     for (const { failing, plan } of trials.slice(0, PROBED)) await this.#leaveOut(failing, plan);
@@ -144,7 +148,10 @@ class Grouping<Run> {
     }
   }
 
-  /** A finding whose plans pass may be fixed, so a case that looks like it is examined afresh, unless it has its site. */
+  /**
+   * A finding whose plans pass may be fixed, so a case that looks like it is examined again, unless its signature
+   * names the place in the code.
+   */
   #explaining(evidence: Evidence): Group<Run> | undefined {
     const explaining = this.groups.filter(
       ({ known, patterns, cases }) =>
@@ -156,7 +163,7 @@ class Grouping<Run> {
     return explaining.find(({ known }) => known?.isAccepted !== true) ?? explaining[0];
   }
 
-  /** The shrinker must not end at another bug, however much easier that is to reach. */
+  /** The shrinker must not end at another bug, even one that is much easier to reach. */
   #shrink(failing: Case): Promise<Reduction<Run> | undefined> {
     const { signature } = failing.violation;
     if (this.#shrunk.filter((each) => each === signature).length >= MOST_SHRUNK)
@@ -198,7 +205,7 @@ class Grouping<Run> {
         target.patterns.push(each);
   }
 
-  /** What a minimal run shows besides is a symptom of the same bug. */
+  /** Any other violation in a minimal run is a symptom of the same bug. */
   #patternsOf(failing: Case, { shows }: Reduction<Run>): [Pattern, ...Pattern[]] {
     const symptoms = shows.filter(
       (evidence) =>
@@ -214,7 +221,7 @@ class Grouping<Run> {
     return patternOf([evidence], this.#lab.hasOwnFunctions(plans[0]));
   }
 
-  /** Without a minimal run, what all unexplained cases of the signature have in common stands for what is needed. */
+  /** Without a minimal run, the pattern is what all unexplained cases of the signature have in common. */
   #commonPattern(failing: Case): Pattern {
     const others = this.#cases.filter(
       (other) => other.violation.signature === failing.violation.signature && !this.#explaining(other),
@@ -223,8 +230,8 @@ class Grouping<Run> {
   }
 
   /**
-   * Checkers of several workloads see one bug under one name, and a wrong recovery from a fault shows through every
-   * function. Needs that shrinking has not shown separate nothing.
+   * Whether two patterns are one bug. Checkers of several workloads see one bug under one name, and a wrong recovery
+   * from a fault shows through every function. Only needs that shrinking has proved can separate two patterns.
    */
   #isSame(pattern: Pattern, other: Pattern, { violation: { failure } }: Case, isMinimal: boolean): boolean {
     const name = ({ signature }: Pattern): string =>

@@ -19,14 +19,14 @@ export const Pattern = z.strictObject({
   faults: names,
   services: names,
   functions: names,
-  /** As "path=value". */
+  /** The settings, each as "path=value". */
   settings: names,
-  /** Not needs: the kinds of request that it was seen with. One more is a new pattern. */
+  /** The kinds of request that the bug was seen with. They are not needs, but a further kind makes a new pattern. */
   requests: names,
 });
 export type Pattern = z.infer<typeof Pattern>;
 
-/** A violation, with what its run had. */
+/** A violation, with the traits of its run. */
 export interface Evidence {
   readonly violation: Violation;
   readonly traits: Traits;
@@ -34,7 +34,7 @@ export interface Evidence {
 }
 
 const NEEDS = ["faults", "services", "functions", "settings"] as const;
-/** Whatever these cause inside a cluster, slow messages can cause without them. */
+/** Faults that only change timing: slow messages alone can have the same effects inside a cluster. */
 const TIMING: readonly string[] = ["network", "pause"];
 
 export function explains(pattern: Pattern, { violation, traits, settings }: Evidence): boolean {
@@ -47,8 +47,8 @@ export function explains(pattern: Pattern, { violation, traits, settings }: Evid
 }
 
 /**
- * The narrowest pattern that explains all of them, which have one signature. Functions count only if they are `own`: each
- * of a project's is other code, while those of a built-in workload stand in for each other.
+ * The narrowest pattern that explains all of the evidence, which has one signature. Only a project's own functions
+ * count: each of them runs other code, while those of a built-in workload are interchangeable.
  */
 export function patternOf(all: readonly [Evidence, ...Evidence[]], hasOwnFunctions: boolean): Pattern {
   const common = (of: (evidence: Evidence) => readonly string[]): string[] =>
@@ -78,7 +78,7 @@ export function needsAlike(a: Pattern, b: Pattern): boolean {
   return NEEDS.every((kind) => (kind === "services" && isOpen) || isEqual(a[kind], b[kind]));
 }
 
-/** The same for the same parts in any store, unless it is `taken`. */
+/** An id that is the same for the same parts in any store, unless it is already `taken`. */
 export function idOf(parts: readonly unknown[], taken: ReadonlySet<string>): string {
   for (let attempt = 0; ; attempt++) {
     const id = `F-${(hashLabel(attempt, JSON.stringify(parts)) >>> 8).toString(16).padStart(6, "0")}`;

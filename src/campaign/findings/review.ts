@@ -1,4 +1,4 @@
-/** The findings of a campaign beside those of earlier ones: which are new, ongoing, gone and accepted. */
+/** Compares the findings of a campaign with those of earlier ones: which are new, ongoing, gone and accepted. */
 import type { PlanInput } from "../../../core/plan.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
 import type { Html } from "../../../reports/html/html.ts";
@@ -28,10 +28,10 @@ export interface Scope {
   /** What the user set. */
   readonly given: PlanInput;
   readonly workloads: readonly string[];
-  /** ISO 8601. A campaign that concludes twice counts once. */
+  /** When the campaign started, in ISO 8601. It identifies the campaign, so one that concludes twice counts once. */
   readonly started: string;
   readonly accepted: readonly Acceptance[];
-  /** A shard leaves the records to the merge. */
+  /** False for a shard, which leaves writing the records to the merge. */
   readonly isWhole: boolean;
   /** Whether a stored plan that still fails counts like a trial, if it was found with the same settings. */
   readonly countsStoredPlans: boolean;
@@ -63,11 +63,11 @@ export interface TrackedFinding {
 }
 
 export interface Review {
-  /** Those that trials showed: new ones first, accepted ones last. */
+  /** The findings that trials showed: new ones first, accepted ones last. */
   readonly findings: readonly (Finding & TrackedFinding)[];
   /** Those of earlier campaigns that no trial showed. */
   readonly earlier: readonly TrackedFinding[];
-  /** By id. */
+  /** The pictures of the findings, by id. */
   readonly pictures: ReadonlyMap<string, Html>;
 }
 
@@ -80,7 +80,7 @@ interface Remembered {
 
 /** CPU-seconds that each run gets at least, if several share the usual budget for shrinking. */
 const LEAST_SHRINKING = 10;
-/** Campaigns after which an unconfirmed finding is forgotten. */
+/** An unconfirmed finding is forgotten after this many campaigns. */
 const MOST_MISSES = 30;
 
 export async function reviewFindings(
@@ -111,7 +111,7 @@ export async function reviewFindings(
   for (const [i, each] of groups.entries()) {
     const before = remembered[i];
     const [example] = each.cases;
-    // It was reported once when it went.
+    // A finding that is gone is reported only once.
     if (example === undefined && before?.record.gone !== undefined && before.acceptance === undefined)
       if (before.record.gone !== scope.started) continue;
     const id = before?.record.id ?? idOf(identityOf(each, scope), taken);
@@ -166,7 +166,7 @@ function shrinkBudgetOf(
   );
 }
 
-/** The findings of this system and backend, each with what its plans do now. */
+/** Loads the earlier findings of this system and backend, and runs their stored plans again. */
 async function recall(
   records: FindingRecords,
   ids: readonly string[],
@@ -196,7 +196,7 @@ async function recall(
   return remembered;
 }
 
-/** Only the file says what is accepted. The store adds how often it was seen. */
+/** Only the file decides what is accepted. The store adds how often the finding was seen. */
 function recordOf(acceptance: Acceptance, own: FindingRecord | undefined): FindingRecord {
   const { id, system, backend, patterns, headline = "", plan, date: first = "" } = acceptance;
   const plans = plan === undefined ? [] : [plan];
@@ -205,7 +205,7 @@ function recordOf(acceptance: Acceptance, own: FindingRecord | undefined): Findi
   return { ...known, version: 1, id, system, backend, patterns };
 }
 
-/** What another store would find of the same bug: not what depends on the trials that happened to show it. */
+/** The parts of a finding that another store would compute too: those that do not depend on which trials showed it. */
 function identityOf({ patterns, cases, reduction }: Group<Shrunk>, { system, place }: Scope): unknown[] {
   const { signature, faults, functions, settings } = patterns[0] as Pattern;
   const { failure } = (cases[0] as Case).violation;
@@ -213,7 +213,7 @@ function identityOf({ patterns, cases, reduction }: Group<Shrunk>, { system, pla
   return [system, place, settings, isShown ? [failure.anomaly, faults, functions] : signature];
 }
 
-/** Stores the runs that a reader needs, and gives the plans to remember if they are others than before. */
+/** Stores the runs that a reader needs, and returns the plans to remember if they have changed. */
 async function runsOf(
   { cases: [example], reduction }: Group<Shrunk>,
   recheck: Recheck | undefined,
@@ -257,7 +257,7 @@ function nextRecord(
       ? { ...record, gone: record.gone ?? started }
       : { ...record, misses: record.misses + 1 };
   }
-  // One that comes back starts anew.
+  // A finding that comes back after it was gone gets a new record.
   const old = before?.record.gone === undefined ? before?.record : undefined;
   const isCounted = old?.last === started;
   return {

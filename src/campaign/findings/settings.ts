@@ -8,7 +8,10 @@ import { leavesOf } from "../../run/gate/guarded-values.ts";
 import { resolve } from "../../run/resolve.ts";
 import { sorted } from "./traits.ts";
 
-/** As "path=value": those that `given` sets, and `plan` has kept. Those of a backend only say where it runs. */
+/**
+ * The settings that `given` sets and `plan` has kept, each as "path=value". A backend's settings are left out, since
+ * they only say where it runs.
+ */
 export function settingsOf(given: PlanInput, plan: PlanInput = given): string[] {
   const all = (input: PlanInput): string[] =>
     leavesOf(settingsIn(input), [])
@@ -20,7 +23,10 @@ export function settingsOf(given: PlanInput, plan: PlanInput = given): string[] 
   return sorted(all(given).filter((setting) => kept.includes(setting)));
 }
 
-/** Without the settings that are at their default or as `given`: a later default is a fix like any other. */
+/**
+ * Removes the settings that are at their default or equal to `given`, so that a changed default counts like any other
+ * fix.
+ */
 export function withoutSettings(plan: PlanInput, given: PlanInput, project: Project): PlanInput {
   const { system, workload, place } = plan;
   const usual = resolve({ ...settingsIn(given), system, workload, place, faults: [] }, project);

@@ -1,4 +1,4 @@
-/** The failing trials of a campaign, folded: those with the same violation and the same traits are one sighting. */
+/** Folds the failing trials of a campaign: those with the same violation and the same traits are one sighting. */
 import type { PlanInput } from "../../../core/plan.ts";
 import type { StoredFinding } from "../hunt/trial.ts";
 import type { Violation } from "./signature.ts";
@@ -10,7 +10,7 @@ export interface Sighting {
   readonly workload: string;
   /** The numbers of the trials. */
   readonly trials: number[];
-  /** Of the first few trials. */
+  /** The plans of the first few trials. */
   readonly plans: [PlanInput, ...PlanInput[]];
   /** The run of the first trial, if it was stored. */
   readonly stored: StoredFinding | undefined;

@@ -8,7 +8,7 @@ import { sorted } from "./traits.ts";
 export interface Violation {
   /** "checker: anomaly"; a crash or a fatal log entry is named by its own signature. */
   readonly signature: string;
-  /** The same as the shrinker knows it. */
+  /** The same violation in the shrinker's terms. */
   readonly failure: Failure;
   readonly summary: string;
   /** The kinds of request that were served wrongly, if the checker names them. */

@@ -1,4 +1,4 @@
-/** The experiments that grouping and memory ask for, run in the simulator. */
+/** Runs in the simulator the experiments that grouping and reviewing findings need. */
 import type { Place } from "../../../core/place.ts";
 import { type Plan, type PlanInput, parse } from "../../../core/plan.ts";
 import { type Run, run } from "../../../core/runner/run.ts";
@@ -18,7 +18,7 @@ import { settingsOf, withSettings } from "./settings.ts";
 import { violationsOf } from "./signature.ts";
 import { effectOf, traitsOf } from "./traits.ts";
 
-/** What came of the stored plans of a finding. */
+/** The outcome of running the stored plans of a finding again. */
 export type Recheck =
   | { readonly plans: "fail"; readonly plan: PlanInput }
   | { readonly plans: "pass" }
@@ -29,9 +29,9 @@ export interface Shrunk {
   readonly shrunk: ShrunkRun;
 }
 
-/** Calls of a script that counts as minimal. */
+/** A script with at most this many calls counts as minimal. */
 const FEW = 30;
-/** Any change of the code gives a seed another course, so one run that passes proves little. */
+/** Any change of the code changes the run of a seed, so one passing run proves little and several seeds are tried. */
 const SEEDS = { script: 10, drawn: 3 };
 
 export class Simulator implements Lab<Shrunk> {
@@ -66,7 +66,7 @@ export class Simulator implements Lab<Shrunk> {
     const shrunk = await shrinkIn(this.#session, plan, { budget: this.#budget, ignored, original });
     const own = (evidence: Evidence): boolean => evidence.violation.signature === failing.violation.signature;
     let shows = this.#evidenceIn(shrunk, shrunk.plan);
-    // A power loss is also a kill, which may be all that it takes.
+    // A power loss is also a kill, and the kill alone may be enough.
     if (shows[0]?.traits.faults.includes("power")) {
       const killed = await this.#withoutPower(shrunk.plan);
       if (killed.some(({ violation }) => violation.signature === shows[0]?.violation.signature))
@@ -96,7 +96,7 @@ export class Simulator implements Lab<Shrunk> {
     return this.#evidenceIn(await runInMemory(plan, this.#session.project), plan);
   }
 
-  /** Each power loss is only a kill. */
+  /** Runs the plan with a kill in place of each power loss. */
   async #withoutPower(plan: Plan): Promise<readonly Evidence[]> {
     const test = assemble(plan, this.#session.project);
     const finished = await run({ ...test, place: killingOnly(test.place) }, { record() {}, messages: false });
@@ -117,8 +117,8 @@ export class Simulator implements Lab<Shrunk> {
   }
 
   /**
-   * The first plan decides. That of the whole trial is asked only if the shrunk one says nothing, and only whether it
-   * passes: any bug of the same signature could make it fail.
+   * The first plan decides. The whole trial's plan is run only if the shrunk one gives no verdict, and it counts only
+   * if it passes, since any bug with the same signature could make it fail.
    */
   async recheck(stored: readonly unknown[], patterns: readonly Pattern[], source: string): Promise<Recheck> {
     const { project, gate } = this.#session;

@@ -1,4 +1,4 @@
-/** What happened in a run, in the terms by which bugs of one signature are told apart. */
+/** The traits of a run: what happened in it, as far as that distinguishes bugs with the same signature. */
 import { faultSpans } from "../../../core/history/fault-spans.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { faults as builtinFaults } from "../../../nemesis/index.ts";
@@ -6,9 +6,12 @@ import { type Outage, outagesOf } from "../../../reports/explain/outages.ts";
 
 /** Each list is sorted. */
 export interface Traits {
-  /** By their effect, so that a kill counts the same whichever fault made it: kill, power, pause, network, disk, clock, … */
+  /**
+   * The faults by their effect, so that a kill counts the same whichever fault made it: kill, power, pause, network,
+   * disk, clock, …
+   */
   readonly faults: readonly string[];
-  /** Those whose nodes were killed or paused. */
+  /** The services whose nodes were killed or paused. */
   readonly services: readonly string[];
   readonly functions: readonly string[];
 }

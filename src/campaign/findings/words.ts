@@ -1,4 +1,4 @@
-/** How the terminal, the page and the files for CI speak of a finding. */
+/** The wording of findings, shared by the terminal, the page and the files for CI. */
 import { counted, listed } from "../../../reports/html/format.ts";
 import { ACCEPTED } from "../../project/accepted.ts";
 import type { TrackedFinding } from "./review.ts";

@@ -1,4 +1,4 @@
-/** `--allow PATH=VALUE`: a value that the person at the command line lets a plan from data have. */
+/** `--allow PATH=VALUE`: a value that the user permits in a plan that comes from data. */
 
 import { quote } from "shlex";
 import { PlanFields } from "../../../core/plan.ts";
@@ -9,7 +9,7 @@ import { parseSettings } from "../../settings/text.ts";
 /** A setting such as etcd.binary, and a value for it. A map allows each value in it. */
 export type Allowance = readonly [path: string, value: unknown];
 
-/** Text that YAML reads as itself. */
+/** Matches a string that needs no quotes in YAML. */
 const PLAIN = /^(?!(?:null|true|false|\.inf|\.nan)$)(?:[a-z/]|[.~]+\/)(?:[\w./@=+:-]*[\w/])?$/i;
 
 /** Throws UsageError. */

@@ -1,4 +1,4 @@
-/** What a project declares of the settings of a plan: their schemas, and the values that its own code gives them. */
+/** The schemas of a plan's settings, and the values that the project's own code declares for them. */
 import { z } from "zod";
 import { withServices } from "../../../cluster/services/settings.ts";
 import { NetworkOptions, type PlanInput } from "../../../core/plan.ts";
@@ -14,7 +14,7 @@ export type Declaration = object;
 
 const DRAWS = 300;
 
-/** How one field of a plan is checked; undefined if it is harmless as a whole. */
+/** The schema for one field of a plan; undefined if the whole field is harmless. */
 export function schemaOf(field: string, plan: PlanInput, registry: Registry): Rule | undefined {
   if (field === "workloadOptions")
     return ownWorkloads(plan, registry).length === 0 ? undefined : { schemas: [], guardsSwitches: false };
@@ -79,7 +79,7 @@ function choicesIn(options: object = {}): readonly object[] {
   );
 }
 
-/** A function cannot be asked what it may return, so it is tried. It is given nothing of the plan in question. */
+/** The possible results of a function cannot be listed, so it is sampled. It gets no input from the untrusted plan. */
 function drawn(swarm: SystemDefinition["swarm"]): readonly unknown[] {
   const frame = { given: {}, network: NetworkOptions.parse({}), input: {} };
   return unlessThrown(() =>
@@ -91,7 +91,7 @@ function drawn(swarm: SystemDefinition["swarm"]): readonly unknown[] {
   );
 }
 
-/** A function that throws declares nothing: a draw may ask a server that is not installed for its version. */
+/** A function that throws declares nothing: a draw may query the version of a server that is not installed. */
 function unlessThrown<T>(make: () => readonly T[]): readonly T[] {
   try {
     return make();

@@ -12,13 +12,13 @@ import { type Allowance, allowanceFor, allowFlag } from "./allowance.ts";
 import { type Declaration, declaredBy, declaredByWorkloads, loadedSystem, schemaOf } from "./declarations.ts";
 import { guardedValues, type Leaf, leavesOf } from "./guarded-values.ts";
 
-/** By the path of a setting, the values that it may have, by their text. */
+/** Maps the path of a setting to its permitted values, which are keyed by their text. */
 type Known = ReadonlyMap<string, ReadonlyMap<string, unknown>>;
 
 export class Gate {
   readonly #registry: Registry;
   readonly #allowances: readonly Allowance[];
-  /** By the name of a system. Most plans have no guarded value, and never ask. */
+  /** A cache by system name. It is filled on demand, since most plans have no guarded value. */
   readonly #known = new Map<string | undefined, Known>();
 
   constructor(registry: Registry, allowances: readonly Allowance[] = []) {
@@ -31,7 +31,10 @@ export class Gate {
     return new Gate(this.#registry, [...this.#allowances, ...allowances]);
   }
 
-  /** The plan, fit to be run. Throws UsageError that begins with `source`, and has the flags that would allow it. */
+  /**
+   * Returns the plan as trusted. Otherwise throws a UsageError that begins with `source` and names the flags that would
+   * allow it.
+   */
   admit<Plan extends PlanInput>(received: Plan | Untrusted<Plan>, source: string): Plan {
     systemOf(received, this.#registry);
     const plan = this.#withWholePaths(received as Plan);
@@ -39,7 +42,7 @@ export class Gate {
     return plan;
   }
 
-  /** The same for plans that stay as they are, and whose systems need not be loaded. */
+  /** Checks plans as `admit` does, but leaves them unchanged. Their systems need not be loaded. */
   require(plans: readonly PlanInput[], source: string, how = "add"): void {
     const missing = this.#missing(plans);
     if (missing.length === 0) return;
@@ -128,7 +131,7 @@ function knownOf(allowances: readonly Allowance[], declarations: readonly Declar
   return known;
 }
 
-/** The command line reads 7 as a number, also where a setting is text. */
+/** The command line parses 7 as a number even for a string setting, so values are compared as text. */
 function textOf(value: unknown): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }

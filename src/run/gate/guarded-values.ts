@@ -1,6 +1,6 @@
 /**
  * Which values of a setting could name a program, image, module, file or host, going by its schema alone. Whatever the
- * schema does not prove harmless is guarded, so a new field is guarded until somebody marks it (core/inert.ts).
+ * schema does not prove harmless is guarded, so a new field is guarded until it is marked inert (core/inert.ts).
  */
 import { isDeepStrictEqual } from "node:util";
 import type { z } from "zod";
@@ -13,7 +13,7 @@ export interface Leaf {
 }
 
 export interface Rule {
-  /** None for settings that have no schema: their text is guarded. */
+  /** Empty for a setting without a schema, whose strings are all guarded. */
   readonly schemas: readonly z.core.$ZodType[];
   /** Whether booleans are guarded. A switch of Faultline's own may lift a restriction; a system's chooses a variant. */
   readonly guardsSwitches: boolean;
@@ -21,7 +21,7 @@ export interface Rule {
 
 type Definition = z.core.$ZodTypes["_zod"]["def"];
 
-/** Types that make no text of a number or a boolean. */
+/** Schema types that never turn a number or a boolean into a string. */
 const NEVER_TEXT = new Set([
   ...["number", "int", "bigint", "boolean", "enum", "literal", "null", "undefined", "never"],
   ...["array", "tuple", "object", "record"],

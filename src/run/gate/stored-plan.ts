@@ -1,4 +1,4 @@
-/** The plan of a stored run, fit to be run again. */
+/** Reads the plan of a stored run through the gate, so that it can be run again. */
 import type { Plan } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { isDeterministic } from "../../registry.ts";
@@ -10,7 +10,7 @@ export function admittedPlan(directory: RunDirectory, gate: Gate): Plan {
   return gate.admit(directory.plan(), directory.path);
 }
 
-/** `can` continues "only simulated runs". Throws UsageError. */
+/** `can` completes the error message "only simulated runs …". Throws UsageError. */
 export function simulatedPlan(directory: RunDirectory, gate: Gate, can: string): Plan {
   const plan = directory.plan();
   if (!isDeterministic(plan))

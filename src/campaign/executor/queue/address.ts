@@ -1,4 +1,4 @@
-/** Where a queue is. The public types reach this file, so it names no optional library. */
+/** The address of a queue. Public types import this file, so it must not import an optional library. */
 import { UsageError } from "../../../../core/usage-error.ts";
 
 export interface QueueAddress {
@@ -12,7 +12,7 @@ export interface QueueAddress {
   readonly password: string;
 }
 
-/** `password` counts if the URL has none. Throws UsageError, which does not quote the URL. */
+/** `password` is used if the URL has none. Throws a UsageError that does not quote the URL. */
 export function parseAddress(text: string, password = ""): QueueAddress {
   const wrong = new UsageError(
     "--queue: expected redis://[user:password@]host[:port][/database], or rediss:// for TLS; percent-encode special characters of a password",

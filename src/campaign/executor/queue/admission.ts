@@ -21,7 +21,7 @@ export class Admission {
     this.#gate = new Gate(project, allowances);
   }
 
-  /** The task as its kind's schema reads it. Throws UsageError that says why it is refused. */
+  /** Returns the task, parsed by its kind's schema. Throws a UsageError that says why it is refused. */
   admit(name: string, data: unknown): unknown {
     const kind = this.#kinds.find((each) => each.name === name);
     if (kind === undefined) throw new UsageError(`there is no kind of trial called ${name}`);
@@ -31,7 +31,7 @@ export class Admission {
     return parse(kind.task(plan), data, `a ${name} trial`);
   }
 
-  /** A machine that lacks a program or a privilege would break one trial after the other. */
+  /** Without this check, a machine that lacks a program or a privilege would fail every trial that it takes. */
   #requireRunnable(plan: PlanInput): void {
     if (!isDeterministic(withDefaults({ ...plan, faults: [] }, this.#project)))
       assemble(resolve(plan, this.#project), this.#project);

@@ -9,12 +9,12 @@ export interface Connection {
   readonly shown: string;
   readonly redis: Redis;
   readonly bullmq: typeof import("bullmq");
-  /** What went wrong last, unless the server has been reached since. */
+  /** The last connection error, unless the server has been reached since. */
   trouble(): string | undefined;
 }
 
 const CONNECT_MS = 10_000;
-/** Longer than any blocking command waits: a server that is silent for so long is connected to anew. */
+/** After this much silence the client reconnects. It is longer than any blocking command waits. */
 const SILENCE_MS = 30_000;
 
 /** Once connected, it reconnects for ever, and commands wait for that. Throws UsageError. */
@@ -72,7 +72,7 @@ async function libraries(): Promise<[typeof import("bullmq"), { readonly Redis: 
   }
 }
 
-/** What `work` gives, or undefined after `ms`: a command waits for ever for a server that is gone. */
+/** The result of `work`, or undefined after `ms`. A command would wait forever for a server that is gone. */
 export async function within<T>(ms: number, work: Promise<T>): Promise<T | undefined> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<undefined>((resolve) => {

@@ -29,9 +29,9 @@ import { archiveKey, receiveRun } from "./run-archive.ts";
 export interface CoordinatorOptions {
   readonly project: Project;
   readonly store: string;
-  /** The same for a coordinator that resumes this one's work, and for no other. */
+  /** Identifies the campaign. A coordinator that resumes this one's work has the same value. */
   readonly lineage: string;
-  /** Milliseconds without Redis, or without a fitting worker, after which it gives up. */
+  /** How many milliseconds the coordinator waits for Redis, or for a suitable worker, before it gives up. */
   readonly timeoutMs: number;
   warn(message: string): void;
 }
@@ -42,12 +42,12 @@ interface OpenTrial {
   readonly task: unknown;
   resolve(result: never): void;
   reject(error: unknown): void;
-  /** Checks in a row at which Redis did not have it. */
+  /** How many consecutive checks did not find the trial in Redis. */
   missed: number;
 }
 
 const LEASE_MS = 30_000;
-/** Trouble that is over sooner is not mentioned. */
+/** A problem that lasts less than this is not reported. */
 const QUIET_MS = 3_000;
 const CLOSE_MS = 3_000;
 /** Polls between two checks that Redis still has every open trial. */
@@ -60,21 +60,21 @@ export class Coordinator implements Executor {
   readonly #id: string;
   readonly #announcement: string;
   readonly #queues = new Map<QueueName, Queue>();
-  /** Blocks while it waits for replies. */
+  /** A second connection, which blocks while it waits for replies. */
   readonly #listener: Redis;
   readonly #open = new Map<string, OpenTrial>();
   readonly #roster = new Roster();
   readonly #warned = new Set<string>();
   readonly #ownCpu = cpuClock();
   readonly #watchdog = setInterval(() => this.#watch(), POLL_MS);
-  /** When the command is interrupted, the workers stop at once and clear up. */
+  /** Deletes the lease when the command is interrupted, so that the workers stop at once and clean up. */
   readonly #dropLease = (): void => void this.#connection.redis.del(keyOf(this.#id, "lease")).catch(() => {});
   #lanes: Lanes | undefined;
   #trials = 0;
   #workersCpu = 0;
-  /** Ticks of the watchdog, not time: while this thread computes, nobody else is to blame for the silence. */
+  /** Counted in watchdog ticks, not in time, so that this thread's own long computations do not count as an outage. */
   readonly #without = { redis: 0, workers: 0 };
-  /** Why Redis refused the last trial, which it may do while it answers all else. */
+  /** Why Redis refused the last trial. It may refuse trials while it serves all other commands. */
   #refused: string | undefined;
   #lastError: string | undefined;
   #failure: ExecutorError | undefined;
@@ -181,7 +181,7 @@ export class Coordinator implements Executor {
     if (count % POLLS_PER_CHECK === 0) await this.#addLost();
   }
 
-  /** What killed coordinators left, this one's predecessors among them. */
+  /** Removes the keys that killed coordinators left behind, including this one's predecessors. */
   async #removeDead(): Promise<void> {
     const { redis } = this.#connection;
     for (const { id, lease } of await listCampaigns(redis))
@@ -193,7 +193,7 @@ export class Coordinator implements Executor {
     const check = async ([id, trial]: [string, OpenTrial]): Promise<void> => {
       const isThere = await this.#connection.redis.exists(this.#queue(trial.queue).toKey(id));
       trial.missed = isThere ? 0 : trial.missed + 1;
-      // The first time, its reply may just be on the way.
+      // After only one miss, the reply may still be on its way.
       if (trial.missed > 1) this.#add(id);
     };
     await Promise.all([...this.#open].map(check));
@@ -278,7 +278,7 @@ export class Coordinator implements Executor {
     this.#listener.disconnect();
     const withdraw = async (): Promise<void> => {
       await redis.set(keyOf(this.#id, "lease"), "closing", "PX", LEASE_MS);
-      // A worker that is still there could write again; if it is late, it removes that itself.
+      // Waits for the workers to leave, since they could write again. A worker that is late removes its keys itself.
       for (const end = performance.now() + CLOSE_MS; performance.now() < end; await sleep(50)) {
         this.#roster.update(await redis.hgetall(keyOf(this.#id, "workers")), performance.now());
         if (this.#roster.fitting.length + this.#roster.refusing.length === 0) break;
@@ -286,7 +286,7 @@ export class Coordinator implements Executor {
       await removeCampaign(redis, this.#id);
       await this.#removeDead();
     };
-    // What cannot be removed now loses its lease, and is removed by whoever comes next.
+    // Keys that cannot be removed now lose their lease, and the next coordinator or worker removes them.
     await within(
       this.#without.redis < QUIET_MS ? 3 * CLOSE_MS : 0,
       withdraw().catch(() => {}),

@@ -14,7 +14,7 @@ export class Lanes {
     });
   }
 
-  /** Starts lanes if `count`, at least 1, is more than it was; lanes that are too many end after their step. */
+  /** Sets the number of lanes, at least 1. New lanes start at once, and surplus lanes end after their current step. */
   resize(count: number): void {
     const grows = count > this.#wanted;
     this.#wanted = count;

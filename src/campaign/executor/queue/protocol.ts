@@ -6,8 +6,8 @@
  *   faultline:ID:workers      hash: each worker's offer, or its refusal
  *   faultline:ID:parallel:…   BullMQ's queue of trials
  *   faultline:ID:serial:…     the same for trials of which a worker runs one at a time
- *   faultline:ID:replies      list: what came of trials
- *   faultline:ID:parcel:…     a run directory on its way
+ *   faultline:ID:replies      list: the results of trials
+ *   faultline:ID:parcel:…     the archive of a run directory
  *   faultline:ID:suspects     set: trials that were started alone because their workers died
  *
  * None of it is the only copy: the coordinator knows which trials are open, adds again what Redis has lost, and takes
@@ -20,7 +20,7 @@ import { Fingerprint } from "../../../project/fingerprint.ts";
 export const CAMPAIGNS = "faultline:campaigns";
 export const QUEUES = ["parallel", "serial"] as const;
 export type QueueName = (typeof QUEUES)[number];
-/** Milliseconds between two looks at the other side. */
+/** The interval at which coordinator and workers poll each other's keys. */
 export const POLL_MS = 500;
 
 export const prefixOf = (campaign: string): string => `faultline:${campaign}`;
@@ -32,9 +32,9 @@ export type Announcement = z.infer<typeof Announcement>;
 export const Offer = z.object({
   name: z.string(),
   jobs: z.number().int().min(0).max(65_536),
-  /** Why it takes no trials of this campaign. */
+  /** Why the worker refuses the trials of this campaign. */
   refusal: z.string().optional(),
-  /** Changes while the worker lives, so that no clocks are compared. */
+  /** A heartbeat counter. Using it instead of a time avoids comparing the clocks of two machines. */
   beat: z.number(),
 });
 export type Offer = z.infer<typeof Offer>;
@@ -42,7 +42,7 @@ export type Offer = z.infer<typeof Offer>;
 export const RunArchive = z.object({
   id: z.uuid(),
   chunks: z.number().int().min(1),
-  /** Of the run on the worker. */
+  /** The path of the run on the worker. */
   path: z.string().min(1),
   repeat: z.string().min(1),
   /** Only for the repeat line: the coordinator never runs a plan of a reply. */
@@ -61,7 +61,7 @@ export const Reply = z.object({
 });
 export type Reply = z.infer<typeof Reply>;
 
-/** Undefined if the text is not what `schema` describes. */
+/** Returns undefined if the text does not match `schema`. */
 export function decode<T>(schema: z.ZodType<T>, text: string): T | undefined {
   try {
     return schema.parse(JSON.parse(text));

@@ -1,7 +1,7 @@
 /** The workers of a campaign, as its coordinator sees them. */
 import { decode, Offer } from "./protocol.ts";
 
-/** A worker whose offer has not changed for so long is taken for dead. */
+/** A worker whose offer has not changed for this long counts as dead. */
 const SILENCE_MS = 10_000;
 
 export class Roster {
@@ -31,7 +31,7 @@ export class Roster {
     return this.#alive.filter(({ refusal }) => refusal !== undefined);
   }
 
-  /** Trials to have open: one for each job, and some more, so that no worker waits for the coordinator. */
+  /** How many trials to keep open: one for each job and a few more, so that no worker waits for the coordinator. */
   get window(): number {
     const jobs = this.fitting.reduce((sum, offer) => sum + offer.jobs, 0);
     return Math.max(1, jobs + Math.ceil(jobs / 4));

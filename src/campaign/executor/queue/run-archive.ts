@@ -1,4 +1,4 @@
-/** A run directory's way through Redis: a gzipped tar archive, in chunks. */
+/** Sends a run directory through Redis, as a gzipped tar archive in chunks. */
 import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -25,7 +25,7 @@ export async function sendRun(redis: Redis, campaign: string, run: KeptRun): Pro
     tar.pack(run.path, { strict: false }),
     createGzip({ level: 1, chunkSize: CHUNK_BYTES }),
     async (bytes: AsyncIterable<Buffer>) => {
-      // Numbered, since a command may be sent twice when the connection breaks.
+      // Chunks are numbered, since a command may be sent twice when the connection breaks.
       for await (const chunk of bytes) await redis.hset(archiveKey(campaign, { id }), chunks++, chunk);
     },
   );

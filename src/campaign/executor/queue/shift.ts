@@ -22,19 +22,19 @@ export interface ShiftOptions {
   readonly serialSlot: Slots;
   readonly admission: Admission;
   readonly store: string;
-  /** Milliseconds after a worker's death until its trials go to others. */
+  /** How many milliseconds after a worker's death its trials are given to other workers. */
   readonly leaseMs: number;
   /** Rejects when `signal` aborts. */
   runTrial(assignment: Assignment, signal: AbortSignal): Promise<Completion>;
-  /** Since the last call. */
+  /** The CPU time that was used since the last call. */
   cpuSeconds(): number;
 }
 
-/** Deaths of workers after which a trial runs alone, so that the next death is its own doing. */
+/** After this many worker deaths a trial runs alone, so that the next death can be attributed to it. */
 const SUSPECT_AFTER = 2;
 
 export class Shift {
-  /** Set once it has met a task that it does not accept. */
+  /** Set when the shift has received a task that it does not accept. */
   refusal: string | undefined;
   replies = 0;
   readonly #campaign: string;
@@ -63,13 +63,13 @@ export class Shift {
     );
   }
 
-  /** Takes no more trials; resolves when those under way are done or abandoned. */
+  /** Takes no more trials, and resolves when the running ones are finished or abandoned. */
   async close(): Promise<void> {
     this.#isClosing = true;
     await Promise.all(this.#workers.map((worker) => worker.close()));
   }
 
-  /** Ends the trials under way, and puts them back into the queue. */
+  /** Aborts the running trials, and puts them back into the queue. */
   abandon(): void {
     this.#abandoned.abort();
   }
@@ -122,7 +122,7 @@ export class Shift {
       rmSync(store, { recursive: true, force: true });
       return { result, parcels };
     } catch (error) {
-      // The run with the internal error stays here, where the error says it is.
+      // The run with the internal error stays on this machine, at the path that the error names.
       if (!signal.aborted) return { error: reasonOf(error), stack: inspect(error) };
       rmSync(store, { recursive: true, force: true, maxRetries: 3 });
       if (isSuspect) await redis.srem(suspects, String(job.id));

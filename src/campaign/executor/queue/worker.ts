@@ -1,4 +1,4 @@
-/** A worker: it looks for campaigns, joins those of its own build and project, and tells the others why not. */
+/** A worker looks for campaigns, joins those with its own build and project, and reports why it refuses the others. */
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -36,7 +36,7 @@ interface Membership {
   refusal: string | undefined;
 }
 
-/** For what is left to say to Redis once the trials are over. */
+/** The time limit for the last writes to Redis, after the trials have ended. */
 const LEAVE_MS = 5_000;
 
 export class QueueWorker {
@@ -70,7 +70,7 @@ export class QueueWorker {
     };
   }
 
-  /** Works until `stop` resolves, and lets the trials under way end until `abandon` does. */
+  /** Takes trials until `stop` resolves. Then it waits for the running ones, unless `abandon` resolves first. */
   async serve(stop: Promise<unknown>, abandon: Promise<unknown>): Promise<void> {
     const { redis, trouble } = this.#place.connection;
     const watchdog = setInterval(
