@@ -2,7 +2,7 @@
 import type { Json, Nanos } from "../core/history/op.ts";
 
 const MILLISECOND = 1_000_000;
-/** Longer ones are told apart no more; the greatest is known all the same. */
+/** Longer delays share one bucket, but the greatest is still known exactly. */
 const LONGEST = 60_000;
 
 export class Delays {

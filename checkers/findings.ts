@@ -1,15 +1,14 @@
 /**
  * What a checker has found so far, and the verdict that follows from it.
  *
- * One violation often shows in thousands of places, so only the first few of each name are told in words,
- * and none twice in the same; all are counted.
+ * One violation often shows in thousands of places, so only the first few of each name are explained, and none twice in the same words; all are counted.
  */
 import { attempt } from "../core/attempt.ts";
 import type { Anomaly, Facts, Verdict } from "../core/checker.ts";
 import type { Operation } from "../core/history/history.ts";
 import type { Json, NodeId, Process } from "../core/history/op.ts";
 
-/** Anomalies of one name that are told in words. */
+/** How many anomalies of one name are explained. */
 const TOLD_PER_NAME = 5;
 
 export class Findings {
@@ -47,7 +46,7 @@ export class Findings {
     const indexes = [...new Set(witness)].filter(Number.isFinite).sort((a, b) => a - b);
     const facts = told.facts && { facts: withRoles(told.facts, witness) };
     const anomaly = { name, guarantee, ...told, witness: indexes, ...facts };
-    // A watch may be told the same wrong thing again and again.
+    // A watch may receive the same wrong event repeatedly.
     if (!this.anomalies.some((told) => isSame(told, anomaly))) this.anomalies.push(anomaly);
   }
 

@@ -1,6 +1,6 @@
 /**
- * The functions in the histories of each model, with the shapes (shape.ts) of what they are given and what they
- * answer: "GIVEN -> ANSWERED". What no checker looks at may be anything. Jepsen repeats what was written in the answer.
+ * The functions in the histories of each model, with the shapes (shape.ts) of their arguments and results: "INPUT ->
+ * OUTPUT". A part that no checker reads may be anything. Jepsen repeats the written value in the result.
  */
 export type Calls = { readonly [f: string]: `${string} -> ${string}` };
 

@@ -1,6 +1,6 @@
 /**
- * The checkers for a history of any origin, by the name of their model. Functions and values are
- * those that Jepsen's workloads use; an answer may also be wrapped as our own workloads do, `{ value, revision }`.
+ * The checkers for a history of any origin, by the name of their model. Functions and values are those that Jepsen's
+ * workloads use; a result may also be wrapped as our own workloads do, `{ value, revision }`.
  */
 
 import type { Checker, Verdict } from "../../core/checker.ts";
@@ -106,7 +106,7 @@ export interface Specification {
   checker(conventions: Conventions): Checker;
 }
 
-/** What the workloads that record such histories take for granted unless told otherwise. */
+/** The clock slack that the workloads of such histories assume by default. */
 const CLOCK_SLACK = 500_000_000;
 const EXPIRY_SLACK = 10_000_000_000;
 
@@ -579,12 +579,15 @@ function initialBank(history: History<BankSignature>, init: Json): BankCheckerOp
   return { accounts, others: [...others].filter((name) => !accounts.includes(name)), total };
 }
 
-/** Whether one of these functions is called: others that a model has are those of more models. */
+/** Tests whether a history calls one of these functions. A model's other functions are shared with more models. */
 function calling(...functions: readonly string[]): (history: History) => boolean {
   return (history) => functions.some((f) => history.columns.functions.includes(f));
 }
 
-/** Who only reads may read anything: balances, lists. */
+/**
+ * Whether the history has a write. Reads alone do not identify a model, since they may return anything: balances,
+ * lists.
+ */
 function isWritten(history: History): boolean {
   return history.columns.functions.some((f) => f !== "read");
 }

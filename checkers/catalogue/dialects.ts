@@ -76,7 +76,7 @@ export function withNamedBalances(history: History): History {
   return new History({ columns: { ...columns, output }, nemesis }, rows);
 }
 
-/** Of equally frequent ones, the first. */
+/** The most frequent item; the first one if several are equally frequent. */
 export function commonest<T>(items: readonly T[]): T | undefined {
   const counts = new Map<T, number>();
   for (const item of items) counts.set(item, (counts.get(item) ?? 0) + 1);

@@ -3,7 +3,7 @@ import type { History, Operation } from "../../core/history/history.ts";
 import * as calls from "./calls.ts";
 import type { Specification } from "./catalogue.ts";
 
-/** Models whose writes answer nothing that is checked. */
+/** The models whose writes return nothing that is checked. */
 const BLIND: readonly calls.Calls[] = [
   calls.register,
   calls.causalRegister,

@@ -1,4 +1,7 @@
-/** Which specification a history is meant for, and what in it does not fit the one that it is checked against. */
+/**
+ * Recognizes which specification a history is meant for, and describes what does not fit the one that it is checked
+ * against.
+ */
 
 import { excerpt } from "../../core/history/formats/text-source.ts";
 import type { History } from "../../core/history/history.ts";

@@ -27,7 +27,7 @@ type Read = OperationOf<CounterSignature, "read"> & { readonly type: "ok" };
 export interface CounterCheckerOptions {
   /** False if reads may lag behind: then only the last read of each process counts, once all adds have ended. */
   readonly linearizable: boolean;
-  /** If they may: how long after the last add and the last fault. At once, unless given. */
+  /** If reads may lag, how long after the last add and the last fault they must have caught up. The default is 0. */
   readonly settle?: Nanos;
 }
 
@@ -36,7 +36,7 @@ export function counterChecker({ linearizable, settle }: CounterCheckerOptions):
     name: "counter",
     check(history: History<CounterSignature>) {
       const findings = new Findings();
-      // A failed add has no effect, and one of nothing cannot be told from none.
+      // A failed add has no effect, and neither has an add of 0.
       const adds = history.byFunction("add").filter((add) => add.type !== "fail" && add.input !== 0);
       const reads = linearizable
         ? history.byFunction("read").filter((read) => read.type === "ok")
@@ -79,7 +79,7 @@ class Sum {
   }
 }
 
-/** Gives the width of the widest interval: how little the least certain read could show. */
+/** Returns the width of the widest interval, which shows how weak the least certain read was. */
 function checkBounds(adds: readonly Add[], reads: readonly Read[], findings: Findings): number {
   const rising = adds.filter((add) => add.input > 0);
   const falling = adds.filter((add) => add.input < 0);

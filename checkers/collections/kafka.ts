@@ -1,7 +1,7 @@
 /**
- * Logs like Kafka's: whoever sends a message to a key is told its offset, whoever polls gets what follows in the
- * order of offsets. Offsets may have gaps. After Jepsen's kafka workload (jepsen/src/jepsen/tests/kafka.clj), without
- * the isolation of transactions.
+ * Logs like Kafka's: a send to a key returns the message's offset, and a poll returns the next messages in the order of
+ * offsets. Offsets may have gaps. After Jepsen's kafka workload (jepsen/src/jepsen/tests/kafka.clj), without the
+ * isolation of transactions.
  */
 
 import type { Checker } from "../../core/checker.ts";
@@ -13,7 +13,7 @@ import { visitPrecedents } from "../precedence.ts";
 
 type Key = Json;
 type Send = readonly ["send", Key, Json];
-/** What was sent with its offset, which may be unknown; or what was sent, if nobody told an offset. */
+/** A message with its offset, which may be unknown; or just the message, if no response had an offset. */
 type Sent = readonly ["send", Key, readonly [offset: number | null, message: Json] | Json];
 type Entries = readonly (readonly [offset: number | null, message: Json])[];
 type Polled = readonly ["poll"] | readonly ["poll", { readonly [key: string]: Entries }];
@@ -38,7 +38,7 @@ interface Message {
   sender: Act | undefined;
   poller: Act | undefined;
   offset: number | undefined;
-  /** Who told the offset. */
+  /** The operation that reported the offset. */
   by: Act | undefined;
 }
 
@@ -52,7 +52,10 @@ export const kafka: Checker<KafkaSignature> = {
   check: (history) => new LogCheck(history).verdict(true),
 };
 
-/** Without the question whether polls reached the end of each log, for a workload that asks it itself (offsets.ts). */
+/**
+ * This variant does not check whether polls reached the end of each log, for a workload that does so itself
+ * (offsets.ts).
+ */
 export const kafkaWithoutEnds: Checker<KafkaSignature> = {
   name: "kafka",
   check: (history) => new LogCheck(history).verdict(false),
@@ -66,7 +69,7 @@ class LogCheck {
   readonly #findings = new Findings();
   readonly #logs = new Map<string, Log>();
   #polled = 0;
-  /** Why polls do not tell whose message they got, if so. */
+  /** The reason why polled messages cannot be attributed to their sends, if there is one. */
   #doubt: string | undefined;
 
   constructor(history: History<KafkaSignature>) {
@@ -176,7 +179,7 @@ class LogCheck {
       );
   }
 
-  /** Somebody tells where a message is. */
+  /** Records the offset that an operation reported for a message. */
   #place(key: string, message: Message, offset: Json, act: Act): void {
     if (typeof offset !== "number") return;
     const { byOffset } = this.#logs.get(key) as Log;
@@ -206,7 +209,7 @@ class LogCheck {
     message.by = act;
   }
 
-  /** What was sent after another message had been acknowledged comes behind it. */
+  /** A message that was sent after another was acknowledged must have a greater offset. */
   #checkOrder(key: string, { messages }: Log): void {
     const sends: { text: string; offset: number; invokeIndex: number; completeIndex: number; sender: Act }[] =
       [];
@@ -236,7 +239,7 @@ class LogCheck {
     );
   }
 
-  /** Whoever got to an offset shows that all before it could be polled. */
+  /** A poll that reached an offset shows that all earlier offsets could be polled. */
   #checkLosses(key: string, { messages }: Log): void {
     let last: Message | undefined;
     for (const message of messages.values())

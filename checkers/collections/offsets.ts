@@ -1,5 +1,5 @@
 /**
- * What the `kafka` checker cannot know of consumers that keep their own offsets: where a poll was asked to begin, what
+ * Checks what the `kafka` checker cannot know about consumers that keep their own offsets: where a poll started, what
  * was committed, and that the final polls were meant to reach the end of each log.
  */
 import type { Checker } from "../../core/checker.ts";

@@ -48,7 +48,7 @@ export const queue: Checker<QueueSignature> = {
   },
 };
 
-/** Whatever its enqueue was answered, an element was in the queue before it was taken out. */
+/** Whatever the outcome of its enqueue, an element was in the queue before it was dequeued. */
 function asElement(enqueue: Enqueue, by: Taking | undefined): Element {
   const acknowledged = enqueue.type === "ok" ? enqueue.completeIndex : Number.POSITIVE_INFINITY;
   const completeIndex = Math.min(acknowledged, by?.completeIndex ?? Number.POSITIVE_INFINITY);
@@ -114,7 +114,7 @@ function checkLeftBehind(
   );
 }
 
-/** Who gets all elements gets them in the order of the queue. */
+/** An operation that returns all elements must return them in the order of the queue. */
 function checkAll(
   all: Taking & { readonly f: "drain" | "browse" },
   enqueues: ReadonlyMap<number | string, Enqueue>,

@@ -23,9 +23,9 @@ export type SetSignature = {
 };
 
 export interface SetCheckerOptions {
-  /** False if reads may lag behind: a stale read is then counted, not condemned, unless it is a last one. */
+  /** False if reads may lag behind: a stale read is then counted, but is no anomaly unless it is a last one. */
   readonly linearizable: boolean;
-  /** If they may: how long after the last add and the last fault. At once, unless given. */
+  /** If reads may lag, how long after the last add and the last fault they must have caught up. The default is 0. */
   readonly settle?: Nanos;
 }
 

@@ -23,7 +23,7 @@ export type Enqueue = OperationOf<QueueSignature, "enqueue">;
 export type Taking = OperationOf<QueueSignature, "dequeue" | "drain" | "browse"> & { readonly type: "ok" };
 type Value = number | string;
 
-/** A look at the queue after which nobody took anything: that nobody can tell from a drain. */
+/** The last browse, if no operation removed anything after it. It is then equivalent to a drain. */
 export function lastLook(history: History<QueueSignature>): (Taking & { readonly f: "browse" }) | undefined {
   const look = history.byFunction("browse").findLast(({ type }) => type === "ok");
   const isDisturbed = (["dequeue", "drain"] as const).some((f) =>
@@ -46,7 +46,7 @@ export function* taken(
   if (look !== undefined) for (const value of look.output) yield { value, by: look };
 }
 
-/** Who only looks takes nothing. */
+/** The verb for an operation in a message. A browse removes nothing. */
 export function did({ f }: Taking): string {
   return f === "browse" ? "found" : "dequeued";
 }
@@ -127,7 +127,10 @@ function fatesOf(history: History<QueueSignature>): ReadonlyMap<Value, Fate> {
   return fates;
 }
 
-/** Takes of one value, last ones first to be suspected, are more than enqueues that can have taken effect. */
+/**
+ * A value must not be dequeued more often than its enqueues may have taken effect. The last dequeues are suspected
+ * first.
+ */
 function checkOrigin(value: Value, fate: Fate, findings: Findings): void {
   const effective = fate.acknowledged.length + fate.unknown.length;
   const [failed] = fate.failed;

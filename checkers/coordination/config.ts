@@ -1,10 +1,10 @@
 /**
- * A configuration of several parts that is updated while it is in use: nobody ever sees parts of two versions.
+ * A configuration of several parts that is updated while it is in use: no client ever sees parts of two versions.
  *
  * Each update takes the whole from one version to the next, guarded by the version it read, and marks every part
- * with the new version and a token of its own. So the versions form one chain, a part tells which update made it,
- * and every sight of the configuration has a place in the chain: it must be whole, not older than what was known
- * before it was asked for, and made by an update that did not fail. Those who follow the changes must hold a whole
+ * with the new version and a token of its own. So the versions form one chain, a part shows which update made it,
+ * and every observation of the configuration has a place in the chain: it must be whole, not older than what was known
+ * before its invocation, and made by an update that did not fail. Clients that follow the changes must hold a whole
  * configuration after every response, and never an older one than before (etcd: a watch delivers a revision whole
  * and in order). O(n log n).
  */
@@ -46,7 +46,7 @@ export const configChecker: Checker<ConfigSignature> = {
 class ConfigCheck {
   readonly #findings = new Findings();
   readonly #updates = new Map<number, Update>();
-  /** By version: the token that made it, and who says so. */
+  /** For each version, the token that made it and the operation that shows this. */
   readonly #made = new Map<number, { readonly token: number; readonly by: Acknowledged | Sight }>();
   /** By token: the version it made. */
   readonly #versions = new Map<number, { readonly version: number; readonly by: Acknowledged | Sight }>();
@@ -175,7 +175,7 @@ class ConfigCheck {
     this.#placed.push({ operation, invokeIndex, completeIndex, least, proves });
   }
 
-  /** An update of unknown outcome that somebody saw took effect some time after its invocation. */
+  /** An update of unknown outcome that was observed took effect some time after its invocation. */
   #placeUnknown(): void {
     for (const [token, { version }] of this.#versions) {
       const update = this.#updates.get(token);

@@ -3,7 +3,7 @@
  *
  * Every candidate creates a key on a lease of its own; the one with the lowest create revision leads, and that
  * revision is its *term*. It proclaims values by writes guarded by that revision, and resigns by deleting
- * the key. So whatever anybody learns is a claim about one revision of the store:
+ * the key. So every response is a claim about one revision of the store:
  *  - "term t leads at revision r", from an observation: every lower term is over at r;
  *  - "term t exists at revision r", from an observation or an accepted proclamation.
  * The two kinds are compared with each other, values against the proclamations of their term, revisions against real
@@ -26,12 +26,15 @@ export type Leader = { readonly term: number; readonly value: number; readonly c
 export type View = { readonly revision: number; readonly leader: Leader };
 
 export type ElectionSignature = {
-  /** Grants a lease of `ttl` seconds and waits until nobody is ahead, keeping it alive meanwhile. Values are unique. */
+  /**
+   * Grants a lease of `ttl` seconds and waits until no other candidate is ahead, keeping it alive meanwhile. Values are
+   * unique.
+   */
   campaign: {
     in: { readonly ttl: number; readonly value: number };
     out: {
       readonly term: number;
-      /** Of the look that found nobody ahead. */
+      /** The revision at which it became leader. */
       readonly revision: number;
       /** As granted, in seconds. */
       readonly ttl: number;
@@ -68,7 +71,7 @@ interface Floor {
   readonly floor: number;
   readonly revision: number;
   readonly by: Act;
-  /** By what it knew that all earlier terms were over. */
+  /** How the client knew that all earlier terms were over. */
   readonly how: string;
   /** Whether it was only shown that. */
   readonly isSight: boolean;
@@ -101,7 +104,7 @@ export function electionChecker(options: ElectionOptions): Checker<ElectionSigna
 class ElectionCheck {
   readonly #findings = new Findings();
   readonly #tenures: Tenure[] = [];
-  /** Sights that a proclamation contradicts. */
+  /** The observations that a proclamation contradicts. */
   readonly #doubted = new Set<Act>();
   readonly #floors: Floor[] = [];
   readonly #signs: Sign[] = [];
@@ -244,7 +247,7 @@ class ElectionCheck {
     this.#placed.push({ invokeIndex, completeIndex, by: operation, f, least, proves });
   }
 
-  /** What a leader is seen to have proclaimed is its newest word, and its own. */
+  /** A leader's observed value must be its own latest proclamation. */
   #checkValue(sight: Sight, { revision, leader }: View): void {
     if (leader === null) return;
     const { term, value, changed } = leader;
@@ -261,7 +264,7 @@ class ElectionCheck {
     const accepted = this.#accepted.get(value);
     if (writer === undefined || writer.invokeIndex > sight.completeIndex)
       found("proclamation from nowhere", [], "which no client had requested");
-    // Who gave up a campaign may have led without learning of it.
+    // A client that abandoned its campaign may have been leader without learning of it.
     else if (
       writer.f === "proclaim" &&
       (writer.type === "fail" || (writer.type === "ok" && accepted === undefined))
@@ -374,7 +377,10 @@ class ElectionCheck {
       }
   }
 
-  /** Nobody else leads, and nobody finds the leader gone, while its lease is sure to live. Returns how many outlived it. */
+  /**
+   * While a leader's lease is guaranteed to live, no other client may lead or find the leader gone. Returns how many
+   * leaders outlived their lease.
+   */
   #checkLives(): number {
     const { early, outlived } = overlaps(this.#tenures, this.#tenures, () => true);
     for (const { earlier, news: later } of early) {

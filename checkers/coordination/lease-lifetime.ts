@@ -1,6 +1,6 @@
 /**
  * A tenure that depends on a lease: a lock that is held, a leadership. The *guaranteed life* of the lease reaches from
- * the answer that began the tenure to the granted ttl after the last successful renewal was sent: a lease that could
+ * the response that began the tenure to the granted ttl after the last successful renewal was sent: a lease that could
  * be renewed had been alive all along. Times are those of the tester.
  */
 import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
@@ -21,7 +21,7 @@ export interface Tenure {
   readonly begun: Act;
   /** The fencing token: the create revision of the key that stands for the tenure. */
   readonly token: number;
-  /** Index of the invocation of what ends the tenure; Infinity if never asked for. */
+  /** The index of the invocation that ends the tenure; Infinity if there is none. */
   endAsked: number;
   /** The end of the lease's guaranteed life. */
   guaranteedUntil: Nanos;
@@ -55,7 +55,7 @@ export function renew(tenure: Tenure, keepalive: Act, ttl: number, clockSlack: N
   tenure.renewal = [keepalive.invokeIndex, keepalive.completeIndex];
 }
 
-/** A tenure that was not given up, and what told somebody that it was over. */
+/** A tenure that was not released, and the operation that showed it to be over. */
 export interface Overlap<T extends Tenure, N> {
   readonly earlier: T;
   readonly news: N;
@@ -94,7 +94,7 @@ export function overlaps<T extends Tenure, N extends { readonly begun: Act }>(
   return { early, outlived };
 }
 
-/** The tokens of tenures grow, if one ended its beginning before the other asked for its own. */
+/** Tokens must grow from a tenure to any tenure that was requested after the first had been granted. */
 export function checkTokens(
   tenures: readonly Tenure[],
   findings: Findings,

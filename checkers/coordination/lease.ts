@@ -2,7 +2,7 @@
  * Leases: alive as long as guaranteed, dead soon after, and their keys with them.
  *
  * A lease is *sure to live* until its ttl after the invocation of the grant or of the last keepalive that
- * succeeded, unless its revocation was asked for before. It is *sure to be dead* once a revocation was
+ * succeeded, unless its revocation was invoked before. It is *sure to be dead* once a revocation was
  * acknowledged. Keys are put once, each under one lease, so a missing key can only have gone with its lease;
  * reads carry the store's revision, and one revision must separate a lease's keys from their absence.
  * Times are those of the tester.
@@ -35,9 +35,9 @@ export type LeaseSignature = {
     out: { readonly revision: number; readonly term: number };
   };
   /**
-   * All keys with their leases, linearizable, and the revision of that state. `term` is that of the leader, who is
-   * one member for a whole term. `settled`: the cluster had been left
-   * in peace for the longest ttl and the slack, so that whatever nobody renewed must be gone.
+   * All keys with their leases, linearizable, and the revision of that state. `term` is that of the leader, who is one
+   * member for a whole term. `settled`: the cluster had no faults for the longest ttl and the slack, so that every
+   * lease that was not renewed must be gone.
    */
   read: {
     in: { readonly settled: boolean };
@@ -87,7 +87,7 @@ interface Lease {
     | undefined;
 }
 
-/** A client may choose the id of a lease that has ended, but leases are told apart by their ids here. */
+/** A client may choose the id of a lease that has ended, but this checker identifies leases by their ids. */
 const AMBIGUOUS: Verdict = {
   checker: "lease",
   validity: "unknown",
@@ -174,7 +174,10 @@ function collectLeases(history: History<LeaseSignature>, findings: Findings): Re
   return leases;
 }
 
-/** Somebody learnt, by the completion of `observation`, that the lease is no more; maybe as what `put` put was gone. */
+/**
+ * By the completion of `observation`, a client learnt that the lease no longer exists, perhaps because the key of `put`
+ * was gone.
+ */
 function checkDead(
   lease: Lease,
   observation: Span,
@@ -217,7 +220,7 @@ function keyOf(put: Put | undefined): readonly number[] {
 }
 
 /**
- * Somebody learnt, after the invocation of `observation`, that the lease still lives. `since` is when the leader of
+ * A client learnt, after the invocation of `observation`, that the lease still lives. `since` is when the leader of
  * that time was first heard of: a new leader starts all leases afresh.
  */
 function checkAlive(
@@ -283,8 +286,8 @@ function checkInspections(
 }
 
 /**
- * Reads are taken by revision: the first that lacks a key of a lease tells all there is to learn from absences,
- * so that each read looks only at the leases that still had their keys before.
+ * Reads are processed by revision. The first that lacks a key of a lease shows all that absences can, so each read
+ * examines only the leases that still had their keys before.
  */
 function checkReads(
   history: History<LeaseSignature>,

@@ -4,14 +4,14 @@
  * A lease-based lock does not guarantee that a holder still holds it after a pause longer than the lease; that is
  * by design (Kleppmann, "How to do distributed locking", 2016). Only what is guaranteed is checked:
  *  - two holds never overlap while both are inside the *guaranteed life* of their leases, which reaches from the
- *    answer to the acquire to the granted ttl after the last successful renewal was sent (a lease that could be
- *    renewed had been alive all along), or to the release, if that was asked for before;
- *  - nobody is given the lock whose ownership key is gone by then, with its lease;
+ *    response to the acquire to the granted ttl after the last successful renewal was sent (a lease that could be
+ *    renewed had been alive all along), or to the release, if that was invoked before;
+ *  - no client is given the lock whose ownership key is gone by then, with its lease;
  *  - the fencing token, the create revision of the ownership key, grows from hold to hold;
- *  - no write guarded by the ownership key succeeds once somebody was given the lock with a greater token;
+ *  - no write guarded by the ownership key succeeds once a client was given the lock with a greater token;
  *  - writes guarded by the ownership key are never lost.
- * Overlaps behind the end of a guaranteed life are the holder's doing. They are counted, and the first is told in
- * the evidence, so that nobody takes them for a fault of the server.
+ * Overlaps behind the end of a guaranteed life are the holder's doing. They are counted, and the first is described in
+ * the evidence, so that they are not mistaken for a bug of the server.
  * Times are those of the tester. `clockSlack` shortens each guaranteed life for servers whose clocks run fast.
  */
 import type { Checker } from "../../core/checker.ts";
@@ -139,7 +139,7 @@ function checkOverlaps(holds: readonly Hold[], findings: Findings): readonly Ove
   const { early, outlived } = overlaps(holds, holds, () => true);
   for (const { earlier, news: later } of early) {
     const { completeIndex, completeTime } = later.acquire;
-    // Given what was lost again before it was heard of, nobody held the lock twice.
+    // If the later lease may have expired before its response arrived, the holds did not overlap.
     if (later.guaranteedUntil <= completeTime) continue;
     findings.add(
       "two holders at once",

@@ -1,12 +1,12 @@
 /**
  * A registry of services: instances that keep an entry alive by a lease, and clients that discover them.
  *
- * Every entry is made once and is gone once, so each list, and each change that a follower was told, is a claim that
+ * Every entry is made once and is gone once, so each list, and each change that a follower received, is a claim that
  * an entry is there, or is gone, at a revision of the store. The checks:
- *  - that the claims agree: whoever looks at one revision sees the same, and an entry that is gone stays gone;
- *  - that no entry vanishes while its lease is sure to live and nobody asked for its end (checkers/coordination/lease-lifetime.ts);
- *  - that none lingers: not at the revision at which its end was acknowledged, and not in peace, long after its ttl.
- * O(n log n) in what was told.
+ *  - that the claims agree: all clients see the same at one revision, and an entry that is gone stays gone;
+ *  - that no entry vanishes while its lease is sure to live and no client requested its end (checkers/coordination/lease-lifetime.ts);
+ *  - that none lingers: not at the revision at which its end was acknowledged, and not without faults, long after its ttl.
+ * O(n log n) in the size of the responses.
  */
 import type { Checker } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
@@ -30,8 +30,8 @@ export type RegistrySignature = {
   /** The entry is gone at `revision`. */
   deregister: { in: null; out: { readonly revision: number } };
   /**
-   * All entries, linearizable. `settled`: the cluster had been left in peace for the longest ttl and the slack, so
-   * that whatever nobody renewed must be gone.
+   * All entries, linearizable. `settled`: the cluster had no faults for the longest ttl and the slack, so that every
+   * entry that was not renewed must be gone.
    */
   list: {
     in: { readonly settled: boolean };
@@ -76,7 +76,7 @@ interface Entry {
   /** The greatest revision at which it is claimed to be there, the least at which it is claimed to be gone. */
   there: Claim | undefined;
   gone: Claim | undefined;
-  /** Who learnt first that it was gone. */
+  /** The first operation that found the entry gone. */
   missed: Look | undefined;
 }
 
@@ -268,7 +268,7 @@ class RegistryCheck {
     );
   }
 
-  /** In peace, entries that nobody renews are gone soon. A new leader starts all leases afresh. */
+  /** Without faults, entries that are not renewed must disappear soon. A new leader restarts all leases. */
   #checkSettled(history: History<RegistrySignature>): void {
     const began = new Map<number, Nanos>();
     for (const f of ["register", "list"] as const)

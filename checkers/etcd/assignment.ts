@@ -1,5 +1,5 @@
 /**
- * A guess of which write made each revision that nobody owns, with how far it is from fitting the replies.
+ * A guess of which write made each revision without an acknowledged write, with how far it is from fitting the replies.
  *
  * Each key has a track: its changes and what was seen of it, in order, each with the state after it. Where a key was
  * seen, its track goes on from what was seen, whether that fitted or not. So a change of the guess has local effects,

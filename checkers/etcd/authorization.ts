@@ -1,8 +1,8 @@
 /**
- * Permissions on ranges of keys: nobody does what nobody permits, and nobody is refused what somebody permits.
+ * Permissions on ranges of keys: a request is served exactly if a permission covers it.
  *
  * The keys are numbered, and permissions are given for spans of them. What an administrator has set at a time is known
- * only within bounds, since operations overlap and answers get lost: each setting is a register, and an act may
+ * only within bounds, since operations overlap and responses get lost: each setting is a register, and an act may
  * meet any value that a read of a regular register could return (Lamport, On Interprocess Communication, 1986).
  * An act was wrongly permitted if no combination of these values covers it, and wrongly refused if every one does.
  * O(acts x settings of their user).
@@ -58,7 +58,7 @@ export const authorizationChecker: Checker<PermissionsSignature> = {
 function checkPermissions(history: History<PermissionsSignature>) {
   const findings = new Findings();
   const registers = registersByUser(history);
-  // Until authentication is on, everybody may do everything.
+  // Until authentication is enabled, every request is permitted.
   const isOnFrom = history
     .byFunction("setup")
     .reduce(
@@ -194,7 +194,7 @@ function cells({ from, to }: Span): readonly number[] {
   return Array.from({ length: to - from }, (_, i) => from + i);
 }
 
-/** A right that a user had had, and the change that ended it. */
+/** A permission that a user once had, and the change that revoked it. */
 interface Lapse {
   readonly given: Setting;
   readonly taken: Setting;

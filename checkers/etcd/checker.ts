@@ -22,7 +22,7 @@ export function etcdChecker(first = 1): Checker<EtcdSignature> {
     check(history, budget) {
       const findings = new Findings();
       const timeline = new Timeline(history, first);
-      // Members that took different courses say little that would be worth to be told besides.
+      // If the nodes have diverged, further anomalies follow from that and are not reported.
       const atomic = checkRefused(timeline, findings);
       const deadlines = atomic ? checkOrder(timeline, findings) : undefined;
       if (atomic) checkCompaction(timeline, findings);

@@ -1,4 +1,4 @@
-/** What compactions took, and what was refused because of them, or because it had not come yet. */
+/** Checks compactions, and the requests that were refused because their revision was compacted or in the future. */
 
 import {
   type FaultCompaction,
@@ -38,7 +38,7 @@ export function checkCompaction({ history, replies, asking }: Timeline, findings
   }
 }
 
-/** What was compacted before is not shown, nor compacted again. */
+/** A compacted revision must not be read, nor compacted again. */
 function checkAnswer(record: Asking, revision: number, done: Highest, findings: Findings): void {
   const earlier = done.before(record.invokeIndex);
   if (earlier === undefined || earlier.revision < revision) return;
@@ -54,7 +54,7 @@ function checkAnswer(record: Asking, revision: number, done: Highest, findings: 
   );
 }
 
-/** Refused as of the future, though it was known to be past. */
+/** A revision that was known to exist must not be refused as a future one. */
 function checkFuture(record: EtcdRecord, revision: number, known: Highest, findings: Findings): void {
   const earlier = known.before(record.invokeIndex);
   if (earlier === undefined || earlier.revision < revision) return;
@@ -68,7 +68,7 @@ function checkFuture(record: EtcdRecord, revision: number, known: Highest, findi
   );
 }
 
-/** Refused as compacted, though nobody had compacted it away. */
+/** A revision must not be refused as compacted unless a compaction covers it. */
 function checkRefusal(
   record: Asking,
   revision: number,
@@ -93,7 +93,7 @@ function checkRefusal(
 
 type Told = Pick<Reply, "revision" | "completeIndex"> & { readonly record: EtcdRecord };
 
-/** The greatest revision that had been told before an event. */
+/** The greatest revision that was returned before an event. */
 class Highest {
   readonly #indexes: number[] = [];
   readonly #highest: Told[] = [];

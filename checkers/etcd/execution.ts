@@ -40,7 +40,7 @@ const IN_WORDS: { readonly [target: string]: string } = {
 };
 
 export class Execution {
-  /** Of the last request: what its answer says that is not so. */
+  /** The differences between the last request's response and the store. */
   readonly mismatches: Mismatch[] = [];
   /** Of the last request: whether it changed anything, and whether the store would refuse it. */
   changed = false;
@@ -557,7 +557,10 @@ function isFirstOf(
   return entries.map(({ key }) => key).join() === sorted.slice(0, entries.length).join();
 }
 
-/** For which other numbers of the key the comparison would come out as it was told: one of them may have been taken. */
+/**
+ * Describes which other numbers of the key would give the reported outcome of the comparison, since the store may have
+ * used one of them.
+ */
 function mistaken(compare: EtcdCompare, version: Version, wanted: boolean): string {
   // One key does not say what a comparison of a range would give.
   if (compare.end !== undefined) return "";

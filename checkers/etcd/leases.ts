@@ -1,4 +1,7 @@
-/** Which leases exist, as far as grants and revocations tell: those of unknown outcome as they are needed. */
+/**
+ * Tracks which leases exist, from grants and revocations. Those of unknown outcome are assumed only where they are
+ * needed.
+ */
 import { NO_KEYS, type Ranks } from "./keyspace.ts";
 import { LEASES, type Mismatch, told } from "./mismatch.ts";
 import type { Deadlines } from "./order.ts";

@@ -1,4 +1,4 @@
-/** What a reply says of the store against what is so: the name of the difference, and a sentence. */
+/** Compares a response with the store, and gives each difference a name and an explanation. */
 import type { Facts } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";

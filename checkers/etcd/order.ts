@@ -1,4 +1,4 @@
-/** The revisions that replies name, against each other and against real time; in linear time. */
+/** Checks the revisions of the responses against each other and against real time, in linear time. */
 
 import type { Findings } from "../findings.ts";
 import { ORDER, told } from "./mismatch.ts";
@@ -52,7 +52,10 @@ function checkDistinct({ replies, writes, first }: Timeline, findings: Findings)
   return distinct;
 }
 
-/** A linearizable reply names no smaller revision than any that was known when it was asked for; a write, a larger one. */
+/**
+ * A linearizable response has at least the greatest revision that was known at its invocation, and a write has a
+ * greater one.
+ */
 function checkRealTime({ replies }: Timeline, findings: Findings): void {
   let end = 0;
   for (let i = 0; i < replies.length; i++) end = Math.max(end, replies.at(i).completeIndex + 1);

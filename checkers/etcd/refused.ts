@@ -25,7 +25,7 @@ export function checkRefused(timeline: Timeline, findings: Findings): boolean {
     visitEntries(record, ({ key, value }) => {
       const writer = value === undefined ? undefined : refused.get(identity(key, value));
       if (writer === undefined || value === undefined || seen.has(writer)) return;
-      // Somebody else may have written the same.
+      // Another operation may have written the same value.
       if (origins.writerOf(key, value)?.type !== "fail") return;
       seen.add(writer);
       findings.add(

@@ -1,7 +1,7 @@
 /**
- * Replays all changes in the order of their revisions, and holds every reply against the state at its revision.
+ * Replays all changes in the order of their revisions, and compares every reply with the state at its revision.
  *
- * Revisions that nobody owns are filled with writes of unknown outcome, by a depth-first search: it goes back only if
+ * Revisions without an acknowledged write are filled with writes of unknown outcome, by a depth-first search: it goes back only if
  * something does not fit that may depend on a choice. What cannot depend on any is a violation at once.
  */
 import type { Budget } from "../../core/checker.ts";
@@ -18,7 +18,7 @@ import type { EtcdRecord } from "./signature.ts";
 import type { Mark, Store } from "./store.ts";
 import type { Timeline } from "./timeline.ts";
 
-/** A revision that nobody owns, and who is taken to have made it. */
+/** A revision without an acknowledged write, and the write that is assumed to have made it. */
 interface Choice {
   readonly revision: number;
   /** The state before it. */
@@ -108,7 +108,7 @@ export class Replay {
     this.#astray = new RankSet(known.timeline.keyspace.keys.length);
   }
 
-  /** Adds what it finds; says why it is not sure, if it is not. */
+  /** Adds the anomalies that it finds. Returns the reason if the result is inconclusive. */
   run(): string | undefined {
     const { first, last } = this.#timeline;
     let revision = first;
@@ -333,7 +333,7 @@ export class Replay {
   #culprits({ ranks, since }: Mismatch, revision: number): Set<number> {
     if (this.#choices.length === 0) return new Set();
     const blame = new Blame(this.#openGaps(), this.#store);
-    // What was seen just before a change may have been told by the very reply that does not fit.
+    // What was seen just before a change may come from the very reply that does not fit.
     blame.add(ranks, revision - 1, since);
     return blame.culprits(this.#choices);
   }
@@ -398,7 +398,7 @@ export class Replay {
 
   #missingWrite(revision: number): Mismatch {
     const [fact] = this.#gaps?.factsOf(revision) ?? [];
-    // Looked for only if it is told: most are forgotten for another choice.
+    // The proof is computed only if the mismatch is reported. Most are dropped for another choice.
     const proof = () =>
       fact?.by ??
       (this.#timeline.history.client.find(

@@ -23,9 +23,9 @@ export interface Change {
 export interface Sight {
   readonly key: string;
   readonly at: number;
-  /** null: the key did not exist. Missing: not told. */
+  /** Null if the key did not exist; missing if the response does not say. */
   readonly value?: Json;
-  /** 0: the key did not exist. Missing: not told. */
+  /** 0 if the key did not exist; missing if the response does not say. */
   readonly modRevision?: number;
   readonly createRevision?: number;
   readonly version?: number;

@@ -3,7 +3,7 @@ import type { Operation } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 import type { WatchSignature } from "../watch/signature.ts";
 
-/** One existing key in an answer. What is missing was not told. */
+/** One existing key in a response. A field is missing if the response does not have it. */
 export type EtcdEntry = {
   readonly key: string;
   readonly value?: Json;
@@ -73,7 +73,7 @@ export type EtcdRangeResult = {
   readonly count: number;
   readonly more?: boolean;
 };
-/** What was there before: null for nothing, missing if not told. */
+/** The previous entry: null if there was none, missing if the response does not say. */
 export type EtcdPutResult = { readonly previous?: EtcdEntry | null };
 export type EtcdDeleteResult = { readonly deleted: number; readonly previous?: readonly EtcdEntry[] };
 export type EtcdTxnResult = { readonly succeeded: boolean; readonly results: readonly EtcdResult[] };
@@ -97,7 +97,7 @@ export type EtcdSignature = {
   /** The value is the lease. To revoke one deletes the keys attached to it, all in one revision. */
   grant: { in: string; out: At };
   revoke: { in: string; out: At };
-  /** Changes as they were told: what made a revision whose writer was never answered, too. */
+  /** The changes that watches delivered, including those whose writer never got a response. */
   watch: WatchSignature["watch"];
 };
 

@@ -1,6 +1,6 @@
 /**
- * What the replies of a history claim, in the order of the revisions they name: who made each of them, what was seen
- * of the state after it, and which writes of unknown outcome there are for those that nobody owns.
+ * Sorts the responses of a history by their revisions: the write that made each revision, what was seen of the state
+ * after it, and the writes of unknown outcome that may have made the others.
  */
 import type { History } from "../../core/history/history.ts";
 import { operationAt } from "../../core/history/operation.ts";
@@ -41,7 +41,7 @@ export interface Fact {
   readonly rank: number;
   /** It was not put but deleted. */
   readonly deleted: boolean;
-  /** Undefined: not told. */
+  /** Undefined if the response does not show it. */
   readonly entry: EtcdEntry | undefined;
   /** Whether that created it. */
   readonly created: boolean;

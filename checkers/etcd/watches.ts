@@ -22,7 +22,7 @@ export const recordedWatches: Checker<EtcdSignature> = {
   check(history, budget) {
     const verdict = watchChecker.check(translated(history), budget);
     if (verdict.validity !== "invalid") return verdict;
-    // Members that took different courses tell watches so, too: that is the same mistake, and no other.
+    // If the nodes have diverged, watches show that too. It is the same bug, and is not reported again.
     const findings = new Findings();
     return checkRefused(new Timeline(history, 1), findings)
       ? verdict
@@ -44,7 +44,7 @@ function translated(history: History<EtcdSignature>): History<WatchSignature> {
   for (const record of history.operations()) {
     const { f, input, output, type, error } = translation(record, keys);
     const { invokeIndex, completeIndex, invokeTime, completeTime, node } = record;
-    // Of what somebody deleted without a word nothing is known: as if it had not been answered.
+    // A delete whose response does not say what it deleted counts as one of unknown outcome.
     const process = type === "info" && record.type !== "info" ? processes++ : record.process;
     const base = { process, f, ...(node === undefined ? {} : { node }) };
     events.push({ ...base, index: invokeIndex, time: invokeTime, type: "invoke", value: input } as Op);
@@ -92,7 +92,7 @@ function reading(
   return { f: "read", type: type === "info" ? "fail" : type, input: null, output, error };
 }
 
-/** What a write changed; `told` if that is all, and not what it may have changed, of the keys that there may be. */
+/** The changes of a write. `told` is set if the list is complete, and not just the keys that it may have changed. */
 function changesOf(
   record: EtcdRecord & { readonly f: "put" | "delete" | "txn" },
   keys: ReadonlySet<string>,

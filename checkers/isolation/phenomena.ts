@@ -1,7 +1,7 @@
 /**
- * The anomalies by which isolation levels are told apart (Berenson et al., "A Critique of ANSI SQL Isolation Levels",
- * SIGMOD 1995). Each is recognized by what committed transactions read, not by the order in which statements ran, so a
- * serializable database shows none of them, whether it locks or keeps versions.
+ * The anomalies by which isolation levels are distinguished (Berenson et al., "A Critique of ANSI SQL Isolation
+ * Levels", SIGMOD 1995). Each is recognized by what committed transactions read, not by the order in which statements
+ * ran, so a serializable database shows none of them, whether it locks or keeps versions.
  */
 import type { Facts } from "../../core/checker.ts";
 import { who } from "../findings.ts";

@@ -5,7 +5,7 @@ import { lastOf, misses, type Statement, type Transaction } from "./statements.t
 /** The database aborted one transaction, blocked one until the other ended, or ran both as scheduled and kept them apart. */
 export type Prevention = "aborted" | "blocked" | "isolated";
 
-/** Undefined if the phenomenon had no chance to occur. */
+/** Undefined if the phenomenon had no opportunity to occur. */
 export function preventionOf(
   schedule: readonly ScheduledStatement[],
   transactions: readonly Transaction[],

@@ -2,7 +2,7 @@
  * The operations on one object as numbers: which value each one met, excluded or left behind, and when.
  *
  * A million operations fit in a few dozen megabytes, and algorithms over them need no objects. Only for models that
- * offer `access`, as these promise that values are all there is to their states.
+ * offer `access`, as these guarantee that values are all there is to their states.
  */
 import type { Json } from "../../core/history/op.ts";
 import type { Access, Model } from "./model.ts";

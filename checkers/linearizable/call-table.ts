@@ -1,6 +1,6 @@
 /**
- * The calls of a history by the objects they concern, those of one object side by side: to go after what is strewn
- * over the history, key by key, takes longer than to check it.
+ * The calls of a history, grouped by object. Collecting one key's calls from all over the history would take longer
+ * than checking them.
  */
 import { type Columns, NONE, TYPES } from "../../core/history/columns.ts";
 import type { History, Operation } from "../../core/history/history.ts";

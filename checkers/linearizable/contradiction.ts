@@ -1,6 +1,6 @@
 /**
- * From two operations on one value, or on values linked by compare-and-sets, to all operations that show that they
- * are related: so that somebody who knows no more than these can verify the contradiction.
+ * Extends two operations on one value, or on values linked by compare-and-sets, to all operations that show how they
+ * are related, so that the contradiction can be verified from these alone.
  */
 import { INITIAL, NEVER, NONE } from "./accesses.ts";
 import { NOBODY, type ReadsFrom } from "./reads-from.ts";

@@ -10,7 +10,7 @@ import { type Action, type Model, PENDING } from "./model.ts";
 import { listed, type ObjectHistory } from "./object-history.ts";
 import { search } from "./search.ts";
 
-/** It is not looked for among more operations, or with more steps for one prefix. */
+/** The search is skipped with more operations than this, and gives up after this many steps for one prefix. */
 const MOST_OPERATIONS = 10_000;
 const STEPS = 50_000;
 /** Steps times operations: a step copies the state, which may hold all that was written. */

@@ -1,6 +1,6 @@
 /**
- * From the answers about single objects to a verdict on a history. Others may find answers before: what they found is
- * used where it is what would be found here, so the verdict does not depend on how the work was shared.
+ * Combines the answers about single objects into a verdict on a history. An answer from another thread is used only if
+ * this thread would find the same, so the verdict does not depend on how the work was shared.
  */
 import { type Anomaly, Budget, type OpenPart, type PartialCheck, type Verdict } from "../../core/checker.ts";
 import type { Signature } from "../../core/history/op.ts";

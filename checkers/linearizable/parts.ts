@@ -86,7 +86,7 @@ interface Calls {
   readonly to: number;
 }
 
-/** The calls on one object that may have had an effect or have told something. */
+/** The calls on one object that may have had an effect or returned a result. */
 export class PartOperations<S extends Signature, State, In, Out> implements ObjectHistory<In, Out> {
   readonly length: number;
   readonly intervals: Intervals;

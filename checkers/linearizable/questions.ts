@@ -1,6 +1,6 @@
 /**
- * A history of many objects as questions about one object each, or about a part of it that no operation connects
- * with the others; asked of a register instead, where the model can be seen as one.
+ * Splits a history into questions about one object each, or about a part of an object that no operation connects with
+ * the others. If the model can be seen as a register, the question is about that register.
  */
 import { type Anomaly, Budget } from "../../core/checker.ts";
 import type { Signature } from "../../core/history/op.ts";
@@ -27,7 +27,7 @@ export interface Question {
   readonly size: number;
   /** The operations are read for the time of the answer. If it is to be `sampled`, throws `Disagreement`. */
   answer(budget: Budget, sampled: boolean): Answer;
-  /** What is wrong, of an answer that somebody gave to this question. */
+  /** Builds the anomaly for a violation that an answer to this question reported. */
   anomaly(violation: Violation): Anomaly;
 }
 

@@ -24,9 +24,9 @@ export interface ReadsFrom {
 }
 
 /**
- * A pending operation is left out (of `writer`, `leaves` and `next`) if nobody met its value, and must have taken
- * effect otherwise. `fork` is called for two compare-and-sets from one value, and `orphan` for an operation that met
- * a value that nobody wrote. Undefined if a value that was met or excluded has several writers.
+ * A pending operation is left out (of `writer`, `leaves` and `next`) if no operation observed its value, and must have
+ * taken effect otherwise. `fork` is called for two compare-and-sets from one value, and `orphan` for an operation that
+ * observed a value that was never written. Undefined if an observed or excluded value has several writers.
  */
 export function readsFromOf(
   accesses: Accesses,
@@ -72,7 +72,7 @@ export function readsFromOf(
   return { accesses, values, writer, leaves, next, readers, readersFrom };
 }
 
-/** By value: 1 if somebody met it; and how often a value was written again. Undefined where that is ambiguous. */
+/** For each value, 1 if it was observed; and how often a value was written again. Undefined if that is ambiguous. */
 function sourcesOf(accesses: Accesses): { readonly met: Uint8Array; readonly repeated: number } | undefined {
   const { length, reads, writes, excludes, completed, values } = accesses;
   const writers = new Int32Array(values);
@@ -92,7 +92,7 @@ function sourcesOf(accesses: Accesses): { readonly met: Uint8Array; readonly rep
     if (reads[i] !== NONE) met[reads[i] as number] = 1;
     if (excludes[i] !== NONE) excluded[excludes[i] as number] = 1;
   }
-  // What an operation met that must have taken effect was there, though it never answered.
+  // If an operation must have taken effect, the value that it expected was there, even though it never completed.
   for (let i = 0; i < length; i++) {
     let op = i;
     while (op !== NONE && completed[op] === NEVER && reads[op] !== NONE && met[writes[op] as number] === 1) {

@@ -1,5 +1,5 @@
 /**
- * Decides objects whose values tell who wrote them, in O(n log n), however many operations are concurrent or of
+ * Decides objects whose values identify their writers, in O(n log n), however many operations are concurrent or of
  * unknown outcome.
  *
  * P. B. Gibbons and E. Korach, "Testing Shared Memories" (1997): where each value is written once, every operation
@@ -9,11 +9,11 @@
  * if f(A) < s(B). So if f(A) < s(B) and f(B) < s(A) there is no linearization; and if no two blocks are like that,
  * there is one with the blocks in the order of the smaller of their f and s.
  *
- * A pending operation is left out if nobody met its value. If somebody did, it must have taken effect, and has its
+ * A pending operation is left out if its value was never observed. If it was, it must have taken effect, and has its
  * deadline from those in its block.
  *
- * Nobody has to believe either answer: an order is replayed here, and a violation comes as a few operations that
- * any other checker can be asked about.
+ * Both answers can be verified: an order is replayed here, and a violation comes as a few operations that
+ * any other checker can examine.
  */
 import { type Accesses, INITIAL, NEVER, NONE } from "./accesses.ts";
 import { Arrangement, type Blocks } from "./arrangement.ts";

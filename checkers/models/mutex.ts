@@ -1,4 +1,4 @@
-/** Locks. Who fails to get one may be told so: `false` as an answer says that nothing changed, null nothing. */
+/** Models of locks. The result `false` means that an attempt failed and changed nothing; null says nothing. */
 import type { Json } from "../../core/history/op.ts";
 import type { Model } from "../linearizable/model.ts";
 import { registerOfHolds } from "./holds.ts";
@@ -129,7 +129,7 @@ export const fencedMutex: Model<FencedState, MutexCall, Json> = {
     if (output === false) return possible ? undefined : state;
     if (!possible) return undefined;
     if (f === "release") return { owner: null, fence };
-    // Of a token that nobody was told, the least is the one that excludes nothing later.
+    // If a token was never returned, the least possible one is assumed, since it excludes nothing later.
     if (output === undefined) return { owner: value, fence: fence + 1 };
     return typeof output === "number" && output > fence ? { owner: value, fence: output } : undefined;
   },

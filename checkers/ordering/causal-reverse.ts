@@ -1,5 +1,5 @@
 /**
- * No causal reverse: who sees an element also sees every element whose add had been acknowledged before the add of
+ * No causal reverse: a read that sees an element also sees every element whose add had been acknowledged before the add of
  * the first began. Reads may be stale, but only as a whole: strict serializability forbids more than this, a
  * serializable database that assigns places in its order without regard to real time breaks it (CockroachDB's
  * "causal reverse"). After Jepsen's causal-reverse (jepsen/src/jepsen/tests/causal_reverse.clj).

@@ -1,5 +1,5 @@
 /**
- * Causal consistency across sessions: who has seen an effect must also see its causes. A read may not give a version
+ * Causal consistency across sessions: a session that has seen an effect must also see its causes. A read may not give a version
  * of a key that is older than one in its causal past: what its session saw, what the writers of that had seen before,
  * and so on. Lamport, "Time, Clocks, and the Ordering of Events" (1978); the pattern is WriteCORead of Bouajjani et
  * al., "On Verifying Causal Consistency" (POPL 2017), with the versions of a key ordered by revision. Violations that

@@ -3,7 +3,7 @@
  * 1994): read your writes, monotonic reads, monotonic writes, writes follow reads. A session is a process.
  *
  * Replies name the revision of the version they made or saw, and revisions order the versions. They are claims to
- * verify: whoever sees one revision of a key must see one value. One pass, O(n).
+ * verify: one revision of a key must have one value. One pass, O(n).
  */
 import type { Checker } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";

@@ -1,7 +1,7 @@
 /**
- * Availability: how long nobody is served, and how long after a fault some still are not.
+ * Availability: how long no request is served, and how long after a fault some still are not.
  *
- * An outage lasts from the moment when somebody asks until one who asked then or later has been served, whether requests
+ * An outage lasts from an invocation until a request that was invoked then or later is served, whether requests
  * hang, time out or are refused.
  */
 import type { Checker } from "../../core/checker.ts";
@@ -23,7 +23,7 @@ export interface Bounds {
 /** Errors that say something of the store or the way to it, and nothing of the request. */
 const UNSERVED = /^(?:UNAVAILABLE|DEADLINE_EXCEEDED|CANCELLED|RESOURCE_EXHAUSTED)\b/;
 
-/** Checks what clients asked while load and faults went on: until everything begins to be healed. */
+/** Checks the operations of the load phase, up to the final heal. */
 export function availability({ outage, recovery }: Bounds): Checker {
   return {
     name: "availability",
@@ -54,7 +54,7 @@ export function availability({ outage, recovery }: Bounds): Checker {
       const spans = faultSpans(history).filter(({ from, refused }) => from < end && refused === undefined);
       let slowest: Nanos = 0;
       for (const [i, { fault, until }] of spans.entries()) {
-        // While another fault is in force, or has just begun, nothing is promised of the one before.
+        // While another fault is active, or has just begun, recovery from the previous one is not required.
         const others = spans.filter((other, j) => j !== i && other.until > until);
         const calm = Math.min(end, ...others.map(({ from }) => from));
         const latest = asked.findLast(
@@ -85,7 +85,7 @@ export function availability({ outage, recovery }: Bounds): Checker {
   };
 }
 
-/** A refusal that answers the question is service; an unknown outcome is none. */
+/** A definite refusal of the request counts as served, but an unknown outcome does not. */
 function isServed({ type, error }: Operation): boolean {
   return type === "ok" || (type === "fail" && !UNSERVED.test(error));
 }

@@ -1,6 +1,6 @@
 /**
- * Checks transactions by their dependencies on each other, as Elle does (Kingsbury and Alvaro, VLDB 2020): the
- * answers tell who read and overwrote whose writes, and a cycle of such dependencies violates the guarantees of some
+ * Checks transactions by their dependencies on each other, as Elle does (Kingsbury and Alvaro, VLDB 2020): the results
+ * show who read and overwrote whose writes, and a cycle of such dependencies violates the guarantees of some
  * consistency models. Nothing is searched for: the time is nearly linear in the size of the history.
  */
 import { type Anomaly, Budget, type Checker, type Verdict } from "../../core/checker.ts";

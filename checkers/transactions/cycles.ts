@@ -29,8 +29,9 @@ const NOTHING = 5;
 
 /**
  * Finds for each component of the graph the gravest class of its cycles, and a shortest cycle of it; first for the
- * answers alone, then with the order of processes, then with real time. What needs more is told only if it is graver
- * than all that was found with less. `tell` puts a cycle into words. The budget is for making cycles short, not for finding them.
+ * answers alone, then with the order of processes, then with real time. What needs more is reported only if it is more
+ * severe than all that was found with less. `tell` puts a cycle into words. The budget is for making cycles short, not
+ * for finding them.
  */
 export function findCycles(
   table: TransactionTable,

@@ -1,9 +1,9 @@
-/** Anomalies as they are found. Thousands of one name may be: all are counted, and the first few can be told. */
+/** Collects anomalies. There may be thousands of one name: all are counted, and the first few are explained. */
 import type { Facts } from "../../core/checker.ts";
 import type { Json } from "../../core/history/op.ts";
 import { explained } from "../findings.ts";
 
-/** Anomalies of one name that are told in words. */
+/** How many anomalies of one name are explained. */
 const TOLD_PER_NAME = 5;
 
 export interface Discovery {

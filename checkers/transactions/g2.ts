@@ -9,7 +9,7 @@ import type { Json } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
 
 export type G2Signature = {
-  /** One of the two rows of a key, told by which of [a, b] has an id; a failure if a row was there already. */
+  /** One of the two rows of a key, identified by which of [a, b] has an id; a failure if a row was there already. */
   insert: { in: readonly [number | null, number | null]; out: Json };
 };
 

@@ -150,7 +150,7 @@ class Search {
     if (fits && before !== NONE) {
       fits = size === lists.size(before);
       const alike = (lists.length[at] as number) > NONE && (lists.length[before] as number) > NONE;
-      // That a range has grown meanwhile is a phantom, and told as such.
+      // A range that has grown meanwhile is a phantom, and is reported as one.
       if (table.predicate?.[at] === 1 || table.predicate?.[before] === 1) fits = true;
       else if (!alike)
         for (let i = 0; fits && i < size; i++) fits = lists.element(at, i) === lists.element(before, i);

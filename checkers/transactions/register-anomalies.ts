@@ -36,7 +36,7 @@ export function findRegisterAnomalies(registers: Registers, discoveries: Discove
       const v = read[at] as number;
       const expected =
         before === NONE ? v : ((table.writes[before] === 1 ? table.value[before] : read[before]) as number);
-      // That a range has grown meanwhile is a phantom, and told as such.
+      // A range that has grown meanwhile is a phantom, and is reported as one.
       const grown = (predicate?.[at] === 1 || predicate?.[before] === 1) && table.writes[before] === 0;
       if (v !== expected && !grown)
         discoveries.add("internal", () => ({

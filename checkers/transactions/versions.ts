@@ -327,8 +327,8 @@ class Inference {
   }
 
   /**
-   * Versions that precede each other in a circle. If transactions wrote them all, it is they that are in a circle,
-   * which is found and told there; here are only those where one of them is missing.
+   * Finds versions that precede each other in a cycle. If known transactions wrote them all, those form a cycle too,
+   * which is reported there. This reports only cycles in which a writer is missing.
    */
   #checkCircles(level: Level, gaps: Uint8Array | undefined): void {
     if (gaps === undefined) return;

@@ -16,17 +16,17 @@ export interface Claim {
   readonly accounts: Account[];
 }
 
-/** An event, down to its last detail, and how many watches told it. */
+/** An event with all its details, and how many watches delivered it. */
 export interface Account {
   /** Counts up from 1. */
   readonly number: number;
   readonly event: ObservedEvent;
   readonly by: WatchOperation;
   readonly entry: Entry;
-  /** As the last watch told it: those that follow one member may share what it sent, and need not compare it. */
+  /** The event as the last watch delivered it. Watches on one node may share the object, and then need no comparison. */
   latest: ObservedEvent;
   count: number;
-  /** What the first watch that told it told next: most others do the same, and nobody needs to look it up. */
+  /** The event that the first watch delivered next. Most other watches do the same, which saves a lookup. */
   next: Account | undefined;
 }
 
@@ -38,7 +38,7 @@ export interface Entry {
   readonly revision: number;
   type: "put" | "delete";
   value: string;
-  /** 0 while no watch has told, and in a delete. */
+  /** 0 until a watch has delivered the change, and for a delete. */
   created: number;
   version: number;
   /** Position among the changes of its revision, if the write that made them is known. */

@@ -1,4 +1,4 @@
-/** One watch against the log of all changes: what it was told, and what it should have been told. */
+/** Compares the events that one watch received with those that it should have received, by the log of all changes. */
 import type { Facts } from "../../core/checker.ts";
 import type { OperationOf } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
@@ -58,7 +58,7 @@ export class CheckedWatch {
   readonly #reference: Reference;
   /** Invocation of the operation that opened it. */
   readonly #opened: number;
-  /** The operation that told what is being checked, and when it was told. */
+  /** The operation that delivered the response being checked, and when it did. */
   #operation: WatchOperation;
   #time: Nanos = 0;
   readonly #keys: KeyRange;
@@ -105,7 +105,7 @@ export class CheckedWatch {
     return Math.max(this.#lastBookmark, this.#unfinished ? this.#lastEvent - 1 : this.#lastEvent);
   }
 
-  /** Why it is not sure that it was told everything, if it was to be. */
+  /** The reason why it is not certain that the watch received everything that it should. */
   get behind(): string | undefined {
     const { until } = this.#operation.input;
     if (until === 0 || this.compacted || this.reached >= until) return undefined;
@@ -155,7 +155,7 @@ export class CheckedWatch {
     }));
   }
 
-  /** From where on it was to be told, if it had not said so itself. */
+  /** The revision from which the watch had to receive events, if its request did not name one. */
   get #origin(): string {
     return this.#request.start > 0 || this.#first === undefined
       ? ""
@@ -179,7 +179,7 @@ export class CheckedWatch {
       const { revision } = event;
       if (this.#first !== undefined && revision < this.#first) this.#checkEarly(event, this.#first);
       const repeated = revision <= this.#lastEvent && this.#isRepeated(event);
-      // What had been told in time was no lie of the bookmark.
+      // A bookmark is not wrong about events that were delivered in time.
       if (revision <= this.#lastBookmark && !repeated) this.#checkBehindBookmark(event);
       if (revision > this.#lastEvent) this.#begin(revision);
       else if (repeated) {

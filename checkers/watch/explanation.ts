@@ -1,4 +1,4 @@
-/** What one watch went through, in words: only for those few findings that are told. */
+/** Describes the course of one watch, for the few findings that are explained. */
 import type { Nanos } from "../../core/history/op.ts";
 import { describe, type ObservedEvent, type ObservedResponse } from "./signature.ts";
 import type { WatchStream } from "./stream.ts";

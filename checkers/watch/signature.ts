@@ -65,8 +65,8 @@ export type WatchSignature = {
   /** The store's revision, read linearizably. */
   read: { in: null; out: { readonly revision: number } };
   /**
-   * Opens all watches at once, or goes on with those that the same process kept open, and tells what they were told
-   * within `lifetime`, or until all have reached `until`, if not 0.
+   * Opens all watches at once, or continues those that the same process kept open. Returns what they received within
+   * `lifetime`, or until all have reached `until`, if that is not 0.
    */
   watch: {
     in: {

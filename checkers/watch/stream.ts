@@ -1,4 +1,4 @@
-/** What one watch was told, over all the operations that listened to it. */
+/** Collects what one watch received, over all the operations that listened to it. */
 import type { Nanos } from "../../core/history/op.ts";
 import type { ObservedResponse, WatchOperation, WatchRequest } from "./signature.ts";
 
@@ -26,7 +26,7 @@ export class WatchStream {
     this.#length += responses.length;
   }
 
-  /** All that it was told, and when. */
+  /** All its responses, with their times. */
   get heard(): readonly { readonly response: ObservedResponse; readonly time: Nanos }[] {
     return this.#told.flatMap(({ responses, operation }) =>
       responses.map((response) => ({ response, time: operation.invokeTime + response.at })),

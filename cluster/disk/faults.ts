@@ -36,7 +36,7 @@ export class DiskFaults {
     this.#inForce.push(fault);
   }
 
-  /** Ends all faults. Returns what was hit since the last heal, which is still to be told by the next. */
+  /** Ends all faults. Returns what was hit since the last heal; the next heal still reports it. */
   end(): { readonly [effect: string]: number } {
     this.#inForce = [];
     return Object.fromEntries(this.#effects);

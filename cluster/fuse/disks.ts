@@ -1,4 +1,4 @@
-/** Disks of members that are programs, served by a process of their own, which does to them what it is told. */
+/** The disks of nodes that are programs. A separate process serves them, and injects their faults. */
 import { type ChildProcess, fork } from "node:child_process";
 import fs from "node:fs";
 import { join } from "node:path";
@@ -85,7 +85,7 @@ export class ServedDisks {
     return this.#ask(disk, { kind: "inject", fault });
   }
 
-  /** Ends all faults. Resolves to what was hit since the last heal, which is still to be told by the next. */
+  /** Ends all faults. Resolves to what was hit since the last heal; the next heal still reports it. */
   async endFaults(disk: string): Promise<{ readonly [effect: string]: number }> {
     return (await this.#ask(disk, { kind: "end-faults" })) as { readonly [effect: string]: number };
   }

@@ -92,7 +92,7 @@ export class FileSystem {
     return fault.bits;
   }
 
-  /** Ends all faults. Returns what was hit since the last heal, which is still to be told by the next. */
+  /** Ends all faults. Returns what was hit since the last heal; the next heal still reports it. */
   endFaults(): { readonly [effect: string]: number } {
     return this.#faults.end();
   }

@@ -39,8 +39,8 @@ export function mountsIn(directory: string): string[] {
 }
 
 /**
- * Takes all mounts out of a directory. First, whoever waits for one of them is told that it is gone, so this works when
- * the program that served them is dead or does not answer.
+ * Unmounts everything below a directory. Pending requests are aborted first, so this works even if the program that
+ * served the mounts is dead or hangs.
  */
 export async function unmountAll(directory: string): Promise<void> {
   for (const path of mountsIn(directory)) {

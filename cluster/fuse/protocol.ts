@@ -210,7 +210,7 @@ export function greeting(minor: number): Uint8Array {
   return body;
 }
 
-/** Nothing of what is told is to be remembered, for a loss of power changes it behind the kernel's back. */
+/** The kernel must cache nothing, since a power loss changes files without its knowledge. */
 const NO_TIME = 16;
 
 export function attributes(stat: Stat): Uint8Array {

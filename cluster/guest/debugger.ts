@@ -110,7 +110,7 @@ export class GuestDebugger {
       this.#session.post("Debugger.setBreakpoint", { location: { scriptId, ...start }, condition });
   }
 
-  /** A session is told only of its own breakpoints. */
+  /** A session is notified only of its own breakpoints. */
   #paused({ hitBreakpoints = [], callFrames: [frame] }: Protocol.PausedEventDataType): void {
     if (hitBreakpoints.length === 0 || frame === undefined) return;
     this.#state = "stopped";

@@ -28,7 +28,7 @@ interface GuestNode {
   initialised: boolean;
   /** The guests of its newest incarnation. */
   guests: Guest[];
-  /** Is told when the node has ended, while it is being stopped. */
+  /** Called when the node has ended, while it is being stopped. */
   stopped: (() => void) | undefined;
   /** Whether it can have met a disk fault: until that is healed ("faulty"), or for good. */
   disk: "sound" | "faulty" | "corrupt";

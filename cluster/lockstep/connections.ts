@@ -27,7 +27,7 @@ export interface Connection {
   readonly input: Buffer[];
   /** The process that serves it, and its descriptor there; undefined until it is accepted. */
   owner: { pid: number; readonly descriptor: number } | undefined;
-  /** How the client has ended it, until the server is told. */
+  /** How the client has ended the connection, until the server has been notified. */
   end: "half" | "whole" | undefined;
   /** Whether the server may have written since the last read. */
   isReadable: boolean;

@@ -35,7 +35,7 @@ interface Life {
   commands: readonly Started[];
   /** Resolves when they have been started, or never will be. */
   booted: Promise<void>;
-  /** It was told to end. */
+  /** Whether Faultline has asked the process to end. */
   expected: boolean;
   paused: boolean;
   /** Its CPU-seconds that were counted. */

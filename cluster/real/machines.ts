@@ -94,7 +94,7 @@ export interface Storage {
 export interface MemberOptions {
   /** A file that everything it says is appended to. */
   readonly log: string;
-  /** It ended, and nobody had told it to. `how` is its exit code or signal. */
+  /** The node ended without being stopped or killed. `how` is its exit code or signal. */
   readonly ended: (how: number | string) => void;
 }
 

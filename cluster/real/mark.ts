@@ -1,4 +1,4 @@
-/** How a run's processes are told from all others: by a variable that each of them has in its environment. */
+/** A run's mark: a variable that each of its processes has in its environment, and no other process. */
 import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import fs from "node:fs";

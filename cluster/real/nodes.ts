@@ -23,7 +23,7 @@ import { withDescendants } from "./proc.ts";
 import type { RealRuntime } from "./runtime.ts";
 import { planOfNode } from "./versions.ts";
 
-/** What a fault is told that aimed at a node of the core. */
+/** The evidence of a fault whose target is a node of the core. */
 export const SPARED = "skipped: the node belongs to the quorum whose recovery is being tested";
 const FAILOVER_MS = 2_000;
 

@@ -52,7 +52,7 @@ export async function bootCluster<Api>(options: BootOptions<Api>): Promise<Stage
     noteStarvation(nodes);
     return new RealStage(cluster, nodes, remains);
   } catch (error) {
-    // What went wrong first is what has to be told.
+    // The first error is the one to report.
     await nodes?.stop().catch(() => undefined);
     await machines.close();
     throw error;

@@ -17,7 +17,7 @@ const OFFSET_BYTES = 24;
 /** How often a process is stopped and let go until none of its threads is inside the page. */
 const ATTEMPTS = 200;
 
-/** A piece of machine code: bytes, or the place of a datum, told relative to the next instruction. */
+/** A piece of machine code: bytes, or the place of a datum, given relative to the next instruction. */
 type Piece = string | { readonly datum: number };
 const SECONDS: Piece = { datum: 0 };
 const NANOSECONDS: Piece = { datum: 8 };

@@ -8,7 +8,7 @@ import type { Host } from "./host.ts";
 import type { Machines } from "./machines.ts";
 import { CLIENTS, type Injection } from "./network.ts";
 
-/** What a fault is told that aimed at a node of the core. */
+/** The evidence of a fault whose target is a node of the core. */
 const SPARED = "skipped: the node belongs to the quorum whose recovery is being tested";
 const RECOVERY_BOUND: Nanos = 60 * SECOND;
 
@@ -145,7 +145,7 @@ class Injector {
     });
   }
 
-  /** Damages a node, unless it belongs to a core that must be left in peace. */
+  /** Injects a fault into a node, unless it belongs to the core whose recovery is being tested. */
   #injectAt(node: NodeId, damage: (host: Host) => Json): Json {
     if (this.#core.has(node)) return SPARED;
     const evidence = damage(this.#machines.host(node));

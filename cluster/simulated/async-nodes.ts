@@ -22,7 +22,7 @@ function unhandled(error: unknown): void {
   if (blame?.(error) !== true && process.listenerCount("unhandledRejection") === 1) throw error;
 }
 
-/** Lets the promises of nodes run, and tells `crashed` of those that nobody catches. Returns its end. */
+/** Lets the promises of nodes run, and reports unhandled rejections to `crashed`. Returns a function that ends this. */
 export function awaitNodes(world: World, crashed: (node: NodeId, error: unknown) => void): () => void {
   let active = true;
   const unobserve = world.addObserver((node) => {

@@ -89,7 +89,7 @@ export class SimulatedDisk {
     return this.#faults.inForce;
   }
 
-  /** Ends all faults. What they hit is still to be told by `heal`. */
+  /** Ends all faults. `heal` still reports what they hit. */
   endFaults(): void {
     this.#faults.end();
   }

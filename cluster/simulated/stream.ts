@@ -41,8 +41,8 @@ export function openStream<M>(
 }
 
 /**
- * fresh: not in use yet. opening: SYN sent. open. closed: nobody is told anything any more.
- * An acceptor goes from fresh to open.
+ * fresh: not in use yet. opening: SYN sent. open. closed: no handler is called any more. An acceptor goes from fresh to
+ * open.
  */
 type EndState = "fresh" | "opening" | "open" | "closed";
 

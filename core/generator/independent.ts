@@ -176,7 +176,7 @@ class KeyGroups<S extends Signature> implements OpGenerator<S> {
       const from = first + Math.floor((group * clients) / count);
       const to = first + Math.floor(((group + 1) * clients) / count);
       const own = range(context, group, from, to);
-      // A busy group has nothing to say; asked now, it would only be told to wait.
+      // A busy group is skipped, since its generator could only answer "wait".
       if (own.free.length === 0) continue;
       const answer = askOrMoveOn(race, group, own, this.#agenda, unused);
       unused = answer.unused;

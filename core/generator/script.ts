@@ -1,4 +1,4 @@
-/** A generator that has nothing left to chance: a list of calls, each with its time and its thread. */
+/** A generator without randomness: a list of calls, each with its time and its thread. */
 import type { Call, Nanos, Signature, Thread } from "../history/op.ts";
 import type { Context, OpGenerator, Step } from "./generator.ts";
 

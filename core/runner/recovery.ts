@@ -12,7 +12,7 @@ import { reviveOnce } from "./revival.ts";
 const USUAL_BOUND: Nanos = 60 * SECOND;
 /** Round trips between regions that a recovery may take on top of its bound: reconnecting, elections, catching up. */
 const ROUND_TRIPS = { bound: 60, patience: 12 };
-/** How often a cure is tried. */
+/** How often a heal is tried. */
 const HEALING_ROUNDS = 60;
 /** How often a wait looks whether it is still worth its time. */
 const LOOK: Nanos = 250 * MILLISECOND;
@@ -57,7 +57,7 @@ export class Healer {
   async healAll(): Promise<Json> {
     const { nodes, can } = this.#cluster;
     await can.recovery?.releaseCore();
-    // In real time, a cure that needs a lost quorum would be tried for many minutes.
+    // In real time, a heal that needs a lost quorum would be retried for many minutes.
     if (this.#patience === undefined) await this.#healInjectors();
     else if ((await this.#within(this.#healInjectors(), 2 * this.#bound)) !== "done")
       throw new Error("not every fault could be healed in time");
@@ -105,7 +105,7 @@ export class Healer {
     return { bound, ...outcomes[ending], ...(restarted.length > 0 && { restarted }) };
   }
 
-  /** Heals every fault. One cure may have to wait for another: what fails is tried again after the rest. */
+  /** Heals every fault. One heal may depend on another, so those that fail are retried after the rest. */
   async #healInjectors(): Promise<void> {
     let ailing = this.#injectors;
     for (let round = 1; ailing.length > 0; round++) {

@@ -1,8 +1,8 @@
 /**
- * Small parts of a long failing run, drawn by chance around the operations that prove its failure.
+ * Small parts of a long failing run, drawn at random around the operations that prove its failure.
  *
  * Where a failure takes luck as well, any part of a script mostly passes, and delta debugging concludes that all of it is
- * needed. But a part of a few calls costs so little to run that it can be given thousands of chances.
+ * needed. But a part of a few calls costs so little to run that it can be tried thousands of times.
  */
 
 import { faultCall } from "../history/fault-call.ts";

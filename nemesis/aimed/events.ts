@@ -1,4 +1,4 @@
-/** Listening for the events of nodes, and for one that can be told from others where no node reports it. */
+/** Listens for the events of nodes, and for one that can be inferred from others if no node reports it. */
 import type { ClusterEvent, Events } from "../../core/cluster.ts";
 import { CALL_ACKNOWLEDGED, type Calls } from "../../core/fault.ts";
 import type { NodeId } from "../../core/history/op.ts";

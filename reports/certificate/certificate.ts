@@ -144,7 +144,7 @@ function appendSteps({ input, output, type }: Operation): readonly Step[] | unde
   });
 }
 
-/** A read of nil proves nothing here: only the checker was told what it means. */
+/** A read of nil proves nothing here, since only the checker knows what it means. */
 function setSteps({ f, key = "", input, output }: Operation): readonly Step[] {
   if (f !== "read") return [["append", key, input]];
   return Array.isArray(output) ? [["members", key, output]] : [];

@@ -111,7 +111,7 @@ function stepsOnLease(operation: LeaseOperation, own: readonly LeaseOperation[])
   }
 }
 
-/** Until when a lease lives at least, by what one operation was told. */
+/** The time until which a lease is guaranteed to live, by the response of one operation. */
 function aliveUntil({ f, type, output, invokeTime }: LockOperation | LeaseOperation): Nanos {
   return type === "ok" && (f === "grant" || f === "keepalive") && output.ttl > 0
     ? invokeTime + output.ttl * SECOND

@@ -69,7 +69,7 @@ export type WatchRecord = Operation<WatchSignature>;
 /** A change of one key, as a write or a watch reported it. */
 export type Change = Pick<ObservedEvent, "type" | "key" | "value" | "revision">;
 
-/** What a watch was told in the end, against one change that it had to tell once, or not at all. */
+/** Compares what a watch received with one change that it had to deliver exactly once, or not at all. */
 export function evidenceOfWatch(
   client: readonly WatchRecord[],
   witness: readonly WatchRecord[],

@@ -1,6 +1,6 @@
 /**
  * Confirms a violation, and knows nothing of the checkers, the workloads or the store: it tries every order of a few
- * operations that respects real time. If none explains what they returned, no system that kept its promise did that.
+ * operations that respects real time. If none explains what they returned, no system that kept its guarantee did that.
  */
 export type Step = readonly [
   act: "write" | "read" | "append" | "list" | "members",

@@ -1,4 +1,4 @@
-/** What a watch was told beside the log that it should equal, around the places where they differ. */
+/** Shows the events that a watch received beside the log of changes, around the places where they differ. */
 import {
   describe,
   matches,
@@ -29,7 +29,7 @@ interface Row {
   readonly isRight: boolean;
 }
 
-/** Undefined if the anomaly is of no watch, or the watch was told what it should have been, if not how. */
+/** Undefined if the anomaly is not about a watch, or if the watch received the right events, even if in a wrong way. */
 export function watchTable(
   { client }: Pick<History, "client">,
   { checker }: Pick<Verdict, "checker">,
@@ -54,7 +54,7 @@ export function watchTable(
   return undefined;
 }
 
-/** Every change that was acknowledged to its writer or told to any watch, by revision and key. */
+/** Every change that was acknowledged to its writer or delivered to any watch, by revision and key. */
 function logOf(records: readonly WatchRecord[]): ReadonlyMap<string, Logged> {
   const log = new Map<string, Logged>();
   const isWriter = (record: WatchRecord): boolean => record.f !== "watch";
@@ -98,7 +98,8 @@ function rowsOf(
       }
       last = Math.max(last, event.revision);
     }
-  // What it was told or promised last, it vouches for all before; of an unfinished revision the rest may have followed.
+  // The last event or progress notification vouches for all earlier ones. The rest of an unfinished revision may have
+  // followed.
   const end = responses.reduce((most, { kind, revision, events, fragment }) => {
     if (kind === "progress") return Math.max(most, revision);
     return Math.max(most, (events.at(-1)?.revision ?? 0) - (fragment ? 1 : 0));

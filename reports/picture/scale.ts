@@ -1,4 +1,4 @@
-/** A time axis that keeps the order of a few moments and not their distances, so that all of them can be told apart. */
+/** A time axis that keeps the order of a few moments and not their distances, so that all of them can be distinguished. */
 import type { Nanos } from "../../core/history/op.ts";
 
 /** So many pixels are wanted between two of the moments. */

@@ -1,7 +1,7 @@
 /** Two of a kind side by side: what was checked, measured, exercised and set, and whether the second is worse. */
 import type { Interval } from "../../core/statistics.ts";
 
-/** Of the second beside the first. worse and better are more than chance explains; other is neither. */
+/** How the second compares with the first. "worse" and "better" are statistically significant; "other" is neither. */
 export type Standing = "same" | "better" | "worse" | "other";
 
 /** A figure has the bounds between which it lies in 95 of 100 such measurements. */

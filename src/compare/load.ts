@@ -12,7 +12,7 @@ import type { Difference, Standing } from "./comparison.ts";
 const STRETCHES = 20;
 /** Latencies kept, evenly by rank: more change no quantile that is shown. */
 const KEPT = 20_000;
-/** Chance aside, what is less than this is no reason to stop a build: a tenth of a latency, a point of availability. */
+/** A smaller difference does not fail a build, even if it is significant: a tenth of a latency, a point of availability. */
 export const RATIO = 1.1;
 export const POINTS = 1;
 

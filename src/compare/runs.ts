@@ -49,7 +49,10 @@ function order(a: State, b: State): Standing {
   return change === 0 ? "same" : change < 0 ? "worse" : "better";
 }
 
-/** How many of each kind. More of one that both have is chance: one mistake of the system shows in many operations. */
+/**
+ * Counts each kind. A higher count of a kind that both runs have is not significant, since one bug shows in many
+ * operations.
+ */
 function anomalies(a: FinishedRun, b: FinishedRun): readonly Difference[] {
   const [before, after] = [a, b].map(({ result }) => {
     const counts = new Map<string, number>();

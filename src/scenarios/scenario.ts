@@ -61,8 +61,8 @@ export function planOf(scenario: Scenario, form: FormName): PlanInput {
 }
 
 /**
- * How far the run of a form is from the story, as an exit code: 0 as told, 1 something else was found, 2 nothing was
- * found where something should have been, or too little was checked.
+ * How far the run of a form is from the story, as an exit code: 0 as expected, 1 something else was found, 2 nothing
+ * was found where something should have been, or too little was checked.
  */
 export function departure(scenario: Scenario, form: FormName, result: RunResult): 0 | 1 | 2 {
   if (form === "right") return exitCode(result);

@@ -100,7 +100,7 @@ export class RunDirectory {
     }
   }
 
-  /** Makes a new directory for a run that starts now, and points `latest` at it unless told not to. */
+  /** Makes a new directory for a run that starts now, and points `latest` at it unless that is turned off. */
   static create(store: string, plan: Plan, now: Date, { latest = true } = {}): RunDirectory {
     const stamp = now.toISOString().replaceAll(":", "").replace("T", "-").slice(0, 17);
     RunDirectory.requireWritable(store);

@@ -5,7 +5,7 @@ import { EtcdOptions } from "./options.ts";
 import { expectedVersion } from "./versions.ts";
 
 export const swarm: SwarmHints<EtcdOptions> = {
-  // Its store has no checksums: it does not promise to notice a flipped bit.
+  // Its store has no checksums: it does not guarantee to notice a flipped bit.
   allFaultsExcept: ["bit-flip"],
   nodes: [1, 3, 3, 3, 3, 5],
   onlyFor: {

@@ -93,7 +93,7 @@ export class SequentialKv implements Service {
   }
 }
 
-/** Two replicas, of which a request meets one; now and then one learns what the other was told. */
+/** Two replicas, of which each request reaches one. Now and then one learns the other's writes. */
 export class LastWriteWinsKv implements Service {
   readonly #random: Random;
   readonly #replicas = [new Replica(), new Replica()] as const;

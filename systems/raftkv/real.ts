@@ -112,7 +112,8 @@ export const real: Omit<ContainerSystem<RaftKvOptions>, "name"> = {
       if (entry === undefined) return UNCAUGHT.test(line);
       return entry.level === FATAL && `${entry.msg}: ${entry.reason}`;
     },
-    // A new member asks the others who it is, and not for ever. To be told that it is nobody is another matter.
+    // A new member asks its peers for its identity, and exits if they do not respond in time. Being unknown to them is
+    // a real error.
     expectedExit: /cannot join the cluster: \S+: /,
   },
 };

@@ -38,7 +38,7 @@ export class Session<Options extends SqlOptions = SqlOptions> {
     } catch (error) {
       const definite = this.#database.definite(error);
       if (definite === undefined) throw error;
-      // Some errors undo only their statement, and some leave the transaction open until it is told to end.
+      // Some errors undo only their statement, and some leave the transaction open until it is ended explicitly.
       await this.#connection.query("rollback");
       throw new DefiniteError(definite);
     }

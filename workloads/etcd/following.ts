@@ -23,7 +23,7 @@ function watching<S extends Watching>(keys: Keys, start: number, lifetime: Nanos
   return { f: "watch", value } as Call<Watching> as Call<S>;
 }
 
-/** What a watch was told; undefined if the event is none's answer. */
+/** The responses that a watch received; undefined if the event is not the completion of a watch. */
 function toldBy({ f, type, value }: Op): readonly ObservedResponse[] | undefined {
   if (f !== "watch" || type !== "ok") return undefined;
   return (value as WatchSignature["watch"]["out"]).watches[0]?.responses;

@@ -18,7 +18,7 @@ export const PREFIX = "mirror/";
 const PREFIX_END = "mirror0";
 /** What a client waits before it watches again. */
 const AGAIN = 100 * MILLISECOND;
-/** The same where the watch ended in peace. */
+/** The same for a watch that ended without an error. */
 const AT_ONCE = 1 * MILLISECOND;
 
 type Entry = { readonly key: string; readonly value: number; readonly modRevision: number };

@@ -1,6 +1,6 @@
 /**
- * Changes a few keys in ways that members might carry out differently, and asks each member for the hash of its
- * store: transactions that read at old, compacted and future revisions, deletes, and compactions (etcd#18667, #19179).
+ * Changes a few keys in ways that members might apply differently, and asks each member for the hash of its store:
+ * transactions that read at old, compacted and future revisions, deletes, and compactions (etcd#18667, #19179).
  */
 import { z } from "zod";
 import { type ReplicaSignature, replicaChecker } from "../../checkers/etcd/replica.ts";

@@ -1,5 +1,5 @@
 /**
- * An administrator gives and takes rights to spans of a few keys; users read and write them in every way that a
+ * An administrator grants and revokes permissions on spans of a few keys; users read and write them in every way that a
  * request can be put, nested transactions and previous values included.
  *
  * Users are replaced by new ones now and then, so that a setting whose outcome is unknown does not blur the rest of
@@ -40,7 +40,7 @@ type Options = z.infer<typeof Options>;
 type Memory = {
   /** Whether authentication is on; others wait while one thread sees to it. */
   readonly setup: "due" | "under way" | "done";
-  /** Users ever enrolled, and those in use with the spans for which they were given rights. */
+  /** Users ever enrolled, and those in use with the spans for which they were granted permissions. */
   readonly enrolled: number;
   readonly users: readonly { readonly name: string; readonly spans: readonly Span[] }[];
 };
@@ -190,12 +190,12 @@ function simplerAct(act: PermissionsSignature["act"]["in"]): Simpler<typeof act>
 }
 
 const ROOT = "root";
-/** How often a request is tried that was refused because rights have changed since its user logged in. */
+/** How often a request is tried that was refused because permissions have changed since its user logged in. */
 const LOGINS = 3;
 
 class PermissionsClient implements Client<PermissionsSignature> {
   readonly #api: KvApi;
-  /** The auth revision of the last login, which goes stale whenever rights change. */
+  /** The auth revision of the last login, which goes stale whenever permissions change. */
   #login: number | undefined;
 
   constructor(api: KvApi) {

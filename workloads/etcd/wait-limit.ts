@@ -6,7 +6,7 @@ import { MILLISECOND } from "../../core/runtime/runtime.ts";
 const WAITING = 0.75;
 
 /**
- * As long as it is told to, but no longer than leaves time to step out of the queue before `timeout`, when the
+ * As long as its options say, but no longer than leaves time to step out of the queue before `timeout`, when the
  * operation counts as lost: whoever is lost while he waits stands in the way until his lease ends. If all are, nobody
  * ever comes to the front alive.
  */

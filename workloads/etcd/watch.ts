@@ -1,7 +1,7 @@
 /**
  * Writers change a few keys, watchers follow from every kind of revision, and compaction runs behind them.
  *
- * Half of the threads write; the other half open watches for drawn lifetimes and record all they are told. A watch
+ * Half of the threads write; the other half open watches for drawn lifetimes and record all that they receive. A watch
  * that ends is often resumed by the same thread where it stopped. At the end every thread reads the head and
  * follows the whole history that is left up to it.
  */

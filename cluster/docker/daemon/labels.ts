@@ -1,4 +1,4 @@
-/** How what belongs to a run is told from all else that the daemon has. */
+/** The labels that distinguish a run's resources from everything else that the daemon has. */
 import fs from "node:fs";
 import os from "node:os";
 

@@ -51,7 +51,7 @@ export type Change =
   | "move-self"
   | "delete-self";
 
-/** `name` is the entry that changed, if the directory is told; `node` is set if the file itself is. */
+/** `name` is the entry that changed, if the directory is notified; `node` is set if the file itself is. */
 export type ChangeListener = (change: Change, name: string | undefined, node: Vnode | undefined) => void;
 
 /** The name of "/", which no directory lists. */

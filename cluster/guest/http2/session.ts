@@ -30,7 +30,7 @@ export class Session {
   readonly #receiver: Receiver;
   readonly #pings: Outstanding[] = [];
   readonly #settings: (Outstanding & { readonly settings: Settings })[] = [];
-  /** How the socket has ended. It is told when all frames before that are handled. */
+  /** How the socket has ended. This is reported after all earlier frames have been handled. */
   #end: Error | null | undefined;
   #closing = false;
   #destroyed = false;

@@ -1,4 +1,4 @@
-/** The notations of histories that are read, and how each is told from the others. */
+/** The formats of histories that can be read, and how each is recognized. */
 import type { Json, Op } from "../op.ts";
 import { readEdn } from "./edn.ts";
 import { readJournal } from "./journal.ts";
@@ -81,7 +81,7 @@ export const formats: readonly Format[] = [
   },
 ];
 
-/** Characters by which the format is told. */
+/** How many characters are read to recognize the format. */
 export const HEAD = 1 << 16;
 
 /** The format of a text by its beginning; undefined if none knows it. */

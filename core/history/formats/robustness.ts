@@ -207,7 +207,10 @@ function livesOf(watches: readonly Json[]): Lives {
   return lives;
 }
 
-/** One operation that begins with the first response and ends with the last: when it was asked for is not told. */
+/**
+ * One operation that begins with the first response and ends with the last, since the report has no time of the
+ * request.
+ */
 function addWatch(moments: Moment[], watch: Fields, process: number, lives: Lives): void {
   const request = fields(watch["Request"]);
   const responses = list(watch["Responses"]).map(fields);

@@ -188,7 +188,7 @@ function drawLanes(sheet: Sheet): void {
   for (const row of outlined) outline(sheet, row);
 }
 
-/** Told apart by shape as well as by colour: fail is low, info is hollow. */
+/** Outcomes differ in shape as well as in colour: fail is low, info is hollow. */
 function drawBar(
   { p, view, colours }: Sheet,
   kind: number,

@@ -48,7 +48,7 @@ export function clusterHandlers(member: MemberClient): Handlers<typeof pb.Cluste
   };
 }
 
-/** Of the members, not of the store: as in etcd, no revision is told. */
+/** As in etcd, responses about members have no revision. */
 function headerOf(header: ResponseHeader): pb.ResponseHeader {
   return fromHeader({ ...header, revision: 0 });
 }

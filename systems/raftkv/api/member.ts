@@ -79,7 +79,10 @@ export class MemberClient {
     });
   }
 
-  /** The same for what the leader alone can answer: as in etcd, who waits for one in vain is told so. */
+  /**
+   * The same for requests that only the leader can serve. As in etcd, a request that finds no leader in time gets an
+   * error.
+   */
   async leader<T>(answer: Promise<T>): Promise<T> {
     try {
       return await answer;

@@ -52,15 +52,15 @@ export interface EdgeOptions extends Listening {
   readonly plain?: Listening;
   /** Where to serve monitors, and nobody else. */
   readonly monitors?: Listening;
-  /** Bytes of a request at most; as in etcd unless told otherwise. */
+  /** The size limit of a request, in bytes; etcd's by default. */
   readonly maxRequestBytes?: number;
   /** The member's quota, for those who ask; 0 for none. */
   readonly quotaBytes?: number;
-  /** What etcd's --auth-token takes; "simple" unless told otherwise. */
+  /** What etcd's --auth-token takes; "simple" by default. */
   readonly authToken?: string;
   /** Seconds for which a simple token lasts unused; 300 by default. */
   readonly authTokenTtl?: number | undefined;
-  /** How much work hashing a password is, 4 to 31; 10 unless told otherwise. */
+  /** How much work hashing a password is, 4 to 31; 10 by default. */
   readonly bcryptCost?: number;
 }
 

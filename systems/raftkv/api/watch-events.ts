@@ -1,14 +1,11 @@
-/**
- * What watches are told, converted and encoded. Many may watch the same keys, and hear of a change in the same turn:
- * so what was made for one of them lately is used for the others.
- */
+/** Converts and encodes watch events. Many watches may get the same change in one turn, so recent results are cached. */
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import type { KeyValue, ResponseHeader, WatchEvent } from "../../../workloads/etcd/request.ts";
 import { Event } from "../../etcd/protocol/generated/kv.ts";
 import * as pb from "../../etcd/protocol/generated/rpc.ts";
 import { fromEvent, fromHeader } from "./convert.ts";
 
-/** Changes at a time: those of the revision that is told, and some more. */
+/** How many changes are cached: those of the revision being delivered, and some more. */
 const CAPACITY = 256;
 /** Field numbers of what is shared: the first field and the last. */
 const HEADER = 1;

@@ -1,4 +1,4 @@
-/** Mutations that look like bugs and break no promise. They are planted as well, so that the claim can be tried. */
+/** Mutations that look like bugs and violate no guarantee. They are planted as well, so that the claim can be tested. */
 import type { EquivalentMutant } from "./bug.ts";
 
 export const equivalentMutants: readonly EquivalentMutant[] = [

@@ -1,6 +1,6 @@
 /**
  * The replicated part of authentication: users, roles, what roles permit, and tokens. Every change raises the auth
- * revision, and a request that was authenticated at an older one is refused: its rights may be gone.
+ * revision, and a request that was authenticated at an older one is refused: its permissions may be gone.
  *
  * Passwords come in hashed; nothing here knows how. Whoever holds the role "root" may do everything.
  */

@@ -1,7 +1,7 @@
 /** Checks of values that came from elsewhere, put together from the checks of their parts. */
 
 export type Check = (value: unknown) => boolean;
-/** A check for each field but those that the union is told apart by. */
+/** A check for each field except the union's tag. */
 export type Shape<M, Known extends PropertyKey> = {
   readonly [F in keyof Omit<M, Known>]-?: Check;
 };
@@ -41,7 +41,7 @@ export function shaped(shape: { readonly [field: string]: Check }): Check {
   return (value) => isObject(value) && fields.every(([field, check]) => check(value[field]));
 }
 
-/** One of a union, told apart by `tag`. */
+/** One variant of a union, identified by `tag`. */
 export function union<M, Tag extends keyof M & string, Known extends PropertyKey>(
   tag: Tag,
   common: { readonly [field: string]: Check },

@@ -1,6 +1,6 @@
 /**
- * What goes through the replicated log: every change of the store, and what comes out of applying it.
- * Applying is a function of the store and the command alone: no clock, no chance.
+ * What goes through the replicated log: every change of the store, and what comes out of applying it. Applying is a
+ * function of the store and the command alone: no clock, no randomness.
  */
 import type {
   AlarmRequest,

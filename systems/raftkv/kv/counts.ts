@@ -1,4 +1,4 @@
-/** The operations that a member's store has carried out, counted as by etcd's metrics. They are not replicated. */
+/** The operations that a member's store has applied, counted as by etcd's metrics. They are not replicated. */
 export class OperationCounts {
   /** Also the comparisons of transactions. */
   ranges = 0;

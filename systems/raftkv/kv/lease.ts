@@ -9,7 +9,7 @@ import type { LeaseId } from "../../../workloads/etcd/request.ts";
 import type { Store } from "./store.ts";
 
 export type LessorOptions = {
-  /** How often a lease's remaining time goes through the log, in nanoseconds; every 5 minutes unless told otherwise. */
+  /** How often a lease's remaining time goes through the log, in nanoseconds; every 5 minutes by default. */
   readonly checkpointInterval?: number | undefined;
   /** A planted bug by name, "" for none. */
   readonly bug: string;

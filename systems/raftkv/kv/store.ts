@@ -111,7 +111,7 @@ export class Store {
     return this.#versions.liveKeys;
   }
 
-  /** Never throws: what a command asks in vain is an error value, and has changed nothing. */
+  /** Never throws: a command that fails returns an error value, and has changed nothing. */
   apply(command: Command): Applied {
     const events: WatchEvent[] = [];
     const response = this.#execute(command, events);

@@ -34,8 +34,8 @@ export type Limits = {
 };
 export const DEFAULT_MAX_TXN_OPS = 128;
 /**
- * What every store takes, be its own member told to take less: a command that one member let through is applied by
- * all, and they must not differ in it.
+ * The limit that every store accepts, even if its own member is configured for less: a command that one member let
+ * through is applied by all, and they must not diverge.
  */
 export const STORE_LIMITS: Limits = { maxTxnOps: 10_000 };
 /** Transactions in transactions at most, as they are walked by recursion: more than 128 operations can hold. */

@@ -1,5 +1,5 @@
 /**
- * All watches of one member: what each has been told, and what it is owed.
+ * All watches of one member: what each has received, and what it is owed.
  *
  * A synced watch is owed nothing older than what is applied next, and receives it at once. An unsynced one (it
  * began in the past, its reader was slow, or the store was replaced) is owed changes from `next` on; `drain` reads
@@ -188,7 +188,7 @@ export class WatchHub {
       this.#queue.push(this.#output(spokesman, "progress", NO_EVENTS, 0, "", false, true));
   }
 
-  /** Queues progress for every watch that wants it, is synced, and was told nothing since the last tick. */
+  /** Queues progress for every watch that wants it, is synced, and received nothing since the last tick. */
   tickProgress(): void {
     for (const watch of this.#watches.values()) {
       if (!watch.progressNotify) continue;

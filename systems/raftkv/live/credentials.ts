@@ -23,7 +23,7 @@ export class Credentials {
   readonly #files: TlsFiles;
   readonly #log: Log;
   #current: tls.SecureContextOptions;
-  /** Why the files as they are now are not used, as it was told. */
+  /** The last reported reason why the current files are not used. */
   #complaint = "";
 
   /** Throws if the files make no sense. */

@@ -1,4 +1,4 @@
-/** What founders know of their cluster before it exists, from the words they were all told. */
+/** What founders know of their cluster before it exists, from the flags that they all share. */
 import { clusterIdOf, memberIdOf } from "./identity.ts";
 
 export interface Founding {

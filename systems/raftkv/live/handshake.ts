@@ -49,7 +49,7 @@ function parse(bytes: Uint8Array): { readonly [field: string]: unknown } {
     const fields: unknown = JSON.parse(Buffer.from(bytes).toString());
     if (typeof fields === "object" && fields !== null) return fields as { readonly [field: string]: unknown };
   } catch {
-    // Told below.
+    // It is reported below.
   }
   throw new Error("not a member of a cluster");
 }

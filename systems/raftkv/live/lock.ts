@@ -1,6 +1,6 @@
 /**
  * One process per data directory. The lock is a socket that the kernel closes with the process, however it ends, so
- * that a crash never leaves a lock behind; whoever finds it taken is told by whom.
+ * that a crash never leaves a lock behind; a process that finds it taken learns which one holds it.
  */
 import fs from "node:fs";
 import net from "node:net";

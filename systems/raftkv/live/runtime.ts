@@ -1,4 +1,4 @@
-/** A member's runtime on a real machine: the clocks, timers, chance, disk and network of one process. */
+/** A member's runtime on a real machine: the clocks, timers, randomness, disk and network of one process. */
 
 import { randomInt } from "node:crypto";
 import { always, sometimes, unreachable } from "../../../cluster/real/assert.ts";

@@ -123,7 +123,7 @@ export class Wire {
     } catch (error) {
       this.#refused = true;
       this.#reason = (error as Error).message;
-      // Unless the other end is still to be told why.
+      // Unless the reason still has to be sent to the other end.
       if (!this.#closing) this.#socket.destroy();
     }
   }

@@ -29,7 +29,7 @@ export interface ConnectOptions {
   readonly timeout: Nanos;
   /** Name of a planted bug, or "". */
   readonly bug: string;
-  /** Whose rights its requests have unless they say; nobody's if it is not said. */
+  /** The user whose permissions its requests have, unless they name one; none if left out. */
   readonly caller?: Caller;
 }
 

@@ -30,7 +30,7 @@ export interface NodeObserver {
     readonly hard: HardState;
     readonly applied: Index;
     readonly state: Hashed;
-    /** Counts its starts: requests of one start are told from those of another by it. */
+    /** Counts the member's starts, which distinguishes the requests of one start from those of another. */
     readonly incarnation: number;
     /** Bytes at the end of its log that could not be read. */
     readonly tornBytes: number;
@@ -48,7 +48,7 @@ export interface NodeObserver {
   sent(message: Message): void;
   /** A client's command is about to be handed to raft, as this data. */
   proposed(command: Command, data: Uint8Array): void;
-  /** The state machine has carried out the command of an entry; `applied` follows. */
+  /** The state machine has applied the command of an entry; `applied` follows. */
   commandApplied(entry: Entry, command: Command, applied: Applied): void;
   /** The state machine has applied an entry, be there a command in it or not. */
   applied(entry: Entry, state: Store): void;
@@ -57,7 +57,7 @@ export interface NodeObserver {
   configurationApplied(index: Index, configuration: Configuration): void;
   /** Just before `core.readIndex(context)`. */
   readRequested(context: number, again: boolean): void;
-  /** A client is about to be told that its write, the entry at (index, term), took effect. */
+  /** A write, the entry at (index, term), is about to be acknowledged to its client. */
   acknowledged(index: Index, term: Term): void;
 }
 

@@ -229,7 +229,7 @@ export class Requests {
     return this.#host.applied === 0;
   }
 
-  /** The keys of a lease are told to those who may read them. */
+  /** The keys of a lease are returned only to users who may read them. */
   #mayTell(answer: Answer | StatusError, caller: Caller | undefined): StatusError | undefined {
     if (answer.kind !== "lease-time-to-live" || this.#host.bug === "lease-keys-given-away") return undefined;
     for (const key of answer.keys) {
@@ -295,7 +295,7 @@ export class Requests {
     return cost > 0 && this.#host.store.approximateBytes() + cost >= this.#quotaBytes;
   }
 
-  /** Who is told that there is no space finds the alarm on, unless it could not be raised. */
+  /** A client that gets the error "no space" finds the alarm on, unless it could not be raised. */
   #raiseAlarm(tried: () => void): void {
     const member = String(this.#host.self);
     this.#host.propose(

@@ -17,7 +17,7 @@ export interface ServerHost {
   readonly hub: WatchHub;
   readonly requests: Requests;
   readonly leaderRequests: LeaderRequests;
-  /** Messages buffered for a client above which its watches are told no more, until a quarter of them is left. */
+  /** With more than this many messages buffered for a client, its watches pause until a quarter of them is left. */
   readonly watchBuffer: number;
   /** Ticks between progress responses. */
   readonly progressTicks: number;

@@ -48,7 +48,7 @@ interface Write {
   /** Of the answer. */
   revision: Revision | undefined;
   readonly sent: Nanos;
-  /** Where it took effect, and when a member first carried that out. */
+  /** Where it took effect, and when a member first applied it. */
   applied: readonly { readonly index: Index; readonly time: Nanos }[];
 }
 
@@ -64,14 +64,14 @@ export class GroundTruth {
   readonly #byRequest = new Map<object, Write>();
   /** With what was proposed: members may give one number to two proposals, by mistake. */
   readonly #byProposal = new Map<number, { readonly write: Write; readonly data: Uint8Array }[]>();
-  /** Entries that made a revision and cannot be told to be what a client had sent, by that revision. */
+  /** Entries that made a revision and match no request of a client, by that revision. */
   readonly #unknown = new Map<Revision, Unknown>();
   /** Every member applies the same, or nothing is checked: one look at each entry is enough. */
   #seen: Index = 0;
   /** Hash of the state after each entry, by the first member that applied it, and where that runs. */
   readonly #states: number[] = [];
   readonly #statesBy: NodeId[] = [];
-  /** What was carried out just now. */
+  /** The command that was applied last. */
   #latest: { readonly command: Command; readonly applied: Applied } | undefined;
   #listener: ((event: ClusterEvent) => void) | undefined;
   /** The entry after which two members held different data, and where these run. */
@@ -85,8 +85,8 @@ export class GroundTruth {
   }
 
   /**
-   * Tells `listener` of every entry that a member carries out: what it did, its first change, which revision the store came
-   * to, and by which process it had been asked for, and when, if that is known.
+   * Calls `listener` for every entry that a member applies: what it did, its first change, the resulting revision, and
+   * which process had requested it and when, if that is known.
    */
   onCarriedOut(listener: (event: ClusterEvent) => void): void {
     this.#listener = listener;
@@ -245,7 +245,7 @@ function told({ kind, node, process }: Write): string {
     : `process ${process}'s ${kind} (sent to ${node})`;
 }
 
-/** What else is worth knowing of a command that was carried out. */
+/** Further details of a command that was applied. */
 function result(command: Command, response: CommandResponse): { readonly [field: string]: Json } {
   if (response.kind === "lease-grant") return { gave: `lease ${response.id}`, lease: response.id };
   if (response.kind === "txn" && command.kind === "txn") {

@@ -19,7 +19,7 @@ import type { RoundTrips } from "./round-trip.ts";
 
 type Append = NonNullable<Ready["append"]>;
 
-/** Entries by which members may be apart and it can still be told in what they differ. */
+/** How many entries members may be apart while their difference can still be described. */
 const REMEMBERED = 4_096;
 
 /** In words. */

@@ -51,7 +51,7 @@ export class Chronicle {
       this.note(node, "vote-sent", { term: message.term, to: nameOf(message.to), isOwn, ...claim });
   }
 
-  /** Raft lets reads be answered, once the member has carried out the log so far. */
+  /** Raft allows reads to be served once the member has applied the log so far. */
   readsAllowed(node: NodeId, { readStates }: Ready): void {
     for (const { index } of readStates) this.note(node, "read-allowed", { index });
   }
@@ -102,7 +102,7 @@ export class Chronicle {
   }
 }
 
-/** Its revision, a digest of its users and rights, and the keys on each lease. */
+/** Its revision, a digest of its users and permissions, and the keys on each lease. */
 function summary(state: Hashed): Detail {
   const always = { revision: state.revision, users: state.digests().users };
   const ids = state.leaseIds();

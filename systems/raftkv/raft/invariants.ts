@@ -108,8 +108,8 @@ export class RaftInvariants {
   }
 
   /**
-   * A batch has reached the member's disk and would survive a loss of power; earlier batches are taken to be
-   * durable as well. To be told by the disk and not by the member's code, and before `append.afterSync` is sent.
+   * A batch has reached the member's disk and would survive a loss of power; earlier batches are taken to be durable as
+   * well. The disk must report this, not the member's code, and before `append.afterSync` is sent.
    */
   persisted(member: MemberId, append: Append): void {
     const shadow = this.#shadow(member);
@@ -180,7 +180,7 @@ export class RaftInvariants {
     this.#shadow(member).reads.set(context, { commit: this.commit, again });
   }
 
-  /** A client was told that its write, the entry at (index, term), took effect. */
+  /** A write, the entry at (index, term), was acknowledged to its client. */
   acknowledged(member: MemberId, index: Index, term: Term): void {
     const committed = this.#committed.at(index);
     if (index > this.commit)
@@ -374,7 +374,7 @@ export class RaftInvariants {
     return names.length === 0 ? "no disk" : `${names.join(" and ")} only`;
   }
 
-  /** Whom the leader takes to have an entry: those that told it so, or it is mistaken. */
+  /** The leader may count only members that have acknowledged an entry as having it. */
   #counted({ id, core, isLeader }: MemberShadow, index: Index): string {
     if (!isLeader) return "";
     const counted = core.status().progress.filter(({ match }) => match >= index);

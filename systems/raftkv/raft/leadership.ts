@@ -52,7 +52,7 @@ export class Leadership {
   readonly #readsBeforeCommit: { readonly from: MemberId; readonly context: number }[] = [];
 
   #transferee: MemberId = 0;
-  /** Once a member was told to campaign at once, it may be elected at any time: no lease holds in this term. */
+  /** Once a member was asked to campaign at once, it may be elected at any time: no lease holds in this term. */
   #leaseVoid = false;
   /** The first round that was sent since this member last overslept: earlier ones give no lease. */
   #firstOfLease = 0;

@@ -270,7 +270,7 @@ export class MemberShadow {
     this.#hard = hard;
   }
 
-  /** What it told others before the crash must be known after it. */
+  /** A term or vote that it sent before the crash must be known after it. */
   #checkPromises(): void {
     const { term, vote } = this.#hard;
     const promised = this.#votes.get(this.#promisedTerm);

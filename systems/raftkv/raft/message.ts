@@ -214,7 +214,7 @@ export interface RaftOptions {
   readonly maxCommittedBytesPerReady: number;
   readonly stepDownOnRemoval: boolean;
   readonly disableProposalForwarding: boolean;
-  /** Uniform integer in [0, bound), drawn for (this member, term, purpose): chance is injected. */
+  /** Uniform integer in [0, bound), drawn for (this member, term, purpose): randomness is injected. */
   readonly random: (bound: number) => number;
   /** Protocol events for traces; must not call back. */
   readonly trace: (event: RaftEvent) => void;
@@ -280,7 +280,7 @@ export interface RaftStatus {
   }[];
 }
 
-/** The core, sans-IO: synchronous, no clock, no chance of its own, no callbacks out but `trace`. */
+/** The core, sans-IO: synchronous, no clock, no randomness of its own, no callbacks out but `trace`. */
 export interface RaftCore {
   /** One tick of the host's clock. After a pause, the missed ticks come before anything else: leases count on them. */
   tick(): void;

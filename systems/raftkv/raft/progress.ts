@@ -15,7 +15,7 @@ export class Progress {
   match: Index = 0;
   /** First index to send next; everything before it was sent, or is known to be there. */
   next: Index;
-  /** Highest commit index sent, so that a commit is told once and not with every message. */
+  /** Highest commit index sent, so that a commit is sent once and not with every message. */
   sentCommit: Index = 0;
   /** Index of the snapshot on its way; 0 outside the snapshot state. */
   pendingSnapshot: Index = 0;

@@ -343,7 +343,7 @@ class Raft implements RaftCore {
   #stepHigherTerm(message: Message): boolean {
     switch (message.type) {
       case "vote":
-        // A member that was cut off or removed must not depose a leader that is alive (dissertation, 4.2.3).
+        // A member that was cut off or removed must not force a live leader to step down (dissertation, 4.2.3).
         if (this.#refusesByLease(message)) return false;
         this.#becomeFollower(message.term, 0);
         return true;
@@ -371,7 +371,7 @@ class Raft implements RaftCore {
       // The asker may be stuck in a term behind, with a pre-vote that could never win.
       this.#answerVote("pre-vote", message.from, this.#term, true);
     } else if (message.type === "vote") {
-      // This member may stand for election itself, in term after term and in vain, by a configuration in which the
+      // This member may stand for election itself, in term after term without success, by a configuration in which the
       // asker has no vote: it asks the asker for nothing, so that only this answer lets the asker's term catch up.
       if (!this.#refusesByLease(message)) this.#answerVote("vote", message.from, this.#term, true);
     } else if (message.type === "append" || message.type === "heartbeat") {

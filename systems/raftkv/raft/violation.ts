@@ -13,9 +13,9 @@ export type Invariant =
   /** Terms and commit indexes never go back while a member runs (paper figure 2; commit: 5.3). */
   | "monotone-state"
   /**
-   * After a restart a member knows every term and vote that it told others of (thesis 3.8). A candidate's own
-   * request counts as well: if it were sent before term and log are durable, the member could ask again in the
-   * same term with a shorter log, and collect the votes that were meant for the longer one.
+   * After a restart a member knows every term and vote that it sent to others (thesis 3.8). A candidate's own request
+   * counts as well: if it were sent before term and log are durable, the member could ask again in the same term with a
+   * shorter log, and collect the votes that were meant for the longer one.
    */
   | "promise-survives-restart"
   /** A leader never removes or overwrites entries of its own log (paper 5.3, figure 3). */

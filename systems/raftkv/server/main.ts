@@ -7,7 +7,7 @@ import { compactAutomatically } from "./auto-compaction.ts";
 import type { Configuration } from "./configuration.ts";
 import { createLogger } from "./logger.ts";
 
-/** Exit codes: it was told to stop; it cannot go on; it must not start as it was told. */
+/** Exit codes: it was stopped; it cannot continue; its settings do not allow it to start. */
 const STOPPED = 0;
 const FAILED = 1;
 const REFUSED = 254;

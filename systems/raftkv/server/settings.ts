@@ -1,11 +1,11 @@
 /**
- * What a server is told: a table of settings under etcd's names. Each may be given as a flag, in the environment
+ * The settings of a server: a table of settings under etcd's names. Each may be given as a flag, in the environment
  * (`FAULTLINE_DATA_DIR`, or `ETCD_DATA_DIR` for what etcd's own images set), or in a YAML file, the earlier of these
  * taking precedence over the later.
  */
 import { parse as parseYaml } from "yaml";
 
-/** A mistake in what the server was told: what is wrong, and what would be right. */
+/** An error in the server's settings. Its message says what is wrong, and what would be right. */
 export class SettingsError extends Error {
   override readonly name = "SettingsError";
 }

@@ -202,7 +202,7 @@ function effectsOf({ request, user = ROOT }: ApiCall): Unknown[] {
   }));
 }
 
-/** The next revision that a write or a read told. A stale one is reported, and must not hide an earlier write. */
+/** The next revision that a write or a read returned. A stale one is reported, and must not hide an earlier write. */
 function ceilingsOf(observations: readonly Observation[]): number[] {
   let highest = 0;
   const told = observations.map(({ revision }) => {

@@ -3,10 +3,10 @@
  * server is not among them; `../cases` has most of it:
  *
  * - nested transactions, and puts in transactions with a lease or for the previous value, where etcd does not look at
- *   all the rights that are needed;
+ *   all the permissions that are needed;
  * - administration by nobody, which etcd 3.4 calls a denied permission and later ones an empty name;
  * - lease requests without a token, which etcd serves before 3.4.42 (CVE-2026-33413);
- * - ranges that end before they begin: nothing is in them, and what rights etcd asks for depends on what else there is;
+ * - ranges that end before they begin: nothing is in them, and which permissions etcd requires depends on what else there is;
  * - two permissions of a role that begin at one key: etcd changes only the first of them in place, and has the other
  *   twice when it is granted again;
  * - a malformed request with an invalid token, of which etcd finds the one first and the built-in server the other.
@@ -100,7 +100,7 @@ export class GuardedSequence {
       }
       default: {
         const step = this.#store.step(user);
-        // Of a nested transaction by nobody, etcd does not find that rights are needed.
+        // etcd does not notice that an unauthenticated nested transaction needs permissions.
         return { ...step, ask: async (clients) => (clients.tokens.has(user) ? step.ask(clients) : "nobody") };
       }
     }
@@ -196,7 +196,7 @@ function plain(txn: pb.TxnRequest): pb.TxnRequest {
   return { ...txn, success: ops(txn.success), failure: ops(txn.failure) };
 }
 
-/** From an empty store to one that looks at rights. */
+/** The requests that enable authentication on an empty store. */
 export const FOUNDING: readonly ((auth: pb.AuthClient) => Promise<unknown>)[] = [
   (auth) => call(auth, auth.userAdd, message(pb.AuthUserAddRequest, { name: "root", password: "one" })),
   (auth) => call(auth, auth.userGrantRole, { user: "root", role: "root" }),

@@ -39,7 +39,7 @@ export class Sequence {
   /** The last revision up to which it was compacted. */
   compacted = 0;
 
-  /** `alone`: whether each server is the only member of its cluster. `user`: whether rights are looked at. */
+  /** `alone`: whether each server is the only member of its cluster. `user`: whether permissions are checked. */
   constructor(random: Random, alone: boolean, user = false) {
     this.#random = random;
     this.#alone = alone;

@@ -13,7 +13,7 @@ import { interval, type Sequence } from "./requests.ts";
 
 const PATIENCE_MS = 20_000;
 const POLL_MS = 5;
-/** A key that is only written to see that all before it was told, and the watch that sees it. */
+/** A key that is written only to show that all earlier events were delivered, and the watch on it. */
 const MARK = "mark";
 const MARKED = 1000n;
 
@@ -23,14 +23,14 @@ export const mark: Step = {
   ask: (c) => call(c.kv, c.kv.put, message(pb.PutRequest, { key: bytes(MARK) })),
 };
 
-/** One stream, and what its watches were told since both were last found to be told the same. */
+/** One stream, and what its watches received since both streams were last found equal. */
 class Listener {
   told: { [id: string]: unknown[] } = {};
   /** Watches that were created and have not ended. */
   readonly open = new Set<string>();
   /** Responses that reported creations and ends. */
   answers = 0;
-  /** The last revision of the mark that was told. */
+  /** The last revision of the mark that was delivered. */
   marked = 0;
   readonly #stream: ClientDuplexStream<pb.WatchRequest, pb.WatchResponse>;
 
@@ -118,7 +118,7 @@ export class Watches {
     if (start > 0 && start <= revision) for (const id of created()) this.#late.add(id);
   }
 
-  /** Waits until both have told all up to the mark, which was the last request. Rejects if they differ. */
+  /** Waits until both have delivered everything up to the mark, which was the last request. Rejects if they differ. */
   reachMark(): Promise<void> {
     const { revision } = this.#sequence;
     return this.#agree(() => this.#one.marked === revision && this.#other.marked === revision);
@@ -144,7 +144,7 @@ export class Watches {
     await this.#agree(answered);
   }
 
-  /** Waits until both have told the same, and what is waited for has come. */
+  /** Waits until both have delivered the same events, including the awaited one. */
   async #agree(answered: () => boolean): Promise<void> {
     const [one, other] = [this.#one, this.#other];
     const agreed = () => answered() && isDeepStrictEqual(one.told, other.told);

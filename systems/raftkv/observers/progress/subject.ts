@@ -48,7 +48,7 @@ export interface Context {
 export interface Subject {
   readonly name: NodeId;
   readonly node: Node;
-  /** Its own time, which no fault can make run ahead of what it has had the chance to do. */
+  /** Its own time, which no fault can make run ahead of what it has had the time to do. */
   readonly ticks: number;
   /**
    * Since when, on the calm clock, it has been in step with a leader that has a quorum, free of faults, elections and

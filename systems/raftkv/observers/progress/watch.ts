@@ -83,7 +83,7 @@ export class ProgressWatch {
     };
   }
 
-  /** Once a rule of raft is broken, from `brokenAt` on, nothing is promised. */
+  /** Once a Raft invariant is broken, from `brokenAt` on, progress is not required. */
   verdict(brokenAt: Nanos): Verdict | undefined {
     const anomalies = [...this.#stalls.values()].filter(({ time }) => time < brokenAt);
     const [first] = anomalies;
