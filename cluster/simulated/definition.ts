@@ -129,7 +129,7 @@ export interface SimulationHooks
   startCore?(): readonly NodeId[];
   /** How long recovery may take where there is a quorum; 60 seconds by default. */
   readonly recoveryBound?: Nanos;
-  /** What observers found, at the end of the run. */
+  /** What observers found, at the end of the run. Anomalies of a checker named `…invariants` count as internal. */
   verdicts?(): readonly Verdict[];
   /** In place of a kill, for the faults that ask a node to shut down. Resolves when it is dead. */
   stop?(node: NodeId): Promise<void>;
