@@ -5,7 +5,7 @@ import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { type NodeRuntime, SECOND } from "../../core/runtime/runtime.ts";
 import type { UsageError } from "../../core/usage-error.ts";
 import type { Launch } from "../real/launch.ts";
-import { bootFailure } from "../services/boot.ts";
+import { bootFailure, directoryAdvice } from "../services/boot.ts";
 import { serviceAt, servicesOf } from "../services/services.ts";
 import { isRestarted, RESTART_DELAY } from "../services/supervisor.ts";
 import type { Simulation, SimulationHooks } from "../simulated/definition.ts";
@@ -152,7 +152,8 @@ export class GuestNodes {
       end.crash === undefined
         ? `(${describeEnd(end)})${advice}`
         : `with ${end.crash.name}: ${end.crash.message}`;
-    return bootFailure(this.#system.name, node, `ended at boot ${how}`, tail, this.guests.hooks.remarks());
+    const hints = [...directoryAdvice(this.launch(node).createDirectory, tail), ...this.guests.hooks.remarks()];
+    return bootFailure(this.#system.name, node, `ended at boot ${how}`, tail, hints);
   }
 
   #stop(node: NodeId): Promise<void> {

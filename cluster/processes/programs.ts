@@ -3,6 +3,7 @@ import fs from "node:fs";
 import { delimiter, isAbsolute, resolve } from "node:path";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Launch } from "../real/launch.ts";
+import { directoryAdvice } from "../services/boot.ts";
 import { userOf } from "./user.ts";
 
 /** The absolute path of a program: a name is looked for on the PATH, a relative path in the tester's directory. */
@@ -58,7 +59,7 @@ export function adviceOn(launch: Launch, log: readonly string[], sharesNetwork: 
   return [
     ...(relative !== undefined && launch.createDirectory
       ? [`Commands run in the node's own directory: write ${resolve(relative)} for ${relative}.`]
-      : []),
+      : directoryAdvice(launch.createDirectory, log)),
     ...(taken && sharesNetwork
       ? ["Without root, nodes share the machine's network: each must bind its own `listen` address only."]
       : []),

@@ -12,6 +12,7 @@ import { addressesOf, serviceAt, servicesOf } from "../services/services.ts";
 import type { NodeContext, NumberedPeer, Peer, RealSystem, ServiceNodeContext } from "./definition.ts";
 import type { MemberSpec } from "./machines.ts";
 import { withNodePaths } from "./node-paths.ts";
+import { withoutPackageScript } from "./package-script.ts";
 import { planOfNode } from "./versions.ts";
 
 const Word = z.union([z.string(), z.number()], "expected a string or a number").transform(String);
@@ -117,7 +118,10 @@ export function launchOf(
 /** Commands run in the node's directory, so files of the project get absolute paths. */
 function withProjectPaths(launch: Launch): Launch {
   const own = Object.keys(launch.files);
-  const located = (command: string[]): string[] => withPaths(command, process.cwd(), own);
+  const here = process.cwd();
+  const hasPackage = !launch.createDirectory || own.includes("package.json");
+  const located = (command: string[]): string[] =>
+    withPaths(hasPackage ? command : withoutPackageScript(command, here), here, own);
   const { commands, init, setup, ready } = launch;
   return {
     ...launch,
