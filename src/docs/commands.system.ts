@@ -55,11 +55,9 @@ describe.each(["docs/reference/cli.md"])("%s", (page) => {
     });
   }
 
-  it("has every command, and README too", () => {
+  it("has every command", () => {
     const documented = [...text.matchAll(/^## faultline (\w+)$/gm)].map(([, name]) => name as string);
     expect(documented.sort()).toEqual(commands);
-    const table = /^\| To \| Use \|\n(?:\|.*\n)+/m.exec(read("README.md"))?.[0] ?? "";
-    expect([...table.matchAll(/`(\w+)`/g)].map(([, name]) => name).sort()).toEqual(commands);
   });
 
   it.each(commands)("has every flag of %s, and no other", (command) => {

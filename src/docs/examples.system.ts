@@ -1,10 +1,10 @@
 /**
  * Every `sh` example of README and docs/ is run, line by line, by the built command line in a directory per page. A
  * line ends with exit code 0 unless its block says otherwise: `sh exit=1`. Blocks that name a file are there as files,
- * and programs find the package.
+ * and programs find the package. A line that begins with `cd examples/NAME &&` runs in a copy of that folder.
  */
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -41,6 +41,14 @@ function furnish(page: string, home: string): void {
   symlinkSync(root, join(home, "node_modules/faultline"));
 }
 
+/** Programs in the copy find the packages that they find in a clone. */
+function copyOf(folder: string, home: string): string {
+  const copy = mkdtempSync(join(home, "example-"));
+  cpSync(join(root, folder), copy, { recursive: true });
+  symlinkSync(join(root, "node_modules"), join(copy, "node_modules"));
+  return copy;
+}
+
 function node(words: readonly string[], cwd: string) {
   const env = { ...process.env, NO_COLOR: "1" };
   return spawnSync(process.execPath, words, { cwd, env, encoding: "utf8", maxBuffer: 1 << 26 });
@@ -52,7 +60,10 @@ function faultline(words: readonly string[], cwd: string) {
 
 /** Whether an example may start real servers; where its line does not show that, it is taken to. */
 const isReal = ({ line }: Example): boolean =>
-  !/^np[mx] /.test(line) || /--(place|backend|system|confirm)\b|\binit\b|\s-c |\.ya?ml\b/.test(line);
+  line.startsWith("cd examples/wallet ")
+    ? line.includes("--place")
+    : !/^np[mx] /.test(line) ||
+      /--(place|backend|system|confirm)\b|\binit\b(?! service| simulated)|\s-c |\.ya?ml\b/.test(line);
 /** This file is in both projects of vitest.system.config.ts, and each runs its own pages. */
 const real = process.env.SYSTEM_TESTS === "real";
 const ours = pages.filter((page) => examples(page).length > 0 && examples(page).some(isReal) === real);
@@ -70,7 +81,8 @@ describe.each(ours)("%s", (page) => {
   it.for(examples(page))("$line", ({ line, exit }, { skip }) => {
     skip(etcd35 === undefined && line.includes(ETCD_35));
     // Installing is what already happened for this test to run.
-    const command = line.replace(/^npm ci && /, "");
+    const [, folder, command = ""] = /^(?:npm ci && |cd (examples\/[\w-]+) && )?(.*)/.exec(line) ?? [];
+    const cwd = folder === undefined ? home : copyOf(folder, home);
     const script = /^npm (?:run )?([\w:]+)$/.exec(command);
     if (script !== null) {
       const { scripts } = JSON.parse(read("package.json")) as { readonly scripts: object };
@@ -83,11 +95,11 @@ describe.each(ours)("%s", (page) => {
       return;
     }
     const words = command.split(/\s+/).map((word) => word.replace(ETCD_35, etcd35 ?? ""));
+    // These hunts would shrink for half a minute, and no later line reads the result.
+    if (/^(README|docs\/start)/.test(page) && words[2] === "hunt") words.push("--shrink-budget", "3");
     const isProgram = words[0] === "node";
     if (!isProgram) expect(words.slice(0, 2)).toEqual(["npx", "faultline"]);
-    const { status, stdout, stderr } = isProgram
-      ? node(words.slice(1), home)
-      : faultline(words.slice(2), home);
+    const { status, stdout, stderr } = isProgram ? node(words.slice(1), cwd) : faultline(words.slice(2), cwd);
     expect({ line, status, output: stdout.slice(-2_000), stderr: stderr.slice(-2_000) }).toMatchObject({
       line,
       status: exit,

@@ -1,16 +1,10 @@
 /** The manual's links, paths and examples exist, and so do the pages that the source names. */
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { deadLinks, linksOf } from "./testing/links.ts";
-import { blocks, pages, pointers, read, root } from "./testing/pages.ts";
+import { blocks, FOLDERS, pages, pointers, read, root, sources } from "./testing/pages.ts";
 
-const FOLDERS = "src systems core workloads nemesis checkers cluster reports bench examples".split(" ");
-const sources = FOLDERS.flatMap((folder) =>
-  readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })
-    .filter((name) => /\.(ts|[cm]js|ya?ml|py|sh)$/.test(name) && !/testdata|node_modules/.test(name))
-    .map((name) => `${folder}/${name}`),
-);
 const unindented = (text: string): string => `\n${text.replace(/^ +/gm, "")}`;
 
 describe.each(pages)("%s", (page) => {

@@ -18,6 +18,14 @@ export const pages = [
   "CONTRIBUTING.md",
   ...docs.filter((page) => !pointers.includes(page)),
 ];
+export const FOLDERS = "src systems core workloads nemesis checkers cluster reports bench examples".split(
+  " ",
+);
+export const sources = FOLDERS.flatMap((folder) =>
+  readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })
+    .filter((name) => /\.(ts|[cm]js|ya?ml|py|sh)$/.test(name) && !/testdata|node_modules/.test(name))
+    .map((name) => `${folder}/${name}`),
+);
 export const read = (path: string): string => readFileSync(join(root, path), "utf8");
 
 /** Rows of all tables whose first column is called `head`, as cells; code marks are taken off the first. */
