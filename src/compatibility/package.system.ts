@@ -4,6 +4,8 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
+import { deadLinks } from "../docs/testing/links.ts";
+import { pages, pointers } from "../docs/testing/pages.ts";
 import { faultline } from "./testing/command-line.ts";
 import { install, TSC } from "./testing/installation.ts";
 import { releases, surfaces } from "./testing/surface.ts";
@@ -65,6 +67,14 @@ it("every export is there", () => {
   const kinds = evaluate(`Object.fromEntries(await Promise.all(${JSON.stringify(entries)}.map(async (entry) =>
     [entry, Object.fromEntries(Object.entries(await import(entry)).map(([name, value]) => [name, typeof value]))])))`);
   for (const { exports } of surfaces) expect(kinds).toMatchObject(exports);
+});
+
+it("every link of the manual resolves", () => {
+  const folder = join(home, "node_modules/faultline");
+  const dead = [...pages, ...pointers].flatMap((page) =>
+    deadLinks(folder, page).map((link) => ({ page, ...link })),
+  );
+  expect(dead).toEqual([]);
 });
 
 it("programs run", () => {

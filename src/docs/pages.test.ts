@@ -5,6 +5,7 @@ import { describe, expect, it } from "vitest";
 import { deadLinks, linksOf } from "./testing/links.ts";
 import { blocks, FOLDERS, pages, pointers, read, root, sources } from "./testing/pages.ts";
 
+const packaged: readonly string[] = JSON.parse(read("package.json")).files;
 const unindented = (text: string): string => `\n${text.replace(/^ +/gm, "")}`;
 
 describe.each(pages)("%s", (page) => {
@@ -14,8 +15,11 @@ describe.each(pages)("%s", (page) => {
     expect(deadLinks(root, page)).toEqual([]);
   });
 
-  it("links to pages, not to pointers", () => {
-    expect(linksOf(root, page).filter(({ file }) => pointers.includes(file))).toEqual([]);
+  it("links neither out of the package nor to a pointer", () => {
+    const isPackaged = (file: string) => packaged.some((entry) => `${file}/`.startsWith(`${entry}/`));
+    expect(linksOf(root, page).filter(({ file }) => !isPackaged(file) || pointers.includes(file))).toEqual(
+      [],
+    );
   });
 
   it("names only files that exist", () => {
@@ -28,6 +32,36 @@ describe.each(pages)("%s", (page) => {
   it("quotes the files of examples/ as they are", () => {
     for (const { info, body } of blocks(text, /^\w+ examples\//))
       expect(unindented(read(info.split(" ")[1] as string))).toContain(unindented(body));
+  });
+});
+
+describe("a test runs every code block of", () => {
+  const RUN = /^sh( exit=\d+)?$/;
+  const tests = sources.filter((path) => /\.(test|system)\.ts$/.test(path)).map(read);
+  const commands = pages.flatMap((page) => blocks(read(page), RUN)).map(({ body }) => body);
+  // The config's imports run with it.
+  const runners = [...tests, ...commands, read("examples/faultline.config.ts")];
+  const isMentioned = (text: string): boolean => runners.some((each) => each.includes(text));
+
+  /** `others` are the bodies of the page's other blocks. */
+  function isRun(info: string, others: readonly string[]): boolean {
+    const [, label = ""] = info.split(" ");
+    if (RUN.test(info) || label === "output") return true;
+    if (label.startsWith("examples/")) {
+      const path = label.slice("examples/".length);
+      const [folder = ""] = path.split("/");
+      const starter = folder.startsWith("starter-") ? [folder.replace("starter-", "init ")] : [];
+      return [path, `examples/${folder}`, ...starter].some(isMentioned);
+    }
+    // examples.system.ts writes such a block as a file.
+    if (/^[\w-]+\.\w+$/.test(label)) return others.some((body) => body.includes(label));
+    return label !== "" && isMentioned(`/^${info}$/`);
+  }
+
+  it.each(pages.filter((page) => /^(README|docs\/(start|guides)\/)/.test(page)))("%s", (page) => {
+    const all = blocks(read(page), /^/);
+    const bodiesBeside = (block: object) => all.filter((other) => other !== block).map(({ body }) => body);
+    expect(all.filter((block) => !isRun(block.info, bodiesBeside(block)))).toEqual([]);
   });
 });
 
