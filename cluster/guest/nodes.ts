@@ -152,7 +152,10 @@ export class GuestNodes {
       end.crash === undefined
         ? `(${describeEnd(end)})${advice}`
         : `with ${end.crash.name}: ${end.crash.message}`;
-    const hints = [...directoryAdvice(this.launch(node).createDirectory, tail), ...this.guests.hooks.remarks()];
+    const hints = [
+      ...directoryAdvice(this.launch(node).createDirectory, tail),
+      ...this.guests.hooks.remarks(),
+    ];
     return bootFailure(this.#system.name, node, `ended at boot ${how}`, tail, hints);
   }
 
