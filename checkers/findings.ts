@@ -1,7 +1,8 @@
 /**
  * What a checker has found so far, and the verdict that follows from it.
  *
- * One violation often shows in thousands of places, so only the first few of each name are explained, and none twice in the same words; all are counted.
+ * One violation often shows in thousands of places, so only the first few of each name are explained, and none twice in
+ * the same words; all are counted.
  */
 import { attempt } from "../core/attempt.ts";
 import type { Anomaly, Facts, Verdict } from "../core/checker.ts";

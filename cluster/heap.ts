@@ -13,7 +13,7 @@ export const heapLimit: number = (() => {
   return Math.min(given * MEGABYTE || Number.POSITIVE_INFINITY, getHeapStatistics().heap_size_limit);
 })();
 
-/** Whether so many more bytes fit. Garbage is collected before the answer is no. */
+/** Whether this many more bytes fit. Garbage is collected before it returns false. */
 export function hasRoomFor(bytes: number): boolean {
   const fits = (): boolean => getHeapStatistics().used_heap_size + bytes < USABLE * heapLimit;
   if (fits()) return true;

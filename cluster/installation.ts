@@ -1,4 +1,4 @@
-/** What there is to run: the compiled code of this installation, and the programs of this machine. */
+/** Locates what can be run: the compiled code of this installation, and the programs of this machine. */
 import { existsSync, readFileSync } from "node:fs";
 import { delimiter, extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -53,7 +53,7 @@ export function lacksCommands(...commands: readonly (keyof typeof SOURCES)[]): s
     : `the command ${missing} is missing: apt-get install ${SOURCES[missing]}`;
 }
 
-/** The bits of what it takes to have networks and mounts of one's own: CAP_NET_ADMIN and CAP_SYS_ADMIN. */
+/** The capabilities that network and mount namespaces need: CAP_NET_ADMIN and CAP_SYS_ADMIN. */
 const ADMINISTRATION = (1n << 12n) | (1n << 21n);
 
 /** Why root may not make networks and mounts here, as in an ordinary container; undefined if it may. */

@@ -1,6 +1,6 @@
 /**
- * Tells a client's own defects from failures of the system. A defect is recorded under the name of its error class,
- * by which the `stats` checker keeps the run from being valid.
+ * Distinguishes a client's own defects from failures of the system. A defect is recorded under the name of its error
+ * class, by which the `stats` checker keeps the run from being valid.
  */
 import { namesDefect } from "../checkers/progress/stats.ts";
 import { isDefinite } from "../core/client.ts";
@@ -19,7 +19,7 @@ export function isDefect(error: unknown): boolean {
   );
 }
 
-/** Without a stack, which would differ between machines. */
+/** Describes an error without its stack, which would differ between machines. */
 export function describeFailure(error: unknown): string {
   if (!(error instanceof Error)) return typeof error === "string" ? error : show(error);
   if (isDefect(error)) return `${error.name}: ${error.message}`;
@@ -58,7 +58,7 @@ export function returned<T>(method: string, value: unknown, expected: Expected<T
   throw wrongResult(method, show(value), expected.description);
 }
 
-/** A copy, since the client may go on changing its own. */
+/** Returns a copy, since the client may change its own array later. */
 export function returnedIntegers(method: string, value: unknown): number[] {
   const expected = "an array of integers";
   if (!Array.isArray(value)) throw wrongResult(method, show(value), expected);

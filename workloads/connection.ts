@@ -1,4 +1,7 @@
-/** Between a workload and a system's client: opens it, bounds its calls, and turns results and errors into outcomes. */
+/**
+ * The layer between a workload and a system's client. It opens the client, applies timeouts, and turns results and
+ * errors into outcomes.
+ */
 import { isDefinite } from "../core/client.ts";
 import type { Json, Nanos, Outcome } from "../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../core/runtime/runtime.ts";
@@ -41,7 +44,7 @@ export interface ClientSource {
   readonly kind: string;
   readonly methods: readonly string[];
   factory(context: HttpContext): unknown;
-  /** The workload's setup has run. */
+  /** Whether the workload's setup has run. */
   setUp: boolean;
 }
 
@@ -63,7 +66,7 @@ class Reconnecting<Client> implements SystemConnection<Client> {
   readonly #context: ClientContext;
   readonly #http: HttpSession;
   #client: Client | undefined;
-  /** Counts how often a client was given up: one that opens too late is closed unused. */
+  /** Counts how often a client was abandoned. One that opens too late is closed unused. */
   #generation = 0;
   #pause: Nanos = 0;
 
@@ -103,7 +106,7 @@ class Reconnecting<Client> implements SystemConnection<Client> {
       this.#source.setUp || (client as Methods).setup === undefined;
     const attempt = await this.#attempt((client) => (mayRead(client) ? request(client) : undefined));
     this.close();
-    // A defect of the client is not the node's. Setup or the first operation reports it.
+    // A defect of the client says nothing about the node. Setup or the first operation reports it.
     if ("error" in attempt && !isHopeless(attempt.error)) throw attempt.error;
   }
 
@@ -123,9 +126,9 @@ class Reconnecting<Client> implements SystemConnection<Client> {
     }
     const error = describeFailure(attempt.error);
     const mayHaveWritten = writes && attempt.sent;
-    // That one request was refused does not undo the operation's other requests.
+    // The refusal of one request does not undo the operation's other requests.
     const isPartial = attempt.error instanceof HttpError && this.#http.mayHaveWritten;
-    // A refused write, such as a conflict, is an answer: the client still works.
+    // A refused write, such as a conflict, is a response: the client still works.
     if (mayHaveWritten && !isPartial && isDefinite(attempt.error)) return { type: "fail", error };
     this.close();
     this.#pause = Math.min(Math.max(2 * this.#pause, FIRST_PAUSE), LONGEST_PAUSE, this.#context.timeout / 2);
@@ -178,12 +181,12 @@ class Reconnecting<Client> implements SystemConnection<Client> {
   }
 }
 
-/** Trying again would not help. */
+/** Whether an error would recur on a retry. */
 function isHopeless(error: unknown): boolean {
   return isDefect(error) || error instanceof UsageError;
 }
 
-/** Whatever goes wrong in closing says nothing about an operation. */
+/** Errors in closing are ignored, since they say nothing about an operation. */
 function dispose(client: unknown): void {
   const close = async (): Promise<unknown> => (Object(client) as { close?(): unknown }).close?.();
   close().catch(() => {});

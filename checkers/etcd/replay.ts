@@ -1,8 +1,8 @@
 /**
  * Replays all changes in the order of their revisions, and compares every reply with the state at its revision.
  *
- * Revisions without an acknowledged write are filled with writes of unknown outcome, by a depth-first search: it goes back only if
- * something does not fit that may depend on a choice. What cannot depend on any is a violation at once.
+ * Revisions without an acknowledged write are filled with writes of unknown outcome, by a depth-first search: it goes
+ * back only if something does not fit that may depend on a choice. What cannot depend on any is a violation at once.
  */
 import type { Budget } from "../../core/checker.ts";
 import type { Findings } from "../findings.ts";

@@ -1,11 +1,11 @@
-/** What can be done to nodes that are processes of this machine. */
+/** The abilities of the backend `processes`. */
 import type { Ability } from "../../core/cluster.ts";
 import { lacksFuse } from "../fuse/mounts.ts";
 import { lacksClocks } from "../real/clocks.ts";
 import { lacksDetour } from "../real/packet-tunnel.ts";
 import { lacksNamespaces } from "./namespaces.ts";
 
-/** What depends on the machine. */
+/** The abilities that depend on the machine. */
 export const MACHINE: readonly Ability[] = [
   "links",
   "clients",
@@ -16,13 +16,13 @@ export const MACHINE: readonly Ability[] = [
   "power",
 ];
 
-/** Why something cannot be done on this machine; undefined if it can. */
+/** The reason why this machine lacks an ability; undefined if it has it. */
 export function machineLacks(ability: Ability): string | undefined {
   if (ability === "links" || ability === "clients") return lacksNamespaces();
   if (ability === "packets" || ability === "connections") return lacksNamespaces() ?? lacksDetour();
   if (ability === "clocks") return lacksClocks();
   if (ability === "disks") return lacksFuse();
-  // Peers of a machine without power must not hear from it.
+  // A power loss also cuts the node's links, so it needs that ability too.
   if (ability === "power") return lacksFuse() ?? lacksNamespaces();
   return undefined;
 }

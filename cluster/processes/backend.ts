@@ -28,7 +28,7 @@ import { lacksNamespaces, Namespaces } from "./namespaces.ts";
 import { checkLaunch } from "./programs.ts";
 
 const REAPER = "cluster/processes/reaper";
-/** Stand in for what is only drawn at boot. */
+/** Placeholders for the values that are chosen only at boot. */
 export const SAMPLE = { directory: "/node", network: "127.0.0", listen: "127.255.255.254" };
 
 /** It needs Linux. */
@@ -65,12 +65,15 @@ export const processBackend: Backend<RealSystem> = {
   },
 };
 
-/** Why something cannot be done on this machine; undefined if it can. */
+/** The reason why this machine lacks an ability; undefined if it has it. */
 export function lacks(ability: Ability): string | undefined {
   return ability === "upgrades" ? NO_UPGRADE : machineLacks(ability);
 }
 
-/** What is made belongs to `resources`, also if this rejects. Without networks of their own, nodes may be `proxied`. */
+/**
+ * Everything that this creates belongs to `resources`, even if it rejects. Without network namespaces, nodes may be
+ * `proxied`.
+ */
 async function machinesFor(
   plan: Plan,
   system: RealSystem,

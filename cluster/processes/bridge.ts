@@ -1,4 +1,7 @@
-/** Network namespaces of nodes, joined by a bridge in one more, where a firewall and a detour inject the faults of links. */
+/**
+ * The network namespaces of the nodes, joined by a bridge in a further namespace. A firewall and a packet relay inject
+ * link faults there.
+ */
 import { execFile } from "node:child_process";
 import fs from "node:fs";
 import { promisify } from "node:util";
@@ -14,7 +17,7 @@ const execute = promisify(execFile);
 
 /** The namespace of the bridge. */
 export const SWITCH = "switch";
-/** So that a connection that was cut for long is used again soon after: half a minute of TCP's back-off would go by. */
+/** Caps TCP's back-off, so that a connection recovers soon after a long partition instead of after half a minute. */
 const LONGEST_RETRANSMISSION = { file: "/proc/sys/net/ipv4/tcp_rto_max_ms", value: "1000" };
 /** The last bytes of addresses. */
 const TESTER = 1;
@@ -34,7 +37,7 @@ export async function run(
 ): Promise<string> {
   const env = mark === undefined ? process.env : { ...process.env, [MARK]: mark };
   const done = execute(command as string, words, { env });
-  // A command that has ended by then says itself why.
+  // A command that has already ended reports its own error.
   done.child.stdin?.on("error", () => {}).end(input ?? "");
   try {
     return (await done).stdout;
@@ -51,7 +54,7 @@ export abstract class Bridge implements Fabric, Switch {
   readonly clients: FirewallLinks;
   readonly outage: FirewallLinks;
   protected readonly mark: string;
-  /** All that have an address. */
+  /** All nodes that have an address. */
   protected readonly nodes: readonly NodeId[];
   /** The first three bytes of its addresses. */
   protected network = "";
@@ -77,7 +80,7 @@ export abstract class Bridge implements Fabric, Switch {
   /** The file of a node's namespace, or of `SWITCH`. */
   protected abstract namespace(what: string): string;
 
-  /** The words before a command that run it where the tester's address is. */
+  /** The prefix that runs a command in the tester's network. */
   protected get asTester(): readonly string[] {
     return [];
   }

@@ -4,10 +4,10 @@ import { dirname, join } from "node:path";
 import type { Launch } from "../real/launch.ts";
 import type { User } from "./user.ts";
 
-/** A new database may have a thousand files, and each sync waits. As many as Node has threads for files. */
+/** How many syncs run at once: as many as Node has threads for files. A new database may have a thousand files. */
 const SYNCS_AT_ONCE = 4;
 
-/** Makes it anew, with nothing but the `files`. */
+/** Creates the directory afresh, with only the `files`. */
 export async function createDirectory(directory: string, files: Launch["files"]): Promise<void> {
   await fs.rm(directory, { recursive: true, force: true });
   await fs.mkdir(directory, { mode: 0o700 });
@@ -17,13 +17,13 @@ export async function createDirectory(directory: string, files: Launch["files"])
   }
 }
 
-/** Gives a user all that is in it, unless it is this user's already. */
+/** Makes a user the owner of the whole directory, unless that user already is. */
 export async function handOver(directory: string, { uid, gid }: User): Promise<void> {
   if ((await fs.stat(directory)).uid === uid) return;
   for (const path of await treeOf(directory)) await fs.lchown(path, uid, gid);
 }
 
-/** Makes it survive a loss of power, as an installation that was done long ago would. */
+/** Syncs the whole directory, so that it survives a power loss as an old installation would. */
 export async function syncDirectory(directory: string): Promise<void> {
   const paths = [...(await treeOf(directory)), dirname(directory)].values();
   const syncNext = async (): Promise<void> => {
@@ -35,7 +35,7 @@ export async function syncDirectory(directory: string): Promise<void> {
   await Promise.all(Array.from({ length: SYNCS_AT_ONCE }, syncNext));
 }
 
-/** The innermost first. */
+/** Lists the whole tree, the innermost entries first. */
 export async function treeOf(directory: string): Promise<string[]> {
   const paths: string[] = [];
   for (const entry of await fs.readdir(directory, { withFileTypes: true })) {

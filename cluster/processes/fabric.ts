@@ -1,4 +1,4 @@
-/** How members that are processes are connected with each other and with Faultline. */
+/** The network that connects process nodes with each other and with Faultline. */
 
 import type { LinkControl } from "../../core/abilities.ts";
 import type { Clients } from "../../core/cluster.ts";
@@ -10,7 +10,7 @@ export interface Fabric {
   address(node: NodeId): string;
   /** Where it has to listen, if that is not its address. */
   listen?(node: NodeId): string;
-  /** A command as it has to be started to run at that place of the network. */
+  /** Wraps a command so that it runs in the node's network. */
   inside(node: NodeId, command: readonly string[]): readonly string[];
   readonly links?: LinkControl;
   readonly clients?: Clients;

@@ -1,4 +1,7 @@
-/** System V objects and /dev/shm of a node's own: they survive a kill, as on a machine, and go with the run. */
+/**
+ * Gives a node its own System V objects and /dev/shm. They survive a kill, as on a real machine, and are removed with
+ * the run.
+ */
 import { spawn } from "node:child_process";
 import type { Socket } from "node:net";
 import { lacksCapabilities, lacksCommands } from "../installation.ts";

@@ -1,6 +1,6 @@
 /**
- * Members on the loopback interface, each at an address of its own out of 127.0.0.0/8, which Linux has without being
- * asked. The kernel lets only root of the machine disturb what they send each other; proxies between them do what they can.
+ * Puts each node on the loopback interface, at its own address in 127.0.0.0/8, which Linux always has. Only root may
+ * disturb the traffic there, so proxies between the nodes inject the faults that they can.
  */
 
 import { once } from "node:events";
@@ -14,14 +14,14 @@ import { freeNetwork } from "../real/addresses.ts";
 import { reapAbandoned } from "../real/reap.ts";
 import type { Fabric } from "./fabric.ts";
 
-/** Ports that somebody who listens everywhere is likely to have. */
+/** Ports that a server on the wildcard address is likely to occupy. */
 const PROBED = [2379, 2380];
 /** The last byte of addresses: those that members are known by, and those behind the proxies. */
 const FIRST = 1;
 const BEHIND = 101;
 
 export interface Fronts {
-  /** Of the run whose processes the nodes are. Without one, every caller is a client. */
+  /** The mark of the run whose processes the nodes are. Without one, every caller counts as a client. */
   readonly mark?: string;
   /** Where callers look for a node, and where it is. A front's port 0 stands for any that is free. */
   readonly routes: readonly { readonly node: NodeId; readonly front: Socket; readonly back: Socket }[];
@@ -32,7 +32,7 @@ interface Socket {
   readonly port: number;
 }
 
-/** The answer to an order: what it did, in counts. */
+/** The reply to an order: the counts of its effects. */
 export type Effects = { readonly [effect: string]: number };
 
 export type Order =

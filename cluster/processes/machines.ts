@@ -1,4 +1,4 @@
-/** This machine, as the machines of a cluster. */
+/** Runs the nodes of a cluster on this machine. */
 import fs from "node:fs";
 import { join } from "node:path";
 import type { NodeId } from "../../core/history/op.ts";
@@ -17,9 +17,9 @@ import { ProcessMember } from "./process.ts";
 import { adviceOn } from "./programs.ts";
 
 export interface Parts {
-  /** Those that run on this machine. */
+  /** The nodes that run on this machine. */
   readonly nodes: readonly NodeId[];
-  /** Those that can be found by name, if any can. */
+  /** The nodes that can be resolved by name, if any can. */
   readonly named: readonly NodeId[] | undefined;
   readonly fabric: Fabric;
   readonly disks: ServedDisks | undefined;
@@ -28,7 +28,7 @@ export interface Parts {
   launch(spec: MemberSpec): Launch;
 }
 
-/** What is made belongs to `resources`, also if this rejects. */
+/** Everything that this creates belongs to `resources`, even if it rejects. */
 export async function processMachines(resources: RunResources, parts: Parts): Promise<Machines> {
   const { mark } = resources;
   const { nodes, named, fabric, disks, losesPower } = parts;

@@ -22,7 +22,7 @@ const SPACE = "faultline-";
 /** Whose interface or namespace it is. */
 const OWN = /^(?:fl-|faultline-)([0-9a-f]{12})(?:-|$)/;
 
-/** A user who may make namespaces is root in one of their own. */
+/** The advice for a user without root: a user namespace makes that user root within it. */
 const AS_ROOT =
   "run it with sudo, or unshare -Urnm --map-root-user sh -c 'mount -t tmpfs run /run && ip link set lo up && npx faultline …'";
 
@@ -59,7 +59,7 @@ export class Namespaces extends Bridge {
     return `${SPACE}${this.mark}-${what}`;
   }
 
-  /** In few commands: each takes a copy of the tester's process, which costs more than the command. */
+  /** Uses few commands, since each one forks the tester's process, which costs more than the command. */
   async #build(): Promise<void> {
     const [near, far] = [NEAR + this.mark, FAR + this.mark];
     await this.run(["ip", "-batch", "-"], `link add ${near} type veth peer name ${far}\nlink set ${near} up`);
@@ -75,7 +75,7 @@ export class Namespaces extends Bridge {
     await this.wire([preparation], this.nodes);
   }
 
-  /** Draws a free network by adding its route, which the kernel lets only one do. */
+  /** Claims a free network by adding its route, which the kernel allows only once. */
   async #drawNetwork(near: string): Promise<void> {
     const taken = Object.values(networkInterfaces()).flatMap((addresses = []) =>
       addresses.map(({ address }) => address),

@@ -28,7 +28,7 @@ export interface ProcessOptions extends MemberOptions {
   readonly volatile: boolean;
 }
 
-/** From a start until the last process is gone. */
+/** One incarnation, from a start until its last process is gone. */
 interface Life {
   readonly session: Session;
   /** The commands that run: one of the init, or the node's own. */
@@ -210,7 +210,7 @@ export class ProcessMember implements Member {
     if (!life.expected) void this.#end(life, how);
   }
 
-  /** Kills what is left. `how` is given if nobody asked for that. */
+  /** Kills the remaining processes. `how` is given if the node ended by itself. */
   #end(life: Life, how?: number | string): Promise<number> {
     const { mark, processes } = this.#options.host;
     life.ending ??= (async () => {

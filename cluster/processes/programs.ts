@@ -49,7 +49,7 @@ function complaint(program: string, install: string | undefined): string {
   return "does not exist: install it, or correct the path";
 }
 
-/** On mistakes that only show when a node has died of them. */
+/** Returns advice on setup mistakes that show only when a node has exited because of them. */
 export function adviceOn(launch: Launch, log: readonly string[], sharesNetwork: boolean): string[] {
   const logged = (text: string): boolean => log.some((line) => line.includes(text));
   const relative = [...launch.init, ...launch.commands]

@@ -1,9 +1,9 @@
 /**
- * A thread that stands between members on the loopback interface, where the kernel lets nobody disturb what they send:
- * it takes their connections at the addresses that they are known by, and passes on what comes, late or not until a
- * fault is over. Streams stay streams, so a packet that is lost is one that is late.
+ * A thread of TCP proxies between nodes on the loopback interface, where only root could disturb traffic. It accepts
+ * connections at the nodes' public addresses, and forwards their bytes, delayed or held until a fault is healed.
+ * Streams stay reliable, so a lost packet is a late one.
  *
- * It is given its `Fronts`, tells when they are open, and answers one `Order` after the other.
+ * It gets its `Fronts`, reports when they are open, and replies to one `Order` after the other.
  */
 import fs from "node:fs";
 import net from "node:net";
@@ -18,9 +18,9 @@ import { readProc } from "../real/proc.ts";
 import { tagged } from "../real/process-set.ts";
 import type { Effects, Fronts, Order } from "./loopback.ts";
 
-/** How long TCP waits at least until it sends again what was lost. */
+/** TCP's minimum retransmission timeout. */
 const RETRANSMISSION_MS = 200;
-/** Pieces under way in one direction until its sender has to wait. */
+/** How many chunks may be in flight in one direction before the sender has to wait. */
 const MOST = 64;
 
 interface Piece {

@@ -6,7 +6,7 @@ import { lacksCommands } from "../installation.ts";
 export interface User {
   readonly uid: number;
   readonly gid: number;
-  /** The words before a command that run it as this user. */
+  /** The prefix that runs a command as this user. */
   readonly prefix: readonly string[];
   readonly env: { readonly [name: string]: string };
 }

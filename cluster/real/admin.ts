@@ -1,4 +1,4 @@
-/** What can be done to a cluster through the admin operations of its system. */
+/** The abilities that a system's admin operations provide. */
 
 import type { Abilities, Ability, Lag } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
@@ -13,7 +13,7 @@ import { NodeQuotas } from "./quotas.ts";
 import { restore } from "./restore.ts";
 import { upgradesOf } from "./upgrades.ts";
 
-/** Until a node has written its store anew. */
+/** The time limit for a node to rewrite its store. */
 const DEFRAGMENTATION_LIMIT: Nanos = 30 * SECOND;
 
 /** The operations that each ability needs. */
@@ -27,7 +27,7 @@ const NEEDS: readonly (readonly [Ability, readonly (keyof AdminOperations)[]])[]
   ["snapshots", ["snapshot"]],
 ];
 
-/** What can be done to the system on every real backend. */
+/** The abilities that the system has on every real backend. */
 export function abilitiesOf(system: RealSystem, plan: Plan): Ability[] {
   const { admin = {} } = system;
   const met = NEEDS.filter(([, operations]) => operations.every((name) => admin[name] !== undefined));
@@ -65,7 +65,7 @@ export function adminAbilities(nodes: Nodes, probes: Probes): AdminAbilities {
     quotas: new NodeQuotas(nodes, probes, admin.quota),
     upgrades: upgradesOf(nodes, probes),
     snapshots: {
-      // A node that is down takes none; the others still do.
+      // A node that is down takes no snapshot, but the others still do.
       take: async (node) =>
         nodes.running().includes(node) ? probes.send(node, (context) => admin.snapshot(context)) : null,
     },

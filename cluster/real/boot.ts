@@ -1,6 +1,7 @@
 /**
- * From nothing to a cluster that serves: start the nodes, wait for their port, run the setup, wait until all are ready.
- * Each service goes through that once those that it depends on have. The setup comes first because a probe may need it: a schema, or the command that forms the cluster.
+ * Boots a cluster: starts the nodes, waits for their port, runs the setup, and waits until all are ready. Each service
+ * does so after those that it depends on. The setup comes before the probes because they may need it: a schema, or the
+ * command that forms the cluster.
  */
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
@@ -11,7 +12,7 @@ import type { RealSystem } from "./definition.ts";
 import type { Nodes } from "./nodes.ts";
 import { PROBE_PAUSE, type Probes } from "./probes.ts";
 
-/** Machines that test are slow. */
+/** The default boot timeout. It is generous, since CI machines are slow. */
 const BOOT_MS = 120_000;
 const SETUP_TIMEOUT: Nanos = 30 * SECOND;
 /** Lines of a log that an error shows. */

@@ -9,7 +9,7 @@ import { MILLISECOND, type Runtime, type Timer } from "../../core/runtime/runtim
 import type { NodeClocks } from "./machines.ts";
 import { ProcessClock, vdsoOf } from "./vdso.ts";
 
-/** A drift is many small jumps. */
+/** The interval between the small jumps that make up a drift. */
 const STEP: Nanos = 20 * MILLISECOND;
 const SEARCH_EVERY: Nanos = 100 * MILLISECOND;
 
@@ -32,7 +32,7 @@ export function lacksClocks(): string | undefined {
   return vdsoOf(process.pid) === undefined ? "this kernel gives processes no vDSO (vdso=0)" : undefined;
 }
 
-/** The monotonic clocks stay true, whatever is asked for: what cannot be done to a process is not pretended. */
+/** Moves the wall clocks of processes. Their monotonic clocks cannot be changed, and stay correct. */
 export class ProcessClocks implements NodeClocks {
   readonly #runtime: Runtime;
   readonly #pids: (node: NodeId) => readonly number[];

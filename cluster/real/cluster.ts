@@ -26,7 +26,7 @@ export class RealCluster<Api> implements Cluster<Api> {
   readonly #recovery: RealRecovery;
   readonly #connect: (context: ClientContext) => Api;
 
-  /** `lacks` says why something cannot be done here; undefined if it can. */
+  /** `lacks` returns the reason why an ability is missing here, or undefined. */
   constructor(
     nodes: Nodes,
     connect: (context: ClientContext) => Api,

@@ -1,7 +1,7 @@
 /**
- * What becomes of the TCP segments of links that refuse connections, or aim at their requests and replies. Arithmetic
- * alone: `relay.ts` executes it. One direction of a connection is enough to find its turns: a segment that
- * acknowledges more than the one before it was written after its sender had received something.
+ * Decides what happens to TCP segments on links that refuse connections, or whose requests and replies a fault is aimed
+ * at. It only computes; `relay.ts` acts on the result. One direction of a connection is enough to find its turns: a
+ * segment that acknowledges more than the previous one was written after its sender had received something.
  */
 
 import type { LinkFault, Turn } from "../../core/cluster.ts";
@@ -31,7 +31,7 @@ export class ConnectionFaults {
     this.#faults.set(id, { links, active: new ActiveFault(fault) });
   }
 
-  /** Gives how many connections, requests and replies it has hit. */
+  /** Returns how many connections, requests and replies the fault has hit. */
   remove(id: number): { readonly [effect: string]: number } {
     const { links = [], active } = this.#faults.get(id) ?? {};
     this.#faults.delete(id);
@@ -79,7 +79,8 @@ export class ConnectionFaults {
     const name = `${source}>${destination}`;
     let flow = flows.get(name);
     if (flow === undefined || flags.syn) {
-      // Of a connection that is older than the fault, the ports tell: callers get theirs from the top of the range.
+      // For a connection that is older than the fault, the ports show which end is the caller: its port is from the top
+      // of the range.
       const isCaller = flags.syn ? !flags.ack : source > destination;
       flow = { turn: isCaller ? "request" : "reply", newest: undefined, until: 0, isReset: false };
       flows.set(name, flow);

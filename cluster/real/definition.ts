@@ -1,4 +1,4 @@
-/** What a system says to run on real machines, as processes or in containers. */
+/** The fields with which a system runs on real machines, as processes or in containers. */
 import type { Json, NodeId } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { ServiceAddresses } from "../../core/services.ts";

@@ -1,4 +1,4 @@
-/** The events of real nodes: lines of their logs, heard as they are written, and what their clients report. */
+/** The events of real nodes: their log lines, read as they are written, and what their clients report. */
 import fs from "node:fs";
 import { NewLogLines } from "../../core/activity.ts";
 import type { ClusterEvent, Events, SystemCalls } from "../../core/cluster.ts";
@@ -8,7 +8,7 @@ import type { RealSystem, Role } from "./definition.ts";
 import type { NodeLog } from "./node-log.ts";
 import type { RealRuntime } from "./runtime.ts";
 
-/** For file systems that do not say when a file changes. */
+/** The polling interval, for file systems that do not report changes. */
 const POLL: Nanos = 100 * MILLISECOND;
 
 interface Subscription {
@@ -60,7 +60,7 @@ export class NodeEvents implements Events {
     try {
       this.#watchers.push(fs.watch(log.file, { persistent: false }, () => this.#read(node, log)));
     } catch {
-      // The machine is out of watches: polling is left.
+      // The machine has run out of file watches, so only polling is left.
     }
     const poll = (): void => {
       this.#read(node, log);
@@ -69,7 +69,7 @@ export class NodeEvents implements Events {
     poll();
   }
 
-  /** Begins the run's time and trace. Of what was logged at boot, only who leads counts. */
+  /** Starts the run's clock and trace. Of the boot's log lines, only the current leader is kept. */
   begin(): void {
     this.#catchUp();
     this.counts = {};

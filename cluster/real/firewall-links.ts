@@ -7,7 +7,7 @@ import { CLIENTS } from "../../core/regions.ts";
 import { type AddressPairs, type Firewall, packetsOf, unable } from "./firewall.ts";
 import type { Outage } from "./machines.ts";
 
-/** What can be done to packets beyond losing them. */
+/** Packet faults other than loss. */
 export interface Detour {
   /** Puts fault `id` in force beside all others. */
   add(id: number, pairs: AddressPairs, fault: LinkFault): Promise<void>;
@@ -35,7 +35,7 @@ export class FirewallLinks implements LinkControl, Clients, Outage {
   readonly #switch: Switch;
   readonly #active: number[] = [];
   #next = 1;
-  /** Changes one after the other: each names all faults that are in force. */
+  /** Changes are applied one at a time, since each one lists all active faults. */
   #turn: Promise<unknown> = Promise.resolve();
 
   constructor(where: Switch) {

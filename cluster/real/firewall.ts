@@ -2,15 +2,15 @@
  * Link faults as rules of nftables on the bridge between the members: commands for `nft`, nothing is run here.
  *
  * Every fault has a chain with a counter of its own, and one chain of jumps decides which of them are in force. nft
- * carries a text out in one transaction, so a partition of any shape begins and ends at one moment, and the counters
- * of other faults go on counting.
+ * applies a script in one transaction, so a partition of any shape begins and ends at one moment, and the counters of
+ * other faults go on counting.
  */
 import type { LinkFault } from "../../core/cluster.ts";
 
 /** Directed pairs of IP addresses. */
 export type AddressPairs = readonly (readonly [from: string, to: string])[];
 
-/** What of a fault a firewall can do. Text that says what it cannot, or undefined. */
+/** Describes the part of a fault that a firewall cannot inject; undefined if it can inject all of it. */
 export function unable(fault: LinkFault): string | undefined {
   const { delay, jitter, duplicate, reorder, corrupt } = fault;
   const missing = Object.entries({ delay, jitter, duplicate, reorder, corrupt })

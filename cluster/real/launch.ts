@@ -1,4 +1,4 @@
-/** From what a system says of a node to what a backend starts: checked, with every default filled in. */
+/** Turns a system's description of a node into what a backend starts: validated, with every default filled in. */
 
 import { existsSync, statSync } from "node:fs";
 import { constants } from "node:os";

@@ -16,7 +16,7 @@ export function definitionOf(system: System<unknown>): RealSystem {
   return {
     name,
     summary,
-    // Whatever the plan has under the system's name is its own business.
+    // Such a system validates its options itself.
     options: z.unknown(),
     ...(ports !== undefined && { ports }),
     syncsDirectories: syncsNames,

@@ -26,7 +26,7 @@ export interface CheckedLog {
   readonly fatal: readonly string[];
 }
 
-/** A node that panics, or finds itself in a state it holds impossible, has reported a bug. */
+/** A node that panics, or logs a state that it considers impossible, has reported a bug. */
 export function logsVerdict(logs: readonly CheckedLog[]): Verdict {
   const lines = logs.reduce((sum, log) => sum + log.lines, 0);
   const found = logs.flatMap(({ node, fatal }) =>

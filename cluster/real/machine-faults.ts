@@ -1,14 +1,14 @@
-/** What can be done to any node, whatever it runs: to its processes, links, clock, disk and power. */
+/** The faults that apply to any node, whatever it runs: those of its processes, links, clock, disk and power. */
 import { type DiskControl, type LinkControl, withAlias } from "../../core/abilities.ts";
 import type { Abilities, Ability, Clients, Clocks, Power, Processes } from "../../core/cluster.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import type { NodeDisks, Outage } from "./machines.ts";
 import { type Nodes, SPARED } from "./nodes.ts";
 
-/** What a disk did to a node that then gives up. */
+/** The disk errors that make a node exit. */
 const DISK_ERRORS: readonly string[] = ["errors", "full", "syncErrors"];
 
-/** `lacks` says why something cannot be done here; undefined if it can. */
+/** `lacks` returns the reason why an ability is missing here, or undefined. */
 export function machineAbilities(nodes: Nodes, lacks: (ability: Ability) => string | undefined): Abilities {
   const { links, clients, disks, outage } = nodes.machines;
   return {
@@ -78,7 +78,7 @@ function disksOf(nodes: Nodes, disks: NodeDisks): DiskControl {
   return {
     inject: (node, fault) =>
       nodes.inject(node, "disk fault", () => {
-        // Nobody notices that a disk lies.
+        // A node cannot notice a lying disk, so that is no excuse for an exit.
         if (fault.kind !== "lying-sync") {
           const own = nodes.get(node);
           if (fault.kind === "bit-flip" || fault.kind === "truncate") own.disk = "corrupt";
@@ -95,7 +95,10 @@ function disksOf(nodes: Nodes, disks: NodeDisks): DiskControl {
   };
 }
 
-/** A node that has met an error will end itself, perhaps seconds later: who starts it next must find it dead. */
+/**
+ * A node that has met a disk error will exit, perhaps seconds later. It must be dead before anything tries to start it
+ * again.
+ */
 export async function diskHealed(
   nodes: Nodes,
   node: NodeId,

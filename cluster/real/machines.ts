@@ -1,4 +1,4 @@
-/** The machines that members run on, be they processes or containers: all that a cluster knows of its place. */
+/** The machines that nodes run on, as processes or containers. This is all that a cluster knows of its backend. */
 import type { LinkControl } from "../../core/abilities.ts";
 import type { Clients, Clocks, LinkHandle } from "../../core/cluster.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
@@ -39,7 +39,7 @@ export interface Machines {
   member(node: NodeId, options: MemberOptions): Member;
   /** What a member leaves behind when it is dead. */
   storage(node: NodeId): Storage;
-  /** What every process of the run on this machine bears. */
+  /** The mark that every process of the run on this machine carries. */
   readonly mark: string;
   /** A private directory of this machine, which is removed with the run. */
   readonly scratch: string;
@@ -58,7 +58,7 @@ export interface Machines {
   starved?(): Nanos;
   /** Sentences on what may have kept a node from booting, whose log ends with these lines. */
   advice?(launch: Launch, log: readonly string[]): readonly string[];
-  /** Ends all there still is. */
+  /** Stops and removes everything that is left. */
   close(): Promise<void>;
 }
 
@@ -70,7 +70,7 @@ export type NodeDisks = Pick<
 export interface NodeClocks extends Clocks {
   /** A node runs as new processes. Resolves when their clocks go as those of the ones before did. */
   started(node: NodeId): Promise<void>;
-  /** Taking hold of a clock stops a process and lets it go, which must not mix with whoever else does so. */
+  /** Attaching to a clock stops and resumes a process, which must not overlap with another pause of it. */
   exclusively<T>(node: NodeId, work: () => Promise<T>): Promise<T>;
   close(): void;
 }
@@ -79,7 +79,10 @@ export interface NodeClocks extends Clocks {
 export interface Outage {
   /** Cuts a member off from these others and from the tester. */
   silence(node: NodeId, others: readonly NodeId[]): Promise<LinkHandle>;
-  /** Makes the machine of a member forget its connections. Without it the kernel says goodbye for a dead process. */
+  /**
+   * Makes the node's machine forget its connections. Otherwise the kernel would close them cleanly for the dead
+   * process.
+   */
   hangUp(node: NodeId): Promise<void>;
 }
 
@@ -92,13 +95,13 @@ export interface Storage {
 }
 
 export interface MemberOptions {
-  /** A file that everything it says is appended to. */
+  /** The file that all its output is appended to. */
   readonly log: string;
   /** The node ended without being stopped or killed. `how` is its exit code or signal. */
   readonly ended: (how: number | string) => void;
 }
 
-/** One member: started, killed, frozen and thawed. Each action says what it did. */
+/** One node, which can be started, killed, paused and resumed. Each action returns its evidence. */
 export interface Member {
   readonly state: "running" | "paused" | "dead";
   /** Of its process on this machine; undefined while there is none. */

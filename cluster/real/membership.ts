@@ -6,9 +6,9 @@ import type { MembershipOperations } from "./definition.ts";
 import type { Nodes } from "./nodes.ts";
 import type { Probes } from "./probes.ts";
 
-/** Failover times that a removed member is left running. */
+/** A removed member is left running for this many failover times. */
 const FAREWELL = 3;
-/** Until a learner has to be up and in sync. */
+/** The time limit for a learner to start and catch up. */
 const PROMOTION_LIMIT: Nanos = 30 * SECOND;
 
 interface Listed {
@@ -51,7 +51,7 @@ export class Membership implements Members {
     if (known !== undefined)
       await this.#probes.sendToAny((context) => this.#operations.remove(context, known.id), node);
     own.vacant = true;
-    // One that has seen its own removal ends itself; others do not know, and disturb for a while.
+    // A member that has seen its own removal exits. One that has not keeps disturbing the cluster for a while.
     this.#nodes.runtime.timer(FAREWELL * this.#nodes.failover, () => {
       if (own.vacant) void own.member.kill();
     });
@@ -59,8 +59,8 @@ export class Membership implements Members {
   }
 
   /**
-   * An earlier attempt may have gone through without an answer: the cluster's list decides. A removal that was asked
-   * for may even come later, so it is brought to its end first; the new identity is beyond its reach.
+   * An earlier attempt may have succeeded without a response, so the cluster's member list decides. A pending removal
+   * may even commit later, so it is completed first. It cannot affect the new identity.
    */
   async add(node: NodeId, learner: boolean): Promise<Json> {
     const own = this.#nodes.get(node);

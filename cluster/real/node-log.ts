@@ -5,7 +5,7 @@ import { stripVTControlCharacters } from "node:util";
 import type { LogPatterns, Role } from "./definition.ts";
 import { match } from "./log-patterns.ts";
 
-/** Characters of a line that are worth repeating. */
+/** How many characters of a line are quoted. */
 const QUOTED = 300;
 /** Lines after a fatal one that may be its stack trace. */
 const FOLLOWING = 40;
@@ -14,7 +14,10 @@ const NEWLINE = 10;
 interface Life {
   /** Where its part of the log begins. */
   readonly from: number;
-  /** It may have given up for good reason: its disk was faulty, it was removed, or it found none of the others. */
+  /**
+   * Whether the node may have exited for a good reason: its disk was faulty, it was removed, or it found none of its
+   * peers.
+   */
   excused: boolean;
 }
 
@@ -30,7 +33,7 @@ export class NodeLog {
     this.#patterns = patterns;
   }
 
-  /** The node starts. */
+  /** Called when the node starts. */
   begin(excused: boolean): void {
     this.#lives.push({ from: fs.statSync(this.file, { throwIfNoEntry: false })?.size ?? 0, excused });
   }
@@ -71,7 +74,7 @@ export class NodeLog {
     );
   }
 
-  /** Reads the lives that have no excuse. */
+  /** Checks the logs of the incarnations that have no excuse. */
   check(): { readonly lines: number; readonly fatal: readonly string[] } {
     const lines = this.#lives.flatMap(({ from, excused }, i) =>
       excused ? [] : this.#lines(from, this.#lives[i + 1]?.from),

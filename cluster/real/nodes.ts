@@ -1,4 +1,4 @@
-/** The nodes of a real cluster and their state: what all that is done to the cluster has in common. */
+/** The nodes of a real cluster and their state, which all faults and probes share. */
 
 import { join } from "node:path";
 import { readAssertions } from "../../core/assertions/antithesis.ts";
@@ -34,13 +34,13 @@ export interface RealNode {
   spec: MemberSpec;
   /** When its newest incarnation started, unless that was at boot or after the recovery. */
   restartedAt?: Nanos | undefined;
-  /** Its removal was asked for, and may happen or have happened. */
+  /** Whether its removal was requested, and so may happen or have happened. */
   leaving: boolean;
-  /** Added without a vote, and not known to have got one. */
+  /** Whether it was added as a learner, and is not known to have been promoted. */
   learning: boolean;
-  /** Whoever comes next is a new member, with an empty disk. */
+  /** Whether its next start is as a new member, with an empty disk. */
   vacant: boolean;
-  /** Nobody hears anything from a machine without power. */
+  /** The partition that isolates it while it has no power. */
   silence: LinkHandle | undefined;
   /** A loss of power that is under way. */
   losingPower?: Promise<Json> | undefined;
@@ -63,7 +63,7 @@ export class Nodes {
   readonly plan: Plan;
   readonly system: RealSystem;
   readonly services: readonly Service<RealSystem>[];
-  /** The system's own. */
+  /** The system's options. */
   readonly options: unknown;
   readonly backend: NodeContext["backend"];
   readonly machines: Machines;
@@ -73,16 +73,19 @@ export class Nodes {
   readonly events: NodeEvents;
   /** How long nodes may take to notice a dead leader. */
   readonly failover: Nanos;
-  /** Nodes that ended without being made to. */
+  /** The nodes that ended by themselves. */
   readonly ends: NodeEnd[] = [];
   /** Resolves with the first of them; `how` is its exit code or signal. */
   readonly firstEnd: Promise<{ readonly node: NodeId; readonly how: number | string }>;
   readonly assertions = new AssertionLog();
   /** Nodes that no fault may touch: those that have to recover. */
   readonly core = new Set<NodeId>();
-  /** All link faults there have been. To heal one twice does nothing. */
+  /** All link faults so far. Healing one twice does nothing. */
   readonly linkFaults: LinkHandle[] = [];
-  /** A restore is under way: an old node that a fault started now would acknowledge what is about to be lost. */
+  /**
+   * Whether a restore is in progress. An old node that a fault started now would acknowledge writes that are about to
+   * be lost.
+   */
   replacing = false;
   readonly #nodes = new Map<NodeId, RealNode>();
   #stopped = false;
@@ -210,7 +213,7 @@ export class Nodes {
     if (member.state !== "dead") log.excuse();
   }
 
-  /** Ends the nodes for good, and the time of whoever would go on with them. */
+  /** Stops the nodes for good, and the timers of everything that still uses them. */
   async stop(): Promise<void> {
     this.#stopped = true;
     this.runtime.stop();

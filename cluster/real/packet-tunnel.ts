@@ -1,6 +1,6 @@
 /**
- * Links that do more than lose packets, with nothing but the kernel's own means: packets of faulty links leave the
- * bridge by a tunnel that ends at a process (`relay.ts`), and come back through it when it is time.
+ * Packet faults beyond loss, with only the kernel's own means: packets of faulty links leave the bridge through a
+ * tunnel that ends at a process (`relay.ts`), and return through it when they are due.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { createInterface } from "node:readline";
@@ -13,7 +13,10 @@ import { MARK } from "./mark.ts";
 import type { Order } from "./relay.ts";
 
 const TYPE = "type ipv4_addr . ipv4_addr";
-/** A bridge takes the lowest hardware address of its ports. If that changed, whoever knew the old one would not reach it. */
+/**
+ * A bridge takes the lowest hardware address of its ports. If that changed, hosts that cached the old one would not
+ * reach it.
+ */
 const HIGHEST = "fe:ff:ff:ff:ff:ff";
 
 /** Where packets leave the bridge, and where they go. */
@@ -74,7 +77,7 @@ export class TunnelDetour implements Detour {
   readonly #faulty = new Map<number, AddressPairs>();
   #built: Promise<Built> | undefined;
 
-  /** The junction is asked for when the first fault begins. */
+  /** The junction is created when the first fault begins. */
   constructor(junction: () => Promise<Junction>) {
     this.#junction = junction;
   }

@@ -10,13 +10,13 @@ import type { Nodes } from "./nodes.ts";
 
 export const PROBE_PAUSE: Nanos = 100 * MILLISECOND;
 const TIMEOUT: Nanos = 2 * SECOND;
-/** The same for a question to many nodes, some of which may be gone. */
+/** The timeout of a request to many nodes, some of which may be down. */
 const SHORT_TIMEOUT: Nanos = SECOND;
 /** A probe may be several requests, and a command has to start first. */
 const TIMEOUTS_PER_PROBE = 3;
 /** Round trips between regions on top of each timeout: handshakes, the request, forwarding, replication. */
 const ROUND_TRIPS = 6;
-/** A tunnel accepts every connection, and closes it if nobody listens behind it. */
+/** A tunnel accepts every connection, and closes it if nothing listens behind it. */
 const STAYS_OPEN_MS = 50;
 
 export type Request<T> = (context: ServiceContext) => Promise<T>;
@@ -50,7 +50,7 @@ export class Probes {
     });
   }
 
-  /** Rejects in the end, also if the system's code ignores its timeout. */
+  /** Always settles, even if the system's code ignores its timeout. */
   async send<T>(node: NodeId, request: Request<T>, local: Nanos = TIMEOUT): Promise<T> {
     const timeout = this.#acrossRegions(local);
     const limit = TIMEOUTS_PER_PROBE * timeout;
@@ -68,7 +68,7 @@ export class Probes {
     }
   }
 
-  /** Tries nodes in turn, leaders first, until one answers. Rejects with the last refusal. */
+  /** Tries nodes in turn, leaders first, until one responds. Rejects with the last refusal. */
   async sendToAny<T>(request: Request<T>, except?: NodeId): Promise<T> {
     const leading = await this.#leading();
     let refusal: unknown = new Error("no node is running");
@@ -129,7 +129,7 @@ export class Probes {
     }
   }
 
-  /** Busy nodes answer late, and an election takes its time: faults that look for a leader shall find one. */
+  /** Retries for a while, since busy nodes respond late and an election takes time. */
   async leaders(): Promise<readonly NodeId[]> {
     const nodes = this.#nodes;
     if (nodes.services.every(({ definition }) => definition.leads === undefined)) return [];

@@ -24,7 +24,7 @@ export function allPids(): number[] {
   return numbersIn("/proc");
 }
 
-/** Empty if the process is over, or somebody else's. */
+/** Empty if the process has ended, or belongs to another user. */
 export function readProc(pid: number, file: string): string {
   try {
     return fs.readFileSync(`/proc/${pid}/${file}`, "utf8");
@@ -60,7 +60,7 @@ export function signal(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);
   } catch {
-    // It has ended, or is not ours to signal: whoever waits for the effect finds out.
+    // The process has ended, or belongs to another user. A caller that waits for the effect finds out.
   }
 }
 

@@ -13,13 +13,13 @@ import { signal } from "./proc.ts";
 import { cgroupsOf, tagged } from "./process-set.ts";
 import { noteSharedMemory, removeSharedMemory } from "./shared-memory.ts";
 
-/** Looks in a row that must find nobody: a process may be between its birth and its own environment. */
+/** How many consecutive scans must find no process, since a new process may not have its own environment yet. */
 const CLEAN_LOOKS = 3;
-/** A process that has become another user's may be seen, and not be killed. */
+/** The limit on scans: a process that has changed its user may be visible, but impossible to kill. */
 const MOST_LOOKS = 1_000;
 const PAUSE_MS = 20;
 
-/** The whole of a reaper's program, but for `remove`, which removes what bears a mark and is no process. */
+/** The main function of a reaper. `remove` removes the marked resources that are not processes. */
 export function reapAtTheEnd(remove: (mark: string) => Promise<void>): void {
   const [, , mark, directory] = argv as [string, string, string, string];
   // At the end of a login session, all its processes get these at once.
@@ -38,14 +38,14 @@ export async function reapAbandoned(
 
 async function reap(mark: string, directory: string, remove: (mark: string) => Promise<void>): Promise<void> {
   for (let clean = 0, look = 0; clean < CLEAN_LOOKS && look < MOST_LOOKS; look++) {
-    // First: who waits for a disk that is served no more cannot be killed, and can hold up who looks at it.
+    // Unmounts first: a process that waits for a dead FUSE disk cannot be killed, and can block whatever inspects it.
     await unmountAll(directory);
     const cgroups = cgroupsOf(mark);
     const left = [...marked(mark), ...tagged(mark).keys(), ...cgroups.flatMap((cgroup) => cgroup.pids())];
     clean = left.length === 0 ? clean + 1 : 0;
     noteSharedMemory(directory, () => left);
     for (const pid of left) signal(pid, "SIGKILL");
-    // In version 1, the frozen do not die.
+    // With cgroup v1, frozen processes do not die until they are thawed.
     for (const cgroup of cgroups) attempt(() => cgroup.freeze(false));
     await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
   }
@@ -58,7 +58,7 @@ async function reap(mark: string, directory: string, remove: (mark: string) => P
   }
 }
 
-/** Two may clean up after one run, and what one step cannot do must not keep the others from being done. */
+/** Ignores errors: two reapers may clean up after one run, and one failed step must not stop the others. */
 function attempt(step: () => void): void {
   try {
     step();

@@ -36,7 +36,7 @@ export function recoveryOf(nodes: Nodes, { members, quotas }: AdminAbilities): R
       revivals = new Map();
       await quotas?.restore();
       const chosen = await chooseCore(nodes, members);
-      // A removal that was asked for may commit at any moment, and a damaged node may refuse to start.
+      // A pending removal may commit at any moment, and a damaged node may refuse to start.
       const isUnsure = (node: NodeId): boolean =>
         nodes.get(node).leaving || nodes.get(node).disk === "corrupt";
       const core = chosen.some(isUnsure) ? [] : chosen;
@@ -63,14 +63,14 @@ export function recoveryOf(nodes: Nodes, { members, quotas }: AdminAbilities): R
 }
 
 /**
- * A random majority if that is enough for the system, else all. Last come members that may still be removed, as was
- * asked for, and such that ended themselves: starting them again may not help. Whoever was taken out has no vote, also
- * where nobody is left to say who has one.
+ * Chooses a random majority if that is enough for the system, else all nodes. Members with a pending removal come last,
+ * and so do those that exited by themselves, since starting them again may not help. A removed member has no vote, even
+ * if no node is left to list the voters.
  */
 async function chooseCore(nodes: Nodes, members: Members | undefined): Promise<NodeId[]> {
   const { names, system, runtime } = nodes;
   const { voters = [] } = (await members?.list().catch(() => undefined)) ?? {};
-  // Without a leader nobody lists them: a learner is left out all the same, as it could not elect one.
+  // Without a leader the members cannot be listed. A learner is still left out, since it could not elect one.
   const thoughtToVote = names.filter((node) => !nodes.get(node).learning);
   const candidates = (voters.length > 0 ? voters : thoughtToVote).filter((node) => !nodes.get(node).vacant);
   if (system.quorum !== "majority") return candidates;

@@ -1,7 +1,7 @@
 /**
- * Where packets wait that are late: a process that gets them through a tunnel (VXLAN, RFC 7348) and sends them back
- * into it. Arguments: the address to listen at, and that of the tunnel's other end. It writes its port, then an answer
- * to each line of its input: a fault to put in force, or the number of one that is over.
+ * The packet relay: a process that receives delayed packets through a tunnel (VXLAN, RFC 7348) and sends them back into
+ * it when they are due. Arguments: the address to listen at, and that of the tunnel's other end. It prints its port,
+ * then a reply to each line of its input: a fault to inject, or the number of one to heal.
  */
 import { createSocket } from "node:dgram";
 import { argv, stdin, stdout } from "node:process";
@@ -60,7 +60,7 @@ function enqueue(frame: Waiting): void {
   waiting.splice(waiting.findLastIndex(({ at }) => at <= frame.at) + 1, 0, frame);
 }
 
-/** Gives what the fault did. The late requests and replies of links that no fault aims at any more are released. */
+/** Returns the fault's effects. The delayed requests and replies of links without such a fault are released. */
 function heal(id: number): { readonly [effect: string]: number } {
   const effects = { ...faults.remove(id), ...connections.remove(id) };
   for (const frame of waiting.splice(0))

@@ -8,7 +8,7 @@ import { directoryOf, newMark, noteSpace } from "./mark.ts";
 export class RunResources {
   /** The value of the variable that every process of the run has in its environment: 12 hexadecimal digits. */
   readonly mark: string;
-  /** For whatever may be lost with the run. */
+  /** A private directory, which is removed with the run. */
   readonly directory: string;
   readonly #reaper: ChildProcess;
 
@@ -16,7 +16,7 @@ export class RunResources {
   constructor(reaper: string, mark?: string) {
     this.mark = mark ?? newMark();
     this.directory = directoryOf(this.mark);
-    // Nobody else's signals shall reach it: Ctrl-C goes to all processes of a terminal.
+    // The reaper is detached, since Ctrl-C goes to all processes of a terminal.
     this.#reaper = spawn(process.execPath, [program(reaper), this.mark, this.directory], {
       detached: true,
       stdio: ["pipe", "ignore", "ignore"],
@@ -28,9 +28,9 @@ export class RunResources {
     noteSpace(this.mark);
   }
 
-  /** Ends all there still is. */
+  /** Stops and removes everything that is left. */
   async close(): Promise<void> {
-    // If it was killed, the next run removes what there is.
+    // If the reaper was killed, the next run cleans up.
     if (this.#reaper.exitCode !== null || this.#reaper.signalCode !== null) return;
     const ended = new Promise<void>((resolve) => this.#reaper.once("exit", () => resolve()));
     this.#reaper.ref();

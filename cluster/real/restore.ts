@@ -67,9 +67,9 @@ async function replace(restoring: Restoring): Promise<Json> {
 }
 
 /**
- * Ends all nodes but one, whose state has all that was ever acknowledged. First those are ended without whom there
- * still is a quorum: after that nothing is agreed on without the leader. If it leads in the same term when the others
- * have ended, it has led all the while, and knows of everything.
+ * Stops all nodes but one, whose state has every acknowledged write. First it stops as many as leave a bare quorum, so
+ * that nothing commits without the leader. If that still leads in the same term when the others have stopped, it has
+ * led throughout, and has every write.
  */
 async function leaveOne({ nodes, probes, members, progress }: Restoring): Promise<NodeId> {
   const { voters } = await members.list();

@@ -5,7 +5,7 @@ import type { Json, Nanos } from "../../core/history/op.ts";
 import { type Random, seededRandom } from "../../core/runtime/random.ts";
 import { type Clock, MILLISECOND, type Runtime, type Timer } from "../../core/runtime/runtime.ts";
 
-/** Node's timers overflow beyond. */
+/** Node's timers overflow beyond this. */
 const LONGEST_MS = 0x7fff_ffff;
 
 export class RealRuntime implements Runtime {
@@ -54,7 +54,7 @@ export class RealRuntime implements Runtime {
     };
   }
 
-  /** No timer fires from now on: whoever sleeps, as faults do between their actions, never wakes. */
+  /** No timer fires from now on, so faults that sleep between their actions never wake. */
   stop(): void {
     this.#stopped = true;
     for (const handle of this.#timers) clearTimeout(handle);
@@ -69,7 +69,7 @@ export class RealRuntime implements Runtime {
     this.traceAt("tester", kind, detail);
   }
 
-  /** The same for what happened at a member. */
+  /** Like `trace`, for an event at a node. */
   traceAt(node: string, kind: string, detail: { readonly [field: string]: Json }): void {
     this.#events.push({ time: this.clock.monotonic(), node, kind, detail });
   }

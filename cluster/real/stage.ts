@@ -33,13 +33,13 @@ export function requireReal(plan: Plan): void {
 
 export interface BootOptions<Api> extends Omit<NodesOptions, "runtime" | "logs"> {
   readonly connect: (context: ClientContext) => Api;
-  /** Why something cannot be done here; undefined if it can. */
+  /** Returns the reason why an ability is missing here, or undefined. */
   readonly lacks: (ability: Ability) => string | undefined;
   /** The directory of what the nodes leave behind. */
   readonly remains: string;
 }
 
-/** Boots a cluster on machines, which are its own from now on. */
+/** Boots a cluster on machines, and takes ownership of them. */
 export async function bootCluster<Api>(options: BootOptions<Api>): Promise<Stage<Api>> {
   const { plan, machines, connect, lacks, remains } = options;
   let nodes: Nodes | undefined;

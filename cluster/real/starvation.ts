@@ -6,7 +6,7 @@ import { MILLISECOND, type Runtime } from "../../core/runtime/runtime.ts";
 import type { Nodes } from "./nodes.ts";
 
 const EVERY: Nanos = 500 * MILLISECOND;
-/** Shorter waits in one sample are not worth a note. */
+/** Shorter waits in one sample are not recorded. */
 const NOTABLE: Nanos = 50 * MILLISECOND;
 
 /** Goes on until the runtime is stopped. */

@@ -1,4 +1,4 @@
-/** What a real backend can say of a run besides its history. */
+/** The verdicts that a real backend adds to those on the history. */
 import type { Verdict } from "../../core/checker.ts";
 import { logsVerdict } from "./log-patterns.ts";
 import type { Nodes } from "./nodes.ts";

@@ -70,7 +70,7 @@ function optionsFor({ name, options, versions }: RealSystem, backend: Backend, v
 /** What a plan's upgrade does to one node. */
 export interface Change {
   readonly node: NodeId;
-  /** The options that differ, in words. */
+  /** The options that differ, as text. */
   readonly from: string;
   readonly to: string;
   /** No node can go back once all have been changed. */

@@ -1,4 +1,4 @@
-/** What faults can do to simulated machines, and the recovery of a core that they must then leave alone. */
+/** The abilities of the simulator, and the recovery of a core, which faults must then leave alone. */
 import { type DiskControl, type LinkControl, withAlias } from "../../core/abilities.ts";
 import type { Abilities, ClusterEvent, LinkFault, LinkHandle, Recovery } from "../../core/cluster.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
@@ -56,7 +56,7 @@ class Injector {
     return {
       processes: {
         kill: async (node) => this.#injectAt(node, (host) => this.#kill(host)),
-        // Unless the node has a goodbye of its own, its kernel closes its connections either way.
+        // Unless the node has a shutdown handler, its kernel closes its connections as after a kill.
         stop: async (node) => {
           const { hooks } = machines.service(node);
           if (hooks.stop === undefined || this.#core.has(node))

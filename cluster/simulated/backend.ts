@@ -15,7 +15,7 @@ import { SimulatedStage } from "./stage.ts";
 const NAME = "simulated";
 const SUMMARY = "one process in virtual time, deterministic: the same plan gives the same bytes";
 
-/** What a system has to give for an ability that the simulator does not have by itself. */
+/** What a system must provide for each ability that the simulator does not have by itself. */
 const SOURCES: { readonly [ability in Ability]?: string } = {
   events: "declare simulation.events",
   recovery: "give simulation.quorum",
@@ -63,8 +63,9 @@ export function simulatedPlace<Api>(
 }
 
 /**
- * What is no storm: an operation takes some tens of events and an idle cluster some hundreds per second; a node that
- * catches up over half a millisecond of reordered datagrams takes 200,000 in one, but not for long.
+ * The limits for event storms allow for normal load. An operation takes some tens of events, and an idle cluster some
+ * hundreds per second. A node that catches up over half a millisecond of reordered datagrams takes 200,000 in one
+ * second, but not for long.
  */
 function worldOf(plan: Plan, { simulation }: SimulatedSystem): World {
   const usual = plan.rate > 0 ? 20_000 + 100 * plan.rate : 10_000_000;

@@ -13,7 +13,7 @@ import type { NodeHandle } from "./definition.ts";
 import type { Machines } from "./machines.ts";
 import type { SimulatedService } from "./services.ts";
 
-/** Between two attempts of a probe. */
+/** The pause between two attempts of a probe. */
 const PAUSE: Nanos = 100 * MILLISECOND;
 /** How long a cluster may take to become ready for the first time. */
 const BOOT_LIMIT: Nanos = 120 * SECOND;
@@ -25,9 +25,9 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
   readonly can: Abilities;
   readonly #machines: Machines;
   readonly #connect: (context: ClientContext) => Api;
-  /** One context a node for all its probes, so that they can share a connection. */
+  /** Each node has one context for all its probes, so that they can share a connection. */
   readonly #probeContexts = new Map<NodeId, ServiceContext>();
-  /** By node, what is being tried again and again, with its last error. */
+  /** For each node, the step that is being retried, with its last error. */
   readonly #failing = new Map<NodeId, string>();
   #addresses: ServiceAddresses | undefined;
   #setup: Promise<void> | undefined;
@@ -78,7 +78,7 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
     this.#machines.world.stop();
   }
 
-  /** Why the first wait for the cluster is to be given up, if it is: a finding in words, or a mistake in the set-up. */
+  /** The reason to abandon the boot, if there is one: a finding as text, or a mistake in the setup. */
   abandonBoot(): string | UsageError | undefined {
     const { hooks, world } = this.#machines;
     if (hooks.abandonBoot !== undefined) return hooks.abandonBoot();

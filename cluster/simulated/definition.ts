@@ -1,4 +1,4 @@
-/** What a system says to run in the simulator: `node`, and as much of `simulation` as it needs. */
+/** The fields with which a system runs in the simulator: `node`, and as much of `simulation` as it needs. */
 
 import type { Verdict } from "../../core/checker.ts";
 import type { Abilities, ClusterEvent, DiskFault } from "../../core/cluster.ts";

@@ -30,7 +30,7 @@ export interface DiskOptions extends Partial<SyncLatency> {
   readonly late?: (delay: Nanos) => void;
 }
 
-/** In means. */
+/** A sync counts as late after this many times the mean. */
 export const USUAL_SYNC = 5;
 
 export class SimulatedDisk {
@@ -69,7 +69,7 @@ export class SimulatedDisk {
     return this.names.durable(path)?.safe();
   }
 
-  /** Calls `listener` when a sync has made bytes [from, to) of a file durable. Returns its end. */
+  /** Calls `listener` when a sync has made bytes [from, to) of a file durable. Returns a function that unsubscribes. */
   onDurable(listener: (path: string, from: number, to: number) => void): () => void {
     this.#listeners = [...this.#listeners, listener];
     return () => {
@@ -104,7 +104,7 @@ export class SimulatedDisk {
     this.names = new Names();
   }
 
-  /** The page cache stays; syncs in flight have not happened, which is the worst that can be. */
+  /** The page cache stays. Syncs in flight count as not done, which is the worst case. */
   processEnded(): void {
     for (const inode of this.names.inodes()) inode.abandonSyncs();
   }
@@ -194,7 +194,7 @@ export class SimulatedDisk {
     this.#world.at(this.#orderedOn(inode, time), this.#lane, completion);
   }
 
-  /** A sync has come to its end while whoever asked for it was alive. */
+  /** Called when a sync completes while the process that requested it is alive. */
   synced(inode: Inode, sync: PendingSync): void {
     inode.endSync(sync);
     for (const listener of this.#listeners) listener(inode.path, sync.from, sync.to);
@@ -234,7 +234,7 @@ export class SimulatedDisk {
     });
   }
 
-  // What follows takes no time and throws DiskError: it serves programs that make blocking calls.
+  // The methods below take no time and throw DiskError. They serve programs that make blocking calls.
 
   /** How much longer than usual a request takes. */
   slowness(): Nanos {
@@ -253,7 +253,7 @@ export class SimulatedDisk {
     }
     this.mayFail("change");
     if (this.#faults.lies()) return;
-    // This one covers those that are on their way.
+    // This sync covers those that are in flight.
     inode.abandonSyncs();
     this.synced(inode, inode.beginSync());
   }

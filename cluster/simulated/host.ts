@@ -1,8 +1,8 @@
 /**
  * A simulated machine: a clock, a disk, a network endpoint, and at most one live incarnation of a node.
  *
- * Killing ends the process and leaves the kernel: written data stays in the page cache, connections are closed.
- * Taking the power leaves the disk alone: unsynced data is lost in part, peers hear nothing. A paused process keeps
+ * A kill ends the process but not the kernel: written data stays in the page cache, and connections are closed.
+ * A power loss ends both: unsynced data is lost in part, and peers get no notice. A paused process keeps
  * its clocks running; what was due meanwhile happens late, in order, when it resumes.
  */
 
@@ -211,7 +211,7 @@ export class HostClock implements Clock {
   }
 }
 
-/** Thrown through a node's stack never; a dead incarnation simply does nothing. */
+/** One life of a node's process. Once it is dead its methods do nothing, and never throw into the node's code. */
 class Incarnation implements NodeRuntime, Actor {
   readonly node: NodeId;
   readonly name: NodeId;
@@ -224,7 +224,7 @@ class Incarnation implements NodeRuntime, Actor {
   paused = false;
   /** Pending timers, in no particular but a repeatable order. Invariant: `timers[i].position === i`. */
   readonly timers: HostTimer[] = [];
-  /** What a pause kept back. */
+  /** The callbacks that a pause has held back. */
   #held: (() => void)[] = [];
 
   constructor(host: Host, network: SimulatedNetwork, endpoint: Endpoint, random: Random) {
@@ -320,7 +320,7 @@ class Incarnation implements NodeRuntime, Actor {
     this.#held = [];
   }
 
-  /** Each thing held back becomes an event of its own, now. */
+  /** Each callback that was held back becomes an event of its own, due now. */
   resume(): void {
     this.paused = false;
     const held = this.#held;
@@ -364,7 +364,7 @@ class HostTimer implements Timer {
     this.#schedule();
   }
 
-  /** After a change of the clock's rate. */
+  /** Reschedules the timers after a change of the clock's rate. */
   rearm(): void {
     this.disarm();
     this.#schedule();

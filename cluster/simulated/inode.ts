@@ -11,7 +11,7 @@ import type { DiskErrorCode } from "../../core/runtime/runtime.ts";
 export const PAGE = 4096;
 const SECTOR = 512;
 
-/** A sync on its way: bytes [from, to) as they were when it was asked for. */
+/** A sync in flight, with bytes [from, to) as they were when it was requested. */
 export interface PendingSync {
   readonly from: number;
   readonly to: number;
@@ -26,9 +26,9 @@ export class Inode {
   links = 0;
   /** Of a directory: what the names of its entries begin with. */
   readonly key: string | undefined;
-  /** True time at which the last request asked for will be completed. */
+  /** The true time at which the last request will complete. */
   ready: Nanos = 0;
-  /** Error of a write that nobody waited for; the next sync tells. */
+  /** The error of a write that no caller waited for. The next sync reports it. */
   unreported: DiskErrorCode | undefined;
 
   #cache = new Uint8Array(0);
@@ -90,7 +90,7 @@ export class Inode {
     this.#size = size;
   }
 
-  /** Syncs on their way keep the bytes that they were asked for. */
+  /** Syncs in flight keep the bytes that they were requested for. */
   #changeFrom(position: number): void {
     this.#copy();
     for (const sync of this.#pending)
@@ -128,7 +128,7 @@ export class Inode {
     this.#dirtyFrom = this.#size;
   }
 
-  /** The writer is gone: what was on its way is as dirty as before, and its failed writes are nobody else's. */
+  /** Called when the writer is gone: data in flight is dirty again, and its write errors are not reported to others. */
   abandonSyncs(): void {
     this.unreported = undefined;
     this.#dirtyFrom = this.#volatileFrom();

@@ -106,7 +106,7 @@ export class Link<Q extends Queue = Queue> {
     this.blocked = this.cut || this.#faults.some(({ fault }) => fault.hold === true);
   }
 
-  /** Messages of streams that have to wait because the link is blocked. */
+  /** Counts the messages of streams that have to wait because the link is blocked. */
   countHeld(times: number): void {
     for (const active of this.#faults)
       if (active.fault.cut === true || active.fault.hold === true) active.count("held", times);

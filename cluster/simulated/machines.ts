@@ -1,4 +1,4 @@
-/** The machines of one simulated cluster with its system on them, and what was seen there. */
+/** The machines of one simulated cluster, with its system on them and what was observed there. */
 
 import { NewLogLines } from "../../core/activity.ts";
 import type { Anomaly, Verdict } from "../../core/checker.ts";

@@ -8,7 +8,7 @@ import type { Passage, SimulatedNetwork } from "./network.ts";
 import { RequestTracker } from "./request-tracking.ts";
 import { correlateRpc, describeRpc } from "./rpc.ts";
 
-/** A longer run keeps its last ones, in at most about a tenth of the heap. */
+/** How many messages are kept. A longer run keeps its last ones, in at most about a tenth of the heap. */
 const KEPT = Math.min(400_000, Math.floor(heapLimit / 5_000));
 /** A decoded message is longer, and a replay holds those of the first run too. */
 const KEPT_DECODED = Math.floor(KEPT / 4);

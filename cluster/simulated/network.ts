@@ -102,7 +102,7 @@ export class Endpoint {
   /** Of the host's own events. */
   readonly lane: Lane;
   readonly random: Random;
-  /** Whether there is a kernel that answers. */
+  /** Whether the host has power, so that its kernel responds. */
   powered = true;
   readonly listeners = new Map<string, Listener>();
   readonly receivers = new Map<string, DatagramReceiver>();
@@ -155,7 +155,7 @@ export class SimulatedNetwork {
     return new AttachedNetwork(this, endpoint, actor);
   }
 
-  /** The host's process is gone, its kernel says goodbye to everybody. */
+  /** Called when the host's process is gone. Its kernel closes all connections. */
   processEnded(endpoint: Endpoint): void {
     endpoint.listeners.clear();
     endpoint.receivers.clear();
@@ -218,7 +218,7 @@ export class SimulatedNetwork {
     return broken;
   }
 
-  /** Calls `listener` with every message when it arrives or is dropped. Returns its end. */
+  /** Calls `listener` with every message when it arrives or is dropped. Returns a function that unsubscribes. */
   onMessage(listener: (passage: Passage) => void): () => void {
     this.#taps = [...this.#taps, listener];
     return () => {
@@ -342,7 +342,7 @@ export class SimulatedNetwork {
   }
 }
 
-/** Has the ends of all connections over a link look anew whether their peers can be reached. */
+/** Makes the ends of all connections over a link check again whether their peers are reachable. */
 function review(link: Link<Pipe>): void {
   for (const pipe of link.pipes) {
     pipe.source.review();

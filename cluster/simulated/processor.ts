@@ -1,8 +1,8 @@
 /**
- * A processor that gets so much done and no more. Work takes no time in the simulator; here each request of a client
- * does, and what comes meanwhile waits in line. So does what was asked by clients that have given up since: a server
- * does not know, and that is how an overload outlives its cause (Bronson et al., Metastable Failures in Distributed
- * Systems, HotOS 2021).
+ * A processor with limited throughput. Work normally takes no time in the simulator; here each request of a client
+ * does, and later ones queue. So do the requests of clients that have timed out since, because a server does not know
+ * that. This is how an overload outlives its cause (Bronson et al., Metastable Failures in Distributed Systems, HotOS
+ * 2021).
  */
 import type { Nanos } from "../../core/history/op.ts";
 import type { Network, Runtime } from "../../core/runtime/runtime.ts";
@@ -11,10 +11,10 @@ import { CLIENTS } from "./network.ts";
 /** How long a node is busy with a message of a client. */
 export type Work = (message: unknown) => Nanos;
 
-/** `network` for a node that has `work` with the messages of clients. Nodes speak to each other past the line. */
+/** Wraps `network` so that the messages of clients cost `work`. Messages between nodes bypass the queue. */
 export function withCpuCost(network: Network, runtime: Runtime, work: Work): Network {
   const { clock } = runtime;
-  /** When everything that has come is done. */
+  /** The time at which all queued work is done. */
   let free: Nanos = clock.monotonic();
   const inLine = (cost: Nanos, body: () => void): void => {
     const now = clock.monotonic();

@@ -1,4 +1,4 @@
-/** A simulated cluster for the runner: lets virtual time pass, and says what was seen inside. */
+/** A simulated cluster for the runner: it advances virtual time, and reports what was observed inside. */
 
 import type { Nanos } from "../../core/history/op.ts";
 import type { Observed, Stage } from "../../core/place.ts";

@@ -22,7 +22,7 @@ const FIN = Symbol("fin");
 /** In place of FIN, from a process that aborts the connection or leaves bytes unread. */
 const ABORT = Symbol("abort");
 
-/** Joins two hosts; the ends live their own lives from then on. */
+/** Connects two hosts. The two ends are independent from then on. */
 export function openStream<M>(
   network: SimulatedNetwork,
   from: Endpoint,
@@ -63,9 +63,9 @@ export class End implements Connection<unknown> {
   #vanished = false;
   /** It has received something since it last sent: what it sends next is a request or a reply. */
   #hasTurn = true;
-  /** The owner has closed it and wants to hear nothing, not even what a pause has kept back. */
+  /** Whether the owner has closed it and gets no more callbacks, not even those that a pause has held back. */
   #forsaken = false;
-  /** Gives up on a dial, or on a peer that is out of reach. */
+  /** The timeout of a dial, or of a peer that is unreachable. */
   #patience: EventHandle = NO_EVENT;
 
   constructor(
@@ -111,7 +111,7 @@ export class End implements Connection<unknown> {
     return this.#state === "closed";
   }
 
-  /** Closed without a goodbye: the other end has to find out by itself. */
+  /** Whether it closed without FIN or reset, so that the other end has to find out by itself. */
   get vanished(): boolean {
     return this.#vanished;
   }
@@ -140,7 +140,7 @@ export class End implements Connection<unknown> {
     this.tcp?.sent();
   }
 
-  /** `aborts`: with a reset in place of a goodbye. */
+  /** With `aborts`, it sends a reset instead of FIN. */
   close(aborts = false): void {
     if (this.#actor?.alive !== true) return;
     this.#forsaken = true;
@@ -162,7 +162,7 @@ export class End implements Connection<unknown> {
     });
   }
 
-  /** The SYN has arrived. The kernel answers at once; the process accepts when it runs. */
+  /** The SYN has arrived. The kernel responds at once; the process accepts when it runs. */
   accept({ actor, protocol, accept }: Listener): void {
     this.#actor = actor;
     this.#protocol = protocol;
@@ -213,10 +213,10 @@ export class End implements Connection<unknown> {
     });
   }
 
-  /** The process is gone; the kernel sends what it was given, and says goodbye. */
+  /** Called when the process is gone. The kernel sends the buffered data, and then FIN. */
   processEnded(): void {
     if (this.#state === "closed") return;
-    // Whoever writes bytes has sent no more than the kernel takes.
+    // A writer of bytes has written no more than the kernel buffers.
     this.#end(this.tcp === undefined ? "window" : "all");
     this.other.out.resume();
   }
@@ -230,7 +230,7 @@ export class End implements Connection<unknown> {
     this.other.out.resume();
   }
 
-  /** Looks whether the peer can be reached at all; if not, patience starts to run, if so, it is restored. */
+  /** Checks whether the peer is reachable. If not, the timeout starts to run; if so, it is cancelled. */
   review(): void {
     if (this.#state !== "open") return;
     const other = this.other;
@@ -249,13 +249,13 @@ export class End implements Connection<unknown> {
     }
   }
 
-  /** The peer has not answered for too long. */
+  /** Called when the peer has not responded for too long. */
   giveUp(): void {
     this.#network.options.reached("connection-gave-up");
     this.break("timeout");
   }
 
-  /** Says goodbye after what the kernel holds already, after all, or by a reset. A dial in progress is simply dropped. */
+  /** Closes after the data that the kernel already holds, after all data, or by a reset. A dial in progress is dropped. */
   #end(how: "window" | "all" | "abort"): void {
     const wasOpen = this.#state === "open";
     const hasUnread = this.tcp !== undefined && (this.tcp.unread > 0 || this.other.out.awaitsReader);
@@ -270,7 +270,7 @@ export class End implements Connection<unknown> {
     }
   }
 
-  /** No goodbye will come from here. */
+  /** Closes without sending FIN or a reset. */
   vanish(): void {
     this.#vanished = true;
     this.other.review();
@@ -304,7 +304,7 @@ export class Pipe {
   readonly #network: SimulatedNetwork;
   #head: Segment | undefined;
   #tail: Segment | undefined;
-  /** One that has arrived, to be used again: mostly no more than one is on its way. */
+  /** A delivered segment, kept for reuse. Usually no more than one is in flight. */
   #spare: Segment | undefined;
   #length = 0;
   /** Arrival of the head. None while the link is blocked, the receiver paused, or the handshake not done. */
@@ -411,7 +411,7 @@ export class Pipe {
     for (const { message, sentAt } of rest) this.#tap(message, sentAt, false);
   }
 
-  /** What has not left the host when its power goes is gone, a goodbye included. */
+  /** Drops what has not left the host when it loses power, including FIN. */
   loseUnsent(): void {
     if (!this.link.blocked) return;
     this.source.vanish();
@@ -463,7 +463,7 @@ export class Pipe {
     this.source.other.break(reason);
   }
 
-  /** There is no kernel to answer. A SYN, or bytes, are sent again until their sender has had enough. */
+  /** The receiver has no power. A SYN, or bytes, are retransmitted until their sender times out. */
   #intoTheVoid(segment: Segment): void {
     const { now } = this.#network.world;
     const { tcp, open } = this.source;

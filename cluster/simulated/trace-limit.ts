@@ -1,8 +1,8 @@
-/** The trace of a simulated run only explains its verdict, so a run gives it up before it fills the heap. */
+/** The trace of a simulated run only explains its verdict, so a run drops it before it fills the heap. */
 import type { ClusterEvent } from "../../core/cluster.ts";
 import { heapLimit } from "../heap.ts";
 
-/** The only event of a trace that was given up. A part of a trace would tell a wrong story. */
+/** The only event of a trace that was dropped. A partial trace would mislead. */
 export const TRACE_DROPPED = "trace-dropped";
 /** About a fifth of the heap. */
 const MOST_EVENTS = Math.floor(heapLimit / 1_200);

@@ -1,9 +1,9 @@
-/** What experiments have shown of the cause of a failure, in sentences that say on how many runs they rest. */
+/** Describes the cause of a failure as experiments have shown it, in sentences that say how many runs they rest on. */
 import type { Cause, FaultEvidence, Moment, Suspects } from "../../core/cause.ts";
 import { areApart, noReturn, rate, rise } from "../../core/shrink/futures.ts";
 import { at, counted, listed } from "../html/format.ts";
 
-/** For a terminal. */
+/** The sentences for a terminal. */
 export function describeCause(cause: Cause): string[] {
   const { futures, suspects } = cause;
   return [
@@ -40,7 +40,10 @@ function describeFault({ fault, with: having, without, isNeeded }: FaultEvidence
   return isNeeded ? `Needs ${fault}: ${runs}.` : `May need ${fault}: ${runs}, which may be coincidence.`;
 }
 
-/** In a sentence or two: whether a moment decided, which, and from when on it was lost. Needs two moments. */
+/**
+ * Says in a sentence or two whether some moment decided the failure, and from when on it was inevitable. Needs two
+ * moments.
+ */
 export function describeRise(moments: readonly Moment[]): string {
   const { from, to } = rise(moments);
   const [first, last] = [moments[0], moments.at(-1)] as [Moment, Moment];

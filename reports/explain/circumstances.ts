@@ -1,4 +1,7 @@
-/** What else was going on, for any system: leaders, restarts and messages. These are facts, and none is called the cause. */
+/**
+ * The circumstances of a violation in any system: leaders, restarts and messages. These are facts, and none is called
+ * the cause.
+ */
 import type { NodeId } from "../../core/history/op.ts";
 import { at, counted, listed, where } from "../html/format.ts";
 import { faultLabel } from "./fault-effects.ts";
@@ -19,7 +22,7 @@ export function allRivals({ scene, from, until }: Violation<Recording>): Overlap
   );
 }
 
-/** The last two of them; two of one term first. */
+/** The last two rival leaders. Two of the same term take precedence. */
 export function rivalsOf(violation: Violation<Recording>): Overlap | undefined {
   const pairs = allRivals(violation);
   const ofOneTerm = pairs.find(({ older, newer }) => older.term === newer.term && older.term > 0);
@@ -206,7 +209,7 @@ export function redeliverySteps({ scene, window: { redelivered } }: Violation<Re
   ];
 }
 
-/** More are how the system works. */
+/** With more redelivered messages than this, redelivery is taken to be how the system works. */
 const FEW_REDELIVERED = 20;
 const MESSAGE_LENGTH = 44;
 

@@ -18,7 +18,7 @@ export interface Contradiction {
   readonly operations: readonly FindingOperation[];
   readonly edges: readonly Edge[];
   readonly steps: readonly Candidate[];
-  /** Of a cycle of transactions. */
+  /** Only a cycle of transactions has its own headline. */
   readonly headline?: Headline;
 }
 
@@ -200,7 +200,7 @@ const DEPENDENCIES: { readonly [type: string]: string } = {
   realtime: "{from} completed before {to} was invoked",
   process: "one process ran them in that order",
 };
-/** Of the checker's sentences for all edges together; beyond it, edges are stated without their values. */
+/** The word limit for the checker's sentences on all edges together. Beyond it, edges are stated without their values. */
 const CYCLE_WORDS = 56;
 
 function ofCycle(

@@ -4,7 +4,7 @@ import type { Operation } from "../../core/history/history.ts";
 import { at, whose } from "../html/format.ts";
 import { shown } from "../html/html.ts";
 
-/** Of changed operations, only the one that completed the proof: those before it merely set the stage. */
+/** Among the changed operations, only the one that completed the proof is mentioned. Earlier ones only prepare it. */
 export function describeContrasts(
   { result }: Pick<FinishedRun, "result">,
   proof: readonly Operation[],

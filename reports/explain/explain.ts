@@ -1,4 +1,4 @@
-/** From a finished run, or just a history and its verdicts, to its finding. Only recorded facts are stated. */
+/** Builds the finding of a finished run, or of just a history and its verdicts. Only recorded facts are stated. */
 import type { Verdict } from "../../core/checker.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { strings } from "../../core/history/fault-spans.ts";
@@ -25,7 +25,7 @@ import { faultSteps, MOST_DRAWN, suspectsOf } from "./suspects.ts";
 import { clipped, firstWords, wordCount } from "./values.ts";
 import { factsOf, type Recording, type Violation, violationOf } from "./violation.ts";
 
-/** Of the headline and the steps together. */
+/** The word limit for the headline and the steps together. */
 const WORDS = 76;
 const EXPLANATION_WORDS = 30;
 

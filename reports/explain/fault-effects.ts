@@ -7,7 +7,7 @@ import { literal } from "./values.ts";
 const ROLES: readonly string[] = ["victim", "second", "leader", "successor", "to"];
 /** Fields that are shown in another way, or say how the fault was drawn. */
 const SKIPPED: readonly string[] = ["instant", "round", "target", "bites", "victim", "kind", "shape"];
-/** Links of an irregular cut that are listed. */
+/** How many links of an irregular cut are listed. */
 const MOST_LINKS = 4;
 
 /** The nodes that it hit or was aimed at. */
@@ -48,7 +48,7 @@ function plain(evidence: Fields): string[] {
   });
 }
 
-/** Sides that are cut off from each other; else who cannot send to whom. */
+/** Names the sides that are cut off from each other, or else which nodes cannot send to which. */
 function cutLabel(cut: FaultSpan["cut"], nodes: readonly NodeId[]): string {
   const isCut = (from: NodeId, to: NodeId): boolean => cut.some(([a, b]) => a === from && b === to);
   const set = (members: readonly NodeId[]): string =>

@@ -1,4 +1,4 @@
-/** How long a fault was really in force. */
+/** Corrects how long a fault was really active. */
 import { type CoreIsolation, type FaultSpan, fields } from "../../core/history/fault-spans.ts";
 
 /**

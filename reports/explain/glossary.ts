@@ -16,7 +16,7 @@ export interface Entry {
 /** The first clause applies whose fields the anomaly has. */
 export type Wording = readonly [title: string, ...clauses: string[]];
 
-/** Of the models of locks. */
+/** The clause for the models of locks. */
 const IN_STATE = "process {process} {operation}[ on key {key}] while it was {state}";
 const HOLDERS: Wording = [
   "Mutual exclusion violated",

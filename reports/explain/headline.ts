@@ -8,13 +8,13 @@ import { filled, firstWords } from "./values.ts";
 export interface Headline {
   readonly title: string;
   readonly clause: string;
-  /** The clause is the checker's whole explanation. */
+  /** Whether the clause is the checker's whole explanation. */
   readonly isWhole?: boolean;
-  /** The clause has values from the anomaly's facts. */
+  /** Whether the clause has values from the anomaly's facts. */
   readonly isConcrete?: boolean;
 }
 
-/** Characters of an explanation that may be the headline: in place of a clause of the glossary, and where there is none. */
+/** The longest explanation, in characters, that may be the headline: instead of a glossary clause, and if there is none. */
 const SHORT = 100;
 const LONG = 150;
 const FIRST_WORDS = 12;

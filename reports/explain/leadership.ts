@@ -1,4 +1,4 @@
-/** Who led when, in a system that has leaders. */
+/** Finds which node was leader when, in a system that has leaders. */
 import type { ClusterEvent } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { outagesOf, type Traced } from "./outages.ts";
@@ -29,7 +29,7 @@ export type RoleOf = (event: ClusterEvent) => { readonly leads: boolean; readonl
 const logged: RoleOf = ({ kind, detail }) =>
   kind === "role" ? { leads: detail.leads === true, term: Number(detail.term) } : undefined;
 
-/** By beginning. A leadership ends with the node's next role, or when its process does. */
+/** The leaderships in the order of their start. One ends with the node's next role, or with its process. */
 export function leadersOf(run: Traced, end: Nanos, roleOf: RoleOf = () => undefined): Leadership[] {
   const { trace } = run;
   const leaderships: Leadership[] = [];

@@ -35,12 +35,12 @@ export interface Life {
   readonly omitted: number;
 }
 
-/** Of each kind, the first and the last so many are kept, and those that have a role. */
+/** For each kind, this many of the first and of the last events are kept, and all that have a role. */
 const ENDS = { operation: 6, message: 20, file: 20, node: 10, fault: 8 } as const;
 /** File operations before a node went down, and after it came back. */
 const AROUND_OUTAGE = 5;
 const STARTUP: Nanos = 50e6;
-/** How soon after a message has arrived a node's next one is taken for its reaction. */
+/** A node's next message counts as its reaction if it is sent this soon after one has arrived. */
 const REACTION: Nanos = 20e6;
 const TEXT_LENGTH = 80;
 
@@ -71,7 +71,7 @@ export function lifeOf(violation: Violation, proof: readonly Operation[], title:
   };
 }
 
-/** The same thing in one millisecond is one row: on several nodes, or several times. */
+/** Merges equal events within one millisecond into one row, whether they are on several nodes or repeated. */
 function merged(events: readonly LifeEvent[]): LifeEvent[] {
   const groups = new Map<string, LifeEvent[]>();
   for (const event of events) {
@@ -236,7 +236,7 @@ function faults(violation: Violation, title: string, from: Nanos): LifeEvent[] {
     if (!isNear && role === undefined) return [];
     const label = faultLabel(span, scene.nodes);
     const begins: LifeEvent = { time: effectiveAt(span, scene), node: "", kind: "fault", text: label, role };
-    // When a node is back has a row of its own.
+    // A node's return gets a row of its own.
     const ends = span.until <= window.until && span.until > span.doneBy && !("effects" in Object(span.did));
     return ends ? [begins, { time: span.until, node: "", kind: "fault", text: `${label} ends` }] : [begins];
   });

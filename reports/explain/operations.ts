@@ -8,7 +8,7 @@ import { clipped, literal } from "./values.ts";
 
 export const CALL_LENGTH = 28;
 export const RESULT_LENGTH = 24;
-/** Fields whose names go without saying, in the order in which they are shown. */
+/** Fields that are shown without their names, in the order in which they are shown. */
 const BARE: readonly string[] = ["kind", "user", "key", "value"];
 /** Fields of requests in which 0 means that they are not set. */
 const UNSET: readonly string[] = ["revision", "limit", "ttl"];

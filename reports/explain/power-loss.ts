@@ -1,4 +1,4 @@
-/** What each loss of power took from a node's disk. */
+/** Finds what each power loss destroyed on a node's disk. */
 import type { FileOperation } from "../../core/call-site.ts";
 import { type FaultSpan, type Fields, fields, strings } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
@@ -17,7 +17,10 @@ export interface DataLoss {
   readonly isGone: boolean;
 }
 
-/** Only those that took something, by time. The simulator traces them; real backends have them in a fault's evidence. */
+/**
+ * The power losses that destroyed something, by time. The simulator traces them; real backends have them in a fault's
+ * evidence.
+ */
 export function dataLosses({ trace }: Recording, spans: readonly FaultSpan[]): DataLoss[] {
   const recorded = spans.flatMap(({ did, from }) =>
     Object.entries(fields(fields(did).effects ?? null)).map(([node, effect]) => ({

@@ -19,7 +19,7 @@ import { listedOperations, type Violation, violationOf } from "./violation.ts";
 
 /** Its `witness` is the whole proof, with what is related to the checker's. */
 export interface Story extends Violation, Pick<Explanation, "column" | "tables" | "moments"> {
-  /** That of the finding. */
+  /** The headline of the finding. */
   readonly headline: string;
   readonly finding: Finding;
   readonly chapters: readonly { readonly title: string; readonly sentences: readonly string[] }[];
@@ -90,7 +90,7 @@ function faults(violation: Violation, title: string): string[] {
     .map((span) => `From ${at(span.from)} to ${at(span.until)}: ${describeSpan(span, scene.nodes)}.`);
 }
 
-/** The first of each other name. */
+/** The first anomaly of each other name. */
 function others(
   { run, anomaly }: Violation,
   { anomalies }: Explainer,

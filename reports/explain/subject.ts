@@ -12,7 +12,7 @@ export interface Subject {
   readonly name: string;
   /** What stands for it in operations and messages. */
   readonly words: readonly string[];
-  /** It is an id that clients chose, so whatever mentions it is about it. A number may be a coincidence. */
+  /** Whether it is an id that clients chose, so that whatever mentions it is about it. A number may be a coincidence. */
   readonly isId: boolean;
 }
 

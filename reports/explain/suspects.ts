@@ -1,4 +1,4 @@
-/** Which faults the steps name: those in the window that evidence singles out, or else how many there were. */
+/** Chooses the faults that the steps name: those in the window that evidence singles out, or else just their number. */
 import type { Cause } from "../../core/cause.ts";
 import { coreIsolationOf, type FaultSpan, fields, strings } from "../../core/history/fault-spans.ts";
 import { UNNAMED_FAULT } from "../../core/history/formats/jepsen-faults.ts";
@@ -102,7 +102,7 @@ function weigher(violation: Violation<Recording>, isLoss: boolean): (span: Fault
         return previous !== undefined && hits(previous.node, election.from);
       }) ||
       dropped.some(({ from, to, sent }) => hits(from, sent) || hits(to, sent));
-    // A fault that names no victims may have hit anybody.
+    // A fault that names no victims may have hit any node.
     return isPart ? 2 : Number(victims.length === 0 || victims.some((node) => concerned.includes(node)));
   };
 }
@@ -115,7 +115,7 @@ export function isCausedBy(span: FaultSpan, node: NodeId, time: Nanos): boolean 
     : time <= span.until && strings(fields(span.healed).struck).includes(node);
 }
 
-/** When it took effect: a kill may have waited for its moment. */
+/** When the fault took effect. A kill may have waited for an event. */
 export function effectiveAt(span: FaultSpan, scene: Scene): Nanos {
   return outageBy(span, scene)?.from ?? span.from;
 }

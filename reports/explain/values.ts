@@ -3,7 +3,7 @@ import type { Facts } from "../../core/checker.ts";
 import type { Json } from "../../core/history/op.ts";
 import { counted, lasting, listed } from "../html/format.ts";
 
-/** Items of a list that are shown: its last ones. */
+/** How many items of a list are shown. They are its last ones. */
 const ITEMS = 4;
 const VALUE_LENGTH = 40;
 /** Fields that quote an error or a log. */

@@ -11,7 +11,7 @@ import type { Scene } from "./scene.ts";
 import { heardAt } from "./watches.ts";
 import { type Window, windowOf } from "./window.ts";
 
-/** What is enough to explain a violation: a history from elsewhere has no more. */
+/** The least that is needed to explain a violation. A history from elsewhere has no more. */
 export interface Recording
   extends Pick<FinishedRun, "history" | "trace">,
     Partial<Pick<FinishedRun, "plan" | "messages" | "files">> {
@@ -79,7 +79,7 @@ export function factsOf({ anomaly, verdict }: Pick<Violation, "anomaly" | "verdi
   return { node: typeof node === "string" ? node : undefined, term, index, process, asked };
 }
 
-/** Operations of a run that a reader can take in. */
+/** A run with at most this many operations is listed whole. */
 const FEW = 16;
 
 /**
@@ -106,7 +106,7 @@ export function listedOperations(
   return { proof, rest: client.length > FEW ? [] : client.filter((operation) => !proof.includes(operation)) };
 }
 
-/** What takes precedence; then the more severe, the shorter proof, the earlier. */
+/** Chooses the anomaly to report: by precedence, then the more severe, the shorter proof, and the earlier. */
 function strongest(
   verdicts: readonly Verdict[],
 ): { readonly anomaly: Anomaly; readonly verdict: Verdict } | undefined {

@@ -1,4 +1,4 @@
-/** The stretch of a run in which it went wrong: from the last moment known to be right to the first that was wrong. */
+/** The window of a violation: from the last moment known to be right to the first that was wrong. */
 import { lastRight } from "../../checkers/findings.ts";
 import { FINAL } from "../../checkers/properties/settling.ts";
 import type { Anomaly } from "../../core/checker.ts";
@@ -14,7 +14,7 @@ export const SHORTLY: Nanos = 5e9;
 export interface Window {
   readonly from: Nanos;
   readonly until: Nanos;
-  /** Something shows that all was right at `from`. Otherwise that is just shortly before the violation. */
+  /** Whether something shows that all was right at `from`. Otherwise `from` is just shortly before the violation. */
   readonly isBounded: boolean;
   /** The operation whose result is wrong, and the one that it contradicts. */
   readonly culprit: Operation | undefined;
@@ -34,7 +34,7 @@ export interface Window {
   readonly redelivered: readonly (readonly MessageRecord[])[];
 }
 
-/** Repeated messages that are searched for ids. */
+/** How many repeated messages are searched for ids. */
 const MOST_REPEATS = 200;
 
 /** `from` and `until` are those of the violation. */

@@ -65,7 +65,7 @@ function witnessLinks(run: FinishedRun, anomaly: Anomaly): Content {
     : html`<br>${witness.map((op) => html`${jump(op.invokeIndex, `${op.f} of process ${op.process}`)} `)}`;
 }
 
-/** For a person, and for a machine. */
+/** The proofs, both readable and machine-checkable. */
 function proofs({ history }: FinishedRun, verdict: Verdict, anomaly: Anomaly): Content {
   const certificate = certify(history, verdict, anomaly);
   const id = `${verdict.checker}${verdict.anomalies.indexOf(anomaly)}`;

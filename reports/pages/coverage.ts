@@ -1,4 +1,4 @@
-/** What a run exercised: how each function fared while each fault was in force, and what was never tried. */
+/** What a run exercised: the outcomes of each function under each fault, and what was never tried. */
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
@@ -19,7 +19,7 @@ export interface Outcomes {
 
 type Counts = { -readonly [outcome in keyof Outcomes]: number };
 
-/** An operation counts for every fault that was in force at any moment between its question and its answer. */
+/** An operation counts for every fault that was active at any moment between its invocation and its completion. */
 export function exercised(operations: readonly Operation[], spans: readonly FaultSpan[]): Exercise {
   const injected = spans.filter(({ refused }) => refused === undefined);
   const kinds = [...new Set(injected.map(({ fault }) => fault))];
@@ -52,7 +52,7 @@ export function exercised(operations: readonly Operation[], spans: readonly Faul
   };
 }
 
-/** Spans of one fault, asked about operations in the order of their invocation. */
+/** The spans of one fault, which are queried with operations in the order of their invocation. */
 class Stretches {
   readonly #spans: readonly Pick<FaultSpan, "from" | "until">[];
   #next = 0;

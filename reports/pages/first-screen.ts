@@ -10,7 +10,7 @@ import { findingPicture } from "../picture/finding.ts";
 import { prefixLine } from "../picture/prefix.ts";
 import { type Origin, repeatBox, verdictLine } from "./origin.ts";
 
-/** Of 150 on the screen; the titles of the folded sections may have the rest. */
+/** The screen has room for 150 words, and the titles of the folded sections may have the rest. */
 const MOST_WORDS = 139;
 const LONGEST_HEADLINE = 200;
 const LONGEST_STEP = 220;
@@ -19,7 +19,7 @@ interface Content {
   readonly finding: Finding;
   readonly isTerse: { readonly commands?: true; readonly origin?: true; readonly picture?: true };
   readonly hasPrefix: boolean;
-  /** Of a step; the headline may have twice as many. */
+  /** The word limit of a step. The headline may have twice as many. */
   readonly words: number;
 }
 
@@ -29,7 +29,7 @@ const terse =
   (part: keyof Content["isTerse"]): Saving =>
   ({ isTerse }) => ({ isTerse: { ...isTerse, [part]: true } });
 
-/** What goes, one after the other, until the words are few enough. The folded sections have all of it. */
+/** What is dropped, in order, until the words fit. The folded sections still have all of it. */
 const SAVINGS: readonly Saving[] = [
   ({ finding }) => ({ finding: withoutUnnamed(finding, "faults") }),
   terse("commands"),

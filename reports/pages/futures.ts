@@ -18,7 +18,7 @@ export interface Happening {
   readonly what: string;
 }
 
-/** Rows shown of a stretch: its last, which are nearest to what they led to. */
+/** How many rows of an interval are shown. They are its last, which are nearest to what they led to. */
 const MOST_HAPPENINGS = 60;
 const MOST_MARKS = 12;
 

@@ -5,7 +5,10 @@ import { at, counted } from "../html/format.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 import { section } from "../html/section.ts";
 
-/** Lines of all nodes together. Each log shows its first ones, its last ones, and twice as many around the focus. */
+/**
+ * The limit on lines of all nodes together. Each log shows its first ones, its last ones, and twice as many around the
+ * focus.
+ */
 const MOST = 4_000;
 const LONGEST = 300;
 /** The time that a line begins with, which the report shows in its own way. */

@@ -10,7 +10,7 @@ export interface Origin {
   readonly repeat: string;
   /** What the page holds of its run, and the command that repeats the run from that. */
   readonly replay?: { readonly record: Json; readonly command: string };
-  /** Of a history that others recorded: what is shown in place of the run's plan, of which nothing is then said. */
+  /** For a history that was recorded elsewhere, this is shown instead of the run's plan. */
   readonly source?: Source;
   readonly related?: Related | undefined;
 }
@@ -54,7 +54,7 @@ export function verdictLine(
   return html`<p class="origin"><span class="badge ${tone}">${word.toUpperCase()}</span> ${facts.map((fact) => html`<span>${shortened(fact, 80)}</span> `)}</p>`;
 }
 
-/** By flags if that is short, and from the report itself. */
+/** Shows how to repeat the run: by flags if that is short, and from the report itself. */
 export function repeatBox({ repeat, replay }: Origin, isTerse = false): Html {
   const byFlags = replay === undefined || (repeat.length <= LONGEST_COMMAND && !isTerse);
   const [first, second] = new Set([...(byFlags ? [repeat] : []), ...(replay ? [replay.command] : [])]);

@@ -49,7 +49,7 @@ export interface ReportOptions extends Origin {
 /** The element that holds `Origin.replay.record`. */
 export const RUN_RECORD = "run-record";
 
-/** Operations in the timeline: some twenty bytes of the file each. */
+/** The limit on operations in the timeline. Each takes some twenty bytes of the file. */
 const MOST_OPERATIONS = 120_000;
 
 /** A part that cannot be made is left out, and the page says so. If that is the frame of all parts, the page is brief. */

@@ -13,12 +13,12 @@ import { type Change, changesOf, heardBy, isWatch, type WatchRecord } from "../c
 import { at } from "../html/format.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 
-/** Rows that are as they should be, kept on each side of one that is not. */
+/** How many correct rows are kept on each side of a wrong one. */
 const AROUND = 2;
 const MOST = 20;
 
 interface Logged extends Change {
-  /** Who knows of it. */
+  /** The writer or watch that saw the change. */
   readonly by: string;
 }
 

@@ -23,7 +23,7 @@ http2
       if (stream.closed) return;
       socket.off("error", refuse);
       stream.respond();
-      // Whoever ends with an error takes the other along.
+      // An error on either side closes the other.
       pipeline(stream, socket, stream, () => {});
     });
   })

@@ -16,7 +16,7 @@ const redirected = new Map<string, { readonly dial: Dial; readonly junction: Jun
 const prototype = net.Socket.prototype as { connect: Connect };
 const plain = prototype.connect;
 
-/** Gives the function that ends it. */
+/** Returns the function that ends the redirection. */
 export async function redirect(hosts: ReadonlyMap<string, Dial>): Promise<() => void> {
   const junction = await Junction.open();
   for (const [host, dial] of hosts) redirected.set(host, { dial, junction });

@@ -1,6 +1,6 @@
 /**
- * The way to nodes that the tester has no route to: connections are carried through a pair of streams, such as those of
- * Docker's API or of ssh, and nothing else has to be open. `gate.ts` is the other end.
+ * A tunnel to nodes that the tester has no route to. Connections are carried through a pair of streams, such as those
+ * of Docker's API or of ssh, so no port has to be open. `gate.ts` is the other end.
  */
 import { once } from "node:events";
 import http2 from "node:http2";
