@@ -142,7 +142,6 @@ export {
 export { type Driver, optionalDriver } from "../systems/driver.ts";
 export { type EffectsOptions, effects } from "../systems/effects/service.ts";
 export type { EtcdOptions } from "../systems/etcd/options.ts";
-export { etcd } from "../systems/etcd/service.ts";
 export type { MaelstromProgram } from "../systems/maelstrom/real/program.ts";
 export { maelstrom } from "../systems/maelstrom/system.ts";
 export { mariadb } from "../systems/mariadb/service.ts";
@@ -197,6 +196,7 @@ export type { Conclusion as Tuning } from "./campaign/tune/conclusion.ts";
 export type { StudyInput } from "./campaign/tune/study.ts";
 export type { Zoo } from "./campaign/zoo/matrix.ts";
 export type { Clients } from "./compatibility/clients.ts";
+export { etcd } from "./compatibility/etcd.ts";
 export { places } from "./places.ts";
 export { type Config, defineConfig } from "./project/config.ts";
 export type { ProjectChecker } from "./registry.ts";

@@ -25,6 +25,16 @@ describe("exports", () => {
   });
 });
 
+it("etcd() of faultline is still the model, and also a service", () => {
+  const put = { f: "put", value: { key: "k", value: "v" } } as const;
+  const [now, released] = [faultline.etcd(), checkers.etcd()];
+  expect(now.key(now.step(now.init, put, undefined)!)).toBe(
+    released.key(released.step(released.init, put, undefined)!),
+  );
+  expect(Object.keys(now)).toEqual(Object.keys(faultline.etcd({})));
+  expect(now).toHaveProperty("ports");
+});
+
 it("no version of a user's library blocks the install", () => {
   const { peerDependencies, peerDependenciesMeta } = json("../../package.json");
   for (const [name, range] of Object.entries(peerDependencies))

@@ -6,12 +6,7 @@ import { clientUrl } from "./members.ts";
 import type { EtcdOptions } from "./options.ts";
 import { etcd as system } from "./system.ts";
 
-/**
- * An etcd cluster. Its `urls` are the endpoints of its members. In the simulator, `raftkv` stands in for it.
- *
- * @example
- * services: { store: etcd({ replicas: 3 }) }
- */
+/** Users get it through src/compatibility/etcd.ts, which describes it. */
 export function etcd(options: ServiceOptions<EtcdOptions> = {}): SharedService {
   return defineService({
     ...serviceOf(system, options),
