@@ -12,6 +12,16 @@ import type { Json, NodeId, Process } from "../core/history/op.ts";
 /** How many anomalies of one name are explained. */
 const TOLD_PER_NAME = 5;
 
+/**
+ * Collects the anomalies that a checker finds, and makes its {@link Verdict}.
+ *
+ * @example
+ * const findings = new Findings();
+ * const reads = history.byFunction("read").filter(({ type }) => type === "ok");
+ * for (const read of reads)
+ *   if (read.output === -1) findings.add("negative value", "bounds", [read.invokeIndex], () => `${who(read)} read -1`);
+ * findings.verdict("bounds", reads.length, "reads");
+ */
 export class Findings {
   readonly anomalies: Anomaly[] = [];
   readonly #counts = new Map<string, number>();
@@ -19,8 +29,8 @@ export class Findings {
   readonly #culprits = new Set<number | undefined>();
 
   /**
-   * `explain` is called only if the anomaly is reported. With `facts`, the witness begins with the operation that is
-   * contradicted and ends with the culprit, unless the facts name others.
+   * Records an anomaly. `explain` is called only if the anomaly is reported. With `facts`, the witness begins with the
+   * operation that is contradicted and ends with the one that contradicts it, unless the facts name others.
    */
   add(
     name: string,
@@ -37,7 +47,7 @@ export class Findings {
     }));
   }
 
-  /** The same where the proof, too, takes work to find. */
+  /** Records an anomaly as `add` does, but also computes its witness only if it is reported. */
   tell(name: string, guarantee: string, about: () => Omit<Anomaly, "name" | "guarantee">): void {
     const count = (this.#counts.get(name) ?? 0) + 1;
     this.#counts.set(name, count);
@@ -61,9 +71,9 @@ export class Findings {
   }
 
   /**
-   * Invalid if anything was found; else unknown if nothing was checked or `doubt` says why it is not sure;
-   * else valid. `unit` is the plural of what `checked` counts. `reads` are the operations that were each checked on
-   * their own, by invocation: an anomaly of one then names the last that was right.
+   * Returns "invalid" if anything was found, "unknown" if nothing was checked or `doubt` gives a reason, and otherwise
+   * "valid". `unit` is the plural of what `checked` counts. `reads` are the operations that were checked one by one, in
+   * order of invocation; an anomaly then names the last correct one.
    */
   verdict(
     checker: string,
@@ -147,7 +157,12 @@ function isSame(a: Anomaly, b: Anomaly): boolean {
   return a.name === b.name && a.explanation === b.explanation && `${a.witness}` === `${b.witness}`;
 }
 
-/** "process 3 on n2", or without the node if it is not known. */
+/**
+ * Names the process and the node of an operation. The node is omitted if it is unknown.
+ *
+ * @example
+ * who({ process: 3, node: "n2" }); // "process 3 on n2"
+ */
 export function who(actor: { readonly process: Process; readonly node: NodeId | undefined }): string {
   return actor.node === undefined ? `process ${actor.process}` : `process ${actor.process} on ${actor.node}`;
 }

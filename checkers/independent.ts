@@ -4,9 +4,13 @@ import { worst } from "../core/compose.ts";
 import type { Json, Signature } from "../core/history/op.ts";
 
 /**
- * Sound only for properties that hold of the whole exactly if they hold of each key: linearizability and what is
- * defined per key, but not isolation of transactions nor sequential consistency. Operations without a key are
- * not looked at; if there are no others, nothing was checked.
+ * Makes a checker that checks each key separately. That is sound for linearizability and for properties that are
+ * defined per key, but not for transactional isolation or sequential consistency. Operations without a key are not
+ * checked.
+ *
+ * @example
+ * declare const ofOneKey: Checker;
+ * const ofAllKeys = independent(ofOneKey);
  */
 export function independent<S extends Signature>(checker: Checker<S>): Checker<S> {
   return {

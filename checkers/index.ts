@@ -32,6 +32,10 @@ export { type RegisterCall, register } from "./models/register.ts";
 export { set as linearizableSet } from "./models/set.ts";
 export { versionedRegister } from "./models/versioned-register.ts";
 export { type Analysis, analyseLists, analyseRegisters } from "./transactions/analysis.ts";
-export { listAppendChecker, rwRegisterChecker } from "./transactions/checker.ts";
+export {
+  listAppendChecker,
+  rwRegisterChecker,
+  type TransactionCheckerOptions,
+} from "./transactions/checker.ts";
 export type { MicroOp, TransactionSignature } from "./transactions/transaction.ts";
 export { weakIsolationChecker } from "./transactions/weak-isolation.ts";

@@ -20,8 +20,11 @@ export interface Options {
 }
 
 /**
- * Whether every object in a history is linearizable with respect to `model`. `translate` says what an operation did
- * to which objects; for functions that are the model's own, that is `asCalled`.
+ * Checks that every object in a history is linearizable with respect to `model`. `translate` maps an operation to calls
+ * of the model; use {@link asCalled} if the functions are the model's own.
+ *
+ * @example
+ * const { validity, anomalies } = checkLinearizable(history, register(), asCalled<RegisterCall>);
  */
 export function checkLinearizable<S extends Signature, State, In, Out>(
   history: History<S>,
@@ -33,8 +36,11 @@ export function checkLinearizable<S extends Signature, State, In, Out>(
 }
 
 /**
- * Whether transactions of steps such as `["append", 1, 2]`, `["w", 1, 2]` and `["r", 1, null]` keep what a consistency
- * model guarantees, `strict-serializable` unless another is named; the evidence names the strongest that survives.
+ * Checks transactions of {@link MicroOp}s against a consistency model, which is `strict-serializable` by default. The
+ * verdict's evidence names the strongest model that is not ruled out.
+ *
+ * @example
+ * checkTransactions(transactions, { model: "snapshot-isolation" });
  */
 export function checkTransactions(
   history: History<TransactionSignature>,
@@ -45,14 +51,25 @@ export function checkTransactions(
   return checker.check(history, new Budget(budget));
 }
 
-/** Whether watches delivered every change once, in order and atomically: etcd's guarantees. */
+/**
+ * Checks etcd's guarantees for watches: every change is delivered once, in order and atomically.
+ *
+ * @example
+ * declare const watches: Parameters<typeof checkWatch>[0];
+ * checkWatch(watches);
+ */
 export function checkWatch(history: History<WatchSignature>): Verdict {
   return watchChecker.check(history, new Budget(STEPS));
 }
 
 /**
- * A history from text in any of the formats that are known, detected from its beginning; `pieces` may be the text as it
- * comes. Throws FormatError, or MalformedHistory for events that do not make a history.
+ * Parses a history in any supported format, which it detects from the beginning. The text may be given in pieces. It
+ * throws {@link FormatError}, or {@link MalformedHistory} if the events do not form a history.
+ *
+ * @example
+ * import { readFileSync } from "node:fs";
+ *
+ * const recorded = readHistory(readFileSync("history.edn", "utf8"));
  */
 export function readHistory(...pieces: readonly string[]): History {
   const source = new TextSource(pieces);

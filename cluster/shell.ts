@@ -1,4 +1,9 @@
-/** The words of a command as one line, from which a POSIX shell reads the same words. */
+/**
+ * Quotes a command as one line for a POSIX shell.
+ *
+ * @example
+ * shellLine(["echo", "two words"]); // 'echo' 'two words'
+ */
 export function quoted(command: readonly (string | number)[]): string {
   return command.map((word) => `'${String(word).replaceAll("'", "'\\''")}'`).join(" ");
 }

@@ -4,7 +4,9 @@
  */
 import type { Cluster, Disks, Links } from "./cluster.ts";
 
+/** The result of {@link linksOf}. */
 export type LinkControl = Required<Pick<Links, "inject">> & Omit<Links, "inject" | "spoil">;
+/** The result of {@link disksOf}. */
 export type DiskControl = Required<Pick<Disks, "inject">> & Omit<Disks, "inject" | "spoil">;
 
 /** Adds the deprecated name of `inject`, which a backend has to offer. */
@@ -15,9 +17,12 @@ export function withAlias<Control extends LinkControl | DiskControl>(
 }
 
 /**
- * The links of a cluster, for a fault that needs the ability `links`. Throws if the backend does not have it.
+ * Returns the {@link Links} of a cluster, for a fault that needs the ability `links`. It throws if the backend lacks
+ * that.
  *
- * `await linksOf(cluster).inject([["n1", "n2"]], { cut: true })` drops what n1 sends to n2.
+ * @example
+ * declare const cluster: Cluster<unknown>;
+ * const handle = await linksOf(cluster).inject([["n1", "n2"]], { cut: true });
  */
 export function linksOf({ can: { links } }: Cluster<unknown>): LinkControl {
   if (links === undefined) throw new Error("this backend cannot inject network faults");
@@ -29,7 +34,14 @@ export function linksOf({ can: { links } }: Cluster<unknown>): LinkControl {
   };
 }
 
-/** The disks of a cluster, for a fault that needs the ability `disks`. Throws if the backend does not have it. */
+/**
+ * Returns the {@link Disks} of a cluster, for a fault that needs the ability `disks`. It throws if the backend lacks
+ * that.
+ *
+ * @example
+ * declare const cluster: Cluster<unknown>;
+ * await disksOf(cluster).inject("n1", { kind: "full" });
+ */
 export function disksOf({ can: { disks } }: Cluster<unknown>): DiskControl {
   if (disks === undefined) throw new Error("this backend cannot inject disk faults");
   return { inject: (node, fault) => disks.spoil(node, fault), heal: (node) => disks.heal(node) };

@@ -3,7 +3,9 @@ import type { Excerpt } from "./history/excerpt.ts";
 import type { History } from "./history/history.ts";
 import type { Json, Nanos, NodeId, Signature } from "./history/op.ts";
 
-/** `unknown` is neither good nor bad: it was not, or could not be, checked. It never counts as valid. */
+/**
+ * The outcome of a check. "unknown" means that something was not checked or could not be, and never counts as valid.
+ */
 export type Validity = "valid" | "invalid" | "unknown";
 
 /**
@@ -32,10 +34,16 @@ export interface Anomaly {
   readonly explanation: string;
   /** Indexes of the events in the history that together prove it: as few as possible. */
   readonly witness: readonly number[];
-  /** When it showed, if no operation of the witness ended then: a watch goes on after a wrong event. */
+  /**
+   * When the anomaly appeared, if no operation of the witness ended then, as in a watch that continues after a wrong
+   * event.
+   */
   readonly time?: Nanos;
   readonly facts?: Facts;
-  /** Of a violation of linearizability, unless the history is too long or too hard to find it. */
+  /**
+   * For a violation of linearizability: how far the history can be linearized. It is missing if that is too costly to
+   * find.
+   */
   readonly prefix?: Prefix;
 }
 
@@ -70,19 +78,25 @@ export function precedence({ guarantee, witness }: Pick<Anomaly, "guarantee" | "
   return witness.length > 0 ? 0 : 1;
 }
 
+/** What one checker concluded. */
 export interface Verdict {
   readonly checker: string;
   readonly validity: Validity;
-  /** One sentence: why. */
+  /** The reason, in one sentence. */
   readonly reason: string;
-  /** Number of things looked at; 0 cannot be valid. */
+  /** How many items were checked. With 0, the verdict cannot be valid. */
   readonly checked: number;
   readonly anomalies: readonly Anomaly[];
-  /** More for the report: counts, distributions, per-key verdicts. */
+  /** Further data for the report: counts, distributions, verdicts by key. */
   readonly evidence?: Json;
 }
 
-/** Steps a search may take; the same verdict on every machine, unlike seconds. */
+/**
+ * The number of steps that a search may take. Unlike a limit in seconds, it gives the same verdict on every machine.
+ *
+ * @example
+ * registers.check(history, new Budget(1_000_000));
+ */
 export class Budget {
   #left: number;
   readonly total: number;
@@ -90,7 +104,7 @@ export class Budget {
     this.total = steps;
     this.#left = steps;
   }
-  /** False once the steps are used up. */
+  /** Spends steps, and returns false once they are used up. */
   spend(steps = 1): boolean {
     this.#left -= steps;
     return this.#left >= 0;
@@ -100,12 +114,12 @@ export class Budget {
   }
 }
 
+/** A pure function from a history to a verdict, with a name. */
 export interface Checker<S extends Signature = Signature> {
   readonly name: string;
   /**
-   * What is wrong with the beginning of a history must be wrong with the whole: runs are checked while they run,
-   * and what is left of them when they are broken off. What only holds in the end is not asked of a history whose
-   * columns are `unfinished`.
+   * Checks a history. It may get only a prefix, during a run or after an aborted one, so a violation in a prefix must
+   * also be one in the whole. Properties of the final state must be skipped if `history.columns.unfinished` is true.
    */
   check(history: History<S>, budget: Budget): Verdict;
 }

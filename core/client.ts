@@ -3,13 +3,13 @@ import type { FunctionName, Outcome, Signature } from "./history/op.ts";
 
 export interface InvokeContext {
   readonly key: string | undefined;
-  /** Aborted when the worker stops waiting; the outcome is then `info` whatever the handler returns. */
+  /** Is aborted when the runner stops waiting. The outcome is then `info`, whatever the handler returns. */
   readonly signal: AbortSignal;
 }
 
 /**
- * One method per function of the workload: forget one, or mistype its result, and it does not compile.
- * A handler that throws means "unknown outcome" unless it throws an error known to be definite.
+ * One method for each function of the workload. If a handler throws, the outcome is unknown, unless the error is
+ * definite.
  */
 export type Handlers<S extends Signature> = {
   readonly [F in FunctionName<S>]: (
@@ -18,14 +18,18 @@ export type Handlers<S extends Signature> = {
   ) => Promise<Outcome<S[F]["out"]>>;
 };
 
+/** The connection of one process to one node, as the runner uses it. */
 export interface Client<S extends Signature> {
   readonly invoke: Handlers<S>;
   close(): void;
 }
 
 /**
- * Thrown by a client that knows that its operation did not and will not take effect: the outcome is `fail`. After any
- * other error the outcome of a write is unknown.
+ * The error that a client throws if it knows that its operation did not and will not take effect. The outcome is then
+ * `fail`. After any other error, the outcome of a write is unknown.
+ *
+ * @example
+ * throw new DefiniteError("not the leader");
  */
 export class DefiniteError extends Error {
   override readonly name = "DefiniteError";

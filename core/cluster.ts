@@ -4,18 +4,19 @@ import type { Json, Nanos, NodeId, Process } from "./history/op.ts";
 import type { Regions } from "./regions.ts";
 import type { ServiceNodes } from "./services.ts";
 
+/** The running nodes of a system, as workloads and faults see them. */
 export interface Cluster<Api> {
   readonly nodes: readonly NodeId[];
-  /** Left out for a system that names no services. */
+  /** The system's services; undefined for a system that names none. */
   readonly services?: readonly ServiceNodes[] | undefined;
   /** The nodes that clients connect to; all if left out. */
   readonly entry?: readonly NodeId[];
   /**
-   * Opens a connection of its own to exactly one node: no failover, no retry. `process` says whose it is, for places
-   * that can follow what becomes of a request.
+   * Opens a new connection to exactly one node, without failover or retry. `process` names its user, for backends that
+   * can trace requests.
    */
   api(node: NodeId, process?: Process, servedBy?: (node: NodeId) => void): Api;
-  /** Members that believe to lead, newest term first; empty if none is known. */
+  /** Resolves to the nodes that believe they are the leader, newest term first; empty if none is known. */
   leaders(): Promise<readonly NodeId[]>;
   readonly can: Abilities;
   /** Resolves when a client could write through every one of `nodes`; keeps trying as long as it takes. */
@@ -28,11 +29,11 @@ export interface Abilities {
   readonly processes?: Processes;
   readonly power?: Power;
   readonly links?: Links;
-  /** Links that do more than lose what they carry: delay, double, reorder, alter it. */
+  /** True if links can also delay, duplicate, reorder and corrupt packets. */
   readonly packets?: true;
-  /** Links that tell connections apart: they refuse them, and aim at their requests and replies. */
+  /** True if links can refuse connections, and hit single requests and replies. */
   readonly connections?: true;
-  /** Only if the plan has regions. `links` then also take `CLIENTS` as one end of a pair. */
+  /** The plan's regions, if it has any. `links` then also takes {@link CLIENTS} as one end of a pair. */
   readonly regions?: Regions;
   readonly clients?: Clients;
   readonly clocks?: Clocks;
@@ -47,18 +48,20 @@ export interface Abilities {
   readonly backups?: Backups;
   readonly events?: Events;
   readonly systemCalls?: SystemCalls;
-  /** Messages, syncs and new lines of logs, as far as the backend sees them: core/activity.ts. */
+  /** Reports messages, syncs and new log lines, as far as the backend sees them. */
   readonly activity?: SystemCalls;
   readonly recovery?: Recovery;
   readonly commands?: Commands;
 }
 export type Ability = keyof Abilities;
 
-/** Every action says what it did, as evidence: pids before and after, bytes lost, … */
+/**
+ * Controls the processes of nodes. Each method resolves to evidence of what it did, such as process ids or lost bytes.
+ */
 export interface Processes {
   /** Ends the process at once; what it wrote stays in the page cache. */
   kill(node: NodeId): Promise<Json>;
-  /** Asks it to end. */
+  /** Asks the process to shut down. */
   stop(node: NodeId): Promise<Json>;
   /** Starts a dead node from its disk; does nothing to a live one. */
   start(node: NodeId): Promise<Json>;
@@ -70,34 +73,34 @@ export interface Processes {
 
 /** Faults that the user has given a command for. */
 export interface Commands {
-  /** Runs it for one node, or for none. Rejects with NotInjectedError. */
+  /** Runs the fault's command, for one node or for none. It rejects if the fault could not be injected. */
   inject(fault: string, node?: NodeId): Promise<Json>;
-  /** Does nothing unless it is in force. */
+  /** Heals the fault if it is active. */
   heal(fault: string, node?: NodeId): Promise<Json>;
 }
 
 export interface Power {
-  /** Takes the power away: unsynced writes are lost, peers get no goodbye. `Processes` starts the node again. */
+  /** Cuts the power: unsynced writes are lost, and peers are not notified. {@link Processes} starts the node again. */
   off(node: NodeId): Promise<Json>;
 }
 
 /** The faults of the traffic from one node to another. Probabilities in [0, 1]. */
 export interface LinkFault {
   readonly cut?: boolean;
-  /** Streams: held back and released in order on heal. */
+  /** If true, the data of streams is held back, and released in order on heal. */
   readonly hold?: boolean;
   readonly delay?: Nanos;
   readonly jitter?: Nanos;
   readonly loss?: number;
   readonly duplicate?: number;
   readonly reorder?: number;
-  /** Messages per second at most. */
+  /** The maximum number of messages per second. */
   readonly rate?: number;
   /** Probability that a message arrives altered; a stream then breaks. */
   readonly corrupt?: number;
-  /** Streams: new connections are refused. Needs the ability `connections`. */
+  /** If true, new connections are refused. It needs the ability `connections`. */
   readonly refuse?: boolean;
-  /** Streams: single requests or replies are lost or late. Needs the ability `connections`. */
+  /** Loses or delays single requests or replies of streams. It needs the ability `connections`. */
   readonly aim?: Aim;
 }
 
@@ -107,16 +110,21 @@ export interface LinkFault {
  */
 export type Turn = "request" | "reply";
 
+/** Selects the requests or replies that a {@link LinkFault} hits. */
 export interface Aim {
   readonly at: Turn;
-  /** Which ones, counted from 1 over all links of the fault; every one if left out. */
+  /** Which ones are hit, counted from 1 over all links of the fault; all by default. */
   readonly nth?: readonly number[] | undefined;
-  /** How late it arrives, unless the fault is healed first. If left out, it is lost and both ends see a reset. */
+  /**
+   * How late the message arrives, unless the fault is healed first. Without a delay it is lost, and both ends see a
+   * reset.
+   */
   readonly delay?: Nanos | undefined;
 }
 
+/** Injects faults into the network. */
 export interface Links {
-  /** Only the connections of clients can be delayed and reset: pairs with `CLIENTS` as one end. */
+  /** True if only the connections of clients can be delayed and reset: pairs with {@link CLIENTS} as one end. */
   readonly onlyClients?: boolean;
   /**
    * Injects a fault into each directed pair. Several faults on one pair combine. Every built-in backend has this
@@ -131,23 +139,23 @@ export interface Links {
   resetClients(node: NodeId): Promise<Json>;
 }
 export interface LinkHandle {
-  /** Undoes it; returns what it did: messages dropped, delayed, duplicated, … */
+  /** Heals the fault, and returns how many messages it dropped, delayed, duplicated and so on. */
   heal(): Promise<{ readonly [effect: string]: number }>;
 }
 
 export interface Clients {
-  /** Holds back what a node sends to its clients, as if they did not read; it arrives in order when that is healed. */
+  /** Holds back what a node sends to its clients, as if they did not read. The data arrives in order on heal. */
   stall(node: NodeId): Promise<LinkHandle>;
 }
 
 export interface Clocks {
   /** Moves the wall clock once. */
   jump(node: NodeId, by: Nanos): Promise<Json>;
-  /** Lets the monotonic and the wall clock run at `rate` of true time (1 is right). */
+  /** Lets the monotonic and the wall clock run at `rate` times true time. */
   drift(node: NodeId, rate: number): Promise<Json>;
-  /** Back to true time and rate 1. */
+  /** Resets the clocks to true time and rate 1. */
   reset(node: NodeId): Promise<Json>;
-  /** Wall clock minus true time. */
+  /** Returns the wall clock minus true time. */
   offset(node: NodeId): Promise<Nanos>;
 }
 
@@ -172,15 +180,16 @@ export interface Disks {
   heal(node: NodeId): Promise<{ readonly [effect: string]: number }>;
 }
 
+/** Changes the membership of a consensus group. */
 export interface Members {
-  /** Members by their own agreement: voters and learners. */
+  /** Returns the voters and learners that the cluster has agreed on. */
   list(): Promise<{ readonly voters: readonly NodeId[]; readonly learners: readonly NodeId[] }>;
   /**
    * Makes a node a voter, with an empty disk if it was not one, and as a learner first if asked; does nothing to one
    * that is a voter. Rejects if the cluster does not agree in time, and can be tried again.
    */
   add(node: NodeId, learner: boolean): Promise<Json>;
-  /** Removes it from the cluster and wipes it. */
+  /** Removes the node from the cluster and wipes its disk. */
   remove(node: NodeId): Promise<Json>;
   transferLeader(to: NodeId): Promise<Json>;
 }
@@ -198,15 +207,17 @@ export interface Quotas {
 }
 
 export interface Upgrades {
-  /** Those that do not run the new version from the start. */
+  /** The nodes that do not run the new version from the start. */
   readonly nodes: readonly NodeId[];
-  /** The plan asks for the way back as well. */
+  /** True if the plan also asks for a downgrade. */
   readonly rollback: boolean;
-  /** No node can go back once all are upgraded. */
+  /** True if no node can be downgraded once all are upgraded. */
   readonly isFinal: boolean;
   /** Stops a node, and starts it on its data as that version. */
   replace(node: NodeId, version: "new" | "old"): Promise<{ readonly from: string; readonly to: string }>;
-  /** Rejects unless the node serves. Resolves to the version that it reports, if the system can ask for that. */
+  /**
+   * Resolves to the version that the node reports, if the system can ask for that. It rejects unless the node serves.
+   */
   probe(node: NodeId): Promise<string | undefined>;
 }
 
@@ -221,25 +232,28 @@ export interface Snapshots {
 }
 
 export interface Logs {
-  /** What a member lacks of its leader's log. Rejects if there is no leader, or one of the two does not respond. */
+  /**
+   * Returns how far a node is behind its leader's log. It rejects if there is no leader, or one of the two does not
+   * respond.
+   */
   lag(node: NodeId): Promise<Lag>;
 }
-/** A type, so that it is also Json. */
+/** How many log entries a node lacks. */
 export type Lag = {
   readonly entries: number;
-  /** Those that the leader has no more: with any, the member has to be sent a snapshot. */
+  /** How many of them the leader has already compacted. With any, the node needs a snapshot. */
   readonly dropped: number;
 };
 
 export interface Backups {
   /**
-   * Saves the state of the cluster, ends every member, and begins a new cluster with what was saved: all that was
-   * acknowledged until then. Rejects, and starts whom it has ended, if nobody leads the cluster all the while.
+   * Saves the cluster's state, stops every node, and starts a new cluster from the backup, which has all acknowledged
+   * writes. If the cluster has no leader throughout, it restarts the stopped nodes and rejects.
    */
   restore(): Promise<Json>;
 }
 
-/** The nodes' internal events: all in the simulator, and those in the logs of a real cluster. */
+/** An internal event of a node. The simulator sees all of them, and a real backend those in the logs. */
 export interface ClusterEvent {
   readonly time: Nanos;
   readonly node: NodeId;
@@ -268,10 +282,9 @@ export interface SystemCalls {
 }
 
 /**
- * The second phase of a run: after safety under faults, progress once enough is whole again (TigerBeetle's VOPR does
- * the same). A core, a quorum of members, is started, connected with each other and with the clients, and cut off
- * from all others; whatever is broken elsewhere stays broken. Without the cut a half-reachable leader outside could
- * stall the core, which Raft does not rule out.
+ * Checks liveness after the faults, as TigerBeetle's VOPR does. A core, which is a quorum of nodes, is started,
+ * connected with itself and the clients, and cut off from all other nodes, whose faults remain. Without the cut, a
+ * partly reachable leader outside could stall the core, which Raft does not rule out.
  */
 export interface Recovery {
   healCore(): Promise<{ readonly core: readonly NodeId[] }>;
@@ -279,7 +292,10 @@ export interface Recovery {
   releaseCore(): Promise<void>;
   /** How long a core may take until it serves writes again. */
   readonly bound: Nanos;
-  /** Given where waiting costs real time: how long each step of the recovery may take in a run that has failed anyway. */
+  /**
+   * How long each step of the recovery may take in a run that has already failed. It is set where waiting costs real
+   * time.
+   */
   readonly patience?: Nanos;
   /** Whether a node has crashed, which makes the run invalid whatever follows. */
   hasCrashed?(): boolean;

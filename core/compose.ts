@@ -11,15 +11,23 @@ export class Uncheckable extends Error {}
 /** The validities in rising severity. A proven violation outweighs everything that could not be checked. */
 const SEVERITY: readonly Validity[] = ["valid", "unknown", "invalid"];
 
-/** The gravest of some validities; `unknown` for none at all, for nothing was checked. */
+/**
+ * Returns the worst of some validities, or "unknown" for an empty list, since nothing was checked.
+ *
+ * @example
+ * worst(["valid", "unknown"]); // "unknown"
+ */
 export function worst(validities: readonly Validity[]): Validity {
   if (validities.length === 0) return "unknown";
   return SEVERITY[Math.max(...validities.map((validity) => SEVERITY.indexOf(validity)))] as Validity;
 }
 
 /**
- * Runs each checker on its own share of what is left of the budget. A checker that throws says `unknown` with
- * the error: its failure proves nothing about the history. A UsageError, a mistake in the user's own check, is passed on.
+ * Runs each checker with its own share of the remaining budget. A checker that throws gives "unknown", with the error
+ * as the reason. A {@link UsageError}, which is a mistake in the user's own check, is rethrown.
+ *
+ * @example
+ * const verdicts = checkAll([registers], history, new Budget(1_000_000));
  */
 export function checkAll<S extends Signature>(
   checkers: readonly Checker<S>[],
@@ -52,7 +60,12 @@ export function combine(name: string, verdicts: readonly Verdict[]): Verdict {
   };
 }
 
-/** A checker that holds if all of `checkers` do. */
+/**
+ * Combines checkers into one, which is valid if all of them are.
+ *
+ * @example
+ * const checker = compose("transactions", [rwRegisterChecker(), weakIsolationChecker()]);
+ */
 export function compose<S extends Signature>(name: string, checkers: readonly Checker<S>[]): Checker<S> {
   return { name, check: (history, budget) => combine(name, checkAll(checkers, history, budget)) };
 }

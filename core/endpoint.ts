@@ -1,5 +1,6 @@
 /** A node of a cluster that somebody else runs, as its clients see it (docs/guides/attached.md). */
 
+/** A node of an attached cluster, as its clients see it. */
 export interface Endpoint {
   /** What to connect to: the host and port of the URL, or those of a proxy if the run has link faults. */
   readonly address: string;
@@ -8,15 +9,18 @@ export interface Endpoint {
   readonly url: string;
   /** The host and port as they were given, for a `Host` header. */
   readonly authority: string;
-  /** Of the URL, without a slash at its end: a base path, or a database. */
+  /** The URL's path without a trailing slash: a base path, or a database. */
   readonly path: string;
   readonly user: string | undefined;
   readonly password: string | undefined;
-  /** For every HTTP request. */
+  /** Headers for every HTTP request. */
   readonly headers: { readonly [name: string]: string };
-  /** Undefined if connections are plain. */
+  /** The TLS options; undefined if connections are not encrypted. */
   readonly tls: EndpointTls | undefined;
-  /** Unique to the run, such as `faultline_3fa85f64d1c2`. The names of all that clients create begin with it. */
+  /**
+   * A prefix that is unique to the run, such as `faultline_3fa85f64d1c2`. The name of everything that clients create
+   * begins with it.
+   */
   readonly namespace: string;
 }
 

@@ -33,9 +33,10 @@ export interface Calls extends Events {
   readonly latencies: ReadonlyMap<string, Nanos>;
 }
 
+/** What a fault's schedule knows of the run. */
 export interface FaultOptions {
   readonly nodes: readonly NodeId[];
-  /** Each is a target. Left out for a system that names no services. */
+  /** The system's services, each of which is a target; undefined for a system that names none. */
   readonly services?: readonly ServiceNodes[] | undefined;
   /** The regions that have nodes, if the plan has any: each is a target. */
   readonly regions?: readonly string[] | undefined;
@@ -45,30 +46,37 @@ export interface FaultOptions {
   readonly span: Nanos;
   /** When the load begins and ends, in the time of the history. The fault has to start in between. */
   readonly load?: { readonly from: Nanos; readonly until: Nanos };
-  /** This fault's own stream: what it draws does not depend on what else happens in the run. */
+  /** The fault's own random stream, so its draws do not depend on what else happens in the run. */
   readonly random: Random;
-  /** Restricts the victims: "one", "minority", "majority", "leaders", "all", … ; undefined draws. */
+  /**
+   * Restricts which nodes are hit: "one", "minority", "majority", "leaders", "all", … If it is undefined, the fault
+   * draws a target.
+   */
   readonly target?: string;
-  /** The backend reports the system calls of nodes, so a fault can wait for one. */
+  /** True if the backend reports the system calls of nodes, so a fault can wait for one. */
   readonly hasSystemCalls?: boolean;
 }
 
+/** A kind of fault. {@link spanFault} makes most of them. */
 export interface Fault {
   readonly name: string;
   /** One sentence for `faultline list faults`. */
   readonly summary: string;
   readonly needs: readonly Ability[];
-  /** It cannot take effect in a smaller cluster. */
+  /** The fewest nodes with which the fault can take effect. */
   readonly leastNodes: number;
-  /** It destroys data that a disk had reported as durable, so a correct system may lose acknowledged writes. */
+  /**
+   * True if the fault destroys data that a disk had reported as durable, so a correct system may lose acknowledged
+   * writes.
+   */
   readonly destructive?: boolean;
-  /** If it waits for an event that a healthy cluster does not have: a fault that causes it. */
+  /** For a fault that waits for an event which a healthy cluster does not have: another fault that causes the event. */
   readonly provokedBy?: string | undefined;
-  /** The events of nodes that it waits for: a system has to report one of them. */
+  /** The events that the fault waits for. A system has to report one of them. */
   readonly awaits?: readonly string[] | undefined;
-  /** CSS colour of its spans. */
+  /** The CSS colour of its spans in reports. */
   readonly colour: string;
-  /** Starts and heals, for as long as it is asked. */
+  /** Returns an endless generator of the fault's starts and heals. */
   schedule(options: FaultOptions): OpGenerator<FaultSignature>;
   open(cluster: Cluster<unknown>, runtime: Runtime, calls?: Calls): Injector;
 }
@@ -76,6 +84,7 @@ export interface Fault {
 /** A start of a fault has failed, and left nothing in force. It does not count as an injection. */
 export class NotInjectedError extends Error {}
 
+/** Injects one kind of fault into one cluster. */
 export interface Injector {
   /** Performs `start-NAME`, or another function of the fault; resolves to evidence. */
   invoke(f: string, value: Json): Promise<Json>;
@@ -83,6 +92,9 @@ export interface Injector {
   heal(): Promise<Json>;
   /** The fault's hits: how often it has taken effect so far. 0 after a run makes the run vacuous. */
   bites(): number;
-  /** How many of its starts waited for a moment that never came: they prove nothing, and are no sign that it is blunt. */
+  /**
+   * Returns how many starts waited for an event that never occurred. They count neither as effective nor as
+   * ineffective.
+   */
   idle(): number;
 }

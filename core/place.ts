@@ -12,23 +12,31 @@ import type { AssertionLog } from "./runtime/assertions.ts";
 import type { Runtime } from "./runtime/runtime.ts";
 import type { ServiceNodes } from "./services.ts";
 
+/** A backend, which boots clusters. */
 export interface Place<Api> {
   readonly name: string;
   /** One sentence for `faultline list backends`. */
   readonly summary: string;
   /** Names of the systems it can run. */
   readonly systems: readonly string[];
-  /** What can be done there to a cluster of this plan. Throws UsageError if the plan cannot be run there at all. */
+  /**
+   * Returns what the backend can do to a cluster of this plan. It throws UsageError if it cannot run the plan at all.
+   */
   abilities(plan: Plan): ReadonlySet<Ability>;
-  /** Why something cannot be done there which can be done on other machines, and what would help. */
+  /** Returns why this machine lacks an ability that the backend has elsewhere, and what would help. */
   lacks?(ability: Ability): string | undefined;
-  /** The form that a fault takes there. Text says why it is refused, whatever the abilities are. */
+  /**
+   * Returns the form that a fault takes on this backend, or the reason for which it is refused regardless of abilities.
+   */
   adapt?(fault: Fault): Fault | string;
-  /** Its services, if there is more to say of them than the system does. */
+  /** Returns the plan's services, if the backend knows more about them than the system does. */
   services?(plan: Plan): readonly ServiceNodes[];
-  /** The kinds of events that nodes report there. Left out, faults may wait for any. */
+  /** The kinds of events that nodes report on this backend. Without it, faults may wait for any kind. */
   readonly events?: readonly string[];
-  /** `needs` is what the run's faults will ask for: a backend may leave out other costly abilities. None by default. */
+  /**
+   * Boots a cluster. `needs` has the abilities that the run's faults use, none by default; the backend may omit other
+   * costly ones.
+   */
   boot(plan: Plan, watch: Watching, needs?: ReadonlySet<Ability>): Promise<Stage<Api>>;
 }
 
@@ -42,26 +50,27 @@ export interface Watching {
   readonly remains?: string;
 }
 
-/** A booted cluster and the time it lives in. */
+/** A booted cluster with its clock. */
 export interface Stage<Api> {
   readonly cluster: Cluster<Api>;
   /** Time and randomness for the runner and its clients. */
   readonly runtime: Runtime;
   /**
-   * Lets time pass until `work` has settled; rejects if it does. Gives a reason in words if it had to give up: the
-   * system kept itself busy without end, or made no progress for `limit` nanoseconds.
+   * Lets time pass until `work` has settled, and rejects if `work` does. It resolves to a reason if it gave up, because
+   * the system stayed busy without end or made no progress for `limit` nanoseconds.
    */
   drive(work: Promise<void>, limit: Nanos): Promise<string | undefined>;
-  /** An event as it is checked and stored: without the secrets that the backend knows. */
+  /** Removes the secrets that the backend knows from an event, before it is checked and stored. */
   redact?(event: Op): Op;
   /** What the backend itself observed. Call it after the last `drive`. */
   observed(): Observed;
-  /** Ends everything. What a failed run leaves behind is worth keeping. */
+  /** Stops everything. If `failed`, the backend keeps what the nodes leave behind. */
   close(failed: boolean): Promise<void>;
   /** Sentences that go with the verdict. Call it after `close`. */
   remarks?(): readonly string[];
 }
 
+/** What a backend has observed inside the cluster. */
 export interface Observed {
   /** Verdicts that need internal state: protocol invariants, equal replicas, durability. */
   readonly verdicts: readonly Verdict[];
@@ -72,7 +81,7 @@ export interface Observed {
   readonly reached: { readonly [site: string]: number };
   readonly coverage?: Coverage;
   readonly assertions?: AssertionLog;
-  /** Events executed; 0 where that has no meaning. */
+  /** The number of simulated events; 0 on a real backend. */
   readonly events: number;
   readonly traceHash: string;
 }

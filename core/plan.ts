@@ -199,7 +199,9 @@ export const PlanFields = z.strictObject({
 
 /** The options of the built-in systems, which every plan has: each of them declares its own here. */
 export interface BuiltinOptions extends Record<never, never> {}
+/** Everything that defines a run, with all defaults filled in. */
 export type Plan = z.infer<typeof PlanFields> & BuiltinOptions;
+/** A {@link Plan} as users write it, in which every field is optional. */
 export type PlanInput = Omit<z.input<typeof PlanFields>, "system"> & { system?: string | undefined } & {
   [System in keyof BuiltinOptions]?:
     | { [Name in keyof BuiltinOptions[System]]?: BuiltinOptions[System][Name] | undefined }

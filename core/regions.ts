@@ -7,7 +7,7 @@ import type { Ability } from "./cluster.ts";
 import type { Nanos, NodeId } from "./history/op.ts";
 import { MILLISECOND } from "./runtime/runtime.ts";
 
-/** All clients, as one end of a link. */
+/** Stands for all clients, as one end of a link. */
 export const CLIENTS = "clients";
 
 /** The longest round trip. With a longer one, connections time out before they open. */
@@ -151,14 +151,14 @@ export function withRegions({ regions }: MaybeRegional, abilities: readonly Abil
 
 /** The regions of one cluster. */
 export interface Regions {
-  /** Those that have nodes. */
+  /** The regions that have nodes. */
   readonly names: readonly string[];
   readonly longestRoundTrip: Nanos;
   of(node: NodeId): string;
   /** The region of the clients that connect to `node`. */
   ofClients(node: NodeId): string;
   nodesIn(region: string): readonly NodeId[];
-  /** Between two nodes, or a node and `CLIENTS`; 0 for any other host. */
+  /** Returns the round-trip time between two nodes, or a node and {@link CLIENTS}; 0 for any other host. */
   roundTrip(a: string, b: string): Nanos;
 }
 

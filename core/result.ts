@@ -87,9 +87,10 @@ export interface MessageRecord {
   readonly site?: CallSite;
 }
 
+/** The verdict of a run, with its evidence. */
 export interface RunResult {
   readonly validity: Validity;
-  /** A fault that was asked for never started, or never took effect: the run proves less than it claims. */
+  /** True if a requested fault never started or never took effect, so the run proves less than its plan says. */
   readonly vacuous: boolean;
   /** The verdict in one sentence. */
   readonly summary: string;
@@ -98,7 +99,7 @@ export interface RunResult {
   readonly nodeEnds: readonly NodeEnd[];
   /** Coverage points and protocol events, with how often they were reached. */
   readonly reached: { readonly [site: string]: number };
-  /** What the nodes asserted; missing if nothing. */
+  /** What the nodes asserted; missing if they asserted nothing. */
   readonly assertions?: readonly AssertionSummary[];
   readonly counts: {
     readonly operations: number;
@@ -109,18 +110,21 @@ export interface RunResult {
   };
   /** Rolling hash over every simulated event; "" outside the simulator. */
   readonly traceHash: string;
-  /** Where the time of the history stands when recovery began. */
+  /** The time in the history at which each phase, such as recovery, began. */
   readonly phases: { readonly [phase: string]: Nanos };
   readonly notes: readonly Json[];
-  /** Of a guest whose seed gave another run the second time: where the two part. It is among the `notes`, too. */
+  /** If the same seed gave a guest two different runs, this says where they diverge. It is also among the `notes`. */
   readonly nondeterminism?: string;
   /** The services that ran another program than their own. */
   readonly standIns?: readonly (StandIn & { readonly service: string })[];
   /** What the backend says of the run, such as the endpoints that it was attached to. */
   readonly remarks?: readonly string[];
-  /** Of a short script that failed in the simulator. */
+  /** For a short script that failed in the simulator: the results of variations of it. */
   readonly contrasts?: Contrasts;
-  /** Of a shrunk run, and of the run that it was shrunk from. It depends on a budget of time, and so has a file of its own. */
+  /**
+   * The cause that shrinking found, in the shrunk run and in the original. It depends on a time budget, so it is stored
+   * in a separate file.
+   */
   readonly cause?: Cause;
 }
 

@@ -6,9 +6,9 @@ import type { PlanInput } from "./plan.ts";
 export interface ServiceNodes {
   readonly name: string;
   readonly nodes: readonly NodeId[];
-  /** The services that it connects to. They are ready before it first starts. */
+  /** The services that this one connects to. They are ready before it first starts. */
   readonly dependsOn: readonly string[];
-  /** What the backend can do to other services but not to this one, and why. */
+  /** The abilities that the backend has for other services but not for this one, each with the reason. */
   readonly lacks?: { readonly [ability: string]: string | undefined };
   readonly standIn?: StandIn | undefined;
 }
@@ -19,15 +19,15 @@ export interface StandIn {
   readonly of: string;
 }
 
-/** Where the nodes of a service are. */
+/** The addresses of a service's nodes. */
 export interface ServiceAddress {
-  /** Of the first node, as are `port` and `url`. */
+  /** The host of the first node. `port` and `url` also belong to that node. */
   readonly address: string;
   /** The first of the service's `ports`; 0 if it has none. */
   readonly port: number;
   /** What a driver connects to, such as `postgres://…`; by default `http://ADDRESS:PORT`. */
   readonly url: string;
-  /** One for each node. */
+  /** The URL of each node. */
   readonly urls: readonly string[];
   readonly nodes: readonly { readonly name: NodeId; readonly address: string }[];
 }
@@ -36,7 +36,12 @@ export type ServiceAddresses<Name extends string = string> = { readonly [name in
 
 type Sized = Pick<PlanInput, "services">;
 
-/** The nodes of a system without services: n1, n2, … */
+/**
+ * Returns the names of the nodes of a system without services.
+ *
+ * @example
+ * nodeNames(3); // ["n1", "n2", "n3"]
+ */
 export function nodeNames(count: number): NodeId[] {
   return Array.from({ length: count }, (_, i) => `n${i + 1}`);
 }

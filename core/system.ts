@@ -15,70 +15,88 @@ export interface ClientContext<Options = unknown> {
   readonly nodes: readonly NodeId[];
   /** The host to connect to: an IP address, or in the simulator the node's name. */
   readonly address: string;
-  /** The same for any node, for clients that follow a redirect. */
+  /** Returns the host of any node, for clients that follow a redirect. */
   addressOf(node: NodeId): string;
   /** How long a request may take. */
   readonly timeout: Nanos;
   readonly timeoutMs: number;
   readonly options: Options;
   readonly plan: Plan;
-  /** The process of the history that the client is for; undefined for probes and setup. */
+  /** The process of the history that uses this client; undefined for probes and setup. */
   readonly process: Process | undefined;
   readonly runtime: Runtime;
   /** The simulator's network; undefined on real backends. */
   readonly network: Network | undefined;
   /**
-   * A client that follows a redirect or a failover names the node that its requests go to from now on. Completions in
-   * the history then have that node, and reports draw the operations on it.
+   * A client that follows a redirect or a failover calls this with the node that its requests now go to. The history
+   * and the report then attribute its operations to that node.
    */
   servedBy?(node: NodeId): void;
-  /** On real backends: reports one of the system's `clientEvents`, as an event of this node or of the leader. */
+  /**
+   * Reports one of the system's `clientEvents`, as an event of this node or of the leader. Only real backends have it.
+   */
   report?(event: string, at?: "leader"): void;
-  /** On the backend `attached`: how to reach the node and log in, and the run's namespace. */
+  /** How to reach the node and log in, and the run's namespace. Only the backend `attached` has it. */
   readonly endpoint?: Endpoint;
-  /** The same for all of `nodes`. */
+  /** The endpoints of all `nodes`. */
   readonly endpoints?: readonly Endpoint[];
 }
 
-/** The same, and where the services of the system are. `nodes` are those of the node's service. */
+/** A {@link ClientContext} with the addresses of the system's services. Its `nodes` are those of one service. */
 export interface ServiceContext<Options = unknown, Name extends string = string>
   extends ClientContext<Options> {
-  /** The name of the node's service; of the system, if it has no services. */
+  /** The name of the node's service, or of the system if it has no services. */
   readonly service: string;
   /** The first port of that service; 0 if it has none. */
   readonly port: number;
+  /** The {@link ServiceAddress} of each service, by name. */
   readonly services: ServiceAddresses<Name>;
 }
 
-/** A planted bug, which `--bug` switches on: `plan.bug` is then its name. */
+/** A planted bug. `--bug NAME` sets `plan.bug` to its name, by which the system switches it on. */
 export interface Bug {
   readonly name: string;
   readonly summary: string;
-  /** The workload that exposes it. With this or `plan`, `hunt BUG` and `zoo` aim at it; without, they hunt it blind. */
+  /**
+   * The workload that exposes the bug. With this field or `plan`, `hunt BUG` and `zoo` aim at the bug; otherwise they
+   * search blindly.
+   */
   readonly workload?: string;
-  /** What else a plan needs for it to show: faults, nodes, options. */
+  /** Other fields that a plan needs to expose the bug: faults, nodes, options. */
   readonly plan?: PlanInput;
 }
 
+/** The fields of a system that are the same on every backend. */
 export interface SystemBase<Options = unknown> {
-  /** Also the plan's field for its options: `--set NAME.option=value`. */
+  /** The system's name. A plan has the system's options under it: `--set NAME.option=value`. */
   readonly name: string;
   /** One sentence for `faultline list systems`. */
   readonly summary?: string;
-  /** A `z.object` whose fields all have defaults, or are optional. */
+  /** The schema of the system's options: a `z.object` whose fields all have defaults or are optional. */
   readonly options?: z.ZodType<Options>;
-  /** What a plan has unless it says otherwise: workload, faults, nodes, duration, … */
+  /** Defaults for the system's plans: workload, faults, nodes, duration, … */
   readonly defaults?: PlanInput;
-  /** Defaults of a workload's options that follow from the system's: the consistency model of an isolation level, say. */
+  /**
+   * Returns defaults for a workload's options that follow from the system's, such as the consistency model of an
+   * isolation level.
+   */
   workloadDefaults?(workload: string, options: Options): Plan["workloadOptions"];
   readonly bugs?: readonly Bug[];
   /** Throws UsageError if the plan asks for what the system cannot do, on any backend. */
   check?(plan: Plan, options: Options): void;
-  /** Resolves if the node serves clients, else rejects. By default, a read through the workload's client. */
+  /**
+   * Resolves if the node serves clients, and rejects otherwise. The default is a read through the workload's client.
+   */
   ready?(context: ClientContext<Options>): Promise<unknown>;
-  /** Runs once, against the first node, when all nodes are up: a schema, say. Tried again if it rejects. */
+  /**
+   * Prepares the system, for example by creating a schema. It runs once against the first node when all nodes are up,
+   * and again if it rejects.
+   */
   setup?(context: ClientContext<Options>): Promise<unknown>;
-  /** Whether the node believes that it leads, or in which term. Left out by a system without a leader. */
+  /**
+   * Resolves to whether the node believes that it is the leader, or to its term as leader. A system without a leader
+   * omits it.
+   */
   leads?(context: ClientContext<Options>): Promise<boolean | number | undefined>;
 }
 

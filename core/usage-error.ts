@@ -1,4 +1,10 @@
-/** A mistake of the user: what is wrong, and what would be right. The command line turns it into exit code 254. */
+/**
+ * An error in the user's input. Its message names the cause and the remedy. The command line prints it and exits with
+ * 254.
+ *
+ * @example
+ * throw new UsageError("this system needs at least 3 nodes; pass --nodes 3");
+ */
 export class UsageError extends Error {
   override readonly name = "UsageError";
 }

@@ -1,2 +1,2 @@
-/** The version of this package. A test keeps it equal to package.json's. */
+/** The version of this package. */
 export const version: string = "0.2.0";

@@ -9,6 +9,7 @@ import type { Random } from "./runtime/random.ts";
 import type { Runtime } from "./runtime/runtime.ts";
 import type { ClientContext } from "./system.ts";
 
+/** What a {@link WorkloadFactory} knows of the run. */
 export interface WorkloadOptions {
   readonly nodes: readonly NodeId[];
   /** Number of client threads. */
@@ -17,49 +18,48 @@ export interface WorkloadOptions {
   readonly timeout: Nanos;
   /** The longest round trip between the plan's regions, if it has any. */
   readonly roundTrip?: Nanos;
-  /** For draws made once per run; the generator's own randomness comes from its context. */
+  /** Randomness for draws that are made once per run. A generator takes its own from its context. */
   readonly random: Random;
   /** The plan's `workloadOptions`, for the workload to validate. */
   readonly options: { readonly [name: string]: Json };
 }
 
-/** `Api` is what a cluster gives for one node: for key-value stores with etcd's semantics, `KvApi` of workloads/etcd/api.ts. */
+/** The generators, client and checkers of one run. `Api` is the connection to one node, such as {@link KvApi}. */
 export interface Workload<S extends Signature, Api> {
   readonly name: string;
-  /** Endless, or as long as it likes: the runner adds rate and time limits. */
+  /** Generates the load. It may be endless, since the runner adds the rate and the time limit. */
   readonly generator: OpGenerator<S>;
   /**
-   * Run once the load is over and its faults are healed, before recovery is probed with writes: for checks of what has
+   * Runs after the load has ended and its faults are healed, before recovery is probed with writes. It checks what has
    * to happen without new traffic.
    */
   readonly quiet?: OpGenerator<S>;
-  /** Run after the last fault is healed and the cluster has recovered: final reads. */
+  /** Generates the final reads, after the last fault is healed and the cluster has recovered. */
   readonly final?: OpGenerator<S>;
   readonly checkers: readonly Checker<S>[];
-  /** A client for one process. `api` speaks to exactly one node, simulated or real. */
+  /** Opens a client for one process. `api` talks to exactly one node. */
   open(api: Api, process: Process, runtime: Runtime): Client<S>;
-  /**
-   * Runs before the first operation, with an api to some node. It is tried again if it rejects, though what it asked
-   * for may have been done: it must not do anything twice.
-   */
+  /** Runs before the first operation, against any node. It is retried if it rejects, so it must be idempotent. */
   setup?(api: Api): Promise<void>;
 }
 
-/** What a registry holds. */
+/** A workload as a system or a config lists it. It creates a {@link Workload} for each run. */
 export interface WorkloadFactory<Api> extends ShrinkHints {
   readonly name: string;
   /** One sentence for `faultline list workloads`. */
   readonly summary: string;
   /**
-   * Which of a system's `clients` it asks for: "register", "set", …; "etcd" if left out. Several workloads may share a
-   * name: a system gets the first whose client it has.
+   * The kind of the system's `clients` that it needs, such as "register"; "etcd" by default. If several workloads share
+   * a name, a system gets the first whose client it has.
    */
   readonly client?: string;
-  /** Of a workload that opens its own client: makes what `open` and `setup` get, whatever `clients` the system has. */
+  /** Makes the `api` for `open` and `setup`, for a workload that does not use the system's `clients`. */
   connect?(context: ClientContext): unknown;
   /** In a system of services, the one that its clients connect to; by default the system's `entry`. */
   readonly service?: string | undefined;
-  /** An operation that leaves no trace: the readiness probe of a system that has none of its own. It closes `api`. */
+  /**
+   * Runs an operation without effects and closes `api`. It is the readiness probe of a system that has none of its own.
+   */
   probe?(api: Api): Promise<unknown>;
   readonly swarm?: WorkloadSwarm;
   create(options: WorkloadOptions): Workload<Signature, Api>;
@@ -68,75 +68,93 @@ export interface WorkloadFactory<Api> extends ShrinkHints {
 /** What a hunt may draw for a workload. */
 export interface WorkloadSwarm {
   /**
-   * Values by option, the default among them; one that is listed twice is drawn twice as often. A correct system must
-   * pass with every combination that `create` accepts. If it throws UsageError, the hunt draws again.
+   * The values to draw for each option, including the default. A value that is listed twice is drawn twice as often. A
+   * correct system must pass with every combination that `create` accepts. If `create` throws UsageError, the hunt
+   * draws again.
    */
   readonly options?: { readonly [name: string]: readonly Json[] };
-  /** Its share of the first trials, relative to other workloads: 1 by default, 0 to be run only when it is named. */
+  /**
+   * The workload's share of the first trials, relative to others; 1 by default. With 0 it runs only when it is named.
+   */
   readonly weight?: number;
-  /** In place of `weight`, in hunts on real nodes. */
+  /** Replaces `weight` in hunts on real nodes. */
   readonly realWeight?: number;
 }
 
-/** What a workload knows of how its runs get smaller. Without it, whole operations are taken out, and no more. */
+/** Tells the shrinker how a workload's operations get simpler. Without hints, it only removes whole operations. */
 export interface ShrinkHints {
   /**
-   * What a call's value can be with one thing less asked for. A correct system must pass with each, and no
-   * value may come back by being made simpler again and again.
+   * Returns simpler values for a call; see {@link simplifier}. A correct system must pass with each, and repeated
+   * simplification must never return to an earlier value.
    */
   readonly simpler?: Simplifier;
   /**
-   * Calls of other functions that may stand in for one, the plainest first: a read for a compare-and-set. None may come
-   * back by standing in again and again.
+   * Returns calls of other functions that may replace a call, the simplest first, such as a read for a compare-and-set.
+   * Repeated replacement must never return to an earlier call.
    */
   readonly standIns?: (call: Pick<Call, "f" | "value">) => readonly Call[];
-  /** Options with which it takes fewest operations until something happens, such as pages of one key. */
+  /** Options with which the fewest operations reach interesting states, such as pages of one key. */
   readonly narrow?: WorkloadOptions["options"];
   /**
-   * Fields of values, at any depth, that name a revision, and functions whose value is one: it counts one less when a
-   * write before it is taken out.
+   * The names of fields, at any depth, and of functions whose value is a revision. The shrinker decrements it when it
+   * removes an earlier write.
    */
   readonly revisions?: readonly string[];
   /**
-   * Given a history, the value with which each of its operations does the same whatever the seed, and whichever others
-   * are left out: for those that name what the system had drawn at random.
+   * For operations that name something which the system drew at random: given a history, this returns for each
+   * operation a value that does the same with any seed, and whichever other operations are removed.
    */
   readonly portable?: (history: History) => (operation: Operation) => Json;
-  /** Other runs that tell apart the causes which fit a smallest one; reports say what came of each. */
+  /** Proposes runs that distinguish the possible causes of a shrunk run. Reports show their results. */
   readonly experiments?: Experimenter;
 }
 
-/** `calls` show `anomaly` if they are made one after another, without any fault. */
+/** Proposes experiments, given `calls` that show `anomaly` when they run one after another without any fault. */
 export type Experimenter = (calls: Experiment["calls"], anomaly: Anomaly) => readonly Experiment[];
 
+/** A variation of a shrunk run, whose result narrows down the cause. */
 export interface Experiment {
-  /** Continues "a run": "with one more put before the last range". */
+  /** What differs, as words that follow "a run": "with one more put before the last range". */
   readonly change: string;
-  /** What follows if it passes, and if it fails, continuing "so": "the version is not what is compared". */
+  /** What a pass and a failure each imply, as words that follow "so": "the version is not what is compared". */
   readonly means?: { readonly passing: string; readonly failing: string };
-  /** They are made one after another. A correct system must pass. */
+  /** The calls, which run one after another. A correct system must pass them. */
   readonly calls: readonly Omit<ScriptedCall, "at">[];
 }
 
+/** A simpler value for a call. */
 export interface Simpler<Value = Json> {
   readonly value: Value;
   /**
-   * For reports, continuing "if the operation is made": "without a filter". Left out if a run may pass with this value
-   * only because it no longer looks at what is wrong.
+   * What was simplified, as words that follow "if the operation is made" in a report: "without a filter". Omit it if a
+   * run may pass with this value only because it no longer observes the bug.
    */
   readonly change?: string | undefined;
 }
 
 export type Simplifier = (call: { readonly f: string; readonly value: Json }) => readonly Simpler[];
 
-/** From one for each function whose values can be simpler. */
+/**
+ * Makes the `simpler` of {@link ShrinkHints} from one function for each kind of operation.
+ *
+ * @example
+ * type Counter = { add: { in: number; out: null } };
+ * const simpler = simplifier<Counter>({ add: (amount) => (amount > 1 ? [{ value: 1 }] : []) });
+ */
 export function simplifier<S extends Signature>(
   functions: { readonly [F in keyof S]?: (value: S[F]["in"]) => readonly Simpler<S[F]["in"]>[] },
 ): Simplifier {
   return ({ f, value }) => (value === null ? [] : (functions[f]?.(value) ?? []));
 }
 
-/** Forgets what the functions of a workload take and give: the runner hands each only what its own generator made. */
+/**
+ * Erases a workload's {@link Signature}, as `create` of a {@link WorkloadFactory} requires. That is safe, because a
+ * workload only gets the calls of its own generator.
+ *
+ * @example
+ * declare const counter: Workload<{ add: { in: number; out: null } }, unknown>;
+ * const factory: WorkloadFactory<unknown> = { name: "adds", summary: "Adds.", create: () => untyped(counter) };
+ */
 export function untyped<S extends Signature, Api>(workload: Workload<S, Api>): Workload<Signature, Api> {
   return workload as unknown as Workload<Signature, Api>;
 }

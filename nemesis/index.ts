@@ -17,6 +17,12 @@ import { regionFaults } from "./network/region.ts";
 import { compactKill, kill, pause, power, restart, rollingRestart, stop } from "./process/lifecycle.ts";
 import { upgrade } from "./process/upgrade.ts";
 
+/**
+ * The built-in faults.
+ *
+ * @example
+ * const partition = faults.find(({ name }) => name === "partition");
+ */
 export const faults: readonly Fault[] = [
   partition,
   oneWay,

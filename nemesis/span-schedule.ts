@@ -17,11 +17,14 @@ const NO_ROOM: Nanos = SECOND;
 
 export interface Spans {
   readonly name: string;
-  /** Mean length of its spans relative to what the options say; 1 unless said otherwise. */
+  /** The mean length of its spans, relative to the plan's; 1 by default. */
   readonly stretch?: number;
-  /** What to do, in terms that do not depend on the run: "isolate a leader". */
+  /**
+   * Draws what one injection does, in terms that do not depend on the run, such as "isolate a leader". `begin` gets it
+   * as `value`.
+   */
   draw(random: Random, options: FaultOptions): { readonly [field: string]: Json };
-  /** What is added to the usual length of a span that starts with this value. */
+  /** Returns the time that is added to the usual length of a span that starts with this value. */
   leastLength?(value: { readonly [field: string]: Json }, random: Random, options: FaultOptions): Nanos;
 }
 

@@ -10,33 +10,35 @@ import type { Random } from "../core/runtime/random.ts";
 import { type Runtime, SECOND } from "../core/runtime/runtime.ts";
 import { type Spans, spanSchedule } from "./span-schedule.ts";
 
-/** Damage in force. */
+/** An injected fault that is not healed yet. */
 export interface Damage {
-  /** What was done to whom; becomes the value of the start's completion. */
+  /** What was done to which nodes. It becomes the value of the start's completion in the history. */
   readonly evidence: { readonly [field: string]: Json };
-  /** Visible effects so far, where they are known before the heal: a script may end without one. */
+  /** Returns the visible effects so far, if they are known before the heal, which a script may omit. */
   hits?(): number;
-  /** Undoes it. If it rejects it is called again later, until it has succeeded once. */
+  /** Heals the fault. If it rejects, it is called again later, until it succeeds. */
   heal(): Promise<Healed>;
 }
+/** What an injection did, known when it is healed. */
 export interface Healed {
   readonly evidence: { readonly [field: string]: Json };
-  /** Visible effects since the start; 0 if it broke nothing. */
+  /** The number of visible effects since the start; 0 if the fault broke nothing. */
   readonly hits: number;
-  /** It waited for a moment that never came, and did nothing. */
+  /** True if the fault waited for an event that never occurred, and did nothing. */
   readonly idle?: boolean;
 }
 
 /** How long a start waits for its event. */
 const PATIENCE: Nanos = 60 * SECOND;
 
+/** The argument of {@link spanFault}. */
 export interface SpanFault extends Spans, Pick<Fault, "destructive" | "provokedBy" | "awaits"> {
   readonly summary: string;
   readonly needs: readonly Ability[];
   readonly colour: string;
-  /** It cannot take effect with fewer members; 1 unless said otherwise. */
+  /** The fewest nodes with which the fault can take effect; 1 by default. */
   readonly leastNodes?: number;
-  /** Breaks it. Rejects if it cannot be done now; that is an `info` of the nemesis, not an error of the run. */
+  /** Injects the fault. If it rejects, the nemesis records an `info`, and the run continues. */
   begin(
     cluster: Cluster<unknown>,
     value: { readonly [field: string]: Json },
@@ -55,6 +57,28 @@ interface DamageWithBites extends Pick<Damage, "evidence"> {
   heal(): Promise<Omit<Healed, "hits"> & { readonly bites: number }>;
 }
 
+/**
+ * Makes a {@link Fault} that breaks something, leaves it broken for a while, and heals it. The schedule, the record in
+ * the history and the final heal come with it.
+ *
+ * @example
+ * const freeze = spanFault({
+ *   name: "freeze",
+ *   summary: "Pauses some nodes.",
+ *   needs: ["processes"],
+ *   colour: "#6a9fb5",
+ *   draw: (random, options) => ({ target: drawTarget(random, options, ["one", "leaders"]) }),
+ *   async begin(cluster, { target }, random) {
+ *     const nodes = await resolveTarget(String(target), cluster, random);
+ *     for (const node of nodes) await cluster.can.processes?.pause(node);
+ *     const heal = async () => {
+ *       for (const node of nodes) await cluster.can.processes?.resume(node);
+ *       return { evidence: {}, hits: nodes.length };
+ *     };
+ *     return { evidence: { nodes }, heal };
+ *   },
+ * });
+ */
 export function spanFault(spec: SpanFault): Fault;
 /** @deprecated Return `hits` instead of `bites`. */
 export function spanFault(spec: SpanFaultWithBites): Fault;

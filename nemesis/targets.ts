@@ -7,6 +7,7 @@ import type { ServiceNodes } from "../core/services.ts";
 import { UsageError } from "../core/usage-error.ts";
 import { isCut } from "./network/partition.ts";
 
+/** The targets that faults can have in any cluster. */
 export const targets = [
   "one",
   "minority",
@@ -19,8 +20,11 @@ export const targets = [
 export type Target = (typeof targets)[number];
 
 /**
- * The plan's target, which may also name a node, a region or a service, or one of `usual`. In a system of services,
- * what is drawn stays within one of them: "api:one", "etcd:leaders", "db".
+ * Returns the plan's target, which may also name a node, a region or a service, or else draws one of `usual`. In a
+ * system of services, a drawn target stays within one service: "api:one", "etcd:leaders", "db".
+ *
+ * @example
+ * const draw = (random: Random, options: FaultOptions) => ({ target: drawTarget(random, options, targets) });
  */
 export function drawTarget(random: Random, options: FaultOptions, usual: readonly Target[]): string {
   const { target: wanted, nodes, regions = [], services = [] } = options;
@@ -46,7 +50,13 @@ export function serviceTargets(services: readonly Pick<ServiceNodes, "name">[]):
   return services.flatMap(({ name }) => [name, ...targets.map((target) => `${name}:${target}`)]);
 }
 
-/** At least one node, in the cluster's order. */
+/**
+ * Resolves a target to its nodes: at least one, in the cluster's order.
+ *
+ * @example
+ * declare const cluster: Cluster<unknown>;
+ * const nodes = await resolveTarget("minority", cluster, seededRandom(1));
+ */
 export async function resolveTarget(
   wanted: string,
   cluster: Cluster<unknown>,

@@ -21,8 +21,15 @@ const SEEDS = 15;
 const seeds = fc.integer({ min: 0 });
 
 /**
- * Draws plans as a sweep does: what `frame` sets stays, the rest comes from a seed. They shrink below the frame. They
- * are for the built-in store, unless a `system` is given.
+ * Makes an arbitrary of fast-check that draws plans as a sweep does. The fields of `frame` are kept and the others are
+ * drawn; shrinking may reduce both. The plans are for `raftkv` unless a `system` is given.
+ *
+ * @example
+ * import fc from "fast-check";
+ * import { assertValid } from "faultline";
+ * import { arbitraryPlan } from "faultline/fast-check";
+ *
+ * await fc.assert(fc.asyncProperty(arbitraryPlan({ duration: 10 }), (plan) => assertValid(plan)));
  */
 export function arbitraryPlan(frame: PlanInput = {}, system?: SystemDefinition): fc.Arbitrary<Plan> {
   return new PlanArbitrary(frame, system === undefined ? builtins : { ...builtins, systems: [system] });

@@ -68,8 +68,15 @@ export {
 } from "../core/generator/combinators.ts";
 export * from "../core/generator/distributions.ts";
 export type { Context, OpGenerator, Step } from "../core/generator/generator.ts";
-export { concurrentKeys, everyKey, rotatingKeys, sequentialKeys } from "../core/generator/independent.ts";
-export { simulate } from "../core/generator/simulate.ts";
+export {
+  concurrentKeys,
+  everyKey,
+  type KeyLimits,
+  type RotationOptions,
+  rotatingKeys,
+  sequentialKeys,
+} from "../core/generator/independent.ts";
+export { type SimulateOptions, simulate } from "../core/generator/simulate.ts";
 export { clients, eachProcess, eachThread, nemesis, onThreads, reserve } from "../core/generator/threads.ts";
 export {
   cycleTimes,
@@ -126,7 +133,7 @@ export {
   type WorkloadSwarm,
 } from "../core/workload.ts";
 export { faults } from "../nemesis/index.ts";
-export { spanFault } from "../nemesis/spans.ts";
+export { type Damage, type Healed, type SpanFault, spanFault } from "../nemesis/spans.ts";
 export { drawTarget, resolveTarget, targets } from "../nemesis/targets.ts";
 export type { Explainer, Explanation } from "../reports/explain/explainer.ts";
 export type { Violation } from "../reports/explain/violation.ts";
@@ -181,7 +188,7 @@ export { type Http, HttpError, type HttpOptions, type HttpResponse } from "../wo
 export { workloads } from "../workloads/index.ts";
 export { parseOptions } from "../workloads/options.ts";
 export { type ClientProgram, programClient } from "../workloads/program-client/client.ts";
-export { stateful } from "../workloads/stateful.ts";
+export { type Behaviour, stateful } from "../workloads/stateful.ts";
 export type { TrackedFinding } from "./campaign/findings/review.ts";
 export * from "./campaign/from-code.ts";
 export type { HuntOutcome } from "./campaign/hunt/conclusion.ts";

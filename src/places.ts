@@ -9,6 +9,7 @@ import { placeOf } from "./run/assemble.ts";
 /** Only a project can name an attached cluster. */
 const backends = builtins.backends.filter(({ name }) => name !== ATTACHED);
 
+/** The backends that run `raftkv` and etcd, for a {@link Test} that is built by hand. */
 export const places: readonly Place<KvApi>[] = backends.map((backend) => {
   const systems = builtins.systems
     .filter((system) => isNative(system) && backend.runs(system))

@@ -32,7 +32,8 @@ function read(path: string): Source {
   const text = readFileSync(join(root, path), "utf8");
   const imports: string[] = [];
   const packages: string[] = [];
-  for (const [, name] of text.matchAll(/(?:from|import)\s*\(?\s*"([^"]+)"/g)) {
+  // The examples in doc comments import what they like.
+  for (const [, name] of text.replace(/^ *\* .*$/gm, "").matchAll(/(?:from|import)\s*\(?\s*"([^"]+)"/g)) {
     const target = name as string;
     if (target.startsWith(".")) imports.push(normalize(join(dirname(path), target)));
     else packages.push(target);

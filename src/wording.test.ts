@@ -65,7 +65,7 @@ it("sees dialect in prose and strings, but not in names and comments", () => {
 });
 
 it("keeps it out of the manual", () => {
-  const manual = filesIn("docs").filter((path) => path.endsWith(".md") && path !== "docs/reference/api.md");
+  const manual = filesIn("docs").filter((path) => path.endsWith(".md"));
   expect(inFiles(["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", ...manual], proseOf)).toEqual([]);
 });
 

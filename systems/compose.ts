@@ -5,7 +5,7 @@ import { composedServices } from "../cluster/docker/compose/services.ts";
 import type { Compose, ContainerSystem, Location } from "../cluster/docker/definition.ts";
 import { UsageError } from "../core/usage-error.ts";
 
-/** What a compose file says of a service. Spread it to add a field, such as `ready`. */
+/** A service of a compose file. Spread it to add a field, such as `ready`. */
 export interface ComposeService {
   readonly compose: Compose;
   readonly replicas: number;
@@ -15,10 +15,11 @@ export interface ComposeService {
 }
 
 /**
- * The services of a compose file, which run on the backend `docker`. `env` has variables for the file. Throws UsageError.
+ * Reads the services of a compose file, which run on the backend `docker`. `env` has variables for the file. Throws
+ * UsageError.
  *
  * @example
- * defineSystem({ name: "shop", services: composeServices("compose.yaml"), workloads: [orders] })
+ * export default defineSystem({ name: "shop", services: composeServices("compose.yaml") });
  */
 export function composeServices(
   file: Location,

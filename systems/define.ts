@@ -15,6 +15,7 @@ import type { Clients } from "../workloads/clients.ts";
 import type { HttpContext } from "../workloads/connection.ts";
 import { withComposeServices } from "./compose.ts";
 
+/** A system under test, as {@link defineSystem} returns it. */
 export interface SystemDefinition<Options = unknown>
   extends SimulatedSystem<Options>,
     SearchableSystem<Options>,
@@ -22,28 +23,33 @@ export interface SystemDefinition<Options = unknown>
     LockstepSystem<Options>,
     AttachedSystem<Options>,
     ExplainedSystem {
-  /** By name. A system without them is one service, whose nodes are n1, n2, … */
+  /** The system's services, by name. A system without them is one service, whose nodes are n1, n2, … */
   readonly services?: { readonly [name: string]: ServiceDefinition<Options> };
-  /** What workloads speak to it with. Each client gets the system the workloads that ask for it. */
+  /** The clients through which workloads talk to the system. Each enables the built-in workloads that need it. */
   readonly clients: Clients<Options>;
-  /** Workloads of its own, as `defineWorkload` makes them. The first is its default. */
+  /** The system's own workloads, made by {@link defineWorkload}. The first is the default. */
   readonly workloads?: readonly WorkloadFactory<unknown>[];
-  /** For a system that runs its nodes itself: by the name of a backend, what stands in for its `place`. */
+  /** Replacements for backends, by the backend's name, for a system that runs its nodes itself. */
   readonly places?: {
     readonly [backend: string]: <Api>(connect: (context: ClientContext) => Api) => Place<Api>;
   };
 }
 
-/** What `defineSystem` takes: the same, with functions that know where the services are. `Name` are their names. */
+/** The argument of {@link defineSystem}. Its functions get the addresses of the services, whose names are `Name`. */
 export interface SystemDescription<Options = unknown, Name extends string = string>
   extends Omit<SystemDefinition<Options>, "services" | "clients"> {
+  /** The system's services, by name. A system without them is one service, whose nodes are n1, n2, … */
   readonly services?: { readonly [name in Name]: ServiceDefinition<NoInfer<Options>, NoInfer<Name>> };
+  /** The clients through which workloads talk to the system. Each enables the built-in workloads that need it. */
   readonly clients?: Clients<Options, HttpContext<Options, NoInfer<Name>>>;
   ready?(context: ServiceContext<Options, NoInfer<Name>>): Promise<unknown>;
   setup?(context: ServiceContext<Options, NoInfer<Name>>): Promise<unknown>;
 }
 
-/** One part of a system: what a system is, less its clients. `Name` are the names of all services of the system. */
+/**
+ * One service of a system: how its nodes run. It has no clients. `Name` is the union of the names of the system's
+ * services.
+ */
 export interface ServiceDefinition<Options = unknown, Name extends string = string>
   extends ServiceBase<Options>,
     Pick<SimulatedSystem<Options>, "node" | "simulation">,
@@ -52,15 +58,16 @@ export interface ServiceDefinition<Options = unknown, Name extends string = stri
       ContainerSystem<Options>,
       "install" | "image" | "compose" | "logs" | "failoverMs" | "bootTimeoutMs" | "syncsDirectories"
     > {
-  /** What one node runs. It must have no side effects. */
+  /** Returns what one node runs. It must have no side effects. */
   program?(node: ServiceNodeContext<Options, Name>): Program;
 }
 
-/** A service whose options are its own, and no concern of the system that has it. */
+/** A service that fits into any system, because its options are independent of the system's. */
 export type SharedService = Pick<ServiceDefinition, "name" | "replicas" | "ports">;
 
 /**
- * Describes a system under test. The type of its `options` reaches every function of it.
+ * Describes a system under test: what its nodes run, and how workloads talk to it. Export the result from a file and
+ * pass that file as `--system`, or list it in {@link defineConfig}.
  *
  * @example
  * export default defineSystem({
@@ -73,7 +80,9 @@ export type SharedService = Pick<ServiceDefinition, "name" | "replicas" | "ports
  *       program: ({ services }) => ({ command: ["node", "api.js"], env: { DATABASE_URL: services.db.url } }),
  *     },
  *   },
- *   clients: { counter },
+ *   clients: {
+ *     counter: ({ http }) => ({ add: (amount) => http.post("/add", { amount }), read: () => http.get("/total") }),
+ *   },
  * });
  */
 export function defineSystem<Options = Record<never, never>, Name extends string = string>(
@@ -88,7 +97,18 @@ export function defineSystem(
   return withComposeServices({ ...system, clients: system.clients ?? {} });
 }
 
-/** A service that has options of its own, or that several systems share. */
+/**
+ * Describes a service that has options of its own, or that several systems share. Any other service can be a plain
+ * object in the `services` of {@link defineSystem}.
+ *
+ * @example
+ * const cache = defineService({
+ *   name: "cache",
+ *   options: z.object({ megabytes: z.number().default(64) }),
+ *   ports: [11211],
+ *   program: ({ listen, options }) => ({ command: ["memcached", "-l", listen, "-m", options.megabytes] }),
+ * });
+ */
 export function defineService<Options = Record<never, never>>(
   service: ServiceDefinition<Options>,
 ): SharedService {

@@ -8,16 +8,23 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { resolve } from "import-meta-resolve";
 import { UsageError } from "../core/usage-error.ts";
 
+/** An optional npm package, as {@link optionalDriver} returns it. */
 export interface Driver<Module> {
-  /** Throws UsageError with the command that installs it, if it is missing or too old. Call it in the system's `check`. */
+  /**
+   * Throws UsageError, with the command that installs the package, if it is missing or too old. Call it in the system's
+   * `check`.
+   */
   check(): void;
   load(): Promise<Module>;
 }
 
 /**
- * The npm package `name`, as installed beside Faultline or else in the working directory. `version` is the range that
- * the advice names, and `oldest` the first version that works. `Module` is its type:
- * `optionalDriver<typeof import("pg")>("pg", "8", "8.11")`.
+ * Loads the npm package `name` on demand, from beside Faultline or else from the working directory. `version` is the
+ * range that the error recommends, and `oldest` is the first version that works.
+ *
+ * @example
+ * const pg = optionalDriver<typeof import("pg")>("pg", "8", "8.11");
+ * const { Client } = await pg.load();
  */
 export function optionalDriver<Module>(name: string, version?: string, oldest?: string): Driver<Module> {
   const wanted = version === undefined ? name : `${name}@${version}`;

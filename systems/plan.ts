@@ -21,8 +21,11 @@ export type Plan = PlanValue;
 const anyOptions = z.record(z.string(), z.json()).optional();
 
 /**
- * Throws UsageError naming every wrong field and what would be right. The options of a user's system are taken as they
- * are, so that a stored plan opens without that system's code; they are checked when the plan is run.
+ * Validates a plan and fills in its defaults. It throws a {@link UsageError} that names every wrong field. The options
+ * of a user's system are only checked when the plan is run, so a stored plan opens without that system's code.
+ *
+ * @example
+ * const plan = parsePlan(JSON.parse('{ "workload": "set", "nodes": 3 }'));
  */
 export function parsePlan(value: unknown, source = "plan"): Plan {
   const { system, script, services } = Object(value) as { readonly [field: string]: unknown };
@@ -62,7 +65,13 @@ function hide(plan: Plan, name: string, value: unknown): void {
   Object.defineProperty(plan, name, { value, enumerable: false, writable: true, configurable: true });
 }
 
-/** The whole plan of an input for the built-in store: what is set stays, the rest is drawn from the seed if `swarm` is on. */
+/**
+ * Completes a plan for `raftkv`. The given fields are kept. The others are drawn from the seed if `swarm` is on, and
+ * otherwise get their defaults.
+ *
+ * @example
+ * const plan = resolvePlan({ swarm: true, seed: 7 });
+ */
 export function resolvePlan(input: PlanInput): Plan {
   const framed = parsePlan(input);
   return framed.swarm ? parsePlan(drawSwarm(input, { name: "raftkv", swarm }, { injectable })) : framed;

@@ -1,13 +1,19 @@
 /** A built-in system as a service of another. */
 import type { ServiceDefinition, SystemDefinition } from "./define.ts";
 
-/** What a built-in service takes: its options, and how it is deployed. */
+/** The argument of a built-in service: its own options, and `replicas`, `dependsOn` and `restart`. */
 export type ServiceOptions<Options> = { readonly [Name in keyof Options]?: Options[Name] | undefined } & Pick<
   ServiceDefinition,
   "replicas" | "dependsOn" | "restart"
 >;
 
-/** The part of `system` that says how its nodes run, with `given` as the defaults of its options. */
+/**
+ * Turns a system into a service of another system, without its clients. `given` sets the defaults of its options.
+ *
+ * @example
+ * declare const store: SystemDefinition;
+ * const services = { store: defineService(serviceOf(store, { replicas: 3 })) };
+ */
 export function serviceOf<Options>(
   system: SystemDefinition<Options>,
   given: ServiceOptions<Options>,

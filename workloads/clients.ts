@@ -11,83 +11,97 @@ import { httpClient } from "./http/client.ts";
 type Result<T> = T | PromiseLike<T>;
 
 export interface BaseClient {
-  /** Runs once before the first operation, and again if it throws: a table, say. */
+  /**
+   * Prepares the system, for example by creating a table. It runs once before the first operation, and again if it
+   * throws.
+   */
   setup?(): unknown;
-  /** The client is not used again. An operation may still be under way. */
+  /** Closes the client, which is not used again. An operation may still be in progress. */
   close?(): unknown;
 }
 
-/** Integers under keys. */
+/** A client that reads and writes integers by key. */
 export interface RegisterClient extends BaseClient {
-  /** The store has one register and ignores keys. Assumed if `read` takes no argument. */
+  /** True if the store has one register and ignores keys. That is assumed if `read` takes no argument. */
   readonly singleKey?: boolean;
-  /** Null if the key was never written. */
+  /** Returns the key's value, or null if it was never written. */
   read(key: string): Result<number | null>;
   write(key: string, value: number): unknown;
   /** Writes `value` if the key holds `expected` (null: nothing), atomically, and returns whether it did. */
   cas?(key: string, expected: number | null, value: number): Result<boolean>;
 }
 
-/** One set of integers, empty at first. */
+/** A client of one set of integers, which starts empty. */
 export interface SetClient extends BaseClient {
   add(element: number): unknown;
   /** All elements, in any order. */
   read(): Result<readonly number[] | ReadonlySet<number>>;
 }
 
-/** One counter, 0 at first. */
+/** A client of one counter, which starts at 0. */
 export interface CounterClient extends BaseClient {
   add(amount: number): unknown;
   read(): Result<number>;
 }
 
+/** A client that generates identifiers, which must all differ. */
 export interface UniqueIdsClient extends BaseClient {
   generate(): Result<number | string>;
 }
 
-/** One queue of integers, empty at first. */
+/** A client of one queue of integers, which starts empty. */
 export interface QueueClient extends BaseClient {
   enqueue(element: number): unknown;
   /** Removes the oldest element; null if the queue is empty. */
   dequeue(): Result<number | null>;
-  /** All elements, oldest first, without removing any. Without it, the queue is drained at the end. */
+  /** Returns all elements, oldest first, without removing any. Without this method, the queue is drained at the end. */
   browse?(): Result<readonly number[]>;
 }
 
+/** A client of accounts between which money is transferred. */
 export interface BankClient extends Omit<BaseClient, "setup"> {
   /** Creates the accounts that do not exist, each with `balance`. */
   setup(accounts: readonly string[], balance: number): unknown;
-  /** Atomically. Returns false, and changes nothing, if `from` has less than `amount`. */
+  /** Moves `amount` atomically. It returns false, and changes nothing, if `from` has less than that. */
   transfer(from: string, to: string, amount: number): unknown;
-  /** The balances of all accounts, from one snapshot. */
+  /** Reads the balances of all accounts from one snapshot. */
   read(accounts: readonly string[]): Result<{ readonly [account: string]: number }>;
 }
 
-/** A read has null in the request, and in the result the list: null or [] if the key has none. */
+/**
+ * One step of a transaction on lists. A read has null in the request, and the list in the result: null or [] if the key
+ * has none.
+ */
 export type ListAppendOp =
   | [f: "append", key: string, element: number]
   | [f: "r", key: string, list: readonly number[] | null];
 
+/** A client of transactions that read lists and append to them. */
 export interface ListAppendClient extends BaseClient {
   /** Runs the operations in order in one transaction, and returns them with the reads filled in. */
   txn(ops: ListAppendOp[]): Result<readonly Readonly<ListAppendOp>[]>;
 }
 
-/** A read has null in the request, and in the result the value: null if the key has none. */
+/**
+ * One step of a transaction on registers. A read has null in the request, and the value in the result: null if the key
+ * has none.
+ */
 export type RwRegisterOp = [f: "w", key: string, value: number] | [f: "r", key: string, value: number | null];
 
+/** A client of transactions that read and write registers. */
 export interface RwRegisterClient extends BaseClient {
   /** Runs the operations in order in one transaction, and returns them with the reads filled in. */
   txn(ops: RwRegisterOp[]): Result<readonly Readonly<RwRegisterOp>[]>;
 }
 
 /**
- * Interactive transactions, one at a time, on rows whose keys and values are integers. A method throws `DefiniteError`
- * if the database has aborted the transaction for a conflict; the client is then ready for the next `begin`.
+ * A client of interactive transactions, one at a time, on rows whose keys and values are integers. A method throws
+ * {@link DefiniteError} if the database has aborted the transaction for a conflict; the client is then ready for the
+ * next `begin`.
  */
 export interface TransactionClient extends BaseClient {
   begin(): unknown;
-  /** Null if there is no such row. */
+  /** Returns the row's value, or null if there is no such row. */
   read(key: number): Result<number | null>;
   /** Updates the row, or inserts it. */
   write(key: number, value: number): unknown;
@@ -97,22 +111,31 @@ export interface TransactionClient extends BaseClient {
   rollback(): unknown;
 }
 
-/** One lock. */
+/** A client of one lock. */
 export interface LockClient extends BaseClient {
-  /** If the lock can expire, as with a lease or a session: the least time for which it is held once it was asked for. */
+  /**
+   * For a lock that can expire, as with a lease or a session: the shortest time for which it is held, counted from the
+   * request.
+   */
   readonly leaseMs?: number;
-  /** False if the lock is taken; else true, or the fencing token. */
+  /** Returns false if the lock is taken, and otherwise true or the fencing token. */
   acquire(): Result<boolean | number>;
   release(): unknown;
 }
 
-/** Background jobs. A job's effect is a call to an `effects` service with the job's id in its path or body. */
+/**
+ * A client that submits background jobs. A job's effect is a call to an {@link effects} service with the job's id in
+ * its path or body.
+ */
 export interface JobsClient extends BaseClient {
   /** Returns when the system has accepted the job. */
   submit(id: string): unknown;
 }
 
-/** Rows, for each of which a message is sent: a call to an `effects` service with the row's id in its path or body. */
+/**
+ * A client that writes rows, for each of which the system sends a message: a call to an {@link effects} service with
+ * the row's id in its path or body.
+ */
 export interface OutboxClient extends BaseClient {
   /** Returns when the row is committed. */
   write(id: string): unknown;
@@ -126,7 +149,7 @@ export type ClientFactory<Client, Options = unknown, Context = ClientContext<Opt
   open(context: Context): Result<Client>;
 }["open"];
 
-/** By kind; a workload of a user's own may ask for any other. */
+/** The functions that open a system's clients, by kind. A user-defined workload may ask for any other kind. */
 export interface Clients<Options = unknown, Context = ClientContext<Options>> {
   readonly register?: ClientFactory<RegisterClient, Options, Context>;
   readonly set?: ClientFactory<SetClient, Options, Context>;
@@ -138,7 +161,10 @@ export interface Clients<Options = unknown, Context = ClientContext<Options>> {
   readonly "rw-register"?: ClientFactory<RwRegisterClient, Options, Context>;
   readonly transaction?: ClientFactory<TransactionClient, Options, Context>;
   readonly lock?: ClientFactory<LockClient, Options, Context>;
-  /** Any other object serves a project's own workload that asks for a client of this name, as with `outbox`. */
+  /**
+   * Opens a {@link JobsClient}. It may return any other object for a project's own workload that asks for this kind,
+   * and so may `outbox`.
+   */
   readonly jobs?: ClientFactory<JobsClient | object, Options, Context>;
   readonly outbox?: ClientFactory<OutboxClient | object, Options, Context>;
   etcd?(context: Context): KvApi;

@@ -12,7 +12,7 @@ import { HttpSession } from "./http/client.ts";
 import { type Http, HttpError } from "./http/protocol.ts";
 import { inNamespace } from "./namespace.ts";
 
-/** What a client is opened with. */
+/** The argument of a function that opens a client. */
 export interface HttpContext<Options = unknown, Name extends string = string>
   extends ServiceContext<Options, Name> {
   /** Sends requests to the client's node. */

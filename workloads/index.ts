@@ -42,7 +42,7 @@ import { genericBank } from "./transactions/bank.ts";
 import { genericIsolation } from "./transactions/isolation.ts";
 import { genericAppend, genericWr } from "./transactions/txn.ts";
 
-/** Those that ask for etcd's API. */
+/** The built-in workloads that use etcd's API. */
 export const workloads: readonly WorkloadFactory<KvApi>[] = [
   registerWorkload,
   kvWorkload,

@@ -6,7 +6,13 @@ import { parse } from "../core/plan.ts";
 import { MILLISECOND } from "../core/runtime/runtime.ts";
 import type { WorkloadOptions } from "../core/workload.ts";
 
-/** Throws a UsageError that names the workload and each wrong option. `schema` should be strict and give defaults. */
+/**
+ * Validates a workload's options, and throws a {@link UsageError} that names the workload and each wrong option.
+ * `schema` should be strict and have defaults.
+ *
+ * @example
+ * const { keys } = parseOptions("orders", z.strictObject({ keys: z.number().default(3) }), {});
+ */
 export function parseOptions<T>(
   workload: string,
   schema: z.ZodType<T>,

@@ -9,14 +9,23 @@ export type Drawn<S extends Signature, Memory> =
   | { readonly call: Call<S>; readonly memory: Memory }
   | { readonly until: Nanos };
 
+/** The pure functions of a {@link stateful} generator. */
 export interface Behaviour<S extends Signature, Memory> {
-  /** Pure. `thread` is idle and will run the call. Undefined ends the generator. */
+  /**
+   * Returns the next call for the idle `thread` with the new memory, or `until` to wait. Undefined ends the generator.
+   */
   draw(memory: Memory, thread: Thread, random: Random, context: Context): Drawn<S, Memory> | undefined;
-  /** Pure. The memory after an event; the same object if nothing was learnt. */
+  /** Returns the memory after an event, which is the same object if nothing changed. */
   learn?(memory: Memory, event: Op<S>, context: Context): Memory;
 }
 
-/** Memory is immutable: `draw` and `learn` make new values, since most results are discarded. */
+/**
+ * Makes a generator that has a memory. `draw` and `learn` must return new memories instead of changing the old one,
+ * since most of their results are discarded.
+ *
+ * @example
+ * const counting = stateful(1, { draw: (next) => ({ call: { f: "add", value: next }, memory: next + 1 }) });
+ */
 export function stateful<S extends Signature, Memory>(
   memory: Memory,
   behaviour: Behaviour<S, Memory>,

@@ -77,31 +77,35 @@ import {
   versionedCall,
 } from "./translations.ts";
 
-/** What the notation of a history leaves open. */
+/** How to interpret what a history's notation leaves open. */
 export interface Conventions {
-  /** A read that was ok with null has an unknown result; else it found nothing. */
+  /** If true, a successful read of null has an unknown result. Otherwise it found nothing. */
   readonly nilIsUnknown: boolean;
-  /** What an object holds in the beginning. */
+  /** The initial value of each object. */
   readonly init: Json;
   /** The consistency models of transactions, separated by commas; strict-serializable if not given. */
   readonly consistency?: string;
 }
 
+/** A model as `faultline check` offers it: the calls that it accepts, and its checker. */
 export interface Specification {
   readonly name: string;
   /** One sentence for `faultline list models`. */
   readonly summary: string;
   /** The functions of clients that it knows, with their arguments and results. */
   readonly calls: calls.Calls;
-  /** The shape (shape.ts) of `Conventions.init`; missing if objects can only begin empty. */
+  /** The shape of `Conventions.init`; missing if objects can only start empty. */
   readonly init?: string;
-  /** The conventions that its checker heeds besides. */
+  /** The other conventions that its checker uses. */
   readonly heeds?: readonly ("nilIsUnknown" | "consistency")[];
-  /** The model that asks the same of a system that only converges. */
+  /** The name of the corresponding model for an eventually consistent system. */
   readonly converging?: string;
-  /** Rewrites another way to record its operations to that of `calls`; leaves any other history as it is. */
+  /**
+   * Converts a history that records the operations in another way to the form of `calls`, and returns any other
+   * unchanged.
+   */
   dialect?(history: History): History;
-  /** Whether a history that makes such calls looks as if it were meant for it. */
+  /** Returns whether a history with such calls seems to be meant for this specification. */
   fits?(history: History): boolean;
   checker(conventions: Conventions): Checker;
 }
@@ -538,7 +542,12 @@ const entries: readonly Specification[] = [
   },
 ];
 
-/** Their checkers take what `mismatch` accepts, so they translate it too. */
+/**
+ * The models of `faultline check`. Their checkers take any history that {@link mismatch} accepts.
+ *
+ * @example
+ * const bank = specifications.find(({ name }) => name === "bank");
+ */
 export const specifications: readonly Specification[] = entries.map((entry) => ({
   ...entry,
   checker(conventions) {

@@ -10,7 +10,12 @@ import { type Specification, specifications } from "./catalogue.ts";
 import { translated } from "./dialects.ts";
 import { anything, shapeOf } from "./shape.ts";
 
-/** The first specification that a history seems to be meant for. */
+/**
+ * Returns the first of the {@link specifications} that a history seems to be meant for.
+ *
+ * @example
+ * guess(history)?.checker({ init: null, nilIsUnknown: false }).check(history, new Budget(1_000_000));
+ */
 export function guess(history: History): Specification | undefined {
   return specifications.find(
     (specification) =>
@@ -18,7 +23,12 @@ export function guess(history: History): Specification | undefined {
   );
 }
 
-/** What a specification cannot check in a history, in words; undefined if there is nothing. */
+/**
+ * Says in words why a specification cannot check a history, or returns undefined if it can.
+ *
+ * @example
+ * const usable = specifications.filter((specification) => mismatch(specification, history) === undefined);
+ */
 export function mismatch(specification: Specification, history: History): string | undefined {
   const { name, calls } = specification;
   return mismatchOfCalls(`model ${name}`, calls, translated(specification, history));

@@ -26,6 +26,7 @@ export const PHENOMENA = [
   "write skew",
   "predicate write skew",
 ] as const;
+/** The name of a phenomenon that an isolation level may allow or rule out. */
 export type Phenomenon = (typeof PHENOMENA)[number];
 
 export interface Occurrence {

@@ -15,7 +15,13 @@ import type { Claim, Translation } from "./parts.ts";
 export type { Called } from "./model.ts";
 export { asCalled, type ObjectCall, type Translation } from "./parts.ts";
 
-/** A checker of objects that follow `model`. Revisions make it fast; the verdict never depends on them. */
+/**
+ * Makes a checker of objects that must be linearizable with respect to `model`. `revisionOf` speeds it up, but never
+ * changes the verdict.
+ *
+ * @example
+ * linearizable(register(0), asCalled<RegisterCall>).check(history, new Budget(1_000_000));
+ */
 export function linearizable<S extends Signature, State, In, Out>(
   model: Model<State, In, Out>,
   translate: Translation<S, In, Out>,

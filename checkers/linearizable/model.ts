@@ -8,53 +8,61 @@ import type { Json, NodeId, Process } from "../../core/history/op.ts";
 import type { RegisterCall } from "../models/register.ts";
 import type { ObjectHistory } from "./object-history.ts";
 
+/**
+ * The sequential specification of an object, for checking linearizability. Only `step` and `key` are required methods.
+ */
 export interface Model<State, In, Out> {
   readonly name: string;
   /** One sentence for `faultline list models`. */
   readonly summary: string;
   readonly init: State;
   /**
-   * The state after `input` returned `output` in `state`, or undefined if it cannot return that there. An
-   * undefined output stands for any result. Pure; deterministic: one state at most.
+   * Returns the state after `input` returned `output` in `state`, or undefined if that result is impossible there. An
+   * undefined output matches any result. It must be pure.
    */
   step(state: State, input: In, output: Out | undefined): State | undefined;
-  /** Equal for equal states, and only for them. */
+  /** Returns a value that is equal for two states exactly if they are equal. */
   key(state: State): string | number;
 
   /**
-   * True if the operation never changes any state it is legal in, as a read. Buys speed: such operations are
-   * placed as soon as they are legal, without trying anything else.
+   * Returns true if the operation never changes the state, like a read. This speeds up the search, which orders such
+   * operations as soon as they are legal.
    */
   observes?(input: In, output: Out | undefined): boolean;
-  /** What the operation shows of the values it met. Buys speed, shorter witnesses and a name for the violation. */
+  /**
+   * Returns which values the operation read and wrote. This speeds up the search, shortens witnesses, and names the
+   * violation.
+   */
   access?(input: In, output: Out | undefined): Access;
   /**
-   * The operation with the same effect that asserts nothing about the state it met: a write for a successful
-   * compare-and-set. Buys shorter witnesses; undefined if there is none.
+   * Returns an operation with the same effect that requires nothing of the state, such as a write for a successful
+   * compare-and-set, or undefined if there is none. This shortens witnesses.
    */
   blind?(input: In, output: Out | undefined): { readonly input: In; readonly output: Out } | undefined;
   /**
-   * The parts of the object that the operation can see or change; undefined: all of it. Operations are decided
-   * apart from those they share no part with, even indirectly. Sound only if the parts are objects of their own,
-   * as linearizability is local.
+   * Returns the parts of the object that the operation can see or change, or undefined for all. Operations that share
+   * no part, even indirectly, are checked separately. That is sound only if the parts are independent objects.
    */
   touches?(input: In, output: Out | undefined): readonly string[] | undefined;
-  /** The same history as that of a register, which has faster algorithms; undefined where there is none. */
+  /**
+   * Returns the history as that of a register, for which there are faster algorithms, or undefined if that is
+   * impossible.
+   */
   asRegister?(operations: ObjectHistory<In, Out>): RegisterView | undefined;
-  /** Decides histories whose structure makes it easy; undefined for the others. Buys all of the search. */
+  /** Decides a history without a search if its structure allows that, and otherwise returns undefined. */
   direct?(actions: readonly Action<In, Out>[]): DirectDecision | undefined;
-  /** The operation in a few words without its subject: "read 3", "wrote 4", "cas from 1 to 2". */
+  /** Describes the operation in a few words, without a subject: "read 3", "wrote 4", "cas from 1 to 2". */
   describe?(input: In, output: Out | undefined): string;
-  /** A state in a few words, for reports. By default it is shown as JSON, or by its key. */
+  /** Describes a state in a few words, for reports. By default it is shown as JSON, or by its key. */
   show?(state: State): string;
-  /** What the violation is called if this operation can be placed nowhere, unless `access` decides it. */
+  /** Returns the name of the violation if this operation cannot be linearized, unless `access` decides the name. */
   anomaly?(input: In, output: Out | undefined): string;
 }
 
-/** What was asked of an object. */
+/** A call on an object, with its result. */
 export interface Called<In, Out> {
   readonly input: In;
-  /** Undefined: unknown. Ignored unless the operation was ok. */
+  /** The result; undefined if it is unknown. It is ignored unless the operation was `ok`. */
   readonly output: Out | undefined;
 }
 
@@ -79,10 +87,10 @@ export type DirectDecision =
   | { readonly kind: "violation"; readonly witness: readonly number[] };
 
 /**
- * What one operation reveals of an object that holds a single value. A model that offers `access` guarantees that
- * its states are these values, and that a step depends on the state only through them: `reads` demands the state,
- * `excludes` forbids it, `writes` is the state afterwards. With an unknown output, `reads` is the state in which
- * the operation has an effect.
+ * What one operation reveals about an object that holds a single value. `reads` is the state that it requires,
+ * `excludes` a state that it rules out, and `writes` the state afterwards. If the output is unknown, `reads` is the
+ * state in which the operation has an effect. A model with `access` guarantees that its states are these values, and
+ * that a step depends on nothing else.
  */
 export interface Access {
   readonly reads?: Json;

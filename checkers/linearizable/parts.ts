@@ -13,20 +13,26 @@ import type { ObjectHistory } from "./object-history.ts";
 
 /** What one operation of the history did to one object. */
 export interface ObjectCall<In, Out> extends Called<In, Out> {
-  /** Names the object; "" if there is only one. */
+  /** The object's name; "" if there is only one. */
   readonly object: string;
 }
 
 /**
- * What an operation did to the object that its key names, undefined: nothing. Or, for operations on objects of their
- * own choice, all that it did: calls on several objects are checked as if they were made separately. The operation is
- * a view of a row: its fields can be read, but are not its own.
+ * Maps an operation to its call on the object that its key names, or to undefined if it made none. The form with
+ * `calls` is for operations on several objects, which are checked as separate calls. An operation's fields are getters,
+ * so it cannot be spread.
  */
 export type Translation<S extends Signature, In, Out> =
   | ((operation: Operation<S>) => Called<In, Out> | undefined)
   | { readonly calls: (operation: Operation<S>) => readonly ObjectCall<In, Out>[] };
 
-/** For workloads whose functions are those of the model: `input` is the call, `output` its result. */
+/**
+ * The {@link Translation} for histories whose functions are the model's own: `input` is the call, and `output` its
+ * result.
+ *
+ * @example
+ * checkLinearizable(history, register(), asCalled<RegisterCall>);
+ */
 export function asCalled<In extends { readonly f: string; readonly value: Json }>({
   f,
   input,

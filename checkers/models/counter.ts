@@ -6,6 +6,7 @@ export type CounterCall =
   /** May answer the sum, or null. The value may be negative. */
   { readonly f: "add"; readonly value: number } | { readonly f: "read"; readonly value: null };
 
+/** The model of a counter, with `add` and `read`. An `add` may return the sum, or null. */
 export const counter: Model<number, CounterCall, Json> = {
   name: "counter",
   summary: "a number, with add and read",

@@ -38,9 +38,14 @@ export type EtcdCall = {
 export type EtcdAnswer = EtcdSignature[EtcdCall["f"]]["out"];
 
 /**
- * As a response names its revision, acknowledged changes fit in one order only, and a search hardly branches; but
- * the history must hold every change of the store. A lease that expires is revoked by the store itself: that is a
- * revocation of unknown outcome, invoked when it could expire at the earliest.
+ * Makes the model of a store with etcd's revisions, transactions, ranges and leases. The history must contain every
+ * change of the store. A lease's expiry counts as a revocation of unknown outcome, invoked at the earliest time at
+ * which the lease could expire.
+ *
+ * @example
+ * import { etcd } from "faultline/checkers";
+ *
+ * const model = etcd();
  */
 export function etcd(): Model<EtcdState, EtcdCall, EtcdAnswer> {
   return {

@@ -14,6 +14,7 @@ export type KvCall =
   | { readonly f: "get"; readonly value: null }
   | { readonly f: "put" | "append"; readonly value: string };
 
+/** The model of one key that holds a string, with `get`, `put` and `append`. A missing key is "" or null. */
 export const kv: Model<string, KvCall, Json> = {
   name: "kv",
   summary: "a string per key, with get, put and append",

@@ -16,7 +16,13 @@ type Transaction = Action<MultiRegisterCall, readonly RegisterStep[]>;
 /** Registers that are not null, by name. */
 export type MultiRegisterState = readonly (readonly [register: string, value: Json])[];
 
-/** Registers that are null at first, but those of `init`. */
+/**
+ * Makes the model of several registers that one operation reads and writes atomically. They start as null, except those
+ * in `init`.
+ *
+ * @example
+ * const model = multiRegister({ x: 0, y: 0 });
+ */
 export function multiRegister(
   init: { readonly [register: string]: Json } = {},
 ): Model<MultiRegisterState, MultiRegisterCall, readonly RegisterStep[]> {

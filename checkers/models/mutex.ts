@@ -36,7 +36,7 @@ function showHolder(owner: Json): string {
   return owner === null ? "free" : `held by ${show(owner)}`;
 }
 
-/** A lock that one holder has at most; who it is does not matter. */
+/** The model of a lock that has at most one holder, and that anybody can release. */
 export const mutex: Model<"free" | "held", MutexCall, Json> = {
   name: "mutex",
   summary: "a lock that is free or held, with acquire and release",
@@ -59,7 +59,10 @@ export const mutex: Model<"free" | "held", MutexCall, Json> = {
   describe,
 };
 
-/** A lock that only its holder can release. The value of a call is who makes it: anything but null. */
+/**
+ * The model of a lock that only its holder can release. The value of a call identifies the caller, and must not be
+ * null.
+ */
 export const ownedMutex: Model<Json, MutexCall, Json> = {
   name: "owned-mutex",
   summary: "a lock that only its holder can release",
@@ -86,7 +89,12 @@ export const ownedMutex: Model<Json, MutexCall, Json> = {
 /** How often the holder has acquired the lock and not released it yet; nobody holds it 0 times. */
 export type ReentrantState = { readonly owner: Json; readonly holds: number };
 
-/** A lock that its holder can acquire `limit` times, and must release as often. */
+/**
+ * Makes the model of a lock that its holder can acquire `limit` times, and must release as often.
+ *
+ * @example
+ * const model = reentrantMutex(2);
+ */
 export function reentrantMutex(limit = 2): Model<ReentrantState, MutexCall, Json> {
   return {
     name: "reentrant-mutex",
@@ -114,7 +122,7 @@ export function reentrantMutex(limit = 2): Model<ReentrantState, MutexCall, Json
 export type FencedState = { readonly owner: Json; readonly fence: number };
 
 /**
- * A lock that only its holder can release, and whose `acquire` returns a fencing token: a whole number greater
+ * The model of a lock that only its holder can release, and whose `acquire` returns a fencing token: an integer greater
  * than all before (M. Kleppmann, "How to do distributed locking", 2016).
  */
 export const fencedMutex: Model<FencedState, MutexCall, Json> = {

@@ -73,6 +73,7 @@ function dequeued(state: Stretch, output: Json | undefined): Stretch | undefined
   return from < to && texts[from] === textOf(output) ? rest : undefined;
 }
 
+/** The model of a first-in, first-out queue. */
 export const fifoQueue: Model<Stretch, QueueCall, Json> = {
   name: "fifo-queue",
   summary: "a queue: values are dequeued in the order they were enqueued in",
@@ -86,6 +87,7 @@ export const fifoQueue: Model<Stretch, QueueCall, Json> = {
   describe: describeQueue,
 };
 
+/** The model of a stack. */
 export const stack: Model<Pile, StackCall, Json> = {
   name: "stack",
   summary: "a stack: what was pushed last is popped first",
@@ -140,7 +142,10 @@ function spliced<T>(list: readonly T[], from: number, count: number, ...items: r
   return copy;
 }
 
-/** What it gives is up to it, so the state is a set of states: a dequeue of unknown outcome may have taken any value. */
+/**
+ * The model of a queue that may return its elements in any order. Its state is a set of states, since a dequeue of
+ * unknown outcome may have taken any element.
+ */
 export const unorderedQueue: Model<readonly Bag[], QueueCall, Json> = {
   ...powerSet<Bag, QueueCall, Json>({
     name: "unordered-queue",

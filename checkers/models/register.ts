@@ -3,7 +3,7 @@ import type { Json } from "../../core/history/op.ts";
 import type { Model } from "../linearizable/model.ts";
 import { show, textOf } from "./value.ts";
 
-/** What can be asked of one register; null is the value of an empty one. */
+/** A call on a register. An empty register holds null. */
 export type RegisterCall =
   | { readonly f: "read"; readonly value: null }
   | { readonly f: "write"; readonly value: Json }
@@ -11,8 +11,11 @@ export type RegisterCall =
   | { readonly f: "cas"; readonly value: readonly [from: Json, to: Json] };
 
 /**
- * A register with compare-and-set. A read returns the value, a write anything, a cas whether it swapped.
- * Values are compared by their JSON text.
+ * Makes the model of a register with compare-and-set. A read returns the value, a write anything, and a cas whether it
+ * swapped. Values are compared by their JSON text.
+ *
+ * @example
+ * checkLinearizable(history, register(0), asCalled<RegisterCall>);
  */
 export function register(init: Json = null): Model<Json, RegisterCall, Json> {
   return {

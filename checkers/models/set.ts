@@ -17,6 +17,7 @@ type SetAction = Action<SetCall, Json>;
 /** Texts of the elements, in order. */
 export type SetState = readonly string[];
 
+/** The model of a set, with `add`, `remove`, `contains` and `read`. */
 export const set: Model<SetState, SetCall, Json> = {
   name: "set",
   summary: "a set, with add, remove, contains and read",

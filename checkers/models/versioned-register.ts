@@ -14,8 +14,12 @@ interface Version {
 export type VersionTold = readonly [number: number | null, value: Json];
 
 /**
- * A read returns the version and the value, a write or a successful compare-and-set the version that it made. One that
- * found another value is no operation: it fails. `nilIsUnknown`: a read that shows null says nothing about the value.
+ * Makes the model of a register with versions. A read returns the version and the value; a write or a successful
+ * compare-and-set returns the new version. A compare-and-set that found another value must be recorded as `fail`. With
+ * `nilIsUnknown`, a read of null says nothing about the value.
+ *
+ * @example
+ * const model = versionedRegister(0);
  */
 export function versionedRegister(
   init: Json = null,

@@ -11,13 +11,13 @@ export type Attempt = Pick<Operation, "f" | "type" | "input" | "output">;
 
 /** The operations of one function, by outcome. An operation that was retried counts once. */
 export interface Outcomes<Args = Json, Result = Json> {
-  /** They took effect. */
+  /** The operations that took effect. */
   readonly acknowledged: readonly { readonly args: Args; readonly result: Result }[];
-  /** They did not take effect, and never will. */
+  /** The operations that did not take effect, and never will. */
   readonly failed: readonly { readonly args: Args }[];
-  /** They may have taken effect. */
+  /** The operations that may have taken effect. */
   readonly unknown: readonly { readonly args: Args }[];
-  /** The acknowledged and the unknown: the most that can have taken effect. */
+  /** The acknowledged and the unknown operations together: the most that can have taken effect. */
   readonly possible: readonly { readonly args: Args }[];
 }
 

@@ -18,20 +18,27 @@ import type { TransactionSignature } from "./transaction.ts";
 import { inferVersions } from "./versions.ts";
 import { show, theTransaction } from "./wording.ts";
 
+/** The anomalies in a history of transactions, whatever its consistency model. */
 export interface Analysis {
-  /** The first few of each name. */
+  /** The first few anomalies of each name. */
   readonly anomalies: Discoveries["told"];
-  /** How often each was found: cycles by the components of the graph that they are in. */
+  /** How often each anomaly was found. Cycles count once for each component of the dependency graph. */
   readonly counts: ReadonlyMap<string, number>;
-  /** Models that cannot hold. */
+  /** The consistency models that the history violates. */
   readonly ruledOut: ReadonlySet<string>;
-  /** Transactions that are ok. */
+  /** The number of transactions that are `ok`. */
   readonly committed: number;
-  /** Why finding nothing does not mean that all is well, if so. */
+  /** If set, the reason why the absence of anomalies proves nothing. */
   readonly doubt: string | undefined;
 }
 
-/** Checks transactions that append to lists. The budget is for making witnesses short. Throws MalformedTransaction. */
+/**
+ * Finds the anomalies of transactions that append to lists. The budget is spent on shortening witnesses. It throws for
+ * a malformed transaction.
+ *
+ * @example
+ * const { ruledOut } = analyseLists(transactions, new Budget(1_000_000));
+ */
 export function analyseLists(history: History<TransactionSignature>, budget: Budget): Analysis {
   const discoveries = new Discoveries();
   const lists = new Lists(history);
@@ -43,7 +50,12 @@ export function analyseLists(history: History<TransactionSignature>, budget: Bud
   return conclude(table, dependencies, discoveries, listReason(lists), budget);
 }
 
-/** The same of transactions that read and write registers. */
+/**
+ * Does what {@link analyseLists} does, for transactions that read and write registers.
+ *
+ * @example
+ * const { ruledOut } = analyseRegisters(transactions, new Budget(1_000_000));
+ */
 export function analyseRegisters(history: History<TransactionSignature>, budget: Budget): Analysis {
   const discoveries = new Discoveries();
   const registers = new Registers(history);

@@ -25,12 +25,22 @@ export interface TransactionCheckerOptions {
   readonly model?: string;
 }
 
-/** For lists that are appended to. */
+/**
+ * Makes a checker of transactions that read lists and append to them.
+ *
+ * @example
+ * const checker = listAppendChecker({ model: "serializable" });
+ */
 export function listAppendChecker(options: TransactionCheckerOptions = {}): Checker<TransactionSignature> {
   return checker("list-append", analyseLists, listVisibility, options);
 }
 
-/** For registers that are written. */
+/**
+ * Makes a checker of transactions that read and write registers.
+ *
+ * @example
+ * const checker = rwRegisterChecker({ model: "snapshot-isolation" });
+ */
 export function rwRegisterChecker(options: TransactionCheckerOptions = {}): Checker<TransactionSignature> {
   return checker("rw-register", analyseRegisters, registerVisibility, options);
 }

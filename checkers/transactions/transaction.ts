@@ -25,7 +25,7 @@ export type MicroOp =
 /** A key that a range found. */
 export type Entry = readonly [key: Json, value: Json] | readonly [key: Json, value: Json, version: number];
 
-/** A history of transactions has one function. */
+/** The {@link Signature} of a history of transactions, which has the one function `txn`. */
 export type TransactionSignature = {
   readonly txn: { readonly in: readonly MicroOp[]; readonly out: readonly MicroOp[] };
 };

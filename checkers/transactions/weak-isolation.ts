@@ -22,7 +22,13 @@ export const ANOMALY_OF_LEVEL = {
 /** Of those that show in one read: what no level allows. */
 const ALWAYS = ["G1a", "G1b", "garbage-read", "future-read"];
 
-/** `level` is the guarantee; causal consistency if not given. Throws RangeError if there is none of that name. */
+/**
+ * Makes a checker of a weak isolation `level`, which is causal consistency by default. Unless `sessions` is false, a
+ * transaction must follow the earlier ones of its process. It throws RangeError for an unknown level.
+ *
+ * @example
+ * const checker = weakIsolationChecker({ level: "read-atomic" });
+ */
 export function weakIsolationChecker({
   level = "causal",
   sessions = true,

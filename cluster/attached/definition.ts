@@ -6,9 +6,9 @@ import type { SystemBase } from "../../core/system.ts";
 import type { SystemOfServices } from "../services/definition.ts";
 
 export interface AttachedSystem<Options = unknown> extends SystemOfServices<Options> {
-  /** Where it runs already, for `--place attached`. A system that has this needs no `program`. */
+  /** The running cluster for `--place attached`. A system that has one needs no `program`. */
   readonly attached?: Attachment;
-  /** Of a built-in system. */
+  /** Keeps a built-in system within its namespace on an attached cluster. */
   readonly tenancy?: Tenancy<Options>;
 }
 
@@ -20,22 +20,27 @@ export type FaultCommand = string | readonly (string | number)[];
 
 /** A running cluster: how to reach it, and how to inject faults into it. */
 export interface Attachment {
-  /** One for each node: `URL`, `HOST:PORT`, or either after `NAME=`. */
+  /** One endpoint for each node: `URL` or `HOST:PORT`, optionally after `NAME=`. */
   readonly endpoints?: readonly Secret[] | undefined;
   readonly user?: string | undefined;
   readonly password?: Secret | undefined;
-  /** For every request of the `http` client. */
+  /** Headers for every request of the `http` client. */
   readonly headers?: { readonly [name: string]: Secret } | undefined;
   /** PEM files: the certificate authority, and the client's certificate and key. */
   readonly cacert?: string | undefined;
   readonly cert?: string | undefined;
   readonly key?: string | undefined;
   readonly insecureSkipTlsVerify?: boolean | undefined;
-  /** By name: `kill`, `stop`, `start`, `pause`, `resume`, `partition`, `heal`, `cleanup`, and pairs `NAME`, `heal-NAME`. */
+  /**
+   * The commands that inject and heal faults, by name: `kill`, `stop`, `start`, `pause`, `resume`, `partition`, `heal`,
+   * `cleanup`, and pairs of `NAME` and `heal-NAME`.
+   */
   readonly commands?: { readonly [name: string]: FaultCommand } | undefined;
-  /** What the run's namespace begins with; `faultline_` by default. */
+  /** The prefix of the run's namespace; `faultline_` by default. */
   readonly prefix?: string | undefined;
-  /** Seconds that a command may take, and the cluster to serve again after the last fault; 120 by default. */
+  /**
+   * How many seconds a command may take, and the cluster may take to serve again after the last fault; 120 by default.
+   */
   readonly patience?: number | undefined;
   /** Where commands run and relative paths start; by default the working directory. */
   readonly directory?: string | undefined;
@@ -78,18 +83,21 @@ export const Attachment = z.strictObject({
   directory: text.optional().describe("where commands run and relative paths start"),
 }) satisfies z.ZodType<Attachment>;
 
-/** How a built-in system keeps to its namespace in a cluster that holds other data. Its hooks replace the system's. */
+/**
+ * How a built-in system stays within its namespace in a cluster that holds other data. These hooks replace the
+ * system's.
+ */
 export interface Tenancy<Options = unknown> extends Pick<SystemBase<Options>, "setup" | "ready" | "leads"> {
-  /** By which the reaper finds it. */
+  /** The name by which the cleanup process finds this tenancy. */
   readonly name: string;
-  /** Of its URLs, the usual one first. */
+  /** The schemes of the system's URLs, the usual one first. */
   readonly schemes: readonly string[];
   readonly port: number;
-  /** What it keeps: "keys", "tables". */
+  /** What the system stores, for messages: "keys", "tables". */
   readonly holds: string;
-  /** The prefixes that make valid names, if not all do. */
+  /** Restricts the namespace's prefix, if not every prefix gives valid names. */
   readonly prefixes?: { readonly pattern: RegExp; readonly advice: string };
-  /** The options that its clients heed. A hunt draws no others. */
+  /** The options that affect the system's clients. A hunt draws no others. */
   readonly clientOptions: readonly string[];
   /** Removes the endpoints' namespace, if it exists. */
   remove(endpoints: readonly Endpoint[], timeoutMs: number): Promise<void>;

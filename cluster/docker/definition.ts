@@ -2,8 +2,9 @@
 import type { Plan } from "../../core/plan.ts";
 import type { RealSystem } from "../real/definition.ts";
 
+/** The fields of a system whose nodes are containers. */
 export interface ContainerSystem<Options = unknown> extends RealSystem<Options> {
-  /** The image that every node is a container of. */
+  /** The image of every node's container. */
   readonly image?: Configured<string | Image, Options>;
   /** A compose file whose services are the nodes. */
   readonly compose?: Configured<Location | Compose, Options>;
@@ -15,23 +16,32 @@ export type Configured<T, Options> = T | { of(options: Options, plan: Plan): T }
 /** A path of the tester's machine, or `new URL("./file", import.meta.url)` for one beside the system's file. */
 export type Location = string | URL;
 
+/** The image of a node's container, and how it is run. */
 export interface Image {
-  /** Pulled if the daemon lacks it. Without `name` and `build`, an image that has Node. */
+  /** The image's name. It is pulled if the daemon lacks it. Without `name` and `build`, an image with Node is used. */
   readonly name?: string | undefined;
   /** A directory with a Dockerfile. */
   readonly build?: Location;
   /** Files and directories of this machine, by their absolute path in the container. */
   readonly copy?: { readonly [path: string]: Location };
-  /** In place of the image's own, to which the program's `command` is handed; `[]` for none. */
+  /** Replaces the image's entrypoint, which gets the program's `command` as arguments; `[]` for none. */
   readonly entrypoint?: readonly string[];
-  /** Where the node's volume is. By default the image's VOLUME if it has just one, else /data. */
+  /**
+   * Where the node's volume is mounted. The default is the image's VOLUME if it has exactly one, and otherwise /data.
+   */
   readonly dataDirectory?: string;
-  /** By default the image's WORKDIR; the node's directory if it has none, or the program has `files` or `init`. */
+  /**
+   * The working directory. The default is the image's WORKDIR, or the node's directory if the image has none or the
+   * program has `files` or `init`.
+   */
   readonly workdir?: string;
-  /** Run once in the image, without what is copied into it. `program` gets its output as `imageVersion`. */
+  /**
+   * A command that runs once in the image, without the files of `copy`. `program` gets its output as `imageVersion`.
+   */
   readonly versionCommand?: readonly string[] | undefined;
 }
 
+/** A compose file whose services are the nodes. */
 export interface Compose {
   readonly file: Location;
   /** The services that become n1, n2, …; by default all. The others run beside them, and no fault hits them. */

@@ -5,7 +5,13 @@ import type { System } from "../real/system.ts";
 import { dockerBackend, general } from "./backend.ts";
 import type { ContainerSystem } from "./definition.ts";
 
-/** The backend whose nodes are containers of the daemon that DOCKER_HOST names, or this machine's. */
+/**
+ * Makes a backend whose nodes are containers of the daemon that DOCKER_HOST names, or of this machine's.
+ *
+ * @example
+ * declare const store: System<KvApi>;
+ * const place = dockerPlace([store]);
+ */
 export function dockerPlace<Api>(systems: readonly System<Api>[]): Place<Api> {
   return placeOfSystems(general, systems, (system) =>
     dockerBackend.place(inContainers(system), connectOf(system)),

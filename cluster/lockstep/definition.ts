@@ -7,15 +7,19 @@ export interface LockstepSystem<Options = unknown>
   extends SystemBase<Options>,
     Pick<RealSystem<Options>, "install" | "logs" | "ports"> {
   /**
-   * The server that a node runs. The node listens at the first of `ports`, and cannot reach other nodes. Called for every run, and before it as a
-   * check: it must have no side effects. Throws UsageError.
+   * Returns the real server that a node runs in the simulator. The node listens on the first of `ports`, and cannot
+   * reach other nodes. It is called for every run and once before as a check, so it must have no side effects. Throws
+   * UsageError.
    */
   lockstep?(options: Options, nodes: number): Server;
   /** Imports what its clients would import on first use: a simulated run cannot wait for a real file. */
   loadDrivers?(): Promise<unknown>;
 }
 
-/** An installed program that is linked with glibc. It runs in the node's directory, which survives a kill. */
+/**
+ * A real server that runs in lock-step with the simulator: an installed program that is linked with glibc. It runs in
+ * the node's directory, which survives a kill.
+ */
 export interface Server {
   /** A path, or a name on the PATH. It has to stay in the foreground. */
   readonly program: string;
@@ -26,7 +30,7 @@ export interface Server {
   readonly forks?: boolean;
   /** After how much silence it probes a TCP connection, ten times and a second apart; never by default. */
   readonly keepAliveSeconds?: number;
-  /** What asks it to shut down; SIGTERM by default. */
+  /** The signal that shuts it down; SIGTERM by default. */
   readonly stopSignal?: NodeJS.Signals;
   /** What the node's directory holds at first; nothing by default. */
   readonly template?: Template;
@@ -47,7 +51,9 @@ export interface TemplateBuilder {
   /** The server's file, and the template's directory as these programs see it. */
   readonly program: string;
   readonly directory: string;
-  /** Rejects with UsageError, which quotes the output, unless the command exits with 0. `what` names it there. */
+  /**
+   * Runs a command. Unless it exits with 0, this rejects with a UsageError that calls it `what` and quotes its output.
+   */
   run(what: string, command: Command, input?: string): Promise<void>;
   /**
    * Makes the server's socket reachable for this user at a TCP port of 127.0.0.1, until `use` has settled. `env` gives
@@ -56,9 +62,11 @@ export interface TemplateBuilder {
   forward(use: (port: number, env: NodeJS.ProcessEnv) => Promise<void>): Promise<void>;
 }
 
-/** Keeps what cannot be deterministic out of one connection. */
+/** Keeps nondeterministic commands and replies out of one connection. */
 export interface Filter {
-  /** Sees the client's bytes, in any pieces. Returns the name of a command among them that has to be refused. */
+  /**
+   * Gets the client's bytes in arbitrary pieces, and returns the name of a command among them that has to be refused.
+   */
   request(bytes: Buffer): string | undefined;
   /** Masks the server's bytes, which end with a whole reply. */
   response?(bytes: Buffer): Buffer;

@@ -6,17 +6,38 @@ import { appendFileSync } from "node:fs";
 
 const reported = new Set<string>();
 
-/** Makes the run invalid if `condition` is false. The program keeps running. */
+/**
+ * Makes the run invalid if `condition` is false. The program keeps running.
+ *
+ * @example
+ * import { always } from "faultline/assert";
+ *
+ * export const withdraw = (balance: number) => always(balance >= 0, "no balance is negative", { balance });
+ */
 export function always(condition: boolean, message: string, details?: unknown): void {
   report("always", Boolean(condition), message, details);
 }
 
-/** `condition` has to be true at least once in a sweep; a hunt looks for such runs. */
+/**
+ * Requires `condition` to be true at least once in a sweep. A hunt looks for runs in which it is.
+ *
+ * @example
+ * import { sometimes } from "faultline/assert";
+ *
+ * export const onCommit = (attempt: number) => sometimes(attempt > 1, "a transaction is retried");
+ */
 export function sometimes(condition: boolean, message: string, details?: unknown): void {
   report("sometimes", Boolean(condition), message, details);
 }
 
-/** Makes the run invalid. The program keeps running. */
+/**
+ * Makes the run invalid whenever it is called. The program keeps running.
+ *
+ * @example
+ * import { unreachable } from "faultline/assert";
+ *
+ * unreachable("an order has no customer");
+ */
 export function unreachable(message: string, details?: unknown): void {
   report("reachability", false, message, details);
 }

@@ -5,17 +5,21 @@ import type { ServiceAddresses } from "../../core/services.ts";
 import type { ClientContext } from "../../core/system.ts";
 import type { SystemOfServices } from "../services/definition.ts";
 
+/** The fields of a system whose nodes are programs. */
 export interface RealSystem<Options = unknown> extends SystemOfServices<Options> {
-  /** What one node runs. Called for every start, and before the run to check it: it must have no side effects. */
+  /**
+   * Returns what one node runs. It is called for every start, and once before the run as a check, so it must have no
+   * side effects.
+   */
   program?(node: NodeContext<Options>): Program;
-  /** The command that installs its programs, "apt-get install redis-server": the advice if one of them is missing. */
+  /** The command that is suggested if a program is missing, such as "apt-get install redis-server". */
   readonly install?: string;
   /** TCP ports that a node listens on. A node is up when the first accepts connections. */
   readonly ports?: readonly number[];
   readonly logs?: LogPatterns;
   /** Events that no log shows, and that clients report by `context.report`. */
   readonly clientEvents?: readonly string[];
-  /** Each operation enables the faults that need it. */
+  /** The system's administrative requests. Each enables the faults that need it. */
   readonly admin?: AdminOperations<Options>;
   readonly versions?: Versions<Options>;
   /** How long nodes may take to notice a dead leader, in milliseconds; 2,000 by default. Timeouts of recovery grow with it. */
@@ -25,47 +29,56 @@ export interface RealSystem<Options = unknown> extends SystemOfServices<Options>
   /** The nodes that must be up and connected for the system to serve; "all" by default. Recovery is checked with these. */
   readonly quorum?: "all" | "majority";
   /**
-   * It syncs directories, as POSIX requires: under disk faults a file name may be lost until its directory is synced.
-   * Other systems get what ext4 and XFS do, where any fsync makes all names durable.
+   * True if the system syncs directories, as POSIX requires. Disk faults may then lose a file name until its directory
+   * is synced. Otherwise any fsync makes all names durable, as on ext4 and XFS.
    */
   readonly syncsDirectories?: boolean;
 }
 
-/** A program and its arguments. No shell reads it. */
+/** A program and its arguments, which are not passed through a shell. */
 export type Command = readonly (string | number)[];
 
-/** Plain data. Commands run in the node's directory, and what they print goes to the node's log. */
+/** What a node runs. Commands run in the node's directory, and their output goes to the node's log. */
 export interface Program {
   /** The node's process, which stays in the foreground. */
   readonly command?: Command;
-  /** Several processes. They are killed and paused together, and if one ends, the node does. */
+  /**
+   * Several processes in place of `command`. They are killed and paused together, and the node ends when one of them
+   * does.
+   */
   readonly commands?: readonly Command[];
   /**
-   * Like `init`, and before it, for commands whose result depends neither on the run nor on the path of the directory:
-   * `initdb`, say. On `processes`, a campaign runs them once and copies what they made.
+   * Commands that run before `init`, and whose result depends neither on the run nor on the directory's path, such as
+   * `initdb`. On `processes`, a campaign runs them once and copies the result.
    */
   readonly prepare?: readonly Command[];
-  /** Run in order before the first start. If they are interrupted, the directory is recreated. */
+  /** Commands that run in order before the first start. If they are interrupted, the directory is recreated. */
   readonly init?: readonly Command[];
-  /** Written once, before `init`, by their paths in the node's directory. */
+  /** Files to write once before `init`, by their paths in the node's directory. */
   readonly files?: { readonly [path: string]: string };
-  /** Run once when the cluster is up, each until it succeeds: they form the cluster, or create a schema. */
+  /**
+   * Commands that run once when the cluster is up, to form the cluster or create a schema. Each is retried until it
+   * succeeds.
+   */
   readonly setup?: readonly Command[];
-  /** Exits with 0 if the node serves. The system's `ready` has to succeed as well. */
+  /** A command that exits with 0 if the node serves. The system's `ready` has to succeed as well. */
   readonly ready?: Command;
   readonly env?: { readonly [name: string]: string | number };
   /** The user that commands run as if Faultline is root: a name, or `uid[:gid]`. The node's directory belongs to this user. */
   readonly user?: string;
-  /** What asks the node to shut down; SIGTERM by default. */
+  /** The signal that shuts the node down; SIGTERM by default. */
   readonly stopSignal?: NodeJS.Signals;
-  /** False if the program makes its directory itself. It then runs in Faultline's, and has no `files` or `init`. */
+  /**
+   * False if the program creates its directory itself. It then runs in Faultline's working directory, and cannot have
+   * `files` or `init`.
+   */
   readonly createDirectory?: boolean;
 }
 
-/** A node of the cluster, and where it is. */
+/** A node of the cluster, with its address. */
 export interface Peer {
   readonly name: NodeId;
-  /** An IP address of the node's own: it may listen on any port of it. */
+  /** The node's own IP address, on which it may listen at any port. */
   readonly address: string;
 }
 
@@ -74,42 +87,56 @@ export interface NumberedPeer extends Peer {
   readonly id: number;
 }
 
+/** What `program` knows of the node that it starts. */
 export interface NodeContext<Options = unknown> extends NumberedPeer {
-  /** The address to bind. It differs from `address` only where a proxy stands before the node, in runs without root. */
+  /**
+   * The address to bind. It differs from `address` only in runs without root, where a proxy is in front of the node.
+   */
   readonly listen: string;
   /** Where the node keeps its data: an absolute path. */
   readonly directory: string;
-  /** All nodes of its service, this one included. */
+  /** All nodes of this node's service, including itself. */
   readonly nodes: readonly [NumberedPeer, ...NumberedPeer[]];
-  /** False if it joins a running cluster, after a membership change. */
+  /** False if the node joins a running cluster after a membership change. */
   readonly founding: boolean;
-  /** "processes" also on the hosts of `ssh`. */
+  /** The backend that runs the node. It is also "processes" on the hosts of `ssh`. */
   readonly backend: "processes" | "docker";
   /** What the `versionCommand` of its image, or `versions.command`, has printed. Undefined while the plan is only checked. */
   readonly imageVersion?: string | undefined;
-  /** Those of this node's version. */
+  /** The system's options for this node's version. */
   readonly options: Options;
   readonly plan: Plan;
 }
 
-/** The same, and where the services of the system are. */
+/** A {@link NodeContext | ProgramContext} with the addresses of the system's services. */
 export interface ServiceNodeContext<Options = unknown, Name extends string = string>
   extends NodeContext<Options> {
-  /** By name. A service starts after those whose address it reads. */
+  /** The {@link ServiceAddress} of each service, by name. A service starts after those whose address it reads. */
   readonly services: ServiceAddresses<Name>;
 }
 
-/** For nodes that run different versions. A version is a set of the system's options. */
+/** Describes how nodes run different versions, for upgrades. A version is a set of the system's options. */
 export interface Versions<Options = unknown> {
-  /** The options that a version of one word stands for. By default it is the value of `binary`, `image` or `version`. */
+  /**
+   * Returns the options that the name of a version stands for. By default the name is the value of `binary`, `image` or
+   * `version`.
+   */
   options?(version: string, backend: NodeContext["backend"]): Partial<Options>;
-  /** Prints the version of a program on a host of the backend `ssh`. `program` gets that as `imageVersion`. */
+  /**
+   * Returns a command that prints the program's version on a host of the backend `ssh`. `program` gets its output as
+   * `imageVersion`.
+   */
   command?(options: Options): Command;
-  /** The version that a node reports, as evidence of an upgrade. */
+  /** Asks a node for its version, as evidence of an upgrade. */
   running?(context: ClientContext<Options>): Promise<string>;
-  /** Whether no node can go back once all are upgraded. A rollback then begins before the last one. */
+  /**
+   * Returns true if no node can be downgraded once all are upgraded. A rollback then begins before the last upgrade.
+   */
   isFinal?(from: Options, to: Options): boolean;
-  /** Throws UsageError if they cannot be in one cluster. Each node has its first options, and those after the upgrade. */
+  /**
+   * Throws UsageError if the versions cannot be in one cluster. `nodes` has each node's options before and after the
+   * upgrade.
+   */
   check?(plan: Plan, nodes: readonly (readonly [first: Options, last: Options])[]): void;
 }
 
@@ -118,14 +145,18 @@ export type LogPattern =
   | RegExp
   | ((line: string, following: readonly string[]) => string | boolean | undefined);
 
+/** Patterns for the lines of a node's log that matter to a run. */
 export interface LogPatterns {
   /** A line that makes the run invalid: a panic, a failed assertion. */
   readonly fatal?: LogPattern;
-  /** A node that logs such a line and ends has not crashed: it gave up, as it may under faults. */
+  /** A node that logs such a line and then exits has not crashed: it gave up, which is allowed under faults. */
   readonly expectedExit?: LogPattern;
   /** The lines that report events, by kind: "become-leader", "snapshot-sent", or any other. Faults are aimed at them. */
   readonly events?: { readonly [kind: string]: LogPattern };
-  /** Reads a line that reports a change of role; undefined for any other. Reports then show who led when. */
+  /**
+   * Parses a line that reports a change of role, and returns undefined for any other. Reports then show which node led
+   * when.
+   */
   role?(line: string): Role | undefined;
 }
 
@@ -136,22 +167,28 @@ export interface Role {
   readonly term: number;
 }
 
-/** Each is sent to the node of its context, and rejects if it is refused or times out. */
+/**
+ * Administrative requests, which faults and final checks use. Each goes to the node of its context, and rejects if it
+ * is refused or times out.
+ */
 export interface AdminOperations<Options = unknown> {
   /** Compacts the store's history at its head minus `keep` revisions. */
   compact?(context: ClientContext<Options>, keep: number): Promise<Json>;
   defragment?(context: ClientContext<Options>): Promise<Json>;
   /** Makes the node take a snapshot and drop its log before it. */
   snapshot?(context: ClientContext<Options>): Promise<Json>;
-  /** What the node itself holds, without asking others. Nodes are compared by it at the end of a run. */
+  /** Reads the node's local state, without contacting other nodes. The states are compared at the end of a run. */
   state?(context: ClientContext<Options>): Promise<NodeState>;
   readonly quota?: QuotaOperations<Options>;
-  /** Indexes of the node's replicated log. */
+  /** Reads the indexes of the node's replicated log. */
   progress?(context: ClientContext<Options>): Promise<Progress>;
-  /** Entries that a leader keeps at most; a node that lacks more needs a snapshot. Needs `progress`. */
+  /**
+   * Returns how many log entries a leader keeps at most; a node that lags further needs a snapshot. It requires
+   * `progress`.
+   */
   keptEntries?(options: Options, plan: Plan): number;
   readonly members?: MembershipOperations<Options>;
-  /** Needs `progress` and `members`. */
+  /** Commands that save and restore a backup. They require `progress` and `members`. */
   readonly backup?: BackupCommands<Options>;
 }
 

@@ -14,11 +14,11 @@ export interface MemberSpec extends Peer {
   readonly directory: string;
   /** The members of the cluster, itself included. */
   readonly cluster: readonly Peer[];
-  /** It founds the cluster together with the others; otherwise they have agreed to take it in. */
+  /** True if the node founds the cluster with the others, and false if it was added later. */
   readonly founding: boolean;
   /** Options of the system that differ from the plan's, for this member and for now. */
   readonly options?: object | undefined;
-  /** It runs the version of the plan's `upgrade`. */
+  /** True if the node runs the version of the plan's `upgrade`. */
   readonly upgraded?: boolean;
   readonly imageVersion?: string | undefined;
 }

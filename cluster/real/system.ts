@@ -18,11 +18,11 @@ export interface Packed {
   readonly files: { readonly [path: string]: string };
 }
 
-/** How a member is run. The process is the member: it stays in the foreground, and logs to its standard output or error. */
+/** How a node's process is started. It stays in the foreground, and logs to its standard output or error. */
 export interface Invocation {
-  /** What follows the program. */
+  /** The program's arguments. */
   readonly words: readonly string[];
-  /** Added to Faultline's own environment. */
+  /** Variables that are added to Faultline's own environment. */
   readonly environment?: { readonly [name: string]: string };
 }
 
@@ -34,70 +34,83 @@ export interface BackupTool {
   restore(member: MemberSpec, file: string): readonly string[];
 }
 
+/**
+ * A system for {@link processPlace} and {@link dockerPlace}. {@link defineSystem} is the simpler way to describe one.
+ */
 export interface System<Api> {
   readonly name: string;
   /** One sentence for `faultline list systems`. */
   readonly summary: string;
-  /** What its `Control` can do besides. */
+  /** The optional abilities of its {@link Control}. */
   readonly can: readonly ("admin" | "backups" | "logs" | "maintenance" | "members")[];
   /**
-   * It syncs directories, as POSIX has it: on a faulty disk, a name may be lost until its directory was
-   * synced. Others get what ext4 and XFS do, where any fsync makes all names durable.
+   * True if the system syncs directories, as POSIX requires. Disk faults may then lose a file name until its directory
+   * is synced. Otherwise any fsync makes all names durable, as on ext4 and XFS.
    */
   readonly syncsNames?: boolean;
   /**
-   * Ports that members listen at, if they heed `MemberSpec.listen`. Where Faultline may not create networks, proxies at
-   * these inject link faults; containers of a daemon on another machine are reached at these.
+   * The ports that nodes listen on, if they bind `MemberSpec.listen`. Where Faultline cannot create networks, proxies
+   * on these ports inject link faults. Containers on another machine are also reached through them.
    */
   readonly ports?: readonly number[];
-  /** Throws UsageError if the plan asks for what the system has not, or the machine cannot run it. */
+  /** Throws UsageError if the system cannot do what the plan asks for, or this machine cannot run it. */
   check(plan: Plan): void;
-  /** A time after which the members have surely begun an election, if they miss their leader. */
+  /** Returns a time after which nodes without a leader have certainly started an election. */
   electionTimeout(plan: Plan): Nanos;
-  /** The program of this machine: the first words of a member's command. */
+  /** Returns the first words of a node's command on this machine. */
   program(plan: Plan): readonly string[];
-  /** The same for a container. Throws UsageError if something has to be made or installed first. */
+  /** Returns the program for a container. It throws UsageError if something has to be built or installed first. */
   packed(plan: Plan): Packed;
-  /** The same each time that a member is started, so that it comes back as who it was. */
+  /** Returns how a node is started. It must be the same for every start, so that the node keeps its identity. */
   invocation(member: MemberSpec, plan: Plan): Invocation;
-  /** A client of its own for one member; nothing is sent yet. Each of its requests ends after `timeout`. */
+  /** Makes a new client for one node, without sending anything. Each of its requests ends after `timeout`. */
   api(address: string, timeout: Nanos): Api;
-  /** The same for Faultline's own requests. */
+  /** Makes a client for Faultline's own requests to one node. */
   control(address: string, timeout: Nanos): Control;
-  /** If it can "logs": entries that a leader keeps at most. Who lacks more has to be sent a snapshot. */
+  /**
+   * Returns how many log entries a leader keeps at most; a node that lags further needs a snapshot. It is needed if the
+   * system `can` "logs".
+   */
   keptEntries?(plan: Plan): number;
-  /** If it can "backups". */
+  /** Returns the tool that saves and restores backups. It is needed if the system `can` "backups". */
   backups?(plan: Plan): BackupTool;
-  /** What is wrong if a member logs this line: a panic, a broken assertion; undefined if nothing is. */
+  /**
+   * Returns what is wrong if a node logs this line, such as a panic or a failed assertion, or undefined if nothing is.
+   */
   finding(line: string): string | undefined;
-  /** Whether a member that logs this line ends for want of others: under faults that is no bug. */
+  /**
+   * Returns whether a node that logs this line exits because it cannot reach its peers, which is no bug under faults.
+   */
   abandoned?(line: string): boolean;
 }
 
-/** Faultline's own requests to a node. Everything rejects if it is refused or times out. */
+/** Faultline's own requests to a node. Each rejects if it is refused or times out. */
 export interface Control {
-  /** Has the cluster agree on something that leaves no trace in what workloads see. */
+  /** Makes the cluster commit something that workloads cannot see. */
   probe(): Promise<void>;
-  /** The term it believes to lead in; undefined if it does not. */
+  /** Resolves to the term in which the node believes that it is the leader, or to undefined. */
   leads(): Promise<number | undefined>;
-  /** Entries of its log that are committed and applied; if the system can "backups" or "logs". */
+  /**
+   * Reads how many entries of the node's log are committed and applied. It is needed if the system `can` "backups" or
+   * "logs".
+   */
   progress?(): Promise<{ readonly committed: number; readonly applied: number }>;
   /** Compacts the store's history at its head minus `keep` revisions, if the system can "admin". */
   compact?(keep: number): Promise<Json>;
   /** Defragments the node's store, if the system can "maintenance". */
   defragment?(): Promise<Json>;
-  /** If the system can "members". */
+  /** Changes the membership. It is needed if the system `can` "members". */
   readonly members?: Membership;
   close(): void;
 }
 
-/** A cluster's agreement on who belongs to it. */
+/** The requests that list and change a cluster's members. */
 export interface Membership {
   list(): Promise<readonly { readonly id: string; readonly address: string; readonly learner: boolean }[]>;
-  /** Gives the new member's id. It has to be started afterwards. */
+  /** Adds a member and resolves to its id. The member has to be started afterwards. */
   add(address: string, learner: boolean): Promise<string>;
   promote(id: string): Promise<void>;
   remove(id: string): Promise<void>;
-  /** Asked of the leader. */
+  /** Transfers leadership. It is sent to the leader. */
   transferLeader(to: string): Promise<void>;
 }

@@ -30,7 +30,12 @@ export function respondsAt(path: string): Probe {
     });
 }
 
-/** Resolves if the first bytes of the reply to `request` match `expected`. */
+/**
+ * Makes a readiness probe that sends `request` over TCP, and resolves if the first bytes of the reply match `expected`.
+ *
+ * @example
+ * const cache = defineService({ ports: [6379], ready: replies("PING\r\n", /^\+PONG/) });
+ */
 export function replies(request: Uint8Array | string, expected: RegExp): Probe {
   return ({ address: host, port, timeoutMs: timeout }) => {
     const socket = connect({ host, port, timeout }, () => socket.write(request));

@@ -26,6 +26,7 @@ const SOURCES: { readonly [ability in Ability]?: string } = {
   logs: "return logs from simulation.attach",
 };
 
+/** The backend that simulates any {@link SimulatedSystem}. */
 export const simulatedBackend: Backend<SimulatedSystem> = {
   name: NAME,
   summary: SUMMARY,

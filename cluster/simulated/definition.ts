@@ -14,15 +14,17 @@ import type { SystemOfServices } from "../services/definition.ts";
 import type { Calm } from "./calm.ts";
 import type { SimulatedDisk } from "./disk.ts";
 
+/** The fields of a system whose nodes are written for the simulator. */
 export interface SimulatedSystem<Options = unknown> extends SystemOfServices<Options> {
   /**
-   * One incarnation of a node: called at boot, and again after every kill. Only `runtime.disk` survives between two.
-   * It may return a `NodeHandle`.
+   * Starts one incarnation of a node: at boot, and again after every kill. Only `runtime.disk` survives a kill. It may
+   * return a {@link NodeHandle}.
    */
   node?(runtime: NodeRuntime, context: NodeContext<Options>): unknown;
   readonly simulation?: SimulationSettings<Options>;
 }
 
+/** What a simulated node knows of its cluster. */
 export interface NodeContext<Options = unknown> {
   readonly nodes: readonly NodeId[];
   /** All nodes but this one. */
@@ -33,65 +35,76 @@ export interface NodeContext<Options = unknown> {
 
 /** What a running node lets the simulator see. */
 export interface NodeHandle {
-  /** Whether it believes that it leads, or in which term. Faults aim at leaders by it. */
+  /** Returns whether the node believes that it is the leader, or its term as leader. Faults use it to find leaders. */
   leads?(): boolean | number | undefined;
 }
 
+/** Optional facts about a simulated system, which enable faults and improve reports. */
 export interface SimulationSettings<Options = unknown> {
-  /** What nodes report by `runtime.trace`. With these, faults can be triggered by events. */
+  /** The events that nodes report with `runtime.trace`. Faults can be triggered by them. */
   readonly events?: readonly EventKind[];
   /**
    * How many nodes suffice to serve. With it, the recovery phase first heals that many, cuts them off from the others,
    * and demands progress of them alone.
    */
   quorum?(nodes: number, options: Options): number;
-  /** A message in a few words, for the space-time diagram; undefined for the default. */
+  /** Describes a message in a few words for the space-time diagram, or returns undefined for the default. */
   describe?(message: unknown, protocol: string): string | undefined;
   /** A message as data, for the system's explainer and its `diagram`. Called only in runs that keep their messages. */
   fields?(message: unknown, protocol: string): MessageFields | undefined;
-  /** Of guests that speak gRPC: their schema as a `FileDescriptorSet` in base64, for the names of fields in the diagram. */
+  /**
+   * The schema of guests that speak gRPC, as a `FileDescriptorSet` in base64. The diagram takes the names of fields
+   * from it.
+   */
   readonly protobuf?: string;
   /** Pairs requests with their responses in the diagram. */
   correlate?(message: unknown, protocol: string): Correlation | undefined;
   /** Whether a client's message costs the time of `processor.requestMs`; all do by default. */
   isRequest?(message: unknown): boolean;
-  /** How many events a virtual second may take, for long, before the run counts as an event storm. */
+  /** Returns the sustained number of events per virtual second above which the run counts as an event storm. */
   eventsPerSecond?(plan: Plan): number;
-  /** Nodes use callbacks only, never promises: the simulator need not wait for those after each event. */
+  /** True if nodes use only callbacks and no promises. The simulator then need not drain promises after each event. */
   readonly synchronous?: boolean;
-  /** No message is changed after it was sent: it is passed by reference, unless the plan sets `network.codec`. */
+  /**
+   * True if no message is changed after it was sent. Messages are then passed by reference, unless the plan sets
+   * `network.codec`.
+   */
   readonly immutableMessages?: boolean;
   /**
-   * Called for each cluster before its nodes start: for observers, and for state that belongs to one run.
-   * Also called for a cluster that never starts, to learn which hooks there are.
+   * Sets up observers and the state of one run, before the nodes start. It is also called for a cluster that never
+   * starts, to learn which hooks there are.
    */
   attach?(simulation: Simulation<Options>): SimulationHooks | undefined;
 }
 
+/** A kind of event that nodes report with `runtime.trace`. */
 export interface EventKind {
   readonly name: string;
   readonly summary?: string;
-  /** Happens with every operation: counted, but left out of the stored trace. */
+  /** True for an event that occurs with every operation. It is counted, but left out of the stored trace. */
   readonly frequent?: boolean;
 }
 
-/** An id has to be unique within a client's connection, or else among the requests of the node that asks. */
+/**
+ * Marks a message as a request or a response. The id must be unique within a client's connection, or else among the
+ * requests of the sending node.
+ */
 export type Correlation = { readonly request: string | number } | { readonly response: string | number };
 
-/** One simulated cluster, as its system may see and operate it. */
+/** One simulated cluster, which its system can observe and control. */
 export interface Simulation<Options = unknown> {
   readonly nodes: readonly NodeId[];
   readonly options: Options;
   readonly plan: Plan;
-  /** Its clock has no skew. The `runtime` of every client of this cluster. */
+  /** The runtime of all clients of this cluster. Its clock has no skew. */
   readonly runtime: Runtime;
   /** The network as clients see it. */
   readonly network: Network;
-  /** Whether messages are kept for a report; otherwise notes are not worth their time. */
+  /** Whether messages are kept for a report. If not, calls of `note` can be skipped. */
   readonly recording: boolean;
-  /** While recording: the message that arrived or was lost last. */
+  /** The message that most recently arrived or was lost, if messages are recorded. */
   readonly lastMessage: MessageRecord | undefined;
-  /** Where and since when no fault is in force: for observers that check progress. */
+  /** Which parts of the cluster are free of faults, and since when, for observers that check progress. */
   readonly calm: Calm;
   state(node: NodeId): "running" | "paused" | "dead";
   /** What `node` returned for the newest incarnation, dead or alive. */
@@ -100,7 +113,7 @@ export interface Simulation<Options = unknown> {
   /** Whether its newest incarnation ended itself by `runtime.exit`. */
   hasExited(node: NodeId): boolean;
   isCut(from: NodeId, to: NodeId): boolean;
-  /** Does nothing unless the node is dead. */
+  /** Starts the node if it is dead. */
   start(node: NodeId): void;
   resume(node: NodeId): void;
   kill(node: NodeId): void;
@@ -114,39 +127,44 @@ export interface Simulation<Options = unknown> {
   violation(invariant: string, explanation: string): void;
 }
 
-/** What a system does itself in one cluster. Each ability that it gives makes the faults that need it available. */
+/**
+ * What a system does itself in one simulated cluster. Each ability that it provides enables the faults that need it.
+ */
 export interface SimulationHooks
   extends Pick<Abilities, "members" | "admin" | "maintenance" | "snapshots" | "logs" | "systemCalls"> {
-  /** In place of the system's `node`, for nodes that need the state of the run. */
+  /** Replaces the system's `node`, for nodes that need the state of the run. */
   node?(runtime: NodeRuntime, context: NodeContext): unknown;
-  /** Whether a node was removed from the cluster: it is then not started. */
+  /** Returns whether a node was removed from the cluster, in which case it is not started. */
   isRemoved?(node: NodeId): boolean;
-  /** In place of polling with the system's `ready`: resolves once the node serves, however long that takes. */
+  /** Replaces polling with the system's `ready`. It resolves once the node serves, however long that takes. */
   ready?(node: NodeId): Promise<void>;
-  /** Asked until the load begins: why the cluster is not worth waiting for any longer. */
+  /** Is polled until the load begins. It returns a reason to stop waiting for the cluster, if there is one. */
   abandonBoot?(): string | undefined;
-  /** In place of `quorum`: chooses the nodes that have to recover by themselves, and starts them. */
+  /** Replaces `quorum`: it chooses the nodes that have to recover by themselves, and starts them. */
   startCore?(): readonly NodeId[];
   /** How long recovery may take where there is a quorum; 60 seconds by default. */
   readonly recoveryBound?: Nanos;
-  /** What observers found, at the end of the run. Anomalies of a checker named `…invariants` count as internal. */
+  /** Returns what observers found, at the end of the run. Anomalies of a checker named `…invariants` count as internal. */
   verdicts?(): readonly Verdict[];
-  /** In place of a kill, for the faults that ask a node to shut down. Resolves when it is dead. */
+  /** Shuts a node down, for faults that would otherwise kill it. It resolves when the node is dead. */
   stop?(node: NodeId): Promise<void>;
-  /** A fault is about to be injected into the node's disk; undefined if its faults end. */
+  /** Is called before a fault is injected into the node's disk, and with undefined when its faults end. */
   onDiskFault?(node: NodeId, fault: DiskFault | undefined): void;
-  /** For guests: lets time pass in place of the world's own loop. "stuck": a node's callback never returned. */
+  /** Replaces the simulator's event loop, for guests. It resolves to "stuck" if a node's callback never returned. */
   run?(done: () => boolean, limit: Nanos): Promise<RunVerdict | "stuck">;
-  /** For guests: what clients and probes get in place of the simulator's context. */
+  /** Returns the context that clients and probes of guests get instead of the simulator's. */
   context?(context: ClientContext): ClientContext;
-  /** For guests: which blocks of their code have run. */
+  /** Returns which blocks of the guests' code have run. */
   coverage?(): Coverage;
   /** For guests: sentences that go with the verdict, or with the error if a node does not boot. */
   remarks?(): readonly string[];
   /** The last lines that a node has logged, for the error if it does not boot; undefined if it has no log. */
   bootLog?(node: NodeId): readonly string[] | undefined;
-  /** What a pattern for fatal lines has found; undefined without one. All services' logs get one verdict. */
+  /**
+   * Returns what the pattern for fatal log lines has found, or undefined if there is no pattern. The logs of all
+   * services get one verdict.
+   */
   checkedLogs?(): readonly CheckedLog[] | undefined;
-  /** The run is over. */
+  /** Is called when the run is over. */
   close?(): Promise<void>;
 }

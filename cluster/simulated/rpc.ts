@@ -30,9 +30,13 @@ const requestErrors = new WeakSet<object>();
 export type Service = { readonly [method: string]: (...args: never[]) => unknown };
 
 /**
- * Serves `request`s until the incarnation ends. A handler returns its result, or a promise of it. It refuses by
- * throwing `DefiniteError`, before it has changed anything. If it lets the error of a `request` of its own through, the
- * outcome is unknown to the caller. Any other exception crashes the node.
+ * Handles each {@link request} to this node until the node stops. A handler returns its result, or a promise of it. To
+ * refuse a request, it throws {@link DefiniteError} before it changes anything. If it passes on the error of its own
+ * `request`, the caller's outcome is unknown. Any other exception crashes the node.
+ *
+ * @example
+ * let total = 0;
+ * serve(runtime, { add: (amount: number) => (total += amount), read: () => total });
  */
 export function serve(runtime: NodeRuntime, service: Service): void {
   runtime.network.listen(PORT, protocol, (connection) => ({
@@ -59,14 +63,14 @@ export function serve(runtime: NodeRuntime, service: Service): void {
   }));
 }
 
-/** Who asks whom: a client's context, or `{ runtime, address }` in a node. */
+/** The sender and the receiver of a {@link request}: a client's context, or `{ runtime, address }` in a node. */
 export interface RequestTarget {
   readonly runtime: Runtime | NodeRuntime;
-  /** The name of the node to ask. */
+  /** The name of the node that gets the request. */
   readonly address: string;
-  /** One second by default. */
+  /** How long to wait for the response; one second by default. */
   readonly timeout?: Nanos;
-  /** By default, that of the node's runtime. */
+  /** The network to send on; by default that of the node's runtime. */
   readonly network?: Network | undefined;
 }
 
@@ -74,8 +78,12 @@ export interface RequestTarget {
 const callers = new WeakMap<Network, { lastId: number; readonly channels: Map<string, Channel> }>();
 
 /**
- * Calls a method that a node `serve`s. Rejects with `DefiniteError` if the request has certainly had no effect, and
- * with another error after a timeout or a lost connection. Requests to one node share a connection while it works.
+ * Calls a method that a simulated node offers with {@link serve}. It rejects with {@link DefiniteError} if the request
+ * certainly had no effect, and with another error after a timeout or a lost connection. Requests to one node share a
+ * connection while it works.
+ *
+ * @example
+ * const total = await request<number>({ runtime, address: "n2" }, "add", 5);
  */
 export function request<Result = Json>(
   target: RequestTarget,

@@ -19,11 +19,10 @@ function checkCount(what: string, count: number): void {
 }
 
 /**
- * At most `count` operations of `source`, then done.
+ * Ends after at most `count` operations of `source`.
  *
- * ```ts
+ * @example
  * limit(100, mix(reads, writes)) // a hundred operations in all
- * ```
  */
 export function limit<S extends Signature>(count: number, source: Source<S>): OpGenerator<S> {
   checkCount("limit", count);
@@ -51,18 +50,21 @@ class Limit<S extends Signature> extends Wrapper<S> {
   }
 }
 
-/** Only the first operation of `source`. */
+/**
+ * Runs only the first operation of `source`.
+ *
+ * @example
+ * once(writes);
+ */
 export function once<S extends Signature>(source: Source<S>): OpGenerator<S> {
   return limit(1, source);
 }
 
 /**
- * The first operation of `source` again and again, for ever: the source never moves on. To play a source to its
- * end and then again, use `cycle`.
+ * Repeats the first operation of `source` forever. To repeat a whole source, use {@link cycle}.
  *
- * ```ts
- * repeat({ f: "read", value: null }) // reads without end
- * ```
+ * @example
+ * repeat({ f: "read", value: null });
  */
 export function repeat<S extends Signature>(source: Source<S>): OpGenerator<S> {
   const start = lift(source);
@@ -90,11 +92,10 @@ class Repeat<S extends Signature> extends Wrapper<S> {
 }
 
 /**
- * Plays `source` to its end, then again from the start, for ever. Ends only if a whole round is empty.
+ * Runs `source` to its end and then again from the start, forever. It ends only if a whole round is empty.
  *
- * ```ts
+ * @example
  * cycle([{ f: "acquire", value: null }, { f: "release", value: null }])
- * ```
  */
 export function cycle<S extends Signature>(source: Source<S>): OpGenerator<S> {
   const start = lift(source);
@@ -121,13 +122,11 @@ class Cycle<S extends Signature> extends Wrapper<S> {
 }
 
 /**
- * One of the sources for each operation, all equally likely; one that has ended is drawn no more. If the source
- * drawn cannot start at once, another that can goes first: a branch that waits never holds up the rest. The price
- * is that shares are only as drawn while every branch is ready.
+ * Draws one of the sources for each operation, with equal probability among those that have not ended. If that source
+ * cannot start at once, another goes first, so the shares are equal only while every source is ready.
  *
- * ```ts
- * mix(reads, writes, compareAndSets)
- * ```
+ * @example
+ * mix(reads, writes);
  */
 export function mix<S extends Signature>(...sources: readonly Source<S>[]): OpGenerator<S> {
   return new Mix(
@@ -137,7 +136,10 @@ export function mix<S extends Signature>(...sources: readonly Source<S>[]): OpGe
 }
 
 /**
- * `mix`, with shares: [3, reads], [1, writes] reads three times as often as it writes. Weights are whole numbers.
+ * Does what {@link mix} does, with a weight for each source. Weights are integers.
+ *
+ * @example
+ * weightedMix([3, reads], [1, writes]); // three reads for each write
  */
 export function weightedMix<S extends Signature>(
   ...branches: readonly (readonly [weight: number, source: Source<S>])[]
@@ -215,12 +217,11 @@ function updateAll<S extends Signature>(
 }
 
 /**
- * Whichever source is ready first; among several, a random one. Ends when all have ended. Unlike `mix` it makes no
- * attempt at shares: a source that is always ready leaves little to the others on the same threads.
+ * Takes each operation from whichever source is ready first, and at random among several. It ends when all have ended.
+ * Unlike {@link mix} it does not balance them: a source that is always ready starves the others on the same threads.
  *
- * ```ts
- * any(clients(load), nemesis(faults)) // the two never wait for each other
- * ```
+ * @example
+ * any(clients(writes), nemesis({ f: "start-kill", value: null }));
  */
 export function any<S extends Signature>(...sources: readonly Source<S>[]): OpGenerator<S> {
   return new Any(sources.map(lift<S>));
@@ -260,7 +261,12 @@ function earliest<S extends Signature>(branches: readonly OpGenerator<S>[]): Nan
   return due;
 }
 
-/** Waits until every thread it may use is idle, then goes on as `source`. */
+/**
+ * Waits until all of its threads are idle, and then runs `source`.
+ *
+ * @example
+ * concat(limit(10, writes), synchronize(read));
+ */
 export function synchronize<S extends Signature>(source: Source<S>): OpGenerator<S> {
   return new Synchronize(lift(source));
 }
@@ -277,12 +283,11 @@ class Synchronize<S extends Signature> extends Wrapper<S> {
 }
 
 /**
- * One source after another, and between them a pause until every operation has ended. Later phases hear of all
- * events from the start, so a last phase can read what the first one touched; `concat` tells only the current item.
+ * Runs the sources one after another, and waits between them until every operation has ended. Unlike with
+ * {@link concat}, later phases get all events from the start, so a last phase can read what the first one wrote.
  *
- * ```ts
+ * @example
  * phases(limit(1000, writes), eachThread({ f: "read", value: null }))
- * ```
  */
 export function phases<S extends Signature>(...sources: readonly Source<S>[]): OpGenerator<S> {
   return new Phases(sources.map((source, i) => (i === 0 ? lift(source) : synchronize(source))));
@@ -313,9 +318,12 @@ class Phases<S extends Signature> implements OpGenerator<S> {
 }
 
 /**
- * Operations of at most `count` different processes. A thread whose operation ends as `info` goes on as a new
- * process, and each adds possibilities a checker must consider: this bounds them. Once `count` processes have
- * worked, only those go on; it ends when they are retired, or when all is idle and none of them has more to do.
+ * Lets at most `count` different processes run operations. Each operation that ends as `info` makes a new process and
+ * more work for a checker, which this bounds. It ends when those processes are retired, or when all are idle and have
+ * nothing left to do.
+ *
+ * @example
+ * processLimit(20, mix(reads, writes));
  */
 export function processLimit<S extends Signature>(count: number, source: Source<S>): OpGenerator<S> {
   checkCount("processLimit", count);
@@ -358,7 +366,12 @@ class ProcessLimit<S extends Signature> extends Wrapper<S> {
   }
 }
 
-/** At most `count` operations of `source` under way at any time. */
+/**
+ * Allows at most `count` operations of `source` in progress at a time.
+ *
+ * @example
+ * concurrencyLimit(1, writes);
+ */
 export function concurrencyLimit<S extends Signature>(count: number, source: Source<S>): OpGenerator<S> {
   checkCount("concurrencyLimit", count);
   return new ConcurrencyLimit(lift(source), count, []);
@@ -397,12 +410,11 @@ class ConcurrencyLimit<S extends Signature> extends Wrapper<S> {
 }
 
 /**
- * Goes on until one of its own operations ends as `ok`. Operations of others do not count, and those of its own
- * still under way at that moment are left to end as they will.
+ * Runs `source` until one of its own operations ends as `ok`. Operations that are still in progress then are left to
+ * complete.
  *
- * ```ts
- * untilOk(repeat({ f: "create", value: null })) // tries again until it worked
- * ```
+ * @example
+ * untilOk(reads);
  */
 export function untilOk<S extends Signature>(source: Source<S>): OpGenerator<S> {
   return new UntilOk(lift(source), []);
@@ -436,13 +448,12 @@ class UntilOk<S extends Signature> extends Wrapper<S> {
 }
 
 /**
- * Hears every event and may change course: after each, `react` gets the generator as it would go on by itself and
- * returns what is to go on instead. Return `current` to carry on (and go on listening); anything else replaces it.
+ * Calls `react` after every event, with the generator as it would continue. If `react` returns `current`, it is called
+ * again for the next event; any other result replaces the generator.
  *
- * ```ts
- * // Reads until somebody's write has succeeded, then stops.
- * onUpdate((current, event) => (event.type === "ok" && event.f === "write" ? empty : current), repeat(read))
- * ```
+ * @example
+ * // Reads until a write has succeeded.
+ * onUpdate((current, { type, f }) => (type === "ok" && f === "write" ? empty : current), reads);
  */
 export function onUpdate<S extends Signature>(
   react: (current: OpGenerator<S>, event: Op<S>, context: Context) => Source<S>,
@@ -476,7 +487,12 @@ class OnUpdate<S extends Signature> extends Wrapper<S> {
   }
 }
 
-/** Changes every call. The source hears events as they happened, with the changed calls. */
+/**
+ * Transforms every call. The source gets the events with the transformed calls.
+ *
+ * @example
+ * map((call) => ({ ...call, key: "hot" }), writes);
+ */
 export function map<S extends Signature, T extends Signature = S>(
   change: (call: Call<S>, context: Context) => Call<T>,
   source: Source<S>,
@@ -522,12 +538,11 @@ export type Renamed<S extends Signature, Names> = {
 };
 
 /**
- * Renames functions, so that two sources with the same vocabulary can be told apart. The source still hears events
+ * Renames functions, so that two sources with the same function names can be told apart. The source still gets events
  * under its own names.
  *
- * ```ts
- * fMap({ start: "start-partition", stop: "heal-partition" }, schedule)
- * ```
+ * @example
+ * fMap({ read: "read-replica" }, reads);
  */
 export function fMap<S extends Signature, const Names extends { readonly [F in FunctionName<S>]?: string }>(
   names: Names,
@@ -547,8 +562,11 @@ export function fMap<S extends Signature, const Names extends { readonly [F in F
 const PATIENCE = 10_000;
 
 /**
- * Leaves out the calls that `wanted` rejects; they take no time and use up no thread. Throws if 10,000 in a row are
- * rejected, which would otherwise be a loop without end.
+ * Skips the calls that `wanted` rejects; they take no time and no thread. It throws if 10,000 in a row are rejected, to
+ * prevent an endless loop.
+ *
+ * @example
+ * filter(({ value }) => value !== 0, writes);
  */
 export function filter<S extends Signature>(
   wanted: (call: Call<S>, context: Context) => boolean,

@@ -9,13 +9,19 @@
  */
 import type { Random } from "../runtime/random.ts";
 
+/** A function that draws a value from a seeded {@link Random}. */
 export type Distribution<T = number> = (random: Random) => T;
 
 function requireThat(holds: boolean, what: string): asserts holds {
   if (!holds) throw new RangeError(what);
 }
 
-/** Integers from `low` to `high`, both included, equally likely. */
+/**
+ * Draws integers from `low` to `high`, both included, with equal probability.
+ *
+ * @example
+ * uniform(1, 6)(random);
+ */
 export function uniform(low: number, high: number): Distribution {
   requireThat(
     Number.isSafeInteger(low) && Number.isSafeInteger(high) && low <= high,
@@ -25,8 +31,11 @@ export function uniform(low: number, high: number): Distribution {
 }
 
 /**
- * Ranks from 0 to `count` - 1, where rank k is drawn in proportion to 1 / (k + 1)^exponent: few values are hot, most
- * are cold, as with keys in practice. Costs memory for `count` numbers once, and a binary search per draw.
+ * Draws ranks from 0 to `count` - 1, rank k in proportion to 1 / (k + 1)^exponent, so a few values are hot and most are
+ * cold. It stores `count` numbers, and does a binary search for each draw.
+ *
+ * @example
+ * const key = `k${zipf(100)(random)}`;
  */
 export function zipf(count: number, exponent = 1): Distribution {
   requireThat(Number.isSafeInteger(count) && count >= 1, `zipf takes a count of at least 1, not ${count}`);
@@ -60,7 +69,12 @@ function ranked(shares: readonly number[]): Distribution {
   };
 }
 
-/** Waiting times of a process without memory: real numbers of at least 0 with the given mean. */
+/**
+ * Draws real numbers of at least 0 from the exponential distribution with the given mean, such as waiting times.
+ *
+ * @example
+ * exponential(5 * SECOND)(random);
+ */
 export function exponential(mean: number): Distribution {
   requireThat(
     mean >= 0 && Number.isFinite(mean),
@@ -69,7 +83,12 @@ export function exponential(mean: number): Distribution {
   return (random) => random.exponential(mean);
 }
 
-/** How many failures come before the first success, each try succeeding with `probability`: 0, 1, 2, … */
+/**
+ * Draws the number of failures before the first success, where each try succeeds with `probability`.
+ *
+ * @example
+ * const length = 1 + geometric(0.5)(random);
+ */
 export function geometric(probability: number): Distribution {
   requireThat(
     probability > 0 && probability <= 1,
@@ -80,7 +99,12 @@ export function geometric(probability: number): Distribution {
   return (random) => Math.floor(Math.log(1 - random.next()) / scale);
 }
 
-/** One of the values, in proportion to its weight. Weights are at least 0, and not all 0. */
+/**
+ * Draws one of the values, in proportion to its weight. Weights are at least 0, and not all 0.
+ *
+ * @example
+ * weighted([9, "read"], [1, "write"])(random);
+ */
 export function weighted<T>(...choices: readonly (readonly [weight: number, value: T])[]): Distribution<T> {
   const weights = choices.map(([weight]) => weight);
   requireThat(
@@ -92,8 +116,11 @@ export function weighted<T>(...choices: readonly (readonly [weight: number, valu
 }
 
 /**
- * Integers from `low` to `high` with a preference for those at which programs break: half of the draws are one of
- * the ends, their neighbours, 0, ±1, or a power of two and its neighbours; the other half are uniform.
+ * Draws integers from `low` to `high`, preferring edge cases. Half of the draws are one of the ends, their neighbours,
+ * 0, ±1, or a power of two and its neighbours; the other half are uniform.
+ *
+ * @example
+ * boundary(0, 65_535)(random);
  */
 export function boundary(low: number, high: number): Distribution {
   const any = uniform(low, high);

@@ -8,20 +8,25 @@
 import type { Call, Nanos, Op, Process, Signature, Thread } from "../history/op.ts";
 import type { Random } from "../runtime/random.ts";
 
+/** The state of the run, as a generator sees it. */
 export interface Context {
   readonly time: Nanos;
-  /** Threads this generator may use, nemesis included if it is offered; sorted. */
+  /** The threads that this generator may use, sorted. They may include the nemesis. */
   readonly threads: readonly Thread[];
-  /** Those of `threads` that are idle now; sorted. */
+  /** The idle ones among `threads`, sorted. */
   readonly free: readonly Thread[];
   /** The process now running on a thread. */
   process(thread: Thread): Process;
   /** The thread that runs, or ran before it was retired, a process. */
   thread(process: Process): Thread;
-  /** Same numbers whenever asked in the same context. Fork it by label before drawing. */
+  /** A stream that gives the same numbers in the same context. Fork it by label before drawing. */
   readonly random: Random;
 }
 
+/**
+ * What a generator does next: start an operation at a time (`op`), wait until a time or the next event (`wait`), or end
+ * (`done`). `rest` is the generator that follows.
+ */
 export type Step<S extends Signature = Signature> =
   /**
    * Start `call` on `thread` at `at`, which is `context.time` or lies ahead; afterwards go on with `rest`.
@@ -42,13 +47,13 @@ export type Step<S extends Signature = Signature> =
   | { readonly kind: "wait"; readonly until?: Nanos; readonly rest: OpGenerator<S> }
   | { readonly kind: "done" };
 
+/** An immutable source of operations, as in Jepsen. Both methods must be pure. */
 export interface OpGenerator<S extends Signature = Signature> {
   /**
-   * Nothing happens before this, whatever events say: until then `next` only waits for it and changes nothing, so
-   * there is no need to ask. Most questions come while everything waits like this. Missing: one has to ask.
+   * If set, the generator only waits until this time, whatever events occur. The runner then skips the calls of `next`.
    */
   readonly due?: Nanos | undefined;
   next(context: Context): Step<S>;
-  /** Gets every invocation and completion, its own and others'. */
+  /** Gets every invocation and completion, including those of other generators, and returns the updated generator. */
   update(context: Context, event: Op<S>): OpGenerator<S>;
 }

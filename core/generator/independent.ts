@@ -20,7 +20,7 @@ export type Keys = readonly string[] | ((position: number) => string | undefined
 /** Bounds for each key; none unless given. */
 export interface KeyLimits {
   readonly operations?: number;
-  /** See `processLimit`: bounds what a checker must consider. */
+  /** The {@link processLimit} of each key. */
   readonly processes?: number;
 }
 
@@ -74,12 +74,11 @@ class Keyed<S extends Signature> extends Wrapper<S> {
 }
 
 /**
- * One key after another, each with all client threads; the next begins when the one before has nothing left to
- * start.
+ * Works on one key after another, each with all client threads. The next key starts when the previous one has no
+ * operation left to start.
  *
- * ```ts
+ * @example
  * sequentialKeys(["a", "b"], () => mix(reads, writes), { operations: 100 })
- * ```
  */
 export function sequentialKeys<S extends Signature>(
   keys: Keys,
@@ -90,13 +89,11 @@ export function sequentialKeys<S extends Signature>(
 }
 
 /**
- * Client threads in groups of `threadsPerKey`, each group busy with a key of its own and moving on to the next
- * unused one when that has ended. Threads left over join the groups, so that none is idle. Throws when asked with
- * fewer client threads than one group needs.
+ * Divides the client threads into groups of `threadsPerKey`. Each group works on its own key, and then moves on to the
+ * next unused one. Leftover threads join the groups. It throws if there are too few threads for one group.
  *
- * ```ts
- * concurrentKeys(2, (i) => `k${i}`, () => reserve([[1, writes]], reads), { operations: 200, processes: 20 })
- * ```
+ * @example
+ * concurrentKeys(2, (i) => `k${i}`, () => mix(reads, writes), { operations: 200, processes: 20 });
  */
 export function concurrentKeys<S extends Signature>(
   threadsPerKey: number,
@@ -204,6 +201,7 @@ class KeyGroups<S extends Signature> implements OpGenerator<S> {
   }
 }
 
+/** The options of {@link rotatingKeys}. */
 export interface RotationOptions extends KeyLimits {
   /** Number of keys in use at a time. */
   readonly active: number;
@@ -212,14 +210,12 @@ export interface RotationOptions extends KeyLimits {
 }
 
 /**
- * All threads work on a window of `active` keys; a key whose generator has ended (see `operations`) is retired and
- * the next unused one takes its place. Keeps contention high without any single history growing long. Retired keys
- * deserve a last look: see `everyKey`.
+ * Lets all threads work on a window of `active` keys. When a key's generator ends, the next unused key replaces it.
+ * This keeps contention high and each key's history short. Read the retired keys at the end with {@link everyKey}.
  *
- * ```ts
- * const load = rotatingKeys((i) => `k${i}`, () => mix(reads, appends), { active: 3, operations: 100 });
- * phases(limit(5000, load), everyKey(() => ({ f: "read", value: null })))
- * ```
+ * @example
+ * const load = rotatingKeys((i) => `k${i}`, () => mix(reads, writes), { active: 3, operations: 100 });
+ * phases(limit(5000, load), everyKey(() => read));
  */
 export function rotatingKeys<S extends Signature>(
   keys: Keys,
@@ -286,13 +282,12 @@ class Rotation<S extends Signature> implements OpGenerator<S> {
 }
 
 /**
- * Plays `source` once for every key it has heard of, in order of first use: the final reads of a run. It must hear
- * the events of what comes before it, as the later phases of `phases` do; keys first used after it has begun are
- * taken up too.
+ * Runs `source` once for every key that was used, in order of first use, as for the final reads of a run. It must get
+ * the earlier events, as a later phase of {@link phases} does. Keys that are first used after it has started are
+ * included.
  *
- * ```ts
- * everyKey(() => untilOk(repeat({ f: "read", value: null }))) // retries until a read succeeds
- * ```
+ * @example
+ * everyKey(() => untilOk(reads));
  */
 export function everyKey<S extends Signature>(
   source: (key: string) => Source<S>,

@@ -46,7 +46,7 @@ export const imperfect: Completer = (_, count, random) => ({
 });
 
 export interface SimulateOptions {
-  /** Number of client threads; the nemesis comes on top. */
+  /** The number of client threads, not counting the nemesis. */
   readonly concurrency?: number;
   readonly seed?: number;
   readonly completer?: Completer;
@@ -61,8 +61,12 @@ interface Pending {
 }
 
 /**
- * The events of a run: 3 client threads and the nemesis, seed 0, `perfect`, at most 10,000 events unless told
- * otherwise. Throws if the generator waits for ever: no time given, and nothing under way.
+ * Returns the events that a generator produces without a system, for testing it. The defaults are 3 client threads and
+ * the nemesis, seed 0, operations that all succeed, and at most 10,000 events. It throws if the generator would wait
+ * forever.
+ *
+ * @example
+ * const events = simulate(clients(limit(5, writes)), { concurrency: 2 });
  */
 export function simulate<S extends Signature>(
   source: Source<S>,

@@ -3,16 +3,16 @@ import type { Call, Nanos, Op, Signature } from "../history/op.ts";
 import type { Context, OpGenerator, Step } from "./generator.ts";
 
 /**
- * - a call: that operation, once, on a random free thread;
- * - a list: its items one after another;
- * - a function of the context: called repeatedly, each result run to its end, until it returns undefined.
- *   It must be pure and take its randomness from `context.random.fork(label)`;
- * - a generator.
+ * Anything that can serve as a generator:
  *
- * ```ts
- * const reads: Source<Register> = { f: "read", value: null };
- * const writes: Source<Register> = ({ random }) => ({ f: "write", value: random.fork("value").below(5) });
- * ```
+ * - a call runs once, on a random free thread;
+ * - a list runs its items one after another;
+ * - a function of the {@link Context} is called repeatedly until it returns undefined, and each result runs to its end.
+ *   It must be pure and take its randomness from `context.random.fork(label)`;
+ * - an {@link OpGenerator} runs as it is.
+ *
+ * @example
+ * const adds: Source = ({ random }) => ({ f: "add", value: random.fork("amount").between(1, 5) });
  */
 export type Source<S extends Signature = Signature> =
   | Call<S>
@@ -29,7 +29,7 @@ export interface Idle {
   update(): Idle;
 }
 
-/** The generator that has nothing to do. */
+/** The generator that has no operations. */
 export const empty: Idle = {
   next: () => ({ kind: "done" }),
   update: () => empty,
@@ -43,7 +43,12 @@ export function lift<S extends Signature>(source: Source<S>): OpGenerator<S> {
   return new Literal(source as Call<S>);
 }
 
-/** The items one after another; each starts as soon as the one before has nothing left to start. */
+/**
+ * Runs the items one after another. Each starts as soon as the previous one has no operation left to start.
+ *
+ * @example
+ * concat(once(writes), reads);
+ */
 export function concat<S extends Signature>(...items: readonly Source<S>[]): OpGenerator<S> {
   return new Sequence(items, 0, empty);
 }

@@ -6,8 +6,11 @@ import { lowerBound, restricted } from "./scope.ts";
 import { empty, followedBy, lift, type Source, Wrapper } from "./source.ts";
 
 /**
- * Runs `source` on the threads that `belongs` accepts, and gives it only their events. It sees no others: for
- * it, "all threads are idle" means all of these. Throws when asked where no thread belongs, as it could never act.
+ * Runs `source` on the threads that `belongs` accepts. The source sees only those threads and their events. It throws
+ * if there is no such thread.
+ *
+ * @example
+ * onThreads((thread) => thread === 0, writes);
  */
 export function onThreads<S extends Signature>(
   belongs: (thread: Thread) => boolean,
@@ -16,12 +19,22 @@ export function onThreads<S extends Signature>(
   return new OnThreads(lift(source), new Selection(belongs));
 }
 
-/** Runs `source` on client threads. */
+/**
+ * Runs `source` on the client threads.
+ *
+ * @example
+ * clients(mix(reads, writes));
+ */
 export function clients<S extends Signature>(source: Source<S>): OpGenerator<S> {
   return onThreads((thread) => thread !== NEMESIS, source);
 }
 
-/** Runs `source` on the nemesis. */
+/**
+ * Runs `source` on the thread of the nemesis.
+ *
+ * @example
+ * nemesis([sleep(5 * SECOND), { f: "start-kill", value: null }]);
+ */
 export function nemesis<S extends Signature>(source: Source<S>): OpGenerator<S> {
   return onThreads((thread) => thread === NEMESIS, source);
 }
@@ -81,20 +94,22 @@ class OnThreads<S extends Signature> extends Wrapper<S> {
 }
 
 /**
- * A copy of `source` for each thread, nemesis included if it is offered; each sees only its own thread and its own
- * events. Ends when all copies have ended and all threads are idle.
+ * Runs a copy of `source` on each thread, including the nemesis unless it is inside {@link clients}. Each copy sees
+ * only its own thread and events. It ends when all copies have ended and all threads are idle.
  *
- * ```ts
+ * @example
  * clients(eachThread({ f: "read", value: null })) // one last read from every client
- * ```
  */
 export function eachThread<S extends Signature>(source: Source<S>): OpGenerator<S> {
   return new Each(lift(source), false, [], []);
 }
 
 /**
- * A copy of `source` for each process: as `eachThread`, but a thread that goes on as a new process after an `info`
- * starts a new copy.
+ * Runs a copy of `source` for each process. Unlike with {@link eachThread}, a thread starts a new copy when it becomes
+ * a new process after an `info`.
+ *
+ * @example
+ * eachProcess([{ f: "login", value: null }, reads]);
  */
 export function eachProcess<S extends Signature>(source: Source<S>): OpGenerator<S> {
   return new Each(lift(source), true, [], []);
@@ -179,13 +194,11 @@ function alone(context: Context, thread: Thread): Context {
 }
 
 /**
- * Client threads divided up: the first `count` for the first source, and so on; those left over for `others`.
- * Each source sees only its own threads, and reserve can be nested to divide them again. The nemesis belongs to
- * none. Throws when asked with fewer client threads than were reserved, or with none left over for `others`.
+ * Reserves the first `count` client threads for the first source, the next for the second, and so on; `others` gets the
+ * rest. Each source sees only its own threads. It throws if there are too few threads, or none is left for `others`.
  *
- * ```ts
- * reserve([[5, writes], [10, compareAndSets]], reads) // threads 0-4 write, 5-14 compare and set, the rest read
- * ```
+ * @example
+ * reserve([[2, writes]], reads); // threads 0 and 1 write, the rest read
  */
 export function reserve<S extends Signature>(
   reserved: readonly (readonly [count: number, source: Source<S>])[],

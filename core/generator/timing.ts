@@ -12,12 +12,11 @@ function checkDuration(what: string, duration: Nanos): void {
 }
 
 /**
- * Starts nothing `duration` or more after it was first asked, and ends then, even while its source waits.
- * Operations under way are left to end.
+ * Ends `source` after `duration`, counted from when it is reached, even while the source waits. Operations in progress
+ * are left to complete.
  *
- * ```ts
+ * @example
  * timeLimit(60 * SECOND, mix(reads, writes))
- * ```
  */
 export function timeLimit<S extends Signature>(duration: Nanos, source: Source<S>): OpGenerator<S> {
   checkDuration("timeLimit", duration);
@@ -61,13 +60,11 @@ class TimeLimit<S extends Signature> extends Wrapper<S> {
 }
 
 /**
- * Operations at random, `mean` apart on average over all threads together: after each, a gap drawn uniformly from
- * [0, 2 mean]. The first comes at once. Irregular gaps find more interleavings than a beat would; a source or
- * threads that cannot keep up make it slower, and it does not catch up.
+ * Starts operations at random times, `mean` apart on average over all threads. Each gap is drawn uniformly from [0, 2
+ * mean], which finds more interleavings than a fixed gap. It does not catch up if the source or the threads are slower.
  *
- * ```ts
- * stagger(SECOND / 50, load) // about 50 operations per second, however many threads there are
- * ```
+ * @example
+ * stagger(SECOND / 50, writes); // about 50 operations per second, however many threads there are
  */
 export function stagger<S extends Signature>(mean: Nanos, source: Source<S>): OpGenerator<S> {
   checkDuration("stagger", mean);
@@ -76,8 +73,11 @@ export function stagger<S extends Signature>(mean: Nanos, source: Source<S>): Op
 }
 
 /**
- * Operations exactly `gap` apart, the first at once; later if the source or the threads are not ready, never
- * earlier.
+ * Starts operations `gap` apart, the first at once. They start later if the source or the threads are not ready, but
+ * never earlier.
+ *
+ * @example
+ * delay(100 * MILLISECOND, writes);
  */
 export function delay<S extends Signature>(gap: Nanos, source: Source<S>): OpGenerator<S> {
   checkDuration("delay", gap);
@@ -109,7 +109,12 @@ class Spaced<S extends Signature> extends Wrapper<S> {
   }
 }
 
-/** Nothing before `time`, counted from the start of the run; then `source`. */
+/**
+ * Runs `source` from `time` on, which counts from the start of the run.
+ *
+ * @example
+ * delayUntil(10 * SECOND, reads);
+ */
 export function delayUntil<S extends Signature>(time: Nanos, source: Source<S>): OpGenerator<S> {
   checkDuration("delayUntil", time);
   return new DelayUntil(lift(source), Math.round(time));
@@ -134,11 +139,10 @@ class DelayUntil<S extends Signature> extends Wrapper<S> {
 }
 
 /**
- * Starts nothing for `duration` from when it is first asked, then ends. Uses no thread.
+ * Starts nothing for `duration`, counted from when it is reached, and then ends. It uses no thread.
  *
- * ```ts
- * cycle([sleep(5 * SECOND), { f: "start-kill", value: null }, sleep(5 * SECOND), { f: "heal-kill", value: null }])
- * ```
+ * @example
+ * cycle([once(writes), sleep(SECOND), read]);
  */
 export function sleep(duration: Nanos): Idle {
   checkDuration("sleep", duration);
@@ -163,12 +167,11 @@ function nap(until: Nanos): Idle {
 }
 
 /**
- * Sources taking turns by the clock, each for its own duration, for ever; each goes on where its last turn ended.
- * One that has ended leaves its turns empty; when all have, so does this.
+ * Lets sources take turns forever, each for its own duration. A source continues where its last turn ended. The turns
+ * of a source that has ended stay empty, until all have ended.
  *
- * ```ts
+ * @example
  * cycleTimes([5 * SECOND, writes], [10 * SECOND, reads])
- * ```
  */
 export function cycleTimes<S extends Signature>(
   ...turns: readonly (readonly [duration: Nanos, source: Source<S>])[]
@@ -228,7 +231,12 @@ class CycleTimes<S extends Signature> implements OpGenerator<S> {
   }
 }
 
-/** An operation of `a`, one of `b`, one of `a`, and so on; ends when the one whose turn it is has ended. */
+/**
+ * Alternates between operations of `a` and `b`. It ends when the source whose turn it is has ended.
+ *
+ * @example
+ * flipFlop(writes, reads);
+ */
 export function flipFlop<S extends Signature>(a: Source<S>, b: Source<S>): OpGenerator<S> {
   return new FlipFlop(lift(a), lift(b));
 }

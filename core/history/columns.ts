@@ -7,7 +7,7 @@
 import { NEMESIS, type NodeId, type Op, type Process } from "./op.ts";
 import { Values } from "./values.ts";
 
-/** Thrown for a list of events that is not a history. */
+/** The error for a list of events that is not a history, such as a completion without an invocation. */
 export class MalformedHistory extends Error {
   override readonly name = "MalformedHistory";
   /** Position of the offending event in the list. */

@@ -12,8 +12,14 @@ import { completionAt, invocationAt, type Operation, type OperationOf, operation
 export { MalformedHistory } from "./columns.ts";
 export type { Operation, OperationOf } from "./operation.ts";
 
+/**
+ * The events of a run in order, paired into operations. A part is a view of one key.
+ *
+ * @example
+ * for (const { f, input, type } of history.client) console.log(f, input, type);
+ */
 export class History<S extends Signature = Signature> {
-  /** The operations of all clients. In a part, too: there, only `rows` belong to it. */
+  /** The stored operations of all clients. In a part, only `rows` of them belong to this history. */
   readonly columns: Columns;
   /** The rows of `columns` that make up this view, by invocation. */
   readonly rows: Int32Array;
@@ -25,8 +31,8 @@ export class History<S extends Signature = Signature> {
   #end: Nanos | undefined;
 
   /**
-   * From a list of events, which must not change afterwards, or from what a `ColumnsBuilder` has built event by
-   * event. Throws `MalformedHistory` for events that are none: see `ColumnsBuilder.add`. `rows` makes a part.
+   * Makes a history from a list of events, which must not change afterwards. It throws {@link MalformedHistory} if they
+   * do not form one. `rows` makes a part.
    */
   constructor(source: readonly Op<S>[] | Built, rows?: Int32Array) {
     const { columns, nemesis } = "columns" in source ? source : built(source as readonly Op[]);
@@ -48,7 +54,7 @@ export class History<S extends Signature = Signature> {
     return this.#client;
   }
 
-  /** As `client`, one by one: none is kept, so the history may be longer than memory could hold objects. */
+  /** Iterates over `client` without keeping the operations, for histories too long to hold as objects. */
   *operations(): Generator<Operation<S>, void> {
     for (const row of this.rows) yield operationAt(this.columns, row) as unknown as Operation<S>;
   }
@@ -58,7 +64,7 @@ export class History<S extends Signature = Signature> {
     return this.#nemesis;
   }
 
-  /** The same, as the beginning of something longer. */
+  /** Returns this history, marked as the prefix of a longer one. */
   unfinished(): History<S> {
     const columns: Columns = { ...this.columns, unfinished: true };
     const beginning = new History<S>({ columns, nemesis: this.#nemesis }, this.rows);
@@ -77,7 +83,7 @@ export class History<S extends Signature = Signature> {
     return this.#end;
   }
 
-  /** The keys clients used, by first use. Operations without a key count for none. */
+  /** Returns the keys that clients used, in order of first use. */
   keys(): readonly string[] {
     return [...this.#byKey().keys()];
   }

@@ -39,8 +39,11 @@ export class NotationError extends Error {
 }
 
 /**
- * The history a text describes. That its calls and results belong to `S` is taken on trust. Throws `NotationError`
- * for malformed text, and `MalformedHistory` for events that do not make a history.
+ * Parses a history in Faultline's short notation, one event to a line. It does not check that calls and results match
+ * `S`. It throws for malformed text, and {@link MalformedHistory} if the events do not form a history.
+ *
+ * @example
+ * const stale = parseHistory("0 invoke write 1\n0 ok write\n1 invoke read\n1 ok read null");
  */
 export function parseHistory<S extends Signature = Signature>(text: string): History<S> {
   return new History(parseEvents<S>(text));
@@ -213,7 +216,13 @@ export function printEvents<S extends Signature>(events: readonly Op<S>[]): stri
   return lines.map(({ time, who, rest }) => `${time.padEnd(margin)}${who.padEnd(names)} ${rest}\n`).join("");
 }
 
-/** The text of all events of a history. Not for the part of one key, whose indexes would be lost. */
+/**
+ * Prints a history in the notation of {@link parseHistory}. Do not pass the part of one key, whose indexes would be
+ * lost.
+ *
+ * @example
+ * console.log(printHistory(history));
+ */
 export function printHistory<S extends Signature>(history: History<S>): string {
   return printEvents(history.events);
 }

@@ -8,28 +8,42 @@
 /** What can be written to a journal and read back unchanged. 64-bit identifiers travel as decimal strings. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [field: string]: Json };
 
-/** Nanoseconds as an integer; exact for 104 days. Times in a history count from the start of the run. */
+/**
+ * A time or a duration in nanoseconds, as an integer; it is exact for 104 days. Times in a history count from the start
+ * of the run.
+ */
 export type Nanos = number;
 
-/** A slot that runs at most one operation at a time. Clients are 0, 1, 2, …; the nemesis is `NEMESIS`. */
+/** A slot that runs at most one operation at a time. Clients are 0, 1, 2, …, and the nemesis is -1. */
 export type Thread = number;
 
 /**
- * Who runs operations on a thread. A thread whose operation ended as `info` continues as a new process:
- * the old one may still take effect, so it can never be reused.
+ * A logical client, which runs operations on a thread. After an operation ends as `info`, the thread continues as a new
+ * process, because that operation may still take effect.
  */
 export type Process = number;
 
-/** Name of a member of the cluster under test: "n1", "n2", … */
+/** The name of a node of the cluster under test, such as "n1" or "api-2". */
 export type NodeId = string;
 
-/** Thread and process of the nemesis. It is never retired. */
+/**
+ * The thread and the process of the nemesis, which is never retired.
+ *
+ * @hidden
+ */
 export const NEMESIS = -1;
 
-/** The function of the nemesis that does nothing: a script lasts until its last call. */
+/**
+ * The function of the nemesis that does nothing: a script lasts until its last call.
+ *
+ * @hidden
+ */
 export const IDLE = "idle";
 
-/** What each function of a workload takes and gives back. Declare with `type`: an interface has no index signature. */
+/**
+ * The argument and the result of each function of a workload. Declare it with `type`, since an interface has no index
+ * signature.
+ */
 export type Signature = { readonly [f: string]: { readonly in: Json; readonly out: Json } };
 
 export type FunctionName<S extends Signature> = keyof S & string;
@@ -39,7 +53,10 @@ export type Call<S extends Signature = Signature> = {
   readonly [F in FunctionName<S>]: { readonly f: F; readonly value: S[F]["in"]; readonly key?: string };
 }[FunctionName<S>];
 
-/** ok: it took effect. fail: it did not and never will. info: perhaps, at any later time, or never. */
+/**
+ * How an operation ended. With `ok` it took effect. With `fail` it did not and never will. With `info` it may take
+ * effect at any later time, or never.
+ */
 export type Outcome<Out extends Json = Json> =
   | { readonly type: "ok"; readonly value: Out }
   | { readonly type: "fail" | "info"; readonly error: string };
@@ -54,8 +71,10 @@ interface EventFields {
   readonly node?: NodeId;
 }
 
+/** The event with which an operation starts. */
 export type Invocation<S extends Signature = Signature> = EventFields & { readonly type: "invoke" } & Call<S>;
 
+/** The event with which an operation ends. */
 export type Completion<S extends Signature = Signature> = EventFields &
   (
     | {

@@ -30,8 +30,8 @@ export type OperationOf<S extends Signature, F extends FunctionName<S>> = {
 }[F];
 
 /**
- * An invocation and what became of it, told apart by `f` and then by `type`. An operation still open at the end
- * of the history is `info`: it may take effect at any later time.
+ * An invocation with its completion. The type narrows by `f` and then by `type`. An operation that is still open at the
+ * end of the history is `info`.
  */
 export type Operation<S extends Signature = Signature> = OperationOf<S, FunctionName<S>>;
 

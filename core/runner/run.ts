@@ -47,6 +47,7 @@ import { overallVerdict } from "./overall-verdict.ts";
 import { Healer } from "./recovery.ts";
 import { withoutStarved } from "./starvation.ts";
 
+/** Everything that a run needs, as {@link assemble} returns it. */
 export interface Test<Api> {
   readonly plan: Plan;
   readonly place: Place<Api>;
@@ -56,12 +57,13 @@ export interface Test<Api> {
   readonly checkers: readonly Checker[];
 }
 
+/** Receives a run's events, and says what else is recorded. */
 export interface Sink {
-  /** Takes each event before anything follows from it. */
+  /** Gets each event before it has any consequence. */
   record(event: Op): void;
   readonly messages: boolean;
   readonly callSites?: boolean;
-  /** A directory for what members leave behind. */
+  /** A directory for the files that nodes leave behind, such as logs. */
   readonly remains?: string;
   /** Called when all events are recorded and checking begins, which may take long without a pause. */
   onChecking?(): void;
@@ -69,14 +71,15 @@ export interface Sink {
   judging?(): void;
 }
 
+/** A finished run: its history and its verdict. */
 export interface Run {
   readonly history: History;
   readonly result: RunResult;
   readonly trace: ReturnType<Stage<unknown>["observed"]>["trace"];
   readonly messages: ReturnType<Stage<unknown>["observed"]>["messages"];
-  /** Of guests, if call sites were recorded. */
+  /** The file operations of guests, if call sites were recorded. */
   readonly files?: readonly FileOperation[];
-  /** Of guests in the simulator. */
+  /** The code coverage of guests in the simulator. */
   readonly coverage?: Coverage;
 }
 

@@ -1,7 +1,10 @@
 /** Assertions from inside a system, as Antithesis has them, and the record of what they came to in one run. */
 import type { Json, Nanos, NodeId } from "../history/op.ts";
 
-/** An assertion is known by its message, which should be a constant; what varies goes into `details`. */
+/**
+ * The assertions of a simulated node. An assertion is identified by its message, which should be a constant; what
+ * varies goes into `details`.
+ */
 export interface Assertions {
   /** Makes the run invalid if `condition` is false. The node keeps running. */
   always(condition: boolean, message: string, details?: Json): void;
@@ -25,7 +28,9 @@ export interface Evaluation {
   readonly location?: string | undefined;
 }
 
-/** The counts are those that were reported: SDKs report only the first of each outcome in a process. */
+/**
+ * How often one assertion was reported to pass and to fail. SDKs report only the first of each outcome in a process.
+ */
 export interface AssertionSummary extends Pick<Evaluation, "kind" | "message" | "mustHit"> {
   readonly passed: number;
   readonly failed: number;

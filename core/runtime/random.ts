@@ -163,7 +163,12 @@ export function reseedsOf(random: Random): number {
   return random instanceof Sfc32 ? random.reseeds : 0;
 }
 
-/** The root stream of a seed. Seeds are integers from 0 to 2^53 - 1. */
+/**
+ * Makes the root {@link Random} of a seed. Seeds are integers from 0 to 2^53 - 1.
+ *
+ * @example
+ * const roll = seededRandom(42).fork("dice").between(1, 6);
+ */
 export function seededRandom(seed: number): RandomRoot {
   if (!Number.isSafeInteger(seed) || seed < 0)
     throw new RangeError(`a seed is an integer from 0 to 2^53 - 1, not ${seed}`);

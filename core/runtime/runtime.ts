@@ -13,14 +13,23 @@ import type { Json, Nanos, NodeId } from "../history/op.ts";
 import type { Assertions } from "./assertions.ts";
 import type { Random } from "./random.ts";
 
+/** One microsecond in {@link Nanos}. */
 export const MICROSECOND: Nanos = 1_000;
+/** One millisecond in {@link Nanos}. */
 export const MILLISECOND: Nanos = 1_000_000;
+/**
+ * One second in {@link Nanos}.
+ *
+ * @example
+ * runtime.timer(SECOND + 500 * MILLISECOND, () => runtime.exit("timed out"));
+ */
 export const SECOND: Nanos = 1_000_000_000;
 
+/** The clocks of a node or of the clients. */
 export interface Clock {
   /** Nanoseconds since an arbitrary start; never goes back; may drift against true time. */
   monotonic(): Nanos;
-  /** Nanoseconds since 1970; may jump in either direction. For logs and tokens only. */
+  /** Nanoseconds since 1970. This clock may jump in either direction, so use it only for logs and tokens. */
   wall(): Nanos;
 }
 
@@ -28,22 +37,25 @@ export interface Timer {
   cancel(): void;
 }
 
-/** One per node incarnation, one for the runner and its clients. */
+/** Time and randomness. Each incarnation of a node has its own runtime, and the runner shares one with its clients. */
 export interface Runtime {
   readonly clock: Clock;
   readonly random: Random;
   /** Runs `body` once, `delay` nanoseconds of this clock from now. */
   timer(delay: Nanos, body: () => void): Timer;
-  /** Runs `body` after the current event, before time moves on; first deferred, first run. */
+  /** Runs `body` after the current event, before time advances. Deferred functions run in order. */
   defer(body: () => void): void;
   /**
-   * Reports an internal event: "become-leader", "snapshot-sent", … Feeds triggers, invariants,
-   * reports and the "sometimes" obligations. Never read back by the caller.
+   * Reports an internal event, such as "become-leader" or "snapshot-sent". Triggered faults, invariants, reports and
+   * coverage use it.
    */
   trace(kind: string, detail?: { readonly [field: string]: Json }): void;
 }
 
-/** How messages of one kind cross a real wire. The simulator passes them by reference, and through the codec now and then. */
+/**
+ * How messages of one kind are encoded on a real network. The simulator usually passes them without encoding, and
+ * sometimes through this codec.
+ */
 export interface Protocol<M> {
   readonly name: string;
   encode(message: M): Uint8Array;
@@ -56,20 +68,22 @@ export interface Connection<M> {
   /** The host at the other end. */
   readonly peer: string;
   send(message: M): void;
-  /** Messages accepted by `send` that have not left this host: the caller's measure of back-pressure. */
+  /** The number of messages that `send` accepted and that have not left this host, as a measure of back-pressure. */
   readonly buffered: number;
-  /** Closes for good. The other end sees `closed`; this end is called no more. */
+  /** Closes the connection. The other end gets `closed`, and this end's handlers are no longer called. */
   close(): void;
 }
 
+/** The callbacks of one end of a {@link Connection}. */
 export interface ConnectionHandlers<M> {
-  /** The stream is established (dialling side only). */
+  /** Is called on the dialling side when the connection is established. */
   opened?(): void;
   message(message: M): void;
-  /** The stream ended, for whatever reason; called at most once, and never after an own `close`. */
+  /** Is called at most once, when the connection ends for any reason other than this end's `close`. */
   closed(reason: string): void;
 }
 
+/** The simulated network, as one host sees it. */
 export interface Network {
   /** Accepts connections on `port` of this host until the incarnation ends. */
   listen<M>(
@@ -79,10 +93,11 @@ export interface Network {
   ): void;
   /** `address` is "host:port". Messages sent before `opened` are buffered. Refusal is reported by `closed`. */
   dial<M>(address: string, protocol: Protocol<M>, handlers: ConnectionHandlers<M>): Connection<M>;
-  /** Unreliable messages: lost, duplicated, delayed and reordered as the network pleases. */
+  /** Binds a port for unreliable messages, which may be lost, duplicated, delayed and reordered. */
   bind<M>(port: string, protocol: Protocol<M>, receive: (from: string, message: M) => void): DatagramPort<M>;
 }
 
+/** A bound port that sends unreliable messages. */
 export interface DatagramPort<M> {
   /** `address` is "host:port". */
   send(address: string, message: M): void;
@@ -90,6 +105,12 @@ export interface DatagramPort<M> {
 
 export type DiskErrorCode = "EIO" | "ENOSPC" | "ENOENT" | "EEXIST";
 
+/**
+ * The error of an operation of a {@link Disk}.
+ *
+ * @example
+ * const isFull = (error: unknown) => error instanceof DiskError && error.code === "ENOSPC";
+ */
 export class DiskError extends Error {
   override readonly name = "DiskError";
   readonly code: DiskErrorCode;
@@ -123,6 +144,7 @@ export interface Disk {
   syncDirectory(path: string, done: Done): void;
 }
 
+/** A file of a {@link Disk} that is open for writing. */
 export interface DiskFile {
   readonly path: string;
   /** Current size in bytes, buffered writes included. */
@@ -140,10 +162,11 @@ export interface DiskFile {
   close(): void;
 }
 
+/** Everything that one incarnation of a simulated node can use. */
 export interface NodeRuntime extends Runtime, Assertions {
   readonly node: NodeId;
   readonly network: Network;
   readonly disk: Disk;
-  /** Ends this incarnation: a bug, a fatal disk error, or a removed member. */
+  /** Ends this incarnation, for example after a fatal disk error or the node's removal from the cluster. */
   exit(reason: string): void;
 }

@@ -7,25 +7,26 @@ export interface SearchableSystem<Options = unknown> extends SystemBase<Options>
   readonly shrinking?: ShrinkingHints<Options>;
 }
 
+/** What sweeps and hunts may vary in a system's runs. */
 export interface SwarmHints<Options = unknown> {
   /**
-   * The faults that the system survives. A swarm draws from them unless the plan names faults, and the shrinker may put
-   * them in place of the plan's.
+   * The faults that the system survives. Runs draw from them unless the plan names faults, and the shrinker may try
+   * them instead of the plan's.
    */
   readonly faults?: readonly string[];
-  /** In place of `faults`: it survives every registered fault that is not destructive, except these. */
+  /** An alternative to `faults`: the system survives every registered fault that is not destructive, except these. */
   readonly allFaultsExcept?: readonly string[];
   /** The workloads that a hunt draws; by default all that the system has a client for. */
   readonly workloads?: readonly string[];
   /** Sizes of the cluster that a hunt draws, in place of `defaults.nodes`. */
   readonly nodes?: readonly number[];
-  /** The same for a system of services: by service, its numbers of replicas. */
+  /** The numbers of replicas that a hunt draws, by service. */
   readonly replicas?: { readonly [service: string]: readonly number[] };
   /** Coverage points that a hunt lists if it never reached them; by default `simulation.events`. */
   readonly points?: readonly { readonly name: string; readonly workloads?: readonly string[] }[];
-  /** Faults that can take effect only under some workloads, with those. */
+  /** By fault, the only workloads under which it can take effect. */
   readonly onlyFor?: { readonly [fault: string]: readonly string[] };
-  /** Faults that the system does not survive under some workloads, with those. */
+  /** By fault, the workloads under which the system does not survive it. */
   readonly notFor?: { readonly [fault: string]: readonly string[] };
   /** Values to draw from, by option. The system has to be correct with each of them. */
   readonly options?: { readonly [Name in keyof Options]?: readonly Options[Name][] };
@@ -33,34 +34,41 @@ export interface SwarmHints<Options = unknown> {
   draw?(swarm: SwarmDraw<Options>): Partial<Options>;
 }
 
+/** What a system's `swarm.draw` knows of the run whose options it draws. */
 export interface SwarmDraw<Options = unknown> {
-  /** One of `values`, by the seed and the label alone. */
+  /** Picks one of `values`, depending only on the seed and the label. */
   pick<Value>(label: string, values: readonly Value[]): Value;
-  /** The options that the plan sets: they stay, whatever is drawn. */
+  /** The options that the plan sets. They override what is drawn. */
   readonly given: Partial<Options>;
   /** The faults of this run. */
   readonly faults: readonly string[];
-  /** The network as drawn; what `input` sets of it overrides that. The latency includes the farthest two regions. */
+  /** The drawn network conditions, which `input` may override. The latency includes the two farthest regions. */
   readonly network: Pick<Plan["network"], "latencyMs" | "loss" | "duplicate">;
   readonly input: PlanInput;
 }
 
 /**
- * The shrinker never changes an option while it searches, unless it is one of the `tunables`. Any other goes back to its
- * default only at the very end, if the finished script fails in the same way with both values.
+ * Tells the shrinker which options and faults it may try. While it searches, it changes only the `tunables`. Any other
+ * option is reset to its default at the end, if the final script still fails in the same way.
  */
 export interface ShrinkingHints<Options = unknown> {
   /** Options that change none of the system's guarantees. By default, those of `swarm.options`. */
   readonly tunables?: readonly string[];
-  /** Tunables that choose another protocol: the search in calm clusters keeps them. */
+  /** Tunables that select another protocol. The search in fault-free clusters keeps their values. */
   readonly variants?: readonly string[];
-  /** Options that the times of a script depend on: that it passes with other values says nothing of its failure. */
+  /**
+   * Options on which a script's timing depends. If the script passes with other values, that says nothing about its
+   * failure.
+   */
   readonly timing?: readonly string[];
-  /** Limits at the values with which fewest operations reach them: a snapshot every five entries, say. */
+  /** Values that make limits quickest to reach, such as a snapshot every five entries. */
   readonly least?: Partial<Options>;
-  /** Further values with which short runs reach what takes long otherwise. */
+  /** Further values that let a short run reach states which usually take long. */
   readonly eager?: Partial<Options>;
-  /** Single faults that show most, with the seconds from one to the next. By default, each of the plan's. */
+  /**
+   * Returns the single faults that expose most bugs, each with the seconds between two injections. The default is each
+   * of the plan's faults.
+   */
   faults?(plan: Plan): { readonly [fault: string]: number };
   /** Events that a fault of a shrunk script may wait for, instead of a time. */
   readonly moments?: readonly string[];

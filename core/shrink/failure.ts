@@ -6,7 +6,9 @@ import type { Operation } from "../history/history.ts";
 import { CRASH, type NodeEnd, type RunResult } from "../result.ts";
 import type { Run } from "../runner/run.ts";
 
-/** A failure signature: the checker and the name of the anomaly. Where, when and to whom it happened may change. */
+/**
+ * The signature of a failure: the checker and the name of the anomaly. Two runs fail in the same way if they share one.
+ */
 export interface Failure {
   readonly checker: string;
   readonly anomaly: string;

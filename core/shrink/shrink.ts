@@ -14,16 +14,26 @@ import { Shrinking, type ShrinkOptions } from "./shrinking.ts";
 
 export type { ShrinkOptions };
 
+/** The result of {@link shrink}. */
 export interface Shrunk {
   readonly plan: Plan;
   readonly failure: Failure;
-  /** What happens in its run, also if the budget did not last until it was a script. */
+  /** The size of the plan's run, even if the budget ended before the plan became a script. */
   readonly size: ReturnType<typeof sizeOf>;
-  /** Runs it took. */
+  /** How many runs the search took. */
   readonly runs: number;
 }
 
-/** The smallest plan found that fails as `plan` does. Throws UsageError if `plan` does not fail. */
+/**
+ * Searches for the smallest plan that fails as `plan` does. It rejects with {@link UsageError} if `plan` does not fail.
+ *
+ * @example
+ * const deadline = Date.now() + 10_000;
+ * const smallest = await shrink(resolvePlan({ bug: "vote-twice" }), {
+ *   run: (plan) => run(assemble(plan), { record() {}, messages: false }),
+ *   spent: () => 1 - (deadline - Date.now()) / 10_000,
+ * });
+ */
 export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk> {
   const first = await options.run(plan);
   const failures = failuresOf(first.result);

@@ -12,8 +12,7 @@ export interface ShrinkOptions {
   /** Runs a plan in the simulator. Throws UsageError if it cannot be run. */
   readonly run: (plan: Plan) => Promise<Run>;
   /**
-   * The part of the budget that is used up, asked before every run: at 1 the search ends, and what was found by then
-   * is the result.
+   * Returns the fraction of the budget that is spent, before every run. At 1 the search ends with the best plan so far.
    */
   readonly spent: () => number;
   /** The plan's workload; without it, the values of calls stay as they are. */
@@ -21,8 +20,8 @@ export interface ShrinkOptions {
   /** The plan's system; without it, its options stay as they are, and no fault is tried that the plan does not name. */
   readonly system?: SearchableSystem;
   /**
-   * The budget lasts for tens of runs, not thousands: too few to search for a short run that fails, so the given one is
-   * taken apart.
+   * True if the budget lasts for tens of runs, not thousands. The shrinker then reduces the given run instead of
+   * searching for a short one.
    */
   readonly costly?: boolean;
   /** Called with each smaller plan that still fails. */

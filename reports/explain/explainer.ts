@@ -16,23 +16,26 @@ export interface ExplainedSystem {
   readonly explain?: Explainer;
 }
 
+/** Adds what only the system knows to its reports. */
 export interface Explainer {
-  /** What the system knows of the violation that a report is about. */
+  /** Explains the violation that a report is about. */
   violation?(violation: Violation): Explanation | undefined;
   /** What anomalies mean, by name: those of the system's own checkers, or in place of the general wording. */
   readonly anomalies?: { readonly [name: string]: Entry };
-  /** Who led when: for the timeline, the charts and the diagram of messages. */
+  /** Finds which node led when, for the timeline, the charts and the diagram of messages. */
   readonly leaders?: Leaders;
-  /** When the cluster last made progress: the time of a violation that has no witness and no time of its own. */
+  /**
+   * Returns when the cluster last made progress. That is the time of a violation that has neither a witness nor a time.
+   */
   lastProgress?(run: FinishedRun): Nanos | undefined;
   readonly diagram?: DiagramStyle;
 }
 
-/** Lists of strings are paragraphs. What is left out stays as in any report. */
+/** A system's additions to a report. Lists of strings are paragraphs, and omitted fields keep their default text. */
 export interface Explanation {
   /** The violation in one sentence, in place of its standard name and values. */
   readonly headline?: string | undefined;
-  /** A more exact name for it, before the same values. */
+  /** A more exact name for the violation, shown before the same values. */
   readonly title?: string | undefined;
   /** Candidates for the steps of the first screen, the most important first. */
   readonly steps?: readonly Cause[] | undefined;
@@ -44,13 +47,13 @@ export interface Explanation {
   readonly causes?: readonly string[] | undefined;
   /** What followed from it. */
   readonly effects?: readonly string[] | undefined;
-  /** The state of the nodes that were asked. */
+  /** The state of the nodes that handled the requests. */
   readonly beliefs?: readonly string[] | undefined;
   /** What should have held. */
   readonly guarantee?: readonly string[] | undefined;
   /** What a reader has to know of the system and its settings. */
   readonly setting?: readonly string[] | undefined;
-  /** Checkers whose findings the above includes, so that they are not listed again. */
+  /** The checkers whose findings this explanation includes, so that they are not listed again. */
   readonly covers?: readonly string[] | undefined;
   /** One more column in the tables of operations. */
   readonly column?: { readonly title: string; of(operation: Operation): string | undefined } | undefined;

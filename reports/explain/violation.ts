@@ -18,17 +18,18 @@ export interface Recording
   readonly result: Pick<RunResult, "verdicts" | "nodeEnds" | "cause"> | undefined;
 }
 
+/** The anomaly that a report is about, in its run. */
 export interface Violation<Run extends Recording = FinishedRun> {
   readonly run: Run;
   readonly scene: Scene;
   readonly anomaly: Anomaly;
   readonly verdict: Verdict;
-  /** The operations that together prove it, by invocation. */
+  /** The operations that together prove the anomaly, in order of invocation. */
   readonly witness: readonly Operation[];
   readonly certificate?: Certificate | undefined;
   /**
-   * From the first to the last of them; for a violation inside the cluster, the moment it was seen; for a cluster that
-   * did not recover, from when it was healed until it was given up.
+   * `from` and `until` span the witness. For a violation inside the cluster, both are when it was seen. For a cluster
+   * that did not recover, they span the wait after the heal.
    */
   readonly from: Nanos;
   readonly until: Nanos;

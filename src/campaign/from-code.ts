@@ -24,12 +24,17 @@ import type { StudyInput } from "./tune/study.ts";
 import { type ZooChoices, zooSettings, zoos } from "./zoo/campaign.ts";
 import type { Zoo } from "./zoo/matrix.ts";
 
+/** What a campaign reports while it runs. Its `kind` tells events apart. */
 export type CampaignEvent = CommonEvent | OwnEvent;
 
+/** The options of all campaigns. */
 export interface CampaignOptions extends RunOptions {
   /** The project's config as a file, in place of `config`. Trials then run on worker threads, which load it too. */
   readonly configFile?: string;
-  /** Trials at a time. With `configFile`, one per core by default; without, only a hunt's real clusters overlap. */
+  /**
+   * How many trials run at a time. With `configFile` the default is one per core. Without it, only a hunt's real
+   * clusters run in parallel.
+   */
   readonly jobs?: number;
   /** CPU-seconds for shrinking each simulated finding; 3 by default, 0 for none. */
   readonly shrinkBudget?: number;
@@ -41,32 +46,56 @@ export interface CampaignOptions extends RunOptions {
   readonly resume?: string;
   /** Values that a resumed or merged campaign may have, as for `--allow`. */
   readonly allow?: readonly string[];
-  /** Abandons the trials. The campaign then rejects with {@link Interrupted}. */
+  /** Aborting this signal abandons the trials. The campaign then rejects with {@link Interrupted}. */
   readonly signal?: AbortSignal;
   /** Gets progress, warnings and findings as they come. By default, warnings go to `process.emitWarning`. */
   readonly onEvent?: (event: CampaignEvent) => void;
 }
 
+/** The options of {@link hunt}. */
 export interface HuntOptions extends CampaignOptions {
-  /** Seconds after which no trial is begun; 60 by default, none if `trials` is given. */
+  /** Seconds after which no trial starts; 60 by default, and unlimited if `trials` is given. */
   readonly budget?: number;
-  /** Trials after which it ends. */
+  /** The number of trials after which the hunt ends. */
   readonly trials?: number;
-  /** Do not stop at the first finding. */
+  /** If true, the hunt continues after its first finding. */
   readonly keepGoing?: boolean;
   /** Whether the corpus in the store is read and written; true by default. */
   readonly corpus?: boolean;
 }
 
+/**
+ * The options of {@link sweep}.
+ *
+ * @interface
+ */
 export type SweepOptions = CampaignOptions & SweepChoices;
-/** `budget` is in seconds. */
+/**
+ * The options of {@link suite}. `budget` is in seconds.
+ *
+ * @interface
+ */
 export type SuiteOptions = CampaignOptions & SuiteChoices & { readonly budget?: number };
+/**
+ * The options of {@link tune}.
+ *
+ * @interface
+ */
 export type TuneOptions = Omit<CampaignOptions, "shard"> & TuneChoices;
+/**
+ * The options of {@link zoo}. Its `shrinkBudget` is for what the first start found; 60 by default, and 0 if `blind`.
+ *
+ * @interface
+ */
 export type ZooOptions = Omit<CampaignOptions, "queue" | "shard"> & ZooChoices;
 
 /**
- * Looks for any violation. What `request` sets stays fixed, and its `seed` is that of the hunt. Rejects with UsageError
- * if the system cannot be run.
+ * Searches for any violation by varying workloads, faults and options. The fields of `request` stay fixed, and its
+ * `seed` is the hunt's. It rejects with {@link UsageError} if the system cannot be run.
+ *
+ * @example
+ * const { validity, findings } = await hunt({ system: "raftkv" }, { budget: 30 });
+ * for (const { headline } of findings) console.log(headline);
  */
 export async function hunt<Options>(
   request: PlanRequest<Options> = {},
@@ -84,7 +113,12 @@ export async function hunt<Options>(
   );
 }
 
-/** Runs one plan with many seeds, from its own on, until one is not valid. That run is stored and shrunk. */
+/**
+ * Runs one plan with many seeds, starting at its own, until a run is not valid. That run is stored and shrunk.
+ *
+ * @example
+ * const { validity, shrunk } = await sweep({ system: "raftkv", faults: ["kill"] }, { seeds: 100 });
+ */
 export async function sweep<Options>(
   request: PlanRequest<Options> = {},
   options: SweepOptions = {},
@@ -98,14 +132,25 @@ export async function sweep<Options>(
   );
 }
 
-/** Runs a matrix of plans and seeds: a suite, its file, or the name of a built-in one. */
+/**
+ * Runs a matrix of plans and seeds. `given` is a suite, the path of its file, or the name of a built-in one.
+ *
+ * @example
+ * const { state, page } = await suite("suite.yaml", { budget: 600 });
+ */
 export async function suite(given: string | SuiteInput, options: SuiteOptions = {}): Promise<SuiteOutcome> {
   const { session } = await open(options);
   if (options.resume !== undefined) return resumeSuite(options.resume, session, options.budget);
   return startSuite(suiteOf(given, options, session.project), session, options.budget);
 }
 
-/** Compares configurations under the same seeds: a study, its file, or the name of a built-in one. */
+/**
+ * Compares configurations under the same seeds. `given` is a study, the path of its file, or the name of a built-in
+ * one.
+ *
+ * @example
+ * const { answer } = await tune("study.yaml", { seeds: 10 });
+ */
 export async function tune(given: string | StudyInput, options: TuneOptions = {}): Promise<Conclusion> {
   const { session } = await open(options);
   return whole(
@@ -115,7 +160,12 @@ export async function tune(given: string | StudyInput, options: TuneOptions = {}
   );
 }
 
-/** Mutation testing: hunts the planted bugs of a system, and says how many are found. */
+/**
+ * Does mutation testing: it hunts each planted bug of a system, and reports how many are found.
+ *
+ * @example
+ * const { score } = await zoo({ bugs: ["vote-twice"], starts: 3 });
+ */
 export async function zoo(options: ZooOptions = {}): Promise<Zoo> {
   const { session } = await open(options);
   return whole(
@@ -125,7 +175,12 @@ export async function zoo(options: ZooOptions = {}): Promise<Zoo> {
   );
 }
 
-/** Joins the shards at or below `paths`, and concludes as the campaign would have in one piece. */
+/**
+ * Merges the shards of a campaign, which are at or below `paths`. The result is that of the whole campaign.
+ *
+ * @example
+ * const { command, outcome } = await merge(["shards/1", "shards/2"]);
+ */
 export async function merge(
   paths: readonly string[],
   options: Omit<CampaignOptions, "jobs" | "queue" | "shard" | "resume" | "signal"> = {},

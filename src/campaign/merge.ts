@@ -17,6 +17,7 @@ import type { Zoo } from "./zoo/matrix.ts";
 /** What only one kind of campaign reports. */
 export type OwnEvent = HuntEvent | SweepEvent | ZooEvent;
 
+/** The result of {@link merge}: the kind of the campaign, and its outcome. */
 export type Merged =
   | { readonly command: "hunt"; readonly outcome: HuntOutcome }
   | { readonly command: "sweep"; readonly outcome: SweepSummary }

@@ -3,21 +3,31 @@
 /** Counts of trials. */
 export interface Tally {
   readonly done: number;
-  /** Undefined if only the budget ends the campaign. */
+  /** The number of planned trials; undefined if only the budget ends the campaign. */
   readonly planned: number | undefined;
   readonly invalid: number;
-  /** Those that ended in an internal error. */
+  /** The number of trials that ended in an internal error. */
   readonly broken: number;
 }
 
-/** Of the whole campaign, including what ran before it was resumed. */
+/** The progress of a whole campaign, including the trials from before it was resumed. */
 export interface Progress extends Tally {
   readonly seconds: number;
-  /** An estimate; undefined while there is none. */
+  /** The estimated time left; undefined until there is an estimate. */
   readonly secondsLeft: number | undefined;
 }
 
-/** A campaign rejects with this when its signal is aborted. The `cause` is the signal's reason. */
+/**
+ * A campaign rejects with this when its signal is aborted. The `cause` is the signal's reason.
+ *
+ * @example
+ * try {
+ *   await hunt({}, { signal: AbortSignal.timeout(10_000) });
+ * } catch (error) {
+ *   if (!(error instanceof Interrupted)) throw error;
+ *   console.log(error.resume);
+ * }
+ */
 export class Interrupted extends Error {
   override readonly name = "AbortError";
   readonly progress: Progress;

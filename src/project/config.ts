@@ -23,15 +23,25 @@ import { requireServices } from "./services.ts";
 
 /** The default export of faultline.config.ts. */
 export interface Config {
-  /** The first is tested unless a plan names another. One that is named as a built-in takes its place, except raftkv and etcd. */
+  /**
+   * The first system is tested unless a plan names another. A system replaces a built-in one of the same name, except
+   * raftkv and etcd.
+   */
   readonly systems?: readonly SystemDefinition[];
   readonly workloads?: readonly WorkloadFactory<unknown>[];
   readonly faults?: readonly Fault[];
   readonly checkers?: readonly ProjectChecker[];
-  /** By the name of a system, built in or not: where it runs already, for `--place attached`. */
+  /** The running clusters for `--place attached`, by the name of their system, which may be built in. */
   readonly attached?: { readonly [system: string]: Attachment };
 }
 
+/**
+ * Declares a project's systems, workloads, faults and checkers. Export the result from faultline.config.ts.
+ *
+ * @example
+ * const api = defineSystem({ name: "api", ports: [8080], program: () => ({ command: ["node", "api.js"] }) });
+ * export default defineConfig({ systems: [api] });
+ */
 export function defineConfig(config: Config): Config {
   return config;
 }

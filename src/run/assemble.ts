@@ -35,7 +35,13 @@ import { NO_REGIONS } from "./region-guards.ts";
 /** The checkers that every run gets, whatever its workload. */
 export const everyRun: readonly Checker[] = [stats, liveness];
 
-/** Everything a run needs, checked before anything boots. Throws UsageError. */
+/**
+ * Looks up the backend, workload, faults and checkers of a plan, and checks them before anything boots. Throws
+ * {@link UsageError}.
+ *
+ * @example
+ * const test = assemble(resolvePlan({ workload: "set" }));
+ */
 export function assemble(plan: Plan): Test<KvApi>;
 export function assemble(plan: Plan, registry: Registry): Test<unknown>;
 export function assemble(plan: Plan, registry = builtins): Test<unknown> {

@@ -8,8 +8,11 @@ import { checkersFor } from "./assemble.ts";
 import { requireFaults } from "./guards.ts";
 
 /**
- * Runs a test. The checkers of every run are added, and so are built-in faults that the plan names and the test lacks.
- * Rejects with UsageError if the plan asks for what the test cannot do.
+ * Runs a {@link Test} without storing it. It adds the checkers that every run has, and the built-in faults that the
+ * plan names and the test lacks. It rejects with {@link UsageError} if the test cannot do what the plan asks for.
+ *
+ * @example
+ * const { history, result } = await run(assemble(resolvePlan({ seed: 1 })), { record() {}, messages: false });
  */
 export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
   const { plan, place } = test;

@@ -12,15 +12,16 @@ import { withDefaults } from "./resolve.ts";
 import { extent, isShrinkable, scriptLines, shrinkAndStore } from "./shrunk-run.ts";
 import { runAndStore, runInMemory, type StoredRun } from "./stored-run.ts";
 
-/** A plan whose system may be the definition itself. */
+/** A {@link PlanInput} whose `system` may be a name or a definition, and whose `options` are the system's. */
 export type PlanRequest<Options = unknown> = Omit<PlanInput, "system"> & {
   readonly system?: string | SystemDefinition<Options>;
   /** Those of the system. */
   readonly options?: Partial<NoInfer<Options>>;
 };
 
+/** The options of {@link runPlan}. */
 export interface RunOptions {
-  /** Where the run is kept; "store" by default. */
+  /** The directory in which runs are stored; "store" by default. */
   readonly store?: string;
   /** Systems, workloads, faults and checkers beside the built-in ones: what faultline.config.ts exports. */
   readonly config?: Config;
@@ -28,14 +29,22 @@ export interface RunOptions {
   readonly yes?: boolean;
 }
 
+/** The options of {@link assertValid}. */
 export interface AssertOptions extends RunOptions {
-  /** How many seeds are run, from the plan's on; 1 by default. */
+  /** How many seeds are run, starting at the plan's; 1 by default. */
   readonly seeds?: number;
   /** CPU-seconds for shrinking a simulated failure; 3 by default, 0 for none. */
   readonly shrinkBudget?: number;
 }
 
-/** Runs a plan, stores it and renders its report, as `faultline run` does. Rejects with UsageError if it cannot be run. */
+/**
+ * Runs a plan, stores the run and renders its report, as `faultline run` does. It rejects with {@link UsageError} if
+ * the plan cannot be run.
+ *
+ * @example
+ * const { result, report } = await runPlan({ system: "raftkv", faults: ["kill"], seed: 1 });
+ * if (result.validity !== "valid") console.log(result.summary, report);
+ */
 export async function runPlan<Options>(
   request: PlanRequest<Options>,
   options: RunOptions = {},
@@ -44,7 +53,13 @@ export async function runPlan<Options>(
   return runAndStore(input, project, options.store ?? "store");
 }
 
-/** Rejects unless every seed is valid and none is vacuous: with the failure, shrunk if it was simulated, and its report. */
+/**
+ * Runs a plan as a test, in any test runner. It rejects unless every seed is valid and none is vacuous. The error has
+ * the failure, shrunk if it was simulated, and the path of its report.
+ *
+ * @example
+ * await assertValid({ system: "raftkv", workload: "register", faults: ["partition"] }, { seeds: 20 });
+ */
 export async function assertValid<Options>(
   request: PlanRequest<Options>,
   options: AssertOptions = {},

@@ -19,12 +19,13 @@ import { replayed } from "./repeatability.ts";
 import { resolve } from "./resolve.ts";
 import { storeReport } from "./run-report.ts";
 
+/** A finished {@link Run} that was written to the store. */
 export interface StoredRun extends Run {
   readonly plan: Plan;
   readonly directory: RunDirectory;
   /** The path of its report. */
   readonly report: string;
-  /** The line that repeats it. */
+  /** The command that repeats the run. */
   readonly repeat: string;
 }
 

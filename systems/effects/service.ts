@@ -14,21 +14,22 @@ const Options = z.object({
 });
 
 export interface EffectsOptions {
-  /** A call with the `Idempotency-Key` header of an earlier one gets that one's response and has no effect. False by default. */
+  /**
+   * If true, a call with the `Idempotency-Key` header of an earlier one gets the earlier response and has no effect.
+   * False by default.
+   */
   readonly idempotency?: boolean;
   /** The time from an effect to its response, in which a fault leaves the caller in doubt; 50 by default. */
   readonly latencyMs?: number;
 }
 
 /**
- * A service that records every `POST`, `PUT`, `PATCH` and `DELETE` to its `url` as an effect, and responds with
- * `{ id }`. It suffers faults like any other, but its record survives them. A workload reads it by `effects()`.
+ * A mock of an external API. It records every `POST`, `PUT`, `PATCH` and `DELETE` to its `url` as an {@link Effect},
+ * and responds with `{ id }`. Faults hit it like any other service, but its record survives them. A workload reads the
+ * record with `effects()` of its {@link OperationContext}.
  *
  * @example
- * services: {
- *   payments: effects({ idempotency: true }),
- *   api: { ports: [8080], program: ({ services }) => ({ command: ["node", "api.js"], env: { PAYMENTS: services.payments.url } }) },
- * }
+ * const services = { payments: effects({ idempotency: true }) };
  */
 export function effects(settings: EffectsOptions = {}): SharedService {
   return defineService({

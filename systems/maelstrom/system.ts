@@ -14,8 +14,11 @@ import { Session } from "./session.ts";
 import { simulatedPlace } from "./simulated.ts";
 
 /**
- * The system `maelstrom`, whose nodes are `bin` with `args`. A Node program runs in the simulator unless the plan says
- * otherwise, anything else as processes.
+ * Makes a system of a program that speaks Maelstrom's protocol. A Node program runs in the simulator unless the plan
+ * says otherwise, and any other as processes.
+ *
+ * @example
+ * export default maelstrom({ bin: "./broadcast.js", defaults: { workload: "broadcast", nodes: 5 } });
  */
 export function maelstrom(given: MaelstromProgram & { readonly defaults?: PlanInput }): SystemDefinition {
   const program = new Program(given);

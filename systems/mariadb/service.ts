@@ -6,7 +6,12 @@ import { type ServiceOptions, serviceOf } from "../service.ts";
 import { DATABASE } from "./connection.ts";
 import { type MariadbOptions, mariadb as system } from "./system.ts";
 
-/** A MariaDB server. Its `url` is a connection string for MariaDB's and MySQL's drivers. */
+/**
+ * A MariaDB server. Its `url` is a connection string for MariaDB's and MySQL's drivers.
+ *
+ * @example
+ * const services = { db: mariadb() };
+ */
 export function mariadb(options: ServiceOptions<MariadbOptions> = {}): SharedService {
   return defineService({
     ...serviceOf(system, options),

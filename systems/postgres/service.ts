@@ -11,7 +11,7 @@ import { postgres as system } from "./system.ts";
  * A PostgreSQL server. Its `url` is a connection string.
  *
  * @example
- * services: { db: postgres({ schema: "create table accounts (id int primary key, balance int)" }) }
+ * const services = { db: postgres({ schema: "create table accounts (id int primary key, balance int)" }) };
  */
 export function postgres(options: ServiceOptions<ServerOptions> = {}): SharedService {
   const { leads: _, failoverMs: __, ...service } = serviceOf<ServerOptions>(system, options);

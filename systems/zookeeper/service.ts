@@ -4,7 +4,12 @@ import { type ServiceOptions, serviceOf } from "../service.ts";
 import type { ZooKeeperOptions } from "./options.ts";
 import { zookeeper as system } from "./system.ts";
 
-/** A ZooKeeper server or ensemble. Its `urls`, joined by commas, are a connection string. */
+/**
+ * A ZooKeeper server or ensemble. Its `urls`, joined by commas, are a connection string.
+ *
+ * @example
+ * const services = { coordinator: zookeeper({ replicas: 3 }) };
+ */
 export function zookeeper(options: ServiceOptions<ZooKeeperOptions> = {}): SharedService {
   return defineService({ ...serviceOf(system, options), url: ({ address, port }) => `${address}:${port}` });
 }

@@ -5,22 +5,22 @@ import type { Json } from "../../core/history/op.ts";
 import { type Random, seededRandom } from "../../core/runtime/random.ts";
 import { UsageError } from "../../core/usage-error.ts";
 
-/** An arbitrary of fast-check, by its shape: that package need not be installed. */
+/** The shape of an arbitrary of fast-check, so that this package need not be installed. */
 export interface ArbitraryOf<Value> {
   generate(random: never, biasFactor: number | undefined): { readonly value: Value };
 }
 
 /**
- * Describes arguments:
+ * Describes how an operation's arguments are drawn:
  *
- * - a list: one of its values;
- * - a function of a seeded {@link Random} and of `serial`, which is different for each operation of a run;
- * - an arbitrary of fast-check;
- * - an object of these;
- * - any other value: itself.
+ * - a list gives one of its values;
+ * - a function is called with a seeded {@link Random} and a `serial` number that is unique in the run;
+ * - an arbitrary of fast-check generates a value;
+ * - an object has one of these in each field;
+ * - any other value is a constant.
  *
  * @example
- * args: { id: uniqueId, account: ["a", "b"], amount: (random) => random.between(1, 5), note: fc.string() }
+ * const args: Arguments = { id: uniqueId, account: ["a", "b"], amount: (random) => random.between(1, 5) };
  */
 export type Arguments =
   | readonly unknown[]
@@ -44,8 +44,11 @@ export type Drawn<A> = A extends readonly (infer Value)[]
         : A;
 
 /**
- * An argument that no other operation of the run has: "id-1", "id-2", … For another form, write a function of the
+ * Draws an argument that no other operation of the run has: "id-1", "id-2", … For another form, write a function of the
  * serial number: `(_, serial) => serial`.
+ *
+ * @example
+ * const args: Arguments = { id: uniqueId };
  */
 export function uniqueId(_: Random, serial: number): string {
   return `id-${serial}`;

@@ -19,8 +19,9 @@ import { type ParsedWorkload, parseWorkload, Wait, Weight } from "./parse.ts";
 import { polling } from "./polling.ts";
 
 /**
- * Describes a workload with properties of your own: operations, and any of an `invariant` of each response, a check of
- * the `final` state and a sequential `model`. List it in a system's or a config's `workloads`. Throws UsageError.
+ * Describes a workload by its operations and properties. A property is an `invariant` of each response, a check of the
+ * `final` state, or a sequential `model`. List the result in the `workloads` of {@link defineSystem} or
+ * {@link defineConfig}. Throws UsageError.
  *
  * @example
  * const orders = defineWorkload({

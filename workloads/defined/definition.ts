@@ -9,7 +9,10 @@ import type { Arguments, Drawn } from "./arguments.ts";
 /** What an operation works with: `http` for its node, the addresses of all `services`, and the result of `connect`. */
 export interface OperationContext<Client = undefined> extends HttpContext {
   readonly client: Client;
-  /** What an `effects` service has recorded, in order. Its name is needed only if the system has several. */
+  /**
+   * Reads what an `effects` service has recorded, in order. The service's name is needed only if the system has
+   * several.
+   */
   effects<Body = Json>(service?: string): Promise<Effect<Body>[]>;
 }
 
@@ -23,17 +26,19 @@ type Recorded<Result> = undefined extends Result
   ? Exclude<Result, undefined | ReturnType<() => void>> | null
   : Result;
 
+/** An operation that changes nothing. */
 export interface ReadDefinition<Client, A, Result> {
   /** How the arguments are drawn; without it they are null. */
   readonly args?: A;
-  /** How often it is chosen, relative to the other operations; 1 by default. */
+  /** How often the operation is chosen, relative to the others; 1 by default. */
   readonly weight?: number;
   /** Makes one attempt, and returns plain data. A `TypeError` or `ReferenceError` ends the run as a usage error. */
   readonly run: (context: OperationContext<Client>, args: Drawn<A>) => Result | PromiseLike<Result>;
-  /** Must hold for every successful response. */
+  /** A check that must hold for every successful response. */
   readonly invariant?: Checks<[result: Recorded<Result>, args: Drawn<A>]>;
 }
 
+/** An operation that may change the system's state. */
 export interface WriteDefinition<Client, A, Result> extends ReadDefinition<Client, A, Result> {
   /**
    * How often the operation is sent again, after a pause, with the same arguments and to any node, while its outcome is unknown. The
@@ -46,16 +51,20 @@ export interface WriteDefinition<Client, A, Result> extends ReadDefinition<Clien
 export interface DefinedOperation<Args = unknown, Result = unknown> {
   readonly kind: "read" | "write";
   readonly definition: unknown;
-  /** Only for the compiler: it is never set. */
+  /** Carries types for the compiler, and is never set. */
   readonly types?: { readonly args: Args; readonly result: Result };
 }
 
+/** The functions with which a workload's `operations` are made. */
 export interface OperationBuilders<Client> {
-  /** An operation that changes nothing: any error is `fail`. */
+  /** Defines an operation that changes nothing, so any error counts as `fail`. */
   read<const A extends Arguments = null, Result = unknown>(
     definition: ReadDefinition<Client, A, Result>,
   ): DefinedOperation<Drawn<A>, Recorded<Result>>;
-  /** An operation that may change something: after an error its outcome is unknown, unless the error is definite. */
+  /**
+   * Defines an operation that may change something. After an error its outcome is unknown, unless the error is a
+   * {@link DefiniteError} or a definite {@link HttpError}.
+   */
   write<const A extends Arguments = null, Result = unknown>(
     definition: WriteDefinition<Client, A, Result>,
   ): DefinedOperation<Drawn<A>, Recorded<Result>>;
@@ -66,7 +75,7 @@ export type DefinedOperations = { readonly [name: string]: DefinedOperation };
 type ArgsOf<O extends DefinedOperation> = NonNullable<O["types"]>["args"];
 type ResultOf<O extends DefinedOperation> = NonNullable<O["types"]>["result"];
 
-/** What became of the operations of a run, by name. */
+/** The {@link Outcomes} of a run's operations, by the operations' names. */
 export type OutcomesByName<Operations extends DefinedOperations> = {
   readonly [Name in keyof Operations]: Outcomes<ArgsOf<Operations[Name]>, ResultOf<Operations[Name]>>;
 };
@@ -75,13 +84,20 @@ export type OutcomesByName<Operations extends DefinedOperations> = {
  * A check of the state in which the system settles, after the last operation and with all faults healed.
  *
  * @example
- * final: {
- *   read: ({ http }) => http.get<number>("/count"),
- *   check: (count, { add }) => count >= add.acknowledged.length && count <= add.possible.length,
- * }
+ * defineWorkload({
+ *   name: "count",
+ *   operations: ({ write }) => ({ add: write({ run: ({ http }) => http.post("/add") }) }),
+ *   final: {
+ *     read: ({ http }) => http.get<number>("/count"),
+ *     check: (count, { add }) => count >= add.acknowledged.length && count <= add.possible.length,
+ *   },
+ * });
  */
 export interface FinalDefinition<Client, Operations extends DefinedOperations, State> {
-  /** Called again and again, until the checks hold or the state has stopped changing. Leave timestamps out of it. */
+  /**
+   * Reads the state. It is called repeatedly, until the checks hold or the state has stopped changing, so leave
+   * timestamps out of it.
+   */
   readonly read: (context: OperationContext<Client>) => State | PromiseLike<State>;
   readonly check: Checks<[state: State, operations: OutcomesByName<Operations>]>;
   /** How long a wrong state must stay unchanged to be a violation; 30,000 by default. */
@@ -91,17 +107,24 @@ export interface FinalDefinition<Client, Operations extends DefinedOperations, S
 }
 
 /**
- * What the operations would do one at a time. The history must be linearizable with respect to it.
+ * A sequential specification: what the operations would do one at a time. The history must be linearizable with respect
+ * to it.
  *
  * @example
- * model: {
- *   key: "account",
- *   init: 0,
- *   step: {
- *     deposit: (balance, { amount }) => ({ state: balance + amount }),
- *     balance: (balance) => ({ result: balance }),
+ * defineWorkload({
+ *   name: "accounts",
+ *   operations: ({ read, write }) => ({
+ *     deposit: write({ args: { amount: [1, 5] }, run: ({ http }, args) => http.post("/deposit", args) }),
+ *     balance: read({ run: ({ http }) => http.get<number>("/balance") }),
+ *   }),
+ *   model: {
+ *     init: 0,
+ *     step: {
+ *       deposit: (balance, { amount }) => ({ state: balance + amount }),
+ *       balance: (balance) => ({ result: balance }),
+ *     },
  *   },
- * }
+ * });
  */
 export interface ModelDefinition<Operations extends DefinedOperations, State> {
   /** The state at the start, as plain data. */
@@ -109,8 +132,8 @@ export interface ModelDefinition<Operations extends DefinedOperations, State> {
   /** The argument that names an object. Each object then has a state of its own, and is checked on its own. */
   readonly key?: string;
   /**
-   * For every write, and for the reads to be checked: the next `state`, if it changes, and the `result` that the
-   * operation must return, if that is to be compared.
+   * A function for every write, and for each read that is to be checked. It returns the next `state` if that changes,
+   * and the expected `result` if that is to be compared.
    */
   readonly step: {
     readonly [Name in keyof Operations]?: (
@@ -120,13 +143,14 @@ export interface ModelDefinition<Operations extends DefinedOperations, State> {
   };
 }
 
+/** The argument of {@link defineWorkload}. */
 export interface WorkloadDefinition<
   Client = undefined,
   Operations extends DefinedOperations = DefinedOperations,
   FinalState = unknown,
   ModelState = unknown,
 > {
-  /** For `--workload`: letters, digits and dashes. */
+  /** The name for `--workload`, of letters, digits and dashes. */
   readonly name: string;
   /** One sentence for `faultline list workloads`. */
   readonly summary?: string;

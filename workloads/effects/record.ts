@@ -10,14 +10,14 @@ export const EFFECTS_PORT = 18470;
 
 /** One call that an `effects` service has applied. */
 export type Effect<Body = Json> = {
-  /** 1, 2, 3, … in the order in which they were applied. The caller got it in the response. */
+  /** The call's number, from 1 in the order of application. The caller got it in the response. */
   readonly id: number;
   readonly method: string;
-  /** With its query. */
+  /** The path, including the query. */
   readonly path: string;
   /** The `Idempotency-Key` header. */
   readonly key: string | null;
-  /** Parsed if it is JSON, null if it is empty, else the text. */
+  /** The request's body: parsed if it is JSON, null if it is empty, and otherwise text. */
   readonly body: Body;
 };
 

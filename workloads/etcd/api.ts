@@ -132,10 +132,11 @@ export interface WatchHandlers {
   ended(reason: string): void;
 }
 
+/** A connection to one node of a store with etcd's API. */
 export interface KvApi {
-  /** With the permissions of `caller`, or nobody's. Rejects with ApiError. */
+  /** Sends a request with the permissions of `caller`, or unauthenticated. It rejects with ApiError. */
   request<R extends KvRequest>(request: R, caller?: kv.Caller): Promise<KvResponse<R["kind"]>>;
   watch(request: kv.WatchCreateRequest, handlers: WatchHandlers, caller?: kv.Caller): Watch;
-  /** Pending requests are rejected as indefinite. */
+  /** Closes the connection. Pending requests are rejected as indefinite. */
   close(): void;
 }

@@ -7,7 +7,14 @@ function describe(error: ApiError): string {
   return `${error.code}: ${error.message}`;
 }
 
-/** Runs a request that may change the store: an error that is not definite leaves the outcome open. */
+/**
+ * Runs a request to a {@link KvApi} that may change the store. A definite error of the API becomes `fail`, and any
+ * other of its errors `info`.
+ *
+ * @example
+ * declare function put(key: string, value: string): Promise<null>;
+ * const outcome = await attemptWrite(async () => ok(await put("x", "1")));
+ */
 export async function attemptWrite<Out extends Json>(
   body: () => Promise<Outcome<Out>>,
 ): Promise<Outcome<Out>> {
@@ -19,7 +26,13 @@ export async function attemptWrite<Out extends Json>(
   }
 }
 
-/** Runs a request that changes nothing: whatever the error, it did not take effect. */
+/**
+ * Runs a request to a {@link KvApi} that changes nothing, so an error of the API becomes `fail`.
+ *
+ * @example
+ * declare function get(key: string): Promise<string>;
+ * const outcome = await attemptRead(async () => ok(await get("x")));
+ */
 export async function attemptRead<Out extends Json>(
   body: () => Promise<Outcome<Out>>,
 ): Promise<Outcome<Out>> {
@@ -31,6 +44,12 @@ export async function attemptRead<Out extends Json>(
   }
 }
 
+/**
+ * Makes the {@link Outcome} of an operation that took effect.
+ *
+ * @example
+ * ok(3); // { type: "ok", value: 3 }
+ */
 export function ok<Out extends Json>(value: Out): Outcome<Out> {
   return { type: "ok", value };
 }

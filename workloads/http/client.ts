@@ -23,11 +23,11 @@ export type HttpTarget = Pick<ClientContext, "address" | "timeout" | "runtime" |
 };
 
 /**
- * An {@link Http} client of the context's node. Clients and operations find one in their context; this is for `ready`,
- * `setup` and `leads`.
+ * Makes an {@link Http} client for the context's node, for use in `ready`, `setup` and `leads`. Clients and operations
+ * already have one in their context.
  *
  * @example
- * ready: (node) => httpClient(node).get("/health")
+ * defineSystem({ name: "api", ports: [8080], ready: (node) => httpClient(node).get("/health") });
  */
 export function httpClient(context: HttpTarget, defaults: HttpOptions = {}): Http {
   return new HttpSession(context).client(defaults);

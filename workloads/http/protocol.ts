@@ -14,10 +14,10 @@ import { shortened } from "../client-errors.ts";
  * | reset, timeout, 408, 3xx, 5xx | `info`: it may take effect at any time |
  *
  * @example
- * counter: ({ http }) => ({
+ * const counter = ({ http }: HttpContext): CounterClient => ({
  *   add: (amount) => http.post("/add", { amount }),
  *   read: () => http.get("/total", { results: { 404: 0 } }),
- * })
+ * });
  */
 export interface Http {
   get<Result = Json>(path: string, options?: HttpOptions): Promise<Result>;
@@ -33,14 +33,14 @@ export interface Http {
     body?: unknown,
     options?: HttpOptions,
   ): Promise<HttpResponse<Body>>;
-  /** The same client with options for all of its requests. */
+  /** Returns a client that applies these options to all of its requests. */
   with(options: HttpOptions): Http;
 }
 
 export interface HttpOptions {
   readonly headers?: { readonly [name: string]: string };
   readonly query?: { readonly [name: string]: string | number | boolean };
-  /** In place of the service's first port. */
+  /** The port to use instead of the service's first. */
   readonly port?: number | undefined;
   /** Statuses that are `ok`, each with its result in place of the body: `{ 404: null }`, `{ 200: true, 409: false }`. */
   readonly results?: { readonly [status: number]: Json };
@@ -52,18 +52,23 @@ export interface HttpOptions {
 
 export interface HttpResponse<Body = Json> {
   readonly status: number;
-  /** Names are in lower case. */
+  /** The headers, with their names in lower case. */
   readonly headers: { readonly [name: string]: string | readonly string[] | undefined };
-  /** Parsed if it is JSON, null if it is empty, else the text. */
+  /** The body: parsed if it is JSON, null if it is empty, and otherwise text. */
   readonly body: Body;
 }
 
-/** A request that did not succeed. Left uncaught, it decides the outcome of its operation. */
+/**
+ * The error of a request that did not succeed. If it is not caught, it decides the outcome of its operation.
+ *
+ * @example
+ * const isConflict = (error: unknown) => error instanceof HttpError && error.response?.status === 409;
+ */
 export class HttpError extends Error {
   override readonly name = "HttpError";
-  /** The request did not and will not take effect. */
+  /** True if the request did not and will not take effect. */
   readonly definite: boolean;
-  /** Undefined if no response arrived. */
+  /** The response; undefined if none arrived. */
   readonly response: HttpResponse | undefined;
 
   constructor(message: string, about: { readonly definite: boolean; readonly response?: HttpResponse }) {

@@ -6,24 +6,30 @@ import { type Clients, requiredMethods } from "../clients.ts";
 import { startChild } from "./child.ts";
 import { Session } from "./session.ts";
 
+/** The program of a {@link programClient}. */
 export interface ClientProgram {
-  /** The program and its arguments. No shell reads it. */
+  /** The program and its arguments, which are not passed through a shell. */
   readonly command: readonly (string | number)[];
   /** Its working directory; by default Faultline's. */
   readonly cwd?: string | undefined;
   readonly env?: { readonly [name: string]: string | number } | undefined;
   /** The optional methods that it implements: `cas`, `browse`, `setup`. */
   readonly methods?: readonly string[] | undefined;
-  /** As in `RegisterClient`. */
+  /** The field of that name in {@link RegisterClient}. */
   readonly singleKey?: boolean | undefined;
-  /** As in `LockClient`. */
+  /** The field of that name in {@link LockClient}. */
   readonly leaseMs?: number | undefined;
 }
 
 /** The program's own deadline comes before the operation's, since its error can quote the program's stderr. */
 const OWN_SHARE = 0.95;
 
-/** The entry of a system's `clients` for `kind`. Each client is a process of its own. */
+/**
+ * Makes the entry `kind` of a system's `clients` from a program in any language. Each client is a separate process.
+ *
+ * @example
+ * defineSystem({ name: "store", clients: { register: programClient("register", { command: ["python3", "client.py"] }) } });
+ */
 export function programClient<Kind extends string, Options>(
   kind: Kind,
   program: ClientProgram | ((context: ClientContext<Options>) => ClientProgram),

@@ -1,7 +1,7 @@
 /** Text that comes in pieces, read from front to back: only what is not yet read is held. */
 import type { Json } from "../op.ts";
 
-/** Thrown for text that does not follow its format. Who knows where the text is from adds file and line. */
+/** The error for text that does not follow its format. The caller adds the file and the line. */
 export class FormatError extends Error {
   override readonly name = "FormatError";
 }

@@ -37,24 +37,25 @@ export interface Scope {
   readonly countsStoredPlans: boolean;
 }
 
+/** A finding, compared with those of earlier campaigns. */
 export interface TrackedFinding {
   readonly id: string;
-  /** unconfirmed: no trial showed it, and its plan says nothing, or cannot be repeated. */
+  /** A finding is "unconfirmed" if no trial showed it, and replaying its plan was inconclusive or impossible. */
   readonly state: "new" | "ongoing" | "gone" | "unconfirmed";
   readonly signature: string;
   readonly headline: string;
-  /** What it takes, in words; "" if nothing is known. */
+  /** The conditions under which it occurs, in words; "" if none are known. */
   readonly needs: string;
-  /** Experiments have shown that; otherwise its trials only had it. */
+  /** True if experiments confirmed `needs`. Otherwise its trials merely had those conditions in common. */
   readonly isProven: boolean;
   readonly patterns: readonly Pattern[];
   /** The reason for which it is accepted. */
   readonly accepted?: string;
   /** The command that accepts it, if it fails. */
   readonly accept?: string;
-  /** It makes the campaign invalid. */
+  /** True if the finding makes the campaign invalid. */
   readonly fails: boolean;
-  /** When the first and the last campaign began that saw it, how many did, and in how many trials. */
+  /** The start of the first and the last campaign that saw it, and the numbers of such campaigns and trials. */
   readonly seen: Pick<FindingRecord, "first" | "last" | "campaigns" | "trials">;
   /** Why it is unconfirmed. */
   readonly why?: string;
@@ -65,7 +66,7 @@ export interface TrackedFinding {
 export interface Review {
   /** The findings that trials showed: new ones first, accepted ones last. */
   readonly findings: readonly (Finding & TrackedFinding)[];
-  /** Those of earlier campaigns that no trial showed. */
+  /** The findings of earlier campaigns that no trial of this one showed. */
   readonly earlier: readonly TrackedFinding[];
   /** The pictures of the findings, by id. */
   readonly pictures: ReadonlyMap<string, Html>;

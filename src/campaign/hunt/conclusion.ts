@@ -13,7 +13,7 @@ import { type HuntSummary, summarize, verdictOf } from "./summary.ts";
 
 /** A hunt's summary, with its findings grouped by cause and compared with those of earlier hunts. */
 export interface HuntOutcome extends HuntSummary, Omit<Review, "pictures"> {
-  /** ISO 8601. */
+  /** When the hunt started, in ISO 8601. */
   readonly started: string;
   readonly findings: Review["findings"];
   /** The paths of index.html and summary.md, unless it is a shard or they could not be written. */

@@ -10,15 +10,16 @@ import type { Violation } from "../findings/signature.ts";
 import type { Draft } from "./draft.ts";
 import type { Breakdown, HuntResult, HuntTask, Observation, StoredFinding } from "./trial.ts";
 
+/** A violation that a hunt found, with the trials that showed it. */
 export interface Finding extends Violation {
   /** Signatures that showed in exactly the same trials, most likely as symptoms of the same bug. */
   readonly also: readonly Violation[];
   /** How many trials showed it. */
   readonly trials: number;
-  /** The number of the first, from 1. */
+  /** The number of the first such trial, from 1. */
   readonly firstTrial: number;
   readonly workloads: readonly string[];
-  /** The first trial's. */
+  /** The plan of that trial. */
   readonly plan: PlanInput;
   readonly stored?: StoredFinding;
   readonly shrunk?: StoredFinding;

@@ -8,34 +8,35 @@ import type { BrokenTrials, CheckerTally, Finding, Ledger } from "./ledger.ts";
 import { applies, type LeftOut } from "./space.ts";
 import type { UnreachedLines } from "./unreached.ts";
 
+/** The verdict and the statistics of a hunt. */
 export interface HuntSummary {
   readonly system: string;
   readonly place: string;
   readonly seed: number;
-  /** "broken": nothing was found, but some trial could not be run. "unknown": too little was checked. */
+  /** It is "broken" if nothing was found but a trial could not be run, and "unknown" if too little was checked. */
   readonly validity: Validity | "broken";
-  /** Why it is unknown. */
+  /** Why the validity is unknown. */
   readonly reason?: string;
   readonly trials: Readonly<Ledger["trials"]>;
   readonly operations: number;
-  /** Of all histories together: virtual in the simulator. */
+  /** The total duration of all histories, which is virtual time in the simulator. */
   readonly seconds: number;
   readonly findings: readonly Finding[];
   readonly broken: readonly BrokenTrials[];
-  /** By checker, in how many trials it gave each verdict. */
+  /** For each checker, the number of trials in which it gave each verdict. */
   readonly checkers: readonly (CheckerTally & { readonly checker: string })[];
   readonly assertions: readonly AssertionSummary[];
   readonly coverage: HuntCoverage;
 }
 
-/** Only trials that the checkers decided count. */
+/** What a hunt has covered. Only trials that the checkers decided count. */
 export interface HuntCoverage {
   readonly workloads: Covered;
-  /** Covered if they took effect. */
+  /** A fault is covered if it took effect. */
   readonly faults: Covered;
-  /** As "workload f"; covered if they succeeded. */
+  /** A function, named as "workload f", is covered if it succeeded. */
   readonly functions: Covered;
-  /** Those that the system declares. */
+  /** The coverage points that the system declares. */
   readonly points: Covered;
   /** How many assertions were seen, and a sentence for each that no trial satisfied, such as a `sometimes`. */
   readonly assertions: { readonly count: number; readonly unmet: readonly string[] };
@@ -49,7 +50,7 @@ export interface HuntCoverage {
   readonly lastGrowth: number;
   /** The number of features after some of the trials that raised it. */
   readonly growth: readonly { readonly trial: number; readonly features: number }[];
-  /** Of guests' own code. */
+  /** The lines of the guests' own code that never ran. */
   readonly unreachedLines: readonly UnreachedLines[];
 }
 

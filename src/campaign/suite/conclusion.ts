@@ -11,6 +11,7 @@ import { type Cell, plansOf } from "./suite.ts";
 import { type SuiteSummary, summarize } from "./summary.ts";
 import type { Trial } from "./trial.ts";
 
+/** The result of {@link suite}. */
 export interface SuiteOutcome extends SuiteSummary {
   readonly directory: string;
   /** The paths of index.html and summary.md, unless they could not be written. */

@@ -8,11 +8,11 @@ import { isolationSuite } from "./isolation.ts";
 import { parseSuite, type Suite, type SuiteInput } from "./suite.ts";
 
 export interface SuiteChoices {
-  /** The system that it is about, in place of its own. */
+  /** The system to test, instead of the suite's. */
   readonly system?: string | undefined;
-  /** Settings by their path, on top of its base: where it runs. */
+  /** Plan fields by their path, such as `place`, which override the suite's `base`. */
   readonly settings?: Suite["base"] | undefined;
-  /** Added to every seed. */
+  /** An offset that is added to every seed. */
   readonly first?: number | undefined;
 }
 

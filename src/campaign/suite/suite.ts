@@ -46,6 +46,7 @@ export const Suite = z.strictObject({
   matrices: z.array(Matrix).min(1).describe("what to run"),
 });
 export type Suite = z.infer<typeof Suite>;
+/** A suite as an object, with the fields of a suite file. */
 export type SuiteInput = z.input<typeof Suite>;
 
 /** One plan of a suite, but for its seed. */

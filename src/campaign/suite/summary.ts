@@ -54,9 +54,9 @@ export interface SuiteFinding {
 
 export interface SuiteSummary {
   readonly name: string;
-  /** ISO 8601. */
+  /** When the suite started, in ISO 8601. */
   readonly started: string;
-  /** Milliseconds, interruptions left out. */
+  /** The time spent in milliseconds, without interruptions. */
   readonly elapsed: number;
   /** The worst of all cells; known findings do not count. */
   readonly state: "broken" | "invalid" | "unknown" | "valid";
@@ -64,10 +64,13 @@ export interface SuiteSummary {
   readonly done: number;
   readonly cells: readonly CellSummary[];
   readonly findings: readonly SuiteFinding[];
-  /** Signatures of the suite before that were not seen this time, although all that had shown them was run again. */
+  /**
+   * The signatures of the previous run of the suite that were not seen this time, although every trial that had shown
+   * them was run again.
+   */
   readonly gone: readonly string[];
   readonly broken: readonly Pick<Trial, "cell" | "seed" | "summary">[];
-  /** Of the cells with the workload `isolation`; missing if there are none. */
+  /** The results of the cells with the workload `isolation`; missing if there are none. */
   readonly isolation?: readonly IsolationRow[];
 }
 

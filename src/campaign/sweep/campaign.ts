@@ -39,17 +39,17 @@ const SweepFields = z.object({
 export type SweepSettings = z.infer<typeof SweepFields> & { readonly input: PlanInput };
 
 export interface SweepChoices {
-  /** How many seeds; 200 by default, no limit with `budget`, and with `pairs` 6 for each pair. */
+  /** How many seeds are run. The default is 200, no limit with `budget`, and 6 for each pair with `pairs`. */
   readonly seeds?: number | undefined;
   /** The first seed; 0 by default. */
   readonly first?: number | undefined;
-  /** Seconds after which no seed is begun. */
+  /** Seconds after which no run starts. */
   readonly budget?: number | undefined;
-  /** Do not stop at the first seed that is not valid. */
+  /** If true, the sweep continues after the first seed that is not valid. */
   readonly keepGoing?: boolean | undefined;
-  /** Mutate the plans that reached rare states. */
+  /** If true, plans that reached rare states are mutated. */
   readonly guided?: boolean | undefined;
-  /** Short runs for every pair of faults. */
+  /** If true, every pair of faults gets short runs. */
   readonly pairs?: boolean | undefined;
   /** The sweep is vacuous unless every coverage point is reached. */
   readonly requireSites?: boolean | undefined;

@@ -17,10 +17,11 @@ import type { SeedResult } from "./trial.ts";
 /** What a seed came to, and what was run with it. */
 export type Tried = SeedResult & { readonly input: PlanInput };
 
+/** The result of {@link sweep}. */
 export interface SweepSummary {
-  /** Unknown also if no seed was run. */
+  /** The verdict of all seeds; "unknown" if none was run. */
   readonly validity: Validity;
-  /** A fault never took effect, or an assertion or a required coverage point was never reached. */
+  /** True if a fault never took effect, or an assertion or a required coverage point was never reached. */
   readonly vacuous: boolean;
   /** Why it is vacuous. */
   readonly reason?: string | undefined;
@@ -28,7 +29,7 @@ export interface SweepSummary {
   readonly seeds: { readonly [validity in Validity]: number };
   readonly operations: number;
   readonly succeeded: number;
-  /** Of all histories together: virtual in the simulator. */
+  /** The total duration of all histories, which is virtual time in the simulator. */
   readonly seconds: number;
   readonly cpuSeconds: number;
   readonly findings: readonly SweepFinding[];

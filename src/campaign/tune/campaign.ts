@@ -19,13 +19,13 @@ import { type TuneTask, tuneTrial } from "./trial.ts";
 export type TuneSettings = { readonly study: Study; readonly budget: number };
 
 export interface TuneChoices {
-  /** The system that it is about, in place of its own. */
+  /** The system to test, instead of the study's. */
   readonly system?: string | undefined;
   /** Runs of each configuration in each network, in place of the study's. */
   readonly seeds?: number | undefined;
   /** The first seed, in place of the study's. */
   readonly first?: number | undefined;
-  /** Seconds after which no run is begun; 600 by default. */
+  /** Seconds after which no run starts; 600 by default. */
   readonly budget?: number | undefined;
 }
 

@@ -43,9 +43,10 @@ export interface Rated {
   readonly readings: readonly Reading[];
 }
 
+/** The result of {@link tune}. */
 export interface Conclusion {
   readonly study: Study;
-  /** In a sentence or two. */
+  /** The answer to the study's question, in a sentence or two. */
   readonly answer: string;
   readonly rated: readonly Rated[];
 }

@@ -60,6 +60,7 @@ export const Study = z.strictObject({
   first: int(0, Number.MAX_SAFE_INTEGER).default(0).describe("the first seed"),
 });
 export type Study = Omit<z.infer<typeof Study>, "networks"> & { readonly networks: readonly string[] };
+/** A study as an object, with the fields of a study file. */
 export type StudyInput = z.input<typeof Study>;
 
 /** One setting in one network. */

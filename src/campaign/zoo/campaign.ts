@@ -32,18 +32,19 @@ const ZooSettings = z.object({
 type ZooSettings = z.infer<typeof ZooSettings>;
 
 export interface ZooChoices {
-  /** By default the project's first if it declares bugs, else the built-in store. */
+  /**
+   * The system whose bugs are hunted. The default is the project's first if it declares bugs, and otherwise `raftkv`.
+   */
   readonly system?: string | undefined;
-  /** Their names; all by default. */
+  /** The names of the bugs; all by default. */
   readonly bugs?: readonly string[] | undefined;
-  /** Know nothing of the workload and plan that expose a bug. */
+  /** If true, the hunts ignore the workload and the plan that are declared to expose a bug. */
   readonly blind?: boolean | undefined;
   /** Independent starts for each bug; 10 by default, blind 1. */
   readonly starts?: number | undefined;
   readonly seed?: number | undefined;
   /** CPU-seconds for each start; 60 by default. */
   readonly budget?: number | undefined;
-  /** CPU-seconds for shrinking what the first start found; 60 by default, blind 0. */
   readonly shrinkBudget?: number | undefined;
   /** CPU-seconds for each plan without a bug; 20 by default, 0 for no controls. */
   readonly control?: number | undefined;

@@ -59,10 +59,10 @@ export interface Score {
   readonly medianOperations: number;
 }
 
-/** What the zoo came to. */
+/** The result of {@link zoo}. */
 export interface Zoo {
   readonly system: string;
-  /** The hunts knew nothing of what exposes a bug. */
+  /** True if the hunts did not know what exposes each bug. */
   readonly blind: boolean;
   readonly bugs: readonly Planted[];
   /** CPU-seconds after which a start was given up. */

@@ -4,7 +4,7 @@ import type { KvApi } from "../../../workloads/etcd/api.ts";
 import { RaftKvOptions } from "../options.ts";
 import { simulatedClient, simulation } from "./simulation.ts";
 
-/** The store in the simulator, for those who put a test together themselves. */
+/** The backend that simulates `raftkv`, for a {@link Test} that is built by hand. */
 export const simulated: Place<KvApi> = simulatedBackend.place(
   { name: "raftkv", options: RaftKvOptions, simulation },
   (context) => simulatedClient(context) as KvApi,
