@@ -79,6 +79,7 @@ export interface Observed {
   readonly messages: readonly MessageRecord[];
   readonly files?: readonly FileOperation[];
   readonly reached: { readonly [site: string]: number };
+  readonly firstReached?: ReadonlyMap<string, Nanos>;
   readonly coverage?: Coverage;
   readonly assertions?: AssertionLog;
   /** The number of simulated events; 0 on a real backend. */

@@ -111,6 +111,17 @@ export function concludes(script: readonly ScriptedCall[]): boolean {
   return script.some(({ thread, f }) => thread === undefined && f === CONCLUDE);
 }
 
+export const Reseed = z.strictObject({
+  at: between(0, 1_000_000).describe("seconds until the simulator is reseeded; needs `seed` beside it"),
+  seed: int(0, Number.MAX_SAFE_INTEGER).describe("the random seed from then on"),
+});
+export type Reseed = z.infer<typeof Reseed>;
+
+/** A future replaces all that follows it, and so also the later branches. */
+export function reseedsOf({ branches = [], future }: Pick<Plan, "branches" | "future">): readonly Reseed[] {
+  return future === undefined ? branches : [...branches.filter(({ at }) => at < future.at), future];
+}
+
 /** What every plan has. The options of its system stand beside these fields, under the name of that system. */
 export const PlanFields = z.strictObject({
   version: z.literal(1).default(1).describe("format of the plan"),
@@ -160,13 +171,12 @@ export const PlanFields = z.strictObject({
     .default(false)
     .describe("stop soon after the first violation, without recovery and final reads"),
   swarm: inert(z.boolean()).default(false).describe("pick what is not set at random from the seed"),
-  future: z
-    .strictObject({
-      at: between(0, 1_000_000).describe("seconds until the simulator is reseeded; needs `future.seed`"),
-      seed: int(0, Number.MAX_SAFE_INTEGER).describe("the random seed from then on"),
-    })
+  future: Reseed.optional().describe("reseeds the simulator in mid-run"),
+  branches: z
+    .array(Reseed)
+    .max(1_000)
     .optional()
-    .describe("reseeds the simulator in mid-run"),
+    .describe("a list like `future`, with which a hunt continues a trial from its rare moments"),
   script: inert(z.array(ScriptedCall))
     .optional()
     .describe("invocations that replace the workload and the fault schedule"),

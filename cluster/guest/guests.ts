@@ -16,6 +16,7 @@ import { ProcessTable } from "./children/table.ts";
 import { parseCommand } from "./command.ts";
 import { EventLoop, type LoopRuntime, type Surroundings } from "./event-loop.ts";
 import { Guest, type GuestEnd, type GuestHandlers, type GuestHost, type GuestProgram } from "./guest.ts";
+import { Counters } from "./modules/counters.ts";
 import { Sources } from "./modules/sources.ts";
 import { patchNode } from "./patches/index.ts";
 import type { GuestRecorder } from "./recording/recorder.ts";
@@ -68,7 +69,7 @@ export class Guests {
     patchNode();
     this.machines = simulation;
     this.#syncsDirectories = syncsDirectories;
-    this.#sources = new Sources(plan);
+    this.#sources = new Sources(plan, new Counters((block) => world.reach(block)));
     simulation.frequent.add(SENT);
     const remarks = new Remarks();
     this.#surroundings = {

@@ -6,7 +6,7 @@ import type { Verdict } from "../../core/checker.ts";
 import type { Ability } from "../../core/cluster.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { Observed, Stage } from "../../core/place.ts";
-import { type Plan, PlanFields } from "../../core/plan.ts";
+import { type Plan, PlanFields, reseedsOf } from "../../core/plan.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -19,9 +19,9 @@ import { verdictsOf } from "./verdicts.ts";
 /** Throws UsageError if a plan asks for what only the simulator can guarantee. */
 export function requireReal(plan: Plan): void {
   const simulated = PlanFields.parse({ system: plan.system });
-  if (plan.future !== undefined)
+  if (reseedsOf(plan).length > 0)
     throw new UsageError(
-      `future: only a simulated run can be reseeded; backend ${plan.place} has real nodes`,
+      `${plan.future ? "future" : "branches"}: only a simulated run can be reseeded; backend ${plan.place} has real nodes`,
     );
   for (const group of ["network", "disk", "processor"] as const)
     for (const [name, value] of Object.entries(plan[group]))

@@ -2,7 +2,7 @@
 import type { Backend } from "../../core/backend.ts";
 import type { Ability } from "../../core/cluster.ts";
 import type { Place } from "../../core/place.ts";
-import type { Plan } from "../../core/plan.ts";
+import { type Plan, reseedsOf } from "../../core/plan.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { World } from "../../core/runtime/world.ts";
 import type { ClientContext } from "../../core/system.ts";
@@ -55,7 +55,7 @@ export function simulatedPlace<Api>(
     async boot(plan, watching: WorldWatching) {
       const world = worldOf(plan, system);
       watching.world?.(world);
-      if (plan.future !== undefined) world.reseedAt(Math.round(plan.future.at * SECOND), plan.future.seed);
+      for (const { at, seed } of reseedsOf(plan)) world.reseedAt(Math.round(at * SECOND), seed);
       const stage = stageOf(world, plan, watching.messages);
       stage.boot();
       return stage;

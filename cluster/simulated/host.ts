@@ -266,9 +266,10 @@ class Incarnation implements NodeRuntime, Actor {
 
   #assert(kind: AssertionKind, condition: boolean, message: string, details: Json | undefined): void {
     if (!this.alive) return;
-    const { assertions, now } = this.host.world;
+    const { world } = this.host;
     const mustHit = kind !== "unreachable";
-    assertions.record(this.node, now, {
+    if (kind === "sometimes" && condition) world.reach(String(message));
+    world.assertions.record(this.node, world.now, {
       kind,
       message: String(message),
       passed: Boolean(condition),

@@ -197,7 +197,9 @@ export class Machines implements Simulation {
   }
 
   reach(point: string): void {
-    this.#reached.set(point, (this.#reached.get(point) ?? 0) + 1);
+    const count = this.#reached.get(point) ?? 0;
+    if (count === 0) this.world.reach(point);
+    this.#reached.set(point, count + 1);
   }
 
   note(event: ClusterEvent): void {

@@ -101,6 +101,7 @@ export class SimulatedStage<Api> implements Stage<Api> {
       trace: machines.trace,
       ...(machines.messages?.finish() ?? { messages: [] }),
       reached: machines.reached,
+      firstReached: world.firstReached,
       coverage: machines.hooks.coverage?.() ?? [],
       assertions: world.assertions,
       events: world.events,

@@ -81,6 +81,8 @@ export interface Run {
   readonly files?: readonly FileOperation[];
   /** The code coverage of guests in the simulator. */
   readonly coverage?: Coverage;
+  /** In the simulator: the cluster's time at which each coverage point, `sometimes` and block of code was first reached. */
+  readonly firstReached?: ReadonlyMap<string, Nanos>;
 }
 
 /** How long setup, recovery and final reads may take together, beyond the plan's duration. */
@@ -144,13 +146,14 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
       ...(standIns.length > 0 && { standIns }),
     };
     failed = result.validity === "invalid";
-    const { trace, files, coverage = [] } = observed;
+    const { trace, files, firstReached, coverage = [] } = observed;
     finished = {
       history,
       result,
       trace,
       messages: observed.messages,
       ...(files && { files }),
+      ...(firstReached && { firstReached }),
       ...(coverage.length > 0 && { coverage }),
     };
   } finally {

@@ -75,6 +75,8 @@ export class World {
   readonly testerActor: Actor;
   readonly crashes: Crash[] = [];
   readonly exits: Exit[] = [];
+  /** When each name was first given to `reach`. */
+  readonly firstReached = new Map<string, Nanos>();
   readonly assertions = new AssertionLog();
 
   readonly #agenda = new Agenda();
@@ -127,6 +129,11 @@ export class World {
   /** Events executed. */
   get events(): number {
     return this.#events;
+  }
+
+  /** Notes that a coverage point, a `sometimes` or a block of code is reached now. */
+  reach(name: string): void {
+    if (!this.firstReached.has(name)) this.firstReached.set(name, this.#now);
   }
 
   /** From true time `at` on, all randomness is drawn from `seed`: until then it is the world that it was. */

@@ -51,6 +51,8 @@ export async function finish(shrinking: Shrinking, isGiven: boolean): Promise<vo
  */
 async function resetOptions(shrinking: Shrinking): Promise<void> {
   shrinking.allowed = 1;
+  const { branches, ...unbranched } = shrinking.plan;
+  if (branches !== undefined) await shrinking.accept(unbranched);
   const space = shrinking.space;
   const others = Object.keys(space.options(shrinking.plan)).filter((name) => !space.tunables.includes(name));
   for (const name of space.changed(shrinking.plan, others))

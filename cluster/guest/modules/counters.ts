@@ -1,4 +1,5 @@
 /** The counters of the user's modules, in all guests of one run. */
+import { basename } from "node:path";
 import type { Block, Coverage } from "../../../core/coverage.ts";
 
 type Counts = Map<readonly Block[], Uint32Array>;
@@ -6,14 +7,20 @@ type Counts = Map<readonly Block[], Uint32Array>;
 export class Counters {
   readonly #byGuest = new Map<object, Counts>();
   readonly #ended: Counts = new Map();
+  readonly #reach: (block: string) => void;
 
-  /** For a module that `guest` is about to run. */
-  of(guest: object, blocks: readonly Block[]): Uint32Array {
+  /** `reach` is called when a guest first enters a block, with a name that is the same on every machine. */
+  constructor(reach: (block: string) => void) {
+    this.#reach = reach;
+  }
+
+  /** The values of `COUNTS` and `FIRST` for a module that `guest` is about to run. */
+  of(guest: object, blocks: readonly Block[]): readonly [Uint32Array, (block: number) => void] {
     const own: Counts = this.#byGuest.get(guest) ?? new Map();
     const counts = own.get(blocks) ?? new Uint32Array(blocks.length);
     this.#byGuest.set(guest, own.set(blocks, counts));
     counts[0] = (counts[0] as number) + 1;
-    return counts;
+    return [counts, (block) => this.#reach(`${basename(blocks[0]?.file ?? "")} ${block}`)];
   }
 
   /** A guest that is killed within a callback still unwinds its stack, which a real process would not. */

@@ -16,8 +16,10 @@ import { writtenAt } from "./source-maps.ts";
 
 /** The variable that holds a module's counters. */
 export const COUNTS = "$$ran";
+/** The function that a module calls when it enters a block for the first time. */
+export const FIRST = "$$new";
 /** What is inserted stands between two characters that are white space to JavaScript, and that nobody writes. */
-export const INSERTED = /\v[^\v\f]{1,20}(\f|$)/g;
+export const INSERTED = /\v[^\v\f]{1,40}(\f|$)/g;
 
 /** Characters. A longer file is a bundle, which would take a second to parse. */
 const LONGEST = 1_000_000;
@@ -144,7 +146,8 @@ class Instrumenter {
     if (name !== undefined && end.line === start.line && end.column === start.column) return undefined;
     const endColumn = isAtEnd ? Number.MAX_SAFE_INTEGER : end.column;
     const block = { ...start, endLine: end.line, endColumn };
-    return `${COUNTS}[${this.blocks.push(name === undefined ? block : { ...block, name }) - 1}]++`;
+    const index = this.blocks.push(name === undefined ? block : { ...block, name }) - 1;
+    return `${COUNTS}[${index}]++||${FIRST}(${index})`;
   }
 
   #insert(at: number, text: string): void {

@@ -221,7 +221,7 @@ export class Loader {
 
   #instantiate({ script, blocks }: Compiled): Method {
     const made = this.#guest.evaluate(script) as Method;
-    return blocks === undefined ? made : (made(this.#sources.counters.of(this.#guest, blocks)) as Method);
+    return blocks === undefined ? made : (made(...this.#sources.counters.of(this.#guest, blocks)) as Method);
   }
 
   /** Undefined unless it is an ES module. What cannot be compiled is left to `require`, whose hooks may know better. */

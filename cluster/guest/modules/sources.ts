@@ -10,10 +10,10 @@ import type { Plan } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { debugging } from "../debugger.ts";
 import { asTester } from "../watchdog.ts";
-import { Counters } from "./counters.ts";
+import type { Counters } from "./counters.ts";
 import { debuggable } from "./debuggable.ts";
 import { Edited } from "./edited.ts";
-import { COUNTS, type Instrumented, instrument } from "./instrument.ts";
+import { COUNTS, FIRST, type Instrumented, instrument } from "./instrument.ts";
 import { IMPORT, type RewrittenModule, rewriteModule, rewriteScript } from "./rewrite.ts";
 import { noteEdits, noteSourceMap } from "./source-maps.ts";
 import { type Dialect, isTypeScript, resolveAsRunner, transpile } from "./typescript.ts";
@@ -39,13 +39,14 @@ const PLAIN: Dialect = { runner: undefined, tsconfig: undefined };
 export class Sources {
   /** The packages and files whose native addons may be loaded. */
   readonly addons: readonly string[];
-  readonly counters = new Counters();
+  readonly counters: Counters;
   /** Specifiers by the specifiers that they replace. */
   readonly #replacements: ReadonlyMap<string, string>;
   /** Files that have been looked at in this run. */
   readonly #fresh = new Map<string, string>();
 
-  constructor({ modules = {}, addons = [] }: Pick<Plan, "modules" | "addons">) {
+  constructor({ modules = {}, addons = [] }: Pick<Plan, "modules" | "addons">, counters: Counters) {
+    this.counters = counters;
     this.addons = addons;
     this.#replacements = new Map(
       Object.entries(modules).map(([name, by]) => [name.replace(/^node:/, ""), by]),
@@ -175,7 +176,7 @@ function compile(file: string, text: string, dialect: Dialect): Compiled {
 
 /** `code` has `body` from its second line on. */
 function codeOf(file: string, code: string, body: Edited, counted: Instrumented | undefined): Code {
-  const whole = counted ? `(${COUNTS}) => ${code}` : code;
+  const whole = counted ? `(${COUNTS}, ${FIRST}) => ${code}` : code;
   const steps = counted ? [counted.edited, body] : [body];
   const blocks = counted?.blocks;
   if (debugging.active === undefined) {

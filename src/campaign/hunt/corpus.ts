@@ -1,5 +1,6 @@
 /** The drafts that reached something first, valued by how rare that still is (Böhme et al., CCS 2016). */
 import type { Random } from "../../../core/runtime/random.ts";
+import { weightedIndex } from "./chooser.ts";
 import type { Draft } from "./draft.ts";
 
 interface Entry {
@@ -7,12 +8,22 @@ interface Entry {
   /** The features that no trial before it had. */
   readonly discovered: readonly number[];
   readonly cost: number;
+  /** When those of them showed from which the trial can be continued, in milliseconds. */
+  readonly moments: ReadonlyMap<number, number>;
+}
+
+/** A trial, and a moment of it in seconds. */
+export interface Moment {
+  readonly draft: Draft;
+  readonly at: number;
 }
 
 /** Entries of one workload that are remembered. */
 const CAPACITY = 100;
 /** Entries among which the best is varied. */
 const TOURNAMENT = 4;
+/** A feature is rare if at most this share of a workload's trials had it. Each continuation has it too, and so uses it up. */
+const RARE = 0.2;
 
 export class Corpus {
   /** By feature, the trials that had it. */
@@ -40,6 +51,25 @@ export class Corpus {
   parent(workload: string, random: Random): Draft | undefined {
     const entries = this.#entries.get(workload);
     return entries && this.#ranked(Array.from({ length: TOURNAMENT }, () => random.pick(entries)))[0]?.draft;
+  }
+
+  /** The moment right after a rare feature, the rarer the likelier. The workload has had so many `trials`. */
+  rareMoment(workload: string, trials: number, random: Random): Moment | undefined {
+    const rare = (this.#entries.get(workload) ?? [])
+      .flatMap(({ draft, moments }) =>
+        Array.from(moments, ([feature, ms]) => ({
+          draft,
+          at: ms / 1_000,
+          count: this.#counts.get(feature) as number,
+        })),
+      )
+      .filter(({ count }) => count <= RARE * trials);
+    return rare[
+      weightedIndex(
+        rare.map(({ count }) => count ** -2),
+        random,
+      )
+    ];
   }
 
   best(count: number): readonly Draft[] {

@@ -4,6 +4,7 @@
  */
 import { z } from "zod";
 import type { Json } from "../../../core/history/op.ts";
+import { Reseed } from "../../../core/plan.ts";
 
 export interface Draft {
   readonly seed: number;
@@ -11,6 +12,8 @@ export interface Draft {
   readonly faults: readonly string[];
   /** By label, the value that was picked. */
   readonly choices: { readonly [label: string]: Json };
+  /** The moments at which it parts from the trials that it continues. */
+  readonly branches?: readonly Reseed[] | undefined;
 }
 
 export const Draft: z.ZodType<Draft> = z.object({
@@ -18,4 +21,5 @@ export const Draft: z.ZodType<Draft> = z.object({
   workload: z.string(),
   faults: z.array(z.string()),
   choices: z.record(z.string(), z.json()),
+  branches: z.array(Reseed).optional(),
 });

@@ -6,9 +6,10 @@ import { basename } from "node:path";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import type { Coverage } from "../../../core/coverage.ts";
 import type { Operation } from "../../../core/history/history.ts";
-import type { Json } from "../../../core/history/op.ts";
+import type { Json, Nanos } from "../../../core/history/op.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
+import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { template } from "../../../core/search/template.ts";
 
 /** Operations of a run whose values are looked at, and how deep. */
@@ -17,23 +18,45 @@ const DEPTH = 4;
 /** Log lines of a run that are read, and distinct texts that count: a system may print unique words without end. */
 const MOST_LINES = 50_000;
 const MOST_TEMPLATES = 300;
+const NEVER = Number.POSITIVE_INFINITY;
+
+export interface Features {
+  readonly features: readonly number[];
+  /**
+   * For the first so many features, when each first showed, in milliseconds of the cluster's clock. Only features
+   * that showed under load in the simulator have one, since only there can a trial be continued.
+   */
+  readonly moments?: readonly number[];
+}
+
+type Add = (feature: number, time?: Nanos) => void;
 
 export function featuresOf(
   workload: string,
-  { history, trace, result, coverage = [] }: Pick<Run, "history" | "trace" | "result" | "coverage">,
+  run: Pick<Run, "history" | "trace" | "result" | "coverage" | "firstReached">,
   log: Iterable<string> = [],
-): readonly number[] {
-  const features = new Set<number>();
+): Features {
+  const { history, trace, result, coverage = [], firstReached } = run;
+  const times = new Map<number, Nanos>();
+  const add: Add = (feature, time = NEVER) =>
+    void times.set(feature, Math.min(time, times.get(feature) ?? NEVER));
   const faults = new FaultsInForce(trace);
+  const { load = 0, end = history.end } = result.phases;
   // The cluster's clock may have begun before the history's.
-  const lead = (trace.find(({ kind }) => kind === "phase-load")?.time ?? 0) - (result.phases.load ?? 0);
-  addOperations(features, hashLabel(0, workload), history.client, (time) => faults.at(time + lead));
-  addEvents(features, trace, faults);
+  const lead = (trace.find(({ kind }) => kind === "phase-load")?.time ?? 0) - load;
+  addOperations(add, hashLabel(0, workload), history.client, faults, lead);
+  addEvents(add, trace, faults);
   for (const [point, count] of Object.entries(result.reached))
-    features.add(hashLabel(hashLabel(1, point), magnitude(count)));
-  addBlocks(features, coverage);
-  addLog(features, log);
-  return [...features];
+    add(hashLabel(hashLabel(1, point), magnitude(count)));
+  addBlocks(add, coverage);
+  addLog(add, log);
+  if (firstReached === undefined) return { features: [...times.keys()] };
+  for (const [name, time] of firstReached) add(hashLabel(6, name), time);
+  const timed = [...times].filter(([, time]) => time > load + lead && time < end + lead);
+  return {
+    features: [...new Set([...timed.map(([feature]) => feature), ...times.keys()])],
+    moments: timed.map(([, time]) => Math.floor(time / MILLISECOND) + 1),
+  };
 }
 
 /** Counts differ if they differ by a factor of four or so. */
@@ -67,38 +90,40 @@ class FaultsInForce {
 
 /** Function × outcome × error × fault, and the shapes of requests and responses. */
 function addOperations(
-  features: Set<number>,
+  add: Add,
   workload: number,
   operations: readonly Operation[],
-  faultsAt: (time: number) => readonly number[],
+  faults: FaultsInForce,
+  lead: Nanos,
 ): void {
   const errors = new Map<string, string>();
   const stride = Math.ceil(operations.length / SAMPLED);
-  operations.forEach(({ f, type, error = "", invokeTime, input, output = null }, i) => {
+  operations.forEach(({ f, type, error = "", invokeTime, completeTime, input, output = null }, i) => {
+    const note: Add = (feature) => add(feature, lead + completeTime);
     if (!errors.has(error)) errors.set(error, template(error));
     const call = hashLabel(workload, f);
     const outcome = hashLabel(hashLabel(call, type), errors.get(error) as string);
-    features.add(outcome);
-    for (const fault of faultsAt(invokeTime)) features.add(hashLabel(outcome, fault));
+    note(outcome);
+    for (const fault of faults.at(lead + invokeTime)) note(hashLabel(outcome, fault));
     if (i % stride !== 0) return;
-    const request = shapeOf(features, call, input, DEPTH);
-    features.add(hashLabel(request, shapeOf(features, outcome, output, DEPTH)));
+    const request = shapeOf(note, call, input, DEPTH);
+    note(hashLabel(request, shapeOf(note, outcome, output, DEPTH)));
   });
 }
 
 /** Adds the kind of every part of a value, and gives a hash of the kinds of its outermost parts. */
-function shapeOf(features: Set<number>, path: number, value: Json, depth: number): number {
+function shapeOf(add: Add, path: number, value: Json, depth: number): number {
   let shape = hashLabel(path, kindOf(value));
-  features.add(shape);
+  add(shape);
   if (typeof value !== "object" || value === null || depth === 0) return shape;
   if (Array.isArray(value)) {
-    for (const item of value.slice(0, 3)) shapeOf(features, hashLabel(path, "[]"), item, depth - 1);
+    for (const item of value.slice(0, 3)) shapeOf(add, hashLabel(path, "[]"), item, depth - 1);
     return shape;
   }
   for (const [name, inner] of Object.entries(value).slice(0, 20)) {
     // Names with digits are data: keys, ids.
     if (/\d/.test(name) || inner === undefined) continue;
-    shapeOf(features, hashLabel(path, name), inner, depth - 1);
+    shapeOf(add, hashLabel(path, name), inner, depth - 1);
     shape = (shape ^ hashLabel(hashLabel(path, name), kindOf(inner))) >>> 0;
   }
   return shape;
@@ -112,28 +137,28 @@ function kindOf(value: Json): string {
 }
 
 /** Each event with the one before it on its node, and with each fault in force. */
-function addEvents(features: Set<number>, trace: readonly ClusterEvent[], faults: FaultsInForce): void {
+function addEvents(add: Add, trace: readonly ClusterEvent[], faults: FaultsInForce): void {
   const last = new Map<string, number>();
   for (const { node, kind, time, detail } of trace) {
     const event = hashLabel(3, kind === "fault-start" ? String(detail.fault) : kind);
-    features.add(hashLabel(event, last.get(node) ?? 0));
+    add(hashLabel(event, last.get(node) ?? 0), time);
     last.set(node, event);
-    for (const fault of faults.at(time)) features.add(hashLabel(event, fault));
+    for (const fault of faults.at(time)) add(hashLabel(event, fault), time);
   }
 }
 
 /** Each block of a guest's own code that ran, with the order of magnitude of its count. */
-function addBlocks(features: Set<number>, coverage: Coverage): void {
+function addBlocks(add: Add, coverage: Coverage): void {
   for (const { blocks, counts } of coverage) {
     // The directory differs between the machines of one hunt.
     const file = hashLabel(5, basename(blocks[0]?.file ?? ""));
     counts.forEach((count, block) => {
-      if (count > 0) features.add(hashLabel(hashLabel(file, block), magnitude(count)));
+      if (count > 0) add(hashLabel(hashLabel(file, block), magnitude(count)));
     });
   }
 }
 
-function addLog(features: Set<number>, log: Iterable<string>): void {
+function addLog(add: Add, log: Iterable<string>): void {
   const counts = new Map<string, number>();
   let lines = 0;
   for (const line of log) {
@@ -141,5 +166,5 @@ function addLog(features: Set<number>, log: Iterable<string>): void {
     const text = template(line);
     if (counts.has(text) || counts.size < MOST_TEMPLATES) counts.set(text, (counts.get(text) ?? 0) + 1);
   }
-  for (const [text, count] of counts) features.add(hashLabel(hashLabel(4, text), magnitude(count)));
+  for (const [text, count] of counts) add(hashLabel(hashLabel(4, text), magnitude(count)));
 }

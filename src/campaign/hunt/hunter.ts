@@ -18,6 +18,8 @@ import { linesOf, type Unreached, type UnreachedLines, unreachedInBoth } from ".
 /** Share of the trials that vary a draft of the corpus, and of its choices that they draw anew. */
 const VARIED = 0.3;
 const CHANGE = 0.15;
+/** Share of the trials that replay an earlier one up to a rare moment, and go on from there with other randomness. */
+const CONTINUED = 0.25;
 /** Every so many trials repeat a draft of an earlier hunt, as long as there are any. */
 const RECALL = 3;
 /** No run is longer than this part of all runs before it. */
@@ -90,11 +92,14 @@ export class Hunter {
     const workload =
       this.space.workloads.find(({ name }) => name === recalled?.workload) ?? this.#mostNeglected(random);
     const varied = random.chance(VARIED) ? this.#corpus.parent(workload.name, random) : undefined;
-    const parent = recalled ? { draft: recalled, change: 0 } : varied && { draft: varied, change: CHANGE };
+    const repeated = recalled ?? this.#continued(workload.name, random.fork("branch"));
+    const parent = repeated ? { draft: repeated, change: 0 } : varied && { draft: varied, change: CHANGE };
     const longest = Math.min(seconds, Math.max(loadOf(this.space).short, this.ledger.seconds * LONGEST));
-    const task = this.#draw(workload, recalled?.seed ?? random.below(SEEDS), parent, longest, random);
+    const task = this.#draw(workload, repeated?.seed ?? random.below(SEEDS), parent, longest, random);
     this.#running.set(workload.name, (this.#running.get(workload.name) ?? 0) + 1);
-    return task;
+    const branches = this.space.deterministic ? repeated?.branches : undefined;
+    if (branches === undefined) return task;
+    return { ...task, plan: { ...task.plan, branches: [...branches] }, draft: { ...task.draft, branches } };
   }
 
   absorb(task: HuntTask, result: HuntResult): void {
@@ -115,7 +120,26 @@ export class Hunter {
     if (ran && result.unreached) this.#unreached = unreachedInBoth(this.#unreached, result.unreached);
     if (discovered.length === 0) return;
     this.growth.push({ trial: this.ledger.total, features: this.#corpus.features });
-    if (result.validity !== "invalid") this.#corpus.add({ draft, discovered, cost });
+    if (result.validity === "invalid" || !ran) return;
+    const { features, moments: all = [] } = result;
+    const isNew = new Set(discovered);
+    const moments = new Map(
+      all.map((ms, i) => [features[i] as number, ms] as const).filter(([feature]) => isNew.has(feature)),
+    );
+    this.#corpus.add({ draft, discovered, cost, moments });
+  }
+
+  #continued(workload: string, random: Random): Draft | undefined {
+    if (!random.chance(Number(process.env.BR ?? CONTINUED))) return undefined;
+    const moment = this.#corpus.rareMoment(
+      workload,
+      this.ledger.workloads.get(workload)?.trials ?? 0,
+      random,
+    );
+    if (moment === undefined) return undefined;
+    const { draft, at } = moment;
+    const before = draft.branches?.filter((branch) => branch.at < at) ?? [];
+    return { ...draft, branches: [...before, { at, seed: random.below(SEEDS) }] };
   }
 
   /** Stands in for CPU time in the simulator, so that the same seed gives the same hunt on every machine. */

@@ -15,7 +15,7 @@ import type { TrialContext, TrialKind } from "../executor/executor.ts";
 import { type Violation, violationsOf } from "../findings/signature.ts";
 import { type Traits, traitsOf } from "../findings/traits.ts";
 import { Draft } from "./draft.ts";
-import { featuresOf } from "./features.ts";
+import { type Features, featuresOf } from "./features.ts";
 import { type Unreached, unreachedOf } from "./unreached.ts";
 
 export interface HuntTask {
@@ -27,7 +27,7 @@ export interface HuntTask {
 }
 
 /** What a hunt learns from a run. */
-export interface Observation extends Pick<RunResult, "summary" | "counts" | "assertions"> {
+export interface Observation extends Pick<RunResult, "summary" | "counts" | "assertions">, Features {
   readonly validity: Validity;
   readonly violations: readonly Violation[];
   /** Of a run with violations. Like `verdicts`, it is missing in the journals of earlier releases. */
@@ -37,7 +37,6 @@ export interface Observation extends Pick<RunResult, "summary" | "counts" | "ass
   /** By function, how often it succeeded. */
   readonly successes: { readonly [f: string]: number };
   readonly points: readonly string[];
-  readonly features: readonly number[];
   /** Of guests. */
   readonly unreached?: Unreached;
   /** If it showed a violation that was not known. */
@@ -107,7 +106,7 @@ export function observe(workload: string, run: Run, log?: Iterable<string>): Obs
     faults: faults.map(faultCountOf),
     successes: Object.fromEntries(successes),
     points: Object.keys(reached),
-    features: featuresOf(workload, run, log),
+    ...featuresOf(workload, run, log),
     ...(run.coverage && { unreached: unreachedOf(run.coverage) }),
   };
 }
