@@ -173,7 +173,12 @@ export class EventLoop {
 
   /** `body` with the present stores of AsyncLocalStorage. */
   bound<Args extends unknown[]>(body: (...args: Args) => void): (...args: Args) => void {
-    return this.storages.size === 0 ? body : AsyncResource.bind(body, "Guest");
+    if (this.storages.size === 0) return body;
+    // `AsyncResource.bind` defines deprecated properties on each function, which costs more than the call.
+    const resource = new AsyncResource("Guest");
+    return function (this: unknown, ...args) {
+      resource.runInAsyncScope(body, this, ...args);
+    };
   }
 
   /** Keeps the process alive until the function returned is called, which runs `body` as a callback. */

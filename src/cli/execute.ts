@@ -13,32 +13,34 @@ export async function execute(input: PlanInput, store: string): Promise<StoredRu
   const status = new Status();
   let deaf = (): void => {};
   try {
-    return await runAndStore(input, project(), store, (plan, directory) => {
-      let operations = 0;
-      let faults = 0;
-      const unit = isDeterministic(plan) ? "s virtual" : "s";
-      deaf = onInterrupt(() => {
-        status.clear();
-        return `interrupted; npx faultline check ${directory.path} checks what was recorded`;
-      });
-      return {
-        record(event) {
-          if (event.type === "invoke") {
-            if (event.process !== NEMESIS) operations++;
-            else if (faultCall(event.f).verb === "start") faults++;
-          }
-          status.update(() => {
-            const seconds = event.time / 1e9;
-            const percent = Math.min(100, Math.round((100 * seconds) / plan.duration));
-            return `${plan.workload}  seed ${plan.seed}  ${seconds.toFixed(1)} s of ${plan.duration} ${unit} (${percent} %)  ${operations} operations  ${faults} faults`;
-          });
-        },
-        // Checkers do not pause, so a signal would not be heard: it shall end the process at once.
-        checking() {
-          deaf();
-          status.announce(`${plan.workload}  seed ${plan.seed}  checking ${operations} operations`);
-        },
-      };
+    return await runAndStore(input, project(), store, {
+      follow(plan, directory) {
+        let operations = 0;
+        let faults = 0;
+        const unit = isDeterministic(plan) ? "s virtual" : "s";
+        deaf = onInterrupt(() => {
+          status.clear();
+          return `interrupted; npx faultline check ${directory.path} checks what was recorded`;
+        });
+        return {
+          record(event) {
+            if (event.type === "invoke") {
+              if (event.process !== NEMESIS) operations++;
+              else if (faultCall(event.f).verb === "start") faults++;
+            }
+            status.update(() => {
+              const seconds = event.time / 1e9;
+              const percent = Math.min(100, Math.round((100 * seconds) / plan.duration));
+              return `${plan.workload}  seed ${plan.seed}  ${seconds.toFixed(1)} s of ${plan.duration} ${unit} (${percent} %)  ${operations} operations  ${faults} faults`;
+            });
+          },
+          // Checkers do not pause, so a signal would not be heard: it shall end the process at once.
+          checking() {
+            deaf();
+            status.announce(`${plan.workload}  seed ${plan.seed}  checking ${operations} operations`);
+          },
+        };
+      },
     });
   } finally {
     deaf();

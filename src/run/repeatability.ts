@@ -17,8 +17,8 @@ import { assemble } from "./assemble.ts";
 import { bestEffort } from "./best-effort.ts";
 
 const UNRECORDED = { record: () => {}, messages: false };
-/** A valid run with more events than this is not repeated. */
-const CHEAP = 50_000;
+/** A run of more events is repeated only if something depends on it. */
+export const CHEAP = 50_000;
 
 /** The first event in which two more runs of the plan differ, and what led up to it; undefined if they are equal. */
 export async function firstDifference(plan: Plan, registry: Registry): Promise<string | undefined> {
@@ -37,22 +37,34 @@ export async function firstDifference(plan: Plan, registry: Registry): Promise<s
   return `${divergence.description}. Just before, in both:${before.join("")}`;
 }
 
+/** Guests were not written for the simulator, so their run is made again to see whether it repeats. */
+function needsReplay(result: RunResult, plan: Plan, registry: Registry): boolean {
+  if (!isDeterministic(plan) || simulatedBackend.runs(systemOf(plan, registry))) return false;
+  return (result.validity === "invalid" || result.counts.events <= CHEAP) && !hasEndlessLoop(result);
+}
+
+/** A failed run of guests once more, with its call sites. Undefined for any other, and if it does not repeat. */
+export async function withCallSites(
+  result: RunResult,
+  plan: Plan,
+  registry: Registry,
+): Promise<Run | undefined> {
+  if (result.validity !== "invalid" || !needsReplay(result, plan, registry)) return undefined;
+  const traced = await run(assemble(plan, registry), { ...UNRECORDED, messages: true, callSites: true });
+  return traced.result.traceHash === result.traceHash ? traced : undefined;
+}
+
 /**
- * Guests were not written for the simulator, so their run is made again. A difference is recorded in the result. The
- * replay of a failure takes the call sites, and its messages replace those of the first run.
+ * The run after its replay, if it needs one. A difference is recorded in the result. The replay of a failure takes the
+ * call sites, and its messages replace those of the first run.
  */
 export async function replayed(first: Run, plan: Plan, registry: Registry): Promise<Run> {
   const { result } = first;
-  const hasFailed = result.validity === "invalid";
-  if (!isDeterministic(plan) || simulatedBackend.runs(systemOf(plan, registry))) return first;
-  if ((!hasFailed && result.counts.events > CHEAP) || hasEndlessLoop(result)) return first;
-  const again = (callSites: boolean) =>
-    run(assemble(plan, registry), { ...UNRECORDED, messages: callSites, callSites });
-  const traced = hasFailed ? await bestEffort("the call sites", () => again(true)) : undefined;
-  if (traced?.result.traceHash === result.traceHash)
-    return { ...first, messages: traced.messages, files: traced.files ?? [] };
+  if (!needsReplay(result, plan, registry)) return first;
+  const traced = await bestEffort("the call sites", () => withCallSites(result, plan, registry));
+  if (traced !== undefined) return { ...first, messages: traced.messages, files: traced.files ?? [] };
   // Taking call sites may make a long callback so slow that it counts as an endless loop.
-  if ((await again(false)).result.traceHash === result.traceHash) return first;
+  if ((await run(assemble(plan, registry), UNRECORDED)).result.traceHash === result.traceHash) return first;
   const difference = (await firstDifference(plan, registry)) ?? "the first run differs from all later ones.";
   const nondeterminism = `nondeterminism: this seed does not repeat: ${difference}`;
   return { ...first, result: { ...result, nondeterminism, notes: [...result.notes, nondeterminism] } };

@@ -3,8 +3,10 @@
 import { simulatedBackend } from "../../cluster/simulated/backend.ts";
 import { hasEndlessLoop } from "../../cluster/simulated/program-crash.ts";
 import type { Cause } from "../../core/cause.ts";
+import { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
+import type { RunResult } from "../../core/result.ts";
 import { type Run, run } from "../../core/runner/run.ts";
 import { contrasts } from "../../core/shrink/contrast.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -15,9 +17,9 @@ import type { Untrusted } from "../store/stored-json.ts";
 import { assemble } from "./assemble.ts";
 import { bestEffort } from "./best-effort.ts";
 import { repeatLine } from "./repeat-line.ts";
-import { replayed } from "./repeatability.ts";
+import { CHEAP, replayed, withCallSites } from "./repeatability.ts";
 import { resolve } from "./resolve.ts";
-import { storeReport } from "./run-report.ts";
+import { type RunLocation, storedAt, storeReport } from "./run-report.ts";
 
 /** A finished {@link Run} that was written to the store. */
 export interface StoredRun extends Run {
@@ -53,9 +55,9 @@ export async function runAndStore(
   input: PlanInput,
   project: Project,
   store: string,
-  follow?: (plan: Plan, directory: RunDirectory) => Progress,
+  options: Pick<Following, "follow" | "failed"> = {},
 ): Promise<StoredRun> {
-  return (await runInto(input, project, store, { follow })) as StoredRun;
+  return (await runInto(input, project, store, options)) as StoredRun;
 }
 
 /** Like `runAndStore`, for a shrunk plan. It also stores the results of the experiments. */
@@ -80,7 +82,24 @@ export function runAndStoreIf(
   return runInto(input, project, store, { wanted, follow: () => ({ record() {}, checking }) });
 }
 
+/** Adds call sites to a run of guests that a search has stored. Taking them costs several times as much as the run. */
+export async function storeCallSites(location: RunLocation, plan: Plan, project: Project): Promise<void> {
+  const directory = storedAt(location, plan);
+  if (directory === undefined) return;
+  await bestEffort(`the call sites in ${directory.path}`, async () => {
+    const { result } = directory.read({ history: new History([]), trace: [], messages: [] });
+    // The shrunk run shows the same lines, at a small part of the cost.
+    if (result === undefined || (result.counts.events > CHEAP && directory.related().shrunk)) return;
+    const traced = await withCallSites(result, plan, project);
+    if (traced === undefined) return;
+    directory.writeCallSites(traced.messages, traced.files ?? []);
+    await storeReport(directory, project, { command: location.repeat });
+  });
+}
+
 interface Following {
+  /** An earlier run of the plan. If this one repeats it, no replay follows, and call sites wait for `storeCallSites`. */
+  readonly failed?: RunResult | undefined;
   readonly cause?: Cause | undefined;
   readonly original?: RunDirectory | undefined;
   readonly follow?: ((plan: Plan, directory: RunDirectory) => Progress) | undefined;
@@ -91,7 +110,7 @@ async function runInto(
   input: PlanInput,
   project: Project,
   store: string,
-  { follow, wanted, cause, original }: Following,
+  { follow, wanted, cause, original, failed }: Following,
 ): Promise<StoredRun | undefined> {
   const plan = resolve(input, project);
   const test = assemble(plan, project);
@@ -118,7 +137,8 @@ async function runInto(
     directory.writeTrace(first.trace, first.messages);
     // The verdict is stored first, since the further runs may be interrupted.
     directory.writeResult(first.result);
-    const finished = await replayed(first, plan, project);
+    const finished =
+      first.result.traceHash === failed?.traceHash ? first : await replayed(first, plan, project);
     if (finished.files !== undefined) directory.writeCallSites(finished.messages, finished.files);
     if (finished.result !== first.result) directory.writeResult(finished.result);
     const experiments = {

@@ -15,7 +15,8 @@ export interface Stack {
   readonly packages: readonly string[];
 }
 
-const DEPTH = 50;
+/** Frames that are taken at first, and if those decide nothing. Most of the cost is in the simulator's own, at the bottom. */
+const [SHALLOW, DEEP] = [8, 50];
 const LONGEST_LINE = 160;
 const INSTALLATION = fileURLToPath(built);
 const PACKAGE = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/;
@@ -23,39 +24,52 @@ const PACKAGE = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/;
 const QUEUEING = /^node:(?:internal\/deps\/(undici)|_(http)_(?:client|agent)|internal\/(fs)\/streams)/;
 const HOOKS = /^node:(internal\/)?(async_hooks|promise_hooks)/;
 
+/** The user's line, the name of a package, or undefined for anything else. */
+type Origin = CallSite | string | undefined;
+
 export class StackReader {
-  /** By position: the user's line, the name of a package, or undefined for anything else. */
-  readonly #frames = new Map<string, CallSite | string | undefined>();
+  /** By file, or by position where the file is the user's. */
+  readonly #origins = new Map<string, Origin>();
   readonly #sites = new Map<string, CallSite>();
   readonly #lines = new Map<string, readonly string[]>();
 
   /** The stack below the latest call of `top`. */
   read(top: (...args: never[]) => unknown): Stack {
+    return this.#read(top, SHALLOW) ?? (this.#read(top, DEEP) as Stack);
+  }
+
+  /** Undefined if more frames are needed, and there may be more. */
+  #read(top: (...args: never[]) => unknown, depth: number): Stack | undefined {
     const packages: string[] = [];
+    const frames = framesBelow(top, depth);
     let isInnermost = true;
-    for (const frame of framesBelow(top)) {
+    for (const frame of frames) {
       const file = frame.getFileName();
-      if (file === "faultline:slice" || frame.isAsync()) break;
+      if (isBottom(frame, file)) return { site: undefined, isInnermost: false, packages };
       const found = file ? this.#classify(file, frame) : undefined;
       if (typeof found === "object") return { site: found, isInnermost, packages };
       if (found !== undefined) packages.push(found);
       if (file && !HOOKS.test(file)) isInnermost = false;
     }
+    if (depth === SHALLOW && frames.length === depth) return undefined;
     return { site: undefined, isInnermost: false, packages };
   }
 
-  #classify(file: string, frame: NodeJS.CallSite): CallSite | string | undefined {
+  #classify(file: string, frame: NodeJS.CallSite): Origin {
+    if (this.#origins.has(file)) return this.#origins.get(file);
+    if (!isLoaded(file) || file.startsWith(INSTALLATION) || PACKAGE.test(file)) {
+      this.#origins.set(file, packageOf(file));
+      return this.#origins.get(file);
+    }
     const [line, column] = [frame.getLineNumber() ?? 0, (frame.getColumnNumber() ?? 1) - 1];
     const key = `${file}:${line}:${column}`;
-    if (!this.#frames.has(key)) this.#frames.set(key, this.#written(file, line, column));
-    return this.#frames.get(key);
+    if (!this.#origins.has(key)) this.#origins.set(key, this.#written(file, line, column));
+    return this.#origins.get(key);
   }
 
-  #written(file: string, line: number, column: number): CallSite | string | undefined {
-    if (!isLoaded(file)) return QUEUEING.exec(file)?.slice(1).join("");
-    if (file.startsWith(INSTALLATION)) return undefined;
+  #written(file: string, line: number, column: number): Origin {
     // Only the map of a bundle tells its packages from the user's code.
-    const at = PACKAGE.test(file) ? { file, line } : writtenAt(unedited({ file, line, column }));
+    const at = writtenAt(unedited({ file, line, column }));
     if (at === undefined) return undefined;
     return PACKAGE.exec(at.file)?.[1] ?? this.#site(at.file, at.line);
   }
@@ -73,13 +87,25 @@ export class StackReader {
   }
 }
 
-function framesBelow(top: (...args: never[]) => unknown): readonly NodeJS.CallSite[] {
+/** Whether the callback begins here, so that all frames below are the simulator's. */
+function isBottom(frame: NodeJS.CallSite, file: string | null | undefined): boolean {
+  if (file === "node:internal/process/task_queues") return frame.getFunctionName() !== "queueMicrotask";
+  return file === "faultline:slice" || frame.isAsync();
+}
+
+/** Of a file that is not the user's. */
+function packageOf(file: string): string | undefined {
+  if (!isLoaded(file)) return QUEUEING.exec(file)?.slice(1).join("");
+  return file.startsWith(INSTALLATION) ? undefined : PACKAGE.exec(file)?.[1];
+}
+
+function framesBelow(top: (...args: never[]) => unknown, depth: number): readonly NodeJS.CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
   const holder: { stack?: NodeJS.CallSite[] } = {};
   try {
     Object.assign(Error, {
       prepareStackTrace: (_: Error, frames: unknown) => frames,
-      stackTraceLimit: DEPTH,
+      stackTraceLimit: depth,
     });
     Error.captureStackTrace(holder, top);
     return holder.stack ?? [];

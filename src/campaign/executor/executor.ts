@@ -2,6 +2,7 @@
 
 import type { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
+import type { RunResult } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Project } from "../../project/config.ts";
@@ -14,8 +15,9 @@ export interface TrialContext {
   /**
    * Runs a plan into a new run directory. If that is on another machine, the directory is sent to the coordinator's
    * store, and its path is corrected wherever the trial's result has it.
+   * `failed` is the result of an earlier run of the plan.
    */
-  keep(plan: PlanInput): Promise<StoredRun>;
+  keep(plan: PlanInput, failed?: RunResult): Promise<StoredRun>;
   /** Like `keep`, but removes the directory unless `wanted` returns true for the finished run. */
   keepIf(
     plan: PlanInput,

@@ -38,8 +38,8 @@ export async function runTrial(
   const kept: KeptRun[] = [];
   const result = await kind.run(task, {
     project,
-    async keep(plan) {
-      const run = await runAndStore(plan, project, store);
+    async keep(plan, failed) {
+      const run = await runAndStore(plan, project, store, { failed });
       kept.push({ path: run.directory.path, repeat: run.repeat, input: plan });
       return run;
     },

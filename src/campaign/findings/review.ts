@@ -7,6 +7,8 @@ import { ACCEPTED } from "../../project/accepted.ts";
 import { isDeterministic } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { quote } from "../../run/repeat-line.ts";
+import { resolve } from "../../run/resolve.ts";
+import { storeCallSites } from "../../run/stored-run.ts";
 import { usualShrinkBudget } from "../../run/shrunk-run.ts";
 import { type FindingRecord, FindingRecords } from "../../store/finding-records.ts";
 import type { Finding } from "../hunt/ledger.ts";
@@ -216,18 +218,22 @@ function identityOf({ patterns, cases, reduction }: Group<Shrunk>, { system, pla
 
 /** Stores the runs that a reader needs, and returns the plans to remember if they have changed. */
 async function runsOf(
-  { cases: [example], reduction }: Group<Shrunk>,
+  { cases, reduction }: Group<Shrunk>,
   recheck: Recheck | undefined,
   scope: Scope,
   simulator: Simulator,
   { project }: Session,
 ): Promise<{ stored?: StoredFinding | undefined; shrunk?: StoredFinding | undefined; plans: PlanInput[] }> {
+  const [example] = cases;
   const failing = recheck?.plans === "fail" ? recheck.plan : undefined;
   const stored =
     example &&
     (reduction?.run.original ??
       example.stored ??
       (isDeterministic(scope) ? await simulator.store(example.plans[0]) : undefined));
+  const trial = stored && cases.find((each) => each.stored === stored);
+  if (stored && trial && isDeterministic(scope))
+    await storeCallSites(stored, resolve(trial.plans[0], project), project);
   if (reduction === undefined && failing !== undefined) {
     const isNeeded = example === undefined || failing.script !== undefined;
     return { stored, shrunk: isNeeded ? await simulator.store(failing) : undefined, plans: [] };

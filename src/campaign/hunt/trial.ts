@@ -69,9 +69,10 @@ export const huntTrial: TrialKind<HuntTask, HuntResult> = {
 };
 
 async function simulated({ plan, draft, known }: HuntTask, context: TrialContext): Promise<Observation> {
-  const seen = observe(draft.workload, await runInMemory(plan, context.project));
+  const first = await runInMemory(plan, context.project);
+  const seen = observe(draft.workload, first);
   if (!isNew(seen, known)) return seen;
-  const again = await context.keep(plan);
+  const again = await context.keep(plan, first.result);
   if (!isNew(observe(draft.workload, again), known))
     throw notRepeated(
       again.result,
