@@ -18,8 +18,11 @@ import { linesOf, type Unreached, type UnreachedLines, unreachedInBoth } from ".
 /** Share of the trials that vary a draft of the corpus, and of its choices that they draw anew. */
 const VARIED = 0.3;
 const CHANGE = 0.15;
-/** Share of the trials that replay an earlier one up to a rare moment, and go on from there with other randomness. */
-const CONTINUED = 0.25;
+/**
+ * Chance that a trial replays an earlier one up to a rare moment, and goes on from there with other randomness. Only
+ * workloads whose last trial reached nothing new do that: until then, fresh trials reach three times as much.
+ */
+const CONTINUED = 0.4;
 /** Every so many trials repeat a draft of an earlier hunt, as long as there are any. */
 const RECALL = 3;
 /** No run is longer than this part of all runs before it. */
@@ -50,6 +53,8 @@ export class Hunter {
   /** By workload: what its finished trials were charged, and how many are under way. */
   readonly #spent = new Map<string, number>();
   readonly #running = new Map<string, number>();
+  /** The workloads whose last trial added no feature. */
+  readonly #stalled = new Set<string>();
   #unreached: Unreached = {};
   #cost = 0;
   #issued = 0;
@@ -118,7 +123,8 @@ export class Hunter {
     this.#running.set(draft.workload, Math.max(0, (this.#running.get(draft.workload) ?? 0) - 1));
     this.#cost += cost;
     if (ran && result.unreached) this.#unreached = unreachedInBoth(this.#unreached, result.unreached);
-    if (discovered.length === 0) return;
+    if (discovered.length === 0) return void this.#stalled.add(draft.workload);
+    this.#stalled.delete(draft.workload);
     this.growth.push({ trial: this.ledger.total, features: this.#corpus.features });
     if (result.validity === "invalid" || !ran) return;
     const { features, moments: all = [] } = result;
@@ -130,7 +136,7 @@ export class Hunter {
   }
 
   #continued(workload: string, random: Random): Draft | undefined {
-    if (!random.chance(Number(process.env.BR ?? CONTINUED))) return undefined;
+    if (!this.#stalled.has(workload) || !random.chance(CONTINUED)) return undefined;
     const moment = this.#corpus.rareMoment(
       workload,
       this.ledger.workloads.get(workload)?.trials ?? 0,

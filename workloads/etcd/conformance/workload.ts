@@ -33,7 +33,8 @@ export const apiWorkload: WorkloadFactory<KvApi> = {
   simpler: simplerApi,
   revisions: ["revision", "startRevision"],
   swarm: {
-    weight: 4,
+    // It reaches more code than any other workload, and bugs of single requests show in no other.
+    weight: 8,
     options: {
       invalid: MOSTLY,
       fatal: [false, false, false, true],
