@@ -16,7 +16,7 @@ describe("init guest", () => {
 });
 
 describe("the Raft libraries from npm", () => {
-  const { cli, install } = folder("examples/npm-raft");
+  const { cli, install, latest } = folder("examples/npm-raft");
   beforeAll(install);
 
   it.each([
@@ -30,5 +30,7 @@ describe("the Raft libraries from npm", () => {
       status: 1,
       stdout: expect.stringContaining(anomaly),
     });
+    // The call sites are added after the search.
+    expect(latest("messages.jsonl")).toContain(`"site":{"file":"${system}.cjs"`);
   });
 });

@@ -32,14 +32,14 @@ async function play(files: { readonly [name: string]: string }, nodes = 1) {
   const place = simulatedBackend.place(system, () => undefined);
   const stage = await place.boot(completePlan({ nodes }, system), { messages: false });
   await stage.drive(wait(stage.runtime, SECOND), 2 * SECOND);
-  const { coverage = [], nodeEnds } = stage.observed();
+  const { coverage = [], nodeEnds, firstReached } = stage.observed();
   await stage.close(false);
   const blocks = coverage.flatMap(({ blocks, counts }) =>
     blocks.map(({ file, line, endLine, name }, i) =>
       [basename(file), `${line}-${endLine}`, name, `×${counts[i]}`].filter(Boolean).join(" "),
     ),
   );
-  return { printed, blocks, stack: nodeEnds[0]?.stack };
+  return { printed, blocks, firstReached, stack: nodeEnds[0]?.stack };
 }
 
 it("counts the blocks of the user's modules on all nodes, anew in each run", async () => {
@@ -72,6 +72,11 @@ it("gives the lines of TypeScript, and nothing of what the compiler adds", async
       }`,
   });
   expect(blocks).toEqual(["typed.cts 1-7 ×1", "typed.cts 4-7 unused ×0"]);
+});
+
+it("notes when a block was first entered", async () => {
+  const { firstReached } = await play({ "tick.cjs": "setInterval(() => {}, 300);" });
+  expect((firstReached?.get("tick.cjs 1") ?? 0) / SECOND).toBeCloseTo(0.3, 1);
 });
 
 it("counts nothing after the process has ended", async () => {
