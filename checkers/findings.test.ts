@@ -12,7 +12,7 @@ it("looks for a proof only as long as it is told", () => {
   const findings = new Findings();
   let sought = 0;
   for (let i = 0; i < 100; i++)
-    findings.tell("missed event", "reliable", () => ({ witness: [i], explanation: `${sought++}` }));
+    findings.addLazily("missed event", "reliable", () => ({ witness: [i], explanation: `${sought++}` }));
   expect(sought).toBe(findings.anomalies.length);
   expect(findings.counts).toEqual({ "missed event": 100 });
 });

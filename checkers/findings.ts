@@ -10,7 +10,7 @@ import type { Operation } from "../core/history/history.ts";
 import type { Json, NodeId, Process } from "../core/history/op.ts";
 
 /** How many anomalies of one name are explained. */
-const TOLD_PER_NAME = 5;
+const EXPLAINED_PER_NAME = 5;
 
 /**
  * Collects the anomalies that a checker finds, and makes its {@link Verdict}.
@@ -40,7 +40,7 @@ export class Findings {
     facts?: Facts,
   ): void {
     this.#culprits.add(witness.at(-1));
-    this.tell(name, guarantee, () => ({
+    this.addLazily(name, guarantee, () => ({
       witness,
       ...explained(() => ({ explanation: explain() })),
       ...(facts && { facts }),
@@ -48,17 +48,22 @@ export class Findings {
   }
 
   /** Records an anomaly as `add` does, but also computes its witness only if it is reported. */
-  tell(name: string, guarantee: string, about: () => Omit<Anomaly, "name" | "guarantee">): void {
+  addLazily(name: string, guarantee: string, about: () => Omit<Anomaly, "name" | "guarantee">): void {
     const count = (this.#counts.get(name) ?? 0) + 1;
     this.#counts.set(name, count);
-    if (count > TOLD_PER_NAME) return;
-    const { witness = [], ...told } = explained(about);
+    if (count > EXPLAINED_PER_NAME) return;
+    const { witness = [], ...found } = explained(about);
     // An operation that never completed has no completion to show.
     const indexes = [...new Set(witness)].filter(Number.isFinite).sort((a, b) => a - b);
-    const facts = told.facts && { facts: withRoles(told.facts, witness) };
-    const anomaly = { name, guarantee, ...told, witness: indexes, ...facts };
+    const facts = found.facts && { facts: withRoles(found.facts, witness) };
+    const anomaly = { name, guarantee, ...found, witness: indexes, ...facts };
     // A watch may receive the same wrong event repeatedly.
-    if (!this.anomalies.some((told) => isSame(told, anomaly))) this.anomalies.push(anomaly);
+    if (!this.anomalies.some((found) => isSame(found, anomaly))) this.anomalies.push(anomaly);
+  }
+
+  /** @deprecated Use `addLazily`. */
+  tell(name: string, guarantee: string, about: () => Omit<Anomaly, "name" | "guarantee">): void {
+    this.addLazily(name, guarantee, about);
   }
 
   get none(): boolean {
@@ -92,11 +97,11 @@ export class Findings {
     };
     const evidence = { ...options.evidence, ...(this.none ? {} : { anomalies: this.counts }) };
     if (!this.none) {
-      const told = Object.entries(this.counts).map(([name, count]) => `${name} (${count})`);
+      const found = Object.entries(this.counts).map(([name, count]) => `${name} (${count})`);
       return {
         ...base,
         validity: "invalid",
-        reason: `found ${told.join(", ")}; ${unit} checked: ${checked}`,
+        reason: `found ${found.join(", ")}; ${unit} checked: ${checked}`,
         evidence,
       };
     }
@@ -137,13 +142,13 @@ export function lastRight<Read extends Operation>(
 
 /** An anomaly stands even if its explanation fails; that failure is then the explanation. */
 export function explained<T extends { readonly explanation: string }>(
-  tell: () => T,
+  explain: () => T,
 ): Partial<T> & { readonly explanation: string } {
   let failure = "";
-  const told = attempt("the explanation", tell, (sentence) => {
+  const found = attempt("the explanation", explain, (sentence) => {
     failure = sentence;
   });
-  return told ?? ({ explanation: failure } as Partial<T> & { readonly explanation: string });
+  return found ?? ({ explanation: failure } as Partial<T> & { readonly explanation: string });
 }
 
 /** The facts with the first event of the witness as what is contradicted, and its last as the culprit. */

@@ -78,14 +78,14 @@ function guarded<S extends Signature>(checker: Checker<S>, history: History<S>, 
     return {
       checker: checker.name,
       validity: "unknown",
-      reason: error instanceof Uncheckable ? error.message : `the checker failed: ${told(error)}`,
+      reason: error instanceof Uncheckable ? error.message : `the checker failed: ${described(error)}`,
       checked: 0,
       anomalies: [],
     };
   }
 }
 
-function told(error: unknown): string {
+function described(error: unknown): string {
   return error instanceof Error ? (error.stack ?? error.message) : String(error);
 }
 

@@ -12,7 +12,7 @@ import type { KvCall } from "../models/kv.ts";
 import type { MultiRegisterCall, RegisterStep } from "../models/multi-register.ts";
 import type { MutexCall } from "../models/mutex.ts";
 import { type RegisterCall, register } from "../models/register.ts";
-import type { VersionTold } from "../models/versioned-register.ts";
+import type { VersionResult } from "../models/versioned-register.ts";
 
 const [OK, INFO] = [TYPES.indexOf("ok"), TYPES.indexOf("info")] as const;
 
@@ -142,11 +142,11 @@ function unwrapped(answer: Json): Json {
   return value === undefined ? (swapped ?? answer) : value;
 }
 
-export function versionedCall({ f, input, output }: Operation): Called<RegisterCall, VersionTold> {
+export function versionedCall({ f, input, output }: Operation): Called<RegisterCall, VersionResult> {
   const [, value] = canonical(input) as readonly [null, Json];
   return {
     input: { f, value } as RegisterCall,
-    output: (output && canonical(output)) as VersionTold | undefined,
+    output: (output && canonical(output)) as VersionResult | undefined,
   };
 }
 

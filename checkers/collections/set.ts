@@ -148,7 +148,7 @@ export function setChecker({ linearizable, settle }: SetCheckerOptions): Checker
         (a, b) => a.gone.completeIndex - b.gone.completeIndex || b.element.knownAt - a.element.knownAt,
       );
       for (const loss of losses)
-        findings.tell("lost element", "set: nothing acknowledged is lost", () =>
+        findings.addLazily("lost element", "set: nothing acknowledged is lost", () =>
           lossOf(loss, linearizable ? reads : undefined, { affected: losses.length, outOf: checked }),
         );
 

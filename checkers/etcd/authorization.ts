@@ -89,14 +89,15 @@ function checkPermissions(history: History<PermissionsSignature>) {
       );
     const { user, how, from, to } = act.input;
     const isOne = to === from + 1;
-    const tell = () => `${who(act)} tried a ${IN_WORDS[how] ?? how} on ${named(cells(act.input))} as ${user}`;
+    const attempt = () =>
+      `${who(act)} tried a ${IN_WORDS[how] ?? how} on ${named(cells(act.input))} as ${user}`;
     const witness = [act.invokeIndex, act.completeIndex, ...settings(met.flatMap(({ values }) => values))];
     const missing = lacking(false);
     if (allowed && missing.length > 0) {
       const barred = cells(act.input).filter((cell) =>
         missing.some((access) => !covers(cell, access, false)),
       );
-      const lapsed = barred[0] === undefined ? undefined : lapsedRight(own, act, barred[0], missing);
+      const lapsed = barred[0] === undefined ? undefined : lapsedPermission(own, act, barred[0], missing);
       const proof = [...new Set([...witness, ...settings([lapsed?.given, lapsed?.taken])])];
       findings.add(
         "forbidden act",
@@ -106,10 +107,10 @@ function checkPermissions(history: History<PermissionsSignature>) {
           if (!held(false)) {
             const isTaken = met.some(({ values }) => values.some((setting) => setting?.f === "suspend"));
             const why = isTaken ? `its role had been taken from ${user}` : `${user} did not exist yet`;
-            return `${tell()} and was allowed to, though ${why}.`;
+            return `${attempt()} and was allowed to, though ${why}.`;
           }
           const lack = `had no permission to ${missing.join(" and ")} ${named(barred)}`;
-          return `${tell()} and was allowed to, though ${user} ${lack} at any time meanwhile.${lapsed === undefined ? "" : ` ${tellLapse(lapsed)}`}`;
+          return `${attempt()} and was allowed to, though ${user} ${lack} at any time meanwhile.${lapsed === undefined ? "" : ` ${describeLapse(lapsed)}`}`;
         },
         {
           user,
@@ -126,7 +127,7 @@ function checkPermissions(history: History<PermissionsSignature>) {
         "authorization: whatever is permitted",
         witness,
         () => {
-          return `${tell()} and was refused, though ${user} had been granted permission to ${needs(act.input).join(" and ")} ${isOne ? "it" : "all of them"} before, and it was not revoked meanwhile.`;
+          return `${attempt()} and was refused, though ${user} had been granted permission to ${needs(act.input).join(" and ")} ${isOne ? "it" : "all of them"} before, and it was not revoked meanwhile.`;
         },
         { user, request: how, culprit: act.completeIndex, against: undefined },
       );
@@ -201,7 +202,7 @@ interface Lapse {
 }
 
 /** The last that ended before the act. */
-function lapsedRight(
+function lapsedPermission(
   registers: readonly Register[],
   act: Act,
   key: number,
@@ -219,7 +220,7 @@ function lapsedRight(
   return latest;
 }
 
-function tellLapse({ given, taken }: Lapse): string {
+function describeLapse({ given, taken }: Lapse): string {
   const by = (setting: Setting) => `the ${setting.f} by ${who(setting)} (event ${setting.invokeIndex})`;
   return `It had had that permission from ${by(given)}, until ${by(taken)} ${taken.f === "grant" ? "replaced it" : "revoked it"}.`;
 }

@@ -6,7 +6,7 @@ import {
   mayHaveReached,
 } from "../../core/history/fault-compactions.ts";
 import type { Findings } from "../findings.ts";
-import { told } from "./mismatch.ts";
+import { described } from "./mismatch.ts";
 import { eventsOf } from "./order.ts";
 import type { Reply } from "./replies.ts";
 import type { EtcdRecord } from "./signature.ts";
@@ -49,7 +49,7 @@ function checkAnswer(record: Asking, revision: number, done: Highest, findings: 
     GUARANTEE,
     eventsOf(earlier.record, record),
     () =>
-      `${told(record)} succeeded at revision ${revision}, although ${told(earlier.record)} had compacted at revision ${earlier.revision} before.`,
+      `${described(record)} succeeded at revision ${revision}, although ${described(earlier.record)} had compacted at revision ${earlier.revision} before.`,
     { revision, compacted: earlier.revision },
   );
 }
@@ -63,7 +63,7 @@ function checkFuture(record: EtcdRecord, revision: number, known: Highest, findi
     GUARANTEE,
     eventsOf(earlier.record, record),
     () =>
-      `${told(record)} was refused, as if revision ${revision} were of the future, although ${told(earlier.record)} had returned revision ${earlier.revision} before.`,
+      `${described(record)} was refused, as if revision ${revision} were of the future, although ${described(earlier.record)} had returned revision ${earlier.revision} before.`,
     { revision, earlierRevision: earlier.revision },
   );
 }
@@ -86,19 +86,19 @@ function checkRefusal(
     GUARANTEE,
     eventsOf(record),
     () =>
-      `${told(record)} was refused as compacted at revision ${revision}, but no compaction had removed it.`,
+      `${described(record)} was refused as compacted at revision ${revision}, but no compaction had removed it.`,
     { revision },
   );
 }
 
-type Told = Pick<Reply, "revision" | "completeIndex"> & { readonly record: EtcdRecord };
+type Returned = Pick<Reply, "revision" | "completeIndex"> & { readonly record: EtcdRecord };
 
 /** The greatest revision that was returned before an event. */
 class Highest {
   readonly #indexes: number[] = [];
-  readonly #highest: Told[] = [];
+  readonly #highest: Returned[] = [];
 
-  constructor(replies: Iterable<Told>) {
+  constructor(replies: Iterable<Returned>) {
     const sorted = [...replies].sort((a, b) => a.completeIndex - b.completeIndex);
     for (const reply of sorted) {
       if ((this.#highest.at(-1)?.revision ?? 0) >= reply.revision) continue;
@@ -107,7 +107,7 @@ class Highest {
     }
   }
 
-  before(index: number): Told | undefined {
+  before(index: number): Returned | undefined {
     let low = 0;
     let high = this.#indexes.length;
     while (low < high) {

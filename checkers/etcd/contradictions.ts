@@ -3,7 +3,7 @@ import { operationAt } from "../../core/history/operation.ts";
 import type { Findings } from "../findings.ts";
 import type { Gaps } from "./gaps.ts";
 import type { Contradiction, Sight } from "./key-histories.ts";
-import { STATE, told, VERSIONS } from "./mismatch.ts";
+import { described, STATE, VERSIONS } from "./mismatch.ts";
 import { eventsOf } from "./order.ts";
 import type { EtcdRecord } from "./signature.ts";
 import type { Timeline } from "./timeline.ts";
@@ -17,7 +17,7 @@ export function reportContradictions(timeline: Timeline, gaps: Gaps, findings: F
     if (owner !== undefined) return [replies.at(owner).record];
     return gaps.factsOf(revision).flatMap((fact) => (fact.rank === rank ? [fact.by] : []));
   };
-  const by = (records: readonly EtcdRecord[]): string => [...new Set(records.map(told))].join(" and ");
+  const by = (records: readonly EtcdRecord[]): string => [...new Set(records.map(described))].join(" and ");
   const found = keyspace.keys.flatMap((key, rank) => {
     const { contradiction } = gaps.courses.of(rank);
     return contradiction === undefined ? [] : [{ key, rank, contradiction }];
@@ -28,7 +28,7 @@ export function reportContradictions(timeline: Timeline, gaps: Gaps, findings: F
     const changers = changes.flatMap((revision) => changing(rank, revision));
     const others = earlier === undefined ? [] : showing(earlier);
     const against = [
-      ...(earlier === undefined ? [] : [`${by(others)} it was ${described(earlier)}`]),
+      ...(earlier === undefined ? [] : [`${by(others)} it was ${describeSight(earlier)}`]),
       ...(changes.length === 0 ? [] : [`${by(changers)} it was changed at revision ${changes.join(", ")}`]),
     ];
     const name = nameOf(contradiction);
@@ -37,7 +37,7 @@ export function reportContradictions(timeline: Timeline, gaps: Gaps, findings: F
       name === "impossible version" ? VERSIONS : STATE,
       eventsOf(...others, ...changers, ...showing(sight)),
       () =>
-        `According to ${by(showing(sight))}, ${key} was ${described(sight)}, but according to ${against.join(", and to ")}. No write of unknown outcome can explain both.`,
+        `According to ${by(showing(sight))}, ${key} was ${describeSight(sight)}, but according to ${against.join(", and to ")}. No write of unknown outcome can explain both.`,
       { key, revision: sight.at, seenRevision: sight.modified },
     );
   }
@@ -49,7 +49,7 @@ function nameOf({ sight, earlier, changes }: Contradiction): string {
   return newer.some((revision) => revision > sight.modified) ? "stale value" : "impossible version";
 }
 
-function described({ at, modified, created, version }: Sight): string {
+function describeSight({ at, modified, created, version }: Sight): string {
   if (modified === 0) return `missing at revision ${at}`;
   const numbers = `${created === undefined ? "" : `, created at ${created}`}${version === undefined ? "" : `, version ${version}`}`;
   return `at revision ${at} as changed at ${modified}${numbers}`;

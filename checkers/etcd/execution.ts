@@ -6,6 +6,7 @@ import { NO_KEYS, type Ranks } from "./keyspace.ts";
 import type { Leases } from "./leases.ts";
 import {
   type Circumstances,
+  described,
   difference,
   FITTING,
   GUARDS,
@@ -14,7 +15,6 @@ import {
   type Origins,
   STATE,
   show,
-  told as toldOf,
 } from "./mismatch.ts";
 import type {
   EtcdCompare,
@@ -118,7 +118,7 @@ export class Execution {
   }
 
   /** All comparisons are made before anything is changed. */
-  #resolve(txn: EtcdTxn, told: EtcdTxnResult | undefined): void {
+  #resolve(txn: EtcdTxn, reported: EtcdTxnResult | undefined): void {
     let failing: EtcdCompare | undefined;
     if (txn.compare !== undefined)
       for (const compare of txn.compare) {
@@ -128,24 +128,24 @@ export class Execution {
       }
     const succeeded = failing === undefined;
     this.#outcomes.push(succeeded);
-    if (told !== undefined && told.succeeded !== succeeded) this.#checkGuard(txn, failing);
-    const branch = (told?.succeeded ?? succeeded) ? txn.success : txn.failure;
+    if (reported !== undefined && reported.succeeded !== succeeded) this.#checkGuard(txn, failing);
+    const branch = (reported?.succeeded ?? succeeded) ? txn.success : txn.failure;
     branch?.forEach((operation, i) => {
-      if (operation.kind === "txn") this.#resolve(operation, answerOf(operation, told?.results[i]));
+      if (operation.kind === "txn") this.#resolve(operation, answerOf(operation, reported?.results[i]));
     });
   }
 
-  #transact(txn: EtcdTxn, told: EtcdTxnResult | undefined): void {
+  #transact(txn: EtcdTxn, reported: EtcdTxnResult | undefined): void {
     const succeeded = this.#outcomes[this.#next++] as boolean;
-    const branch = ((told?.succeeded ?? succeeded) ? txn.success : txn.failure) ?? [];
-    if (told !== undefined && told.results.length !== branch.length)
+    const branch = ((reported?.succeeded ?? succeeded) ? txn.success : txn.failure) ?? [];
+    if (reported !== undefined && reported.results.length !== branch.length)
       this.#found(
         "wrong answer",
         FITTING,
-        () => `has ${told.results.length} results to ${branch.length} requests`,
+        () => `has ${reported.results.length} results to ${branch.length} requests`,
       );
     branch.forEach((operation, i) => {
-      const result = told?.results[i];
+      const result = reported?.results[i];
       if (result !== undefined && result.kind !== operation.kind) {
         this.#found(
           "wrong answer",
@@ -324,10 +324,14 @@ export class Execution {
     if (mismatch !== undefined) this.mismatches.push(mismatch);
   }
 
-  #put({ key, value, lease = "" }: EtcdPut, told: EtcdPutResult | undefined): void {
+  #put({ key, value, lease = "" }: EtcdPut, reported: EtcdPutResult | undefined): void {
     const rank = this.#store.keyspace.rank(key);
-    if (told?.previous !== undefined)
-      this.#compareAll({ low: rank, high: rank + 1 }, 1, told.previous === null ? [] : [told.previous]);
+    if (reported?.previous !== undefined)
+      this.#compareAll(
+        { low: rank, high: rank + 1 },
+        1,
+        reported.previous === null ? [] : [reported.previous],
+      );
     if (lease !== "" && !this.#leases.isUsable(lease, this.#revision)) {
       this.refused = true;
       const what = () => `puts ${key} under lease ${lease}, which by the other responses does not exist then`;
@@ -349,19 +353,20 @@ export class Execution {
     this.changed = true;
   }
 
-  #delete(request: EtcdDelete, told: EtcdDeleteResult | undefined): void {
+  #delete(request: EtcdDelete, reported: EtcdDeleteResult | undefined): void {
     const { keyspace, present } = this.#store;
     const ranks = keyspace.ranks(request);
-    if (told?.previous !== undefined) this.#compareAll(ranks, Number.POSITIVE_INFINITY, told.previous);
+    if (reported?.previous !== undefined)
+      this.#compareAll(ranks, Number.POSITIVE_INFINITY, reported.previous);
     let deleted = 0;
     for (let rank = present.next(ranks.low); rank >= 0 && rank < ranks.high; rank = present.next(rank + 1)) {
       deleted++;
       this.#remove(rank);
     }
-    if (told === undefined || told.deleted === deleted) return;
-    const name = told.deleted > deleted ? "wrong count" : "lost write";
-    const possible = told.deleted <= ranks.high - ranks.low;
-    const what = () => `deleted ${told.deleted} of its keys, of which ${deleted} exist`;
+    if (reported === undefined || reported.deleted === deleted) return;
+    const name = reported.deleted > deleted ? "wrong count" : "lost write";
+    const possible = reported.deleted <= ranks.high - ranks.low;
+    const what = () => `deleted ${reported.deleted} of its keys, of which ${deleted} exist`;
     this.#found(name, STATE, what, possible ? ranks : NO_KEYS);
   }
 
@@ -441,7 +446,7 @@ export class Execution {
       "lost update",
       GUARDS,
       () =>
-        `succeeded on the condition that${within} the ${IN_WORDS[target] ?? target} of ${key} was ${operator} ${show(operand)}${which}, but ${last === undefined ? "no client had put it" : `${toldOf(last.by)} had changed it at revision ${last.modified}${numbers}`}`,
+        `succeeded on the condition that${within} the ${IN_WORDS[target] ?? target} of ${key} was ${operator} ${show(operand)}${which}, but ${last === undefined ? "no client had put it" : `${described(last.by)} had changed it at revision ${last.modified}${numbers}`}`,
       keyspace.ranks(failing),
       last === undefined ? [] : [last.by],
       { key, target, operator, operand, missedRevision: last?.modified },
@@ -458,7 +463,7 @@ export class Execution {
     facts: Facts = {},
   ): void {
     const { by, at } = this.#at;
-    const explain = () => `At revision ${at}, ${toldOf(by)} ${what()}.`;
+    const explain = () => `At revision ${at}, ${described(by)} ${what()}.`;
     this.mismatches.push({
       name,
       guarantee,

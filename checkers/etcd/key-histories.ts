@@ -293,9 +293,9 @@ export class Courses {
             break;
           }
           const single = ranks.high - ranks.low === 1 ? [ranks.low] : undefined;
-          const told = result.previous?.map(({ key }) => keyspace.rank(key)) ?? single;
-          if (told !== undefined)
-            for (const rank of told) effects.set(rank, effects.has(rank) ? Number.NaN : 0);
+          const reported = result.previous?.map(({ key }) => keyspace.rank(key)) ?? single;
+          if (reported !== undefined)
+            for (const rank of reported) effects.set(rank, effects.has(rank) ? Number.NaN : 0);
           else if (narrow)
             for (let rank = ranks.low; rank < ranks.high; rank++) effects.set(rank, Number.NaN);
           else {

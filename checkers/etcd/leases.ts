@@ -3,7 +3,7 @@
  * needed.
  */
 import { NO_KEYS, type Ranks } from "./keyspace.ts";
-import { LEASES, type Mismatch, told } from "./mismatch.ts";
+import { described, LEASES, type Mismatch } from "./mismatch.ts";
 import type { Deadlines } from "./order.ts";
 import type { EtcdRecord } from "./signature.ts";
 import type { Store } from "./store.ts";
@@ -87,7 +87,7 @@ export class Leases {
       others: [],
       ranks,
       since,
-      explain: () => `At revision ${revision}, ${told(record)} succeeded, but ${what}.`,
+      explain: () => `At revision ${revision}, ${described(record)} succeeded, but ${what}.`,
     });
     const deadline = Math.min(record.completeIndex, this.#deadline(revision + 1));
     if (record.f === "revoke") {

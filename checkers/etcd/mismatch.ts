@@ -98,13 +98,13 @@ export function difference(
       missedRevision: last?.modified,
     },
   });
-  const was = () => (actual === undefined ? gone(last) : `${lineage(actual)}, by ${told(actual.by)}`);
+  const was = () => (actual === undefined ? gone(last) : `${lineage(actual)}, by ${described(actual.by)}`);
   const found = (name: string, what: string): Mismatch => ({
     ...base(),
     name,
     others,
     explain: () =>
-      `${told(by)} shows ${key} ${what}, but ${changes ? `when revision ${at} was made` : `at revision ${at}`} it was ${was()}.`,
+      `${described(by)} shows ${key} ${what}, but ${changes ? `when revision ${at} was made` : `at revision ${at}`} it was ${was()}.`,
   });
   if (shown === undefined) return found("lost write", "as missing");
   const { modRevision, value } = shown;
@@ -115,7 +115,7 @@ export function difference(
       ranks: NO_KEYS,
       others: [],
       explain: () =>
-        `${told(by)} shows ${key} as changed at revision ${modRevision}, in what is to be the state of revision ${at}.`,
+        `${described(by)} shows ${key} as changed at revision ${modRevision}, in what is to be the state of revision ${at}.`,
     };
   const as = `as ${shownAs(shown)}`;
   if (!keysOnly && value !== undefined && (actual === undefined || !same(actual.value, value))) {
@@ -127,7 +127,7 @@ export function difference(
         ranks: NO_KEYS,
         others: [],
         explain: () =>
-          `${told(by)} shows ${show(value)} in ${key}, which, according to the history, no operation can have written there.`,
+          `${described(by)} shows ${show(value)} in ${key}, which, according to the history, no operation can have written there.`,
       };
     if (writer.type === "fail")
       return {
@@ -136,7 +136,7 @@ export function difference(
         ranks: NO_KEYS,
         others: [writer],
         explain: () =>
-          `${told(by)} shows ${show(value)} in ${key}, which ${told(writer)} was to write, and that had been reported as failed (G1a).`,
+          `${described(by)} shows ${show(value)} in ${key}, which ${described(writer)} was to write, and that had been reported as failed (G1a).`,
       };
     if (actual !== undefined && modRevision === actual.modified) return found("one revision, two values", as);
   }
@@ -156,7 +156,7 @@ export function difference(
       guarantee: VERSIONS,
       since: 0,
       explain: () =>
-        `${told(by)} shows ${key} with ${numbers(shown.createRevision, shown.version)}, but it should have ${numbers(actual.created, actual.version)}: ${told(actual.by)} changed it last, at revision ${actual.modified}${actual.vanished === 0 ? "" : `, and it had been deleted at revision ${actual.vanished} before it was created again. A key that is created again starts at version 1: it does not go on counting`}.`,
+        `${described(by)} shows ${key} with ${numbers(shown.createRevision, shown.version)}, but it should have ${numbers(actual.created, actual.version)}: ${described(actual.by)} changed it last, at revision ${actual.modified}${actual.vanished === 0 ? "" : `, and it had been deleted at revision ${actual.vanished} before it was created again. A key that is created again starts at version 1: it does not go on counting`}.`,
     };
   if (shown.lease !== undefined && shown.lease !== actual.lease)
     return { ...found("wrong lease", as), guarantee: LEASES };
@@ -172,7 +172,7 @@ export function same(a: Json, b: Json): boolean {
   return a === b || (typeof a === "object" && a !== null && JSON.stringify(a) === JSON.stringify(b));
 }
 
-export function told(record: EtcdRecord): string {
+export function described(record: EtcdRecord): string {
   return `the ${record.f} by ${who(record)} (event ${record.invokeIndex})`;
 }
 
@@ -183,7 +183,7 @@ export function show(value: Json): string {
 function gone(last: Version | undefined): string {
   return last === undefined
     ? "missing, and no client had put it"
-    : `missing since revision ${last.modified}, by ${told(last.by)}`;
+    : `missing since revision ${last.modified}, by ${described(last.by)}`;
 }
 
 function numbers(created: number | undefined, version: number | undefined): string {

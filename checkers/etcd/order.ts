@@ -1,7 +1,7 @@
 /** Checks the revisions of the responses against each other and against real time, in linear time. */
 
 import type { Findings } from "../findings.ts";
-import { ORDER, told } from "./mismatch.ts";
+import { described, ORDER } from "./mismatch.ts";
 import type { Reply } from "./replies.ts";
 import type { EtcdRecord } from "./signature.ts";
 import type { Timeline } from "./timeline.ts";
@@ -37,7 +37,8 @@ function checkDistinct({ replies, writes, first }: Timeline, findings: Findings)
         "revision did not grow",
         ORDER,
         eventsOf(record),
-        () => `${told(record)} was acknowledged with revision ${revision}, but the store began at ${first}.`,
+        () =>
+          `${described(record)} was acknowledged with revision ${revision}, but the store began at ${first}.`,
         { revision },
       );
     else
@@ -45,7 +46,8 @@ function checkDistinct({ replies, writes, first }: Timeline, findings: Findings)
         "two writes share a revision",
         ORDER,
         eventsOf(other, record),
-        () => `${told(other)} and ${told(record)} were both acknowledged with revision ${revision}.`,
+        () =>
+          `${described(other)} and ${described(record)} were both acknowledged with revision ${revision}.`,
         { revision },
       );
   }
@@ -84,7 +86,7 @@ function checkRealTime({ replies }: Timeline, findings: Findings): void {
       ORDER,
       eventsOf(earlier, record),
       () =>
-        `${told(record)} returned revision ${revision}, although ${told(earlier)} had returned revision ${known} before the former was invoked.`,
+        `${described(record)} returned revision ${revision}, although ${described(earlier)} had returned revision ${known} before the former was invoked.`,
       { revision, earlierRevision: known },
     );
   }
@@ -101,7 +103,7 @@ function checkFuture({ pastReads, replies, writes }: Timeline, findings: Finding
       "read from the future",
       ORDER,
       eventsOf(record),
-      () => `${told(record)} shows the state of revision ${at}, but returned revision ${revision}.`,
+      () => `${described(record)} shows the state of revision ${at}, but returned revision ${revision}.`,
       { revision, seenRevision: at },
     );
   }
@@ -149,7 +151,7 @@ function checkGaps(timeline: Timeline, deadlines: Deadlines, findings: Findings)
     const before = last === undefined ? [] : [replies.at(last)];
     const since = before.map(
       (reply) =>
-        ` The last acknowledged write before it made revision ${reply.revision}: ${told(reply.record)}.`,
+        ` The last acknowledged write before it made revision ${reply.revision}: ${described(reply.record)}.`,
     );
     const lack =
       available === 0
@@ -160,7 +162,7 @@ function checkGaps(timeline: Timeline, deadlines: Deadlines, findings: Findings)
       ORDER,
       eventsOf(...before.map(({ record }) => record), proof),
       () =>
-        `${told(proof)}${proof.f === "txn" ? ", which itself changed nothing," : ""} shows that there was a revision ${revision}, but ${lack}.${since.join("")}`,
+        `${described(proof)}${proof.f === "txn" ? ", which itself changed nothing," : ""} shows that there was a revision ${revision}, but ${lack}.${since.join("")}`,
       { ...(available === 0 && { revision }), upTo: revision },
     );
     return false;

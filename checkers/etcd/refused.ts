@@ -4,7 +4,7 @@
  * else is wrong follows from that.
  */
 import type { Findings } from "../findings.ts";
-import { identity, Origins, show, told } from "./mismatch.ts";
+import { described, identity, Origins, show } from "./mismatch.ts";
 import { eventsOf } from "./order.ts";
 import { type EtcdRecord, partsOf } from "./signature.ts";
 import { type Timeline, visitEntries } from "./timeline.ts";
@@ -33,7 +33,7 @@ export function checkRefused(timeline: Timeline, findings: Findings): boolean {
         "atomic transactions",
         eventsOf(writer, record),
         () =>
-          `${told(writer)} failed, as it reads at a revision that could not be read, but ${told(record)} shows what it would have written: ${show(value)} in ${key}.`,
+          `${described(writer)} failed, as it reads at a revision that could not be read, but ${described(record)} shows what it would have written: ${show(value)} in ${key}.`,
         { key, value },
       );
     });

@@ -11,7 +11,7 @@ import { Prospects, shows } from "./feasibility.ts";
 import type { Gaps } from "./gaps.ts";
 import { WIDE } from "./key-histories.ts";
 import { RankSet, type Ranks } from "./keyspace.ts";
-import { type Mismatch, ORDER, type Origins, show, told } from "./mismatch.ts";
+import { described, type Mismatch, ORDER, type Origins, show } from "./mismatch.ts";
 import { type Deadlines, eventsOf } from "./order.ts";
 import { Playback } from "./playback.ts";
 import type { EtcdRecord } from "./signature.ts";
@@ -420,7 +420,7 @@ export class Replay {
       since: 0,
       ...(fact === undefined ? {} : { suspects: { low: fact.rank, high: fact.rank + 1 } }),
       explain: () =>
-        `${told(proof())} shows that ${shown}, which belongs to no acknowledged write, and no write of unknown outcome can have made it.`,
+        `${described(proof())} shows that ${shown}, which belongs to no acknowledged write, and no write of unknown outcome can have made it.`,
     };
   }
 }

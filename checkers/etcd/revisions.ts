@@ -153,7 +153,7 @@ class RevisionCheck {
         ORDER,
         eventsOf(other, reply),
         () => {
-          return `${told(other)} and ${told(reply)} were both acknowledged with revision ${reply.revision}.`;
+          return `${described(other)} and ${described(reply)} were both acknowledged with revision ${reply.revision}.`;
         },
         { revision: reply.revision },
       );
@@ -181,8 +181,8 @@ class RevisionCheck {
         eventsOf(earlier, later),
         () => {
           if (unknown === 0)
-            return `${told(earlier)} made revision ${before}, and ${told(later)} revision ${after}, but no response accounts for revision ${before + 1}: no write was acknowledged with it, and none was reported to have an unknown outcome.`;
-          return `Up to ${told(later)}, at revision ${after}, ${missing} revisions belong to no acknowledged write, but only ${unknown} of unknown outcome could have made them; the last gap begins after revision ${before}.`;
+            return `${described(earlier)} made revision ${before}, and ${described(later)} revision ${after}, but no response accounts for revision ${before + 1}: no write was acknowledged with it, and none was reported to have an unknown outcome.`;
+          return `Up to ${described(later)}, at revision ${after}, ${missing} revisions belong to no acknowledged write, but only ${unknown} of unknown outcome could have made them; the last gap begins after revision ${before}.`;
         },
         { ...(unknown === 0 && { revision: before + 1 }), upTo: after },
       );
@@ -208,7 +208,7 @@ class RevisionCheck {
             const due = writes
               ? "; a write has to get a revision of its own, greater than any before it"
               : "";
-            return `${told(reply)} returned revision ${reply.revision}, although ${told(earlier)} had returned revision ${earlier.revision} before the ${reply.f} was invoked${due}.`;
+            return `${described(reply)} returned revision ${reply.revision}, although ${described(earlier)} had returned revision ${earlier.revision} before the ${reply.f} was invoked${due}.`;
           },
           { revision: reply.revision, earlierRevision: earlier.revision },
         );
@@ -257,7 +257,7 @@ class RevisionCheck {
             const [a, b] = [last, version].map(({ value }) =>
               value === null ? "no value" : show(value ?? null),
             );
-            return `${key} has ${a} at revision ${version.revision} by ${told(last.by)}, but ${b} by ${told(version.by)}.`;
+            return `${key} has ${a} at revision ${version.revision} by ${described(last.by)}, but ${b} by ${described(version.by)}.`;
           },
           { key, revision: version.revision, value: version.value, otherValue: last.value },
         );
@@ -287,8 +287,9 @@ class RevisionCheck {
           VERSIONS,
           eventsOf(...(earlier ? [earlier.by] : []), later.by),
           () => {
-            const before = earlier === undefined ? "" : `, after ${lineage(earlier)} by ${told(earlier.by)}`;
-            return `${told(later.by)} shows ${later.key} with ${lineage(later)}${before}.`;
+            const before =
+              earlier === undefined ? "" : `, after ${lineage(earlier)} by ${described(earlier.by)}`;
+            return `${described(later.by)} shows ${later.key} with ${lineage(later)}${before}.`;
           },
           { key: later.key, revision: later.modRevision, version: later.version },
         );
@@ -311,10 +312,10 @@ class RevisionCheck {
         STATE,
         eventsOf(...later, reply),
         () => {
-          const by = later.map((write) => `, by ${told(write)}`).join("");
+          const by = later.map((write) => `, by ${described(write)}`).join("");
           if (sight.modRevision === undefined)
-            return `${told(reply)} found ${JSON.stringify(value)} in ${key} when the store was at revision ${at}, but according to the history that was written only at revision ${modRevision}${by}.`;
-          return `${told(reply)} shows ${key} as changed at revision ${modRevision}${by}, in what is to be the state of revision ${at}.`;
+            return `${described(reply)} found ${JSON.stringify(value)} in ${key} when the store was at revision ${at}, but according to the history that was written only at revision ${modRevision}${by}.`;
+          return `${described(reply)} shows ${key} as changed at revision ${modRevision}${by}, in what is to be the state of revision ${at}.`;
         },
         { key, revision: at, seenRevision: modRevision },
       );
@@ -334,10 +335,10 @@ class RevisionCheck {
         if (guarded) {
           const still = value === undefined ? "" : `still ${JSON.stringify(value)}, as `;
           const taken = modRevision === 0 ? "missing" : `${still}last changed at revision ${modRevision}`;
-          return `${told(reply)} made revision ${reply.revision}, and took ${key} for ${taken}, though ${toldChange(latest)}.`;
+          return `${described(reply)} made revision ${reply.revision}, and took ${key} for ${taken}, though ${describeChange(latest)}.`;
         }
         const shown = modRevision === 0 ? "as not existing" : `as last changed at revision ${modRevision}`;
-        return `${told(reply)} shows ${key} ${shown} when the store was at revision ${at}, but ${toldChange(latest, "had changed it")}.`;
+        return `${described(reply)} shows ${key} ${shown} when the store was at revision ${at}, but ${describeChange(latest, "had changed it")}.`;
       },
       { key, revision: at, seenRevision: modRevision, missedRevision: latest.revision },
     );
@@ -354,7 +355,7 @@ class RevisionCheck {
         STATE,
         eventsOf(reply),
         () => {
-          return `${told(reply)} shows ${show(value)} in ${key}, which, according to the history, no operation can have written there.`;
+          return `${described(reply)} shows ${show(value)} in ${key}, which, according to the history, no operation can have written there.`;
         },
         { key, value },
       );
@@ -366,7 +367,7 @@ class RevisionCheck {
         STATE,
         eventsOf(writer, reply),
         () => {
-          return `${told(reply)} shows ${show(value)} in ${key}, which ${told(writer)} was to write, and that had been reported as failed (G1a).`;
+          return `${described(reply)} shows ${show(value)} in ${key}, which ${described(writer)} was to write, and that had been reported as failed (G1a).`;
         },
         { key, value },
       );
@@ -378,7 +379,7 @@ class RevisionCheck {
       STATE,
       eventsOf(writer, reply),
       () => {
-        return `${told(reply)} shows ${show(value)} in ${key} as written at revision ${modRevision}, but ${told(writer)} was acknowledged with revision ${writer.revision}.`;
+        return `${described(reply)} shows ${show(value)} in ${key} as written at revision ${modRevision}, but ${described(writer)} was acknowledged with revision ${writer.revision}.`;
       },
       { key, value, seenRevision: modRevision, writtenRevision: writer.revision },
     );
@@ -413,9 +414,9 @@ function lineage({ modRevision, createRevision, version }: Shown): string {
 }
 
 /** By who made the change, or by who showed that there had been one. */
-function toldChange({ by, revision }: Version, own = "had changed it"): string {
+function describeChange({ by, revision }: Version, own = "had changed it"): string {
   const isOwn = by.revision === revision && by.changes.length > 0;
-  return `${told(by)} ${isOwn ? own : "shows that it had changed"} at revision ${revision}`;
+  return `${described(by)} ${isOwn ? own : "shows that it had changed"} at revision ${revision}`;
 }
 
 /** The last version with a revision of at most `revision`, by bisection. */
@@ -440,7 +441,7 @@ function eventsOf(...replies: readonly Reply[]): number[] {
   return replies.flatMap(({ invokeIndex, completeIndex }) => [invokeIndex, completeIndex]);
 }
 
-function told(reply: Reply): string {
+function described(reply: Reply): string {
   return `the ${reply.f} by ${who(reply)} (event ${reply.invokeIndex})`;
 }
 

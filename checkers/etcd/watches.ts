@@ -76,8 +76,8 @@ function translation(record: EtcdRecord, keys: ReadonlySet<string>): Translation
     case "revoke":
       return { f: "delete", type: type === "fail" ? type : "info", input: { key: "", end: "\0" }, error };
   }
-  const { changes, told } = changesOf(record, keys);
-  if (record.type !== "ok" || !told)
+  const { changes, isComplete } = changesOf(record, keys);
+  if (record.type !== "ok" || !isComplete)
     return { f: "txn", type: type === "fail" ? type : "info", input: { changes }, error };
   if (changes.length === 0) return reading(record);
   const deleted = changes.filter((change) => change.type === "delete").map(({ key }) => key);
@@ -92,15 +92,15 @@ function reading(
   return { f: "read", type: type === "info" ? "fail" : type, input: null, output, error };
 }
 
-/** The changes of a write. `told` is set if the list is complete, and not just the keys that it may have changed. */
+/** The changes of a write. `isComplete` is set if the list is complete, and not just the keys that it may have changed. */
 function changesOf(
   record: EtcdRecord & { readonly f: "put" | "delete" | "txn" },
   keys: ReadonlySet<string>,
-): { readonly changes: readonly Change[]; readonly told: boolean } {
+): { readonly changes: readonly Change[]; readonly isComplete: boolean } {
   const changes: Change[] = [];
   const remove = (key: string) => changes.push({ type: "delete", key });
-  let told = record.type === "ok";
-  for (const [operation, result] of record.type === "ok" ? stepsOf(record) : untold(record)) {
+  let isComplete = record.type === "ok";
+  for (const [operation, result] of record.type === "ok" ? stepsOf(record) : possibleSteps(record)) {
     if (operation.kind === "put")
       changes.push({ type: "put", key: operation.key, value: String(operation.value) });
     if (operation.kind !== "delete" || (result?.kind === "delete" && result.deleted === 0)) continue;
@@ -108,14 +108,14 @@ function changesOf(
     else if (result?.kind === "delete" && result.previous !== undefined)
       for (const { key } of result.previous) remove(key);
     else {
-      told = false;
+      isComplete = false;
       for (const key of keys) if (isAmong(key, operation)) remove(key);
     }
   }
-  return { changes, told };
+  return { changes, isComplete };
 }
 
-function* untold({ f, input }: EtcdRecord): Generator<readonly [Part, undefined]> {
+function* possibleSteps({ f, input }: EtcdRecord): Generator<readonly [Part, undefined]> {
   const txn = f === "txn" ? input : { success: [{ kind: f, ...(input as object) } as EtcdOperation] };
   for (const part of partsOf(txn)) yield [part, undefined];
 }

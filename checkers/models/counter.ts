@@ -14,8 +14,8 @@ export const counter: Model<number, CounterCall, Json> = {
   key: (state) => state,
   step(state, call, output) {
     const after = call.f === "add" ? state + call.value : state;
-    const told = call.f === "read" || typeof output === "number";
-    return output === undefined || !told || output === after ? after : undefined;
+    const hasResult = call.f === "read" || typeof output === "number";
+    return output === undefined || !hasResult || output === after ? after : undefined;
   },
   observes: (call) => call.f === "read" || call.value === 0,
   describe(call, output) {

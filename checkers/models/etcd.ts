@@ -173,8 +173,8 @@ function shown(entries: Entries, range: EtcdRange): EtcdRangeResult {
   if (range.sortOrder !== undefined) sortBy(all, range);
   const limit = range.limit ?? 0;
   const kept = range.countOnly === true ? [] : limit > 0 ? all.slice(0, limit) : all;
-  const told = range.keysOnly === true ? kept.map(({ value: _, ...entry }) => entry) : kept;
-  return { entries: told, count: all.length, more: range.countOnly !== true && kept.length < all.length };
+  const returned = range.keysOnly === true ? kept.map(({ value: _, ...entry }) => entry) : kept;
+  return { entries: returned, count: all.length, more: range.countOnly !== true && kept.length < all.length };
 }
 
 /** Equals stay in the order of their keys, which is one of those that are right. */
@@ -229,14 +229,14 @@ function sorted(entries: Entries): Entries {
 }
 
 /** Whether an answer says nothing but what is so; it need not say all. */
-function agrees(told: Json | undefined, actual: Json | undefined): boolean {
-  if (told === undefined) return true;
-  if (typeof told !== "object" || told === null || typeof actual !== "object" || actual === null)
-    return told === actual;
-  if (Array.isArray(told) || Array.isArray(actual)) {
-    if (!Array.isArray(told) || !Array.isArray(actual) || told.length !== actual.length) return false;
-    return told.every((part, i) => agrees(part as Json, actual[i] as Json));
+function agrees(shown: Json | undefined, actual: Json | undefined): boolean {
+  if (shown === undefined) return true;
+  if (typeof shown !== "object" || shown === null || typeof actual !== "object" || actual === null)
+    return shown === actual;
+  if (Array.isArray(shown) || Array.isArray(actual)) {
+    if (!Array.isArray(shown) || !Array.isArray(actual) || shown.length !== actual.length) return false;
+    return shown.every((part, i) => agrees(part as Json, actual[i] as Json));
   }
   const fields = actual as { readonly [field: string]: Json };
-  return Object.entries(told).every(([field, part]) => agrees(part, fields[field] as Json | undefined));
+  return Object.entries(shown).every(([field, part]) => agrees(part, fields[field] as Json | undefined));
 }

@@ -52,12 +52,12 @@ export function multiRegister(
     touches: ({ value }) => value.map(([, register]) => register),
     asRegister: (operations) => single(operations.actions(), init),
     describe({ value }, output) {
-      const told = value.map(([f, register, written], i) => {
+      const reported = value.map(([f, register, written], i) => {
         const read = output?.[i]?.[2];
         if (f === "w") return `wrote ${show(written)} to ${register}`;
         return `read ${read === undefined ? "something" : show(read)} of ${register}`;
       });
-      return told.join(" and ");
+      return reported.join(" and ");
     },
   };
 }

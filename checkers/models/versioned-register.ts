@@ -11,7 +11,7 @@ interface Version {
 }
 
 /** What an answer tells: null for what it does not. */
-export type VersionTold = readonly [number: number | null, value: Json];
+export type VersionResult = readonly [number: number | null, value: Json];
 
 /**
  * Makes the model of a register with versions. A read returns the version and the value; a write or a successful
@@ -24,24 +24,24 @@ export type VersionTold = readonly [number: number | null, value: Json];
 export function versionedRegister(
   init: Json = null,
   nilIsUnknown = true,
-): Model<Version, RegisterCall, VersionTold> {
+): Model<Version, RegisterCall, VersionResult> {
   return {
     name: "versioned register",
     summary: "one value and how often it was changed, with read, write and compare-and-set",
     init: { number: 0, value: init },
     key: ({ number, value }) => `${number} ${textOf(value)}`,
     step(state, call, output) {
-      const told = output?.[0] ?? undefined;
+      const reported = output?.[0] ?? undefined;
       if (call.f === "read") {
         const shown = output?.[1] ?? null;
         const isSo =
           (shown === null && (nilIsUnknown || output === undefined)) || textOf(shown) === textOf(state.value);
-        return isSo && (told === undefined || told === state.number) ? state : undefined;
+        return isSo && (reported === undefined || reported === state.number) ? state : undefined;
       }
       if (call.f === "cas" && textOf(call.value[0]) !== textOf(state.value))
         return output === undefined ? state : undefined;
       const number = state.number + 1;
-      if (told !== undefined && told !== number) return undefined;
+      if (reported !== undefined && reported !== number) return undefined;
       return { number, value: call.f === "cas" ? call.value[1] : call.value };
     },
     observes: ({ f }) => f === "read",

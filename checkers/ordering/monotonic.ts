@@ -69,7 +69,7 @@ function checkGrowth(seen: readonly Seen[], findings: Findings): void {
         "monotonic: one history",
         witness,
         () =>
-          `${told(before)} ${priorValue} at revision ${revision}, and ${told(later)} ${value} at the same.`,
+          `${described(before)} ${priorValue} at revision ${revision}, and ${described(later)} ${value} at the same.`,
         { revision, ...(value !== priorValue && { value, otherValue: priorValue }) },
       );
     else if (value < priorValue)
@@ -78,7 +78,7 @@ function checkGrowth(seen: readonly Seen[], findings: Findings): void {
         "monotonic: values grow",
         witness,
         () =>
-          `${told(before)} ${priorValue} at revision ${priorRevision}, but ${told(later)} only ${value} at the later revision ${revision}.`,
+          `${described(before)} ${priorValue} at revision ${priorRevision}, but ${described(later)} only ${value} at the later revision ${revision}.`,
         { value, earlierValue: priorValue },
       );
     else if (later.f === "inc" && value === priorValue)
@@ -87,7 +87,7 @@ function checkGrowth(seen: readonly Seen[], findings: Findings): void {
         "monotonic: every increment counts",
         witness,
         () =>
-          `${told(before)} ${priorValue} at revision ${priorRevision}, and ${told(later)} the same at the later revision ${revision}, although it added one.`,
+          `${described(before)} ${priorValue} at revision ${priorRevision}, and ${described(later)} the same at the later revision ${revision}, although it added one.`,
         { repeated: value },
       );
   }
@@ -106,13 +106,13 @@ function checkRealTime(operations: readonly Seen[], findings: Findings): void {
         "monotonic: linearizability",
         [earlier.completeIndex, later.invokeIndex, later.completeIndex],
         () =>
-          `${told(earlier)} ${priorValue} at revision ${priorRevision}, and had ended before ${who(later)} began; yet ${told(later)} ${value} at the earlier revision ${revision}.`,
+          `${described(earlier)} ${priorValue} at revision ${priorRevision}, and had ended before ${who(later)} began; yet ${described(later)} ${value} at the earlier revision ${revision}.`,
         { revision, earlierRevision: priorRevision },
       );
     },
   );
 }
 
-function told(operation: Seen): string {
+function described(operation: Seen): string {
   return `${who(operation)} ${operation.f === "inc" ? "made it" : "read"}`;
 }

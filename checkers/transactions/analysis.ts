@@ -21,7 +21,7 @@ import { show, theTransaction } from "./wording.ts";
 /** The anomalies in a history of transactions, whatever its consistency model. */
 export interface Analysis {
   /** The first few anomalies of each name. */
-  readonly anomalies: Discoveries["told"];
+  readonly anomalies: Discoveries["explained"];
   /** How often each anomaly was found. Cycles count once for each component of the dependency graph. */
   readonly counts: ReadonlyMap<string, number>;
   /** The consistency models that the history violates. */
@@ -82,7 +82,7 @@ function conclude(
   const ruledOut = new Set<string>();
   for (const name of discoveries.counts.keys()) for (const model of ruledOutBy(name)) ruledOut.add(model);
   return {
-    anomalies: discoveries.told,
+    anomalies: discoveries.explained,
     counts: discoveries.counts,
     ruledOut: new Set(models.map(({ name }) => name).filter((name) => ruledOut.has(name))),
     committed: table.outcome.reduce((count, outcome) => count + (outcome === OK ? 1 : 0), 0),

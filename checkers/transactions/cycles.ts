@@ -30,7 +30,7 @@ const NOTHING = 5;
 /**
  * Finds for each component of the graph the gravest class of its cycles, and a shortest cycle of it; first for the
  * answers alone, then with the order of processes, then with real time. What needs more is reported only if it is more
- * severe than all that was found with less. `tell` puts a cycle into words. The budget is for making cycles short, not
+ * severe than all that was found with less. `explain` puts a cycle into words. The budget is for making cycles short, not
  * for finding them.
  */
 export function findCycles(
@@ -38,7 +38,7 @@ export function findCycles(
   dependencies: Dependencies,
   discoveries: Discoveries,
   budget: Budget,
-  tell: (edges: readonly CycleEdge[], name: string, shortest: boolean) => Omit<Discovery, "name">,
+  explain: (edges: readonly CycleEdge[], name: string, shortest: boolean) => Omit<Discovery, "name">,
 ): void {
   const { nodes, count, from, to, codes } = dependencies;
   const graph = digraph(nodes, count, from, to, codes);
@@ -76,7 +76,7 @@ export function findCycles(
           scope,
           budget,
         );
-        return tell(edges, name, proved);
+        return explain(edges, name, proved);
       });
     }
     const within = scope.item ? "item" : "any";

@@ -4,7 +4,7 @@ import type { Json } from "../../core/history/op.ts";
 import { explained } from "../findings.ts";
 
 /** How many anomalies of one name are explained. */
-const TOLD_PER_NAME = 5;
+const EXPLAINED_PER_NAME = 5;
 
 export interface Discovery {
   readonly name: string;
@@ -18,13 +18,13 @@ export interface Discovery {
 }
 
 export class Discoveries {
-  readonly told: Discovery[] = [];
+  readonly explained: Discovery[] = [];
   readonly counts = new Map<string, number>();
 
-  /** `tell` is called only if the anomaly is reported. */
-  add(name: string, tell: () => Omit<Discovery, "name">): void {
+  /** `explain` is called only if the anomaly is reported. */
+  add(name: string, explain: () => Omit<Discovery, "name">): void {
     const count = (this.counts.get(name) ?? 0) + 1;
     this.counts.set(name, count);
-    if (count <= TOLD_PER_NAME) this.told.push({ name, witness: [], ...explained(tell) });
+    if (count <= EXPLAINED_PER_NAME) this.explained.push({ name, witness: [], ...explained(explain) });
   }
 }

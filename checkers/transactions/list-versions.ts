@@ -39,7 +39,7 @@ export function applyListVersions(lists: Lists, discoveries: Discoveries): void 
     const { table } = lists;
     discoveries.add("version-conflict", () => ({
       witness: [eventOf(table, a.t), eventOf(table, b.t)],
-      explanation: `${capitalised(theTransaction(table, a.t))} ${told(lists, a)}, and ${theTransaction(table, b.t)} ${told(lists, b)}. A list only grows, and with it the number of its version.`,
+      explanation: `${capitalised(theTransaction(table, a.t))} ${described(lists, a)}, and ${theTransaction(table, b.t)} ${described(lists, b)}. A list only grows, and with it the number of its version.`,
     }));
   }
   lists.extend(behind);
@@ -110,7 +110,7 @@ function appended({ table }: Lists, t: number, k: number): number[] {
   return values;
 }
 
-function told(lists: Lists, { at, version }: Claim): string {
+function described(lists: Lists, { at, version }: Claim): string {
   const { table } = lists;
   const key = show(table.keys[table.key[at] as number] as Json);
   if (table.writes[at] === 0) return `read ${key} as ${show(table.answer(at) ?? [])} at version ${version}`;

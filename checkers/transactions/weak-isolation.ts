@@ -47,7 +47,7 @@ export function weakIsolationChecker({
       const { table } = registers;
       const discoveries = new Discoveries();
       findRegisterAnomalies(registers, discoveries);
-      for (const { name, witness, explanation, facts } of discoveries.told)
+      for (const { name, witness, explanation, facts } of discoveries.explained)
         if (ALWAYS.includes(name)) findings.add(name, "read-committed", witness, () => explanation, facts);
       addForgotten(registers, findings);
       const order = new CommitOrder(registers, sessions);
@@ -58,7 +58,7 @@ export function weakIsolationChecker({
         const witness = [...involved].map((t) => eventOf(table, t));
         // The reader of an initial value has missed a write. Other cycles have no culprit.
         const missed = cycle.find(({ to, why }) => to === order.initial && why !== "session");
-        findings.add(name, guarantee, witness, () => tell(cycle, registers, order.initial), {
+        findings.add(name, guarantee, witness, () => explain(cycle, registers, order.initial), {
           keys: keysOf(cycle, registers),
           against: missed && eventOf(table, missed.from),
           culprit: missed && eventOf(table, missed.reader),
@@ -148,7 +148,7 @@ function described(cycle: readonly Edge[], { table }: Registers): Json {
   };
 }
 
-function tell(cycle: readonly Edge[], { table }: Registers, initial: number): string {
+function explain(cycle: readonly Edge[], { table }: Registers, initial: number): string {
   const name = (t: number) => (t === initial ? "the beginning" : `the transaction of ${whoRan(table, t)}`);
   const steps = cycle.map(({ from, to, why, key, reader }) => {
     if (from === initial && why === "session") return `${name(to)} comes after the beginning`;

@@ -140,7 +140,7 @@ export function sameEvent(a: ObservedEvent, b: ObservedEvent): boolean {
   );
 }
 
-export function toldBy({ accounts }: Claim): number {
+export function deliveries({ accounts }: Claim): number {
   let count = 0;
   for (const account of accounts) count += account.count;
   return count;

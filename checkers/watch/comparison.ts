@@ -147,7 +147,7 @@ export class CheckedWatch {
     explain: () => string,
     facts: Facts,
   ): void {
-    this.#reference.findings.tell(name, `watch: ${guarantee}`, () => ({
+    this.#reference.findings.addLazily(name, `watch: ${guarantee}`, () => ({
       witness: [...others, this.#operation.completeIndex],
       explanation: explain(),
       time: this.#time,
@@ -508,7 +508,7 @@ export class CheckedWatch {
     const { entry, operation } = missed;
     if (this.#strays.has(`${entry.revision} ${entry.key}`)) return;
     const { name, guarantee, rule = "" } = this.#nameOf(missed);
-    this.#reference.findings.tell(name, `watch: ${guarantee}`, () => {
+    this.#reference.findings.addLazily(name, `watch: ${guarantee}`, () => {
       const { words, time } = passing(this.#stream, entry.revision);
       const compactions = this.#reference.compactions.before(time);
       const taken = compactions.find(({ input }) => input.revision > entry.revision);

@@ -41,8 +41,8 @@ export function pieces({ heard }: WatchStream, revision: number): string {
 
 function named(events: readonly ObservedEvent[]): string {
   const rest = events.length - NAMED;
-  const told = events.slice(0, NAMED).map((event) => `"${describe(event)}"`);
-  return [...told, ...(rest > 0 ? [`${rest} more`] : [])].join(" and ");
+  const quoted = events.slice(0, NAMED).map((event) => `"${describe(event)}"`);
+  return [...quoted, ...(rest > 0 ? [`${rest} more`] : [])].join(" and ");
 }
 
 /** That a watch waits for a revision which its member had not come to, if that is so. */

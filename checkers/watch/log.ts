@@ -14,6 +14,7 @@ import {
   type AcknowledgedWrite,
   type Claim,
   contradiction,
+  deliveries,
   type Entry,
   entryOf,
   proof,
@@ -21,7 +22,6 @@ import {
   sameEvent,
   sameValue,
   settle,
-  toldBy,
   type Write,
   witnessOf,
 } from "./change.ts";
@@ -305,7 +305,10 @@ export class EventLog {
       const agrees =
         entry.write === undefined || (claim.event.type === entry.type && sameValue(claim.event, entry));
       const rank = (agrees ? 4 : 0) + (this.#follows(claim.event, entry.before) === "next" ? 2 : 0);
-      if (rank > bestRank || (rank === bestRank && best !== undefined && toldBy(claim) > toldBy(best))) {
+      if (
+        rank > bestRank ||
+        (rank === bestRank && best !== undefined && deliveries(claim) > deliveries(best))
+      ) {
         best = claim;
         bestRank = rank;
       }

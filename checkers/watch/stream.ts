@@ -9,8 +9,10 @@ export class WatchStream {
   readonly request: WatchRequest;
   /** The operation that opened it. */
   readonly opening: WatchOperation;
-  readonly #told: { readonly responses: readonly ObservedResponse[]; readonly operation: WatchOperation }[] =
-    [];
+  readonly #received: {
+    readonly responses: readonly ObservedResponse[];
+    readonly operation: WatchOperation;
+  }[] = [];
 
   #leads = new Int32Array(0);
   #length = 0;
@@ -22,13 +24,13 @@ export class WatchStream {
 
   /** Adds what an operation heard, in order. */
   add(responses: readonly ObservedResponse[], operation: WatchOperation): void {
-    this.#told.push({ responses, operation });
+    this.#received.push({ responses, operation });
     this.#length += responses.length;
   }
 
   /** All its responses, with their times. */
   get heard(): readonly { readonly response: ObservedResponse; readonly time: Nanos }[] {
-    return this.#told.flatMap(({ responses, operation }) =>
+    return this.#received.flatMap(({ responses, operation }) =>
       responses.map((response) => ({ response, time: operation.invokeTime + response.at })),
     );
   }
@@ -44,13 +46,13 @@ export class WatchStream {
 
   /** Reads from the first response to the last, one call of the function returned after another. */
   reader(hear: (response: ObservedResponse, operation: WatchOperation, nth: number) => void): Reader {
-    const told = this.#told;
+    const received = this.#received;
     let nth = 0;
     let part = 0;
     let at = 0;
     return (until) => {
-      for (; part < told.length; part++, at = 0) {
-        const { responses, operation } = told[part] as (typeof told)[number];
+      for (; part < received.length; part++, at = 0) {
+        const { responses, operation } = received[part] as (typeof received)[number];
         for (; at < responses.length; at++) {
           const response = responses[at] as ObservedResponse;
           const first = response.events[0]?.revision ?? 0;

@@ -60,13 +60,13 @@ async function serve(directory: string, disk: Disk): Promise<void> {
   next();
 }
 
-function conclude(disk: Disk, { effect }: Answer, tell: () => void): void {
+function conclude(disk: Disk, { effect }: Answer, reply: () => void): void {
   if (effect !== undefined && disk.power === "fails") {
-    disk.waiting.push(tell);
+    disk.waiting.push(reply);
     return;
   }
   if (disk.power === "on") effect?.();
-  tell();
+  reply();
 }
 
 function wait(delay: Nanos, body: () => void): void {
@@ -110,7 +110,7 @@ function obey(disk: Disk, command: Command): Json {
       return files.powerOff();
     case "power-off": {
       disk.power = "off";
-      for (const tell of disk.waiting) tell();
+      for (const reply of disk.waiting) reply();
       disk.waiting = [];
       return null;
     }

@@ -44,7 +44,7 @@ export async function compareStates(
 
 function verdictOn(states: States): Verdict {
   const [{ position, parts }] = [...states.values()] as [NodeState];
-  const told = (part: string): string[] =>
+  const described = (part: string): string[] =>
     [...states].map(([node, state]) => `${node} has ${shown(state.parts[part] ?? null)}`);
   const differing = Object.keys(parts).filter(
     (part) => new Set([...states.values()].map((state) => JSON.stringify(state.parts[part]))).size > 1,
@@ -53,7 +53,7 @@ function verdictOn(states: States): Verdict {
   const anomalies: Anomaly[] = differing.slice(0, 1).map((part) => ({
     name: `replicas differ in ${part}`,
     guarantee: "replicas are equal",
-    explanation: `After entry ${position}, the nodes differ in their ${part}: ${told(part).join("; ")}.`,
+    explanation: `After entry ${position}, the nodes differ in their ${part}: ${described(part).join("; ")}.`,
     witness: [],
     facts: { part, index: position },
   }));

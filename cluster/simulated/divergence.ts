@@ -76,7 +76,7 @@ export async function findDivergence(first: WatchedRun, second: WatchedRun): Pro
 }
 
 /** Reports every event and every trace, in order; returns the hash at the end. */
-async function record(run: WatchedRun, tell: (event: RecordedEvent) => void): Promise<string> {
+async function record(run: WatchedRun, onEvent: (event: RecordedEvent) => void): Promise<string> {
   let events = 0;
   let watched: World | undefined;
   await run((world) => {
@@ -84,10 +84,10 @@ async function record(run: WatchedRun, tell: (event: RecordedEvent) => void): Pr
     world.onTrace(({ time, node, kind, detail }) => {
       // What is traced before anything has happened belongs to no event.
       const index = Math.max(0, events - 1);
-      tell({ index, time, lane: node, kind: `trace ${kind} ${JSON.stringify(detail)}` });
+      onEvent({ index, time, lane: node, kind: `trace ${kind} ${JSON.stringify(detail)}` });
     });
     world.record((time, lane, kind) => {
-      tell({ index: events++, time, lane, kind });
+      onEvent({ index: events++, time, lane, kind });
     });
   });
   if (watched === undefined) throw new Error("the run did not hand over its world");

@@ -261,9 +261,9 @@ function arrow(
       : `${early ? circle(x1, y1) : ""}M${x2 - 3} ${y2 - 7 * way}L${x2} ${y2 - way}L${x2 + 3} ${y2 - 7 * way}`;
   const line = `M${x1} ${y1}L${x2} ${y2}`;
   const fate = lost ? "never arrived" : `arrived ${lasting(arrived - sent)} later`;
-  const told = `${from} to ${to}: ${shortened(what, 160)}; sent ${at(sent)}, ${fate}`;
+  const tooltip = `${from} to ${to}: ${shortened(what, 160)}; sent ${at(sent)}, ${fate}`;
   const classes = `message ${kind}${lost ? " lost" : late || early ? " held" : ""}`;
-  return html`<g class="${classes}"><title>${told}</title><path d="${line}${end}"/><path class="reach" d="${line}"/></g>`;
+  return html`<g class="${classes}"><title>${tooltip}</title><path d="${line}${end}"/><path class="reach" d="${line}"/></g>`;
 }
 
 function circle(x: number, y: number): string {

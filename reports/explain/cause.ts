@@ -54,10 +54,10 @@ export function describeRise(moments: readonly Moment[]): string {
       : `No moment stands out: ${share(first)} futures fail from ${when(first)}, and ${share(last)} from ${when(last)}.`;
   if (rate(to) === 1 && moments.every((moment) => moment.at < to.at || rate(moment) === 1))
     return `Inevitable from ${when(to)}: ${share(to)} futures fail from there, and ${share(from)} from ${when(from)}.`;
-  const told = `The likelihood rises most between ${when(from)} and ${when(to)}: from ${share(from)} futures to ${share(to)}.`;
+  const sentence = `The likelihood rises most between ${when(from)} and ${when(to)}: from ${share(from)} futures to ${share(to)}.`;
   if (lost === undefined)
-    return `${told} There is no point of no return: even at the end, most futures go well.`;
-  return lost === first ? told : `${told} From ${when(lost)} on, most futures fail.`;
+    return `${sentence} There is no point of no return: even at the end, most futures go well.`;
+  return lost === first ? sentence : `${sentence} From ${when(lost)} on, most futures fail.`;
 }
 
 /** How often a suspect block ran. */

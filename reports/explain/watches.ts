@@ -17,7 +17,7 @@ import { clipped } from "./values.ts";
 export interface WatchWords {
   readonly asked: readonly string[];
   /** Around the moment at which it showed; else how much there was. */
-  readonly told: readonly string[];
+  readonly received: readonly string[];
 }
 
 /** Undefined for what is no watch. */
@@ -29,7 +29,7 @@ export function watchWords(
   if (!isWatch(operation as unknown as WatchRecord)) return undefined;
   const streams = streamsOf(history, anomaly, operation);
   const more = (operation as unknown as WatchOperation).input.watches.length - streams.length;
-  const told = streams.flatMap(({ around }) => around);
+  const received = streams.flatMap(({ around }) => around);
   const events = streams
     .flatMap(({ heard }) => heard)
     .reduce((sum, { response }) => sum + response.events.length, 0);
@@ -38,9 +38,9 @@ export function watchWords(
       ...streams.map(({ request }) => request),
       ...(more > 0 ? [`and ${counted(more, "other watch", "other watches")}`] : []),
     ],
-    told:
-      told.length > 0
-        ? told.map(({ response, time }) => `${at(time)}: ${inWords(response)}`)
+    received:
+      received.length > 0
+        ? received.map(({ response, time }) => `${at(time)}: ${inWords(response)}`)
         : [counted(events, "event")],
   };
 }

@@ -96,13 +96,13 @@ async function detailsOf(
   const { explainer, source, around } = options;
   const isOwn = source === undefined;
   const part = <T>(what: string, make: () => T): T | undefined => attempt(what, make, omit);
-  const told = (by?: Explainer) => {
+  const explainedBy = (by?: Explainer) => {
     const scene = sceneOf(run, by?.leaders);
     return { scene, story: storyOf(run, scene, by, { areFaultsKnown: isOwn }) };
   };
   const { scene, story } = (explainer &&
-    part(`what the explainer of ${run.plan.system} adds`, () => told(explainer))) ??
-    part("the explanation", told) ?? { scene: sceneOf(run), story: undefined };
+    part(`what the explainer of ${run.plan.system} adds`, () => explainedBy(explainer))) ??
+    part("the explanation", explainedBy) ?? { scene: sceneOf(run), story: undefined };
   const colours = coloursOf(run, scene, isOwn ? run.plan.faults : []);
   const faults = colours.map(({ fault }) => fault);
   const colourOf = (fault: string): string => `var(--fault${faults.indexOf(fault)})`;

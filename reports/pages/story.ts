@@ -81,7 +81,7 @@ ${operations.slice(0, MOST_WITNESSES).map((op, i) => {
       ? op.type === "ok"
         ? shown(op.output, 300, String(anomaly.facts?.key ?? ""))
         : `${op.type}: ${shortened(op.error, 160)}`
-      : watch.told.map((line) => html`<div>${shortened(line, 200)}</div>`);
+      : watch.received.map((line) => html`<div>${shortened(line, 200)}</div>`);
   return html`<tr><td class="num">${at(op.invokeTime)}</td><td class="num">${Number.isFinite(op.completeTime) ? at(op.completeTime) : "never"}</td><td>${op.process}</td><td>${op.node ?? ""}</td>
 <td class="value mono">${op.f}${asked}</td><td class="value mono">${answer}</td>${isPlaced ? html`<td>${places[i] ?? ""}</td>` : undefined}<td>${jump(op.invokeIndex, "show")}</td></tr>`;
 })}</tbody></table></div>${left > 0 ? html`<p class="muted">and ${left} more.</p>` : undefined}`;

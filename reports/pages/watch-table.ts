@@ -25,7 +25,7 @@ interface Logged extends Change {
 interface Row {
   readonly revision: number;
   readonly change: Logged;
-  readonly told: string;
+  readonly received: string;
   readonly isRight: boolean;
 }
 
@@ -81,17 +81,17 @@ function rowsOf(
 ): readonly Row[] {
   const created = responses.find(({ kind }) => kind === "created");
   const first = start > 0 ? start : (created?.revision ?? Number.POSITIVE_INFINITY) + 1;
-  const told = new Map<
+  const received = new Map<
     string,
     { readonly event: ObservedEvent; readonly words: string[]; isRight: boolean }
   >();
   let last = 0;
   for (const { events, time } of responses)
     for (const event of events) {
-      const before = told.get(nameOf(event));
+      const before = received.get(nameOf(event));
       const isLate = event.revision < last;
       const words = isLate ? `at ${at(time)}, after revision ${last}` : `at ${at(time)}`;
-      if (before === undefined) told.set(nameOf(event), { event, words: [words], isRight: !isLate });
+      if (before === undefined) received.set(nameOf(event), { event, words: [words], isRight: !isLate });
       else {
         before.words.push(words);
         before.isRight = false;
@@ -108,17 +108,17 @@ function rowsOf(
     revision >= first && matches(range, key) && !filters.includes(`no-${type}`);
   return [...log.values()].flatMap((change): Row[] => {
     const { revision } = change;
-    const found = told.get(nameOf(change));
+    const found = received.get(nameOf(change));
     const wanted = isWanted(change);
     if (found === undefined)
-      return wanted && revision <= end ? [{ revision, change, told: "never", isRight: false }] : [];
+      return wanted && revision <= end ? [{ revision, change, received: "never", isRight: false }] : [];
     const { event, words, isRight } = found;
     const same = describe(event) === describe(change);
     return [
       {
         revision,
         change,
-        told: `${same ? "" : `${describe(event)}, `}${words.join("; again ")}${wanted ? "" : `, though ${revision < first ? "that is before its start" : "its request excludes that"}`}`,
+        received: `${same ? "" : `${describe(event)}, `}${words.join("; again ")}${wanted ? "" : `, though ${revision < first ? "that is before its start" : "its request excludes that"}`}`,
         isRight: isRight && wanted && same,
       },
     ];
@@ -135,14 +135,14 @@ function table(rows: readonly Row[]): Html {
       parts.push(html`<tr><td></td><td colspan="3" class="muted">${passed} more${rest}</td></tr>`);
     passed = 0;
   };
-  for (const [i, { revision, change, told, isRight }] of rows.entries()) {
+  for (const [i, { revision, change, received, isRight }] of rows.entries()) {
     if (parts.length >= MOST || !isNear(i)) {
       passed++;
       continue;
     }
     pass(" as they should be");
     parts.push(
-      html`<tr><td class="num">${revision}</td><td class="value mono">${shortened(describe(change), 120)}</td><td>${change.by}</td><td class="value">${isRight ? told : html`<span class="badge invalid">${shortened(told, 200)}</span>`}</td></tr>`,
+      html`<tr><td class="num">${revision}</td><td class="value mono">${shortened(describe(change), 120)}</td><td>${change.by}</td><td class="value">${isRight ? received : html`<span class="badge invalid">${shortened(received, 200)}</span>`}</td></tr>`,
     );
   }
   pass(parts.length >= MOST ? "" : " as they should be");

@@ -47,13 +47,13 @@ export function prefixFigure(
     moments: items.flatMap(({ from, until }) => [from, until]),
     isTimed: hasTimes(history),
   };
-  const told = ({ event, text }: Prefix["next"][number]): Html =>
+  const described = ({ event, text }: Prefix["next"][number]): Html =>
     html`process ${operations.get(event)?.process} <code>${text}</code>`;
   const [violator, ...others] = next;
-  return html`<p>The history of this object is linearizable until the completion of the operation in which ${violator && told(violator)}. ${length === 0 ? "No operation takes effect before it." : `One linearization up to there has ${counted(length, "operation")}; these are its last updates and its end.`}</p>
+  return html`<p>The history of this object is linearizable until the completion of the operation in which ${violator && described(violator)}. ${length === 0 ? "No operation takes effect before it." : `One linearization up to there has ${counted(length, "operation")}; these are its last updates and its end.`}</p>
 <figure class="lanes">${lanesPicture(diagram, "The end of the longest linearizable prefix")}</figure>
-${last.length === 0 ? undefined : html`<ol>${last.map((each) => html`<li>${told(each)}: the state is <code>${each.state}</code></li>`)}</ol>`}
-<p>In state <code>${state}</code> it is impossible that ${violator && told(violator)}${others.map((other) => html`, or that ${told(other)}`)}. ${open === 0 ? "No other order of the operations before it makes it possible." : `No other order makes it possible, whether or not the ${counted(open, "operation")} still running or of unknown outcome took effect.`}</p>`;
+${last.length === 0 ? undefined : html`<ol>${last.map((each) => html`<li>${described(each)}: the state is <code>${each.state}</code></li>`)}</ol>`}
+<p>In state <code>${state}</code> it is impossible that ${violator && described(violator)}${others.map((other) => html`, or that ${described(other)}`)}. ${open === 0 ? "No other order of the operations before it makes it possible." : `No other order makes it possible, whether or not the ${counted(open, "operation")} still running or of unknown outcome took effect.`}</p>`;
 }
 
 /** Values that grow differ at their ends. */

@@ -4,7 +4,7 @@ import { stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
 import { type Comparison, conclusion } from "../compare/comparison.ts";
-import { renderComparison, told, WORDS } from "../compare/page.ts";
+import { described, renderComparison, WORDS } from "../compare/page.ts";
 import { compare } from "../compare/stored.ts";
 import { addJsonOption, addPageOption, printJson, printPage } from "./output.ts";
 
@@ -42,7 +42,9 @@ function print(found: Comparison): void {
   );
   for (const { title, differences } of found.sections) {
     stdout.write(`\n${pc.bold(title)}\n`);
-    const rows = differences.map(({ name, a, b }) => [name, told(a) || "-", told(b) || "-"].map(cut));
+    const rows = differences.map(({ name, a, b }) =>
+      [name, described(a) || "-", described(b) || "-"].map(cut),
+    );
     const widths = [0, 1, 2].map((column) => Math.max(...rows.map((row) => (row[column] as string).length)));
     rows.forEach((row, i) => {
       const { standing } = differences[i] as (typeof differences)[number];

@@ -36,9 +36,9 @@ export function comparison(
   b: string,
   sections: readonly Section[],
 ): Comparison {
-  const told = sections.filter(({ differences }) => differences.length > 0);
-  const worse = told.some(({ differences }) => differences.some(({ standing }) => standing === "worse"));
-  return { kind, a, b, worse, sections: told };
+  const differing = sections.filter(({ differences }) => differences.length > 0);
+  const worse = differing.some(({ differences }) => differences.some(({ standing }) => standing === "worse"));
+  return { kind, a, b, worse, sections: differing };
 }
 
 /** Named in the sentence; the sections have all. */

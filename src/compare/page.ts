@@ -5,7 +5,7 @@ import { styleSheet } from "../../reports/html/style.ts";
 import { type Comparison, conclusion, type Standing, type Value } from "./comparison.ts";
 
 /** A value as a person reads it: "3.1 [2.9..3.4]". */
-export function told(value: Value): string {
+export function described(value: Value): string {
   if (typeof value === "string") return value;
   if (typeof value === "number") return String(value);
   const figure = (number: number): string => (Math.abs(number) < 10 ? number.toFixed(2) : number.toFixed(1));
@@ -33,7 +33,7 @@ ${sections.map(
 <thead><tr><th></th><th>A</th><th>B</th><th></th></tr></thead><tbody>
 ${differences.map(
   ({ name, a: before, b: after, standing }): Html =>
-    html`<tr><td>${name}</td><td class="value">${told(before)}</td><td class="value">${told(after)}</td><td>${standing === "same" ? undefined : html`<span class="badge ${TONES[standing]}">${WORDS[standing]}</span>`}</td></tr>
+    html`<tr><td>${name}</td><td class="value">${described(before)}</td><td class="value">${described(after)}</td><td>${standing === "same" ? undefined : html`<span class="badge ${TONES[standing]}">${WORDS[standing]}</span>`}</td></tr>
 `,
 )}</tbody></table></div></section>
 `,

@@ -28,7 +28,12 @@ export function protocolVerdict(
   const evidence = { node, time, stderr };
   const doubt = `Faultline was stalled just before this, so run it again: ${explanation}`;
   if (isExcused) return findings.verdict(PROTOCOL, lines, "lines", { evidence, doubt });
-  findings.tell(name, "Maelstrom's protocol", () => ({ explanation, witness: [], time, facts: { node } }));
+  findings.addLazily(name, "Maelstrom's protocol", () => ({
+    explanation,
+    witness: [],
+    time,
+    facts: { node },
+  }));
   return findings.verdict(PROTOCOL, lines, "lines", { evidence });
 }
 

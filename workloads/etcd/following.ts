@@ -24,7 +24,7 @@ function watching<S extends Watching>(keys: Keys, start: number, lifetime: Nanos
 }
 
 /** The responses that a watch received; undefined if the event is not the completion of a watch. */
-function toldBy({ f, type, value }: Op): readonly ObservedResponse[] | undefined {
+function responsesOf({ f, type, value }: Op): readonly ObservedResponse[] | undefined {
   if (f !== "watch" || type !== "ok") return undefined;
   return (value as WatchSignature["watch"]["out"]).watches[0]?.responses;
 }
@@ -48,7 +48,7 @@ export function resumption(start: number, responses: readonly ObservedResponse[]
 export function follow<S extends Watching>(keys: Keys, lifetime: Nanos): OpGenerator<S> {
   return stateful<S, number>(1, {
     draw: (start) => ({ call: watching<S>(keys, start, lifetime, 0), memory: start }),
-    learn: (start, event) => Math.max(start, resumption(1, toldBy(event) ?? [])),
+    learn: (start, event) => Math.max(start, resumption(1, responsesOf(event) ?? [])),
   });
 }
 
@@ -72,7 +72,7 @@ export function followAll<S extends Watching>(keys: Keys, read: Call<S>): OpGene
         if (event.type !== "ok") return last;
         if (event.f === read.f)
           return { ...last, head: (event.value as { readonly revision: number }).revision };
-        const end = toldBy(event)?.at(-1);
+        const end = responsesOf(event)?.at(-1);
         // Compacted meanwhile: again from there. Otherwise it is done.
         return { ...last, start: end?.kind === "canceled" ? end.compactRevision : 0 };
       },

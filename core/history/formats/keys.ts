@@ -14,9 +14,9 @@ export type Keys = "pairs" | "none";
  * Splits the keys from the values, if the values are pairs. Throws FormatError if `--keys pairs` is given and they are
  * not.
  */
-export function withKeysApart(built: Built, told?: Keys): Built {
+export function withKeysApart(built: Built, given?: Keys): Built {
   const { columns } = built;
-  if (told === "none" || (told === undefined && !areKeyed(columns))) return built;
+  if (given === "none" || (given === undefined && !areKeyed(columns))) return built;
   const { values, length } = columns;
   const keys = new Map<string, number>();
   const key = new Int32Array(length);

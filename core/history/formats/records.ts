@@ -94,7 +94,7 @@ export class RecordReader {
       recorder.notes.push(`Fields that were not read: ${unused.slice(0, 10).join(", ")}.`);
   }
 
-  #addOperation(fields: Fields, told: Type | undefined): void {
+  #addOperation(fields: Fields, stated: Type | undefined): void {
     const { clock } = this.#recorder;
     const { layout, duration } = fields;
     const role = fields.start === undefined ? "time" : "start";
@@ -112,8 +112,8 @@ export class RecordReader {
           ? undefined
           : start + clock.span(duration, layout.duration?.unit)));
     const type = isOpen
-      ? unanswered(told)
-      : (told ?? (end === undefined || errorOf(fields) !== undefined ? "info" : "ok"));
+      ? unanswered(stated)
+      : (stated ?? (end === undefined || errorOf(fields) !== undefined ? "info" : "ok"));
     if (type === "ok" && end === undefined) throw new FormatError("an operation that is ok has an end");
     if (type !== "info" && end !== undefined && end < start)
       throw new FormatError("an operation ends before it starts");
@@ -189,8 +189,8 @@ export class RecordReader {
 }
 
 /** An operation that never returned may take effect at any later time, or not at all. */
-function unanswered(told: Type | undefined): Type {
-  return told === "fail" ? "fail" : "info";
+function unanswered(stated: Type | undefined): Type {
+  return stated === "fail" ? "fail" : "info";
 }
 
 /** The operations in a record that only wraps them, such as `{"history": […]}`. */

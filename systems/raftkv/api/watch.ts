@@ -55,7 +55,7 @@ class WatchStream {
     this.#options = options;
     this.#session = member.local.dial({
       message: (message) => {
-        if (message.kind === "watch-response") this.#tell(message.id, message.response);
+        if (message.kind === "watch-response") this.#deliver(message.id, message.response);
       },
       closed: () => call.end(new RpcError("UNAVAILABLE", "etcdserver: server stopped")),
     });
@@ -131,12 +131,12 @@ class WatchStream {
   /** A refusal has no watch id, so clients match it to its request by its place among the creations. */
   #refuse(cancelReason: string): void {
     const waiting = this.#unconfirmed.at(-1);
-    if (waiting === undefined) this.#tellEnd(NO_WATCH, true, cancelReason);
+    if (waiting === undefined) this.#deliverEnd(NO_WATCH, true, cancelReason);
     else waiting.push(cancelReason);
   }
 
   /** What the member does not say: it knows no such watch. */
-  #tellEnd(watchId: bigint, created: boolean, cancelReason: string): void {
+  #deliverEnd(watchId: bigint, created: boolean, cancelReason: string): void {
     this.#call.send({
       header: fromHeader(this.#member.local.node.header()),
       watchId,
@@ -150,7 +150,7 @@ class WatchStream {
   }
 
   #cancel(clientId: bigint): void {
-    if (this.#compacted.delete(clientId)) this.#tellEnd(clientId, false, "");
+    if (this.#compacted.delete(clientId)) this.#deliverEnd(clientId, false, "");
     const id = this.#sessionIds.get(clientId);
     if (id !== undefined) this.#session.send({ kind: "watch-cancel", id });
   }
@@ -159,7 +159,7 @@ class WatchStream {
     this.#session.send({ kind: "watch-progress", ids: [...this.#clientIds.keys()] });
   }
 
-  #tell(id: number, response: WatchResponse): void {
+  #deliver(id: number, response: WatchResponse): void {
     const clientId = this.#clientIds.get(id);
     if (clientId === undefined) return;
     const { events } = response;
@@ -182,7 +182,7 @@ class WatchStream {
         events: piece.map(sharedEvent),
       });
     if (response.kind === "created")
-      for (const reason of this.#unconfirmed.shift() ?? []) this.#tellEnd(NO_WATCH, true, reason);
+      for (const reason of this.#unconfirmed.shift() ?? []) this.#deliverEnd(NO_WATCH, true, reason);
     if (this.#call.buffered > HIGH_WATER) this.#session.pause();
   }
 }

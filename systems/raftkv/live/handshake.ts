@@ -25,7 +25,7 @@ export function decodeHello(bytes: Uint8Array): Hello {
   const fields = parse(bytes);
   const { protocol, version, clusterId, member, node, port } = fields;
   if (protocol !== PROTOCOL) throw new Error("not a member of a cluster");
-  if (version !== VERSION) throw new Error(`speaks version ${toldVersion(version)}, not ${VERSION}`);
+  if (version !== VERSION) throw new Error(`speaks version ${describeVersion(version)}, not ${VERSION}`);
   if (!isId(clusterId) || !isId(member) || !isName(node) || !isName(port))
     throw new Error("a malformed handshake");
   return { clusterId, member, node, port };
@@ -40,7 +40,7 @@ export function decodeWelcome(bytes: Uint8Array): string | undefined {
   const { protocol, version, refusal } = parse(bytes);
   if (protocol !== PROTOCOL) throw new Error("not a member of a cluster");
   if (refusal !== undefined) return `refused: ${String(refusal).slice(0, MAX_NAME)}`;
-  if (version !== VERSION) throw new Error(`speaks version ${toldVersion(version)}, not ${VERSION}`);
+  if (version !== VERSION) throw new Error(`speaks version ${describeVersion(version)}, not ${VERSION}`);
   return undefined;
 }
 
@@ -62,6 +62,6 @@ function isName(value: unknown): value is string {
   return typeof value === "string" && value.length <= MAX_NAME;
 }
 
-function toldVersion(version: unknown): string {
+function describeVersion(version: unknown): string {
   return String(JSON.stringify(version)).slice(0, 40);
 }

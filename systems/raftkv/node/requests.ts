@@ -130,7 +130,7 @@ export class Requests {
       case "lease-keep-alive":
       case "lease-time-to-live":
         host.leaderRequests.ask(request, (response) => {
-          reply(this.#mayTell(response as Answer, caller) ?? (response as Answer), host.store.revision);
+          reply(this.#permitted(response as Answer, caller) ?? (response as Answer), host.store.revision);
         });
         return undefined;
       case "lease-leases":
@@ -230,7 +230,7 @@ export class Requests {
   }
 
   /** The keys of a lease are returned only to users who may read them. */
-  #mayTell(answer: Answer | StatusError, caller: Caller | undefined): StatusError | undefined {
+  #permitted(answer: Answer | StatusError, caller: Caller | undefined): StatusError | undefined {
     if (answer.kind !== "lease-time-to-live" || this.#host.bug === "lease-keys-given-away") return undefined;
     for (const key of answer.keys) {
       const refusal = this.#host.store.permit({ kind: "range", key }, caller);

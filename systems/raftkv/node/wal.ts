@@ -319,8 +319,8 @@ export class Wal {
     const unchanged =
       (hard.term === old.term && hard.vote === old.vote) || this.#options.bug === "term-not-persisted";
     if (this.#queue.empty && unchanged) {
-      this.#tellWritten(waiting);
-      tellDurable(waiting);
+      this.#reportWritten(waiting);
+      reportDurable(waiting);
       this.#next();
       return;
     }
@@ -328,13 +328,13 @@ export class Wal {
     this.#written = this.#newest;
     const early = this.#options.bug === "ack-before-fsync";
     this.#flushing = early ? nobody : waiting;
-    this.#write(this.#queue, this.#flushed, early ? () => tellDurable(waiting) : undefined);
-    this.#tellWritten(waiting);
+    this.#write(this.#queue, this.#flushed, early ? () => reportDurable(waiting) : undefined);
+    this.#reportWritten(waiting);
   }
 
   readonly #flushed = (): void => {
-    tellDurable(this.#flushing);
-    if (this.#options.bug === "group-commit-overreaches") tellDurable(this.#waiting.splice(0));
+    reportDurable(this.#flushing);
+    if (this.#options.bug === "group-commit-overreaches") reportDurable(this.#waiting.splice(0));
     if (this.#length < this.#options.segmentBytes) this.#next();
     else this.#cut(() => this.#next());
   };
@@ -344,7 +344,7 @@ export class Wal {
     this.#flush();
   }
 
-  #tellWritten(waiting: readonly Waiter[]): void {
+  #reportWritten(waiting: readonly Waiter[]): void {
     const { path } = this.#segments.at(-1) as Segment;
     for (const waiter of waiting) waiter.written?.(path, this.#length);
   }
@@ -422,7 +422,7 @@ export class Wal {
   }
 }
 
-function tellDurable(waiting: readonly Waiter[]): void {
+function reportDurable(waiting: readonly Waiter[]): void {
   for (const waiter of waiting) waiter.durable();
 }
 

@@ -239,7 +239,7 @@ export class GroundTruth {
   }
 }
 
-function told({ kind, node, process }: Write): string {
+function described({ kind, node, process }: Write): string {
   return process === undefined
     ? `a ${kind} sent to ${node}`
     : `process ${process}'s ${kind} (sent to ${node})`;
@@ -282,7 +282,7 @@ function objection(write: Write, unknown: ReadonlyMap<Revision, Unknown>): Anoma
   const { outcome, error, sent, applied, kind, process, revision } = write;
   if (applied.length === (outcome === "ok" ? 1 : 0)) return undefined;
   const [first, second] = applied;
-  const what = told(write);
+  const what = described(write);
   const found = (name: string, time: Nanos, explanation: string, facts: Facts): Anomaly => ({
     name,
     guarantee: "outcomes are true",

@@ -74,7 +74,7 @@ export class InvariantWatch {
     this.#logs =
       chronicle &&
       new LogChronicle({
-        tell: (node, kind, detail) => chronicle.note(node, kind, detail),
+        report: (node, kind, detail) => chronicle.note(node, kind, detail),
         nameOf: (member) => this.#describe(member),
         askerOf: (entry) => truth.askerOf(entry),
       });

@@ -7,7 +7,7 @@ import { LogChronicle } from "./log-events.ts";
 function numbered(...entries: readonly (readonly [number, number])[]): Json[] {
   const numbers: Json[] = [];
   const chronicle = new LogChronicle({
-    tell: (_, kind, detail) => kind === "entries-synced" && numbers.push(detail.entries ?? null),
+    report: (_, kind, detail) => kind === "entries-synced" && numbers.push(detail.entries ?? null),
     nameOf: String,
     askerOf: () => ({}),
   });

@@ -20,7 +20,7 @@ const LAST_FOLLOWED: Index = 20_000;
 const followed = (entries: readonly Entry[]) => entries.filter(({ index }) => index <= LAST_FOLLOWED);
 
 export interface Surroundings {
-  readonly tell: (node: NodeId, kind: string, detail: Detail) => void;
+  readonly report: (node: NodeId, kind: string, detail: Detail) => void;
   readonly nameOf: (member: MemberId) => string;
   /** Which client had asked for an entry, and when; empty if that is not known. */
   readonly askerOf: (entry: Entry) => Detail;
@@ -41,7 +41,7 @@ export class LogChronicle {
     const { firstIndex: first, lastIndex: last } = storage;
     const read = last < first ? [] : storage.entries(first, last + 1, Number.POSITIVE_INFINITY);
     this.#commits.set(node, core.commit);
-    this.#around.tell(node, "entries-read", {
+    this.#around.report(node, "entries-read", {
       member: core.status().id,
       first,
       entries: this.#numbers(node, followed(read)),
@@ -50,29 +50,33 @@ export class LogChronicle {
 
   /** A member's core has handed out a batch. */
   ready(node: NodeId, core: RaftCore, { append }: Ready): void {
-    const { tell, nameOf } = this.#around;
-    this.#tellOf(node, "entries-appended", append?.entries ?? []);
+    const { report, nameOf } = this.#around;
+    this.#reportEntries(node, "entries-appended", append?.entries ?? []);
     const { role, term } = core;
     const index = Math.min(core.commit, LAST_FOLLOWED);
     if (role === "leader" && index > (this.#commits.get(node) ?? 0)) {
       const holders = core.status().progress.filter(({ match }) => match >= index);
-      tell(node, "entries-committed", { index, term, holders: holders.map(({ member }) => nameOf(member)) });
+      report(node, "entries-committed", {
+        index,
+        term,
+        holders: holders.map(({ member }) => nameOf(member)),
+      });
     }
     this.#commits.set(node, index);
   }
 
   /** Entries have become durable. */
   synced(node: NodeId, entries: readonly Entry[]): void {
-    this.#tellOf(node, "entries-synced", entries);
+    this.#reportEntries(node, "entries-synced", entries);
   }
 
-  #tellOf(node: NodeId, kind: string, all: readonly Entry[]): void {
+  #reportEntries(node: NodeId, kind: string, all: readonly Entry[]): void {
     const entries = this.#numbers(node, followed(all));
-    if (entries.length > 0) this.#around.tell(node, kind, { entries });
+    if (entries.length > 0) this.#around.report(node, kind, { entries });
   }
 
   #numbers(node: NodeId, entries: readonly Entry[]): number[] {
-    const { tell, nameOf, askerOf } = this.#around;
+    const { report, nameOf, askerOf } = this.#around;
     return entries.map((entry) => {
       const { index, term } = entry;
       const rivals = this.#known.get(index) ?? [];
@@ -80,7 +84,7 @@ export class LogChronicle {
       if (known !== undefined) return known.number;
       const number = this.#count++;
       this.#known.set(index, [...rivals, { entry, number }]);
-      tell(node, "entry-made", {
+      report(node, "entry-made", {
         number,
         index,
         term,

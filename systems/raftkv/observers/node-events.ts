@@ -15,13 +15,13 @@ const MOST_LEASES = 20;
 
 export class Chronicle {
   readonly #now: () => Nanos;
-  readonly #tell: (event: ClusterEvent) => void;
+  readonly #report: (event: ClusterEvent) => void;
   /** By member, whom the last snapshot that it was sent names. */
   readonly #sent = new Map<MemberId, Configuration>();
 
-  constructor(now: () => Nanos, tell: (event: ClusterEvent) => void) {
+  constructor(now: () => Nanos, report: (event: ClusterEvent) => void) {
     this.#now = now;
-    this.#tell = tell;
+    this.#report = report;
   }
 
   /** A member has read its disk, and goes on from there. */
@@ -98,7 +98,7 @@ export class Chronicle {
 
   /** Something has happened on a node, now. */
   note(node: NodeId, kind: string, detail: Detail): void {
-    this.#tell({ time: this.#now(), node, kind, detail });
+    this.#report({ time: this.#now(), node, kind, detail });
   }
 }
 

@@ -205,13 +205,13 @@ function effectsOf({ request, user = ROOT }: ApiCall): Unknown[] {
 /** The next revision that a write or a read returned. A stale one is reported, and must not hide an earlier write. */
 function ceilingsOf(observations: readonly Observation[]): number[] {
   let highest = 0;
-  const told = observations.map(({ revision }) => {
+  const reported = observations.map(({ revision }) => {
     if (revision === undefined || revision < highest) return undefined;
     highest = revision;
     return revision;
   });
   let next = Number.POSITIVE_INFINITY;
-  return told
+  return reported
     .reverse()
     .map((revision) => {
       next = revision ?? next;

@@ -123,7 +123,7 @@ function agreement(replicas: Replicas): Finding {
   if (covered.length > 1)
     return notChecked("hashes", {
       missing: `the members hashed different revisions: ${covered.join(", ")}`,
-      remedy: "run it again when no compaction is under way",
+      remedy: "run it again when no compaction is running",
     });
   const hashes = states.map(({ name, hash }) => `${name} ${hash?.value.toString(16)}`);
   if (distinct(states.map(({ hash }) => hash?.value)).length > 1)

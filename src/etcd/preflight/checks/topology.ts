@@ -126,7 +126,7 @@ function leadership({ members, nodes }: TopologyFacts): Finding[] {
     return [
       fail("leader", figure, "split brain: stop writes, and rebuild the cluster from one member's snapshot"),
     ];
-  return [warn("leader", figure, "an election is under way, or a member is cut off: run it again")];
+  return [warn("leader", figure, "an election is in progress, or a member is cut off: run it again")];
 }
 
 function versions({ nodes }: TopologyFacts): Finding[] {
