@@ -31,7 +31,7 @@ export default defineConfig({
     restoreMocks: true,
     unstubEnvs: true,
     projects: [
-      // These share their processes: importing everything anew for each file takes longer than most of them.
+      // These share their processes: importing everything again for each file takes longer than most of them.
       { extends: true, test: { name: "shared", include: [ALL], exclude: PATCHING, isolate: false } },
       { extends: true, test: { name: "isolated", include: PATCHING } },
     ],

@@ -13,7 +13,7 @@ export function countServerCpu(seconds: number): void {
   Atomics.add(servers, 0, BigInt(Math.round(seconds * 1e6)));
 }
 
-/** Gives the CPU-seconds that were used since this call. */
+/** Returns the CPU-seconds that were used since this call. */
 export function cpuClock(): () => number {
   const used = (): number => {
     const { user, system } = cpuUsage();

@@ -42,7 +42,7 @@ export interface FaultOptions {
   readonly regions?: readonly string[] | undefined;
   /** Mean time between the starts of two such faults. */
   readonly interval: Nanos;
-  /** Mean time that such a fault stays in force, less than `interval`. */
+  /** Mean time that such a fault stays active, less than `interval`. */
   readonly span: Nanos;
   /** When the load begins and ends, in the time of the history. The fault has to start in between. */
   readonly load?: { readonly from: Nanos; readonly until: Nanos };
@@ -88,7 +88,7 @@ export class NotInjectedError extends Error {}
 export interface Injector {
   /** Performs `start-NAME`, or another function of the fault; resolves to evidence. */
   invoke(f: string, value: Json): Promise<Json>;
-  /** Undoes everything still in force; safe to call at any time, any number of times. */
+  /** Undoes everything still active; safe to call at any time, any number of times. */
   heal(): Promise<Json>;
   /** The fault's hits: how often it has taken effect so far. 0 after a run makes the run vacuous. */
   bites(): number;

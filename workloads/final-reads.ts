@@ -8,7 +8,7 @@ import { MILLISECOND } from "../core/runtime/runtime.ts";
 
 export const FINAL_ATTEMPTS = 10;
 
-/** Until it succeeds: the first requests after a loss of power are lost, as their connections are half-open. */
+/** Until it succeeds: the first requests after a power loss are lost, as their connections are half-open. */
 export function finalRead<S extends Signature>(read: Call<S>): OpGenerator<S> {
   return untilOk(limit(FINAL_ATTEMPTS, repeat(read)));
 }

@@ -73,13 +73,13 @@ export const workloads: readonly WorkloadFactory<KvApi>[] = [
   none,
 ];
 
-/** Those that need a real server with etcd's API. */
+/** The workloads that need a real server with etcd's API. */
 export const serverWorkloads: readonly WorkloadFactory<unknown>[] = [lapseWorkload];
 
 /** Those that read an `effects` service. A project's own workload takes the name, or the client, of any of them. */
 export const effectWorkloads: readonly WorkloadFactory<unknown>[] = [jobs, outbox, leader];
 
-/** Those that ask for one of the small clients of `clients.ts`. */
+/** The workloads that need one of the small clients of `clients.ts`. */
 export const genericWorkloads: readonly WorkloadFactory<unknown>[] = [
   genericRegister,
   genericSet,

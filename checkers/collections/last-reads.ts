@@ -10,7 +10,7 @@ type Adding<Out extends Json> = {
 };
 
 /**
- * Reads after which their processes did nothing more, and that began when no add was under way any more. None in a
+ * Reads after which their processes did nothing more, and that began when no add was in progress any more. None in a
  * history whose end is not known. With `settle`, only those that began so long after the last add and the last fault.
  */
 export function lastReads<Out extends Json>(

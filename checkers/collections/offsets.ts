@@ -17,9 +17,9 @@ export type ConsumerSignature = {
     in: readonly [readonly ["send", key: string, message: number]];
     out: readonly [readonly ["send", key: string, readonly [offset: number, message: number]]];
   };
-  /** Gives what follows the consumer's offsets, and moves them past it. */
+  /** Returns what follows the consumer's offsets, and moves them past it. */
   poll: { in: readonly [readonly ["poll"]]; out: readonly [readonly ["poll", Messages]] };
-  /** Gives the offsets that the consumer has from now on. */
+  /** Returns the offsets that the consumer has from now on. */
   assign: {
     in: { readonly keys: readonly string[]; readonly from: "committed" | "beginning" };
     out: Offsets;
@@ -50,7 +50,7 @@ class Consumers {
     number,
     Map<string, { readonly offset: number; readonly isFirst: boolean }>
   >();
-  /** By key: the greatest offset that a settled poll returned, and the last such poll that returned nothing. */
+  /** For each key, the greatest offset that a settled poll returned, and the last such poll that returned nothing. */
   readonly #reached = new Map<string, number>();
   readonly #ends = new Map<string, Call>();
 

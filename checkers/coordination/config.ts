@@ -48,7 +48,7 @@ class ConfigCheck {
   readonly #updates = new Map<number, Update>();
   /** For each version, the token that made it and the operation that shows this. */
   readonly #made = new Map<number, { readonly token: number; readonly by: Acknowledged | Sight }>();
-  /** By token: the version it made. */
+  /** For each token, the version it made. */
   readonly #versions = new Map<number, { readonly version: number; readonly by: Acknowledged | Sight }>();
   readonly #placed: Placed[] = [];
   #acknowledged = 0;

@@ -53,7 +53,7 @@ export interface Known {
   readonly origins: Origins;
   /** Asked for when the first revision without an owner comes. */
   gaps(): Gaps;
-  /** By revision: the write to try first. */
+  /** For each revision, the write to try first. */
   readonly guess: ReadonlyMap<number, EtcdRecord>;
 }
 

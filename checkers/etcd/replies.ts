@@ -31,7 +31,7 @@ export class Reply {
     return this.#columns.completeIndex[this.row] as number;
   }
 
-  /** Made anew each time. */
+  /** Made again each time. */
   get record(): Exclude<EtcdRecord & { readonly type: "ok" }, { readonly f: "compact" | "watch" }> {
     return operationAt(this.#columns, this.row) as never;
   }

@@ -50,7 +50,7 @@ export class Store {
   /** Whether changes are to be taken back, perhaps. */
   reversible = false;
   readonly #versions: (Version | undefined)[];
-  /** By lease: the ranks of the keys attached to it. */
+  /** For each lease, the ranks of the keys attached to it. */
   readonly #attached = new Map<string, Set<number>>();
   readonly #granted = new Map<string, Lease>();
   readonly #changes: Change[] = [];

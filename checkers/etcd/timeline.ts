@@ -59,7 +59,7 @@ export class Timeline {
   last: number;
   /** All replies with a revision, by invocation. */
   readonly replies: Replies;
-  /** By revision: the place among the replies of the acknowledged write that made it; of several, the first. */
+  /** For each revision, the place among the replies of the acknowledged write that made it; of several, the first. */
   readonly writes: ByRevision<number>;
   readonly pastReads: PastRead[] = [];
   /** Acknowledged grants and revocations by revision; a revocation that deleted keys made that revision. */
@@ -189,7 +189,7 @@ export class Timeline {
     });
   }
 
-  /** By revision: what replies show of changes that no acknowledged write made. */
+  /** For each revision, what replies show of changes that no acknowledged write made. */
   facts(): ReadonlyMap<number, readonly Fact[]> {
     const facts = new Map<number, Fact[]>();
     const seen = new Set<string>();

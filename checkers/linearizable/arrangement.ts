@@ -6,7 +6,7 @@
  * invocation. In the order, every value lasts from one boundary to the next. A boundary is the moment right after
  * some event; it may lie anywhere from the last invocation before it in the order to the first completion after it.
  * Who excludes a value needs one of its two boundaries inside the own interval. So a value begins later than it
- * could, or another block comes earlier than it must, or a pending write that nobody met takes effect after all.
+ * could, or another block comes earlier than it must, or a pending write that no operation observed takes effect after all.
  *
  * This is one pass without going back, so it may leave exclusions unordered that another arrangement would have ordered.
  */
@@ -35,7 +35,7 @@ export class Arrangement {
   readonly #exclusions: Int32Array;
   readonly #excluding: (value: number) => Int32Array;
   readonly #spare: Spare;
-  /** By value: the first completion from there on, in the order of the blocks. */
+  /** For each value, the first completion from there on, in the order of the blocks. */
   readonly #latest: Int32Array;
   /** In the order found: a value, or the complement of a pending operation that covers the one before; and its begin. */
   readonly #segments: number[] = [];
@@ -186,7 +186,7 @@ export class Arrangement {
     return groupedBy(home, count, this.#exclusions);
   }
 
-  /** By value: the first completion from there on. */
+  /** For each value, the first completion from there on. */
   #completions(): Int32Array {
     const { accesses, values, writer, readers, readersFrom } = this.#relation;
     const latest = new Int32Array(values);
@@ -234,7 +234,7 @@ function byValue({ accesses }: ReadsFrom, exclusions: Int32Array): (value: numbe
   const excluded = exclusions.map((exclusion) => excludes[exclusion] as number);
   const { from, sorted } = groupedBy(excluded, values, exclusions);
   const none = new Int32Array(0);
-  // Values that nobody met have more numbers than the accesses know of.
+  // Values that no operation observed have more numbers than the accesses know of.
   return (value) => {
     const start = from[value];
     return start === undefined || start === from[value + 1] ? none : sorted.subarray(start, from[value + 1]);
@@ -247,7 +247,7 @@ class Spare {
   /** Plain writes, by invocation, and how many of them are used. */
   readonly #writes: number[] = [];
   #used = 0;
-  /** By value: the first compare-and-set from it. */
+  /** For each value, the first compare-and-set from it. */
   readonly #swaps = new Map<number, number>();
 
   constructor({ accesses, leaves }: ReadsFrom) {

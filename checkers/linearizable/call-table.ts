@@ -17,7 +17,7 @@ export class CallTable {
   readonly objects: readonly string[];
   /** The calls of object i are those from `from[i]` up to `from[i + 1]`, by invocation. */
   readonly from: Int32Array;
-  /** By call: the row of its operation in the columns of the history. */
+  /** For each call, the row of its operation in the columns of the history. */
   readonly rows: Int32Array;
   /** By call: which of those of its operation it is; not there if all operations have one. */
   readonly nth: Int32Array | undefined;

@@ -15,7 +15,7 @@ export class Contradiction {
   readonly #relation: ReadsFrom;
   /** Whether a compare-and-set can be taken for a write. */
   readonly #blinds: boolean;
-  /** By operation: whether it can be taken for a write. */
+  /** For each operation, whether it can be taken for a write. */
   readonly #members = new Map<number, boolean>();
 
   constructor(relation: ReadsFrom, blinds: boolean) {

@@ -14,7 +14,7 @@ export class Demand {
   readonly #pendingWrites: Int32Array;
   /** 1 for pending operations that do the same in every state. */
   readonly blind: Uint8Array;
-  /** By state: how many required operations not yet placed read it, how many operations not yet placed write it. */
+  /** For each state, how many required operations not yet placed read it, how many operations not yet placed write it. */
   readonly #readers: Int32Array;
   readonly #writers: Int32Array;
 
@@ -60,7 +60,7 @@ export class Demand {
     count(this.#writers, this.#pendingWrites[i] as number, by);
   }
 
-  /** True if leaving `state` leaves more than `leaver` readers of it behind for ever. */
+  /** True if leaving `state` leaves more than `leaver` readers of it behind forever. */
   strands(state: number, leaver: number): boolean {
     return (
       state < this.#readers.length && this.#writers[state] === 0 && (this.#readers[state] as number) > leaver

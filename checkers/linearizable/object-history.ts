@@ -9,7 +9,7 @@ export interface ObjectHistory<In, Out> {
   readonly intervals: Intervals;
   /** Undefined if there is more to the operations than values. */
   readonly accesses: Accesses | undefined;
-  /** What was asked and answered; made anew each time. */
+  /** What was asked and answered; made again each time. */
   called(position: number): Called<In, Out>;
   action(position: number): Action<In, Out>;
   /** All; kept once they are made. */

@@ -79,7 +79,7 @@ export class Part<S extends Signature, State, In, Out> implements OpenPart {
     );
   }
 
-  /** Reads them anew each time: of many objects, those of one are needed at once. */
+  /** Reads them again each time: of many objects, those of one are needed at once. */
   operations(): PartOperations<S, State, In, Out> {
     return new PartOperations(this.#reading, this.#calls);
   }

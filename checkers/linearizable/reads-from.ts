@@ -6,17 +6,17 @@ export const NOBODY = -2;
 
 /**
  * Operations are numbers: their positions in the accesses. Values are those of the accesses, and some more: a value
- * that was written several times, and that nobody met, has one number for each of its writers.
+ * that was written several times, and that no operation observed, has one number for each of its writers.
  */
 export interface ReadsFrom {
   readonly accesses: Accesses;
   /** How many values there are. */
   readonly values: number;
-  /** By value: the operation that wrote it, `NOBODY`, or `NONE` if none did or it may be left out. */
+  /** For each value, the operation that wrote it, `NOBODY`, or `NONE` if none did or it may be left out. */
   readonly writer: Int32Array;
-  /** By operation: the value it leaves behind; `NONE` if it writes none, or may be left out. */
+  /** For each operation, the value it leaves behind; `NONE` if it writes none, or may be left out. */
   readonly leaves: Int32Array;
-  /** By value: the one that a compare-and-set put in its place, or `NONE`. */
+  /** For each value, the one that a compare-and-set put in its place, or `NONE`. */
   readonly next: Int32Array;
   /** The operations that only read value v, by invocation, are `readers[readersFrom[v]]` up to `readersFrom[v + 1]`. */
   readonly readers: Int32Array;

@@ -10,9 +10,9 @@ export class Timeline {
   /** Positions in the list of actions by invocation: of the required operations, and of the pending ones. */
   readonly required: Int32Array;
   readonly pending: Int32Array;
-  /** By required operation: its place among the completions. */
+  /** For each required operation, its place among the completions. */
   readonly rank: Int32Array;
-  /** By required operation: how many required and pending calls come before its return. */
+  /** For each required operation, how many required and pending calls come before its return. */
   readonly callsBefore: Int32Array;
   readonly pendingBefore: Int32Array;
   /**

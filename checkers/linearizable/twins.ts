@@ -3,7 +3,7 @@ import type { Access, Action, Model } from "./model.ts";
 import type { Timeline } from "./timeline.ts";
 
 export interface Twins {
-  /** By required operation: the same number for those that do and answer the same; -1 if there is no other one. */
+  /** For each required operation, the same number for those that do and answer the same; -1 if there is no other one. */
   readonly groups: Int32Array;
   readonly groupCount: number;
   /** For each pending operation the identical one invoked just before it, or -1. */

@@ -177,7 +177,7 @@ export function withoutExpendable<State, In, Out>(
  * what makes them right. One that comes after them, or before anybody wrote that value, cannot.
  */
 class Exclusions<In, Out> {
-  /** By value: when the last operation that excludes it completed, and when its first writer was invoked. */
+  /** For each value, when the last operation that excludes it completed, and when its first writer was invoked. */
   readonly #values = new Map<string, { lastCompleted: number; firstWritten: number }>();
 
   constructor(model: Model<unknown, In, Out>, items: readonly Item<In, Out>[]) {

@@ -47,14 +47,14 @@ function registerOfPrefixes(operations: ObjectHistory<KvCall, Json>): RegisterVi
   const { length } = operations;
   const words = new Words(length);
   const kinds = new Uint8Array(length);
-  /** By position: what is put or appended, or what a get shows. */
+  /** For each position, what is put or appended, or what a get shows. */
   const texts: (string | undefined)[] = [];
   for (let position = 0; position < length; position++) {
     const { input, output } = operations.called(position);
     kinds[position] = input.f === "get" ? GET : input.f === "put" ? PUT : APPEND;
     texts.push(input.f === "get" ? textOf(output) : input.value);
   }
-  /** By position: the word that is put or appended; an empty put goes back to the beginning. */
+  /** For each position, the word that is put or appended; an empty put goes back to the beginning. */
   const wordOf = new Int32Array(length).fill(NONE);
   texts.forEach((text, position) => {
     const kind = kinds[position];

@@ -152,7 +152,7 @@ export interface Step {
 /** Numbers for strings that are made of words; the empty one is 0. */
 export class Strings {
   readonly #words: Words;
-  /** By word, the first step it makes: from where, or `NONE`, and to where. Most make no other one. */
+  /** For each word, the first step it makes: from where, or `NONE`, and to where. Most make no other one. */
   readonly #from: Int32Array;
   readonly #to: Int32Array;
   /** The steps after the first by word, and what they lead to, by where they are from and the word. */
@@ -219,7 +219,7 @@ export class Strings {
     return first === undefined ? [] : [first, ...(this.#more.get(word) ?? [])];
   }
 
-  /** The number of a string that nobody saw. */
+  /** The number of a string that no operation saw. */
   unseen(): number {
     return this.#count++;
   }

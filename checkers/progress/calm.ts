@@ -1,11 +1,11 @@
-/** When no fault was in force, by what the nemesis recorded. */
+/** When no fault was active, by what the nemesis recorded. */
 import { faultCall } from "../../core/history/fault-call.ts";
 import type { History } from "../../core/history/history.ts";
 import { lowerBound } from "../bisect.ts";
 
 /**
  * For each event of the history, the index of the one since which the nemesis has been idle with every fault healed;
- * -1 if it is not. A fault whose start or heal has an unknown outcome is in force until a heal succeeds.
+ * -1 if it is not. A fault whose start or heal has an unknown outcome is active until a heal succeeds.
  */
 export function calmSince(history: Pick<History, "nemesis">): (index: number) => number {
   const inForce = new Set<string>();

@@ -1,6 +1,6 @@
 /**
- * Whoever lags catches up without new traffic: while no fault is in force, a node that follows one leader must not stay
- * at one revision for long if a write with a later one has been acknowledged. Any step forward starts the wait anew, so
+ * Whoever lags catches up without new traffic: while no fault is active, a node that follows one leader must not stay
+ * at one revision for long if a write with a later one has been acknowledged. Any step forward starts the wait again, so
  * a long backlog is no stall.
  */
 import type { Checker } from "../../core/checker.ts";

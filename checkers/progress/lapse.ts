@@ -94,7 +94,7 @@ export function lapse(settings: LapseSettings): Checker<LapseSignature> {
   };
 }
 
-/** Whether no fault was in force from the start of one operation to the end of another. */
+/** Whether no fault was active from the start of one operation to the end of another. */
 function calmBetween(
   history: History<LapseSignature>,
 ): (from: Polls<Lapsing>, to: Polls<Lapsing>) => boolean {

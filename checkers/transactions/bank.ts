@@ -90,7 +90,7 @@ export function bankChecker(options: BankCheckerOptions): Checker<BankSignature>
   };
 }
 
-/** Gives by how much the total is wrong; 0 if an account has no balance. */
+/** Returns by how much the total is wrong; 0 if an account has no balance. */
 function checkBalances(read: AnyRead, options: BankCheckerOptions, findings: Findings): number {
   const { accounts, others = [], total, overdrafts } = options;
   const balances = balancesIn(read.output);

@@ -38,9 +38,9 @@ export class CommitOrder {
   /** Stands for what was there before all transactions. */
   readonly initial: number;
   readonly #edges: Edge[] = [];
-  /** By transaction: what it read from others, in order. */
+  /** For each transaction, what it read from others, in order. */
   readonly #reads: readonly (readonly Read[])[];
-  /** By transaction: its session and its position there; NONE if it had no effect that anybody saw. */
+  /** For each transaction, its session and its position there; NONE if it had no effect that anybody saw. */
   readonly #session: Int32Array;
   readonly #position: Int32Array;
   #sessions = 0;

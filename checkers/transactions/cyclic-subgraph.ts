@@ -5,7 +5,7 @@
 import { type Dependencies, type Mask, PASS } from "./dependencies.ts";
 import { type Components, components, type Digraph, digraph } from "./digraph.ts";
 
-/** Edges between nodes numbered anew from 0, in the order of where they begin. */
+/** Edges between nodes, renumbered from 0, in the order of where they begin. */
 export interface Tangle extends Digraph {
   readonly from: Int32Array;
   readonly codes: Uint8Array;

@@ -1,6 +1,6 @@
 /**
  * The numbers that the store gives to versions of lists. They are claims: a longer list must have a greater number.
- * Those that hold tell the order of appends that nobody read.
+ * Those that hold tell the order of appends that no operation read.
  */
 import type { Json } from "../../core/history/op.ts";
 import { digraph } from "./digraph.ts";
@@ -20,7 +20,7 @@ interface Claim {
 
 const UNSEEN = Number.POSITIVE_INFINITY;
 
-/** Finds versions that contradict the lists, and extends the lists by what nobody read where they do not. */
+/** Finds versions that contradict the lists, and extends the lists by what no operation read where they do not. */
 export function applyListVersions(lists: Lists, discoveries: Discoveries): void {
   if (lists.table.versions === undefined) return;
   const behind = new Map<number, readonly number[]>();
@@ -51,7 +51,7 @@ function claimsOf(lists: Lists): Map<number, Claim[]> {
   const versions = table.versions as Float64Array;
   const accesses: number[] = [];
   const transactions: number[] = [];
-  /** By key, the last transaction that appended, as seen from the end. */
+  /** For each key, the last transaction that appended, as seen from the end. */
   const appender = new Int32Array(table.keys.length).fill(NONE);
   for (let t = table.size - 1; t >= 0; t--) {
     if (table.outcome[t] !== OK) continue;

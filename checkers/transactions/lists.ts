@@ -20,7 +20,7 @@ export class Lists {
   start: Int32Array;
   chain: Int32Array;
   readonly readLength: Int32Array;
-  /** By value: its position in the chain of its key, NONE if it is not there. */
+  /** For each value, its position in the chain of its key, NONE if it is not there. */
   position: Int32Array;
   /**
    * By access that read: the length of what it read, if that is a prefix of the chain; else `-2 - i`, where `i` is
@@ -29,7 +29,7 @@ export class Lists {
   readonly length: Int32Array;
   /** Reads that are no prefix of the longest, as values of the table. */
   readonly odd: readonly Int32Array[];
-  /** By key, the access of its longest read. */
+  /** For each key, the access of its longest read. */
   readonly longest: Int32Array;
   /** By key: 1 if some read is odd. */
   readonly contradicted: Uint8Array;
@@ -72,7 +72,7 @@ export class Lists {
     this.position = this.#positions();
   }
 
-  /** Puts elements that nobody read behind the others of their keys: by key, values in their order. */
+  /** Puts elements that no operation read behind the others of their keys: by key, values in their order. */
   extend(behind: ReadonlyMap<number, readonly number[]>): void {
     if (behind.size === 0) return;
     const { start, chain } = this;

@@ -6,7 +6,7 @@ export class PairNumbers {
   count = 0;
   #a = new Int32Array(1 << 10);
   #b = new Int32Array(1 << 10);
-  /** By slot of the hash table, the number of the pair there. */
+  /** For each slot of the hash table, the number of the pair there. */
   #slots = new Int32Array(1 << 11).fill(EMPTY);
 
   /** The number of a pair, a new one if it was not there. */

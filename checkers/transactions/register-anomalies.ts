@@ -10,7 +10,7 @@ export function findRegisterAnomalies(registers: Registers, discoveries: Discove
   const { predicate } = table;
   const key = (at: number): string => show(table.keys[table.key[at] as number] as Json);
   const value = (v: number): string => show(table.scalarOf(v));
-  /** By value: the write of the first transaction that read it and then wrote the key. */
+  /** For each value, the write of the first transaction that read it and then wrote the key. */
   const updater = new Map<number, number>();
   for (let t = 0; t < table.size; t++) {
     if (table.outcome[t] !== OK) continue;

@@ -12,15 +12,15 @@ import type { VersionOrder } from "./versions.ts";
 
 export class Registers {
   readonly table: TransactionTable;
-  /** By access that read: the value; NONE if it is not known what was read. */
+  /** For each access that read, the value; NONE if it is not known what was read. */
   readonly read: Int32Array;
-  /** By key, the value that stands for none: what a read gives as null. NONE if never read. */
+  /** For each key, the value that stands for none: what a read gives as null. NONE if never read. */
   readonly initial: Int32Array;
   /** By access: 1 if it read what came from outside: nothing in its transaction wrote the key before. */
   readonly external: Uint8Array;
   /** By access: the one before it on the same key in the same transaction. */
   readonly previous: Int32Array;
-  /** By value: whether its transaction overwrote it itself. */
+  /** For each value, whether its transaction overwrote it itself. */
   readonly intermediate: Uint8Array;
 
   /** Throws MalformedTransaction. */
@@ -72,7 +72,7 @@ export class Registers {
         dependencies.add(writer, items.targets[at] as number, wr, k);
     }
     const { offsets, targets: steps } = order.byVersion(table.valueCount);
-    /** By transaction, the last version that it is known to have overwritten: who read that depends on it already. */
+    /** For each transaction, the last version that it is known to have overwritten: who read that depends on it already. */
     const overwritten = new Int32Array(table.size).fill(NONE);
     const next: number[] = [];
     for (let v = 0; v < table.valueCount; v++) {
@@ -103,7 +103,7 @@ export class Registers {
     }
   }
 
-  /** By value, the transactions that read it from outside, once each: as such, or as what a range did not find. */
+  /** For each value, the transactions that read it from outside, once each: as such, or as what a range did not find. */
   #readers(predicate: boolean): Digraph {
     const { table } = this;
     const reads = new Int32Array(table.key.length);

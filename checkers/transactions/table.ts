@@ -55,10 +55,10 @@ export class TransactionTable {
   readonly keys: readonly Json[];
   /** Number of values. */
   valueCount = 0;
-  /** By value: the access that wrote it, NONE if nobody did, and its transaction. */
+  /** For each value, the access that wrote it, NONE if nobody did, and its transaction. */
   writer: Int32Array;
   writerTransaction: Int32Array;
-  /** By key: whether some value was written to it twice, so that a read does not tell who wrote what it saw. */
+  /** For each key, whether some value was written to it twice, so that a read does not tell who wrote what it saw. */
   readonly ambiguous: Uint8Array;
   /** Two writes of one value, the first such pair of the history. */
   readonly duplicate: readonly [number, number] | undefined;
@@ -67,7 +67,7 @@ export class TransactionTable {
   readonly #keyNumbers = new Map<number, number>();
   /** Of pairs of a key and the code of a value. */
   readonly #values = new PairNumbers();
-  /** By text, the code that stands for all equal lists or objects. */
+  /** For each text, the code that stands for all equal lists or objects. */
   readonly #compounds = new Map<string, number>();
   #length = 0;
 

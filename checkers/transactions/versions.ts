@@ -259,7 +259,7 @@ class Inference {
   #inRealTime(): void {
     const { table } = this.#registers;
     const { invoked, completed } = table;
-    /** By key: the meetings that may immediately precede what is to come. */
+    /** For each key, the meetings that may immediately precede what is to come. */
     const recent: number[][] = Array.from(table.keys, () => []);
     this.#eachMeeting((t, at, k) => {
       const begun = invoked[t] as number;

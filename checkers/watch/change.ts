@@ -48,7 +48,7 @@ export interface Entry {
   readonly claims: Claim[];
   /** The change of the same key before it. */
   before: Entry | undefined;
-  /** Writes of unknown outcome that nobody saw must lie between `before` and this. */
+  /** Writes of unknown outcome that no operation saw must lie between `before` and this. */
   hidden: boolean;
   /** All watches that report it say the same, and nothing else than what is so. */
   agreed: boolean;

@@ -34,7 +34,7 @@ export class ReaperHandle {
     });
   }
 
-  /** Heals what is in force, and removes the namespace. */
+  /** Heals what is active, and removes the namespace. */
   async end(): Promise<Reply> {
     const reply = await this.send({ kind: "end" });
     if (this.#child.connected) this.#child.disconnect();

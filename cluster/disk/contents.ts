@@ -43,7 +43,7 @@ export class Contents {
     return bytes;
   }
 
-  /** All that is no hole, page by page: the last may reach beyond the end. */
+  /** The pages that are not holes. The last one may reach beyond the end of the file. */
   pages(): Iterable<readonly [index: number, page: Uint8Array]> {
     return this.#cache;
   }
@@ -88,7 +88,7 @@ export class Contents {
     return sync;
   }
 
-  /** Those that were asked for earlier are complete as well. */
+  /** Completes a sync, and with it all that were requested earlier. */
   endSync(sync: ContentsSync): void {
     const complete = this.#syncs.splice(0, this.#syncs.indexOf(sync) + 1);
     for (const { pages, size } of complete) {

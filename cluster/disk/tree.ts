@@ -1,5 +1,5 @@
 /**
- * A file system with a memory of what of it would survive a loss of power: contents page by page, and each change of a
+ * A file system with a memory of what of it would survive a power loss: contents page by page, and each change of a
  * directory by itself. It does what `SimulatedDisk` does, for programs that write anywhere in a file.
  *
  * Without a journal a name is durable only when its directory was synced, which is all that POSIX guarantees. With one,
@@ -20,7 +20,7 @@ export interface Attributes {
 /** What has a name. */
 abstract class Named {
   readonly attributes: Attributes;
-  /** Where it would be found after a loss of power. */
+  /** Where it would be found after a power loss. */
   kept: Place | undefined;
 
   constructor(attributes: Attributes) {
@@ -51,12 +51,12 @@ export interface NameChange {
   readonly to: Place | undefined;
 }
 
-/** What a loss of power took; torn pages survived in part. A type, so that it is also Json. */
+/** What a power loss took; torn pages survived in part. A type, so that it is also Json. */
 export type DiskLoss = {
   readonly lostPages: number;
   readonly tornPages: number;
   readonly lostNames: number;
-  /** Those that lost or tore a page. */
+  /** The files that lost or tore a page. */
   readonly files: readonly string[];
 };
 
@@ -110,7 +110,7 @@ export class FileTree {
     return { lostPages, tornPages, lostNames, files };
   }
 
-  /** Shows what there is after a loss of power. */
+  /** Shows what there is after a power loss. */
   restart(directory = this.root): void {
     this.#changes = [];
     directory.names.clear();
@@ -121,7 +121,7 @@ export class FileTree {
     }
   }
 
-  /** Files that a loss of power could not take altogether, by their paths. */
+  /** Files that a power loss could not take altogether, by their paths. */
   *keptFiles(directory = this.root, path = ""): Generator<readonly [path: string, file: File]> {
     for (const [name, item] of directory.keptNames)
       if (item instanceof File) yield [path + name, item];

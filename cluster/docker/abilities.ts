@@ -12,7 +12,7 @@ import { helperImage } from "./images/helper-image.ts";
 import { RunNetwork } from "./network/network.ts";
 
 export const REAPER = "cluster/docker/reaper";
-/** Those that depend on the daemon or the machine. */
+/** The abilities that depend on the daemon or the machine. */
 export const MACHINE: readonly Ability[] = [
   "links",
   "clients",

@@ -60,7 +60,7 @@ export class DockerMachines implements Machines {
     this.#order = order;
   }
 
-  /** Whoever calls it has to call `close`, also if it rejects. */
+  /** The caller must call `close`, even if this rejects. */
   async open(): Promise<void> {
     const { plan, system, layout, needs, resources, logs } = this.#order;
     const docker = await connect();

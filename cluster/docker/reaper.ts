@@ -1,4 +1,4 @@
-/** Who cleans up after a run whose members are containers. */
+/** The reaper of a run whose nodes are containers. */
 import { reapAtTheEnd } from "../real/reap.ts";
 import { removeRun } from "./daemon/removal.ts";
 

@@ -36,7 +36,7 @@ export interface Service extends Host {
 export interface Layout {
   /** Named n1, n2, … */
   readonly nodes: readonly Service[];
-  /** The same as the plan's upgrade leaves them, if it has one. */
+  /** The services after the plan's upgrade, if it has one. */
   readonly upgraded?: readonly Service[];
   readonly helpers: readonly Service[];
   /** Where they listen, as far as that is declared beside the system's `ports`. */

@@ -96,7 +96,7 @@ export class ServedDisks {
   }
 
   /**
-   * The first of three steps of a loss of power: decides what will be left. From now on nothing becomes durable, and
+   * The first of three steps of a power loss: decides what will be left. From now on nothing becomes durable, and
    * whoever waits for a sync waits on. Then nobody must hear from the member any more.
    */
   async powerFails(disk: string): Promise<DiskLoss> {

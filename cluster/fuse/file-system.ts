@@ -110,7 +110,7 @@ export class FileSystem {
     return loss;
   }
 
-  /** Shows what there is after a loss of power. Nobody must have a file open. */
+  /** Shows what there is after a power loss. Nobody must have a file open. */
   restart(): void {
     this.tree.restart();
   }

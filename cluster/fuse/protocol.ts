@@ -54,7 +54,7 @@ export type Request =
       readonly node: Handle;
       readonly offset: number;
       readonly bytes: Uint8Array;
-      /** It has to be durable when it is answered. */
+      /** Whether the write has to be durable before the reply. */
       readonly sync: boolean;
     }
   | { readonly kind: "sync"; readonly node: Handle }

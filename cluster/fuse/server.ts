@@ -1,6 +1,6 @@
 /**
  * The program that serves the disks of a run: one mount for each, all in one process. It is not the tester's own, for
- * whoever waits for a file on a disk that it serves itself waits for ever.
+ * whoever waits for a file on a disk that it serves itself waits forever.
  *
  * Its argument is a `Service` as JSON. What is done to a disk comes as `Command`s over the channel that it was forked
  * with; when that ends, so does it, and its mounts.
@@ -78,7 +78,7 @@ function write(device: number, parts: readonly Uint8Array[]): void {
   try {
     fs.writevSync(device, parts);
   } catch (error) {
-    // Whoever asked is dead, or the disk is not mounted any more.
+    // The requesting process is dead, or the disk is not mounted any more.
     if (!["ENOENT", "ENODEV"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
   }
 }

@@ -13,7 +13,7 @@ const CLIENTS_NUMBER = 254;
 const FIRST_EPHEMERAL = 32_768;
 const EPHEMERAL_PORTS = 28_232;
 
-/** Of the node at this position of the cluster, from 0. */
+/** The address of the node at this position of the cluster, counted from 0. */
 export function addressAt(position: number): string {
   return `${SUBNET}.${position + 1}`;
 }

@@ -11,7 +11,7 @@ export interface NodeCommand {
   readonly args: readonly string[];
   /** Node's own options. */
   readonly options: readonly string[];
-  /** Those that tune Node, without their dashes, and their values. */
+  /** The flags that tune Node, without their dashes, and their values. */
   readonly flags: readonly (readonly [name: string, value: string])[];
   /** What `--require` and `--import` name. */
   readonly preloads: readonly { readonly specifier: string; readonly isModule: boolean }[];

@@ -12,7 +12,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { mapFrame } from "./modules/source-maps.ts";
 import { asTester } from "./watchdog.ts";
 
-/** Whoever reaches the inspector can run any code. */
+/** Anything that can reach the inspector can run code, so it listens only on loopback. */
 const LOOPBACK = "127.0.0.1";
 
 /** The first block of the user's code that is entered from `time` on. */

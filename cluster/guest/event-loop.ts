@@ -117,7 +117,7 @@ export class EventLoop {
     if (this.alive && !this.#windingDown) this.surroundings.scheduler.abort(error);
   }
 
-  /** Nobody handles a rejection. */
+  /** Called for an unhandled rejection. */
   rejected(reason: unknown, _promise: unknown): void {
     this.uncaught(reason);
   }

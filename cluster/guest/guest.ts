@@ -32,7 +32,7 @@ export interface GuestProgram {
   readonly env?: { readonly [name: string]: string | number } | undefined;
   /** The node's directory by default. */
   readonly cwd?: string | undefined;
-  /** Of a child process, whose environment is `env` alone. */
+  /** Only a child process has this. Its environment is `env` alone. */
   readonly parentage?: Parentage;
 }
 

@@ -21,7 +21,7 @@ export function kindOf({ node, simulation, lockstep }: System): "native" | "lock
   return lockstep === undefined ? "guest" : "lockstep";
 }
 
-/** Of the nodes that are guests. Throws UsageError if a command cannot be one. */
+/** The launches of the nodes that are guests. Throws UsageError if a command cannot run as one. */
 export function launchesOf(system: System, plan: Plan): ReadonlyMap<NodeId, Launch> {
   const launches = new Map<NodeId, Launch>();
   for (const service of guestsOf(system, plan))

@@ -19,9 +19,9 @@ const QUOTED = 300;
 
 /** The log of one incarnation. */
 export interface Life {
-  /** It may have given up for good reason. */
+  /** Whether the node may have exited for a good reason. */
   excused: boolean;
-  /** It has logged that it gives up. */
+  /** Whether the node has logged that it is about to exit. */
   expectsExit: boolean;
   lines: number;
   readonly fatal: string[];
@@ -85,7 +85,7 @@ export class NodeLogs {
     );
   }
 
-  /** As NODE.log, each line after its true time. */
+  /** Writes NODE.log, with each line's true time in front. */
   write(directory: string): void {
     mkdirSync(directory, { recursive: true });
     for (const [node, events] of this.#kept) {

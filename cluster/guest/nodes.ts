@@ -44,7 +44,7 @@ export class GuestNodes {
   readonly #nodes = new Map<NodeId, GuestNode>();
   /** The load has begun. */
   #isUp = false;
-  /** All faults are healed, and all nodes have served since. */
+  /** Whether all faults are healed, and all nodes have served since. */
   #hasRecovered = false;
 
   constructor(simulation: Simulation, system: System) {

@@ -52,7 +52,7 @@ export function createProcess(
     enumerable: true,
     configurable: true,
   });
-  // By it, `fork` knows what to leave out of `execArgv`.
+  // `fork` uses this to know what to leave out of `execArgv`.
   if ("source" in command.main) Reflect.set(own, "_eval", command.main.source);
   return Object.assign(own, {
     [Symbol.toStringTag]: "process",

@@ -78,7 +78,7 @@ export class NeverFinalizes {
 export class Realm {
   readonly context: vm.Context;
   readonly globals: typeof globalThis;
-  /** For a prototype of the tester's realm, this realm's. */
+  /** Maps a prototype of the tester's realm to that of this realm. */
   readonly #twins = new Map<unknown, object>();
 
   constructor(random: () => number, hasOwnMicrotasks = false) {

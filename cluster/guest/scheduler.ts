@@ -23,9 +23,9 @@ const runMicrotasks = (process as unknown as { _tickCallback(): void })._tickCal
 /** Taken before the clock is patched. */
 const realNow = performance.now.bind(performance);
 const SLICE_MS = 200;
-/** Of real time, for a slice that waits for ever. */
+/** The limit in real time for a slice that waits forever. */
 const TIMEOUT_MS = 600_000;
-/** For so long a process counts as starting. */
+/** How long a process counts as starting. */
 const STARTUP: Nanos = 100 * MILLISECOND;
 const SLICE = Symbol.for("faultline.slice");
 const callSlice = new Script('globalThis[Symbol.for("faultline.slice")]()', { filename: "faultline:slice" });

@@ -11,7 +11,7 @@ export interface Warnings {
   onWarning(warning: unknown): void;
 }
 
-/** For `guest.local`. */
+/** A factory for `guest.local`. */
 export function warningsOf(guest: Guest): Warnings {
   const disabled: string[] = [];
   const modules: { readonly [id: string]: object } = {

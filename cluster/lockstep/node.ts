@@ -76,7 +76,7 @@ export class ServerNode extends EventLoop {
     });
   }
 
-  /** As SIGKILL. */
+  /** Ends the node as SIGKILL does. */
   override end(): void {
     super.end();
     this.#machine?.kill();

@@ -19,7 +19,7 @@ const SIGNALLED = 128;
 
 interface Slot {
   readonly log: ServerLog;
-  /** From the node's first start on. */
+  /** Set at the node's first start. */
   machine: Machine | undefined;
   incarnation: ServerNode | undefined;
   hasServed: boolean;
@@ -111,7 +111,7 @@ export class LockstepNodes {
         [`the server of ${runtime.node} ended at boot (${how}):`, ...log.tail].join("\n  "),
       );
     const words = log.fatal.at(-1) ?? log.tail.at(-1) ?? "it logged nothing";
-    // In an event of its own, where an exception is the node's crash.
+    // This runs in its own event, where an exception counts as the node's crash.
     runtime.timer(0, () => {
       if (status !== 0 && !log.expectsExit) throw new ProgramCrash(`ended by itself (${how})`, words, []);
       if (stopped.length > 0) this.#simulation.kill(runtime.node);

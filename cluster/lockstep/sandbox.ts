@@ -90,7 +90,7 @@ export class Sandbox {
     this.#reports = fs.openSync(this.path("reports"), "r");
   }
 
-  /** That of its outermost process, as the machine sees it. */
+  /** The pid of its outermost process, as the machine sees it. */
   get pid(): number {
     return this.#shell.pid as number;
   }

@@ -54,9 +54,9 @@ export class Threads {
   readonly #channels: string;
   readonly #random: Random;
   readonly #observer: Observer;
-  /** By tid. That of a process's first thread is the pid. */
+  /** The threads by tid. The tid of a process's first thread is its pid. */
   readonly #threads = new Map<number, Thread>();
-  /** Of the living processes. */
+  /** The parent of each living process. */
   readonly #parents = new Map<number, number>([[MAIN, 1]]);
   readonly #alarms = new Map<number, Nanos>();
   /** Has to run before any other. */
@@ -243,7 +243,7 @@ export class Threads {
     this.#threads.delete(tid);
   }
 
-  /** The child runs first, so a parent that blocks in `waitpid` for it at once does not wait for ever. */
+  /** The child runs first, so a parent that blocks in `waitpid` for it at once does not wait forever. */
   #forked(parent: Thread, child: number): void {
     parent.result = 0;
     this.#parents.set(child, parent.pid);

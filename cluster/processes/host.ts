@@ -93,7 +93,7 @@ export async function runCommand(
   });
   const how = await Promise.race([exit, late]);
   clearTimeout(timer);
-  // A child of the command may hold the pipes open for ever.
+  // A child of the command may hold the pipes open forever.
   await until(() => streams.every((stream) => stream?.readableEnded), 100);
   for (const stream of streams) stream?.destroy();
   if (how === 0) return;

@@ -20,7 +20,7 @@ interface Skew {
   growth: number;
   /** By process. */
   readonly clocks: Map<number, ProcessClock>;
-  /** When the next search is due; never while one is under way. */
+  /** When the next search is due; never while one is in progress. */
   search: Nanos;
 }
 

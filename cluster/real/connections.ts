@@ -43,7 +43,7 @@ export class ConnectionFaults {
     return active?.effects ?? {};
   }
 
-  /** Whether a fault in force makes requests or replies of this link late. */
+  /** Whether an active fault makes requests or replies of this link late. */
   isDelaying(from: string, to: string): boolean {
     return isDelaying(this.#on(`${from}>${to}`));
   }

@@ -219,7 +219,7 @@ export interface ListedMember {
 
 export interface MembershipOperations<Options = unknown> {
   list(context: ClientContext<Options>): Promise<readonly ListedMember[]>;
-  /** Gives the new member's id. The node is started afterwards, with an empty directory. */
+  /** Returns the new member's id. The node is started afterwards, with an empty directory. */
   add(context: ClientContext<Options>, address: string, learner: boolean): Promise<string>;
   promote(context: ClientContext<Options>, id: string): Promise<unknown>;
   remove(context: ClientContext<Options>, id: string): Promise<unknown>;

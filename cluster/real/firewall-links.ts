@@ -25,7 +25,7 @@ export interface Switch {
   /** Runs nft where the bridge is, and gives what it prints. One word of many commands is one transaction. */
   nft(words: readonly string[]): Promise<string>;
   /**
-   * Ends every connection between a member and an address, or all that it has, with a reset. Gives how many sockets
+   * Ends every connection between a member and an address, or all that it has, with a reset. Returns how many sockets
    * that were.
    */
   reset(node: NodeId, address?: string): Promise<number>;

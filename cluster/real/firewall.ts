@@ -1,7 +1,7 @@
 /**
  * Link faults as rules of nftables on the bridge between the members: commands for `nft`, nothing is run here.
  *
- * Every fault has a chain with a counter of its own, and one chain of jumps decides which of them are in force. nft
+ * Every fault has a chain with a counter of its own, and one chain of jumps decides which of them are active. nft
  * applies a script in one transaction, so a partition of any shape begins and ends at one moment, and the counters of
  * other faults go on counting.
  */
@@ -75,7 +75,7 @@ export class Firewall {
     return [...this.#jumps(others), ""].join("\n");
   }
 
-  /** Forgets a fault that is not in force any more. */
+  /** Forgets a fault that is not active any more. */
   forget(id: number): string {
     return [
       `delete chain ${this.table} ${chain(id)}`,

@@ -75,7 +75,7 @@ export interface NodeClocks extends Clocks {
   close(): void;
 }
 
-/** What a loss of power does to the links of a machine. */
+/** What a power loss does to the links of a machine. */
 export interface Outage {
   /** Cuts a member off from these others and from the tester. */
   silence(node: NodeId, others: readonly NodeId[]): Promise<LinkHandle>;

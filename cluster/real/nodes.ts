@@ -42,7 +42,7 @@ export interface RealNode {
   vacant: boolean;
   /** The partition that isolates it while it has no power. */
   silence: LinkHandle | undefined;
-  /** A loss of power that is under way. */
+  /** A power loss that is in progress. */
   losingPower?: Promise<Json> | undefined;
   /** Whether it can have met a disk fault: until that is healed ("faulty"), or until it gets another disk. */
   disk: "sound" | "faulty" | "corrupt";

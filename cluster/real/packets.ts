@@ -36,7 +36,7 @@ export class PacketFaults {
     this.#faults.set(id, { links: new Set(pairs.map(([from, to]) => link(from, to))), fault, effects: {} });
   }
 
-  /** Gives how many packets it has hit, and how. */
+  /** Returns how many packets it has hit, and how. */
   remove(id: number): { readonly [effect: string]: number } {
     const { links = [], effects = {} } = this.#faults.get(id) ?? {};
     for (const name of links) this.#last.delete(name);

@@ -41,7 +41,7 @@ export class NodeQuotas implements Quotas {
     await Promise.all(this.#limited().map((node) => this.#restart(node, undefined)));
   }
 
-  /** Clears the alarms through `node`, unless a quota is in force or none ever was. An alarm may be committed late. */
+  /** Clears the alarms through `node`, unless a quota is active or none ever was. An alarm may be committed late. */
   async clear(node: NodeId): Promise<void> {
     if (!this.#wasLimited || this.#limited().length > 0) return;
     if (await this.#probes.send(node, (context) => this.#operations.clear(context))) this.#exceeded = true;

@@ -78,7 +78,7 @@ async function chooseCore(nodes: Nodes, members: Members | undefined): Promise<N
   const gaveUp = new Set(nodes.ends.map(({ node }) => node));
   const unfit = (node: NodeId): boolean => gaveUp.has(node) || nodes.get(node).leaving;
   const ranked = [...shuffled.filter((node) => !unfit(node)), ...shuffled.filter(unfit)];
-  // Of all nodes: a member whose addition is under way may count as a voter at any moment, and not be there yet.
+  // Of all nodes: a member whose addition is in progress may count as a voter at any moment, and not be there yet.
   const core = new Set(ranked.slice(0, Math.floor(names.length / 2) + 1));
   return candidates.filter((node) => core.has(node));
 }

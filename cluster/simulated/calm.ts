@@ -12,7 +12,7 @@ export interface Calm {
   /** The calm clock when a fault last began, acted or ended, or a node started or ended. */
   readonly since: Nanos;
   /**
-   * The nodes that `node` can reach, itself included, if no fault is in force among them or towards their clients, and
+   * The nodes that `node` can reach, itself included, if no fault is active among them or towards their clients, and
    * all others are dead, paused or cut off from them both ways. Otherwise empty.
    */
   group(node: NodeId): readonly NodeId[];

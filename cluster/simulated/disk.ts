@@ -64,7 +64,7 @@ export class SimulatedDisk {
     return new MountedDisk(this, actor);
   }
 
-  /** Bytes of a file that no loss of power can take or change; undefined if it may be gone altogether. Do not modify. */
+  /** Bytes of a file that no power loss can take or change; undefined if it may be gone altogether. Do not modify. */
   durable(path: string): Uint8Array | undefined {
     return this.names.durable(path)?.safe();
   }

@@ -59,7 +59,7 @@ export class Inode {
     return this.#cache.slice(from, Math.min(to, this.#size));
   }
 
-  /** A view of the bytes that survive any loss of power. */
+  /** A view of the bytes that survive any power loss. */
   safe(): Uint8Array {
     this.#copy();
     return this.#platter.subarray(0, Math.min(this.#platterSize, this.#volatileFrom()));

@@ -1,5 +1,5 @@
 /**
- * One direction between two hosts: how long a message takes, and what the faults in force do to it.
+ * One direction between two hosts: how long a message takes, and what the active faults do to it.
  *
  * Each link draws from streams of its own, one for normal traffic and one for faults, so that the traffic of one link
  * does not shift another's, and a fault does not shift the normal latencies.

@@ -36,7 +36,7 @@ export class Names {
     return this.#live.values();
   }
 
-  /** Undefined if a loss of power may take the name, or give it to another file. */
+  /** Undefined if a power loss may take the name, or give it to another file. */
   durable(name: string): Inode | undefined {
     const inode = this.#durable.get(name);
     if (inode === undefined) return undefined;
@@ -119,7 +119,7 @@ export class Names {
   }
 
   /**
-   * A change that keeps the tree consistent through a loss of power, as every file system of Linux does: it needs the
+   * A change that keeps the tree consistent through a power loss, as every file system of Linux does: it needs the
    * earlier changes of its names, of its inode and of the directories above, and for a directory, those within.
    */
   changeInOrder(from: string | undefined, to: string | undefined, inode: Inode): void {

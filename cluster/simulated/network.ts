@@ -73,7 +73,7 @@ export interface Passage {
   readonly deliveredAt: Nanos | undefined;
 }
 
-/** A fault in force on some links. */
+/** An active fault on some links. */
 export interface Injection {
   /** Undoes it, on all links or on those between `hosts`. Returns how many messages it has hit, by effect. */
   heal(hosts?: ReadonlySet<string>): { readonly [effect: string]: number };

@@ -376,7 +376,7 @@ export class Pipe {
   }
 
   /**
-   * Goes on after a fault has healed: what is under way arrives as soon as it does without faults, whatever delay the
+   * Goes on after a fault has healed: what is in flight arrives as soon as it does without faults, whatever delay the
    * fault gave it. `waited`: the link was blocked. `retransmit`: segments may be lost, and are sent again.
    * TCP would first sit out its last timeout (RFC 6298, 5.5), up to as long as the fault lasted.
    */

@@ -109,7 +109,7 @@ export class TcpState {
     this.#timer = NO_EVENT;
   }
 
-  /** The probes before now were answered, and each began the idle time anew. */
+  /** The probes before now were answered, and each began the idle time again. */
   #awaitProbe(): void {
     this.stop();
     const keepAlive = this.#keepAlive;

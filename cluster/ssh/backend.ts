@@ -22,9 +22,9 @@ import { RemoteMachines } from "./machines.ts";
 import { commandFor, hostsOf } from "./transport.ts";
 
 const REAPER = "cluster/processes/reaper";
-/** As many as a /24 has addresses for. */
+/** The limit is the number of addresses in a /24 network. */
 const MOST_NODES = 244;
-/** Of a system without services. */
+/** The limit for a system without services. */
 const USUAL_MOST = 9;
 
 export const sshBackend: Backend<RealSystem> = {

@@ -160,7 +160,7 @@ export async function startAgent(
   return startAgent(command, mark, true);
 }
 
-/** As one line. */
+/** The agent's files, as one line. */
 function agentFiles(): string {
   const root = program(`agent/${MAIN}`).slice(0, -`/${MAIN}.js`.length);
   const files = entriesOf(root, ".").flatMap(({ path, content }) =>

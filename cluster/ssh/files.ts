@@ -18,7 +18,7 @@ export interface Translation {
   readonly cwd: string | undefined;
 }
 
-/** `copy` are further files and directories. Gives a translation for each host. Rejects with UsageError. */
+/** `copy` are further files and directories. Returns a translation for each host. Rejects with UsageError. */
 export async function bringFiles(
   hosts: readonly Host[],
   launches: readonly Launch[],

@@ -65,7 +65,7 @@ export async function onHost<T>(name: string, work: () => Promise<T>): Promise<T
   }
 }
 
-/** All of them or none. Rejects with UsageError. */
+/** Opens all hosts or none. Rejects with UsageError. */
 export async function openHosts(names: readonly string[], options: SshOptions): Promise<Host[]> {
   const results = await Promise.allSettled(names.map((name) => Host.open(name, options)));
   const hosts = results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));

@@ -69,7 +69,7 @@ export class Manifest {
     return this.#followed.size < this.#followed.add(key).size;
   }
 
-  /** Keeps a link as one. Gives what it leads to, unless that is missing or the host's own. */
+  /** Keeps a link as one. Returns what it leads to, unless that is missing or the host's own. */
   #link(given: string): string | undefined {
     if (statsOf(given) === undefined) return undefined;
     const [path, real] = [plainPath(given), fs.realpathSync(given)];
@@ -92,7 +92,7 @@ export class Manifest {
     }
   }
 
-  /** By patterns, which may find too much but need no parser for each dialect. */
+  /** Finds imports by patterns, which may find too much but need no parser for each dialect. */
   #imports(file: string): void {
     if (!fs.statSync(file).isFile()) return;
     const text = fs.readFileSync(file, "utf8").replace(/^import type\b[^"']*["'].*/gm, "");
@@ -144,7 +144,7 @@ export class Manifest {
     }
   }
 
-  /** Those in the same language, and Python's packages. */
+  /** Adds the neighbouring files in the same language, and Python's packages. */
   #neighbours(folder: string, extension: string): void {
     for (const entry of fs.readdirSync(folder, { withFileTypes: true })) {
       const path = join(folder, entry.name);

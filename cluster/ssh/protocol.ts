@@ -18,14 +18,14 @@ export interface Survey {
   /** The path of its Node, and that one's version. */
   readonly node: string;
   readonly version: string;
-  /** Those of IPv4. */
+  /** Its IPv4 addresses. */
   readonly addresses: readonly string[];
   /** Why it can run no node. */
   readonly unfit: string | undefined;
   readonly lacks: { readonly [ability in Ability]?: string | undefined };
 }
 
-/** Who has taken a host. */
+/** The run that has taken a host. */
 export interface Holder {
   readonly run: string;
   /** For people: the machine and process of the tester. */
@@ -41,7 +41,7 @@ export type Entry = { readonly path: string } & (
 export interface Layout {
   /** The first three bytes of the nodes' addresses. */
   readonly network: string;
-  /** Of the cluster, and of this host. */
+  /** The nodes of the cluster, and those of this host. */
   readonly nodes: readonly NodeId[];
   readonly local: readonly NodeId[];
   readonly hasNames: boolean;
@@ -59,15 +59,15 @@ export interface Layout {
 /** Before any node runs. */
 export interface HostCalls extends Receiver {
   survey(): Survey;
-  /** Takes the host, and answers `findPeers` from then on. Gives the holder if it is taken. */
+  /** Takes the host, and answers `findPeers` from then on. Returns the holder if it is taken. */
   claim(holder: Holder, udpPort: number): Promise<Holder | undefined>;
   /** For each other host the one of its addresses that answers, or null. */
   findPeers(
     peers: readonly { readonly mark: string; readonly addresses: readonly string[] }[],
   ): Promise<(string | null)[]>;
-  /** Those of the paths that do not exist. */
+  /** Returns the paths that do not exist. */
   missing(paths: readonly string[]): string[];
-  /** Gives what is put before the tester's paths, and the files that have to be sent. Then `settle` is due. */
+  /** Returns what is put before the tester's paths, and the files that have to be sent. Then `settle` is due. */
   expect(entries: readonly Entry[]): Promise<{ readonly root: string; readonly wanted: readonly string[] }>;
   settle(): Promise<void>;
   /** Throws UsageError if the host lacks a program or the user. */
@@ -77,7 +77,7 @@ export interface HostCalls extends Receiver {
     directory: string,
   ): void;
   output(command: readonly string[]): Promise<string>;
-  /** Makes the network and the disks. Gives the directory of each local node. */
+  /** Makes the network and the disks. Returns the directory of each local node. */
   build(layout: Layout): Promise<{ readonly [node: NodeId]: string }>;
   /** The nodes are dead, and the tester may be silent for long: it is checking the history. */
   rest(): void;
@@ -90,7 +90,7 @@ export interface NodeCalls extends Clocks, NodeDisks {
   signal(node: NodeId, action: "kill" | "stop" | "pause" | "resume"): Promise<Json>;
   exec(node: NodeId, command: readonly string[], timeoutMs: number): Promise<void>;
   assertions(node: NodeId): Promise<string>;
-  /** Gives the number of the fault. */
+  /** Returns the number of the fault. */
   injectLinks(pairs: Pairs, fault: LinkFault): Promise<number>;
   healLinks(fault: number): Promise<Effects>;
   /** Resets a node's connections with one other end, or with all. */

@@ -7,7 +7,7 @@ import type { Channel } from "./channel.ts";
 const PIECE = 1 << 20;
 const ZEROS = Buffer.alloc(PIECE);
 
-/** Of a file, or without a `size` a directory. */
+/** A piece of a file, or a directory if it has no `size`. */
 export interface Piece {
   readonly path: string;
   readonly mode: number;

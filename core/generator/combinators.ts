@@ -590,7 +590,7 @@ class Filter<S extends Signature> extends Wrapper<S> {
   next(context: Context): Step<S> {
     let inner = this.inner;
     for (let attempt = 0; attempt < PATIENCE; attempt++) {
-      // A stream of its own for each attempt, else a random source would offer the same call for ever.
+      // A stream of its own for each attempt, else a random source would offer the same call forever.
       const step = inner.next(attempt === 0 ? context : scoped(context, `attempt ${attempt}`));
       if (step.kind === "done") return step;
       if (step.kind === "wait" || this.#wanted(step.call, context))

@@ -110,7 +110,7 @@ export class ColumnsBuilder {
   #length = 0;
   #events = 0;
   readonly #nemesis: Op[] = [];
-  /** By process: the row of the operation it has open; of the nemesis, the position in `#nemesis`. */
+  /** For each process, the row of the operation it has open; of the nemesis, the position in `#nemesis`. */
   readonly #pending = new Map<Process, number>();
   readonly #retired = new Set<Process>();
   readonly #nameOf: (process: Process) => string;

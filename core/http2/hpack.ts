@@ -62,7 +62,7 @@ export class HeaderDecoder {
     this.#maxList = maxList;
   }
 
-  /** The fields of a whole block, in order. Throws ConnectionError: the tables then differ for ever. */
+  /** The fields of a whole block, in order. Throws ConnectionError: the tables then differ forever. */
   decode(block: Buffer): Field[] {
     this.#block = block;
     this.#at = 0;

@@ -53,7 +53,7 @@ function signedHash(parent: number, label: string | number): number {
   return mix(h ^ label.length);
 }
 
-/** What all streams of a root share: how often they were seeded anew, and with what. */
+/** What all streams of a root share: how often they were seeded again, and with what. */
 interface Course {
   turns: number;
   seed: number;
@@ -158,7 +158,7 @@ class Sfc32 implements RandomRoot {
   }
 }
 
-/** How often the stream's root was seeded anew: a generator that was seeded from the stream has to follow. */
+/** How often the stream's root was seeded again: a generator that was seeded from the stream has to follow. */
 export function reseedsOf(random: Random): number {
   return random instanceof Sfc32 ? random.reseeds : 0;
 }

@@ -126,7 +126,7 @@ export type Done = (error?: DiskError) => void;
 /**
  * Files of one node. Paths are relative, with "/" between names. Reads are synchronous (they are done when a node
  * boots and from a page cache); changes complete by callback, in the order they were asked for per file.
- * What survives a loss of power is decided by `sync` (contents) and `syncDirectory` (names), as in POSIX.
+ * What survives a power loss is decided by `sync` (contents) and `syncDirectory` (names), as in POSIX.
  */
 export interface Disk {
   /** Names in a directory, sorted; empty if it does not exist. */

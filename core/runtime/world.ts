@@ -23,7 +23,7 @@ export const WALL_EPOCH: Nanos = 1_700_000_000_000_000_000;
 export interface WorldOptions {
   /** Events at one instant after which the run counts as a storm. */
   readonly eventsPerInstant?: number;
-  /** Events per virtual second that may go on for ever. */
+  /** Events per virtual second that may go on forever. */
   readonly eventsPerSecond?: number;
   /** How many events the run may be ahead of that before it counts as a storm. */
   readonly burst?: number;
@@ -38,7 +38,7 @@ export type RunVerdict = "done" | "limit" | "idle" | "storm";
 /** Whoever has code run inside events: an incarnation of a host, or the tester. */
 export interface Actor {
   readonly name: string;
-  /** Once false, false for ever: nothing is run any more. */
+  /** Once false, false forever: nothing is run any more. */
   readonly alive: boolean;
   /** While true, `run` and `deliver` keep things for later. */
   readonly paused: boolean;

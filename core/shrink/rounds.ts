@@ -143,7 +143,7 @@ export class Rounds {
     return isSeen(checker) || !this.#insists;
   }
 
-  /** Tries the plans in turn. Gives what is wanted as soon as it is found, else the first failure there was. */
+  /** Tries the plans in turn. Returns what is wanted as soon as it is found, else the first failure there was. */
   async #searchShort(long: readonly Plan[], allowed: number): Promise<Found | undefined> {
     const shrinking = this.#shrinking;
     let other: Found | undefined;

@@ -124,7 +124,7 @@ class UpgradeSchedule implements OpGenerator {
   readonly #options: FaultOptions;
   readonly #round: number;
   readonly #call: Call;
-  /** Undefined while the call is under way. */
+  /** Undefined while the call is in progress. */
   readonly due: Nanos | undefined;
 
   /** The gap leaves time for the `left` steps, and for some load after the last. */

@@ -30,9 +30,9 @@ export interface Element {
   textContent: string | null;
   className: string;
   hidden: boolean;
-  /** Of details. */
+  /** Only `details` elements have this. */
   open: boolean;
-  /** Of inputs and selects. */
+  /** Only inputs and selects have this. */
   value: string;
   id: string;
   scrollTop: number;

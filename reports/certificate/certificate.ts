@@ -110,7 +110,7 @@ function nameOf([, object, value]: Step): string {
   return JSON.stringify([object, value]);
 }
 
-/** In the words of the register workload; undefined for any other. */
+/** The steps of an operation of the register workload; undefined for any other. */
 function registerSteps({ f, key = "", input, output, type }: Operation): readonly Step[] | undefined {
   const answer = isObject(output) ? output : {};
   switch (f) {

@@ -7,7 +7,7 @@ import type { Named } from "./evidence.ts";
 import type { State, Step } from "./verifier.ts";
 
 const MOST_ORDERS = 4;
-/** Of the names of what is read and written, in characters. */
+/** The longest name of an object that is read or written, in characters. */
 const LONGEST_OBJECT = 60;
 
 /** `id` tells its elements from others of the page. Undefined if there is nothing to draw. */

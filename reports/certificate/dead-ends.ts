@@ -9,7 +9,7 @@ export interface DeadEnd {
   readonly order: readonly number[];
   /** What holds then: the values of each object. */
   readonly state: State;
-  /** Of every operation that is left: why it cannot come next. */
+  /** For every remaining operation, the reason why it cannot come next. */
   readonly obstacles: readonly Obstacle[];
 }
 

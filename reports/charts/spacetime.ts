@@ -74,7 +74,7 @@ export interface Frame {
   readonly left: number;
 }
 
-/** As long a window around `time` as holds no more messages than a picture bears. */
+/** The longest window around `time` that holds no more messages than fit in a picture. */
 export function frameAround(
   messages: readonly MessageRecord[],
   time: Nanos,
@@ -128,7 +128,7 @@ export interface Picture {
   readonly content: Html;
 }
 
-/** Of those moments for which the run has kept its messages. */
+/** Draws the moments for which the run has kept its messages. */
 export function spacetimePictures(
   run: FinishedRun,
   scene: Scene,

@@ -27,7 +27,7 @@ const MOST_BETWEEN = 4;
 const STEP_LENGTH = 44;
 const STATE_LENGTH = 16;
 
-/** By title: the edge from what is contradicted to the culprit. Its label is the first whose fields the anomaly has. */
+/** For each title, the edge from what is contradicted to the culprit. Its label is the first whose fields the anomaly has. */
 const MISSED = [
   "missed",
   "misses {element}",

@@ -36,7 +36,7 @@ export function listed(items: readonly string[]): string {
   return `${items.slice(0, -1).join(", ")} and ${items[items.length - 1]}`;
 }
 
-/** As a sentence begins. Names of nodes stay as they are. */
+/** Capitalizes the start of a sentence. Names of nodes stay as they are. */
 export function capital(text: string): string {
   if (/^[a-z]+\d/.test(text)) return text;
   return text.slice(0, 1).toUpperCase() + text.slice(1);

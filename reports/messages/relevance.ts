@@ -10,7 +10,7 @@ import { type DiagramStyle, isMessageOf } from "../explain/explainer.ts";
 export interface Relevance {
   /** Handshakes, probes, heartbeats and polling. */
   isRoutine(message: MessageRecord): boolean;
-  /** It has a value of the witness, or passed a node while that served the witness. */
+  /** Whether it has a value of the witness, or passed a node while that served the witness. */
   isRelated(message: MessageRecord): boolean;
   /** Requests that arrived, and to which no response did. */
   readonly unanswered: ReadonlySet<MessageRecord>;
@@ -25,7 +25,7 @@ type Exchange = readonly [MessageRecord, ...MessageRecord[]];
 const REGULAR = 0.05;
 /** A loop that is quicker is at work. */
 const QUICKEST: Nanos = 20e6;
-/** Of the witness: more operations or values say nothing about a message. */
+/** With more operations or values than this, a witness says nothing about a message. */
 const MOST = 20;
 
 export function relevanceOf(

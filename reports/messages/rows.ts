@@ -16,7 +16,7 @@ export interface MessagesData {
   readonly lanes: readonly string[];
   /** "file:line", and the text of the line. */
   readonly sites: readonly (readonly [place: string, text: string])[];
-  /** By time. */
+  /** The rows in the order of time. */
   readonly rows: readonly Row[];
   /** What is shown until a stretch is chosen. */
   readonly opening: { readonly from: number; readonly until: number };
@@ -37,7 +37,7 @@ export interface Row {
   readonly connection?: number | undefined;
   readonly exchange?: number | undefined;
   readonly notes?: readonly string[] | undefined;
-  /** In `sites`. */
+  /** An index into `sites`. */
   readonly site?: number | undefined;
 }
 
@@ -90,7 +90,7 @@ export function messagesData(
   };
 }
 
-/** Those that send requests stand to the left of those that only serve. */
+/** Hosts that send requests stand to the left of those that only serve. */
 function lanesOf(messages: readonly MessageRecord[]): string[] {
   const names = (some: readonly string[]): string[] =>
     [...new Set(some)].sort((a, b) => (a.replace(/\d+$/, pad) < b.replace(/\d+$/, pad) ? -1 : 1));

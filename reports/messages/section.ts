@@ -26,7 +26,7 @@ type View = Omit<Picture, "content"> & Partial<Picture>;
 
 /** Messages in the file. Those between the replicas of a store are many, and say less one by one. */
 const MOST = { decoded: 20_000, other: 3_000 };
-/** So many are read at a glance. */
+/** This many messages can be read at a glance. */
 const FEW = 60;
 /** Messages before and after those that a view is about. */
 const CONTEXT = 6;

@@ -7,7 +7,7 @@ export interface Exercise {
   /** "" stands for no fault at all. */
   readonly faults: readonly string[];
   readonly rows: readonly { readonly f: string; readonly cells: readonly Outcomes[] }[];
-  /** Functions that never succeeded while a fault was in force, or were not even tried. */
+  /** Functions that never succeeded while a fault was active, or were not even tried. */
   readonly missing: readonly { readonly f: string; readonly fault: string; readonly tried: boolean }[];
 }
 

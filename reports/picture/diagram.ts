@@ -37,11 +37,11 @@ export interface Item {
   /** The numbers of the steps that point at it. */
   readonly steps: readonly number[];
   readonly tone?: "ok" | "fail" | "info" | "wrong" | "plain";
-  /** Of an operation: the index of its invocation. */
+  /** For an operation, the index of its invocation. */
   readonly event?: number;
-  /** Of a fault: its CSS colour. */
+  /** For a fault, its CSS colour. */
   readonly colour?: string;
-  /** Of a partition: the lanes above which it runs. */
+  /** For a partition, the lanes above which it runs. */
   readonly cuts?: readonly Lane[];
 }
 

@@ -8,7 +8,7 @@ import { effectiveAt } from "../explain/suspects.ts";
 import { Clients, type Diagram, hasTimes, type Item, type Lane, type Link, operationsAt } from "./diagram.ts";
 
 const MOST_FAULTS = 3;
-/** Of a larger cluster, only the nodes that take part are drawn. */
+/** In a larger cluster, only the nodes that take part are drawn. */
 const FEW_NODES = 5;
 /** Leaderships and outages, of each. */
 const MOST_STRETCHES = 12;
@@ -119,7 +119,7 @@ export function stepsAt(finding: Finding, ref: Ref): number[] {
     .filter((step) => !stepsOnEdges(finding).includes(step));
 }
 
-/** By edge, the number of the first step about both its ends that no edge before it has; 0 if none. */
+/** For each edge, the number of the first step about both its ends that no edge before it has; 0 if none. */
 function stepsOnEdges({ edges, steps }: Finding): number[] {
   const numbers: number[] = [];
   for (const { from, to } of edges) {

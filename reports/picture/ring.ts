@@ -7,7 +7,7 @@ import { captionWidth, clippedCaption, drawCaption, round, widthOf } from "./tex
 export interface Card {
   /** "T1" */
   readonly name: string;
-  /** Who ran it; left out where there is no room. */
+  /** The process that ran it; left out where there is no room. */
   readonly note: string;
   readonly lines: readonly string[];
   readonly steps: readonly number[];
@@ -21,7 +21,7 @@ const HEAD = 28;
 const TEXT = 18;
 
 interface Place {
-  /** Of its centre. */
+  /** The position of its centre. */
   readonly x: number;
   readonly y: number;
 }
@@ -53,7 +53,7 @@ export function ringPicture(
       cards.map((card, i): [Card, Place] => {
         const isRight = i > 0 && i <= rows;
         const row = isColumn ? i : i === 0 ? 0 : isRight ? i - 1 : cards.length - i;
-        // Of an odd number, one is alone at the bottom.
+        // With an odd number of cards, one is alone at the bottom.
         const isAlone = isColumn || (cards.length % 2 === 1 && i === rows);
         const x = isAlone ? width / 2 : isRight ? width - margin - size.width / 2 : margin + size.width / 2;
         return [card, { x, y: top + size.height / 2 + row * (size.height + gap) }];
@@ -71,7 +71,7 @@ export function ringPicture(
   });
 }
 
-/** Of a long cycle, one card stands for the last ones. */
+/** In a long cycle, one card stands for the last ones. */
 function elided(
   cards: readonly Card[],
   links: readonly Link<Card>[],

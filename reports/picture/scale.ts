@@ -1,7 +1,7 @@
 /** A time axis that keeps the order of a few moments and not their distances, so that all of them can be distinguished. */
 import type { Nanos } from "../../core/history/op.ts";
 
-/** So many pixels are wanted between two of the moments. */
+/** The number of pixels that are wanted between two of the moments. */
 export interface Demand {
   readonly from: Nanos;
   readonly until: Nanos;

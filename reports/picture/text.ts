@@ -1,7 +1,7 @@
 /** Text in pictures. It is set in a monospaced font, so that its width is known without a browser. */
 import { type Html, html, visible } from "../html/html.ts";
 
-/** Of a character at 12 px, in the widest of the usual fonts. */
+/** The width of a character at 12 px, in the widest of the usual fonts. */
 export const CHARACTER = 7.25;
 export const LINE = 15;
 const BADGE = 21;

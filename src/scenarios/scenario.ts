@@ -30,7 +30,7 @@ export interface Scenario {
 interface Form {
   /** What is done in this form, in a few words. */
   readonly way: string;
-  /** By path, what only this form sets. */
+  /** For each path, what only this form sets. */
   readonly settings: { readonly [path: string]: string | number | boolean };
 }
 

@@ -4,7 +4,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, relative, resolve } from "node:path";
 
-/** Gives a function that writes paths relative to the directory of a `run`, the working directory, or the home. */
+/** Returns a function that writes paths relative to the directory of a `run`, the working directory, or the home. */
 export function localPaths(run?: string): (text: string) => string {
   const names = new Map([
     [homedir(), "~"],

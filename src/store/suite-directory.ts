@@ -116,7 +116,7 @@ export class SuiteDirectory {
 export interface Night {
   /** The name of its directory. */
   readonly name: string;
-  /** Undefined if it is under way, or was interrupted. */
+  /** Undefined if it is in progress, or was interrupted. */
   readonly summary: SuiteSummary | undefined;
 }
 

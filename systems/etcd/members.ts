@@ -16,10 +16,10 @@ export const CLIENT_PORT = 2379;
 const PEER_PORT = 2380;
 export const PORTS = [CLIENT_PORT, PEER_PORT];
 
-/** Of every user, once a workload has switched authentication on. */
+/** The password of every user, once a workload has enabled authentication. */
 const PASSWORD = "faultline";
 
-/** For a command that has to be root then. */
+/** The flags with which a command logs in as root, if the workload enables authentication. */
 export function rootFlags({ workload }: Plan): string[] {
   return ["rights", "api", "lapse"].includes(workload) ? ["--user", `${ROOT}:${PASSWORD}`] : [];
 }
@@ -46,7 +46,7 @@ export function lapseFlags({ workload, workloadOptions }: Plan): string[] {
 export const clientUrl = (address: string): string => `http://${address}:${CLIENT_PORT}`;
 export const peerUrl = (address: string): string => `http://${address}:${PEER_PORT}`;
 
-/** Who the member is, and whom it knows. */
+/** The flags that name the member and its peers. */
 export function founderFlags({ name, address, directory, cluster }: MemberSpec): string[] {
   return [
     ...["--name", name, "--data-dir", directory, "--initial-advertise-peer-urls", peerUrl(address)],
@@ -54,7 +54,7 @@ export function founderFlags({ name, address, directory, cluster }: MemberSpec):
   ];
 }
 
-/** The same, and where it listens. */
+/** Like `founderFlags`, with the addresses at which it listens. */
 export function memberFlags(member: MemberSpec): string[] {
   const { address, listen = address, founding } = member;
   return [
@@ -71,7 +71,7 @@ export function connect(address: string, timeout: Nanos): EtcdClient {
   return new EtcdClient(`${address}:${CLIENT_PORT}`, { timeout, password: PASSWORD });
 }
 
-/** Of an attached cluster. */
+/** A client for an endpoint of an attached cluster. */
 export function clientAt({ url, user, password = "", tls }: Endpoint, timeout: Nanos): EtcdClient {
   // Under a scheme that it does not know, URL keeps the ports 80 and 443.
   const { host } = new URL(`x${url}`);

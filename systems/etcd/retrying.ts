@@ -12,7 +12,7 @@ export interface Retries {
   readonly after: Nanos;
   /** By what each wait is longer than the one before; at least 1. */
   readonly backoff: number;
-  /** Of all attempts together. */
+  /** The timeout of all attempts together. */
   readonly timeout: Nanos;
 }
 

@@ -13,7 +13,7 @@ const KEPT = 400_000;
 
 /** One incarnation of a node, or one client. */
 export interface Receiver {
-  /** Of a client: whose it is. */
+  /** For a client, the process that it belongs to. */
   readonly process?: Process | undefined;
   /** Returns whether it took the message. */
   receive(message: Message, line: string): boolean;
@@ -64,7 +64,7 @@ export class Router {
     this.#receivers.set(name, receiver);
   }
 
-  /** What is under way to it is lost, even if the name is attached again. */
+  /** What is in flight to it is lost, even if the name is attached again. */
   detach(name: string): void {
     this.#receivers.delete(name);
   }

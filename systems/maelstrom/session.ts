@@ -137,7 +137,7 @@ export class Session {
     this.died(name, code === null ? `was ended by ${signal}` : `exited with code ${code}`);
   }
 
-  /** It ended by itself; `how` goes on from its name. */
+  /** Called when a node ended by itself. `how` continues a sentence after its name. */
   died(name: NodeId, how: string): void {
     const { stderr, lastInput } = this.#node(name);
     const relevant = stderr.findLast((line) => COMPLAINT.test(line)) ?? stderr.at(-1);

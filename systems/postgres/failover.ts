@@ -14,7 +14,7 @@ import type { PostgresOptions } from "./options.ts";
 type Context = ClientContext<PostgresOptions>;
 
 const POLL_MS = 100;
-/** For a poll. A standby that does not respond says nothing of its primary. */
+/** The timeout of a poll. A standby that does not respond says nothing about its primary. */
 const TIMEOUT_MS = 2_000;
 
 const IS_STREAMING = "select exists (select from pg_stat_wal_receiver where status = 'streaming')";

@@ -32,7 +32,7 @@ export const PostgresOptions = z.object({
 });
 export type PostgresOptions = z.output<typeof PostgresOptions>;
 
-/** Those that concern one server, and not the built-in clients or a standby. */
+/** The options that concern one server, and not the built-in clients or a standby. */
 export const ServerOptions = PostgresOptions.omit({
   isolation: true,
   forUpdate: true,

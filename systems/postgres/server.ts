@@ -81,7 +81,7 @@ export function psql(bin: string): Command {
 
 export const KEEP_ALIVE_SECONDS = 5;
 
-/** Those of every backend. */
+/** The settings that every backend uses. */
 export function settingsOf({ concurrency }: Plan): Settings {
   return {
     shared_buffers: "16MB",

@@ -54,7 +54,7 @@ function draw({ pick, given, faults, network, input }: SwarmDraw<RaftKvOptions>)
     snapshotChunkBytes: hasty ? Math.max(4_096, pieces) : pieces,
     catchUpEntries,
     maxEntriesPerMessage,
-    // A window has to carry a thousand entries per second, or the load piles up behind it for ever.
+    // A window has to carry a thousand entries per second, or the load piles up behind it forever.
     maxInflightMessages: Math.max(pick("inflight", [1, 4, 64]), Math.ceil((2 * latencyMs) / perMessage)),
     // Whose patience ends first, the member's or the client's?
     requestTimeoutMs:

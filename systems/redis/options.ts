@@ -41,7 +41,7 @@ export const RedisOptions = z.object({
 });
 export type RedisOptions = z.infer<typeof RedisOptions>;
 
-/** Those that concern the servers, and not the built-in clients. */
+/** The options that concern the servers, and not the built-in clients. */
 export const ServerOptions = RedisOptions.omit({ wait: true, lockMs: true, pauses: true, fencing: true });
 export type ServerOptions = z.infer<typeof ServerOptions>;
 

@@ -90,9 +90,9 @@ export function serversOf({ nodes, addressOf, endpoints }: ClientContext): reado
 
 export interface Role {
   readonly role: string;
-  /** Of a primary: how many are connected. */
+  /** For a primary, how many replicas are connected. */
   readonly replicas?: number;
-  /** Of a replica: the state of its connection to the primary. */
+  /** For a replica, the state of its connection to the primary. */
   readonly link?: string;
 }
 

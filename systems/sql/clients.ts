@@ -78,7 +78,7 @@ function bank(sql: Session, locks: Locks): BankClient {
   const table = sql.name("accounts");
   const balances = async (accounts: readonly string[], lock: string): Promise<Record<string, number>> => {
     const among = accounts.map(() => "?").join(", ");
-    // In order, so that two transfers do not deadlock.
+    // Rows are locked in order, so that two transfers do not deadlock.
     const rows = await sql.query(
       `select k, v from ${table} where k in (${among}) order by k ${lock}`,
       ...accounts,

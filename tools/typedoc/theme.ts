@@ -194,7 +194,7 @@ function exportsIn(project: ProjectReflection): DeclarationReflection[] {
   return (project.children ?? []).flatMap((module) => module.children ?? []);
 }
 
-/** By place, the export that describes a member: the first that declares it, or else the first that inherits it. */
+/** For each place, the export that describes a member: the first that declares it, or else the first that inherits it. */
 function ownersOfMembers(project: ProjectReflection): Map<string, DeclarationReflection> {
   const owners = new Map<string, DeclarationReflection>();
   for (const isInherited of [false, true])

@@ -46,7 +46,7 @@ interface Memory {
   readonly revision: number;
   /** Leases that were granted, perhaps: the newest few. */
   readonly leases: readonly string[];
-  /** By key: its last change as far as a read has shown it. */
+  /** For each key, its last change as far as a read has shown it. */
   readonly seen: ReadonlyMap<string, EtcdEntry>;
 }
 

@@ -115,7 +115,7 @@ function create(
   return {
     name: "kv",
     generator: weightedMix([shares, kvLoad(weights, keys)], [watch, follower]),
-    // Until they succeed: the first requests after a loss of power are lost, as their connections are half-open.
+    // Until they succeed: the first requests after a power loss are lost, as their connections are half-open.
     final: concurrencyLimit(1, concat(...ranges, ...(watch > 0 ? [rest] : []))),
     checkers: [etcdChecker(), ...(watch > 0 ? [recordedWatches] : [])],
     open: (api, _process, runtime) => open(api, runtime),

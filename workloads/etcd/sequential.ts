@@ -22,7 +22,7 @@ const WINDOW = 5;
 
 interface Memory {
   readonly keys: number;
-  /** By key: the part to write next. A key whose part is under way, or got lost, is not there. */
+  /** For each key, the part to write next. A key whose part is in progress, or got lost, is not there. */
   readonly open: ReadonlyMap<string, number>;
 }
 

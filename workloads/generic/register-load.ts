@@ -40,11 +40,11 @@ export function requireWeight(options: LoadOptions, ...functions: readonly (keyo
 
 /** What the load remembers. */
 interface Memory {
-  /** By slot: the register now in it, and how many operations it has had. */
+  /** For each slot, the register now in it, and how many operations it has had. */
   readonly slots: readonly Slot[];
   /** The next value to write. */
   readonly value: number;
-  /** By register: the value last read. */
+  /** For each register, the value last read. */
   readonly latest: ReadonlyMap<string, number>;
 }
 type Slot = { readonly register: number; readonly operations: number };
@@ -78,7 +78,7 @@ export function registerLoad<S extends RegisterCalls>(
         const value = valueIn(event.value as S["read"]["out"]);
         if (typeof value !== "number" || memory.latest.get(event.key) === value) return memory;
         const latest = new Map(memory.latest).set(event.key, value);
-        // Of registers long given up nothing need be known.
+        // Registers that were retired long ago are forgotten.
         for (const key of latest.keys()) {
           if (latest.size <= 2 * keys) break;
           latest.delete(key);

@@ -23,7 +23,7 @@ import {
 type RegisterSignature = {
   read: { in: null; out: number | null };
   write: { in: number; out: null };
-  /** [from, to]; null stands for a key that does not exist. Gives whether it swapped. */
+  /** [from, to]; null stands for a key that does not exist. Returns whether it swapped. */
   cas: { in: readonly [number | null, number]; out: boolean };
 };
 

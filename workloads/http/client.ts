@@ -87,7 +87,7 @@ export class HttpSession {
     return this.#writes.size > 0;
   }
 
-  /** Breaks off the requests that are under way. */
+  /** Breaks off the requests that are in progress. */
   close(): void {
     for (const request of this.#open) request.destroy(new Error("the client was closed"));
   }

@@ -17,7 +17,7 @@ import { type Load, maelstromWorkload } from "./workload.ts";
 type KvSignature = {
   read: { in: null; out: Json };
   write: { in: number; out: null };
-  /** Gives whether it swapped. */
+  /** Returns whether it swapped. */
   cas: { in: readonly [number | null, number]; out: boolean };
 };
 

@@ -49,11 +49,11 @@ export const genericBank: WorkloadFactory<SystemConnection<BankClient>> = {
 interface BankLoad
   extends Pick<Workload<BankSignature, unknown>, "name" | "generator" | "final" | "checkers"> {
   readonly accounts: readonly string[];
-  /** Of each account at the start. */
+  /** The balance of each account at the start. */
   readonly balance: number;
 }
 
-/** All of the workload but its client. Throws UsageError. */
+/** The whole workload except its client. Throws UsageError. */
 export function bankLoad(options: WorkloadOptions["options"]): BankLoad {
   const { accounts: count, balance, maxTransfer, reads } = parseOptions("bank", Options, options);
   const accounts = Array.from({ length: count }, (_, i) => accountName(i));

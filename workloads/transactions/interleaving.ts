@@ -17,7 +17,7 @@ interface Progress {
   readonly number: number;
   /** What is left of the schedule. */
   readonly stages: readonly Stage[];
-  /** By thread, when its pending statement counts as blocked. */
+  /** For each thread, when its pending statement counts as blocked. */
   readonly pending: readonly (Nanos | undefined)[];
 }
 

@@ -169,7 +169,7 @@ export const ServiceFields = fields({
         .enum(["service_started", "service_healthy", "service_completed_successfully"])
         .default("service_started"),
       required: Flag.default(true),
-      // It is about `docker compose restart`.
+      // This only affects `docker compose restart`.
       restart: Ignored,
     }),
   ),

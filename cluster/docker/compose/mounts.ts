@@ -54,7 +54,7 @@ export function localPath(path: string, { directory }: ComposeFile): string {
   return resolve(directory, path.replace(/^~(?=\/|$)/, os.homedir()));
 }
 
-/** Of two at one path, the later counts. */
+/** If two volumes have the same path, the later one counts. */
 function volumesOf({ volumes }: ComposeService): ComposeService["volumes"] {
   const normal = volumes.map((volume) => ({ ...volume, target: posix.resolve(volume.target) }));
   return [...new Map(normal.map((volume) => [volume.target, volume])).values()];

@@ -170,7 +170,7 @@ function requireOwnNames(services: readonly Service[]): void {
 interface Surroundings {
   readonly file: ComposeFile;
   readonly used: ReadonlyMap<string, ComposeService>;
-  /** By service, what its replicas are called in the run. */
+  /** For each service, what its replicas are called in the run. */
   readonly names: Names;
 }
 

@@ -44,7 +44,7 @@ export function settingsOf(service: ComposeService, file: ComposeFile): Service[
   };
 }
 
-/** Those of the network belong to the container that holds the service's address. */
+/** Network sysctls belong to the container that holds the service's address. */
 export function sysctlsOf({ sysctls }: ComposeService, ofNetwork: boolean): { [name: string]: string } {
   const wanted = Object.entries(sysctls).filter(([name]) => name.startsWith("net.") === ofNetwork);
   return filled(Object.fromEntries(wanted), {});

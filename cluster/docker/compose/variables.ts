@@ -3,7 +3,7 @@ import { UsageError } from "../../../core/usage-error.ts";
 
 export type Variables = { readonly [name: string]: string | undefined };
 
-/** In all strings of a document but its keys. Throws UsageError. */
+/** Interpolates all strings of a document except its keys. Throws UsageError. */
 export function interpolateAll(value: unknown, variables: Variables): unknown {
   if (typeof value === "string") return interpolate(value, variables);
   if (Array.isArray(value)) return value.map((item) => interpolateAll(item, variables));

@@ -16,7 +16,7 @@ const KILLED = 128 + 9;
 /** What a shell says of a command that it cannot start. */
 const NOT_STARTED = 127;
 
-/** From a start of the container to its end. */
+/** One incarnation, from a start of the container to its end. */
 interface Life {
   readonly container: Docker.Container;
   /** On the daemon's machine; undefined once it is over. */
@@ -54,7 +54,7 @@ export class ContainerMember {
     return this.#container.parts.daemon.apart === undefined ? this.#life?.pid : undefined;
   }
 
-  /** Those of its PID namespace: what `exec` starts is no child of the first. */
+  /** The processes of its PID namespace, since those that `exec` starts are not children of the first. */
   pids(): number[] {
     const own = this.pid === undefined ? undefined : namespaceOf(this.pid);
     if (own === undefined || own === namespaceOf(process.pid)) return [];
@@ -180,7 +180,7 @@ export class ContainerMember {
     const ended = (code: number): void => {
       if (life.expected || life.pid === undefined) return;
       life.cause ??= code;
-      // In its turn, so that it cannot hit the next life.
+      // The action is queued, so that it cannot hit the next incarnation.
       void this.#next(async () => life.pid === undefined || life.container.kill()).catch(() => undefined);
     };
     try {
@@ -200,7 +200,7 @@ export class ContainerMember {
       const evidence = this.#evidence();
       life.expected = true;
       countServerCpu(cpuSeconds(this.pids()));
-      // Docker thaws what it signals. Podman refuses to stop what is frozen, and may wait for ever to kill it.
+      // Docker thaws what it signals. Podman refuses to stop what is frozen, and may wait forever to kill it.
       if (life.paused && this.#container.parts.daemon.engine === "Podman") await life.container.unpause();
       await unlessOver(life.container, how(life.container));
       await life.exit;
@@ -231,7 +231,7 @@ export class ContainerMember {
 
 interface Started {
   readonly code: Promise<number>;
-  /** All its output is in the log. */
+  /** Resolves when all its output is in the log. */
   readonly silence: Promise<void>;
 }
 

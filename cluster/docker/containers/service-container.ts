@@ -65,7 +65,7 @@ export class ServiceContainer {
   /** The container to start; undefined if a step of the program's `init` did not succeed. */
   async prepare(launch: Launch, run: RunStep): Promise<Docker.Container | undefined> {
     const options = this.#options(launch);
-    // A node that joins the cluster anew is started with other words.
+    // A node that joins the cluster as a new member is started with other words.
     if (this.#made?.options !== JSON.stringify(options)) {
       await this.#discard();
       const container = await this.#create({

@@ -16,7 +16,7 @@ const execute = promisify(execFile);
 const DATA = "/data";
 
 export interface Mount {
-  /** In the container. */
+  /** The path in the container. */
   readonly path: string;
   /** The name of a volume, or a directory of a disk. */
   readonly source: string;

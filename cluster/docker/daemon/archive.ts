@@ -21,7 +21,7 @@ export interface Entry {
   readonly mode: number;
   readonly content?: Buffer;
   readonly link?: string;
-  /** In place of the archive's. */
+  /** Overrides the owner that the archive records. */
   readonly owner?: Partial<Owner>;
 }
 

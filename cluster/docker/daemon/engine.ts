@@ -99,7 +99,7 @@ export async function converse(
     // The daemon closes only its own half, and the other would keep this process alive.
     stream.destroy();
   });
-  // Who reads it learns of the end.
+  // The reader of the stream sees it end, so the error is ignored here.
   return Duplex.from({ readable, writable: stream }).on("error", () => {});
 }
 

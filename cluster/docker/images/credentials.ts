@@ -7,7 +7,7 @@ import { configDirectory, homeOf, readConfig } from "../daemon/endpoint.ts";
 const HUB = "https://index.docker.io/v1/";
 const HELPER_TIMEOUT_MS = 60_000;
 
-/** As the daemon's API takes them. */
+/** Credentials in the form that the daemon's API takes. */
 export interface Credentials {
   readonly serveraddress: string;
   readonly username?: string;

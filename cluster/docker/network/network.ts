@@ -35,7 +35,7 @@ export interface Host {
   readonly aliases: readonly string[];
   /** More lines of its /etc/hosts, as NAME:ADDRESS. */
   readonly extraHosts?: readonly string[];
-  /** Of its network namespace. */
+  /** The sysctls of its network namespace. */
   readonly sysctls?: { readonly [name: string]: string };
 }
 
@@ -91,7 +91,7 @@ export class RunNetwork implements Switch {
     );
   }
 
-  /** Sets up the firewall and, if asked to, tries what delaying packets takes. Gives what the kernel lacks. */
+  /** Sets up the firewall and, if asked to, tries what delaying packets takes. Returns what the kernel lacks. */
   async prepareFaults(packets: boolean): Promise<NonNullable<Daemon["cannot"]>> {
     const fails = (attempt: Promise<unknown>) => attempt.then(() => false).catch(() => true);
     if (await fails(this.nft([this.firewall.empty()]))) {
@@ -111,14 +111,14 @@ export class RunNetwork implements Switch {
     };
   }
 
-  /** Of a host, by any of its names. */
+  /** The address of a host, by any of its names. */
   address(name: string): string {
     const index = this.#hosts.findIndex((host) => namesOf(host).includes(name));
     if (index < 0) throw new Error(`no node or service is called ${name}`);
     return this.#at(FIRST_HOST + index);
   }
 
-  /** The same for the tester. */
+  /** The address at which the tester reaches a host. */
   reach(name: string): string {
     return this.#tunnel?.reach(this.address(name)) ?? this.address(name);
   }

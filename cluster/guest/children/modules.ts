@@ -82,7 +82,7 @@ function getServer(...[server, query, got]: Parameters<WorkerCluster["_getServer
   });
 }
 
-/** For `guest.local`. */
+/** A factory for `guest.local`. */
 function modulesOf(guest: Guest): <Exports>(id: string) => Exports {
   const copies = new Map<string, unknown>();
   const bindings = bindingsOf(guest);

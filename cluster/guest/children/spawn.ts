@@ -14,7 +14,7 @@ import { USER } from "../process.ts";
 import { PipeEnd, PipeHandle } from "./pipe.ts";
 import { sendSignal, signalName } from "./table.ts";
 
-/** As Node has checked them. */
+/** The options after Node has validated them. */
 interface SpawnOptions {
   readonly file: string;
   /** They begin with `argv0`. */

@@ -7,7 +7,7 @@ import type { PipeEnd } from "./pipe.ts";
 /** What a child has from its parent. */
 export interface Parentage {
   readonly parent: Guest;
-  /** It leads a process group of its own. */
+  /** Whether it leads its own process group. */
   readonly isDetached: boolean;
   /** By descriptor. Output that goes to no pipe goes to the child's handlers. */
   readonly pipes: readonly (PipeEnd | undefined)[];

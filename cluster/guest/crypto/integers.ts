@@ -17,7 +17,7 @@ export function randomBytes(loop: EventLoop, length: number): Buffer {
   return bytes;
 }
 
-/** From 1 to `limit` - 1. */
+/** A random integer from 1 to `limit` - 1. */
 export function randomBelow(loop: EventLoop, limit: bigint): bigint {
   return (integerOf(randomBytes(loop, bytesOfInteger(limit).length + 8)) % (limit - 1n)) + 1n;
 }

@@ -6,7 +6,7 @@ import { bytesOfInteger, integerOf, inverse, randomBelow, randomBytes } from "./
 export const FIXED_KEYS = "pass a fixed key to the program";
 
 export interface Curve {
-  /** In OpenSSL, and in a JSON Web Key. */
+  /** The name in OpenSSL, and in a JSON Web Key. */
   readonly name: string;
   readonly crv: string;
   readonly order: bigint;

@@ -52,7 +52,7 @@ class Exchange implements Handler {
   #head: Parameters<Handler["onHeaders"]> | undefined;
   readonly #chunks: Buffer[] = [];
   #end: "complete" | { readonly error: unknown } | undefined;
-  /** That of undici's `fetch`, once it has taken over. */
+  /** The handler of undici's `fetch`, once it has taken over. */
   #successor: Handler | undefined;
 
   constructor(request: SimpleRequest, call: Call) {

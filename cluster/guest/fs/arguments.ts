@@ -7,7 +7,7 @@ import { OWNER } from "./stats.ts";
 import type { Attributes } from "./tree.ts";
 
 export interface Path {
-  /** As the program wrote it, for errors. */
+  /** The path as the program wrote it, for errors. */
   readonly given: string;
   /** With its dots, whose meaning depends on symbolic links. */
   readonly absolute: string;

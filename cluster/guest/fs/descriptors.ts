@@ -11,7 +11,7 @@ import type { Vnode } from "./volume.ts";
 export interface OpenFile extends Named {
   readonly node: Vnode;
   readonly flags: number;
-  /** Of a regular file. Not the node's inode if they are read from this machine. */
+  /** The contents of a regular file. They are not the node's inode if they are read from this machine. */
   readonly contents: Inode | undefined;
   readonly device: Device | undefined;
   position: number;

@@ -50,7 +50,7 @@ export interface FileSystem {
   readonly sockets: SocketFiles;
 }
 
-/** For `guest.local`. */
+/** A factory for `guest.local`. */
 export function fileSystemOf(guest: FsProcess): FileSystem {
   const { runtime, disk, directory } = guest;
   const random = runtime.random.fork("fs");

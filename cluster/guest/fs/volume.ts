@@ -9,7 +9,7 @@ import { Errno } from "./errors.ts";
 
 export type Kind = "file" | "directory" | "symlink" | "socket" | "device";
 
-/** A file of any kind, with what the disk does not store. A loss of power does not undo changes of these fields. */
+/** A file of any kind, with what the disk does not store. A power loss does not undo changes of these fields. */
 export interface Vnode {
   readonly inode: Inode;
   readonly kind: Kind;
@@ -24,7 +24,7 @@ export interface Vnode {
   target: string;
   /** The file of this machine that has its contents. */
   origin: Origin | undefined;
-  /** By name: those by which it has been reached. */
+  /** The directory entries through which it has been reached, by name. */
   dentries?: Map<string, Dentry>;
 }
 
@@ -85,7 +85,7 @@ export class Volume {
     this.#mount(directory, this.nodeOf(names.directory("") as Inode));
   }
 
-  /** It has no name yet. */
+  /** Creates a node that has no name yet. */
   create(kind: Kind, mode: number, nowMs: number, inode?: Inode): Vnode {
     const node: Vnode = {
       inode: inode ?? (kind === "directory" ? this.names.newDirectory() : new Inode("")),
@@ -130,7 +130,7 @@ export class Volume {
     });
   }
 
-  /** For reading. Those of a file of this machine are on no disk. */
+  /** The contents for reading. Those of a file of this machine are on no simulated disk. */
   contentsOf({ inode, origin }: Vnode): Inode {
     if (origin === undefined) return inode;
     const copy = new Inode(origin.path);

@@ -15,7 +15,7 @@ import type { ChangeListener, Vnode, Volume } from "./volume.ts";
 export type Watching = Pick<EventLoop, "handles" | "timer" | "run" | "bound" | "adopt">;
 type Listener = (...given: unknown[]) => void;
 
-/** From a change to its event. */
+/** The delay from a change to its event. */
 const DELAY = 20 * MICROSECOND;
 /** Node's default, in milliseconds. */
 const POLL_INTERVAL = 5_007;

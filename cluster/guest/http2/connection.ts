@@ -46,7 +46,7 @@ export class Connection {
   readonly options: SessionOptions;
   readonly notify: ConnectionOwner["notify"];
   readonly writer = new FrameWriter();
-  /** Those that are not closed. */
+  /** The streams that are not closed. */
   readonly streams = new Map<number, Stream>();
   /** Ours count once the peer has acknowledged them. */
   readonly local = initialSettings();

@@ -9,7 +9,7 @@ export interface ImportedModule {
   readonly namespace: object;
   /** Whether all its exports are known before it is evaluated. */
   readonly isStatic: boolean;
-  /** Evaluates it once, after what it imports. Gives a promise if that has to await. */
+  /** Evaluates it once, after what it imports. Returns a promise if that has to await. */
   evaluate(): Promise<void> | undefined;
 }
 

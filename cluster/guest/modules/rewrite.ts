@@ -176,7 +176,7 @@ class Rewriter {
 }
 
 interface Survey {
-  /** Of `import()` and `import.meta`. */
+  /** The edits of `import()` and `import.meta`. */
   readonly edits: Edit[];
   /** Whether it awaits outside all functions. */
   awaits: boolean;

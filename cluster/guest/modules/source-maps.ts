@@ -12,12 +12,12 @@ interface Mapping {
 }
 
 const MARK = "//# sourceMappingURL=";
-/** By file: the URL of its map, until a stack needs the map itself. */
+/** For each file, the URL of its map, until a stack needs the map itself. */
 const mappings = new Map<string, string | Mapping | undefined>();
 /** Errors whose stacks are mapped already. */
 export const mapped = new WeakSet<object>();
 
-/** By file: what the loader has made of its JavaScript, last step first. */
+/** For each file, what the loader has made of its JavaScript, last step first. */
 const rewritten = new Map<string, readonly Edited[]>();
 
 /** Lines count from 1, and columns from 0. */

@@ -23,7 +23,7 @@ export class ServerHandle extends NetworkHandle {
   admit = admit;
   /** Empty unless it is open. */
   #ports: readonly string[] = [];
-  /** Of a Unix socket. */
+  /** The path, if it is a Unix socket. */
   #path: string | undefined;
 
   /** `port` is -1 for a Unix socket, whose path is `address`. */

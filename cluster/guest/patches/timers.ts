@@ -227,7 +227,7 @@ function takeOverTimeouts(): void {
   );
 }
 
-/** Those that Node makes by itself. */
+/** Takes over the immediates that Node creates by itself. */
 function takeOverImmediates(): void {
   const sample = setImmediate(() => {});
   clearImmediate(sample);

@@ -1,4 +1,4 @@
-/** From the path of a Unix socket to a port of its node. */
+/** Maps the path of a Unix socket to a port of its node. */
 import type { EventLoop } from "../event-loop.ts";
 import type { SocketFiles } from "../fs/sockets.ts";
 import type { Code } from "./tcp.ts";

@@ -13,9 +13,9 @@ export interface Effect {
   readonly evidence: Evidence;
   /** The effect without its values. */
   readonly operation: string;
-  /** It only sets a connection up, and gets no site. */
+  /** Whether it only sets up a connection, and so gets no site. */
   readonly isRoutine?: true | undefined;
-  /** It gets the site. */
+  /** The record that receives the site. */
   readonly record: { site?: CallSite };
 }
 

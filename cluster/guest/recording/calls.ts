@@ -16,11 +16,11 @@ import { type Stack, StackReader } from "./frames.ts";
 
 export interface Call {
   readonly site: CallSite;
-  /** Those that it has entered before it returned. */
+  /** The packages that the call entered before it returned. */
   readonly packages: Set<string>;
   /** The callback in which it was made. */
   turn: number;
-  /** Those of its promises that have not settled. */
+  /** How many of its promises have not settled. */
   promises: number;
 }
 

@@ -38,7 +38,7 @@ interface Connection {
 
 /** One end of a connection. */
 interface Sender {
-  /** Those that have not arrived whole, oldest first. */
+  /** The writes that have not fully arrived, oldest first. */
   readonly writes: { left: number; readonly evidence: Evidence | undefined }[];
   /** By ID, if it speaks HTTP/2, which writes the frames of many streams together. */
   readonly streams: Map<number, Evidence | undefined>;
@@ -55,9 +55,9 @@ export class GuestRecorder implements Recorder {
   readonly #listener: Listener<Piece>;
   readonly #connections = new WeakMap<object, Connection>();
   readonly #senders = new WeakMap<object, Sender>();
-  /** Those with a part of a message. */
+  /** The conversations with an incomplete message. */
   readonly #incomplete = new Set<Conversation<Piece>>();
-  /** By exchange, when the request was sent. */
+  /** For each exchange, when the request was sent. */
   readonly #asked = new Map<number, Nanos>();
   readonly #effects: Effect[] = [];
   readonly #files: FileOperation[] = [];

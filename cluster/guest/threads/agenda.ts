@@ -36,7 +36,7 @@ export class Agenda {
     return entry;
   }
 
-  /** Of several that are due together, the oldest. */
+  /** The next entry that is due; the oldest if several are due together. */
   get next(): Entry | undefined {
     let first: Entry | undefined;
     for (const entry of this.#entries) if (first === undefined || entry.due < first.due) first = entry;

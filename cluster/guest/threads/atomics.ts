@@ -17,7 +17,7 @@ interface Waiter {
   notified(by: EventLoop): void;
 }
 
-/** The others may have timers for ever, so a wait must end within this. */
+/** The others may have timers forever, so a wait must end within this. */
 const HORIZON: Nanos = 60 * SECOND;
 /** A thread that looks more often within one callback is waiting. Then a millisecond passes at every `POLLS_PER_MS`. */
 const FREE_POLLS = 100_000;
@@ -25,7 +25,7 @@ const POLLS_PER_MS = 1_000;
 const MOST_POLLS = 10_000_000;
 const REMEDY = "wait with Atomics.waitAsync or for a message, or use --place processes";
 
-/** In the order of their coming. */
+/** The waiters, in the order of their arrival. */
 const waitersOf = (): Set<Waiter> => new Set();
 const pollsOf = (): { at: Nanos; count: number } => ({ at: -1, count: 0 });
 

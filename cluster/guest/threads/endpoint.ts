@@ -15,7 +15,7 @@ export interface Owner {
 export class Endpoint implements Handle {
   owner: Owner | undefined;
   peer: Endpoint | undefined;
-  /** As `ref`. */
+  /** Whether it keeps the event loop alive, as `ref` does. */
   isHeld = false;
   readonly #queue: Message[] = [];
   #isStarted = false;

@@ -42,12 +42,12 @@ export function nodeError(code: string, ...args: unknown[]): Error {
 /** The names of a process's open broadcast channels. */
 const broadcastsOf = (): Map<Endpoint, string> => new Map();
 
-/** For `local`. */
+/** A factory for `local`. */
 export function portsOf(thread: EventLoop): Ports {
   const targets = internalModule<EventTargets>("internal/event_target");
   const broadcasts = thread.mainThread.local(broadcastsOf);
   const subscribed = new WeakMap<object, Endpoint>();
-  /** Those of the message that is being emitted. */
+  /** The ports of the message that is being emitted. */
   let arrived: readonly Port[] = [];
   let isMaking = false;
 

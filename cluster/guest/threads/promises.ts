@@ -94,7 +94,7 @@ export class Microtasks {
   }
 }
 
-/** For `local`, of a worker. */
+/** A factory for a worker's `local`. */
 export function microtasksOf(thread: Guest): Microtasks {
   return new Microtasks(thread);
 }

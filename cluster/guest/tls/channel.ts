@@ -157,7 +157,7 @@ export abstract class Channel extends StreamHandle {
     return 0;
   }
 
-  /** It leaves after the present callback. */
+  /** Sends a message after the current callback. */
   protected send(message: object, type: number = RecordType.handshake): void {
     this.#records.push(recordsOf(type, Buffer.from(JSON.stringify(message))));
     this.#wake();

@@ -19,9 +19,9 @@ export interface Credentials {
   readonly trustsDefaults: boolean;
   /** Whether a trusted certificate needs no root above it. */
   readonly allowsPartialChain: boolean;
-  /** Of TLS 1.3, in order of preference. */
+  /** The suites of TLS 1.3, in order of preference. */
   readonly suites: readonly string[];
-  /** Those of the two ciphers that are simulated below TLS 1.3 which its list names. */
+  /** Which of the two simulated ciphers below TLS 1.3 its list names. */
   readonly ciphers: readonly string[];
   readonly hasRevocations: boolean;
 }

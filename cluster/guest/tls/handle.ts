@@ -175,7 +175,7 @@ export class TlsHandle extends Channel {
     return this.#serverHello && this.exportKeyingMaterial(48, `finished ${!this.#isServer}`);
   }
 
-  /** The same at both ends of a connection, and for no other. */
+  /** The result is the same at both ends of a connection, and differs for any other. */
   exportKeyingMaterial(outputLength: number, label: string, context: Uint8Array = Buffer.alloc(0)): Buffer {
     return createHash("shake256", { outputLength })
       .update(`${this.#clientHello?.random} ${label}`)

@@ -34,9 +34,9 @@ export const SYS = {
 
 /** The first byte of a report, with the meaning of its two arguments. A negative time is no limit. */
 export const REPORT = {
-  /** For a descriptor or a signal: seconds, nanoseconds. */
+  /** The thread waits for a descriptor or a signal: seconds, nanoseconds. */
   waits: "w",
-  /** For a signal: seconds, nanoseconds. */
+  /** The thread waits for a signal: seconds, nanoseconds. */
   sleeps: "s",
   /** On a condition variable: its address. */
   awaits: "c",

@@ -68,7 +68,7 @@ export class Tunnel {
     }
   }
 
-  /** Gives the port it listens on. */
+  /** Returns the port it listens on. */
   async #listen(here: string, localPort: number, host: string, port: number): Promise<number> {
     const server = net.createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
       const closed = new AbortController();

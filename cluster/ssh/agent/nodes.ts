@@ -127,7 +127,7 @@ export async function serveNodes(
   };
 }
 
-/** Hands on what is appended to a new file. Gives the function that does so at once. */
+/** Hands on what is appended to a new file. Returns the function that does so at once. */
 function follow(path: string, send: (bytes: Buffer) => void): () => void {
   const file = fs.openSync(path, "w+");
   const bytes = Buffer.alloc(LOG_PIECE);

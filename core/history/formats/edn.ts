@@ -38,7 +38,7 @@ export function* readEdn(source: TextSource, unwrap = false): Generator<Json> {
 
 const BLANK = 1;
 const DELIMITER = 2;
-/** By character code: what ends a token. */
+/** For each character code, what ends a token. */
 const KIND = new Uint8Array(128);
 for (const character of " \t\n\r\f\v,") KIND[character.charCodeAt(0)] = BLANK;
 for (const character of ';"()[]{}') KIND[character.charCodeAt(0)] = DELIMITER;

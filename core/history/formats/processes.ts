@@ -12,9 +12,9 @@ export function isNemesis(process: Json | undefined): boolean {
 }
 
 export class Processes {
-  /** By recorded name, the process that it is at the moment, unless that is its own number. */
+  /** For each recorded name, the process that it is at the moment, unless that is its own number. */
   readonly #current = new Map<string | number, Process>();
-  /** By provisional number, the recorded name. */
+  /** For each provisional number, the recorded name. */
   readonly #names: (string | number)[] = [];
   /** Those that ended with an unknown outcome: their names go on as new processes. */
   readonly #retired = new Set<Process>();

@@ -60,7 +60,7 @@ const ABORTED = "-1";
 /** Throws FormatError. */
 export function* readPlume(source: TextSource): Generator<Op> {
   const transactions = new Transactions();
-  /** By session: its number, and the transaction it is in. */
+  /** For each session, its number, and the transaction it is in. */
   const sessions = new Map<string, { readonly process: number; transaction: string; steps: Step[] }>();
   const aborted: Step[] = [];
   /** Keys that held 0, and whether somebody wrote that: else it was there in the beginning. */

@@ -10,7 +10,7 @@ export interface Lane {
 }
 
 export interface Filter {
-  /** All that follow: "" or -1 for any. */
+  /** In this filter and the following ones, "" or -1 matches anything. */
   readonly f: number;
   readonly type: number;
   readonly node: number;
@@ -33,7 +33,7 @@ export interface Model {
   rowOfEvent(index: number): number;
   /** Names and values for the reader. */
   details(row: number): (readonly [name: string, value: string])[];
-  /** In one line. */
+  /** Describes a row in one line. */
   title(row: number): string;
 }
 

@@ -2,7 +2,7 @@
 import type { Sheet } from "./drawing.ts";
 import type { Model } from "./model.ts";
 
-/** By slot of time: how many operations there were, and how many of them did not succeed. */
+/** For each slot of time, how many operations there were, and how many of them did not succeed. */
 export interface Density {
   readonly all: Float64Array;
   readonly bad: Float64Array;

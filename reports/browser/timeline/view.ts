@@ -15,7 +15,7 @@ export interface View {
   readonly faults: readonly number[];
   /** The height of all that is above the lanes. */
   readonly head: number;
-  /** Of the whole run. */
+  /** The end of the whole run. */
   readonly end: number;
   readonly witness: ReadonlySet<number>;
   readonly laneOf: Int32Array;

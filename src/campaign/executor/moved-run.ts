@@ -18,7 +18,7 @@ export interface Move {
   readonly to: RunNames;
 }
 
-/** Copies the regular files of the run at `source`, and renders its report anew: a page from elsewhere may hold any script. */
+/** Copies the regular files of the run at `source`, and renders its report again: a page from elsewhere may hold any script. */
 export async function adoptRun(
   source: string,
   from: RunNames,

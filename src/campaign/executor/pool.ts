@@ -7,7 +7,7 @@ const CLOSING_MS = 3_000;
 
 const pools = new Set<Tinypool>();
 
-// Tinypool would wait for ever for a thread in which a system's code has called process.exit.
+// Tinypool would wait forever for a thread in which a system's code has called process.exit.
 process.on("worker", (thread) => {
   const id = thread.threadId;
   thread.once("exit", (code) => {

@@ -341,7 +341,7 @@ function authCallOf(request: AuthCall): UnaryCall<Response> {
 
 type Locking = Extract<KvRequest, { readonly kind: "lock" }>;
 
-/** Gives the key that stands for the ownership. */
+/** Returns the key that stands for the ownership. */
 export function lockCall({ name, lease }: Locking): UnaryCall<{ readonly key: Bytes }> {
   const request = { name: fromBytes(name), lease: BigInt(lease) };
   return unary(LockService.lock, request, ({ key }) => ({ key: toBytes(key) }));

@@ -1,6 +1,6 @@
 /**
  * A client of one member of whatever speaks etcd's API: what is asked is sent once, over one connection, which is made
- * with the first request and anew with the next after it broke. Nobody else is asked, and nothing is tried again but a
+ * with the first request and again with the next after it broke. Nobody else is asked, and nothing is tried again but a
  * request that was refused for lack of a token.
  */
 
@@ -285,7 +285,7 @@ export class EtcdClient implements ServerApi {
     const [first, ...rest] = messages
       .map(answer)
       .map(({ header, response }) => ({ ...response, header: toHeader(header) }));
-    // Nobody knows whether a lease was renewed.
+    // It is unknown whether the lease was renewed.
     if (first === undefined) throw new ApiError("UNKNOWN", "the stream ended without a response", false);
     return [first, ...rest];
   }

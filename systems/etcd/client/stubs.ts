@@ -73,7 +73,7 @@ export class Clients {
   readonly auth: pb.AuthClient;
   readonly cluster: pb.ClusterClient;
   readonly maintenance: pb.MaintenanceClient;
-  /** By user. */
+  /** The token of each user. */
   readonly tokens = new Map<string, string>();
 
   constructor(address: string, security?: Security) {

@@ -8,7 +8,7 @@ import { toEvent, toHeader } from "./convert.ts";
 import { failureOf } from "./failure.ts";
 
 const FILTERS = { "no-put": 0, "no-delete": 1 } as const;
-/** Of progress that was asked for: it speaks for all watches of the stream. */
+/** The watch id of a requested progress notification, which applies to all watches of the stream. */
 const ALL_WATCHES = -1n;
 
 export type WatchCall = ClientDuplexStream<pb.WatchRequest, pb.WatchResponse>;
@@ -17,7 +17,7 @@ interface Entry {
   readonly handlers: WatchHandlers;
   /** The stream's number of it; undefined until it was created. */
   id: bigint | undefined;
-  /** It was cancelled before it had a number. */
+  /** Whether it was cancelled before it had an id. */
   unwanted: boolean;
 }
 

@@ -19,7 +19,7 @@ import type { Program } from "./program.ts";
 import { StallFreeRuntime } from "./runtime.ts";
 
 const REAPER = "cluster/processes/reaper";
-/** So many nodes can start on one core in the time that the protocol gives one. */
+/** This many nodes can start on one core within the protocol's time limit. */
 const STARTS_PER_CORE = 3;
 const SIMULATED: readonly Ability[] = ["clocks", "disks", "power"];
 

@@ -10,7 +10,7 @@ import { type Clock, MILLISECOND, type Runtime, type Timer } from "../../../core
 
 /** The clock is read at least this often, unless the tester stands still. */
 const HEARTBEAT_MS = 10;
-/** Of a longer gap between two readings, only so much counts. */
+/** At most this much of a gap between two readings counts. */
 const GAP: Nanos = 40 * MILLISECOND;
 /** After a gap so long, timeouts inside nodes may have expired. */
 const STALL: Nanos = 250 * MILLISECOND;

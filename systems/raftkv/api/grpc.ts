@@ -43,7 +43,7 @@ export class GrpcCarrier {
   readonly #options: GrpcOptions;
   readonly #budget = new Budget(MAX_HELD);
   readonly #connections = new Set<Connection>();
-  /** Calls that may go on for ever. */
+  /** Calls that may go on forever. */
   readonly #streaming = new Set<StreamingCall>();
   readonly #beats: NodeJS.Timeout;
 

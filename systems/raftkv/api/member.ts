@@ -60,7 +60,7 @@ export class MemberClient {
 
   /**
    * On behalf of a call's client, or without one, of the member itself. Rejects with RpcError. When the call is
-   * cancelled, the member gives up what may wait for ever.
+   * cancelled, the member gives up what may wait forever.
    */
   async request<R extends KvRequest>(request: R, call?: Call): Promise<KvResponse<R["kind"]>> {
     const caller = await this.caller(call);

@@ -242,7 +242,7 @@ class LiveFile implements DiskFile {
   /** With everything that was asked for. */
   #size: number;
   readonly #steps: Step[] = [];
-  /** The first step is under way in another thread. */
+  /** The first step is in progress in another thread. */
   #writing = false;
   /** A small append of this turn, which waits for a sync. */
   #held: Held | undefined;
@@ -436,7 +436,7 @@ function writeAll(
   });
 }
 
-/** Fills `bytes`, unless the file ends before. Gives how many there were. */
+/** Fills `bytes`, unless the file ends before. Returns how many there were. */
 function readAllNow(descriptor: number, bytes: Uint8Array, position: number): number {
   for (let at = 0; at < bytes.length; ) {
     const count = fs.readSync(descriptor, bytes, at, bytes.length - at, position + at);

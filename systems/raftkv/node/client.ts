@@ -1,6 +1,6 @@
 /**
  * A client of one member over one connection: what is asked is sent once. The connection is dialled with the first
- * request, and anew with the next after it broke. This is the tester's side, hence promises.
+ * request, and again with the next after it broke. This is the tester's side, hence promises.
  */
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import type { Connection, Network, Runtime, Timer } from "../../../core/runtime/runtime.ts";

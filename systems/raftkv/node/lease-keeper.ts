@@ -2,7 +2,7 @@
  * Time for the leases: the leader's clock decides when one is due, and the log decides that it is gone.
  *
  * A leader that has been replaced without knowing it must not confirm a lease: the new one started the
- * lease's life anew when it took over, and does not hear of the renewal. So the leader makes sure that it still leads
+ * lease's life again when it took over, and does not hear of the renewal. So the leader makes sure that it still leads
  * before it renews (etcd PR#16822). Likewise it proposes revocations only in its own name, never through another.
  */
 import type { Nanos } from "../../../core/history/op.ts";

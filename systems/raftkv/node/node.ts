@@ -28,7 +28,7 @@ import type { State } from "./state.ts";
 import { NodeStorage, type Received } from "./storage.ts";
 import { WalError } from "./wal.ts";
 
-/** A turn takes a few batches; a core whose state is damaged may go on for ever. */
+/** A turn takes a few batches; a core whose state is damaged may go on forever. */
 const MAX_BATCHES_PER_TURN = 100_000;
 /** No cluster gets this far between two messages: half a century of elections, one each second. */
 const MAX_TERM_JUMP = 2 ** 31;

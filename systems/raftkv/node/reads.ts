@@ -52,7 +52,7 @@ export class Reads {
   #context: number;
   /** Not asked for yet. */
   #open: Read[] = [];
-  /** Asked for with the contexts from `#firstContext` on; empty when no question is under way. */
+  /** Asked for with the contexts from `#firstContext` on; empty when no question is in progress. */
   #asked: Read[] = [];
   #firstContext = 0;
   #sinceAsked = 0;
@@ -88,7 +88,7 @@ export class Reads {
     return this.#open.length > 0;
   }
 
-  /** Puts the next question if none is under way. To be called before raft's work is taken. */
+  /** Puts the next question if none is in progress. To be called before raft's work is taken. */
   flush(): void {
     // The first to come is the first to expire; there may be no leader for long.
     if (this.#open[0]?.settled === true) this.#open = this.#open.filter((read) => !read.settled);

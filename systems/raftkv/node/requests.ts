@@ -89,7 +89,7 @@ export class Requests {
     this.#minTtl = Math.ceil((options.electionTimeout * 1.5) / SECOND);
   }
 
-  /** Returns, for a request that may wait for ever, what to call when its client no longer waits. */
+  /** Returns, for a request that may wait forever, what to call when its client no longer waits. */
   handle(request: KvRequest, caller: Caller | undefined, reply: Reply): (() => void) | undefined {
     const host = this.#host;
     if (request.kind !== "status" && this.#stateless()) {

@@ -110,7 +110,7 @@ class Session implements ConnectionHandlers<Wire> {
   readonly #observer: SessionObserver | undefined;
   /** Hub's numbers by the client's. */
   readonly #watches = new Map<number, number>();
-  /** How to give up requests that may wait for ever. */
+  /** How to give up requests that may wait forever. */
   readonly #giveUps = new Map<number, () => void>();
   #open = true;
   #paused = false;

@@ -15,7 +15,7 @@ export type Received = DecodedSnapshot & { readonly reception: Reception };
 
 /** Longer than what a disk writes at once, so that other work comes in between. */
 const DEFAULT_SNAPSHOT_CHUNK_BYTES = 1 << 19;
-/** A store above this is not written anew before the log has grown by half of its size. */
+/** A store above this is not written again before the log has grown by half of its size. */
 const LARGE_STORE_BYTES = 16 << 20;
 
 export interface StorageHost {
@@ -205,7 +205,7 @@ export class NodeStorage {
     this.#saving = bug === "snapshot-once";
     this.#runtime.trace("snapshot-saved", { index });
     this.release(index);
-    // Whoever is being sent a snapshot goes on from there: without the entries since, it would need the next, for ever.
+    // Whoever is being sent a snapshot goes on from there: without the entries since, it would need the next, forever.
     if (raft.status().progress.some(({ state }) => state === "snapshot")) return;
     const keepFrom = this.log.indexBehind(index, catchUpEntries, this.#catchUpBytes);
     if (keepFrom < this.log.firstIndex) return;

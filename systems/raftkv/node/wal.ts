@@ -1,5 +1,5 @@
 /**
- * The segmented write-ahead log of one member. What its `append` has called back for survives a loss of power.
+ * The segmented write-ahead log of one member. What its `append` has called back for survives a power loss.
  *
  * Group commit: one write and one sync are in flight; all that is appended meanwhile goes out with the next.
  * A segment is synced, and so is its name, before the next one takes over; hence only the last can be torn.

@@ -137,7 +137,7 @@ export class GroundTruth {
       this.#parted ??= { index, nodes: [node, this.#statesBy[index] as NodeId], time: this.#now() };
   }
 
-  /** Call it when nothing is under way any more. Undefined if there was no write to check. */
+  /** Call it when nothing is in progress any more. Undefined if there was no write to check. */
   verdict(): Verdict | undefined {
     if (this.#writes.length === 0) return undefined;
     if (this.#parted !== undefined) {

@@ -48,7 +48,7 @@ export class InvariantWatch {
   readonly #nodes = new Map<MemberId, NodeId>();
   /** By member; oldest first. */
   readonly #writing = new Map<MemberId, Written[]>();
-  /** By member, how many bytes of its files have become durable since its start; kept for the chronicle only. */
+  /** For each member, how many bytes of its files have become durable since its start; kept for the chronicle only. */
   readonly #durable = new Map<MemberId, Map<string, number>>();
   /** Of the states after the latest entries, each by the first member that had it; by index, going round. */
   readonly #digests: { readonly index: Index; readonly digests: StateDigests }[] = [];

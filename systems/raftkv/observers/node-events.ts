@@ -42,7 +42,7 @@ export class Chronicle {
     });
   }
 
-  /** Of what a member sends, its votes: they bind it, also if they are still under way when the run ends. */
+  /** Of what a member sends, its votes: they bind it, also if they are still in progress when the run ends. */
   sent(node: NodeId, message: Message, nameOf: (member: MemberId) => string): void {
     const isOwn = message.type === "vote";
     const isGiven = message.type === "vote-response" && !message.reject && message.to !== message.from;

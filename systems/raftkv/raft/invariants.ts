@@ -108,7 +108,7 @@ export class RaftInvariants {
   }
 
   /**
-   * A batch has reached the member's disk and would survive a loss of power; earlier batches are taken to be durable as
+   * A batch has reached the member's disk and would survive a power loss; earlier batches are taken to be durable as
    * well. The disk must report this, not the member's code, and before `append.afterSync` is sent.
    */
   persisted(member: MemberId, append: Append): void {

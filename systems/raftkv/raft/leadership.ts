@@ -1,6 +1,6 @@
 /**
  * What a member does and knows while it leads, for one term: replication and commit (paper, 5.3 and 5.4), reads
- * (dissertation, 6.4), changes of membership (chapter 4) and the transfer of leadership (3.10). It is made anew at
+ * (dissertation, 6.4), changes of membership (chapter 4) and the transfer of leadership (3.10). It is made again at
  * each election and thrown away with the role, so nothing of an old term can leak into a new one.
  */
 import { changeConfiguration, isJoint, isVoter, leavesJoint } from "./configuration.ts";
@@ -185,7 +185,7 @@ export class Leadership {
 
   // Membership
 
-  /** Leaves a joint configuration that is to be left by itself, once it is in force here. */
+  /** Leaves a joint configuration that is to be left by itself, once it is active here. */
   leaveJointIfDue(): void {
     if (!this.#tracker.configuration.autoLeave || this.#transferee !== 0) return;
     if (this.#log.applied < this.#pendingConfigIndex) return;
@@ -193,7 +193,7 @@ export class Leadership {
     this.#pendingConfigIndex = this.#log.lastIndex;
   }
 
-  /** A new configuration is in force. False if this member has no vote in it any more. */
+  /** A new configuration is in effect. False if this member has no vote in it any more. */
   configurationChanged(): boolean {
     const own = this.#tracker.get(this.#id);
     if (own !== undefined && own.readPosition === 0) this.#followSelf(own);

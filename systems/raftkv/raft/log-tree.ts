@@ -26,7 +26,7 @@ export interface LogNode {
 export class LogTree {
   /** Stands before the first entry. */
   readonly root: LogNode = newNode(0, 0, undefined, undefined);
-  /** By index, the newest node; others of that index behind `sibling`. */
+  /** For each index, the newest node; others of that index behind `sibling`. */
   readonly #newest = new Map<Index, LogNode>();
   #pruned: Index = 0;
   readonly #nameOf: MemberNames;

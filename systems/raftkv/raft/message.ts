@@ -199,7 +199,7 @@ export interface RaftOptions {
   readonly hard: HardState;
   /** Last index the host's state machine has applied; entries after it are handed out again. */
   readonly applied: Index;
-  /** Ticks without a heartbeat until an election; drawn anew from [electionTicks, 2 * electionTicks) each time. */
+  /** Ticks without a heartbeat until an election; drawn again from [electionTicks, 2 * electionTicks) each time. */
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
   readonly preVote: boolean;

@@ -113,7 +113,7 @@ export class Progress {
     if (this.state === "replicate") {
       this.next = this.match + 1;
     } else {
-      // Only one probe is under way, right before `next`: any other refusal is an old one.
+      // Only one probe is in flight, right before `next`: any other refusal is an old one.
       if (this.next - 1 !== rejected) return false;
       this.next = Math.max(Math.min(rejected, hint + 1), this.match + 1);
       this.flowPaused = false;

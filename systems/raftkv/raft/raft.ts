@@ -376,7 +376,7 @@ class Raft implements RaftCore {
       if (!this.#refusesByLease(message)) this.#answerVote("vote", message.from, this.#term, true);
     } else if (message.type === "append" || message.type === "heartbeat") {
       // This member was cut off, and its term grew; its vote requests may be refused unseen, or it may have no vote,
-      // so that it would be stuck for ever.
+      // so that it would be stuck forever.
       if (this.#bug === "old-leader-obeyed") this.#stepTerm(message);
       else this.#following.answerAppend(message.from, this.#term, 0);
     } else if (message.type === "vote-response" && this.#bug === "stale-votes-count") {

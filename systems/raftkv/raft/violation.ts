@@ -57,7 +57,7 @@ export type Invariant =
   | "read-linearizable"
   /** A leader counts as matching only what the follower's disk holds; 0 <= match < next (thesis 10.2.1). */
   | "match-durable"
-  /** No more append messages are under way to a follower than allowed. */
+  /** No more append messages are in flight to a follower than allowed. */
   | "inflight-limit";
 
 /** The terms in which entries at one index were written: that of the member in question, and that which was committed. */

@@ -345,7 +345,7 @@ class Reader {
   }
 }
 
-/** A small file, read anew when it has changed. Throws what Node does if it cannot be read. */
+/** A small file, read again when it has changed. Throws what Node does if it cannot be read. */
 class TextFile {
   readonly #path: string;
   #stamp = "";

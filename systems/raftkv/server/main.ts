@@ -12,7 +12,7 @@ const STOPPED = 0;
 const FAILED = 1;
 const REFUSED = 254;
 
-/** Serves until a signal or a failure ends it. Gives the exit code. Throws UsageError if it cannot log. */
+/** Serves until a signal or a failure ends it. Returns the exit code. Throws UsageError if it cannot log. */
 export async function serve(configuration: Configuration): Promise<number> {
   let log: Logger;
   try {

@@ -119,7 +119,7 @@ export class Operator {
     if (leader?.node === undefined || theirs === undefined || own === undefined)
       throw new Error(`there is no leader, or ${node} is down`);
     return {
-      // A leader without a quorum appends for ever, and never drops anything.
+      // A leader without a quorum appends forever, and never drops anything.
       entries: Math.max(0, leader.node.applied - own.lastIndex),
       dropped: Math.max(0, theirs.firstIndex - 1 - own.lastIndex),
     };

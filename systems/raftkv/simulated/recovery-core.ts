@@ -1,4 +1,4 @@
-/** The nodes that have to recover by themselves: a quorum by every configuration that may be in force. */
+/** The nodes that have to recover by themselves: a quorum by every configuration that may be active. */
 import type { Simulation } from "../../../cluster/simulated/definition.ts";
 import type { NodeId } from "../../../core/history/op.ts";
 import type { Node } from "../node/node.ts";
@@ -16,7 +16,7 @@ export class RecoveryCore {
   /**
    * A random smallest majority of those who vote by the newest configuration that any node has applied. Last come
    * members that may still be removed, as was asked for, and such that ended themselves, as when their disk is
-   * damaged: starting them again may not help. A member whose addition is under way may count as a voter at any moment,
+   * damaged: starting them again may not help. A member whose addition is in progress may count as a voter at any moment,
    * and not be there yet: the core is a majority with it, too.
    */
   #choose(): Machine[] {

@@ -13,7 +13,7 @@ export interface Credentials {
 }
 
 export interface Stat {
-  /** Of the last change of the data. */
+  /** The zxid of the last change of the data. */
   readonly zxid: number;
   /** How often the data has changed. */
   readonly version: number;
@@ -30,10 +30,10 @@ export type Mode = keyof typeof MODES;
 /** Methods reject with KeeperError if the server refuses. */
 export interface Session {
   readonly credentials: Credentials;
-  /** As the server has granted it. */
+  /** The timeout that the server has granted. */
   readonly timeoutMs: number;
   readonly isOpen: boolean;
-  /** Gives the path, which for a sequential znode ends in its number. */
+  /** Returns the path, which for a sequential znode ends in its number. */
   create(path: string, data: string, mode?: Mode): Promise<string>;
   delete(path: string): Promise<unknown>;
   /** With `watch`, the next change of the znode is notified, once. */

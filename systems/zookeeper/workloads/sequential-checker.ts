@@ -99,7 +99,7 @@ function checkWrites(versions: readonly Version[], findings: Findings): void {
   }
 }
 
-/** For each version, the next one of its znode that anybody saw. */
+/** For each version, the next one of its znode that any client saw. */
 function successors(versions: readonly Version[], findings: Findings): ReadonlyMap<Version, Version> {
   const following = new Map<Version, Version>();
   const later = new Map<string, Version>();

@@ -44,11 +44,11 @@ export const sessionExpiry: Checker<SessionSignature> = {
   },
 };
 
-/** Gives the number of sessions that were seen to expire. */
+/** Returns the number of sessions that were seen to expire. */
 function checkLives(history: History<SessionSignature>, opens: readonly Open[], findings: Findings): number {
   const opened = opens.toSorted((a, b) => b.completeIndex - a.completeIndex);
   const living = new Map<number, Open>();
-  /** By session: the first list without it. */
+  /** For each session, the first list without it. */
   const gone = new Map<number, Any>();
   const foundGone = (look: Any, open: Open): void => {
     const { timeoutMs } = open.output;
@@ -97,7 +97,7 @@ function checkLives(history: History<SessionSignature>, opens: readonly Open[], 
   return gone.size;
 }
 
-/** Gives a doubt if the lists ended before all sessions had expired or one was overdue. */
+/** Returns a doubt if the lists ended before all sessions had expired or one was overdue. */
 function checkFinalLists(
   history: History<SessionSignature>,
   timeoutMs: number,

@@ -53,7 +53,7 @@ interface Memory {
   readonly agenda: readonly ApiRequest[];
   /** Authentication has been on. */
   readonly founded: boolean;
-  /** By thread, the id of its node's member. */
+  /** For each thread, the id of its node's member. */
   readonly members: { readonly [thread: Thread]: string };
   readonly serving: ReadonlySet<Thread>;
   readonly watching: ReadonlySet<Thread>;

@@ -17,7 +17,7 @@ const CONNECT_MS = 10_000;
 /** After this much silence the client reconnects. It is longer than any blocking command waits. */
 const SILENCE_MS = 30_000;
 
-/** Once connected, it reconnects for ever, and commands wait for that. Throws UsageError. */
+/** Once connected, it reconnects forever, and commands wait for that. Throws UsageError. */
 export async function connect({ shown, tls, ...server }: QueueAddress): Promise<Connection> {
   const [bullmq, { Redis }] = await libraries();
   const redis = new Redis({

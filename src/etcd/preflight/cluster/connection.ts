@@ -95,7 +95,7 @@ export class Connection {
     return (await this.#call(lockCall({ kind: "lock", name, lease }))).key;
   }
 
-  /** Gives the function that ends it. */
+  /** Returns the function that ends it. */
   watch(request: WatchCreateRequest, handlers: WatchHandlers): () => void {
     const { path, requestSerialize, responseDeserialize } = WatchService.watch;
     const call = this.#open().makeBidiStreamRequest(

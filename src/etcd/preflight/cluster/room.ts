@@ -18,7 +18,7 @@ export interface Space {
   readonly quotaBytes: number | undefined;
 }
 
-/** Asks the members anew. Undefined if there is ample room. Throws ApiError. */
+/** Asks the members again. Undefined if there is ample room. Throws ApiError. */
 export async function findLackOfRoom(
   cluster: Cluster,
   options: PreflightOptions,

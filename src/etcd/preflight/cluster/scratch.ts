@@ -68,7 +68,7 @@ export class Scratch {
         );
   }
 
-  /** Revokes everything, through `others` where the first connection fails. Gives the number of leases that may be left. */
+  /** Revokes everything, through `others` where the first connection fails. Returns the number of leases that may be left. */
   async close(others: readonly Connection[]): Promise<number> {
     this.#closed = true;
     for (const timer of this.#renewals.values()) clearInterval(timer);

@@ -314,7 +314,7 @@ export class Connection implements StreamHost {
     if (block === undefined || block.id !== id)
       throw new ConnectionError(ErrorCode.protocol, "a continuation of nothing");
     block.length += payload.length;
-    // Frames without contents count too, or they could go on for ever.
+    // Frames without contents count too, or they could go on forever.
     block.parts.push(payload);
     if (block.length > MAX_FIELDS || block.parts.length > MAX_FIELDS / 64)
       throw new ConnectionError(ErrorCode.enhanceYourCalm, `header fields above ${MAX_FIELDS} bytes`);

@@ -23,7 +23,7 @@ export class ElectionRules {
   /** As the leader, by member: the ticks of the last heartbeat or append sent, and of the last response. */
   readonly #sent = new Map<MemberId, number>();
   readonly #responded = new Map<MemberId, number>();
-  /** The tick at which the leader's check of its quorum last began anew. */
+  /** The tick at which the leader's check of its quorum last began again. */
   #counting = 0;
   #toldSuccessor = false;
   /** The tick at which it applied its own removal. */
