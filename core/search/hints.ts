@@ -1,4 +1,4 @@
-/** What a system says about the search for its failures, and about making them small. All of it is optional. */
+/** A system's hints for the search for its failures, and for shrinking them. All of them are optional. */
 import type { Plan, PlanInput } from "../plan.ts";
 import type { SystemBase } from "../system.ts";
 

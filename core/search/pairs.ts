@@ -1,6 +1,7 @@
 /**
- * Every pair of faults, a few short runs each. A swarm draws a handful of faults from a short list, so most pairs never
- * meet in it; and where two faults overlap, both the system's recovery and the nemesis's heals are least tested.
+ * Runs every pair of faults, with a few short runs each. A swarm draws a handful of faults from a short list, so most
+ * pairs never occur in it. Overlapping faults are where both the system's recovery and the nemesis's heals are least
+ * tested.
  */
 
 import type { Fault } from "../fault.ts";
@@ -11,14 +12,14 @@ import { hitsOf } from "../result.ts";
 export type Pair = readonly [string, string];
 
 export interface PairRun {
-  /** The same object in all runs of the pair. */
+  /** All runs of a pair share this object. */
   readonly pair: Pair;
   readonly input: PlanInput;
 }
 
 export interface PairOptions {
   readonly faults: readonly Pick<Fault, "name" | "provokedBy">[];
-  /** The runs of a pair take them in turn. */
+  /** The workloads, which the runs of a pair take in turn. */
   readonly workloads: readonly string[];
   readonly runsPerPair: number;
   readonly firstSeed: number;
@@ -26,12 +27,12 @@ export interface PairOptions {
   drawn(input: PlanInput): readonly string[];
 }
 
-/** Short and dense, so that two faults overlap; the plan's own settings come first. */
+/** Short runs with frequent faults, so that two of them overlap. The plan's own settings take precedence. */
 const BRIEF = { duration: 12, faultInterval: 2, rate: 20 } as const;
-/** If none of so many seeds draws all faults of a run, one of them does not apply to its workload. */
+/** If none of this many seeds draws all faults of a run, one of the faults does not apply to its workload. */
 const MOST_SEEDS = 100;
 
-/** Round by round, so that a sweep that is interrupted has seen every pair. No two runs have the same seed. */
+/** The runs are ordered in rounds, so that an interrupted sweep has seen every pair. No two runs have the same seed. */
 export function pairRuns(base: PlanInput, options: PairOptions): readonly PairRun[] {
   const { faults, workloads, runsPerPair } = options;
   const pairs = faults.flatMap((a, i) =>
@@ -59,9 +60,9 @@ export function pairRuns(base: PlanInput, options: PairOptions): readonly PairRu
 
 export interface PairCoverage {
   readonly pairs: number;
-  /** Those without a valid run. */
+  /** The pairs without a valid run. */
   readonly unknown: readonly Pair[];
-  /** Those with valid runs, but none in which both faults took effect. */
+  /** The pairs with valid runs, but none in which both faults took effect. */
   readonly apart: readonly Pair[];
   /**
    * Seeds that may be unknown, since a short run may have too few successes to check: the cluster was seen to recover,

@@ -12,7 +12,7 @@ import { completePlan } from "../system.ts";
 import { UsageError } from "../usage-error.ts";
 import { type SearchableSystem, type SwarmDraw, type SwarmHints, settingsOf, suits } from "./hints.ts";
 
-/** What is drawn from for a system that does not say what it survives: the simulator can do these to any. */
+/** The faults for a system that does not declare what it survives. The simulator can inject these into any system. */
 export const USUAL: readonly string[] = [
   "partition",
   "flapping",
@@ -25,7 +25,7 @@ export const USUAL: readonly string[] = [
   "loss",
   "hold",
 ];
-/** The same for a system of services: what happens to a deployment and to the connections to its dependencies. */
+/** The same for a system of services: faults of a deployment, and of the connections to its dependencies. */
 export const OF_SERVICES: readonly string[] = [
   "partition",
   "kill",
@@ -41,9 +41,9 @@ export const OF_SERVICES: readonly string[] = [
   "clock",
   "power",
 ];
-/** What a plan with regions adds. */
+/** The faults that a plan with regions adds. */
 export const REGIONAL: readonly string[] = ["region-outage", "region-partition"];
-/** What is left for a cluster too small to lose the company of a node. */
+/** The faults for a cluster that is too small for network faults between nodes. */
 const LOCAL: readonly string[] = [
   "kill",
   "pause",
@@ -54,9 +54,9 @@ const LOCAL: readonly string[] = [
   "compact",
   "snapshot",
 ];
-/** Classes of faults in one run, on average. Few at a time reach further than all at once. */
+/** How many classes of faults one run has, on average. A few at a time reach more states than all at once. */
 const CLASSES = 3;
-/** From a long list one more is drawn, or each would be met too rarely. */
+/** From a list of this length one more class is drawn, or each would be drawn too rarely. */
 const LONG_LIST = 30;
 
 export interface SwarmOptions {
@@ -66,9 +66,7 @@ export interface SwarmOptions {
   injectable?(plan: Plan): readonly Fault[];
 }
 
-/**
- * `input`, which has been checked, with what it does not set drawn from its seed if `swarm` is on. Throws UsageError.
- */
+/** If `swarm` is on, draws from the seed what the validated `input` does not set. Throws UsageError. */
 export function drawSwarm(
   input: PlanInput,
   system: SearchableSystem,
@@ -132,8 +130,8 @@ export function drawNetwork(pick: SwarmDraw["pick"], { services }: PlanInput = {
 }
 
 /**
- * Clients that give up soon are free again while a deposed leader still answers: they are who reads stale. But a late
- * or lost segment alone must not cost an operation.
+ * With a short timeout, clients are free again while a former leader still responds, and so get stale reads. But one
+ * late or lost segment must not make an operation time out.
  */
 export function drawTimeout(pick: SwarmDraw["pick"], { loss, latencyMs }: SwarmDraw["network"]): number {
   return loss > 0 ? 5 : Math.max(pick("timeout", [5, 2, 1]), 0.06 * latencyMs);
@@ -172,7 +170,7 @@ export function drawOptions(hints: SwarmHints, swarm: SwarmDraw): object {
   return { ...Object.fromEntries(picked), ...hints.draw?.({ ...swarm, network }) };
 }
 
-/** Each kind that can take effect takes part with equal probability, at least one does. */
+/** Each kind that can take effect is drawn with equal probability, and at least one is. */
 function drawFaults(faults: readonly string[], apt: readonly string[], random: Random): string[] {
   if (faults.length === 0) return [];
   const chance = Math.min(0.5, (CLASSES + Math.floor(faults.length / LONG_LIST)) / faults.length);

@@ -24,7 +24,7 @@ import { breakdown, type HuntResult, type HuntTask, huntTrial, type Observation 
 
 const HuntFields = z.object({
   seed: z.number().int().min(0).optional(),
-  /** Seconds. */
+  /** The budget in seconds. */
   budget: z.number().positive().optional(),
   trials: z.number().int().min(1).optional(),
   keepGoing: z.boolean(),
@@ -40,15 +40,15 @@ type Entry =
   | { readonly trial: number; readonly task: HuntTask }
   | ({ readonly trial: number; readonly result: HuntResult } & Spent);
 
-/** Seconds, unless a budget or a number of trials is given. */
+/** The default budget in seconds, if neither a budget nor a number of trials is given. */
 const BUDGET = { simulated: 60, real: 600 };
 /** Real clusters mostly wait; with many more than this, they would starve each other. */
 const REAL_JOBS_PER_CORE = 1.5;
 const MOST_REAL_JOBS = 12;
-/** Seconds after the budget until a simulated trial is given up: nodes that keep each other busy can take minutes. */
+/** How many seconds after the budget a simulated trial is abandoned. Nodes that keep each other busy can take minutes. */
 const GRACE = 60;
 const LONGEST_TIMER_MS = 0x7fff_ffff;
-/** If the first so many trials all break, so will the others. */
+/** If this many trials at the start all break, the others would too. */
 const HOPELESS = 3;
 const SEEDS = 1_000_000_000;
 
@@ -281,7 +281,7 @@ function scopeOf({ input, corpus }: HuntSettings, { started, shard }: Origin): H
   };
 }
 
-/** Each shard has its own. Without a seed, the time of the start stands in for it. */
+/** Each shard has its own seed. If none is given, it is derived from the start time. */
 function seedOf(settings: HuntSettings, { started, shard }: Origin): number {
   const seed = settings.seed ?? Date.parse(started) % SEEDS;
   return shard.count === 1 ? seed : seededRandom(seed).fork("shard").fork(shard.index).below(SEEDS);

@@ -1,4 +1,4 @@
-/** The choices of one trial: taken over from a parent, or drawn by weight. */
+/** Makes the choices of one trial: it inherits them from a parent, or draws them by weight. */
 import type { Fault } from "../../../core/fault.ts";
 import type { Json } from "../../../core/history/op.ts";
 import type { Random } from "../../../core/runtime/random.ts";
@@ -9,7 +9,7 @@ export interface Preferences {
   readonly faults: readonly Fault[];
   faultWeight(fault: Fault): number;
   choiceWeight(label: string, value: unknown): number;
-  /** A trial without faults is allowed. */
+  /** Whether a trial without faults is allowed. */
   readonly calm: boolean;
   readonly longest: number;
 }

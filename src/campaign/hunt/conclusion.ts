@@ -1,4 +1,4 @@
-/** What follows the trials of a hunt, whether it was run, resumed or merged. */
+/** Concludes a hunt after its trials, whether it was run, resumed or merged. */
 import { dirname, relative, resolve } from "node:path";
 import { bestEffort } from "../../run/best-effort.ts";
 import { LIMITS } from "../../settings/limits.ts";
@@ -32,12 +32,12 @@ export type HuntEvent =
       readonly workloads: readonly string[];
       readonly faults: readonly string[];
       readonly seed: number;
-      /** Plans from the corpus. */
+      /** How many plans came from the corpus. */
       readonly recalled: number;
       /** Undefined on a queue. */
       readonly jobs: number | undefined;
     }
-  /** A hunt that keeps going has met something new. */
+  /** A hunt that keeps going has found a new violation. */
   | {
       readonly kind: "found";
       readonly signatures: readonly string[];
@@ -52,7 +52,7 @@ export type HuntEvent =
       readonly isInterrupted: boolean;
     };
 
-/** Earlier hunts on the page. */
+/** How many earlier hunts the page shows. */
 const NIGHTS = 14;
 
 export async function concludeHunt(

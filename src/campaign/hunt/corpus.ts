@@ -1,4 +1,7 @@
-/** The drafts that reached something first, valued by how rare that still is (Böhme et al., CCS 2016). */
+/**
+ * The corpus: the drafts that reached a feature first, valued by how rare that feature still is (Böhme et al., CCS
+ * 2016).
+ */
 import type { Random } from "../../../core/runtime/random.ts";
 import { weightedIndex } from "./chooser.ts";
 import type { Draft } from "./draft.ts";
@@ -18,9 +21,9 @@ export interface Moment {
   readonly at: number;
 }
 
-/** Entries of one workload that are remembered. */
+/** How many entries are kept for each workload. */
 const CAPACITY = 100;
-/** Entries among which the best is varied. */
+/** The size of the tournament: the best of this many random entries is varied. */
 const TOURNAMENT = 4;
 /** A feature is rare if at most this share of a workload's trials had it. Each continuation has it too, and so uses it up. */
 const RARE = 0.2;
@@ -34,7 +37,7 @@ export class Corpus {
     return this.#counts.size;
   }
 
-  /** Counts the features of a trial, and gives those that were new. */
+  /** Counts the features of a trial, and returns those that were new. */
   count(features: readonly number[]): readonly number[] {
     const discovered = features.filter((feature) => !this.#counts.has(feature));
     for (const feature of features) this.#counts.set(feature, (this.#counts.get(feature) ?? 0) + 1);

@@ -1,4 +1,4 @@
-/** From choices to a plan. Who makes the choices, and by what, is up to the `Chooser`. */
+/** Builds a plan from choices. The `Chooser` decides how they are made. */
 import { simulatedBackend } from "../../../cluster/simulated/backend.ts";
 import type { Fault } from "../../../core/fault.ts";
 import { NetworkOptions, type PlanInput } from "../../../core/plan.ts";
@@ -23,7 +23,7 @@ interface Weighted {
 
 /** What the load of a trial is drawn from. */
 interface Load {
-  /** Seconds. All the longer ones together get about a third of the time. */
+  /** The durations in seconds. All the longer ones together get about a third of the time. */
   readonly durations: Weighted;
   /** Seconds that even the first trials may last. */
   readonly short: number;
@@ -33,7 +33,7 @@ interface Load {
   readonly mostOperations: number;
   /** Seconds from one fault to the next. */
   readonly intervals: readonly number[];
-  /** Left out where a fault costs nothing. */
+  /** The limit on faults in one run; left out if a fault costs nothing. */
   readonly mostFaults?: number;
 }
 

@@ -1,7 +1,8 @@
 /**
- * Where effort goes. Every choice of a trial (its workload, each fault, each value of a setting) is credited with the
- * coverage that the trial added for its cost, and blamed if the trial only met a known violation again. Choices are
- * then weighted by their recent record, within bounds: none is ever given up, since coverage is only a proxy for bugs.
+ * Decides where a hunt spends its effort. Every choice of a trial (its workload, each fault, each value of a setting)
+ * is credited with the coverage that the trial added for its cost, and blamed if the trial only repeated a known
+ * violation. Choices are then weighted by their recent record, within bounds: none is ever dropped, since coverage is
+ * only a proxy for bugs.
  */
 import type { Json } from "../../../core/history/op.ts";
 import type { Draft } from "./draft.ts";
@@ -9,7 +10,7 @@ import type { Draft } from "./draft.ts";
 export interface Yield {
   readonly novelty: number;
   readonly cost: number;
-  /** It ended with a violation that was known, or could not be run. */
+  /** Whether it ended with a known violation, or could not be run. */
   readonly wasted: boolean;
 }
 
@@ -20,9 +21,9 @@ interface Account {
   wasted: number;
 }
 
-/** What is left of a choice's record after each of its trials. */
+/** The decay of a choice's record with each of its trials. */
 const MEMORY = 0.95;
-/** Average trials that every record begins with. */
+/** The prior: every record begins with this many average trials. */
 const PRIOR = 4;
 const [LEAST, MOST] = [0.5, 2];
 
@@ -36,7 +37,7 @@ export class Effort {
 
   credit({ workload, faults, choices }: Draft, { novelty, cost, wasted }: Yield): void {
     add(this.#all, { novelty, cost, wasted });
-    // Relative to the trials of the same time: the first ones find everything new.
+    // The reward is relative to the trials of the same time, since the first ones find everything new.
     const { trials } = this.#all;
     const relative = {
       novelty: this.#all.novelty > 0 ? (novelty * trials) / this.#all.novelty : 1,
@@ -55,7 +56,7 @@ export class Effort {
     }
   }
 
-  /** 1 for a choice like any other. */
+  /** Returns 1 for an average choice. */
   weight(key: string): number {
     const record = this.#accounts.get(key);
     if (record === undefined) return 1;

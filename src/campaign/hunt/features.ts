@@ -12,10 +12,13 @@ import { hashLabel } from "../../../core/runtime/random.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { template } from "../../../core/search/template.ts";
 
-/** Operations of a run whose values are looked at, and how deep. */
+/** How many operations of a run have their values examined, and how deep. */
 const SAMPLED = 200;
 const DEPTH = 4;
-/** Log lines of a run that are read, and distinct texts that count: a system may print unique words without end. */
+/**
+ * The limits on log lines that are read in a run, and on distinct texts that count, since a system may print unique
+ * words forever.
+ */
 const MOST_LINES = 50_000;
 const MOST_TEMPLATES = 300;
 const NEVER = Number.POSITIVE_INFINITY;
@@ -59,7 +62,7 @@ export function featuresOf(
   };
 }
 
-/** Counts differ if they differ by a factor of four or so. */
+/** Puts counts into buckets that differ by a factor of about four. */
 function magnitude(count: number): number {
   return (33 - Math.clz32(count)) >> 1;
 }
@@ -111,7 +114,7 @@ function addOperations(
   });
 }
 
-/** Adds the kind of every part of a value, and gives a hash of the kinds of its outermost parts. */
+/** Adds the kind of every part of a value, and returns a hash of the kinds of its outermost parts. */
 function shapeOf(add: Add, path: number, value: Json, depth: number): number {
   let shape = hashLabel(path, kindOf(value));
   add(shape);

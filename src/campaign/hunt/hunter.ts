@@ -15,7 +15,7 @@ import { applies, type Space, type WorkloadChoice, whyRefused } from "./space.ts
 import type { HuntResult, HuntTask, Observation } from "./trial.ts";
 import { linesOf, type Unreached, type UnreachedLines, unreachedInBoth } from "./unreached.ts";
 
-/** Share of the trials that vary a draft of the corpus, and of its choices that they draw anew. */
+/** The share of the trials that vary a draft of the corpus, and the share of its choices that they draw again. */
 const VARIED = 0.3;
 const CHANGE = 0.15;
 /**
@@ -23,13 +23,13 @@ const CHANGE = 0.15;
  * workloads whose last trial reached nothing new do that: until then, fresh trials reach three times as much.
  */
 const CONTINUED = 0.4;
-/** Every so many trials repeat a draft of an earlier hunt, as long as there are any. */
+/** One in this many trials repeats a draft of an earlier hunt, as long as there are any. */
 const RECALL = 3;
-/** No run is longer than this part of all runs before it. */
+/** No run is longer than this share of all runs before it together. */
 const LONGEST = 1 / 20;
-/** Draws for one trial; the system and the workload may refuse combinations. */
+/** How many plans are drawn for one trial at most, since the system and the workload may refuse combinations. */
 const ATTEMPTS = 200;
-/** Drafts that are worth keeping for the next hunt. */
+/** How many drafts are kept for the next hunt. */
 const KEPT = 200;
 const SEEDS = 1_000_000_000;
 
@@ -81,14 +81,14 @@ export class Hunter {
     return { failing: this.ledger.failingDrafts, useful: this.#corpus.best(KEPT) };
   }
 
-  /** Goes on after an interruption, before which `issued` trials were drawn, with these seeds. */
+  /** Continues after an interruption, before which `issued` trials were drawn with these seeds. */
   resume(issued: number, seeds: ReadonlySet<number>): void {
     this.#issued = issued;
     for (const drafts of [this.#failing, this.#useful])
       drafts.splice(0, drafts.length, ...drafts.filter(({ seed }) => !seeds.has(seed)));
   }
 
-  /** A trial of at most `seconds` of load, if there are so short ones. Throws UsageError if none can be drawn. */
+  /** Draws a trial with at most `seconds` of load, if one can be that short. Throws UsageError if none can be drawn. */
   next(seconds = Number.POSITIVE_INFINITY): HuntTask {
     this.#issued = Math.max(this.#issued, this.ledger.total) + 1;
     const random = seededRandom(this.seed).fork("hunt").fork(this.#issued);

@@ -27,7 +27,7 @@ export interface Finding extends Violation {
 
 export interface BrokenTrials extends Pick<Breakdown, "summary" | "refused"> {
   readonly trials: number;
-  /** The first one's. */
+  /** The plan of the first trial that showed it. */
   readonly plan: PlanInput;
 }
 
@@ -35,9 +35,9 @@ export interface BrokenTrials extends Pick<Breakdown, "summary" | "refused"> {
 export interface WorkloadTally {
   trials: number;
   checked: number;
-  /** Why the latest undecided trial was. */
+  /** The reason why the latest undecided trial was undecided. */
   undecided?: string;
-  /** By function, its successes. */
+  /** How often each function succeeded. */
   readonly successes: Map<string, number>;
   /** By fault, the trials that had it and those in which it took effect. */
   readonly faults: Map<string, { drawn: number; effective: number }>;
@@ -63,7 +63,7 @@ export class Ledger {
   readonly sightings = new Sightings();
   assertions: readonly AssertionSummary[] = [];
   operations = 0;
-  /** Of all histories together. */
+  /** The duration of all histories together. */
   seconds = 0;
   readonly #occurrences = new Map<string, Occurrence>();
   readonly #broken = new Map<string, BrokenTrials>();
@@ -80,12 +80,12 @@ export class Ledger {
     return [...this.#broken.values()];
   }
 
-  /** Those of the first trial of each finding. */
+  /** The draft of the first trial of each finding. */
   get failingDrafts(): readonly Draft[] {
     return [...new Set([...this.#occurrences.values()].map(({ task }) => task.draft))];
   }
 
-  /** By signature alone, in the order in which they were found. The conclusion regroups them by their causes. */
+  /** The findings by signature alone, in the order in which they were found. The conclusion regroups them by cause. */
   get findings(): readonly Finding[] {
     const groups = new Map<string, Occurrence[]>();
     for (const occurrence of this.#occurrences.values()) {

@@ -1,4 +1,4 @@
-/** What a hunt came to, as a page. It answers first what is new. */
+/** The page of a hunt's results. It shows first what is new. */
 import { chartLook, drawn } from "../../../reports/charts/charts.ts";
 import { htmlDocument } from "../../../reports/html/document.ts";
 import { capital, counted, lasting } from "../../../reports/html/format.ts";
@@ -17,11 +17,11 @@ import { checksOf, gapsOf, outcomeOf, rangeOf, sharesOf, trialsIn } from "./word
 
 export interface HuntPage {
   readonly outcome: HuntOutcome;
-  /** By the id of a finding. */
+  /** The pictures, by the id of their finding. */
   readonly pictures: ReadonlyMap<string, Html>;
-  /** Of the same system and backend, newest first. */
+  /** Earlier hunts of the same system and backend, newest first. */
   readonly past: readonly PastHunt[];
-  /** From the page to a file of the store. */
+  /** Returns the link from the page to a file of the store. */
   readonly linkTo: (path: string) => string;
   /** A line of the user's code; "" if it cannot be read. */
   readonly sourceOf: (file: string, line: number) => string;

@@ -33,13 +33,13 @@ export interface Space {
   readonly registry: Registry;
   readonly system: SystemDefinition;
   readonly place: string;
-  /** Runs are simulated, and repeat exactly. */
+  /** Whether runs are simulated, and so repeat exactly. */
   readonly deterministic: boolean;
   /** What every plan has: what the user set, over the system's defaults. */
   readonly fixed: PlanInput;
   readonly workloads: readonly WorkloadChoice[];
   readonly faults: readonly Fault[];
-  /** The faults were named by the user. */
+  /** Whether the user named the faults. */
   readonly namedFaults: boolean;
   /** Sizes of the cluster. */
   readonly nodes: readonly number[];
@@ -66,9 +66,9 @@ export interface LeftOut {
 export const UNDECLARED = "not declared in swarm.faults";
 
 const SIZES = { simulated: [3, 3, 3, 3, 5, 5, 4, 7], real: [3, 3, 3, 3, 5] };
-/** The usual faults at better moments: whatever survives those survives these. */
+/** Aimed variants of the usual faults. A system that survives the usual ones survives these too. */
 const AIMED = ["call-hunt", "ack-hunt", "io-hunt"];
-/** Draws after which a workload or fault counts as impossible with what is fixed. */
+/** After this many failed draws, a workload or fault counts as impossible with the fixed settings. */
 const ATTEMPTS = 8;
 
 /** What `input` sets stays fixed; its faults are those to draw from. Throws UsageError if no plan can be run. */
@@ -140,7 +140,7 @@ function workloadsOf(
   }));
 }
 
-/** Those of `options` that the workload has. */
+/** The `options` that the workload has. */
 function accepted(factory: WorkloadFactory<unknown>, options: Options): Options {
   const takes = (some: Options): boolean =>
     refusalOf(() =>

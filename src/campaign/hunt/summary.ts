@@ -1,4 +1,4 @@
-/** What a hunt came to, as plain data. */
+/** The results of a hunt, as plain data. */
 import { describeUnmet, unmetAssertions } from "../../../core/assertions/summary.ts";
 import type { Validity } from "../../../core/checker.ts";
 import type { AssertionSummary } from "../../../core/runtime/assertions.ts";

@@ -22,7 +22,7 @@ export interface HuntTask {
   readonly plan: PlanInput;
   /** How the plan was drawn. */
   readonly draft: Draft;
-  /** Signatures of which a run is stored already. */
+  /** The signatures for which a run is already stored. */
   readonly known: readonly string[];
 }
 
@@ -30,16 +30,16 @@ export interface HuntTask {
 export interface Observation extends Pick<RunResult, "summary" | "counts" | "assertions">, Features {
   readonly validity: Validity;
   readonly violations: readonly Violation[];
-  /** Of a run with violations. Like `verdicts`, it is missing in the journals of earlier releases. */
+  /** The traits, if the run had violations. Like `verdicts`, they are missing in the journals of earlier releases. */
   readonly traits?: Traits;
   readonly verdicts?: readonly Pick<Verdict, "checker" | "validity" | "checked">[];
   readonly faults: readonly FaultCount[];
   /** By function, how often it succeeded. */
   readonly successes: { readonly [f: string]: number };
   readonly points: readonly string[];
-  /** Of guests. */
+  /** The code of guests that did not run. */
   readonly unreached?: Unreached;
-  /** If it showed a violation that was not known. */
+  /** The stored run, if it showed a new violation. */
   readonly stored?: StoredFinding;
 }
 
@@ -49,13 +49,13 @@ export interface StoredFinding {
   readonly repeat: string;
 }
 
-/** The run could not be made, and says nothing of the system. */
+/** A trial whose run could not be made, and so says nothing about the system. */
 export interface Breakdown {
   readonly validity: "broken";
   readonly summary: string;
   /** The error without its numbers, by which breakdowns are grouped. */
   readonly signature?: string;
-  /** The user's mistake, not the harness's. */
+  /** Whether it is a usage error rather than an internal one. */
   readonly refused: boolean;
 }
 
@@ -81,7 +81,7 @@ async function simulated({ plan, draft, known }: HuntTask, context: TrialContext
   return { ...seen, stored: locationOf(again) };
 }
 
-/** A real run cannot be had again, so it is recorded as it goes, and removed if it shows nothing new. */
+/** A real run cannot be repeated, so it is always recorded, and removed if it shows nothing new. */
 async function real({ plan, draft, known }: HuntTask, context: TrialContext): Promise<Observation> {
   const seen: Observation[] = [];
   const kept = await context.keepIf(plan, (run, directory) => {

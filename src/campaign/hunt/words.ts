@@ -1,4 +1,4 @@
-/** What the terminal, the page and the files for CI all say of a hunt. */
+/** The wording of a hunt's results, shared by the terminal, the page and the files for CI. */
 import { unmetAssertions } from "../../../core/assertions/summary.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { tallyOf } from "../findings/words.ts";
@@ -56,7 +56,7 @@ export function sharesOf({
 export interface Gap {
   readonly what: string;
   readonly names: readonly string[];
-  /** No hunt of this system and backend could cover it. */
+  /** Whether no hunt of this system and backend could cover it. */
   readonly isLeftOut?: boolean;
 }
 
