@@ -5,11 +5,7 @@ const file = (path: string): string => fileURLToPath(new URL(path, import.meta.u
 
 const ALL = "{src,systems,reports,cluster,workloads,nemesis,checkers,core}/**/*.test.ts";
 /** Tests that patch Node or replace modules, and so cannot share a process. */
-const PATCHING = [
-  "cluster/guest/**/*.test.ts",
-  "src/docs/reference.test.ts",
-  "workloads/documented-options.test.ts",
-];
+const PATCHING = ["cluster/guest/**/*.test.ts", "src/docs/generated.test.ts"];
 
 /** Simulations make much short-lived garbage; the worker threads of the command line get the same room. */
 export const execArgv = ["--max-semi-space-size=64"];

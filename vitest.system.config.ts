@@ -27,7 +27,7 @@ const SIMULATED = [
   "src/cli/small-heap.system.ts",
   "src/cli/received.system.ts",
   "src/determinism.system.ts",
-  "src/docs/{api,commands}.system.ts",
+  "src/docs/api.system.ts",
   "src/run/{causes,debugging}.system.ts",
   "systems/etcd/api-table.system.ts",
   "systems/{postgres,redis}/lockstep.system.ts",

@@ -81,7 +81,7 @@ export const anomalyKinds: readonly AnomalyKind[] = [
   { name: "dirty-update", meaning: "a write took effect on top of one that had failed", implies: [] },
   {
     name: "incompatible-order",
-    meaning: "two reads of a list are not prefixes of one: some version was never committed",
+    meaning: "of two reads of a list, neither is a prefix of the other: some version was never committed",
     implies: [],
   },
   { name: "future-read", meaning: "a read shows what its own transaction wrote only later", implies: [] },
@@ -95,7 +95,7 @@ export const anomalyKinds: readonly AnomalyKind[] = [
     meaning: "two transactions read the same version of a key, and both wrote it (P4)",
     implies: [],
   },
-  { name: "version-conflict", meaning: "what the store says of a version contradicts itself", implies: [] },
+  { name: "version-conflict", meaning: "the store's version numbers contradict each other", implies: [] },
   ...LEVELS.map((suffix, level) => ({
     name: `cyclic-versions${suffix}`,
     meaning: `versions of one key precede each other in a cycle${ORDERS[level]}`,

@@ -56,7 +56,7 @@ export function addQueueOptions(command: Command): Command {
 
 export function addShardOptions(
   command: Command,
-  resume = "resume one that had --queue or --shard",
+  resume = "resume a campaign that had --queue or --shard",
 ): Command {
   return command
     .option("--shard <part>", "run one shard of the trials, such as 2/8; faultline merge joins the shards")

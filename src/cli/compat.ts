@@ -52,7 +52,7 @@ export function compatCommand(): Command {
     .description("send the same requests to two versions of etcd, and report what differs")
     .argument("<old>", "a binary or an image of etcd, or raftkv")
     .argument("<new>", "another")
-    .option("--system <name>", "whose API they serve", "etcd")
+    .option("--system <name>", "the system whose API they serve", "etcd")
     .option("--place <name>", "processes or docker (default: docker if one is an image)")
     .option("--sequences <count>", "sequences of random requests", "40")
     .option("-s, --seed <number>", "random seed of the first sequence", "0")

@@ -24,7 +24,7 @@ const JSON_FORMS = [
  * unless the flag `isGreedy`.
  */
 export function addJsonOption(command: Command, { isGreedy = false } = {}): Command {
-  const option = new Option("--json [file]", "the result as JSON");
+  const option = new Option("--json [file]", "print the result as JSON, or write it to a file");
   if (!isGreedy) yieldToArguments(command);
   return command
     .addOption(option)

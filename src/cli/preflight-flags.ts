@@ -46,9 +46,9 @@ export function addPreflightOptions(command: Command): Command {
     .option("--client-timeout <time>", "your clients' timeout for one request", "5s")
     .option("--client-retries <count>", "how often they retry", "0")
     .option("--client-backoff <time>", "how long they wait before a retry", "0")
-    .option("--heartbeat-interval <ms>", "the members' setting, if they do not show it")
-    .option("--election-timeout <ms>", "the members' setting, if they do not show it")
-    .option("--quota-backend-bytes <bytes>", "the members' setting, if they do not show it")
+    .option("--heartbeat-interval <ms>", "this setting of the members, if they do not report it")
+    .option("--election-timeout <ms>", "this setting of the members, if they do not report it")
+    .option("--quota-backend-bytes <bytes>", "this setting of the members, if they do not report it")
     .option("--etcd-binary <file>", "the etcd that serves the restored snapshot (default: etcd on the PATH)");
 }
 

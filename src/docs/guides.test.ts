@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { specifications } from "../../checkers/catalogue/catalogue.ts";
 import { guess } from "../../checkers/catalogue/recognition.ts";
 import { Attachment } from "../../cluster/attached/definition.ts";
 import { ServiceFields } from "../../cluster/docker/compose/fields.ts";
@@ -19,14 +18,6 @@ describe("docs/reference/formats.md", () => {
   it("has every format", () => {
     const named = [...read("core/history/formats/format.ts").matchAll(/^ +name: "([^"]+)"/gm)];
     expect(firsts(rows(text, "Format"))).toEqual(named.map(([, name]) => name));
-  });
-
-  it("has every model as it is", () => {
-    expect(rows(text, "Model").sort()).toEqual(
-      specifications
-        .map(({ name, calls, summary }) => [name, `\`${Object.keys(calls).join("`, `")}\``, summary])
-        .sort(),
-    );
   });
 });
 

@@ -52,7 +52,11 @@ export const Deployment = z.object({
 });
 export const OwnService = NodeFields.extend({
   ...Deployment.shape,
-  ready: z.string().startsWith("/").optional(),
+  ready: z
+    .string()
+    .startsWith("/")
+    .optional()
+    .describe("a path that responds to GET with 2xx once the node serves"),
 });
 /** Its other fields are options, which the service checks. */
 const BuiltinService = Deployment.extend({ use: z.string() }).loose();

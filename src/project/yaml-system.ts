@@ -1,4 +1,5 @@
 /** A system described in YAML: the fields of `defineSystem`, with templates in place of functions (docs/guides/yaml-systems.md). */
+import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { z } from "zod";
 import { Attachment } from "../../cluster/attached/definition.ts";
@@ -7,7 +8,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { withComposeServices } from "../../systems/compose.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { planOf } from "../settings/spellings.ts";
-import { readSettings } from "../store/settings-file.ts";
+import { parseSettings } from "../settings/text.ts";
 import { yamlClients } from "./yaml-clients.ts";
 import { yamlContainers } from "./yaml-containers.ts";
 import { NodeFields, nodeSettings, yamlServices } from "./yaml-services.ts";
@@ -15,6 +16,7 @@ import { NodeFields, nodeSettings, yamlServices } from "./yaml-services.ts";
 const Fields = z.record(z.string(), z.unknown());
 
 export const SystemFile = z.strictObject({
+  $schema: z.string().optional(),
   name: z
     .string()
     .regex(/^[A-Za-z0-9][\w-]*$/, "use letters, digits and dashes")
@@ -51,12 +53,19 @@ export const Choice = z
 
 /** Paths in the file are relative to its folder. Throws UsageError that names the file and the field. */
 export function readSystemFile(path: string): SystemDefinition {
-  const fields = parse(
-    SystemFile,
-    readSettings(path, "a system is a map with a name, a program and clients"),
-    path,
-  );
-  const { options, bugs, defaults, compose, services, versions, clients, attached, ...rest } = fields;
+  const fields = parse(SystemFile, parseSettings(readText(path), path), path);
+  const {
+    $schema: _,
+    options,
+    bugs,
+    defaults,
+    compose,
+    services,
+    versions,
+    clients,
+    attached,
+    ...rest
+  } = fields;
   const here = dirname(resolve(path));
   const schemas = Object.entries(options).map(([name, value]) => [
     name,
@@ -76,6 +85,16 @@ export function readSystemFile(path: string): SystemDefinition {
     ...yamlClients(clients, path, here),
   };
   return typeof compose === "string" ? withComposeServices(system, resolve(here, compose)) : system;
+}
+
+function readText(path: string): string {
+  try {
+    return readFileSync(path, "utf8");
+  } catch (error) {
+    throw new UsageError(
+      `${path}: cannot be read: ${(error as NodeJS.ErrnoException).code ?? String(error)}`,
+    );
+  }
 }
 
 /** An option has the type of its default. */

@@ -9,8 +9,8 @@ const SERVER = "systems/effects/server";
 const IN_CONTAINER = "/opt/faultline/effects.mjs";
 
 const Options = z.object({
-  idempotency: z.boolean().default(false),
-  latencyMs: z.number().min(0).max(60_000).default(50),
+  idempotency: z.boolean().default(false).describe("a repeated `Idempotency-Key` has no second effect"),
+  latencyMs: z.number().min(0).max(60_000).default(50).describe("time from an effect to its response"),
 });
 
 export interface EffectsOptions {

@@ -22,7 +22,7 @@ const Options = z.strictObject({
   atomic: z.boolean().default(true).describe("an update is one transaction; otherwise one put for each part"),
   maxLifetimeMs: positive(3_600_000)
     .default(900)
-    .describe("longest time that one `follow` lasts; keep it below `timeout`"),
+    .describe("longest time that one operation watches; keep it below `timeout`"),
 });
 
 const PREFIX = "config/";

@@ -26,7 +26,7 @@ const Options = z.strictObject({
   steps: int(1, 1_000).default(4).describe("most proclamations and renewals of one term"),
   maxLifetimeMs: positive(3_600_000)
     .default(900)
-    .describe("longest time that one `follow` lasts; keep it below `timeout`"),
+    .describe("longest time that one operation watches; keep it below `timeout`"),
   clockSlackMs: between(0, 3_600_000).default(500).describe("greatest clock error of a server over one TTL"),
 });
 type Options = z.infer<typeof Options>;

@@ -34,7 +34,7 @@ const Options = z
       .describe("entries have leases; otherwise they stay until they are deleted"),
     maxLifetimeMs: positive(3_600_000)
       .default(900)
-      .describe("longest time that one `follow` lasts; keep it below `timeout`"),
+      .describe("longest time that one operation watches; keep it below `timeout`"),
     clockSlackMs: between(0, 3_600_000)
       .default(500)
       .describe("greatest clock error of a server over one TTL"),

@@ -1,0 +1,41 @@
+/** The faults, and the scenarios. */
+import { withSetting } from "../../../../core/plan.ts";
+import { faults } from "../../../../nemesis/index.ts";
+import { planFlags } from "../../../run/repeat-line.ts";
+import { scenarios } from "../../../scenarios/index.ts";
+import { type FormName, formOf, type Scenario } from "../../../scenarios/scenario.ts";
+import { capitalized, code, codes, type Parts, paragraphs, table } from "./markdown.ts";
+
+export const faultParts = (): Parts => ({
+  faults: table(
+    ["Fault", "What it does", "Needs"],
+    faults.map(({ name, summary, needs, leastNodes }) => [
+      code(name),
+      summary,
+      [...needs, ...(leastNodes > 1 ? [`${leastNodes} nodes`] : [])].join(", "),
+    ]),
+  ),
+  triggers: table(
+    ["Fault", "Waits for"],
+    faults.flatMap(({ name, awaits }) => (awaits === undefined ? [] : [[code(name), codes(awaits)]])),
+  ),
+  scenarios: paragraphs(...scenarios.map(section)),
+});
+
+function section(scenario: Scenario): string {
+  const { name, summary, broken, right } = scenario;
+  const reported = broken.failures.map(({ anomaly }) => code(anomaly)).join(" or ");
+  return [
+    `## ${name}\n`,
+    `${capitalized(summary)}. It is reported as ${reported}.\n`,
+    `* Broken: ${form(scenario, "broken")}.`,
+    "none" in right ? `* No right form: ${right.none}.` : `* Right: ${form(scenario, "right")}.`,
+  ].join("\n");
+}
+
+function form(scenario: Scenario, name: FormName): string {
+  const { way, settings } = formOf(scenario, name);
+  let plan: Record<string, unknown> = {};
+  for (const [path, value] of Object.entries(settings)) plan = withSetting(plan, path, value);
+  return Object.keys(plan).length === 0 ? way : `${way} (${code(planFlags(plan))})`;
+}
