@@ -14,7 +14,7 @@ const scripts = {
   prebuilt: "tsc",
   built: "node dist/main.js",
 };
-writeFileSync(join(here, "package.json"), JSON.stringify({ scripts }));
+writeFileSync(join(here, "package.json"), `\uFEFF${JSON.stringify({ scripts })}\r\n`);
 afterAll(() => rmSync(here, { recursive: true }));
 
 it.each([

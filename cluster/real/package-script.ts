@@ -25,7 +25,8 @@ export function withoutPackageScript(command: readonly string[], here: string): 
 
 function scriptsIn(folder: string): { readonly [name: string]: unknown } {
   try {
-    return Object(JSON.parse(readFileSync(join(folder, "package.json"), "utf8")).scripts);
+    // Trimming removes a byte order mark, which npm accepts.
+    return Object(JSON.parse(readFileSync(join(folder, "package.json"), "utf8").trim()).scripts);
   } catch {
     return {};
   }
