@@ -43,7 +43,7 @@ export function checkAll<S extends Signature>(
 }
 
 /** Combines verdicts. The reason is that of the first among the most severe. */
-export function combine(name: string, verdicts: readonly Verdict[]): Verdict {
+function combine(name: string, verdicts: readonly Verdict[]): Verdict {
   const validity = worst(verdicts.map((verdict) => verdict.validity));
   const decisive = verdicts.filter((verdict) => verdict.validity === validity);
   const reason =

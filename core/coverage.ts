@@ -14,7 +14,7 @@ export interface Block {
   readonly name?: string;
 }
 
-export interface ModuleCoverage {
+interface ModuleCoverage {
   /** All blocks of the module, outer ones first. Runs of one thread share this array. */
   readonly blocks: readonly Block[];
   /** How often each block was entered, on all nodes together. */

@@ -12,7 +12,7 @@ import type { Runtime } from "./runtime/runtime.ts";
 import type { ServiceNodes } from "./services.ts";
 
 /** `in` says what to do in terms that do not depend on the run ("isolate the leader"), `out` what was done to whom. */
-export type FaultSignature = Signature;
+type FaultSignature = Signature;
 
 /** An event of a node that the start of a fault waits for. It is given as `after` in the start's value. */
 export interface Moment {

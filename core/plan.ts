@@ -24,15 +24,15 @@ export const NetworkOptions = z.strictObject({
     .optional()
     .describe("probability that a guest's write to a socket arrives in two pieces; 0.01 if left out"),
 });
-export const DiskOptions = z.strictObject({
+const DiskOptions = z.strictObject({
   syncMs: between(0, 10_000).default(1).describe("mean time of an fsync"),
 });
-export const ProcessorOptions = z.strictObject({
+const ProcessorOptions = z.strictObject({
   requestMs: between(0, 10_000).default(0).describe("CPU time of one client request; others queue"),
 });
 
 /** How containers are created on the backend `docker`. */
-export const DockerOptions = z.strictObject({
+const DockerOptions = z.strictObject({
   baseImage: z
     .string()
     .min(1)
@@ -63,16 +63,15 @@ export const SshOptions = z.strictObject({
 export type SshOptions = z.infer<typeof SshOptions>;
 
 /** How clients retry requests that are safe to repeat, within their `timeout`. */
-export const RetryOptions = z.strictObject({
+const RetryOptions = z.strictObject({
   after: positive(3_600)
     .optional()
     .describe("seconds until a read is retried, within `timeout`; writes are never retried"),
   backoff: between(1, 100).default(1).describe("factor by which each wait grows"),
 });
-export type RetryOptions = z.infer<typeof RetryOptions>;
 
 /** Limits on how long a system may be unavailable. A limit that is not set is not checked. */
-export const AvailabilityOptions = z.strictObject({
+const AvailabilityOptions = z.strictObject({
   outage: between(0, 1_000_000)
     .optional()
     .describe("most seconds in which no client is served; checked only if set"),
@@ -89,7 +88,7 @@ export const Version = z.union(
 export type Version = z.infer<typeof Version>;
 
 /** What the fault `upgrade` does. */
-export const UpgradeOptions = z.strictObject({
+const UpgradeOptions = z.strictObject({
   to: Version.describe("the version that the fault `upgrade` installs"),
   rollback: inert(z.boolean()).default(false).describe("nodes go back to their first version afterwards"),
 });
@@ -207,7 +206,12 @@ export const PlanFields = z.strictObject({
   processor: ProcessorOptions.prefault({}).describe("the simulated CPUs"),
 });
 
-/** The options of the built-in systems, which every plan has: each of them declares its own here. */
+/**
+ * The options of the built-in systems, which every plan has. Each system adds its own by module augmentation, which
+ * needs the export.
+ *
+ * @public
+ */
 export interface BuiltinOptions extends Record<never, never> {}
 /** Everything that defines a run, with all defaults filled in. */
 export type Plan = z.infer<typeof PlanFields> & BuiltinOptions;

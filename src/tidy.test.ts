@@ -1,4 +1,4 @@
-/** Reads the source tree: who may know whom, what deterministic code may not touch, and files that nobody uses. */
+/** Reads the source tree: which folder may import which, and what deterministic code may not touch. */
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, normalize, relative } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -10,7 +10,6 @@ import { events, type Site, sites } from "../systems/raftkv/coverage-points.ts";
 const root = fileURLToPath(new URL("..", import.meta.url));
 /** The house, from the roof down: a folder may import those of later floors. */
 const floors = [["src"], ["systems"], ["reports", "cluster", "workloads", "nemesis"], ["checkers"], ["core"]];
-const folders = [...floors.flat(), "bench"];
 
 interface Source {
   readonly path: string;
@@ -41,12 +40,11 @@ function read(path: string): Source {
   return { path, text, imports, packages };
 }
 
-const sources = folders.flatMap(list).map(read);
+const sources = floors.flat().flatMap(list).map(read);
 const isTest = (path: string): boolean => /\.(test|system)\.ts$/.test(path);
 /** What only tests and benches use: it stays out of the package. */
 const isScaffolding = (path: string): boolean => /\/(testing|testdata)\//.test(path);
-const own = sources.filter((source) => !isTest(source.path) && !source.path.startsWith("bench/"));
-const product = own.filter((source) => !isScaffolding(source.path));
+const product = sources.filter(({ path }) => !isTest(path) && !isScaffolding(path));
 
 const floorOf = (path: string): number =>
   floors.findIndex((floor) => floor.includes(path.split("/")[0] as string));
@@ -192,36 +190,6 @@ describe("the tree", () => {
       )
       .map(({ path }) => path);
     expect(found).toEqual([]);
-  });
-
-  it("has no file that nobody uses", () => {
-    const entries = [
-      "src/index.ts",
-      "src/arbitrary.ts",
-      "reports/browser/main.ts",
-      "src/cli/main.ts",
-      "src/cli/kv-main.ts",
-      "src/campaign/trial-worker.ts",
-      "cluster/processes/proxies.ts",
-      "cluster/processes/reaper.ts",
-      "systems/reaper.ts",
-      "cluster/fuse/server.ts",
-      "cluster/ssh/agent/main.ts",
-      "cluster/docker/reaper.ts",
-      "cluster/real/tunnel/gate.ts",
-      "cluster/docker/probe.ts",
-      "systems/effects/server.ts",
-      "src/project/testdata/shop/system.ts",
-      "cluster/ssh/testdata/register/system.ts",
-    ];
-    const used = new Set(sources.flatMap((source) => source.imports));
-    const dead = own
-      .map(({ path }) => path)
-      .filter(
-        (path) =>
-          !used.has(path) && !entries.includes(path) && !path.startsWith("src/compatibility/testdata/"),
-      );
-    expect(dead).toEqual([]);
   });
 
   it("explains from fields: no pattern is matched against a sentence", () => {

@@ -144,7 +144,7 @@ export interface OutboxClient extends BaseClient {
 }
 
 /** Opens a client. If it throws, the operation fails definitely, and the next one calls it again. */
-export type ClientFactory<Client, Options = unknown, Context = ClientContext<Options>> = {
+type ClientFactory<Client, Options = unknown, Context = ClientContext<Options>> = {
   // A method, so that a system with options is a system with unknown ones.
   open(context: Context): Result<Client>;
 }["open"];

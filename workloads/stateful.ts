@@ -5,7 +5,7 @@ import type { Call, Nanos, Op, Signature, Thread } from "../core/history/op.ts";
 import type { Random } from "../core/runtime/random.ts";
 
 /** The next call and the memory once it has been made; or the earliest time to ask again. */
-export type Drawn<S extends Signature, Memory> =
+type Drawn<S extends Signature, Memory> =
   | { readonly call: Call<S>; readonly memory: Memory }
   | { readonly until: Nanos };
 

@@ -24,7 +24,7 @@ export type Taking = OperationOf<QueueSignature, "dequeue" | "drain" | "browse">
 type Value = number | string;
 
 /** The last browse, if no operation removed anything after it. It is then equivalent to a drain. */
-export function lastLook(history: History<QueueSignature>): (Taking & { readonly f: "browse" }) | undefined {
+function lastLook(history: History<QueueSignature>): (Taking & { readonly f: "browse" }) | undefined {
   const look = history.byFunction("browse").findLast(({ type }) => type === "ok");
   const isDisturbed = (["dequeue", "drain"] as const).some((f) =>
     history.byFunction(f).some((by) => by.type === "ok" && by.completeIndex > (look?.invokeIndex ?? 0)),

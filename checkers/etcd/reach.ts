@@ -12,7 +12,7 @@ export interface Reach {
   readonly always: Always;
 }
 
-export interface Always {
+interface Always {
   /** Keys that it puts last of all. */
   readonly puts: readonly number[];
   /** Keys that do not exist afterwards, unless it puts them. */

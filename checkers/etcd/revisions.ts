@@ -14,7 +14,7 @@ import { Findings, who } from "../findings.ts";
 import { visitPrecedents } from "../precedence.ts";
 
 /** A key's new value; null for a deletion. Every value other than null is written once in a history, per key. */
-export interface Change {
+interface Change {
   readonly key: string;
   readonly value: Json;
 }

@@ -8,7 +8,7 @@
 import { LEVELS, type Level } from "./dependencies.ts";
 
 /** Cycles by what they are made of, the gravest first: a cycle of one class violates the guarantees of all after it. */
-export const CLASSES = ["G0", "G1c", "G-single", "G-nonadjacent", "G2"] as const;
+const CLASSES = ["G0", "G1c", "G-single", "G-nonadjacent", "G2"] as const;
 export type CycleClass = 0 | 1 | 2 | 3 | 4;
 export const G0 = 0;
 export const G1C = 1;

@@ -21,7 +21,7 @@ export type Account = {
   /** Number of changes, 1 for the opening. */
   readonly version: number;
 };
-export type Accounts = { readonly [account: string]: Account };
+type Accounts = { readonly [account: string]: Account };
 
 /** The revision of a transfer, and both balances after it. */
 type Transferred = { readonly revision: number; readonly balances: { readonly [account: string]: number } };

@@ -23,7 +23,7 @@ export const WR = 3;
 export const RW = 4;
 /** The later added a key to a range that the earlier read without it. */
 export const RW_PREDICATE = 5;
-export const KINDS = 6;
+const KINDS = 6;
 
 /** The codes of edges: for each level all kinds, then the orders, then what only passes on. */
 export function code(kind: number, level: Level): number {

@@ -16,7 +16,7 @@ export function show(value: Json): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 
-export function showOp(op: MicroOp): string {
+function showOp(op: MicroOp): string {
   if (op[0] === "range") {
     const [, [from, to], entries] = op;
     const found = (entries ?? []).map(([key, value]) => `${show(key)} = ${show(value)}`).join(", ");

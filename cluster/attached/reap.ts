@@ -13,7 +13,7 @@ import { execute } from "./execute.ts";
 import { Redactor } from "./secrets.ts";
 import { endpointOf } from "./targets.ts";
 
-export interface Charge {
+interface Charge {
   readonly attached: Attached;
   /** The name of the system's tenancy. */
   readonly tenancy: string | undefined;

@@ -24,7 +24,7 @@ export function lacksFuse(): string | undefined {
 }
 
 /** Mount points in a directory, the innermost first. */
-export function mountsIn(directory: string): string[] {
+function mountsIn(directory: string): string[] {
   if (!fs.existsSync(MOUNTS)) return [];
   return fs
     .readFileSync(MOUNTS, "utf8")

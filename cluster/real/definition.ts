@@ -211,7 +211,7 @@ export interface Progress {
   readonly applied: number;
 }
 
-export interface ListedMember {
+interface ListedMember {
   readonly id: string;
   readonly address: string;
   readonly learner: boolean;

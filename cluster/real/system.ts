@@ -10,7 +10,7 @@ export type { Peer } from "./definition.ts";
 export type { MemberSpec };
 
 /** The program of a member in a container. */
-export interface Packed {
+interface Packed {
   readonly command: readonly string[];
   /** An image that has the program; undefined for one with Node, to which `files` are added. */
   readonly image?: string;
@@ -27,7 +27,7 @@ export interface Invocation {
 }
 
 /** Commands of this machine that keep the state of a cluster in a file. */
-export interface BackupTool {
+interface BackupTool {
   /** Fetches the state of one member into a file. */
   save(address: string, file: string): readonly string[];
   /** Makes the member's directory, which does not exist yet: it founds a new cluster that begins with that state. */

@@ -83,7 +83,7 @@ function assemble(pieces: readonly Piece[], at: number, data: number): Buffer {
 }
 
 /** The functions of a vDSO, an ELF file of 64 bits, by its table of dynamic symbols. */
-export function symbolsOf(image: Buffer): Map<string, Symbol> {
+function symbolsOf(image: Buffer): Map<string, Symbol> {
   const DYNSYM = 11;
   const ENTRY = 24;
   const word = (at: number): number => Number(image.readBigUInt64LE(at));
@@ -113,7 +113,7 @@ export function symbolsOf(image: Buffer): Map<string, Symbol> {
 }
 
 /** What to write where, from the beginning of the page: code, and where the offset is. Throws if it does not fit. */
-export function patchOf(image: Buffer): {
+function patchOf(image: Buffer): {
   readonly code: readonly { readonly at: number; readonly bytes: Buffer }[];
   readonly data: number;
 } {

@@ -20,7 +20,7 @@ export function watchedPlace<Api>(place: Place<Api>, watch: (world: World) => vo
   return { ...place, boot: (plan, watching, needs) => place.boot(plan, watched(watching), needs) };
 }
 
-export interface RecordedEvent {
+interface RecordedEvent {
   /** Position among the events of the run: 0, 1, 2, … A trace has the position of the event that made it. */
   readonly index: number;
   readonly time: Nanos;

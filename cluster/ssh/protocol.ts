@@ -12,7 +12,7 @@ export const CACHE = "/var/cache/faultline";
 export const SAYS = "faultline-host: ";
 
 export type Pairs = readonly (readonly [from: NodeId, to: NodeId])[];
-export type Effects = { readonly [effect: string]: number };
+type Effects = { readonly [effect: string]: number };
 
 export interface Survey {
   /** The path of its Node, and that one's version. */

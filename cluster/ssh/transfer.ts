@@ -8,7 +8,7 @@ const PIECE = 1 << 20;
 const ZEROS = Buffer.alloc(PIECE);
 
 /** A piece of a file, or a directory if it has no `size`. */
-export interface Piece {
+interface Piece {
   readonly path: string;
   readonly mode: number;
   readonly size?: number;

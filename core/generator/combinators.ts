@@ -11,7 +11,7 @@ import { Race } from "./race.ts";
 import { restricted, scoped } from "./scope.ts";
 import { empty, followedBy, lift, type Source, Wrapper } from "./source.ts";
 
-export { concat, empty, type Idle, lift, type Source } from "./source.ts";
+export { concat, empty, lift, type Source } from "./source.ts";
 
 function checkCount(what: string, count: number): void {
   if (!Number.isSafeInteger(count) || count < 0)

@@ -17,7 +17,7 @@ import type { Context, OpGenerator } from "./generator.ts";
 import { lift, type Source } from "./source.ts";
 
 /** How an operation ends, and how long it takes. */
-export interface Ending {
+interface Ending {
   readonly type: "ok" | "fail" | "info";
   readonly latency: Nanos;
   /** The value of an `ok`; that of the invocation unless given. */

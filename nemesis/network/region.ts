@@ -26,7 +26,7 @@ async function victim(
   return { regions, region: regions.of(random.pick(nodes)) };
 }
 
-export const regionOutage: Fault = spanFault({
+const regionOutage: Fault = spanFault({
   name: "region-outage",
   summary: "kills every node of a region, and starts them again later",
   needs: ["regions", "processes"],

@@ -15,7 +15,7 @@ export interface Page {
   addEventListener(type: "resize" | "hashchange" | "beforeprint", listener: () => void): void;
 }
 
-export interface Document {
+interface Document {
   readonly documentElement: Element;
   getElementById(id: string): Element | null;
   querySelectorAll(selector: string): Iterable<Element>;
@@ -100,23 +100,23 @@ export interface Pen {
   restore(): void;
 }
 
-export interface Input {
+interface Input {
   readonly target: Element;
   preventDefault(): void;
 }
-export interface KeyInput extends Input {
+interface KeyInput extends Input {
   readonly key: string;
   readonly ctrlKey: boolean;
   readonly metaKey: boolean;
   readonly altKey: boolean;
 }
-export interface PointerInput extends Input {
+interface PointerInput extends Input {
   readonly clientX: number;
   readonly clientY: number;
   readonly pointerId: number;
   readonly buttons: number;
 }
-export interface WheelInput extends PointerInput {
+interface WheelInput extends PointerInput {
   readonly deltaX: number;
   readonly deltaY: number;
   readonly ctrlKey: boolean;

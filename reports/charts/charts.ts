@@ -320,7 +320,7 @@ function plot(input: ChartInput, height: number, layers: readonly Spec[]): Spec 
  * What is known of wall clocks: measured offsets at both ends of each fault of clocks, zero before and after. A clock
  * that drifts leaves zero in a straight line, one that jumps does it at once.
  */
-export function clockOffsets(
+function clockOffsets(
   spans: readonly FaultSpan[],
 ): { readonly node: NodeId; readonly span: number; readonly second: number; readonly offset: number }[] {
   return spans.flatMap((span) => {

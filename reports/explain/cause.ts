@@ -65,7 +65,7 @@ export function describeRuns({ failing, passing }: Suspects, block: Suspects["bl
   return `ran in ${failing} of ${counted(failing, "failing run")}, and in ${block.passing} of ${passing} passing`;
 }
 
-export function when(moment: Pick<Moment, "at">): string {
+function when(moment: Pick<Moment, "at">): string {
   return at(moment.at * 1e9);
 }
 

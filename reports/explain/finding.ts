@@ -45,7 +45,7 @@ export interface FindingOperation {
   readonly time?: Nanos;
 }
 
-export interface FindingFault {
+interface FindingFault {
   /** `FaultSpan.index` */
   readonly index: number;
   /** "partition {n1,n2} | {n3,n4,n5}", "kill on n1" */

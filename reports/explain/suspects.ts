@@ -135,7 +135,7 @@ export function concernedIn(violation: Violation<Recording>): readonly NodeId[] 
   return [...seen, ...strings(nodes), ...named];
 }
 
-export function lossesIn({ run, scene, window }: Violation<Recording>): DataLoss[] {
+function lossesIn({ run, scene, window }: Violation<Recording>): DataLoss[] {
   return dataLosses(run, scene.spans).filter(({ time }) => time >= window.from && time <= window.until);
 }
 

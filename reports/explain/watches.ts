@@ -85,12 +85,12 @@ export function watchLabel(
   return { call, result: clipped(results[kind], RESULT_LENGTH), time: last.time };
 }
 
-export interface Heard {
+interface Heard {
   readonly response: ObservedResponse;
   readonly time: Nanos;
 }
 
-export interface Stream {
+interface Stream {
   readonly request: string;
   /** "k", "prefix/*", "[a, c)" */
   readonly keys: string;
@@ -102,7 +102,7 @@ export interface Stream {
 }
 
 /** Those of an operation's watches that are meant, if the anomaly names any. */
-export function streamsOf(
+function streamsOf(
   { client }: Pick<History, "client">,
   { facts, time }: Anomaly,
   operation: Operation,

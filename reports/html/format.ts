@@ -20,11 +20,6 @@ function short(value: number): string {
   return value < 10 ? value.toFixed(1) : value.toFixed(0);
 }
 
-/** "a txn", "an alarm". */
-export function article(noun: string): string {
-  return `${/^([aeio]|u(?!ser))/.test(noun) ? "an" : "a"} ${noun}`;
-}
-
 /** "1 operation", "2 operations". */
 export function counted(count: number, singular: string, plural = `${singular}s`): string {
   return `${count} ${count === 1 ? singular : plural}`;

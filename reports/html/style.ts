@@ -14,7 +14,7 @@ export function safeColour(colour: unknown): string {
 }
 
 /** Mixes in `share` of white: fault colours are chosen for a light page and would vanish on a dark one. */
-export function lightened(colour: string, share: number): string {
+function lightened(colour: string, share: number): string {
   const channel = (at: number): string => {
     const value = Number.parseInt(colour.slice(at, at + 2), 16);
     return Math.round(value + (255 - value) * share)

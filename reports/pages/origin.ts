@@ -24,7 +24,7 @@ export interface Related {
   readonly shrunk?: string | undefined;
 }
 
-export interface Source {
+interface Source {
   readonly name: string;
   /** How it was read, and what was left out. */
   readonly notes: readonly string[];

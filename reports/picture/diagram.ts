@@ -60,7 +60,7 @@ export function hasTimes(history: History): boolean {
 }
 
 /** Less than a nanosecond: it orders the events of one instant. */
-export const INSTANT = 1 / 64;
+const INSTANT = 1 / 64;
 
 /** A lane for each process among `operations`, and the time of each of their events, no two alike. */
 export class Clients {

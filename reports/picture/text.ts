@@ -2,7 +2,7 @@
 import { type Html, html, visible } from "../html/html.ts";
 
 /** The width of a character at 12 px, in the widest of the usual fonts. */
-export const CHARACTER = 7.25;
+const CHARACTER = 7.25;
 export const LINE = 15;
 const BADGE = 21;
 

@@ -12,7 +12,7 @@ import type { Scene } from "../explain/scene.ts";
 import type { Story } from "../explain/story.ts";
 
 /** Operations that are left out, all of them invoked in [from, until). */
-export interface Gap {
+interface Gap {
   readonly from: Nanos;
   readonly until: Nanos;
   readonly count: number;

@@ -48,7 +48,7 @@ export interface PlanFlags extends HostFlags, AttachFlags {
   readonly set?: readonly string[];
 }
 
-export { natural, number, seconds };
+export { natural, seconds };
 
 const MOST_JOBS = 256;
 /** A plan counts steps, so that its verdict is the same on every machine. */

@@ -31,7 +31,7 @@ export type Seen = {
   readonly modRevision: Revision;
 };
 
-export type RegisterSignature = {
+type RegisterSignature = {
   read: { in: null; out: Seen };
   /** A serializable read: it may lag behind, but must be true of the revision it names. */
   "stale-read": { in: null; out: Seen };
@@ -81,7 +81,7 @@ function create(options: Options): Workload<RegisterSignature, KvApi> {
 }
 
 /** What a history of this workload must satisfy. */
-export const registerCheckers = [
+const registerCheckers = [
   linearizable(register(), asRegisterCall, (operation) => operation.output?.revision),
   revisions<RegisterSignature>(revisionEvidence),
 ] as const;

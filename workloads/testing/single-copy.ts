@@ -46,7 +46,7 @@ type WriteResponse =
   | LeaseRevokeResponse;
 
 /** The part of the store's interface that is needed here. */
-export interface SingleStore {
+interface SingleStore {
   readonly revision: Revision;
   range(request: RangeRequest): RangeResponse | StatusError;
   apply(request: Write): { readonly response: { readonly kind: string } | StatusError };

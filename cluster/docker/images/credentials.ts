@@ -8,7 +8,7 @@ const HUB = "https://index.docker.io/v1/";
 const HELPER_TIMEOUT_MS = 60_000;
 
 /** Credentials in the form that the daemon's API takes. */
-export interface Credentials {
+interface Credentials {
   readonly serveraddress: string;
   readonly username?: string;
   readonly password?: string;

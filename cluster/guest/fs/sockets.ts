@@ -7,7 +7,7 @@ import { permit } from "./lookup.ts";
 import type { FileTree } from "./tree.ts";
 
 /** The number of the socket's inode, which is unique on its node, or an errno. */
-export type SocketFile = { readonly id: number } | { readonly code: string };
+type SocketFile = { readonly id: number } | { readonly code: string };
 
 export interface SocketFiles {
   bind(path: string): SocketFile;

@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import type { Method } from "../current.ts";
 import type { Guest } from "../guest.ts";
 
-export interface CommonJsModule {
+interface CommonJsModule {
   id: string;
   path: string;
   filename: string | null;

@@ -8,7 +8,7 @@ import { isLocal, portsAt } from "../addresses.ts";
 import { current, type Method, symbolOf } from "../current.ts";
 import { byReference, type Name, NetworkHandle, OWNER } from "./tcp.ts";
 
-export interface Datagram {
+interface Datagram {
   readonly data: Buffer;
   readonly from: Name;
   /** Only a connected sender hears of the ICMP message by which a host says that nobody takes the datagram. */

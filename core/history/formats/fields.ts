@@ -5,7 +5,7 @@ import { splitUnit } from "./clock.ts";
 export type JsonObject = { readonly [field: string]: Json };
 
 /** The names of each field, without case, separators and unit. Of two names in one record, the earlier counts. */
-export const FIELD_NAMES = {
+const FIELD_NAMES = {
   process: ["process", "processid", "client", "clientid", "thread", "threadid", "worker", "session", "pid"],
   type: ["type", "status", "outcome", "kind", "event", "phase"],
   success: ["ok", "success"],

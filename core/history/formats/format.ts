@@ -29,7 +29,7 @@ export const journal: Format = {
 };
 
 /** The first that recognises a file reads it. */
-export const formats: readonly Format[] = [
+const formats: readonly Format[] = [
   journal,
   {
     name: "EDN operations",

@@ -13,7 +13,7 @@ import { excerpt, FormatError } from "./text-source.ts";
 type Type = Op["type"];
 
 /** An error counts as indefinite unless its name says that it is definite, since it may hide an effect. */
-export const TYPE_NAMES: { readonly [T in Type]: readonly string[] } = {
+const TYPE_NAMES: { readonly [T in Type]: readonly string[] } = {
   invoke: ["invoke", "call", "start", "begin", "request"],
   ok: ["ok", "return", "success", "end", "response"],
   fail: ["fail", "failed", "failure", "abort", "aborted"],

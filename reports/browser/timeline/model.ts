@@ -9,7 +9,7 @@ export interface Lane {
   readonly rows: readonly number[];
 }
 
-export interface Filter {
+interface Filter {
   /** In this filter and the following ones, "" or -1 matches anything. */
   readonly f: number;
   readonly type: number;

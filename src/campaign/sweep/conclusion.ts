@@ -41,7 +41,7 @@ export interface SweepSummary {
   readonly shrunk?: StoredRun;
 }
 
-export interface SweepCoverage {
+interface SweepCoverage {
   /** Valid runs in which a fault never took effect. */
   readonly vacuousRuns: number;
   /** Faults that seeds drew, but that were never injected. */

@@ -2,7 +2,7 @@
 import { ApiError } from "../../../workloads/etcd/api.ts";
 
 /** From the best to the worst. What was not checked is worse than a warning: it may hide a failure. */
-export const STATUSES = ["pass", "warn", "not-checked", "fail"] as const;
+const STATUSES = ["pass", "warn", "not-checked", "fail"] as const;
 export type Status = (typeof STATUSES)[number];
 
 export interface Finding {

@@ -9,7 +9,7 @@ import { StringDecoder } from "node:string_decoder";
 
 const { O_RDONLY, O_WRONLY, O_NONBLOCK } = fs.constants;
 /** Characters of one line. */
-export const LONGEST_LINE = 1 << 25;
+const LONGEST_LINE = 1 << 25;
 
 export interface Pipes {
   /** For the child, and to be closed once it has them. */

@@ -21,7 +21,7 @@ export interface Exchange {
   readonly buffered: number;
 }
 
-export interface ExchangeListeners {
+interface ExchangeListeners {
   data(bytes: Buffer): void;
   end(): void;
   /** Nothing is buffered any more. */

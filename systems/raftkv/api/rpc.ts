@@ -76,8 +76,8 @@ type HandlerOf<M> = M extends { readonly requestStream: false; readonly response
 /** One handler per method: forget one, or mistype its response, and it does not compile. */
 export type Handlers<D> = { readonly [M in keyof D]: HandlerOf<D[M]> };
 
-export type UnaryHandler = (request: unknown, call: Call) => Promise<unknown>;
-export type StreamHandler = (call: StreamCall<unknown, unknown>) => void;
+type UnaryHandler = (request: unknown, call: Call) => Promise<unknown>;
+type StreamHandler = (call: StreamCall<unknown, unknown>) => void;
 
 export type Bound =
   | { readonly kind: "unary"; readonly method: Method; readonly handle: UnaryHandler }

@@ -31,7 +31,7 @@ export interface Step {
   readonly error?: string;
 }
 
-export interface Commit {
+interface Commit {
   readonly time: Nanos;
   readonly leader: NodeId;
   readonly term: number;

@@ -2,7 +2,7 @@
 
 export type Check = (value: unknown) => boolean;
 /** A check for each field except the union's tag. */
-export type Shape<M, Known extends PropertyKey> = {
+type Shape<M, Known extends PropertyKey> = {
   readonly [F in keyof Omit<M, Known>]-?: Check;
 };
 /** The member of a union that a tag stands for, also when it shares it with other tags. */

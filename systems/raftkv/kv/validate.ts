@@ -41,7 +41,7 @@ export const STORE_LIMITS: Limits = { maxTxnOps: 10_000 };
 /** Transactions in transactions at most, as they are walked by recursion: more than 128 operations can hold. */
 const MAX_TXN_DEPTH = 128;
 /** Seconds. */
-export const MAX_LEASE_TTL = 9_000_000_000;
+const MAX_LEASE_TTL = 9_000_000_000;
 
 type Request =
   | RequestOp

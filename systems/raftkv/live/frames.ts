@@ -5,7 +5,7 @@ import { crc32 } from "../node/crc32.ts";
 const HEADER_BYTES = 8;
 
 /** The stream is not one of ours, or was damaged on its way. */
-export class FrameError extends Error {
+class FrameError extends Error {
   override readonly name = "FrameError";
 }
 

@@ -88,7 +88,7 @@ export interface MemberOptions {
 }
 
 /** A connection to a member in the same process, in the words of the client protocol. */
-export interface LocalConnection {
+interface LocalConnection {
   send(message: ClientMessage): void;
   /** Keeps back what the member sends; it stops its watches on this connection while too much waits. */
   pause(): void;

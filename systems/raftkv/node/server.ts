@@ -28,7 +28,7 @@ export interface ServerHost {
   trace(kind: ServerEvent): void;
 }
 
-export type ServerEvent =
+type ServerEvent =
   | "watch-from-past"
   | "watch-from-future"
   | "watch-compacted"

@@ -145,7 +145,7 @@ export class FrameWriter {
 }
 
 /** The records of a payload. Throws RangeError if they do not fill it exactly. */
-export function readRecords(bytes: Uint8Array, from: number, to: number): WalRecord[] {
+function readRecords(bytes: Uint8Array, from: number, to: number): WalRecord[] {
   const records: WalRecord[] = [];
   let at = from;
   const need = (count: number) => {

@@ -107,8 +107,6 @@ export type Message = Envelope &
     | { readonly type: "transfer-leader"; readonly transferee: MemberId }
   );
 
-export type MessageType = Message["type"];
-
 /** What a proposer hands in; the leader gives it index and term. */
 export type Proposal =
   | { readonly kind: "normal"; readonly data: Uint8Array }

@@ -13,7 +13,7 @@ import { hostOf } from "../live/network.ts";
 import type { Retention } from "./auto-compaction.ts";
 import { type Given, SettingsError } from "./settings.ts";
 
-export type LogLevel = (typeof LOG_LEVELS)[number];
+type LogLevel = (typeof LOG_LEVELS)[number];
 const LOG_LEVELS = ["debug", "info", "warn", "error"] as const;
 
 export interface Configuration {

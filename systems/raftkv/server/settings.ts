@@ -202,7 +202,7 @@ export type Given = ReadonlyMap<string, string>;
 const byName = new Map(settings.map((setting) => [setting.name, setting]));
 
 /** Environment variables that set `name`, the one that counts first. */
-export function variablesOf(name: string): readonly [string, string] {
+function variablesOf(name: string): readonly [string, string] {
   const upper = name.toUpperCase().replaceAll("-", "_");
   return [`FAULTLINE_${upper}`, `ETCD_${upper}`];
 }

@@ -12,7 +12,7 @@ export interface Credentials {
   readonly password: Buffer;
 }
 
-export interface Stat {
+interface Stat {
   /** The zxid of the last change of the data. */
   readonly zxid: number;
   /** How often the data has changed. */
@@ -25,7 +25,7 @@ export interface Znode extends Stat {
   readonly notifications: number;
 }
 
-export type Mode = keyof typeof MODES;
+type Mode = keyof typeof MODES;
 
 /** Methods reject with KeeperError if the server refuses. */
 export interface Session {

@@ -32,7 +32,7 @@ export interface AuthFacts {
   readonly absent: Missing | undefined;
 }
 
-export interface Accounts {
+interface Accounts {
   readonly users: readonly { readonly name: string; readonly roles: readonly string[] }[];
   readonly roles: readonly { readonly name: string; readonly writesAllKeys: boolean }[];
 }

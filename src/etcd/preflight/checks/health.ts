@@ -31,7 +31,7 @@ export interface HealthFacts {
   readonly absent: Missing | undefined;
 }
 
-export interface Replicas {
+interface Replicas {
   /** The highest revision that any member had returned before the reads of `states` began. */
   readonly revision: number;
   readonly states: readonly {

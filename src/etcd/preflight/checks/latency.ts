@@ -18,7 +18,7 @@ import {
 } from "../finding.ts";
 import type { ClientPolicy } from "../options.ts";
 
-export interface Latency {
+interface Latency {
   readonly name: string;
   readonly count: number;
   readonly p50: number;

@@ -23,7 +23,7 @@ export interface SnapshotFacts {
   readonly restored: Restored | { readonly error: string };
 }
 
-export interface Restored extends Comparison {
+interface Restored extends Comparison {
   /** A snapshot carries its cluster's alarms, and with them the refusal of writes. */
   readonly alarms: readonly string[];
 }

@@ -15,7 +15,7 @@ export interface Bounds {
   readonly most: number;
 }
 
-export interface Setting {
+interface Setting {
   /** A member's name, or "given" for the flags. */
   readonly of: string;
   readonly heartbeat: number | undefined;

@@ -29,7 +29,7 @@ const CONNECTION_WINDOW = 4 << 20;
 /** Bytes of header fields of one request at most, packed and unpacked. */
 const MAX_FIELDS = 64 * 1024;
 /** Streams of a connection at a time. */
-export const MAX_STREAMS = 10_000;
+const MAX_STREAMS = 10_000;
 /** Bytes handed to the socket before it is asked whether it takes more. */
 const WRITE_BYTES = 256 * 1024;
 /** Bytes of answers to control frames that wait for a client that reads nothing. */

@@ -8,7 +8,7 @@ import { type LiveMember, type MemberOptions, startMember, type Tuning } from ".
 import { freePort } from "./ports.ts";
 
 /** Quick elections, since tests wait for them. */
-export const TEST_TUNING: Tuning = {
+const TEST_TUNING: Tuning = {
   tick: 20 * MILLISECOND,
   electionTicks: 10,
   heartbeatTicks: 1,

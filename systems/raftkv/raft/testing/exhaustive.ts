@@ -252,7 +252,7 @@ function describeEntries(entries: readonly Entry[]): string {
 }
 
 /** Everything a message says, in short: equal messages have equal descriptions. */
-export function describeMessage(message: Message): string {
+function describeMessage(message: Message): string {
   const head = `${message.type} n${message.from}>n${message.to} t${message.term}`;
   switch (message.type) {
     case "append":

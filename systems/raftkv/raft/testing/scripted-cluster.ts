@@ -284,11 +284,11 @@ export class ScriptedCluster {
 
 // Notation: an entry is index/term and its data; a position in a log is index/term.
 
-export function encode(text: string): Uint8Array {
+function encode(text: string): Uint8Array {
   return Uint8Array.from(text, (character) => character.charCodeAt(0));
 }
 
-export function decode(data: Uint8Array): string {
+function decode(data: Uint8Array): string {
   return String.fromCharCode(...data);
 }
 
@@ -330,7 +330,7 @@ function formatAppend({ hard, entries, snapshot }: Append): string {
   return parts.join(", ");
 }
 
-export function formatMessage(message: Message): string {
+function formatMessage(message: Message): string {
   return `${message.from}->${message.to} ${message.type}${formatBody(message)}`;
 }
 
