@@ -223,7 +223,7 @@ export const triggeredFaults: readonly Fault[] = [
   }),
   triggered({
     name: "defragment-hunt",
-    summary: "defragments a node at any event that the system declares: such as receiving a snapshot",
+    summary: "defragments a node at any event that the system declares, such as receiving a snapshot",
     colour: "#424949",
     leastNodes: 1,
     actions: [defragment],

@@ -38,7 +38,7 @@ export const MaelstromOptions = z.strictObject({
   log: z
     .array(z.enum(["stderr", "send", "recv"]))
     .default([])
-    .describe("what is copied to the terminal"),
+    .describe("what is copied to the terminal: `stderr`, `send`, `recv`"),
 });
 export type MaelstromOptions = z.infer<typeof MaelstromOptions>;
 

@@ -8,7 +8,7 @@ export const RedisOptions = z.object({
   topology: z
     .enum(["single", "sentinel", "independent"])
     .optional()
-    .describe("by default `single` for one node, and `sentinel` for more"),
+    .describe("how nodes are connected (by default `single` for one node, and `sentinel` for more)"),
   persistence: z
     .enum(["aof-always", "aof-everysec", "rdb", "none"])
     .default("aof-always")
