@@ -6,11 +6,11 @@ import { expect, it } from "vitest";
 import { specifications } from "../checkers/catalogue/catalogue.ts";
 import { mutants } from "../systems/raftkv/bugs/catalogue.ts";
 import { listCheckers } from "./catalogue.ts";
+import { pages } from "./docs/testing/pages.ts";
 import { builtins } from "./registry.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const read = (path: string) => readFileSync(join(root, path), "utf8");
-const filesIn = (folder: string) => readdirSync(join(root, folder)).map((name) => `${folder}/${name}`);
 
 const sources = "bench checkers cluster core examples nemesis reports src systems workloads"
   .split(" ")
@@ -65,8 +65,7 @@ it("sees dialect in prose and strings, but not in names and comments", () => {
 });
 
 it("keeps it out of the manual", () => {
-  const manual = filesIn("docs").filter((path) => path.endsWith(".md"));
-  expect(inFiles(["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", ...manual], proseOf)).toEqual([]);
+  expect(inFiles(pages, proseOf)).toEqual([]);
 });
 
 it("keeps it out of help, output and errors", () => {
