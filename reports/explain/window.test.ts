@@ -153,6 +153,14 @@ it.each([
   );
 });
 
+it("has the few operations that a counter's first read counted", () => {
+  const run = runOf(counterChecker({ linearizable: true }), [
+    op(1, "n1", "add", 1),
+    op(2, "n1", "read", null, 2),
+  ]);
+  expect(stepsOf(run)[0]).toContain("add 1 → ok");
+});
+
 it("is the first stale read, not the last", () => {
   const reads = [2, 3, 4].map((seconds) => op(seconds, "n1", "read", null, null));
   const run = runOf(linearizable(register(), asCalled), [op(1, "n1", "write", 1), ...reads]);

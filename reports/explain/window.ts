@@ -23,7 +23,7 @@ export interface Window {
   readonly lastRight: Operation | undefined;
   /** The only write of the value that the culprit saw or missed. */
   readonly origin: Operation | undefined;
-  /** If the culprit contradicts no single operation: those of other kinds that ran since `lastRight`. */
+  /** If the culprit contradicts no single operation: those of other kinds that ran since `lastRight`, or the start. */
   readonly between: readonly Operation[];
   readonly subject: Subject | undefined;
   /** The messages that mention the subject, from the first operation on it until the violation. */
@@ -36,6 +36,8 @@ export interface Window {
 
 /** How many repeated messages are searched for ids. */
 const MOST_REPEATS = 200;
+/** Without a right result before it, more operations than these say nothing of where a wrong one came from. */
+const MOST_SINCE_START = 3;
 
 /** `from` and `until` are those of the violation. */
 export function windowOf(
@@ -62,17 +64,18 @@ export function windowOf(
   const repeated =
     repeats.findLast(([first]) => first?.decoded?.protocol === "http" && first.decoded.role === "request") ??
     repeats.at(-1);
-  const between =
-    right && culprit && !against
+  const since =
+    culprit && !against && (right || witness.length === 1)
       ? client.filter(
           ({ f, key, type, invokeIndex, completeIndex }) =>
             invokeIndex < culprit.completeIndex &&
-            completeIndex > right.invokeIndex &&
+            completeIndex > (right?.invokeIndex ?? -1) &&
             f !== culprit.f &&
             key === culprit.key &&
             type !== "fail",
         )
       : [];
+  const between = right || since.length <= MOST_SINCE_START ? since : [];
   const redelivered = culprit?.f === FINAL && subject === undefined ? redeliveredIn(run) : [];
   const known = {
     culprit,
