@@ -54,6 +54,13 @@ describe("kafka", () => {
     expect(verdictOf(nearMiss)).toMatchObject({ validity: "valid", anomalies: [] });
   });
 
+  it("says how many messages are lost, in the middle of a log and at its end", () => {
+    const { anomalies } = verdictOf("0+0:1 0+1:2 0+2:3 0+3:4 1= 1-1:2 1- 1-");
+    expect(anomalies.map(({ facts }) => [facts?.offset, facts?.affected, facts?.outOf])).toEqual(
+      [0, 2, 3].map((offset) => [offset, 3, 4]),
+    );
+  });
+
   it("finds a transaction that polls what it sends", () => {
     const text = (offset: number, message: number) =>
       `0 invoke send [["send","x",1]]\n0 ok send [["send","x",[0,1]]]\n1 invoke txn [["send","x",2],["poll"]]\n1 ok txn [["send","x",[1,2]],["poll",{"x":[[${offset},${message}]]}]]`;

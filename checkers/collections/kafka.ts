@@ -68,6 +68,8 @@ class LogCheck {
   readonly #history: History<KafkaSignature>;
   readonly #findings = new Findings();
   readonly #logs = new Map<string, Log>();
+  /** Acknowledged messages that a poll shows to be lost. `proof` follows "No consumer ever polled it,". */
+  readonly #losses = new Map<Message, { readonly key: string; readonly poll: Act; readonly proof: string }>();
   #polled = 0;
   /** The reason why polled messages cannot be attributed to their sends, if there is one. */
   #doubt: string | undefined;
@@ -85,7 +87,6 @@ class LogCheck {
       this.#checkOrder(key, log);
       this.#checkLosses(key, log);
     }
-    this.#checkContinuity();
     if (checksEnds && !this.#history.columns.unfinished) this.#checkEnds();
     let sent = 0;
     let unseen = 0;
@@ -95,6 +96,8 @@ class LogCheck {
         sent++;
         if (poller === undefined) unseen++;
       }
+    this.#reportLosses(sent);
+    this.#checkContinuity();
     const unpolled =
       checksEnds && unseen > 0
         ? `${unseen} of ${sent} acknowledged messages were never polled, and may be lost`
@@ -103,6 +106,18 @@ class LogCheck {
       doubt: sent === 0 ? "no message was sent for certain, so none could be lost" : unpolled,
       evidence: { sent, unseen, keys: this.#logs.size },
     });
+  }
+
+  #reportLosses(outOf: number): void {
+    for (const [{ text, offset, sender }, { key, poll, proof }] of this.#losses)
+      this.#findings.add(
+        "lost message",
+        "log: nothing acknowledged is lost",
+        [(sender as Act).completeIndex, poll.completeIndex],
+        () =>
+          `${who(sender as Act)} had ${text} acknowledged in ${key} at offset ${offset}. No consumer ever polled it, ${proof}.`,
+        { key, element: text, offset, affected: this.#losses.size, outOf },
+      );
   }
 
   #message(key: string, value: Json): Message {
@@ -247,17 +262,15 @@ class LogCheck {
         if (last === undefined || message.offset > (last.offset as number)) last = message;
     if (last === undefined) return;
     const { poller: reader, offset: reached, text: seen } = last as Required<Message> & { poller: Act };
-    for (const { text, offset, sender, poller } of messages.values()) {
-      if (sender?.type !== "ok" || poller !== undefined) continue;
-      if (offset === undefined || offset > (reached as number)) continue;
-      this.#findings.add(
-        "lost message",
-        "log: nothing acknowledged is lost",
-        [sender.completeIndex, reader.completeIndex],
-        () =>
-          `${who(sender)} had ${text} acknowledged in ${key} at offset ${offset}. No consumer ever polled it, though ${who(reader)} got to ${seen} at offset ${reached}.`,
-        { key, element: text, offset },
-      );
+    const proof = `though ${who(reader)} got to ${seen} at offset ${reached}`;
+    this.#noteLosses(key, (offset) => offset <= (reached as number), reader, proof);
+  }
+
+  #noteLosses(key: string, isPassed: (offset: number) => boolean, poll: Act, proof: string): void {
+    for (const message of this.#logs.get(key)?.messages.values() ?? []) {
+      const { sender, poller, offset } = message;
+      if (sender?.type !== "ok" || poller !== undefined || offset === undefined) continue;
+      if (isPassed(offset) && !this.#losses.has(message)) this.#losses.set(message, { key, poll, proof });
     }
   }
 
@@ -287,18 +300,12 @@ class LogCheck {
       if (empty.length >= EMPTY_POLLS)
         for (const [key, offset] of reached) ends.set(key, { offset, poll: empty.at(-1) as Act });
     for (const [key, { offset: end, poll }] of ends)
-      for (const { text, offset, sender, poller } of this.#logs.get(key)?.messages.values() ?? []) {
-        if (sender?.type !== "ok" || poller !== undefined || offset === undefined || !(offset > end))
-          continue;
-        this.#findings.add(
-          "lost message",
-          "log: nothing acknowledged is lost",
-          [sender.completeIndex, poll.completeIndex],
-          () =>
-            `${who(sender)} had ${text} acknowledged in ${key} at offset ${offset}. No consumer ever polled it, and the final polls by ${who(poll)} end at offset ${end}.`,
-          { key, element: text, offset },
-        );
-      }
+      this.#noteLosses(
+        key,
+        (offset) => offset > end,
+        poll,
+        `and the final polls by ${who(poll)} end at offset ${end}`,
+      );
   }
 
   /** A process that polls again gets what follows. */

@@ -2,7 +2,7 @@
  * Checks what the `kafka` checker cannot know about consumers that keep their own offsets: where a poll started, what
  * was committed, and that the final polls were meant to reach the end of each log.
  */
-import type { Checker } from "../../core/checker.ts";
+import type { Checker, Facts } from "../../core/checker.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
@@ -95,7 +95,17 @@ class Consumers {
         );
       }
     }
-    const open = [...this.#logs].filter(([key, log]) => !this.#checkEnd(key, log));
+    const unread = [...this.#logs].flatMap(([key, log]) => {
+      const missing = log.filter(({ offset }) => offset > (this.#reached.get(key) ?? -1));
+      return missing.length === 0 ? [] : [{ key, missing, end: this.#ends.get(key) }];
+    });
+    const extent = {
+      affected: unread.flatMap(({ missing, end }) => (end === undefined ? [] : missing)).length,
+      outOf: [...this.#logs.values()].flat().length,
+    };
+    for (const { key, missing, end } of unread)
+      if (end !== undefined) this.#reportLoss(key, missing[0] as Sent, end, extent);
+    const open = unread.filter(({ end }) => end === undefined);
     return this.#findings.verdict("offsets", this.#logs.size, "keys", {
       doubt:
         open.length === 0
@@ -141,19 +151,14 @@ class Consumers {
     );
   }
 
-  /** Returns whether the final polls tell where the log ends. */
-  #checkEnd(key: string, log: readonly Sent[]): boolean {
-    const missing = log.find(({ offset }) => offset > (this.#reached.get(key) ?? -1));
-    const end = this.#ends.get(key);
-    if (missing === undefined || end === undefined) return missing === undefined;
+  #reportLoss(key: string, missing: Sent, end: Call, extent: Facts): void {
     this.#findings.add(
       "lost message",
       "log: nothing acknowledged is lost",
       [missing.send.completeIndex, end.invokeIndex, end.completeIndex],
       () =>
         `${who(missing.send)} had ${missing.message} acknowledged in ${key} at offset ${missing.offset}, but the final polls by ${who(end)} end before it.`,
-      { key, element: missing.message, offset: missing.offset },
+      { key, element: missing.message, offset: missing.offset, ...extent },
     );
-    return true;
   }
 }

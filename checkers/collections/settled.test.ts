@@ -101,6 +101,12 @@ describe("offsets", () => {
   ])("of %s", (_, rest, expected) => {
     expect(check(offsetsChecker(settle), send(3) + send(6) + rest)).toBe(expected);
   });
+
+  it("say how many messages are lost", () => {
+    const history = parseHistory(send(3) + send(6) + send(7) + assign(0) + poll("11s", 3) + poll("11s"));
+    const { anomalies } = offsetsChecker(settle).check(history, new Budget(0));
+    expect(anomalies).toMatchObject([{ facts: { offset: 6, affected: 2, outOf: 3 } }]);
+  });
 });
 
 describe("replication", () => {
