@@ -199,6 +199,54 @@ it("leaves other protocols as bytes, and what follows an upgrade", () => {
   ]);
 });
 
+const STARTUP = pg("", "\0\x03\0\0user\0u\0\0");
+const AUTHENTICATE = "/etcdserverpb.Auth/Authenticate";
+
+it.each([
+  ["HELLO", [command("hello", "3", "auth", "u", "hunter2")]],
+  [
+    "an echo",
+    [
+      command("hello", "3", "auth", "u", "hunter2"),
+      "-ERR unknown command `hello`, with args beginning with: `3`, `auth`, `u`, `hunter2`\r\n",
+    ],
+  ],
+  ["an inline AUTH", ["PING\r\nAUTH u hunter2\r\n"]],
+  [
+    "an AUTH after an inline command",
+    [command("ping"), "+PONG\r\n", `PING\r\n${command("auth", "hunter2")}`, "", command("auth", "hunter2")],
+  ],
+  [
+    "SCRAM",
+    [
+      STARTUP,
+      pg("R", int(11, 4), "s=hunter2"),
+      pg("p", "c=biws,p=hunter2"),
+      pg("R", int(12, 4), "v=hunter2"),
+    ],
+  ],
+  [
+    "a password message before bytes that are not understood",
+    [STARTUP, "", joined("?\0\0\0\0", pg("p", "correct horse hunter2\0"))],
+  ],
+  [
+    "etcd's Authenticate and its token",
+    [
+      joined(
+        PREFACE,
+        call(1, AUTHENTICATE, AuthenticateRequest.encode({ name: "u", password: 'a" hunter2' }).finish()),
+      ),
+      joined(
+        headers(1, { ":status": "200", ...GRPC }),
+        message(1, bytesOf("\x12\x12hunter2AbCdEfGhI.9")),
+        headers(1, { "grpc-status": "0" }, Flag.endStream),
+      ),
+    ],
+  ],
+])("hides the secret of %s", (_, turns) => {
+  expect(heard(turns).join("\n")).not.toContain("hunter2");
+});
+
 it("finds a value only as a whole word", () => {
   expect(["id-1", "id-12", "1", "2"].map((value) => mentions("[$1 = 'id-12', $2 = 2]", value))).toEqual([
     false,

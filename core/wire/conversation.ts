@@ -67,7 +67,7 @@ export class Conversation<Tag> {
       this.#read(side);
       if (!wasKnown && side === "client") this.#read("server");
     } catch {
-      this.#parser = "none";
+      this.end();
     }
     if (this.#parser === "none" || this.#unread[side].length > LONGEST) this.end();
   }

@@ -9,7 +9,7 @@ import {
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
 import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
 import type { Side } from "./parser.ts";
-import { MASK, textOf } from "./text.ts";
+import { MASK, textOf, unlessSecret } from "./text.ts";
 
 const DEEPEST = 8;
 const MOST_FIELDS = 40;
@@ -50,7 +50,7 @@ function messageText(bytes: Buffer, schema: DescMessage | undefined, depth: numb
       const value = valueText(reader, type, field, depth);
       // Every response of etcd names its cluster and its member, in forty digits.
       if (schema?.name !== "ResponseHeader" || !field?.name.endsWith("_id"))
-        fields.push(`${field?.name ?? number}: ${value}`);
+        fields.push(`${field?.name ?? number}: ${unlessSecret(field?.name ?? "", value)}`);
     }
   } catch {
     return undefined;

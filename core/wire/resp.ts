@@ -5,6 +5,7 @@ import { cut, MASK, textOf, unlessSecret } from "./text.ts";
 type Value = string | readonly Value[];
 
 const ROUTINE = /^(AUTH|HELLO|CLIENT|SELECT|INFO|PING|QUIT|COMMAND|READONLY)$/;
+const LOGIN = /^(AUTH|HELLO|MIGRATE|ACL)$/;
 /** What a subscriber is sent, by the first element. */
 const PUBLISHED = /^[ps]?message$/;
 const SUBSCRIPTION = /^[ps]?(un)?subscribe$/;
@@ -33,9 +34,7 @@ export class RespParser implements Parser {
     if (typeof value === "string" || typeof value[0] !== "string") throw new Error("no command");
     const operation = value[0].toUpperCase();
     const words = [operation, ...value.slice(1).map(String)];
-    const login = /^(AUTH|HELLO|MIGRATE|ACL)$/.test(operation)
-      ? words.findIndex((word) => /^(AUTH2?|SETUSER)$/i.test(word))
-      : -1;
+    const login = LOGIN.test(operation) ? words.findIndex((word) => /^(AUTH2?|SETUSER)$/i.test(word)) : -1;
     if (login >= 0) words.splice(login + 1, Infinity, MASK);
     if (/^EVAL(_RO)?$/.test(operation)) words[1] = cut(words[1] ?? "", SCRIPT);
     this.#isSubscriber ||= SUBSCRIPTION.test(operation.toLowerCase());
@@ -52,7 +51,12 @@ export class RespParser implements Parser {
       ? this.#unanswered[0]?.operation !== kind.toUpperCase()
       : type === ">" || PUBLISHED.test(kind);
     const request = isUnasked ? undefined : this.#unanswered.shift();
-    this.#output.response(request ?? "resp", valueText(value), type === "-" || type === "!");
+    // A server that lacks a command repeats its arguments.
+    const isEcho = LOGIN.test(request?.operation ?? "");
+    const text = isEcho
+      ? valueText(value).replace(/(?<=with args beginning with: ).*/s, MASK)
+      : valueText(value);
+    this.#output.response(request ?? "resp", text, type === "-" || type === "!");
   }
 }
 

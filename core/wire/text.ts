@@ -47,7 +47,8 @@ export function textOf(bytes: Buffer, length = bytes.length): string {
   return text.replace(unreadable, "·");
 }
 
-/** Bytes that are not understood, in a few words. */
+/** Bytes that are not understood, in a few words. AUTH begins a login in Redis's inline commands, SMTP and POP3. */
 export function summaryOf(bytes: Buffer): string {
-  return cut(finished(textOf(bytes)), 100) || `${bytes.length} bytes`;
+  const text = textOf(bytes).replace(/^((?:HELLO \d )?AUTH)\s.*/ims, `$1 ${MASK}`);
+  return cut(finished(text), 100) || `${bytes.length} bytes`;
 }
