@@ -19,14 +19,18 @@ const SCRIPT = [
   { at: 3, f: "conclude", value: null },
 ];
 
-/** A folder with a failed run of the journal's server, as TypeScript. */
-async function failedRun(...flags: string[]): Promise<string> {
+/** A folder with a failed run of the journal's server, by default as TypeScript. */
+async function failedRun(
+  flags: readonly string[] = [],
+  name = "server.mts",
+  source = SERVER,
+): Promise<string> {
   const { home } = journal();
-  writeFileSync(join(home, "server.mts"), SERVER);
+  writeFileSync(join(home, name), source);
   writeFileSync(
     join(home, "system.mjs"),
     `import system from ${JSON.stringify(JOURNAL)};
-     export default { ...system, program: ({ listen }) => ({ command: ["node", "${join(home, "server.mts")}", listen, "recovery"] }) };`,
+     export default { ...system, program: ({ listen }) => ({ command: ["tsx", "${join(home, name)}", listen, "recovery"] }) };`,
   );
   writeFileSync(join(home, "plan.json"), JSON.stringify({ seed: 1, faults: ["kill"], script: SCRIPT }));
   expect(await faultline(["run", "--plan", "plan.json", ...SYSTEM, ...flags], home)).toMatchObject({
@@ -36,7 +40,7 @@ async function failedRun(...flags: string[]): Promise<string> {
 }
 
 /** Replays under the client, which evaluates `expression` where it stops. */
-async function inspect(cwd: string, flags: readonly string[], expression: string) {
+async function inspect(cwd: string, flags: readonly string[], expression: string, ...breakpoint: string[]) {
   const words = [program("src/cli/main"), "replay", "--inspect-port", "0", ...SYSTEM, ...flags];
   const replay = spawn(process.execPath, words, { cwd });
   onTestFinished(() => void replay.kill("SIGKILL"));
@@ -51,7 +55,7 @@ async function inspect(cwd: string, flags: readonly string[], expression: string
     });
   });
   expect(url).toMatch(/^ws:\/\/127\.0\.0\.1:/);
-  const client = ["--experimental-websocket", CLIENT, url, expression];
+  const client = ["--experimental-websocket", CLIENT, url, expression, ...breakpoint];
   const { stdout } = await promisify(execFile)(process.execPath, client);
   expect(await output).toContain("IDENTICAL");
   expect(await exit).toEqual([1, null]);
@@ -74,8 +78,22 @@ it("stops at a step or a time in the guest's TypeScript, with its imports in the
     expect(await faultline(["replay", flag, ...SYSTEM], home)).toMatchObject({ status: 254 });
 });
 
+it.each([
+  ["server.js", SERVER.slice(SERVER.indexOf("//"))],
+  [
+    "server.ts",
+    SERVER.replace("import {", 'import path, * as all from "node:path"; all.join(path.sep); import {'),
+  ],
+])("hits a breakpoint that an editor has set in %s", async (name, source) => {
+  const home = await failedRun([], name, source);
+  const line = source.split("\n").findIndex((text) => text.includes("elements.shift()")) + 1;
+  const expression = "[elements, existsSync('journal'), typeof path === 'object' && all.sep + path.sep]";
+  const seen = await inspect(home, ["--inspect"], expression, join(home, name), String(line));
+  expect(seen).toMatchObject({ line, value: [[7], true, name === "server.ts" && "//"] });
+});
+
 it("writes coverage in V8's format, with the ranges of the source", async () => {
-  const folder = join(await failedRun("--coverage"), "coverage/tmp");
+  const folder = join(await failedRun(["--coverage"]), "coverage/tmp");
   const [{ url, functions }] = JSON.parse(readFileSync(join(folder, readdirSync(folder)[0]), "utf8")).result;
   expect(url).toMatch(/^file:.*server\.mts$/);
   const ran = (count: number): string[] =>

@@ -1,6 +1,7 @@
-/** For a debugger, the source map from a script that the loader has made back to what the user wrote. */
+/** For a debugger, the way from a script that the loader has made back to what the user wrote: positions and names. */
 import { existsSync, readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
+import { type Program, parse } from "acorn";
 import type { Debuggable } from "../debugger.ts";
 import { LINE_BREAK } from "./edited.ts";
 import { INSERTED } from "./instrument.ts";
@@ -44,6 +45,37 @@ export function debuggable(file: string, code: string, head: number): Debuggable
     sourceMapUrl: `data:application/json;base64,${Buffer.from(JSON.stringify(map)).toString("base64")}`,
     starts: [{ lineNumber: 0, columnNumber: head }, ...counters],
   };
+}
+
+/**
+ * A compiler to CommonJS renames imports. This puts a scope around a module's `wrapper` in which they have the names
+ * that they have in `esModule`, the same source with its imports left in.
+ */
+export function withImports(wrapper: string, esModule: string): string {
+  const getters = statementsOf(esModule).flatMap((node) =>
+    (node.type === "ImportDeclaration"
+      ? node.specifiers.map((each) => [each, node.source.raw] as const)
+      : []
+    ).map(([each, from]) => {
+      const { name, value = name ?? "default" } = Object(Reflect.get(each, "imported"));
+      const member = value === "default" ? "m?.__esModule ? m.default : m" : `m[${JSON.stringify(value)}]`;
+      const read = each.type === "ImportNamespaceSpecifier" ? "m" : member;
+      return `get ${each.local.name}() { const m = $$require(${from}); return ${read}; }`;
+    }),
+  );
+  // The directive counts only as the first statement.
+  const capture = `${/^.*\n"use strict"/.test(wrapper) ? '"use strict";' : ""}$$require = require;\n`;
+  const inner = wrapper.replace("\n", () => capture);
+  return `(($$require) => { with ({__proto__: null, ${getters}}) return ${inner}; })()`;
+}
+
+function statementsOf(esModule: string): Program["body"] {
+  try {
+    return parse(esModule, { ecmaVersion: "latest", sourceType: "module" }).body;
+  } catch {
+    // CommonJS allows what a module does not.
+    return [];
+  }
 }
 
 /** A number as source maps write it: the sign in the lowest bit, then five bits to a character. */
