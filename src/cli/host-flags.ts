@@ -3,6 +3,7 @@ import fs from "node:fs";
 import type { Command } from "commander";
 import type { SshOptions } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { readText } from "../store/settings-file.ts";
 import { AliasOption } from "./alias-option.ts";
 
 export interface HostFlags {
@@ -48,7 +49,7 @@ export function hostSettings(flags: HostFlags): { readonly [path: string]: strin
 
 function linesOf(file: string): string[] {
   if (!fs.existsSync(file)) throw new UsageError(`--hosts-file: ${file} does not exist; correct the path`);
-  const text = fs.readFileSync(file, "utf8").replace(/^\uFEFF|#.*/g, "");
+  const text = readText(file).replace(/#.*/g, "");
   const lines = text.split(/[\r\n]/).filter((line) => line.trim() !== "");
   if (lines.length === 0) throw new UsageError(`--hosts-file: ${file} names no host; write one a line`);
   return lines;

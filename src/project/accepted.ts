@@ -8,7 +8,7 @@ import { z } from "zod";
 import { parse } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { FindingId, Pattern } from "../campaign/findings/pattern.ts";
-import { parseSettings } from "../settings/text.ts";
+import { parseSettings, withLineFeeds } from "../settings/text.ts";
 import { writeWhole } from "../store/run-files.ts";
 import { readText } from "../store/settings-file.ts";
 
@@ -41,7 +41,7 @@ accepted:
 export function readAccepted(file = ACCEPTED): readonly Acceptance[] {
   if (!existsSync(file)) return [];
   try {
-    const entries = parse(Accepted, parseSettings(textOf(file), file, "is not YAML"), file)?.accepted ?? [];
+    const entries = parse(Accepted, parseSettings(readText(file), file, "is not YAML"), file)?.accepted ?? [];
     const twice = entries.find(({ id }, i) => entries.findIndex((other) => other.id === id) < i);
     if (twice !== undefined) throw new UsageError(`${file}: ${twice.id} is listed twice`);
     return entries;
@@ -54,7 +54,7 @@ export function readAccepted(file = ACCEPTED): readonly Acceptance[] {
 /** Adds the entries, or updates the reason of existing ones. Comments in the file are kept. Throws UsageError. */
 export function writeAccepted(entries: readonly Acceptance[], file = ACCEPTED): void {
   const before = readAccepted(file).map(({ id }) => id);
-  const text = existsSync(file) ? textOf(file) : "";
+  const text = existsSync(file) ? withLineFeeds(readText(file)) : "";
   const document: Document = parseDocument(text.trim() === "" ? HEADER : text);
   if (!isMap(document.contents)) document.contents = document.createNode({});
   if (!isSeq(document.get("accepted"))) document.set("accepted", document.createNode([]));
@@ -73,9 +73,4 @@ export function writeAccepted(entries: readonly Acceptance[], file = ACCEPTED): 
     list.add(document.createNode({ ...entry, patterns: brief, ...(plan && { plan: inline(plan) }) }));
   }
   writeWhole(existsSync(file) ? realpathSync(file) : file, document.toString({ lineWidth: 0 }));
-}
-
-/** The YAML parser does not end a line at a lone carriage return, so the first comment would swallow the file. */
-function textOf(file: string): string {
-  return readText(file).replace(/\r(?!\n)/g, "\n");
 }

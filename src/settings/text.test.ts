@@ -10,6 +10,7 @@ it("reads anchors and merges, and JSON that is too long for YAML", () => {
   expect(parseSettings("a: &a { x: 1, y: 1 }\nb: { <<: *a, y: 2 }", "f")).toMatchObject({
     b: { x: 1, y: 2 },
   });
+  expect(parseSettings("# old Mac\ra: 1\rb: 2", "f")).toEqual({ a: 1, b: 2 });
   expect(parseSettings(`{ "a": 1 }${padding}`, "f")).toEqual({ a: 1 });
   expect(parseSettings(nested(LIMITS.depth), "f")).toHaveLength(1);
 });

@@ -12,7 +12,7 @@ export function parseSettings(text: string, source: string, unreadable = "neithe
   if (/^@[\w.-]+\/\S+$/.test(text)) return text;
   let value: unknown;
   try {
-    value = text.length > LIMITS.yamlBytes ? parseLong(text, source) : parseYaml(bounded(text, source));
+    value = text.length > LIMITS.yamlBytes ? parseLong(text, source) : parseYaml(bounded(withLineFeeds(text), source));
   } catch (error) {
     if (error instanceof UsageError) throw error;
     const [complaint = ""] = (error instanceof Error ? error.message : String(error)).split("\n");
@@ -21,6 +21,11 @@ export function parseSettings(text: string, source: string, unreadable = "neithe
   }
   requireBounded(value, source);
   return value;
+}
+
+/** To the YAML parser a lone carriage return ends no line, so the first comment would swallow the file. */
+export function withLineFeeds(text: string): string {
+  return text.replace(/\r(?!\n)/g, "\n");
 }
 
 function parseLong(text: string, source: string): unknown {

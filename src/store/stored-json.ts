@@ -117,7 +117,12 @@ export function readResult(path: string): RunResult {
 }
 
 export function readCause(path: string): Cause {
-  return outlined<Cause>(CauseOutline, readJson(path), path);
+  try {
+    return outlined<Cause>(CauseOutline, readJson(path), path);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    throw new UsageError(`${error.message}; delete the file, and the run opens without it`);
+  }
 }
 
 export function parseTrial(line: string, source: string): Trial {
