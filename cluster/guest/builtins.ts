@@ -20,6 +20,7 @@ import { Realm } from "./realm.ts";
 import { patchAtomics } from "./threads/atomics.ts";
 import { workerThreadsOf } from "./threads/module.ts";
 import { portsOf } from "./threads/ports.ts";
+import { deprecateOf } from "./warnings.ts";
 
 const real = createRequire(import.meta.url) as (name: string) => object;
 const COMPARISONS = ["deepStrictEqual", "notDeepStrictEqual", "partialDeepStrictEqual"];
@@ -59,6 +60,7 @@ const CHANGED: { readonly [name: string]: (guest: Guest) => object } = {
     };
   },
   util: (guest) => ({
+    deprecate: deprecateOf(guest),
     isDeepStrictEqual: acrossRealms(guest, util.isDeepStrictEqual as Method),
     parseArgs: (config: object) =>
       guest.adopt(

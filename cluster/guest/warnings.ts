@@ -25,3 +25,19 @@ export function warningsOf(guest: Guest): Warnings {
   });
   return { ...copy, disabled };
 }
+
+/** `util.deprecate`. Node's remembers for all guests which codes it has warned of. */
+export function deprecateOf(guest: Guest): (body: Method, message: string, code?: string) => Method {
+  const warned = new Set<unknown>();
+  return (body, message, code) => {
+    const warning = <Result>(call: () => Result): Result => {
+      if (!warned.has(code ?? body)) guest.local(warningsOf).emitWarning(message, "DeprecationWarning", code);
+      warned.add(code ?? body);
+      return call();
+    };
+    return new Proxy(body, {
+      apply: (...args) => warning(() => Reflect.apply(...args)),
+      construct: (...args) => warning(() => Reflect.construct(...args)),
+    });
+  };
+}

@@ -6,6 +6,8 @@ async function child() {
   process.on("uncaughtException", (error, origin) => console.error("uncaught", error.message, origin));
   process.emitWarning("old", { type: "DeprecationWarning", code: "OLD", detail: "use the new one" });
   process.emitWarning(new RangeError("odd"));
+  const Old = require("node:util").deprecate(class extends Map {}, "use Map", "MAP");
+  console.error(new Old([[1, 2]]).size, new Old() instanceof Old);
   const emitter = new EventEmitter().setMaxListeners(1);
   for (const _ of [1, 2]) emitter.on("event", () => {});
   setTimeout(() => {}, 2 ** 31);
