@@ -12,7 +12,10 @@ export function parseSettings(text: string, source: string, unreadable = "neithe
   if (/^@[\w.-]+\/\S+$/.test(text)) return text;
   let value: unknown;
   try {
-    value = text.length > LIMITS.yamlBytes ? parseLong(text, source) : parseYaml(bounded(withLineFeeds(text), source));
+    value =
+      text.length > LIMITS.yamlBytes
+        ? parseLong(text, source)
+        : parseYaml(bounded(withLineFeeds(text), source));
   } catch (error) {
     if (error instanceof UsageError) throw error;
     const [complaint = ""] = (error instanceof Error ? error.message : String(error)).split("\n");
