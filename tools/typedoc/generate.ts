@@ -60,8 +60,9 @@ function arrange(project: ProjectReflection): void {
       child.parent = module;
       // What every error has is left out, and a type's own members come first.
       if (child.kindOf(ReflectionKind.Class))
-        child.children =
-          child.children?.filter(({ name, flags }) => name !== "name" && !flags.isInherited) ?? [];
+        child.children = (child.children ?? []).filter(
+          (member) => member.name !== "name" && fileOf(member) === fileOf(child),
+        );
       child.children?.sort((a, b) => Number(a.flags.isInherited) - Number(b.flags.isInherited));
     }
     return module;
@@ -112,6 +113,7 @@ const app = await Application.bootstrapWithPlugins(
     router: "pages",
     theme: "compact",
     logLevel: "Warn",
+    // The plugin adds these options, so the types of TypeDoc lack them.
     ...{ expandObjects: true, expandParameters: true },
   },
   [new TSConfigReader()],

@@ -99,6 +99,7 @@ export interface FinalDefinition<Client, Operations extends DefinedOperations, S
    * timestamps out of it.
    */
   readonly read: (context: OperationContext<Client>) => State | PromiseLike<State>;
+  /** Gets the state and the outcomes of all operations. */
   readonly check: Checks<[state: State, operations: OutcomesByName<Operations>]>;
   /** How long a wrong state must stay unchanged to be a violation; 30,000 by default. */
   readonly withinMs?: number;
@@ -165,6 +166,8 @@ export interface WorkloadDefinition<
   readonly setup?: (context: OperationContext<Client>) => unknown;
   /** The operations by name, each made with `read` or `write`. */
   readonly operations: (builders: OperationBuilders<Client>) => Operations;
+  /** A check of the state after the last operation. */
   readonly final?: FinalDefinition<Client, NoInfer<Operations>, FinalState>;
+  /** A sequential specification of the operations. */
   readonly model?: ModelDefinition<NoInfer<Operations>, ModelState>;
 }

@@ -37,6 +37,7 @@ export interface Http {
   with(options: HttpOptions): Http;
 }
 
+/** The options of a request of {@link Http}. */
 export interface HttpOptions {
   readonly headers?: { readonly [name: string]: string };
   readonly query?: { readonly [name: string]: string | number | boolean };
