@@ -37,11 +37,27 @@ export default { systems: [tally] };
 const OWN = "--config tests/own.config.ts --jobs 1 --shrink-budget 0";
 
 it("aims a hunt at a user's bug from --seed on, and its line repeats the run", async () => {
-  const { status, stdout } = await call(`hunt twice --seed 7 ${OWN} --json aimed.json`);
+  const { status, stdout } = await call(`hunt twice --aimed --seed 7 ${OWN} --json aimed.json`);
   const { findings, run } = json("aimed.json");
   expect([status, findings[0].seeds], stdout).toEqual([1, [7]]);
   const again = await call(`${run.repeat.replace("npx faultline ", "")} --shrink-budget 0 --json`);
   expect(JSON.parse(again.stdout).traceHash).toBe(run.traceHash);
+});
+
+it.each([
+  ["--json", "seeds"],
+  ["--system tally --seeds 1 --json", "seeds"],
+  ["--system tally --json", "trials"],
+  ["--json blind.json", "trials"],
+])("hunt BUG %s counts %s, with --seed as without", async (flags, counted) => {
+  const { status, stdout } = await call(`hunt twice ${OWN} --seed 1 ${flags}`);
+  const outcome = flags.endsWith(".json") ? json("blind.json") : JSON.parse(stdout);
+  expect([status, outcome[counted]]).toMatchObject([1, { invalid: 1 }]);
+});
+
+it("prints the summary of a sweep's shard that has no seeds", async () => {
+  const { status, stdout } = await call(`sweep ${OWN} --seeds 1 --shard 2/2 --store empty --json`);
+  expect([status, JSON.parse(stdout)]).toMatchObject([0, { seeds: { valid: 0 }, findings: [] }]);
 });
 
 it("hunts all bugs, and blind those that do not say what exposes them", async () => {
@@ -68,6 +84,7 @@ it("ends a sweep by --budget as a time, and reads a bare number as steps", async
 it.each([
   ["run --plan tests/own.config.ts", /is code, not a plan.*--config/],
   ["suite smoke --config p.yaml", /p\.yaml is not a project's config/],
+  ["hunt vote-twice --aimed --trials 1", /--trials is for a blind hunt/],
   ["zoo --system redis", /redis has no planted bugs/],
 ])("refuses %s", async (line, message) => {
   expect(await call(line)).toMatchObject({ status: 254, stderr: expect.stringMatching(message) });

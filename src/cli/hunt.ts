@@ -40,6 +40,7 @@ interface HuntFlags extends PlanFlags, CampaignFlags {
   readonly trials?: string;
   readonly keepGoing?: boolean;
   readonly corpus: boolean;
+  readonly aimed?: boolean;
   readonly all?: boolean;
   readonly seeds?: string;
   readonly first?: string;
@@ -47,7 +48,7 @@ interface HuntFlags extends PlanFlags, CampaignFlags {
 
 /** The flags of a hunt that is aimed at a planted bug. Any other makes it blind. */
 const AIMED =
-  "all allow bug config first jobs json queue queueTimeout seed seeds shard shrinkBudget store system verbose";
+  "aimed all allow bug config first jobs json queue queueTimeout seed seeds shard shrinkBudget store system verbose";
 /** Flags of plans that a hunt has no use for, or uses otherwise. */
 const REPLACED = ["budget", "swarm", "seed", "bug"];
 
@@ -85,8 +86,9 @@ export function huntCommand(): Command {
     .option("--bug <name>", "same as the argument")
     .option(
       "--blind",
-      "switch the bug on, but do not aim at it; implied by --budget, --trials and plan flags",
+      "switch the bug on, but do not aim at it; implied by --budget, --trials, --json FILE and plan flags",
     )
+    .option("--aimed", "aim at the bug also with --system or --json FILE; implied by the next three")
     .option("--all", "aim at every planted bug in turn")
     .option("--seeds <count>", `number of seeds of an aimed hunt (default: ${AIMED_SEEDS})`)
     .option("--first <seed>", "the first seed of an aimed hunt (default: 0)")
@@ -105,14 +107,18 @@ export function huntCommand(): Command {
       const ways = [name, flags.bug, flags.all].filter((way) => way !== undefined).length;
       if (ways > 1) throw new UsageError("hunt: name one planted bug (faultline list bugs), or give --all");
       const named = [name ?? flags.bug ?? []].flat();
-      const blinding = givenOptions(command).find(
-        (option) => !AIMED.split(" ").includes(option.attributeName()),
-      );
+      const blinding = blindingFlag(command);
       if (ways === 1 && blinding === undefined)
         return huntAimed(plantedIn(systemWith(named, flags.system, project()), named), flags);
       if (flags.all)
         throw new UsageError(
-          `${blinding?.long}: --all aims at each planted bug; to hunt them all blind, use faultline zoo --blind`,
+          `${blinding}: --all aims at each planted bug; to hunt them all blind, use faultline zoo --blind`,
+        );
+      if (flags.aimed)
+        throw new UsageError(
+          ways === 0
+            ? "--aimed: name a planted bug (faultline list bugs)"
+            : `${blinding} is for a blind hunt; leave it out, or else --aimed`,
         );
       if (flags.seeds !== undefined || flags.first !== undefined)
         throw new UsageError(
@@ -120,6 +126,14 @@ export function huntCommand(): Command {
         );
       printJson(await huntBlind({ ...flags, ...(named[0] !== undefined && { bug: named[0] }) }));
     });
+}
+
+/** `--system` and the file of `--json` are among these flags, unless another flag says that the hunt is aimed. */
+function blindingFlag(command: Command): string | undefined {
+  const { aimed, all, seeds, first, system, json } = command.opts();
+  const other = givenOptions(command).find((option) => !AIMED.split(" ").includes(option.attributeName()));
+  if (other !== undefined || (aimed ?? all ?? seeds ?? first) !== undefined) return other?.long;
+  return system !== undefined ? "--system" : typeof json === "string" ? "--json" : undefined;
 }
 
 function limitsOf(flags: HuntFlags): {

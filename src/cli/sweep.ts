@@ -87,12 +87,16 @@ export function sweepCommand(): Command {
 }
 
 /** Sweeps on the terminal, sets the exit code, and gives what `--json` prints. */
-export async function runSweep(settings: SweepSettings, flags: CampaignFlags): Promise<object | undefined> {
+export async function runSweep(settings: SweepSettings, flags: CampaignFlags): Promise<object> {
   return finishSweep(await start(sweeps, settings, sessionOf(flags, showSweep)));
 }
 
-export function finishSweep(summary: SweepSummary | undefined): object | undefined {
-  if (summary === undefined) return void stdout.write("this shard has no seeds\n");
+export function finishSweep(summary: SweepSummary | undefined): object {
+  if (summary === undefined) {
+    stdout.write("this shard has no seeds\n");
+    const seeds = { valid: 0, invalid: 0, unknown: 0 };
+    return { validity: "unknown", vacuous: false, seeds, findings: [], unreached: [] };
+  }
   const { run, shrunk } = summary;
   process.exitCode = sweepExitCode(summary);
   return { ...summary, run: run && runJson(run), shrunk: shrunk && runJson(shrunk) };
