@@ -47,6 +47,11 @@ export interface Origin {
   readonly shard: Shard;
 }
 
+/** Of the campaign that these are the shards of. */
+export function originOfAll(shards: readonly Origin[]): Origin {
+  return { started: shards.map(({ started }) => started).sort()[0] as string, shard: WHOLE };
+}
+
 /** A shard that is merged. */
 export interface Part<Entry> extends Origin, Pick<Journal<Entry>, "path" | "replay"> {
   /** The error for a shard that lacks trials. */

@@ -8,8 +8,8 @@ import { storeOption } from "./plan-options.ts";
 import { printable } from "./terminal.ts";
 
 const EXAMPLES = `
-The finding is written to ${ACCEPTED} in the working directory; commit that file. Hunts then show the
-finding, and do not fail for it. To withdraw it, delete its entry.
+The finding is written to ${ACCEPTED} in the working directory; commit that file. Hunts, sweeps and
+suites then show the finding, and do not fail for it. To withdraw it, delete its entry.
 
 Examples:
   npx faultline accept F-3fa9c1 --reason "fixed upstream in 3.5.18"`;
@@ -19,8 +19,8 @@ const NAMED = 10;
 
 export function acceptCommand(): Command {
   return new Command("accept")
-    .description("accept a finding of a hunt: it is still shown, but fails nothing")
-    .argument("<ids...>", "ids of findings, as a hunt prints them")
+    .description("accept a finding: it is still shown, but fails nothing")
+    .argument("<ids...>", "ids of findings, as a hunt, sweep or suite prints them")
     .option("--reason <text>", "why it is accepted (required)")
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)

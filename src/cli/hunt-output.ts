@@ -2,7 +2,15 @@
 import pc from "picocolors";
 import { counted } from "../../reports/html/format.ts";
 import type { TrackedFinding } from "../campaign/findings/review.ts";
-import { historyOf, labelOf, needsOf, tallyOf } from "../campaign/findings/words.ts";
+import {
+  type Brief,
+  briefOf,
+  historyOf,
+  labelOf,
+  needsOf,
+  STILL_FAILS,
+  tallyOf,
+} from "../campaign/findings/words.ts";
 import type { HuntOutcome } from "../campaign/hunt/conclusion.ts";
 import type { BrokenTrials, Finding } from "../campaign/hunt/ledger.ts";
 import { UNDECLARED } from "../campaign/hunt/space.ts";
@@ -78,6 +86,7 @@ export function outcomeText(outcome: HuntOutcome): string {
     ]),
     ...earlier.flatMap((finding) => [
       ...title("earlier finding:", finding),
+      ...(finding.state === "ongoing" ? [`  ${STILL_FAILS}`] : []),
       ...runLines(finding.shrunk, outcome),
     ]),
     ...(page === undefined ? [] : [`\npage: ${printable(page)}`]),
@@ -85,6 +94,14 @@ export function outcomeText(outcome: HuntOutcome): string {
       ? []
       : [`to accept a finding: ${failing.accept}`]),
     verdictLine(outcome, tallyOf([...findings, ...earlier])),
+  ]);
+}
+
+/** The findings of a sweep or a suite. */
+export function briefLines(findings: readonly Brief[]): string[] {
+  return findings.flatMap((finding) => [
+    brief(briefOf(finding)),
+    ...(finding.accept === undefined ? [] : [`  to accept it: ${printable(finding.accept)}`]),
   ]);
 }
 

@@ -160,6 +160,7 @@ async function huntAimed(bugs: readonly Planted[], flags: HuntFlags): Promise<vo
   const seeds = natural("--seeds", flags.seeds, 1);
   const missed: string[] = [];
   const outcomes: object[] = [];
+  let fails = false;
   for (const bug of bugs) {
     if (flags.all) stdout.write(`\n${pc.bold(printable(bug.name))}: ${printable(bug.summary)}\n`);
     const unaimed = {
@@ -173,13 +174,15 @@ async function huntAimed(bugs: readonly Planted[], flags: HuntFlags): Promise<vo
       ? await runSweep(aimedAt(bug, { first, seeds }, project()), flags)
       : await huntBlind(unaimed as HuntFlags);
     outcomes.push({ bug: bug.name, ...outcome });
-    if (process.exitCode !== FOUND) missed.push(bug.name);
+    const counts = outcome && ("seeds" in outcome ? outcome.seeds : outcome.trials);
+    fails ||= process.exitCode === FOUND;
+    if (!counts?.invalid) missed.push(bug.name);
   }
   printJson(flags.all ? outcomes : outcomes[0]);
   if (!flags.all) return;
   const rest = missed.length === 0 ? "" : `; not ${printable(missed.join(", "))}`;
   stdout.write(`\n${bugs.length - missed.length} of ${bugs.length} bugs found${rest}\n`);
-  if (missed.length < bugs.length) process.exitCode = FOUND;
+  if (fails) process.exitCode = FOUND;
 }
 
 /** Prints the verdict and sets the exit code. */

@@ -8,13 +8,14 @@ import { resumeSuite, startSuite } from "../campaign/suite/campaign.ts";
 import type { SuiteOutcome } from "../campaign/suite/conclusion.ts";
 import { isolationLines, type Measured } from "../campaign/suite/isolation-table.ts";
 import { suiteOf } from "../campaign/suite/named.ts";
-import { evidence, sinceWords, suiteSentence, whyInconclusive } from "../campaign/suite/page.ts";
+import { evidence, kindOf, sinceWords, suiteSentence, whyInconclusive } from "../campaign/suite/page.ts";
 import { suiteExitCode } from "../campaign/suite/summary.ts";
 import { seconds } from "../settings/spellings.ts";
 import { type AttachFlags, addAttachOptions, placeOf } from "./attach.ts";
 import { addQueueOptions, addShardOptions, type CampaignFlags, resumedFlags, sessionOf } from "./campaign.ts";
 import { allowOption } from "./gate.ts";
 import { addHostOptions, type HostFlags, hostSettings } from "./host-flags.ts";
+import { briefLines } from "./hunt-output.ts";
 import { addJsonOption, printJson } from "./output.ts";
 import { natural, storeOption } from "./plan-options.ts";
 import { project, systemOption } from "./project.ts";
@@ -36,7 +37,7 @@ Examples:
   npx faultline suite nightly --queue redis://q   on the workers of a queue
   npx faultline suite --resume store/suites/nightly/2030-01-31-020000
 
-Exit codes: 0 valid, 1 a new finding, 2 a cell is unknown, vacuous or not run, 255 internal error in a trial.`;
+Exit codes: 0 valid, 1 a finding that is not known or accepted, 2 a cell is unknown, vacuous or not run, 255 internal error in a trial.`;
 
 export function suiteCommand(): Command {
   const command = new Command("suite")
@@ -105,11 +106,12 @@ function print(summary: SuiteOutcome): void {
   }
   stdout.write(`${colours[state](pc.bold(state.toUpperCase()))}  ${suiteSentence(summary)}\n`);
   for (const finding of findings) {
-    const label = finding.known ? pc.yellow("known  ") : pc.red("invalid");
+    const label = finding.known ? pc.yellow(kindOf(finding).padEnd(7)) : pc.red("invalid");
     stdout.write(
       `  ${label} ${pc.bold(printable(finding.signature))}: ${counted(finding.trials, "trial")}, ${sinceWords(finding)}, ${evidence(finding)}\n`,
     );
     if (finding.example.repeat !== undefined) stdout.write(`          repeat: ${finding.example.repeat}\n`);
+    for (const line of briefLines(finding.tracked ?? [])) stdout.write(`          ${line}\n`);
   }
   for (const { cell, seed, summary: reason } of broken)
     stdout.write(`  ${pc.red("broken ")} ${cell}, seed ${seed}: ${printable(reason)}\n`);

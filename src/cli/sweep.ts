@@ -14,6 +14,7 @@ import { isDeterministic } from "../registry.ts";
 import { AliasOption } from "./alias-option.ts";
 import { addAttachOptions } from "./attach.ts";
 import { addQueueOptions, addShardOptions, type CampaignFlags, resumedFlags, sessionOf } from "./campaign.ts";
+import { briefLines } from "./hunt-output.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "./output.ts";
 import { addPlanOptions, budgetIn, natural, type PlanFlags, planInput, storeOption } from "./plan-options.ts";
 import { printResult, runJson } from "./print.ts";
@@ -29,6 +30,8 @@ interface SweepFlags extends PlanFlags, CampaignFlags {
   readonly keepGoing?: boolean;
   readonly requireSites?: boolean;
 }
+
+type SweepJson = Pick<SweepSummary, "seeds"> & { readonly [field: string]: unknown };
 
 /** Pairs that a line names. */
 const NAMED = 8;
@@ -87,17 +90,22 @@ export function sweepCommand(): Command {
 }
 
 /** Sweeps on the terminal, sets the exit code, and gives what `--json` prints. */
-export async function runSweep(settings: SweepSettings, flags: CampaignFlags): Promise<object> {
+export async function runSweep(settings: SweepSettings, flags: CampaignFlags): Promise<SweepJson> {
   return finishSweep(await start(sweeps, settings, sessionOf(flags, showSweep)));
 }
 
-export function finishSweep(summary: SweepSummary | undefined): object {
+export function finishSweep(summary: SweepSummary | undefined): SweepJson {
   if (summary === undefined) {
     stdout.write("this shard has no seeds\n");
     const seeds = { valid: 0, invalid: 0, unknown: 0 };
     return { validity: "unknown", vacuous: false, seeds, findings: [], unreached: [] };
   }
-  const { run, shrunk } = summary;
+  const { run, shrunk, validity, reason, seeds, tracked } = summary;
+  const other = seeds.invalid > 0 ? "other " : "";
+  const valid = `${pc.green(pc.bold("VALID"))}  no ${other}violation in any run${seeds.unknown > 0 ? " that could be checked" : ""}`;
+  for (const line of briefLines(tracked)) stdout.write(`${line}\n`);
+  if (validity === "valid")
+    stdout.write(`${reason === undefined ? valid : `vacuous: ${printable(reason)}`}\n`);
   process.exitCode = sweepExitCode(summary);
   return { ...summary, run: run && runJson(run), shrunk: shrunk && runJson(shrunk) };
 }
@@ -109,13 +117,11 @@ export function showSweep(event: SweepEvent): void {
 }
 
 function summaryLines(summary: SweepSummary): readonly string[] {
-  const { validity, seeds, operations, succeeded, seconds, cpuSeconds, findings, unreached, reason } =
-    summary;
+  const { seeds, operations, succeeded, seconds, cpuSeconds, findings, unreached, reason } = summary;
   const { vacuousRuns, neverInjected, points, sometimes, pairs } = summary.coverage;
   const total = seeds.valid + seeds.invalid + seeds.unknown;
   const never =
     unreached.length > 0 && (reason !== undefined || isVerbose()) ? `; never: ${unreached.join(", ")}` : "";
-  const valid = `${pc.green(pc.bold("VALID"))}  no violation in any run${seeds.unknown > 0 ? " that could be checked" : ""}`;
   return [
     `${counted(total, "seed")}: ${seeds.valid} valid, ${seeds.invalid} invalid, ${seeds.unknown} unknown`,
     `${counted(operations, "operation")} in ${Math.round(seconds)} ${isDeterministic(summary) ? "virtual " : ""}seconds, ${succeeded} succeeded, ${cpuSeconds.toFixed(1)} CPU-seconds`,
@@ -132,7 +138,6 @@ function summaryLines(summary: SweepSummary): readonly string[] {
       ({ failure: { checker, anomaly }, seeds: own }) =>
         `  ${checker}: ${printable(anomaly)}  (${own.length === 1 ? "seed" : `${own.length} seeds, first`} ${own[0]})`,
     ),
-    validity === "valid" && (reason === undefined ? valid : `vacuous: ${printable(reason)}`),
     total === 0 && `${pc.yellow(pc.bold("UNKNOWN"))}  no seed was run; raise --budget`,
   ].filter((line) => line !== false);
 }

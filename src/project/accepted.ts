@@ -33,7 +33,7 @@ export type Acceptance = z.infer<typeof Acceptance>;
 
 const Accepted = z.strictObject({ accepted: z.array(Acceptance).nullish() }).nullish();
 
-const HEADER = `# Findings that are shown and fail no hunt, written by "faultline accept". To withdraw one, delete its entry.
+const HEADER = `# Findings that are shown and fail nothing, written by "faultline accept". To withdraw one, delete its entry.
 accepted:
 `;
 

@@ -20,6 +20,7 @@ export type Untrusted<Plan> = Omit<Plan, "version"> & { readonly version: unknow
 
 const validity = z.enum(["valid", "invalid", "unknown"]);
 const text = z.string();
+const texts = z.array(text);
 const count = z.number();
 const list = <Shape extends z.ZodRawShape>(shape: Shape) => z.array(z.object(shape));
 const faults = list({ fault: text, starts: count, bites: count });
@@ -70,6 +71,10 @@ export const TrialOutline = z.object({
   summary: text,
   failure: z.object(failure).optional(),
   failures: list({ ...failure, summary: text }).optional(),
+  seen: list({
+    violations: list({ signature: text, failure: z.object(failure), summary: text }),
+    traits: z.object({ faults: texts, services: texts, functions: texts }),
+  }).optional(),
   operations: count,
   seconds: count,
   faults,
@@ -89,6 +94,12 @@ const SummaryOutline = z.object({
     cells: z.array(text),
     example: z.object({}),
     failed: z.object({}),
+    tracked: list({
+      id: text,
+      state: z.enum(["new", "ongoing"]),
+      headline: text,
+      seen: z.object({ first: text, last: text }),
+    }).optional(),
   }),
   gone: z.array(text),
   broken: list({}),

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { type Case, group, type Known, type Lab } from "./grouping.ts";
 import { type Evidence, Pattern } from "./pattern.ts";
 
-/** "checker: anomaly", the faults of its trials, those that shrinking leaves, and the numbers of the trials. */
+/** "checker: anomaly" (+ what its shrunk run also shows), the faults of its trials, those that shrinking leaves, and the numbers of the trials. */
 type Row = readonly [signature: string, had: string, needs: string, trials: number[], requests?: string[]];
 
 const words = (text: string): string[] => text.split(" ").filter((word) => word !== "");
@@ -24,23 +24,23 @@ async function grouped(
 ): Promise<string[]> {
   const cases = rows.map(
     ([signature, had, , trials, requests], seed): Case => ({
-      ...evidence(signature, had, requests),
+      ...evidence(signature.split(" + ")[0] as string, had, requests),
       workload: "w",
       trials,
       plans: [{ seed }],
       stored: undefined,
     }),
   );
-  const minimal = (seed = 0): Evidence => {
+  const minimal = (seed = 0): [Evidence, ...Evidence[]] => {
     const [signature, , needs, , requests] = rows[seed] as Row;
-    return evidence(signature, needs, requests);
+    return signature.split(" + ").map((each) => evidence(each, needs, requests)) as [Evidence];
   };
   const lab: Lab<null> = {
     shrink: async ({ plans: [{ seed }] }) =>
-      shrinks ? { run: null, shows: [minimal(seed)], isMinimal: true } : undefined,
+      shrinks ? { run: null, shows: minimal(seed), isMinimal: true } : undefined,
     without: async () => [],
     withOnly: async ({ seed }, effects) =>
-      minimal(seed).traits.faults.every((fault) => effects.includes(fault)) ? [minimal(seed)] : [],
+      minimal(seed)[0].traits.faults.every((fault) => effects.includes(fault)) ? minimal(seed) : [],
     hasOwnFunctions: () => false,
   };
   return (await group(cases, known, lab))
@@ -67,6 +67,20 @@ describe("one bug is one finding", () => {
       [
         ["set: stale read", "kill", "", [1]],
         ["bank: stale read", "clock", "", [2]],
+      ],
+    ],
+    [
+      "in a workload that needs a fault to show it",
+      [
+        ["set: stale read", "", "", [1]],
+        ["bank: stale read", "network", "network", [2]],
+      ],
+    ],
+    [
+      "under a name whose minimal run also has the other",
+      [
+        ["set: stale read", "", "", [1]],
+        ["lock: stale holder + set: stale read", "kill", "kill", [2]],
       ],
     ],
     [
@@ -99,6 +113,21 @@ it("without shrinking, one name in several workloads is one finding", async () =
     ["bank: stale read", "clock", "", [2]],
   ];
   expect(await grouped(rows, [], false)).toEqual(["new 1,2"]);
+});
+
+it("shrinks a finding that never was, and then tells another bug from it", async () => {
+  const rows: Row[] = [
+    ["set: lost", "kill", "kill", [1]],
+    ["set: lost", "clock", "clock", [2]],
+  ];
+  const known = accepted("set: lost", "", "fail");
+  expect(await grouped(rows, known, false)).toEqual(["old 1,2"]);
+  expect(
+    await grouped(
+      rows,
+      known.map((each) => ({ ...each, isRough: true })),
+    ),
+  ).toEqual(["old 1", "new 2"]);
 });
 
 describe("two bugs are two findings", () => {

@@ -26,6 +26,8 @@ export interface Known {
   readonly id: string;
   readonly patterns: readonly Pattern[];
   readonly isAccepted: boolean;
+  /** It could be shrunk, and never was: its patterns may explain other bugs too. */
+  readonly isRough?: boolean;
   /** The result of running its stored plans again; undefined if that is not known. */
   readonly plans: "fail" | "pass" | undefined;
 }
@@ -50,7 +52,7 @@ export interface Lab<Run> {
 
 export interface Group<Run> {
   readonly known: Known | undefined;
-  readonly patterns: Pattern[];
+  patterns: Pattern[];
   /** The first case is the group's example. */
   readonly cases: Case[];
   /** The result of shrinking the first case. */
@@ -99,8 +101,17 @@ class Grouping<Run> {
     for (const failing of this.#cases) {
       const explaining = this.#explaining(failing);
       if (explaining === undefined) this.#add(failing, await this.#shrink(failing));
-      else explaining.cases.push(failing);
+      else if (explaining.cases.push(failing) === 1 && explaining.known?.isRough)
+        await this.#refine(explaining, failing);
     }
+  }
+
+  /** A rough finding stands for the bug of its first case. */
+  async #refine(rough: Group<Run>, failing: Case): Promise<void> {
+    rough.reduction = await this.#shrink(failing);
+    if (rough.reduction?.isMinimal !== true) return;
+    rough.patterns = rough.patterns.filter(({ signature }) => signature !== failing.violation.signature);
+    rough.patterns.unshift(...this.#patternsOf(failing, rough.reduction));
   }
 
   /**
@@ -160,7 +171,8 @@ class Grouping<Run> {
           (!known.isAccepted && cases.length > 0)) &&
         patterns.some((pattern) => explains(pattern, evidence)),
     );
-    return explaining.find(({ known }) => known?.isAccepted !== true) ?? explaining[0];
+    const rank = ({ known }: Group<Run>): number => (known?.isRough ? 2 : 0) + (known?.isAccepted ? 1 : 0);
+    return explaining.sort((a, b) => rank(a) - rank(b))[0];
   }
 
   /** The shrinker must not end at another bug, even one that is much easier to reach. */
@@ -183,16 +195,27 @@ class Grouping<Run> {
     const [pattern, ...symptoms] = isMinimal
       ? this.#patternsOf(failing, reduction)
       : [this.#commonPattern(failing)];
-    const open = this.groups.filter(({ known }) => known?.isAccepted !== true);
+    // An acceptance covers only what its own patterns explain.
+    const open = this.groups.filter(
+      ({ known }) =>
+        !known?.isAccepted || (known.isRough && known.patterns.some((each) => explains(each, failing))),
+    );
+    const besides = (isMinimal && !isExact(failing) ? reduction.shows : []).filter(
+      (each) => each.violation.signature !== pattern.signature && !isExact(each),
+    );
     const same =
       open.find(({ patterns }) =>
         patterns.some((other) => this.#isSame(pattern, other, failing, isMinimal)),
       ) ??
+      // So short a run hardly has room for two bugs.
+      open.find((each) => besides.some((evidence) => this.#explaining(evidence) === each)) ??
       open.find(({ patterns, cases }) =>
         cases.some((other) =>
           patterns.some(
             (its) =>
-              explains(its, other) && needsAlike(pattern, its) && this.#isSymptom(failing, other, isMinimal),
+              explains(its, other) &&
+              (isMinimal ? needsAlike(pattern, its) : isEqual(pattern.settings, its.settings)) &&
+              this.#isSymptom(failing, other, isMinimal),
           ),
         ),
       );
@@ -239,17 +262,16 @@ class Grouping<Run> {
     if (name(pattern) !== name(other)) return false;
     if (!isMinimal || isInvariant(failure)) return isEqual(pattern.settings, other.settings);
     const functions = pattern.faults.length > 0 ? other.functions : pattern.functions;
-    return needsAlike({ ...pattern, functions }, other);
+    // With its own signature, `other` would have explained a run with more faults.
+    const isCovered = pattern.signature !== other.signature && isSubset(other.faults, pattern.faults);
+    return needsAlike({ ...pattern, functions, ...(isCovered && { faults: other.faults }) }, other);
   }
 
   /**
    * Two names with the same needs are one bug if they came in the same trials; in one checker, and with needs that
-   * shrinking has shown, if one never came without the other. Not so where a name is exact: that of a crash, of an
-   * assertion, or of a wrong response to one kind of request.
+   * shrinking has shown, if one never came without the other.
    */
   #isSymptom(a: Case, b: Case, isMinimal: boolean): boolean {
-    const isExact = ({ violation: { failure, requests } }: Case): boolean =>
-      namesSite(failure) || failure.checker === ASSERTIONS || requests !== undefined;
     if (isExact(a) || isExact(b)) return false;
     const [ofA, ofB] = [this.#trialsOf(a.violation.signature), this.#trialsOf(b.violation.signature)];
     return isMinimal && a.violation.failure.checker === b.violation.failure.checker
@@ -260,4 +282,9 @@ class Grouping<Run> {
   #trialsOf(signature: string): number[] {
     return this.#cases.flatMap(({ violation, trials }) => (violation.signature === signature ? trials : []));
   }
+}
+
+/** Such a name is no symptom of another: that of a crash, of an assertion, or of a wrong response to one kind of request. */
+function isExact({ violation: { failure, requests } }: Evidence): boolean {
+  return namesSite(failure) || failure.checker === ASSERTIONS || requests !== undefined;
 }

@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 import { faultline } from "../../compatibility/testing/command-line.ts";
 import type { HuntOutcome } from "../hunt/conclusion.ts";
+import { type Brief, labelOf } from "./words.ts";
 
 function project() {
   const home = mkdtempSync(join(tmpdir(), "faultline-memory-"));
@@ -72,6 +73,15 @@ it("knows a finding as new, ongoing, accepted and gone, and hides no other of it
   expect(await hunt([])).toMatchObject({ status: 0, all: [{ state: "gone" }, { state: "gone" }] });
 });
 
+it("fails for a stored plan that no trial repeats only if the project has the file of accepted findings", async () => {
+  const { home, hunt } = project();
+  expect(await hunt(["pay"])).toMatchObject({ status: 1 });
+  const again = () => hunt(["rare pay"]);
+  expect(await again()).toMatchObject({ status: 0, all: [{ state: "ongoing", fails: false }] });
+  writeFileSync(join(home, "faultline.accepted.yaml"), "");
+  expect(await again()).toMatchObject({ status: 1, all: [{ state: "ongoing", fails: true }] });
+});
+
 it("makes one finding of a bug that several faults and functions lead to", async () => {
   const { call, hunt } = project();
   const { all } = await hunt(["recovery"], "--keep-going");
@@ -79,6 +89,40 @@ it("makes one finding of a bug that several faults and functions lead to", async
   await call("accept", all[0]?.id ?? "", "--reason", "known");
   expect(await hunt(["recovery"])).toMatchObject({ status: 0, all: [{ accepted: "known" }] });
 });
+
+it.each(["sweep --seeds 4", "suite plain.json", "suite hunted.json"])(
+  "%s knows a finding as new, ongoing and accepted, and hides no other of its name",
+  async (line) => {
+    const { home, call } = project();
+    writeFileSync(
+      join(home, "faultline.config.mjs"),
+      'import bank from "./bank.mjs"; export default { systems: [bank] };',
+    );
+    for (const name of ["plain", "hunted"])
+      writeFileSync(
+        join(home, `${name}.json`),
+        JSON.stringify({ name, matrices: [{ name, seeds: 4, hunt: name === "hunted" }] }),
+      );
+    const night = async (...bugs: string[]) => {
+      writeFileSync(join(home, "bugs.json"), JSON.stringify(bugs));
+      const { status, stdout, stderr } = await call(...line.split(" "), "--jobs", "1", "--json");
+      const outcome = JSON.parse(stdout);
+      const tracked: Brief[] = outcome.tracked ?? outcome.findings[0].tracked;
+      return { status, labels: tracked.map(labelOf).sort(), id: tracked[0]?.id ?? "", stderr };
+    };
+    const first = await night("pay");
+    expect(first).toMatchObject({
+      status: 1,
+      labels: ["new"],
+      stderr: expect.stringContaining(`accept ${first.id}`),
+    });
+    expect(first.stderr.match(/Shrunk/g) ?? []).toHaveLength(line.startsWith("sweep") ? 1 : 0);
+    expect(await night("pay")).toMatchObject({ status: 1, labels: ["ongoing"], id: first.id });
+    await call("accept", first.id, "--reason", "rare");
+    expect(await night("pay")).toMatchObject({ status: 0, labels: ["accepted"], id: first.id });
+    expect(await night("pay", "refund")).toMatchObject({ status: 1, labels: ["accepted", "new"] });
+  },
+);
 
 it("refuses an unknown id and a damaged file", async () => {
   const { home, call } = project();

@@ -29,14 +29,20 @@ export interface Scope {
   readonly place: string;
   /** What the user set. */
   readonly given: PlanInput;
-  readonly workloads: readonly string[];
   /** When the campaign started, in ISO 8601. It identifies the campaign, so one that concludes twice counts once. */
   readonly started: string;
   readonly accepted: readonly Acceptance[];
   /** False for a shard, which leaves writing the records to the merge. */
   readonly isWhole: boolean;
-  /** Whether a stored plan that still fails counts like a trial, if it was found with the same settings. */
-  readonly countsStoredPlans: boolean;
+  /**
+   * A hunt also runs the stored plans of earlier findings. Other campaigns review only what their trials show, and shrink
+   * that only if it may be accepted.
+   */
+  readonly hunt?: {
+    readonly workloads: readonly string[];
+    /** Whether a stored plan that still fails counts like a trial, if it was found with the same settings. */
+    readonly countsStoredPlans: boolean;
+  };
 }
 
 /** A finding, compared with those of earlier campaigns. */
@@ -72,6 +78,8 @@ export interface Review {
   readonly earlier: readonly TrackedFinding[];
   /** The pictures of the findings, by id. */
   readonly pictures: ReadonlyMap<string, Html>;
+  /** By the number of a trial, the findings that it showed. */
+  readonly shownBy: ReadonlyMap<number, readonly TrackedFinding[]>;
 }
 
 /** A finding of an earlier campaign, from the store, the file of accepted ones, or both. */
@@ -86,6 +94,20 @@ const LEAST_SHRINKING = 10;
 /** An unconfirmed finding is forgotten after this many campaigns. */
 const MOST_MISSES = 30;
 
+/** If so, a campaign goes on after a failure: only shrinking tells an accepted finding from another. */
+export function hasAccepted({
+  accepted,
+  system,
+  place,
+}: Pick<Scope, "accepted" | "system" | "place">): boolean {
+  return accepted.some((each) => each.system === system && each.backend === place);
+}
+
+/** Whether a trial with these findings fails nothing. */
+export function areAccepted(shown: readonly Pick<TrackedFinding, "accepted">[] = []): boolean {
+  return shown.length > 0 && shown.every(({ accepted }) => accepted !== undefined);
+}
+
 export async function reviewFindings(
   sightings: readonly Sighting[],
   scope: Scope,
@@ -94,16 +116,17 @@ export async function reviewFindings(
   const simulator = new Simulator(session, scope.given, shrinkBudgetOf(sightings, scope, session));
   const records = new FindingRecords(session.store);
   const ids = bestEffort("the earlier findings", () => records.ids()) ?? [];
-  const remembered = await recall(records, ids, scope, simulator);
+  const remembered = await recall(records, ids, sightings, scope, simulator);
   const groups = await group(
     sightings.map(
       (sighting): Case => ({ ...sighting, settings: settingsOf(scope.given, sighting.plans[0]) }),
     ),
-    remembered.map(({ record: { id, patterns }, acceptance, recheck: { plans } }) => ({
+    remembered.map(({ record: { id, patterns, plans: stored }, acceptance, recheck: { plans } }) => ({
       id,
       patterns,
       plans,
       isAccepted: acceptance !== undefined,
+      isRough: isDeterministic(scope) && (acceptance?.plan ?? stored[0])?.script === undefined,
     })),
     simulator,
   );
@@ -111,9 +134,11 @@ export async function reviewFindings(
   const findings: Review["findings"][number][] = [];
   const earlier: TrackedFinding[] = [];
   const pictures = new Map<string, Html>();
+  const shownBy = new Map<number, TrackedFinding[]>();
   for (const [i, each] of groups.entries()) {
     const before = remembered[i];
     const [example] = each.cases;
+    if (example === undefined && scope.hunt === undefined) continue;
     // A finding that is gone is reported only once.
     if (example === undefined && before?.record.gone !== undefined && before.acceptance === undefined)
       if (before.record.gone !== scope.started) continue;
@@ -130,7 +155,9 @@ export async function reviewFindings(
     const headline = figure?.headline ?? example?.violation.summary ?? before?.record.headline ?? "";
     const record = nextRecord(each, before, { id, headline, plans }, scope);
     const counts =
-      before?.recheck.plans === "fail" && scope.countsStoredPlans && record.given === hashOf(scope.given);
+      before?.recheck.plans === "fail" &&
+      scope.hunt?.countsStoredPlans === true &&
+      record.given === hashOf(scope.given);
     const fails = before?.acceptance === undefined && (example !== undefined || counts);
     const tracked = {
       ...trackedOf(record, before, scope),
@@ -140,6 +167,7 @@ export async function reviewFindings(
     };
     if (example !== undefined) findings.push({ ...tracked, ...findingOf(each.cases, example, stored) });
     else earlier.push(tracked);
+    for (const trial of trialsOf(each.cases)) shownBy.set(trial, [...(shownBy.get(trial) ?? []), tracked]);
     if (scope.isWhole && record.campaigns > 0)
       bestEffort(`the record of ${id}`, () =>
         record.misses > MOST_MISSES ? records.remove(id) : records.write(record),
@@ -148,7 +176,7 @@ export async function reviewFindings(
   const rank = ({ state, accepted }: TrackedFinding): number =>
     accepted !== undefined ? 2 : state === "new" ? 0 : 1;
   findings.sort((a, b) => rank(a) - rank(b) || a.firstTrial - b.firstTrial);
-  return { findings, earlier, pictures };
+  return { findings, earlier, pictures, shownBy };
 }
 
 function acceptLine(id: string, { store }: Session): string {
@@ -160,7 +188,7 @@ function shrinkBudgetOf(
   scope: Scope,
   { project, shrinkBudget }: Session,
 ): number {
-  if (!isDeterministic(scope)) return 0;
+  if (!isDeterministic(scope) || (scope.hunt === undefined && !hasAccepted(scope))) return 0;
   const plans = sightings.map(({ plans: [plan] }) => plan);
   const signatures = sorted(sightings.map(({ violation }) => violation.signature)).length;
   return (
@@ -173,6 +201,7 @@ function shrinkBudgetOf(
 async function recall(
   records: FindingRecords,
   ids: readonly string[],
+  sightings: readonly Sighting[],
   scope: Scope,
   simulator: Simulator,
 ): Promise<readonly Remembered[]> {
@@ -186,12 +215,19 @@ async function recall(
     const { plans, patterns, gone } = record;
     const undecided = (why: string): Recheck => ({ plans: undefined, why });
     const workload = plans[0]?.workload;
+    const isSeen = sightings.some(({ violation }) =>
+      patterns.some((each) => each.signature === violation.signature),
+    );
+    const isRun =
+      scope.hunt === undefined
+        ? acceptance !== undefined && isSeen
+        : typeof workload !== "string" || scope.hunt.workloads.includes(workload);
     const recheck =
       gone !== undefined && acceptance === undefined
         ? ({ plans: "pass" } as const)
         : !isDeterministic(scope)
           ? undecided("a real run that passes proves nothing")
-          : typeof workload === "string" && !scope.workloads.includes(workload)
+          : !isRun
             ? undecided(`workload ${workload} was not run`)
             : await simulator.recheck(plans, patterns, own === undefined ? ACCEPTED : records.fileOf(id));
     remembered.push({ record, acceptance, recheck });

@@ -1,8 +1,10 @@
 /** Folds the failing trials of a campaign: those with the same violation and the same traits are one sighting. */
 import type { PlanInput } from "../../../core/plan.ts";
+import type { Run } from "../../../core/runner/run.ts";
+import type { ShrunkRun } from "../../run/shrunk-run.ts";
 import type { StoredFinding } from "../hunt/trial.ts";
-import type { Violation } from "./signature.ts";
-import { NO_TRAITS, type Traits } from "./traits.ts";
+import { type Violation, violationsOf } from "./signature.ts";
+import { NO_TRAITS, type Traits, traitsOf } from "./traits.ts";
 
 export interface Sighting {
   readonly violation: Violation;
@@ -14,13 +16,22 @@ export interface Sighting {
   readonly plans: [PlanInput, ...PlanInput[]];
   /** The run of the first trial, if it was stored. */
   readonly stored: StoredFinding | undefined;
+  /** What that run was shrunk to, if the campaign has done so by itself. */
+  readonly shrunk?: ShrunkRun | undefined;
 }
 
-interface Outcome {
+/** What a trial reports of a run. The journals of earlier releases have no traits. */
+export interface Seen {
   readonly violations: readonly Violation[];
-  readonly traits?: Traits;
-  readonly stored?: StoredFinding;
+  readonly traits?: Traits | undefined;
 }
+
+export function seenIn(run: Run): Seen | undefined {
+  const violations = violationsOf(run.result);
+  return violations.length === 0 ? undefined : { violations, traits: traitsOf(run) };
+}
+
+type Outcome = Seen & Partial<Pick<Sighting, "stored" | "shrunk">>;
 
 const PLANS = 4;
 
@@ -32,7 +43,7 @@ export class Sightings {
   }
 
   add(trial: number, workload: string, plan: PlanInput, outcome: Outcome): void {
-    const { violations, traits = NO_TRAITS } = outcome;
+    const { violations, traits = NO_TRAITS, shrunk } = outcome;
     const isNew = ({ signature }: Violation): boolean =>
       this.all.every(({ violation }) => violation.signature !== signature);
     // A merge copies only these runs from its shards.
@@ -41,7 +52,15 @@ export class Sightings {
       const kind = JSON.stringify([violation.signature, violation.requests, workload, traits]);
       const known = this.#byKind.get(kind);
       if (known === undefined)
-        this.#byKind.set(kind, { violation, traits, workload, trials: [trial], plans: [plan], stored });
+        this.#byKind.set(kind, {
+          violation,
+          traits,
+          workload,
+          trials: [trial],
+          plans: [plan],
+          stored,
+          shrunk,
+        });
       else if (known.trials.push(trial) <= PLANS) known.plans.push(plan);
     }
   }

@@ -15,8 +15,8 @@ import { type Session, shrinkIn } from "../session.ts";
 import type { Case, Lab, Reduction } from "./grouping.ts";
 import { type Evidence, explains, type Pattern } from "./pattern.ts";
 import { settingsOf, withSettings } from "./settings.ts";
-import { violationsOf } from "./signature.ts";
-import { effectOf, traitsOf } from "./traits.ts";
+import { seenIn } from "./sightings.ts";
+import { effectOf, NO_TRAITS } from "./traits.ts";
 
 /** The outcome of running the stored plans of a finding again. */
 export type Recheck =
@@ -55,7 +55,7 @@ export class Simulator implements Lab<Shrunk> {
     failing: Case,
     isForeign: (evidence: Evidence) => boolean,
   ): Promise<Reduction<Shrunk> | undefined> {
-    if (this.#budget === 0) return undefined;
+    if (this.#budget === 0 && failing.shrunk === undefined) return undefined;
     const { project } = this.#session;
     const plan = resolve(failing.plans[0], project);
     const ignored = (candidate: Run) =>
@@ -63,7 +63,8 @@ export class Simulator implements Lab<Shrunk> {
         .filter(isForeign)
         .map(({ violation }) => violation.failure);
     const original = failing.stored ?? (await this.store(failing.plans[0]));
-    const shrunk = await shrinkIn(this.#session, plan, { budget: this.#budget, ignored, original });
+    const shrunk =
+      failing.shrunk ?? (await shrinkIn(this.#session, plan, { budget: this.#budget, ignored, original }));
     const own = (evidence: Evidence): boolean => evidence.violation.signature === failing.violation.signature;
     let shows = this.#evidenceIn(shrunk, shrunk.plan);
     // A power loss is also a kill, and the kill alone may be enough.
@@ -166,10 +167,8 @@ export class Simulator implements Lab<Shrunk> {
   }
 
   #evidenceIn(finished: Run, plan: PlanInput): readonly Evidence[] {
-    const violations = violationsOf(finished.result);
-    if (violations.length === 0) return [];
-    const had = { traits: traitsOf(finished), settings: settingsOf(this.#given, plan) };
-    return violations.map((violation) => ({ violation, ...had }));
+    const { violations = [], traits = NO_TRAITS } = seenIn(finished) ?? {};
+    return violations.map((violation) => ({ violation, traits, settings: settingsOf(this.#given, plan) }));
   }
 }
 

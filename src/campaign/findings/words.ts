@@ -7,6 +7,8 @@ type Labelled = Pick<TrackedFinding, "state" | "accepted">;
 
 export const LABELS = ["new", "ongoing", "accepted", "gone", "unconfirmed"] as const;
 
+export const STILL_FAILS = "no trial showed it, but its stored plan still fails";
+
 export function labelOf({ state, accepted }: Labelled): (typeof LABELS)[number] {
   return accepted !== undefined && state === "ongoing" ? "accepted" : state;
 }
@@ -24,12 +26,20 @@ export function tallyOf(all: readonly Labelled[]): string {
 }
 
 /** Since when it is known and how often it was seen; "" for a new one. */
-export function historyOf({ state, seen, accepted, why }: TrackedFinding): string {
+export function historyOf({
+  state,
+  seen,
+  accepted,
+  why,
+}: Labelled & Pick<TrackedFinding, "seen" | "why">): string {
   const { first, last, campaigns, trials } = seen;
   const lastSeen = campaigns === 0 ? [] : [`last seen ${day(last)}`];
   const parts = {
     new: [],
-    ongoing: [`since ${day(first)}`, `seen by ${counted(campaigns, "hunt")} in ${counted(trials, "trial")}`],
+    ongoing: [
+      `since ${day(first)}`,
+      `seen by ${counted(campaigns, "campaign")} in ${counted(trials, "trial")}`,
+    ],
     gone: [
       "its stored plan passes now",
       ...lastSeen,
@@ -38,6 +48,15 @@ export function historyOf({ state, seen, accepted, why }: TrackedFinding): strin
     unconfirmed: [`no trial showed it, and ${why}`, ...lastSeen],
   };
   return parts[state].join("; ");
+}
+
+/** As much of a finding as a sweep or a suite shows. */
+export type Brief = Pick<TrackedFinding, "id" | "state" | "headline" | "seen" | "accepted" | "accept">;
+
+/** "F-3fa9c1 ongoing (since …): its headline". */
+export function briefOf(finding: Brief): string {
+  const remark = finding.accepted ?? historyOf(finding);
+  return `${finding.id} ${labelOf(finding)}${remark && ` (${remark})`}: ${finding.headline}`;
 }
 
 export function needsOf({ needs, isProven }: TrackedFinding): string {

@@ -12,5 +12,9 @@ export function aimedAt(
   { first, seeds = AIMED_SEEDS }: SweepChoices,
   project: Registry,
 ): SweepSettings {
-  return { ...sweepSettings(huntingPlan(bug), { first, seeds }, project), stopsAt: ["invalid"] };
+  return {
+    ...sweepSettings(huntingPlan(bug), { first, seeds }, project),
+    stopsAt: ["invalid"],
+    isAimed: true,
+  };
 }

@@ -1,21 +1,23 @@
 /** A hunt as a campaign. Each trial is drawn from the results before it, so its task is recorded when it is begun. */
 
+import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { readAccepted } from "../../project/accepted.ts";
+import { ACCEPTED, readAccepted } from "../../project/accepted.ts";
 import { isDeterministic, lookUp, systemOf } from "../../registry.ts";
-import { shareOf, WHOLE } from "../../settings/shard.ts";
+import { shareOf } from "../../settings/shard.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import type { Campaign, Engine, Spent } from "../engine.ts";
 import { ExecutorError } from "../executor/executor.ts";
 import { jobsIn } from "../executor/open.ts";
-import type { CampaignKind, Joint, Origin, Part } from "../lifecycle.ts";
+import { hasAccepted, type Scope } from "../findings/review.ts";
+import { type CampaignKind, type Joint, type Origin, originOfAll, type Part } from "../lifecycle.ts";
 import type { Tally } from "../progress.ts";
 import type { Session } from "../session.ts";
-import { concludeHunt, type HuntEvent, type HuntOutcome, type HuntScope } from "./conclusion.ts";
+import { concludeHunt, type HuntEvent, type HuntOutcome } from "./conclusion.ts";
 import { Hunter } from "./hunter.ts";
 import { type Space, spaceOf } from "./space.ts";
 import { StoredCorpus } from "./stored-corpus.ts";
@@ -93,10 +95,7 @@ export const hunts: CampaignKind<HuntSettings, Entry, HuntOutcome, HuntEvent> = 
     const space = spaceOfAll(settings.input, shards.map(spaceIn), session);
     const corpus = settings.corpus ? new StoredCorpus(space, session) : undefined;
     const hunter = new Hunter(space, settings.seed ?? seedOf(settings, shards[0] as Origin));
-    const scope = scopeOf(settings, {
-      started: shards.map(({ started }) => started).sort()[0] as string,
-      shard: WHOLE,
-    });
+    const scope = scopeOf(settings, space, originOfAll(shards));
     const trials = new OpenTrials(hunter);
     return {
       absorb: (entry) => trials.absorb(entry),
@@ -140,7 +139,7 @@ class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
   readonly budget: number | undefined;
   readonly jobs: number | undefined;
   readonly overlaps: boolean;
-  readonly #scope: HuntScope;
+  readonly #scope: Scope;
   readonly #keepsGoing: boolean;
   readonly #session: Session<HuntEvent>;
   readonly #corpus: StoredCorpus | undefined;
@@ -160,13 +159,8 @@ class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     this.jobs = space.deterministic ? undefined : (session.jobs ?? realJobs);
     // A hunt that ends at its first finding would have begun a trial that it no longer needs.
     this.overlaps = !space.deterministic && settings.keepGoing === true;
-    this.#scope = scopeOf(settings, origin);
-    // Only shrinking tells an accepted finding from another, and to stop at one would hide all others.
-    this.#keepsGoing =
-      settings.keepGoing ||
-      this.#scope.accepted.some(
-        ({ system, backend }) => system === space.system.name && backend === space.place,
-      );
+    this.#scope = scopeOf(settings, space, origin);
+    this.#keepsGoing = settings.keepGoing || hasAccepted(this.#scope);
     this.#session = session;
     this.#planned = trials && shareOf(trials, origin.shard);
     this.#corpus = corpus ? new StoredCorpus(space, session) : undefined;
@@ -271,13 +265,19 @@ function abandonedAfter(ms: number, running: Promise<HuntResult>): Promise<HuntR
 }
 
 /** Throws UsageError if the file of accepted findings is damaged. */
-function scopeOf({ input, corpus }: HuntSettings, { started, shard }: Origin): HuntScope {
+function scopeOf({ input, corpus }: HuntSettings, space: Space, { started, shard }: Origin): Scope {
   return {
+    system: space.system.name,
+    place: space.place,
     given: input,
     started,
     accepted: readAccepted(),
     isWhole: shard.count === 1,
-    countsStoredPlans: corpus,
+    hunt: {
+      workloads: space.workloads.map(({ name }) => name),
+      // Without the file, only its own trials fail a hunt: a script may count on that.
+      countsStoredPlans: corpus && existsSync(ACCEPTED),
+    },
   };
 }
 

@@ -1,25 +1,17 @@
-/** What a hunt came to, for build servers: JUnit's XML, and Markdown for the page of a job. */
+/** What a hunt came to, for build servers. */
 import { capital, counted } from "../../../reports/html/format.ts";
-import { type Content, type Html, html } from "../../../reports/html/html.ts";
+import { cell, code, junitOf, markdownTable, type TestCase } from "../ci-formats.ts";
 import type { TrackedFinding } from "../findings/review.ts";
 import { historyOf, labelOf, needsOf } from "../findings/words.ts";
-import { cell, code } from "../suite/ci-output.ts";
 import type { HuntOutcome } from "./conclusion.ts";
 import type { Finding } from "./ledger.ts";
 import { checksOf, gapsOf, outcomeOf, rangeOf, sharesOf, trialsIn } from "./words.ts";
-
-interface TestCase {
-  readonly name: string;
-  readonly element?: "failure" | "error" | "skipped" | undefined;
-  readonly message: string;
-  readonly text?: Content;
-}
 
 type Shown = TrackedFinding & Partial<Finding>;
 
 /**
  * A test case per finding, guarantee and assertion, and one for the hunt. Only findings are failures, so each bug counts
- * once. An unknown or broken hunt is an error, since servers show a skipped test as a pass.
+ * once.
  */
 export function renderJUnit(outcome: HuntOutcome): string {
   const { system, started, validity, findings, earlier } = outcome;
@@ -29,8 +21,7 @@ export function renderJUnit(outcome: HuntOutcome): string {
     return {
       name,
       element: doubt === undefined ? undefined : "skipped",
-      message: doubt ?? counts,
-      text: counts,
+      results: [{ message: doubt ?? counts, text: counts }],
     };
   };
   const suites: { readonly [name: string]: readonly TestCase[] } = {
@@ -38,14 +29,18 @@ export function renderJUnit(outcome: HuntOutcome): string {
       {
         name: "enough was checked",
         element: validity === "unknown" || validity === "broken" ? "error" : undefined,
-        message: outcomeOf(outcome),
+        results: [{ message: outcomeOf(outcome) }],
       },
     ],
     findings: [...findings, ...earlier].map((finding: Shown) => ({
       name: `${finding.id} ${finding.signature}`,
       element: finding.fails ? "failure" : finding.state === "gone" ? undefined : "skipped",
-      message: `${labelOf(finding)}: ${finding.headline}`,
-      text: [...remarksOn(finding), (finding.shrunk ?? finding.stored)?.repeat ?? ""].join("\n"),
+      results: [
+        {
+          message: `${labelOf(finding)}: ${finding.headline}`,
+          text: [...remarksOn(finding), (finding.shrunk ?? finding.stored)?.repeat ?? ""].join("\n"),
+        },
+      ],
     })),
     guarantees: checkers.map(({ checker, gap, valid, invalid }) =>
       check(checker, gap, invalid, `checked in ${counted(valid + invalid, "trial")}`),
@@ -59,24 +54,7 @@ export function renderJUnit(outcome: HuntOutcome): string {
       ),
     ),
   };
-  const elements = Object.entries(suites).flatMap(([name, cases]) => {
-    const count = (wanted: TestCase["element"]): number =>
-      cases.filter(({ element }) => element === wanted).length;
-    return cases.length === 0
-      ? []
-      : html`<testsuite name="${name}" timestamp="${started}" tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" skipped="${count("skipped")}">
-${cases.map((each) => testCase(`${system}.${name}`, each))}</testsuite>
-`;
-  });
-  return `<?xml version="1.0" encoding="UTF-8"?>\n${html`<testsuites name="hunt in ${system}">\n${elements}</testsuites>\n`.text}`;
-}
-
-function testCase(suite: string, { name, element, message, text }: TestCase): Html {
-  const inner =
-    element === undefined
-      ? html`<system-out>${message}</system-out>`
-      : html`<${element} message="${message}">${text}</${element}>`;
-  return html`<testcase classname="${suite}" name="${name}">${inner}</testcase>\n`;
+  return junitOf({ name: `hunt in ${system}`, prefix: system, started }, Object.entries(suites));
 }
 
 function remarksOn(finding: Shown): string[] {
@@ -89,21 +67,16 @@ function remarksOn(finding: Shown): string[] {
   ].filter((remark) => remark !== "");
 }
 
-/** GitHub's flavour. */
 export function renderMarkdown(outcome: HuntOutcome): string {
   const { system, place, findings, earlier, broken, coverage } = outcome;
   const { checkers, assertions } = checksOf(outcome);
-  const table = (titles: readonly string[], rows: readonly (readonly (string | number)[])[]): string[] =>
-    rows.length === 0
-      ? []
-      : [...[titles, titles.map(() => "---"), ...rows].map((row) => `| ${row.join(" | ")} |`), ""];
   const unreached = coverage.unreachedLines.map(rangeOf).join(", ");
   const named = (name: string, gap: string | undefined): string =>
     `${cell(name)}${gap ? ` <b>${gap}</b>` : ""}`;
   return [
     `## Hunt in ${cell(system)} (${place}): ${cell(outcomeOf(outcome))}`,
     "",
-    ...table(
+    ...markdownTable(
       ["State", "Id", "Finding", "How to repeat it"],
       [...findings, ...earlier].map((finding: Shown) => {
         const run = finding.shrunk ?? finding.stored;
@@ -119,7 +92,7 @@ export function renderMarkdown(outcome: HuntOutcome): string {
     "",
     "<details><summary>What was checked, and what was not</summary>",
     "",
-    ...table(
+    ...markdownTable(
       ["Guarantee", "Trials that kept it", "Violated it", "Undecided"],
       checkers.map(({ checker, gap, valid, invalid, unknown }) => [
         named(checker, gap),
@@ -128,7 +101,7 @@ export function renderMarkdown(outcome: HuntOutcome): string {
         unknown,
       ]),
     ),
-    ...table(
+    ...markdownTable(
       ["Assertion", "Kind", "Times true", "Times false"],
       assertions.map(({ message, gap, kind, passed, failed }) => [named(message, gap), kind, passed, failed]),
     ),

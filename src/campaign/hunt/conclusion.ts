@@ -12,7 +12,7 @@ import { renderHunt } from "./page.ts";
 import { type HuntSummary, summarize, verdictOf } from "./summary.ts";
 
 /** A hunt's summary, with its findings grouped by cause and compared with those of earlier hunts. */
-export interface HuntOutcome extends HuntSummary, Omit<Review, "pictures"> {
+export interface HuntOutcome extends HuntSummary, Pick<Review, "earlier"> {
   /** When the hunt started, in ISO 8601. */
   readonly started: string;
   readonly findings: Review["findings"];
@@ -20,8 +20,6 @@ export interface HuntOutcome extends HuntSummary, Omit<Review, "pictures"> {
   readonly page?: string | undefined;
   readonly markdown?: string | undefined;
 }
-
-export type HuntScope = Omit<Scope, "system" | "place" | "workloads">;
 
 export type HuntEvent =
   | {
@@ -57,20 +55,14 @@ const NIGHTS = 14;
 
 export async function concludeHunt(
   hunter: Hunter,
-  scope: HuntScope,
+  scope: Scope,
   session: Session<HuntEvent>,
   cpuSeconds: number,
 ): Promise<HuntOutcome> {
   const summary = summarize(hunter);
   session.notify({ kind: "hunted", summary, cpuSeconds, isInterrupted: false });
   const { reason: _, ...rest } = summary;
-  const { system, place } = summary;
-  const workloads = hunter.space.workloads.map(({ name }) => name);
-  const { pictures, findings, earlier } = await reviewFindings(
-    hunter.ledger.sightings.all,
-    { ...scope, system, place, workloads },
-    session,
-  );
+  const { pictures, findings, earlier } = await reviewFindings(hunter.ledger.sightings.all, scope, session);
   const fails = [...findings, ...earlier].some((finding) => finding.fails);
   const outcome = { ...rest, ...verdictOf(hunter, fails), started: scope.started, findings, earlier };
   if (!scope.isWhole) return outcome;

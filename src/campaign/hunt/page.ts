@@ -8,7 +8,7 @@ import { styleSheet } from "../../../reports/html/style.ts";
 import { PICTURE_STYLE } from "../../../reports/picture/style.ts";
 import type { PastHunt } from "../../store/hunt-directory.ts";
 import type { TrackedFinding } from "../findings/review.ts";
-import { historyOf, labelOf, needsOf, tallyOf } from "../findings/words.ts";
+import { historyOf, labelOf, needsOf, STILL_FAILS, tallyOf } from "../findings/words.ts";
 import { badge, minute } from "../suite/page.ts";
 import type { HuntOutcome } from "./conclusion.ts";
 import type { Finding } from "./ledger.ts";
@@ -106,7 +106,7 @@ function card(finding: Shown, { outcome, pictures, linkTo }: HuntPage): Html {
     finding.signature,
     trials === undefined
       ? state === "ongoing"
-        ? "no trial showed it, but its stored plan still fails"
+        ? STILL_FAILS
         : ""
       : `${trials} of ${counted(trialsIn(outcome), "trial")}, in ${workloads?.join(", ")}`,
     historyOf(finding),

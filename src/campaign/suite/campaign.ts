@@ -3,6 +3,7 @@
 import type { PlanInput } from "../../../core/plan.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { readAccepted } from "../../project/accepted.ts";
 import type { Gate } from "../../run/gate/gate.ts";
 import { requireRunnable, withDefaults } from "../../run/resolve.ts";
 import { runAndStore } from "../../run/stored-run.ts";
@@ -14,14 +15,21 @@ import { requireQueue } from "../executor/open.ts";
 import { Hunter } from "../hunt/hunter.ts";
 import { spaceOf } from "../hunt/space.ts";
 import { StoredCorpus } from "../hunt/stored-corpus.ts";
-import { createDirectory, finishDirectory, type Merging, reopenDirectory, resumeLine } from "../lifecycle.ts";
+import {
+  createDirectory,
+  finishDirectory,
+  type Merging,
+  originOfAll,
+  reopenDirectory,
+  resumeLine,
+} from "../lifecycle.ts";
 import type { Tally } from "../progress.ts";
 import type { Session } from "../session.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
 import { type Hands, schedule } from "./scheduler.ts";
 import { type Cell, cellsOf, isSimulated, plansOf, type Suite, shardOf } from "./suite.ts";
 import { canonical } from "./summary.ts";
-import type { Trial } from "./trial.ts";
+import { keyOf, type Trial } from "./trial.ts";
 import { keptOf, realSuiteTrial, suiteTrial } from "./trial-kind.ts";
 
 /** `budget` is in seconds. Rejects with UsageError before anything is written. */
@@ -50,6 +58,8 @@ function openSuite(path: string, gate: Gate): SuiteDirectory {
 
 async function runnableCells(suite: Suite, session: Session): Promise<readonly Cell[]> {
   const { project } = session;
+  // A damaged file is refused before the trials, not after them.
+  readAccepted();
   const cells = cellsOf(
     suite,
     (plan) => requireRunnable(plan, project),
@@ -87,8 +97,6 @@ function conductSuite(
     finish: () => part && finishDirectory(part, campaign.plans, session),
   });
 }
-
-const keyOf = ({ cell, seed }: Trial): string => `${cell} ${seed}`;
 
 class SuiteRun implements Campaign<Trial, SuiteOutcome> {
   readonly plans: readonly PlanInput[];
@@ -206,7 +214,7 @@ export const suiteShards: Merging<Suite, Trial, SuiteOutcome> = {
         }));
       },
       async conclude() {
-        const started = new Date(Math.min(...shards.map((shard) => Date.parse(shard.started))));
+        const started = new Date(originOfAll(shards).started);
         const merged = SuiteDirectory.create(session.store, suite, started);
         const trials = canonical(cells, adopted);
         for (const trial of trials) merged.append(trial);

@@ -1,94 +1,100 @@
-/** What a suite came to, for build servers: JUnit's XML, and Markdown for the page of a job. */
-
-import { html, visible } from "../../../reports/html/html.ts";
+/** What a suite came to, for build servers. */
+import { cell, code, junitOf, markdownTable, type TestCase } from "../ci-formats.ts";
+import { briefOf } from "../findings/words.ts";
 import { isolationLegend, isolationMarkdown } from "./isolation-table.ts";
-import { evidence, sinceWords, suiteSentence, whyInconclusive } from "./page.ts";
-import { type CellSummary, grouped, INCONCLUSIVE, type SuiteSummary } from "./summary.ts";
+import { evidence, kindOf, sinceWords, suiteSentence, whyInconclusive } from "./page.ts";
+import { type CellState, type CellSummary, grouped, type SuiteSummary } from "./summary.ts";
 
-/**
- * A test suite per matrix and a test case per cell. Findings are failures. Internal errors and inconclusive cells are
- * errors, since servers show a skipped test as a pass. Optional cells and known findings are skipped.
- */
+/** A test suite per matrix and a test case per cell. Optional cells, and known or accepted findings, are skipped. */
 export function renderJUnit(summary: SuiteSummary): string {
-  const matrices = grouped(summary.cells, ({ matrix }) => matrix);
-  const body = html`<testsuites name="${summary.name}" time="${(summary.elapsed / 1_000).toFixed(3)}">
-${[...matrices].map(
-  ([
-    matrix,
-    cells,
-  ]) => html`<testsuite name="${matrix}" timestamp="${summary.started}" tests="${cells.length}" failures="${count(cells, "invalid")}" errors="${count(cells, "broken", ...INCONCLUSIVE)}" skipped="${count(cells, "known", "impossible")}">
-${cells.map(
-  (
-    cell,
-  ) => html`<testcase classname="${summary.name}.${matrix}" name="${cell.id}">${outcome(summary, cell)}</testcase>
-`,
-)}</testsuite>
-`,
-)}</testsuites>
-`;
-  return `<?xml version="1.0" encoding="UTF-8"?>\n${body.text}`;
+  const { name, started, elapsed, cells } = summary;
+  return junitOf(
+    { name, prefix: name, started, seconds: elapsed / 1_000 },
+    [...grouped(cells, ({ matrix }) => matrix)].map(([matrix, own]) => [
+      matrix,
+      own.map((each) => ({ name: each.id, ...outcome(summary, each) })),
+    ]),
+  );
 }
 
-function count(cells: readonly CellSummary[], ...states: readonly CellSummary["state"][]): number {
-  return cells.filter(({ state }) => states.includes(state)).length;
-}
-
-function outcome({ findings, broken }: SuiteSummary, cell: CellSummary) {
-  const here = findings.filter(({ cells }) => cells.includes(cell.id));
-  switch (cell.state) {
+function outcome({ findings, broken }: SuiteSummary, own: CellSummary): Omit<TestCase, "name"> {
+  const { id, state, impossible = "" } = own;
+  const here = findings.filter(({ cells }) => cells.includes(id));
+  switch (state) {
     case "valid":
-      return undefined;
-    case "broken":
-      return broken
-        .filter((trial) => trial.cell === cell.id)
-        .map(({ seed, summary }) => html`<error message="seed ${seed}: ${summary}"/>`);
-    case "invalid":
-      return here.map(
-        (finding) =>
-          html`<failure type="${finding.signature}" message="${finding.summary}">${sinceWords(finding)}; ${evidence(finding)}
-${finding.example.repeat}</failure>`,
-      );
+      return { results: [] };
+    case "broken": {
+      const trials = broken.filter((trial) => trial.cell === id);
+      return {
+        element: "error",
+        results: trials.map(({ seed, summary }) => ({ message: `seed ${seed}: ${summary}` })),
+      };
+    }
+    case "invalid": {
+      const results = here.map((finding) => {
+        const { signature: type, summary: message, tracked = [], example } = finding;
+        const lines = [
+          `${sinceWords(finding)}; ${evidence(finding)}`,
+          ...tracked.map(briefOf),
+          example.repeat,
+        ];
+        return { type, message, text: lines.join("\n") };
+      });
+      return { element: "failure", results };
+    }
     case "known":
-      return html`<skipped message="known: ${here.map(({ signature }) => signature).join("; ")}"/>`;
+      return {
+        element: "skipped",
+        results: [{ message: `known: ${here.map(({ signature }) => signature).join("; ")}` }],
+      };
     case "impossible":
-      return html`<skipped message="${cell.impossible}"/>`;
+      return { element: "skipped", results: [{ message: impossible }] };
     default:
-      return html`<error type="${cell.state}" message="${cell.state}: ${whyInconclusive(cell)}"/>`;
+      return { element: "error", results: [{ type: state, message: `${state}: ${whyInconclusive(own)}` }] };
   }
 }
 
-/** GitHub's flavour. */
+const COLUMNS: { readonly [title: string]: readonly CellState[] } = {
+  Valid: ["valid"],
+  Invalid: ["invalid"],
+  Known: ["known"],
+  "Unknown or vacuous": ["unknown", "vacuous"],
+  Broken: ["broken"],
+  "Not run": ["not run", "impossible"],
+};
+
 export function renderMarkdown(summary: SuiteSummary): string {
-  const lines = [`## ${cell(suiteSentence(summary))}`, ""];
-  if (summary.isolation !== undefined)
-    lines.push(...isolationMarkdown(summary.isolation, cell), "", isolationLegend(summary.isolation), "");
-  if (summary.findings.length > 0) {
-    lines.push("| Finding | Since | Trials | How to repeat it |", "|---|---|---|---|");
-    for (const finding of summary.findings)
-      lines.push(
-        `| ${finding.known ? "known: " : ""}<b>${cell(finding.signature)}</b> ${cell(finding.summary)} | ${sinceWords(finding)} | ${finding.trials} | ${evidence(finding)}${finding.example.repeat === undefined ? "" : `: ${code(finding.example.repeat)}`} |`,
-      );
-    lines.push("");
-  }
-  for (const { cell: where, seed, summary: reason } of summary.broken)
-    lines.push(`* internal error: ${code(where)}, seed ${seed}: ${cell(reason)}`);
-  const matrices = grouped(summary.cells, ({ matrix }) => matrix);
-  lines.push("", "| Matrix | Cells | Valid | Invalid | Known | Unknown or vacuous | Broken | Not run |");
-  lines.push("|---|---|---|---|---|---|---|---|");
-  for (const [matrix, cells] of matrices)
-    lines.push(
-      `| ${matrix} | ${cells.length} | ${count(cells, "valid")} | ${count(cells, "invalid")} | ${count(cells, "known")} | ${count(cells, "unknown", "vacuous")} | ${count(cells, "broken")} | ${count(cells, "not run", "impossible")} |`,
-    );
-  return `${lines.join("\n")}\n`;
-}
-
-/** Text that stays in its cell of a table, and is no markup. */
-export function cell(text: string): string {
-  return visible(text)
-    .replace(/[\\`*_{}[\]<>#|]/g, (character) => `\\${character}`)
-    .replaceAll("\n", " ");
-}
-
-export function code(text: string): string {
-  return `<code>${html`${text}`.text.replaceAll("|", "&#124;").replaceAll("\n", " ")}</code>`;
+  const { isolation, findings, broken, cells } = summary;
+  return [
+    `## ${cell(suiteSentence(summary))}`,
+    "",
+    ...(isolation === undefined
+      ? []
+      : [...isolationMarkdown(isolation, cell), "", isolationLegend(isolation), ""]),
+    ...markdownTable(
+      ["Finding", "Since", "Trials", "How to repeat it"],
+      findings.map((finding) => {
+        const { known, signature, tracked = [], trials, example } = finding;
+        const text = [finding.summary, ...tracked.map(briefOf)].map(cell).join("<br>");
+        return [
+          `${known ? `${kindOf(finding)}: ` : ""}<b>${cell(signature)}</b> ${text}`,
+          sinceWords(finding),
+          trials,
+          `${evidence(finding)}${example.repeat === undefined ? "" : `: ${code(example.repeat)}`}`,
+        ];
+      }),
+    ),
+    ...broken.map(
+      (trial) => `* internal error: ${code(trial.cell)}, seed ${trial.seed}: ${cell(trial.summary)}`,
+    ),
+    "",
+    ...markdownTable(
+      ["Matrix", "Cells", ...Object.keys(COLUMNS)],
+      [...grouped(cells, ({ matrix }) => matrix)].map(([matrix, own]) => [
+        matrix,
+        own.length,
+        ...Object.values(COLUMNS).map((states) => own.filter(({ state }) => states.includes(state)).length),
+      ]),
+    ),
+  ].join("\n");
 }

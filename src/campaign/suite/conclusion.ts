@@ -1,5 +1,6 @@
 /** What a suite leaves when its trials are over: its summary, its page, and files for build servers. */
 import { relative, resolve } from "node:path";
+import { readAccepted } from "../../project/accepted.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { CampaignDirectory } from "../../store/campaign-directory.ts";
 import type { SuiteDirectory } from "../../store/suite-directory.ts";
@@ -7,8 +8,9 @@ import { resumeLine } from "../lifecycle.ts";
 import type { Session } from "../session.ts";
 import { renderJUnit, renderMarkdown } from "./ci-output.ts";
 import { renderSuite } from "./page.ts";
+import { reviewSuite } from "./review.ts";
 import { type Cell, plansOf } from "./suite.ts";
-import { type SuiteSummary, summarize } from "./summary.ts";
+import { canonical, type SuiteSummary, summarize } from "./summary.ts";
 import type { Trial } from "./trial.ts";
 
 /** The result of {@link suite}. */
@@ -21,16 +23,19 @@ export interface SuiteOutcome extends SuiteSummary {
   readonly resume: string;
 }
 
-export function concludeSuite(
+export async function concludeSuite(
   directory: SuiteDirectory,
   cells: readonly Cell[],
   trials: readonly Trial[],
   session: Session,
-): SuiteOutcome {
+): Promise<SuiteOutcome> {
   const { path, suite, started } = directory;
+  const isWhole = !CampaignDirectory.isAt(path);
+  const scope = { accepted: readAccepted(), isWhole };
+  const shown = await reviewSuite(directory, cells, canonical(cells, trials), scope, session);
   // The neighbours of a shard are not its earlier nights.
-  const earlier = CampaignDirectory.isAt(path) ? [] : directory.earlier();
-  const summary = summarize(suite, cells, trials, started, earlier);
+  const earlier = isWhole ? directory.earlier() : [];
+  const summary = summarize(suite, cells, trials, started, earlier, shown);
   directory.writeSummary(summary);
   const linkTo = (run: string): string => encodeURI(relative(path, resolve(run)));
   const plans = plansOf(suite);

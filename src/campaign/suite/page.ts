@@ -5,6 +5,8 @@ import { capital, counted, lasting, listed } from "../../../reports/html/format.
 import { type Html, html, shortened } from "../../../reports/html/html.ts";
 import { section, table } from "../../../reports/html/section.ts";
 import { styleSheet } from "../../../reports/html/style.ts";
+import { areAccepted } from "../findings/review.ts";
+import { briefOf } from "../findings/words.ts";
 import { isolationSection } from "./isolation-table.ts";
 import type { CellSummary, SuiteFinding, SuiteSummary } from "./summary.ts";
 
@@ -55,9 +57,10 @@ export function suiteSentence(summary: SuiteSummary): string {
 
 function outcome({ findings, broken, cells, done, gone }: SuiteSummary): string {
   const counts = {
-    "new finding": findings.filter(({ known, suites }) => !known && suites === 1),
-    "recurring finding": findings.filter(({ known, suites }) => !known && suites > 1),
-    "known finding": findings.filter(({ known }) => known),
+    "new finding": findings.filter((finding) => kindOf(finding) === "new"),
+    "recurring finding": findings.filter((finding) => kindOf(finding) === "recurring"),
+    "accepted finding": findings.filter((finding) => kindOf(finding) === "accepted"),
+    "known finding": findings.filter((finding) => kindOf(finding) === "known"),
     "internal error": broken,
     "inconclusive cell": cells.filter(({ state }) => state === "unknown" || state === "vacuous"),
   };
@@ -68,6 +71,17 @@ function outcome({ findings, broken, cells, done, gone }: SuiteSummary): string 
   const untried = cells.filter(({ state }) => state === "not run").length;
   if (done > 0 && untried > 0) parts.push(`${counted(untried, "cell")} never run`);
   return parts.length > 0 ? listed(parts) : done > 0 ? "no anomaly" : "nothing was run";
+}
+
+/** A finding is also new if another bug has joined one of the same name. */
+export function kindOf({
+  known,
+  suites,
+  tracked = [],
+}: SuiteFinding): "new" | "recurring" | "accepted" | "known" {
+  if (known) return areAccepted(tracked) ? "accepted" : "known";
+  const isJoined = tracked.length > 1 && tracked.some(({ state }) => state === "new");
+  return suites === 1 || isJoined ? "new" : "recurring";
 }
 
 /** For a cell that is unknown, vacuous or not run. */
@@ -124,10 +138,11 @@ function grid(cells: readonly CellSummary[]): Html {
 
 function findingSection({ summary, linkTo }: SuitePage): Html {
   const card = (finding: SuiteFinding): Html => {
-    const { signature, known, example, trials, cells } = finding;
+    const { signature, known, example, trials, cells, tracked = [] } = finding;
     return html`<article class="finding ${known ? "unknown" : "invalid"}">
-<h3>${example.run === undefined ? signature : html`<a href="${linkTo(example.run)}/report.html">${signature}</a>`} <span class="badge">${known ? "known" : sinceWords(finding)}</span></h3>
+<h3>${example.run === undefined ? signature : html`<a href="${linkTo(example.run)}/report.html">${signature}</a>`} <span class="badge">${known ? kindOf(finding) : sinceWords(finding)}</span></h3>
 <p>${shortened(finding.summary, 400)}</p>
+${tracked.map((each) => html`<p>${shortened(briefOf(each), 400)}${each.accept && html`<br><code>${each.accept}</code>`}</p>`)}
 <details><summary class="muted">${counted(trials, "trial")} in ${counted(cells.length, "cell")}; seed ${example.seed} ${evidence(finding)}${known ? `; ${sinceWords(finding)}` : ""}</summary>${cells.map((cell) => html`<code>${cell}</code><br>`)}</details>
 ${example.repeat === undefined ? undefined : html`<div class="repeat"><code>${example.repeat}</code></div>`}</article>`;
   };

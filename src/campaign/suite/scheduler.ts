@@ -12,7 +12,7 @@ import { type Executor, ExecutorError, reasonOf } from "../executor/executor.ts"
 import type { Hunter } from "../hunt/hunter.ts";
 import { breakdown } from "../hunt/trial.ts";
 import { type Cell, isSimulated } from "./suite.ts";
-import { type Attempt, distinct, failuresIn, type Kept, kindsOf, type Trial } from "./trial.ts";
+import { type Attempt, distinct, failuresIn, type Kept, keyOf, kindsOf, type Trial } from "./trial.ts";
 
 export interface Hands {
   /** Runs a simulated plan and keeps nothing. Rejects on an internal error. */
@@ -33,6 +33,10 @@ interface Outcome {
   readonly attempt: Attempt;
   readonly kept?: Kept;
   readonly failed?: Trial["failed"];
+  /** Those of a real cluster that failed too. */
+  readonly reruns?: readonly Attempt[];
+  /** What a hunt drew. */
+  readonly plan?: PlanInput;
 }
 
 interface Due {
@@ -56,7 +60,7 @@ export function schedule(
   executor: Pick<Executor, "machines">,
 ): () => Promise<void> | undefined {
   const completed = done.filter(({ status }) => status !== "broken");
-  const over = new Set(completed.map(({ cell, seed }) => `${cell} ${seed}`));
+  const over = new Set(completed.map(keyOf));
   const runner = new TrialRunner(completed, hands);
   const queues = [true, false].map((simulated) => {
     const rest = dueIn(cells, (cell) => isSimulated(cell) === simulated, over);
@@ -93,7 +97,8 @@ function* dueIn(
       const end = Math.min(cell.seeds.length, (round + 1) * turnsOf(cell));
       for (let i = round * turnsOf(cell); i < end; i++) {
         const seed = cell.seeds.first + i * (cell.seeds.step ?? 1);
-        if (!over.has(`${cell.id} ${seed}`)) yield { cell, seed, turn: round * cells.length + position };
+        if (!over.has(keyOf({ cell: cell.id, seed })))
+          yield { cell, seed, turn: round * cells.length + position };
       }
     }
     left = left.filter(([, cell]) => cell.seeds.length > (round + 1) * turnsOf(cell));
@@ -138,15 +143,19 @@ class TrialRunner {
       const perform = (): Promise<Kept> => this.#hands.performElsewhere?.(plan) ?? this.#perform(plan);
       const attempt = await perform();
       if (attempt.validity !== "invalid") return { attempt, kept: attempt };
-      let times = 1;
-      const failures = [...attempt.failures];
+      const reruns: Kept[] = [];
       for (let rerun = 0; rerun < cell.reruns; rerun++) {
         const again = await perform();
-        if (again.validity === "invalid") times++;
-        failures.push(...again.failures.map((failure) => ({ ...failure, run: again.run })));
+        if (again.validity === "invalid") reruns.push(again);
       }
-      const all = { ...attempt, failures: distinct(failures) };
-      return { attempt: all, kept: attempt, failed: { times, of: 1 + cell.reruns } };
+      const later = reruns.flatMap(({ failures, run }) => failures.map((failure) => ({ ...failure, run })));
+      const all = { ...attempt, failures: distinct([...attempt.failures, ...later]) };
+      return {
+        attempt: all,
+        kept: attempt,
+        reruns,
+        failed: { times: 1 + reruns.length, of: 1 + cell.reruns },
+      };
     });
   }
 
@@ -174,20 +183,24 @@ class TrialRunner {
       throw new Error(`in run ${planFlags(task.plan)}`, { cause: error });
     });
     if (outcome.attempt.observation !== undefined) hunter.absorb(task, outcome.attempt.observation);
-    return outcome;
+    return { ...outcome, plan: task.plan };
   }
 
   async #guard(cell: Cell, seed: number, run: (plan: PlanInput) => Promise<Outcome>): Promise<void> {
     const where = { cell: cell.id, seed };
     try {
-      const { attempt, kept, failed } = await this.#withPlan(cell, seed, run);
+      const { attempt, kept, failed, reruns = [], plan } = await this.#withPlan(cell, seed, run);
       const { validity, summary, failures, counts, faults, figures, phenomena } = attempt;
       const [first] = failures;
+      const seen = [attempt, ...reruns].flatMap(({ observation }) =>
+        observation?.traits ? { violations: observation.violations, traits: observation.traits } : [],
+      );
       this.#hands.record({
         ...where,
         status: validity,
         summary,
         ...(first && { failure: { checker: first.checker, anomaly: first.anomaly }, failures }),
+        ...(seen.length > 0 && { seen, ...(plan && { plan: { ...plan } }) }),
         operations: counts.operations,
         seconds: counts.virtualSeconds,
         faults: faults.map(faultCountOf),

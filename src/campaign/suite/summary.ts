@@ -1,9 +1,11 @@
 /** What a suite came to: cell by cell, and finding by finding, beside what it came to before. */
 import { ineffectiveFaults } from "../../../core/result.ts";
+import { areAccepted, type TrackedFinding } from "../findings/review.ts";
+import type { Brief } from "../findings/words.ts";
 import { isMostlyUnknown } from "../hunt/summary.ts";
 import { type IsolationRow, isolationTable } from "./isolation-table.ts";
 import { type Cell, isSimulated, type Suite } from "./suite.ts";
-import { failuresIn, kindsOf, latest, signatureOf, type Trial } from "./trial.ts";
+import { failuresIn, keyOf, kindsOf, latest, signatureOf, type Trial } from "./trial.ts";
 
 /** broken: an internal error. vacuous: a fault that was asked for never took effect. The worst of a cell's trials counts. */
 export type CellState =
@@ -40,7 +42,10 @@ export interface CellSummary {
 export interface SuiteFinding {
   readonly signature: string;
   readonly summary: string;
+  /** The suite lists it as known, or all of `tracked` are accepted. */
   readonly known: boolean;
+  /** The bugs behind it. Missing in the summaries of earlier releases. */
+  readonly tracked?: readonly Brief[];
   readonly trials: number;
   readonly cells: readonly string[];
   /** The first one that was kept, or else the first. */
@@ -74,6 +79,9 @@ export interface SuiteSummary {
   readonly isolation?: readonly IsolationRow[];
 }
 
+/** By the key of a trial, the findings that it showed. */
+type Shown = ReadonlyMap<string, readonly TrackedFinding[]>;
+
 /** `recorded`: trials in the order in which they ended. `earlier`: summaries of the same suite, newest first. */
 export function summarize(
   suite: Suite,
@@ -81,11 +89,12 @@ export function summarize(
   recorded: readonly Trial[],
   started: string,
   earlier: readonly SuiteSummary[],
+  shown: Shown = new Map(),
 ): SuiteSummary {
   const trials = canonical(cells, recorded);
   const byCell = grouped(trials, ({ cell }) => cell);
-  const summaries = cells.map((cell) => summaryOf(cell, byCell.get(cell.id) ?? []));
-  const findings = findingsOf(cells, trials, started, earlier);
+  const summaries = cells.map((cell) => summaryOf(cell, byCell.get(cell.id) ?? [], shown));
+  const findings = findingsOf(cells, trials, started, earlier, shown);
   const seen = new Set(findings.map(({ signature }) => signature));
   const complete = new Set(summaries.filter(isWhole).map(({ id }) => id));
   const isolation = isolationTable(cells, trials);
@@ -149,7 +158,12 @@ export function suiteExitCode({ state }: Pick<SuiteSummary, "state">): 0 | 1 | 2
   return ({ valid: 0, invalid: 1, unknown: 2, broken: 255 } as const)[state];
 }
 
-function summaryOf(cell: Cell, trials: readonly Trial[]): CellSummary {
+export function isKnownIn({ known }: Cell, trial: Trial): boolean {
+  const failures = failuresIn(trial);
+  return failures.length > 0 && failures.every((failure) => known.includes(signatureOf(failure)));
+}
+
+function summaryOf(cell: Cell, trials: readonly Trial[], shown: Shown): CellSummary {
   const count = (status: Trial["status"]) => trials.filter((trial) => trial.status === status).length;
   // Of what a hunt draws, some faults find nothing to hit, and some runs are too short to decide.
   const isAsked = (fault: string): boolean => !cell.hunt || cell.plan.faults?.includes(fault) === true;
@@ -160,10 +174,7 @@ function summaryOf(cell: Cell, trials: readonly Trial[]): CellSummary {
     unknown: count("unknown"),
     broken: count("broken"),
   };
-  const isKnown = (trial: Trial): boolean => {
-    const failures = failuresIn(trial);
-    return failures.length > 0 && failures.every((failure) => cell.known.includes(signatureOf(failure)));
-  };
+  const isKnown = (trial: Trial): boolean => isKnownIn(cell, trial) || areAccepted(shown.get(keyOf(trial)));
   const state = (): CellState => {
     if (cell.impossible !== undefined) return "impossible";
     if (trials.length === 0) return "not run";
@@ -198,6 +209,7 @@ function findingsOf(
   trials: readonly Trial[],
   started: string,
   earlier: readonly SuiteSummary[],
+  shown: Shown,
 ): readonly SuiteFinding[] {
   // A trial counts once for each kind of anomaly, with what it says of that one.
   const failing = trials
@@ -209,10 +221,19 @@ function findingsOf(
       const example = (all.find(({ run }) => run !== undefined) ?? all[0]) as Trial;
       const where = new Set(all.map(({ cell }) => cell));
       const before = streak(signature, [...where], earlier);
+      const listing = new Set(cells.filter(({ known }) => known.includes(signature)).map(({ id }) => id));
+      const behind = (trial: Trial): readonly TrackedFinding[] =>
+        causesOf(signature, shown.get(keyOf(trial)));
+      const tracked = new Map(all.flatMap(behind).map((each) => [each.id, each]));
       return {
         signature,
         summary: example.summary,
-        known: cells.filter(({ id }) => where.has(id)).every(({ known }) => known.includes(signature)),
+        known: all.every((trial) => listing.has(trial.cell) || areAccepted(behind(trial))),
+        tracked: [...tracked.values()].map(({ id, state, headline, seen, accepted, accept }) => ({
+          ...{ id, state, headline, seen },
+          ...(accepted !== undefined && { accepted }),
+          ...(accept !== undefined && { accept }),
+        })),
         trials: all.length,
         cells: [...where],
         example: {
@@ -230,6 +251,12 @@ function findingsOf(
       };
     })
     .sort((a, b) => Number(a.known) - Number(b.known) || b.trials - a.trials);
+}
+
+/** Of a trial's findings, those with this signature. If none has it, it is a symptom of theirs. */
+function causesOf(signature: string, findings: readonly TrackedFinding[] = []): readonly TrackedFinding[] {
+  const own = findings.filter(({ patterns }) => patterns.some((each) => each.signature === signature));
+  return own.length > 0 ? own : findings;
 }
 
 /** The suites before this one that have seen it, back to one that ran all of `cells` and did not. */

@@ -4,6 +4,7 @@ import type { Tallies } from "../../../checkers/isolation/checker.ts";
 import type { Validity } from "../../../core/checker.ts";
 import type { FaultCount, RunResult } from "../../../core/result.ts";
 import { anomaliesOf, type Failure, failuresOf } from "../../../core/shrink/failure.ts";
+import type { Seen } from "../findings/sightings.ts";
 import type { Observation } from "../hunt/trial.ts";
 
 /** One kind of anomaly that a run showed. */
@@ -41,6 +42,10 @@ export interface Trial {
   /** The first of `failures`, and all that release 0.1.0 kept. */
   readonly failure?: Failure;
   readonly failures?: readonly Found[];
+  /** Of each run that failed, the trial's own first. */
+  readonly seen?: readonly Seen[];
+  /** What a hunt drew, if it failed. It has not passed the gate. */
+  readonly plan?: { readonly [field: string]: unknown };
   readonly operations: number;
   /** Of the history: virtual, or of the wall clock. */
   readonly seconds: number;
@@ -95,7 +100,11 @@ export function distinct<F extends Failure>(failures: readonly F[]): readonly F[
   return [...first.values()];
 }
 
+export function keyOf({ cell, seed }: Pick<Trial, "cell" | "seed">): string {
+  return `${cell} ${seed}`;
+}
+
 /** Of a trial that was run again, only the last outcome. */
 export function latest(trials: readonly Trial[]): readonly Trial[] {
-  return [...new Map(trials.map((trial) => [`${trial.cell} ${trial.seed}`, trial])).values()];
+  return [...new Map(trials.map((trial) => [keyOf(trial), trial])).values()];
 }

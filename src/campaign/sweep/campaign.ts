@@ -6,13 +6,15 @@ import type { Plan, PlanInput } from "../../../core/plan.ts";
 import { Guidance } from "../../../core/search/guidance.ts";
 import type { PairRun } from "../../../core/search/pairs.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { readAccepted } from "../../project/accepted.ts";
 import { isDeterministic, type Registry } from "../../registry.ts";
 import { requireRunnable, resolve, withDefaults } from "../../run/resolve.ts";
-import { type Shard, shareOf, WHOLE } from "../../settings/shard.ts";
+import { type Shard, shareOf } from "../../settings/shard.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import type { Campaign, Engine, Spent } from "../engine.ts";
 import type { RunNames } from "../executor/moved-run.ts";
-import type { CampaignKind } from "../lifecycle.ts";
+import { hasAccepted, type Scope } from "../findings/review.ts";
+import { type CampaignKind, type Origin, originOfAll } from "../lifecycle.ts";
 import type { Tally } from "../progress.ts";
 import type { Session } from "../session.ts";
 import { concludeSweep, type SweepEvent, type SweepSummary, type Tried } from "./conclusion.ts";
@@ -28,6 +30,8 @@ const SweepFields = z.object({
   budget: z.number().positive().optional(),
   /** After a result like one of these, no later seeds are begun. */
   stopsAt: z.array(validity).readonly(),
+  /** It looks for one planted bug, so it also stops at a finding that is accepted. */
+  isAimed: z.boolean().optional(),
   /** Keep every run, since none can be had again. */
   keep: z.boolean().optional(),
   /** Vary plans that came to rare states. What a seed does then depends on those before it. */
@@ -110,10 +114,10 @@ export const sweeps: CampaignKind<SweepSettings, Entry, SweepSummary, SweepEvent
         reached: z.object({}),
       }),
     }),
-  open(settings, session, { shard }) {
+  open(settings, session, origin) {
     RunDirectory.requireWritable(session.store);
     requireRunnable(settings.input, session.project);
-    return new Sweep(settings, session, pairsOf(settings, session.project), shard);
+    return new Sweep(settings, session, pairsOf(settings, session.project), origin);
   },
   join(settings, session, shards) {
     const pairs = pairsOf(settings, session.project);
@@ -122,11 +126,11 @@ export const sweeps: CampaignKind<SweepSettings, Entry, SweepSummary, SweepEvent
         "this machine supports other faults than the machines of the shards; merge on one of those",
       );
     for (const part of settings.budget === undefined ? shards : []) {
-      const sweep = new Sweep(settings, session, pairs, part.shard);
+      const sweep = new Sweep(settings, session, pairs, part);
       part.replay(sweep);
       if (!sweep.isComplete) throw part.incomplete();
     }
-    return new Sweep(settings, session, pairs, WHOLE);
+    return new Sweep(settings, session, pairs, originOfAll(shards));
   },
 };
 
@@ -141,6 +145,7 @@ class Sweep implements Campaign<Entry, SweepSummary | undefined> {
   readonly plans: readonly PlanInput[];
   readonly budget: number | undefined;
   readonly #settings: SweepSettings;
+  readonly #scope: Scope;
   readonly #session: Session<SweepEvent>;
   readonly #pairs: readonly PairRun[] | undefined;
   readonly #shard: Shard;
@@ -155,12 +160,25 @@ class Sweep implements Campaign<Entry, SweepSummary | undefined> {
     settings: SweepSettings,
     session: Session<SweepEvent>,
     pairs: readonly PairRun[] | undefined,
-    shard: Shard,
+    { started, shard }: Origin,
   ) {
     const { input, budget, guided, first, count } = settings;
     this.plans = [input];
     this.budget = budget;
-    this.#settings = settings;
+    const { system, place } = resolve({ ...input, swarm: false, faults: [] }, session.project);
+    this.#scope = {
+      system,
+      place,
+      given: input,
+      started,
+      accepted: readAccepted(),
+      isWhole: shard.count === 1,
+    };
+    const goesOn = hasAccepted(this.#scope) && !settings.isAimed;
+    this.#settings = {
+      ...settings,
+      stopsAt: settings.stopsAt.filter((each) => each !== "invalid" || !goesOn),
+    };
     this.#session = session;
     this.#pairs = pairs;
     this.#shard = shard;
@@ -213,12 +231,15 @@ class Sweep implements Campaign<Entry, SweepSummary | undefined> {
    */
   async conclude({ cpuSeconds }: Spent): Promise<SweepSummary | undefined> {
     if (this.tally.planned === 0) return undefined;
-    const { input, keep, stopsAt, requireSites = false } = this.#settings;
+    const { keep, stopsAt, requireSites = false } = this.#settings;
     const sorted = [...this.#tried.values()].sort((a, b) => a.seed - b.seed);
     const isCut = !keep && stopsAt.includes("invalid");
     const last = isCut ? sorted.findIndex(({ validity }) => validity === "invalid") : -1;
     const results = last < 0 ? sorted : sorted.slice(0, last + 1);
-    return concludeSweep({ input, requireSites, pairs: this.#pairs, results, cpuSeconds }, this.#session);
+    return concludeSweep(
+      { scope: this.#scope, requireSites, pairs: this.#pairs, results, cpuSeconds },
+      this.#session,
+    );
   }
 
   /** The runs of pairs are numbered like seeds, but have their own: those that would not draw the pair are skipped. */

@@ -1,4 +1,5 @@
 /** What a sweep comes to. Its first failure is kept and shrunk. */
+import { dirname } from "node:path";
 import { describeUnmet, mergeAssertions, unmetAssertions } from "../../../core/assertions/summary.ts";
 import type { Validity } from "../../../core/checker.ts";
 import type { Plan, PlanInput } from "../../../core/plan.ts";
@@ -6,9 +7,19 @@ import { ineffectiveFaults } from "../../../core/result.ts";
 import { type PairCoverage, type PairRun, pairCoverage } from "../../../core/search/pairs.ts";
 import { sitesOf } from "../../../systems/raftkv/coverage-points.ts";
 import { builtins, isDeterministic, type Registry, systemOf } from "../../registry.ts";
+import { bestEffort } from "../../run/best-effort.ts";
 import { resolve } from "../../run/resolve.ts";
-import { isShrinkable } from "../../run/shrunk-run.ts";
+import { isShrinkable, type ShrunkRun } from "../../run/shrunk-run.ts";
 import { type RunSummary, runAndStore, type StoredRun } from "../../run/stored-run.ts";
+import {
+  areAccepted,
+  hasAccepted,
+  type Review,
+  reviewFindings,
+  type Scope,
+  type TrackedFinding,
+} from "../findings/review.ts";
+import { Sightings } from "../findings/sightings.ts";
 import { type Session, shrinkIn } from "../session.ts";
 import { unreachedSites } from "./coverage.ts";
 import { findings, type SweepFinding } from "./findings.ts";
@@ -33,6 +44,8 @@ export interface SweepSummary {
   readonly seconds: number;
   readonly cpuSeconds: number;
   readonly findings: readonly SweepFinding[];
+  /** The same by their causes, and whether each is new, ongoing or accepted. */
+  readonly tracked: readonly TrackedFinding[];
   /** Coverage points that no seed reached. */
   readonly unreached: readonly string[];
   readonly coverage: SweepCoverage;
@@ -59,7 +72,7 @@ export type SweepEvent =
   | { readonly kind: "kept"; readonly run: RunSummary; readonly checkers: readonly string[] };
 
 interface Swept {
-  readonly input: PlanInput;
+  readonly scope: Scope;
   readonly requireSites: boolean;
   readonly pairs: readonly PairRun[] | undefined;
   /** By seed. */
@@ -68,14 +81,15 @@ interface Swept {
 }
 
 export async function concludeSweep(swept: Swept, session: Session<SweepEvent>): Promise<SweepSummary> {
-  const { input, pairs, results, cpuSeconds } = swept;
+  const { scope, pairs, results, cpuSeconds } = swept;
   const { project, store, shrinkBudget } = session;
   const sum = (of: (result: Tried) => number): number => results.reduce((all, each) => all + of(each), 0);
   const count = (validity: Validity): number => sum((result) => Number(result.validity === validity));
-  const plan = resolve({ ...input, swarm: false, faults: [] }, project);
+  const plan = resolve({ ...scope.given, swarm: false, faults: [] }, project);
   const { excused, ...ofPairs } = pairCoverage(pairs ?? [], pairs === undefined ? [] : results);
+  const early = hasAccepted(scope) ? await review(swept, plan, session) : undefined;
   const worst =
-    results.find(({ validity }) => validity === "invalid") ??
+    results.find(({ validity, seed }) => validity === "invalid" && !areAccepted(early?.shownBy.get(seed))) ??
     results.find(({ validity, seed }) => validity === "unknown" && !excused.has(seed));
   const { reason, unreached, coverage } = coverageOf(swept, plan, project);
   const summary: SweepSummary = {
@@ -89,6 +103,7 @@ export async function concludeSweep(swept: Swept, session: Session<SweepEvent>):
     seconds: sum(({ counts }) => counts.virtualSeconds),
     cpuSeconds,
     findings: findings(results),
+    tracked: early?.findings ?? [],
     unreached,
     coverage: { ...coverage, pairs: pairs && ofPairs },
   };
@@ -98,12 +113,35 @@ export async function concludeSweep(swept: Swept, session: Session<SweepEvent>):
   const here = elsewhere === undefined ? await runAndStore(worst.input, project, store) : undefined;
   const run = (here ?? elsewhere) as RunSummary;
   session.notify({ kind: "kept", run, checkers: worst.found });
-  if (here === undefined || !isShrinkable(here) || shrinkBudget === 0) return { ...summary, run };
-  return {
-    ...summary,
-    run,
-    shrunk: await shrinkIn(session, here.plan, { budget: shrinkBudget, original: here }),
-  };
+  if (early !== undefined) return { ...summary, run };
+  const isShrunk = here !== undefined && isShrinkable(here) && shrinkBudget !== 0;
+  const shrunk = isShrunk
+    ? await shrinkIn(session, here.plan, { budget: shrinkBudget, original: here })
+    : undefined;
+  const all = results.map((each) => (each === worst ? { ...each, kept: run, shrunk } : each));
+  const tracked = (await review({ scope, results: all }, plan, session))?.findings ?? [];
+  return { ...summary, tracked, run, ...(shrunk && { shrunk }) };
+}
+
+/** Undefined if it fails, and then nothing is accepted. */
+async function review(
+  {
+    scope,
+    results,
+  }: {
+    readonly scope: Scope;
+    readonly results: readonly (Tried & { readonly shrunk?: ShrunkRun | undefined })[];
+  },
+  plan: Plan,
+  session: Session,
+): Promise<Review | undefined> {
+  const sightings = new Sightings();
+  for (const { seed, input, seen, kept, shrunk } of results) {
+    const stored = kept && { directory: dirname(kept.report), report: kept.report, repeat: kept.repeat };
+    if (seen) sightings.add(seed, input.workload ?? plan.workload, input, { ...seen, stored, shrunk });
+  }
+  if (sightings.all.length === 0) return undefined;
+  return bestEffort("the findings", () => reviewFindings(sightings.all, scope, session));
 }
 
 export function sweepExitCode({ validity, vacuous }: SweepSummary): number {
@@ -111,7 +149,7 @@ export function sweepExitCode({ validity, vacuous }: SweepSummary): number {
 }
 
 function coverageOf(
-  { input, requireSites, pairs, results }: Swept,
+  { scope: { given: input }, requireSites, pairs, results }: Swept,
   plan: Plan,
   project: Registry,
 ): Pick<SweepSummary, "reason" | "unreached" | "coverage"> {

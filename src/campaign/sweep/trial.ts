@@ -9,6 +9,7 @@ import { cellsOf } from "../../../core/search/guidance.ts";
 import { type Failure, failureOf } from "../../../core/shrink/failure.ts";
 import { type RunSummary, runInMemory, type StoredRun } from "../../run/stored-run.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
+import { type Seen, seenIn } from "../findings/sightings.ts";
 
 const sweepTask = (plan: z.ZodType<PlanInput>) =>
   z.object({
@@ -41,6 +42,7 @@ export interface SeedResult
   readonly undecided: readonly string[];
   /** Its signature, if it is invalid for a reason that has one. */
   readonly failure: Failure | undefined;
+  readonly seen?: Seen | undefined;
   readonly assertions: RunResult["assertions"];
   /** If the run was stored. It may be what a worker or a shard says. */
   readonly kept?: RunSummary;
@@ -82,6 +84,7 @@ async function sweepSeeds(task: SweepTask, context: TrialContext): Promise<reado
       traceHash,
       ...checkers,
       failure,
+      seen: seenIn(run),
       assertions: run.result.assertions,
     };
     const kept = "report" in run && {
