@@ -91,11 +91,11 @@ jobs:
 ${preparation}      - run: npm ci
       # Results of earlier nights show when a finding first appeared.
       - uses: actions/cache/restore@v4
-        with: { path: store/suites, key: "suites-\${{ github.run_id }}-\${{ github.run_attempt }}", restore-keys: suites- }
+        with: { path: "store/suites\\nstore/findings", key: "suites-\${{ github.run_id }}-\${{ github.run_attempt }}", restore-keys: suites- }
       - run: npx faultline suite suite.yaml --budget 1h --first \${{ github.run_number }}0000
       - uses: actions/cache/save@v4
         if: always()
-        with: { path: store/suites, key: "suites-\${{ github.run_id }}-\${{ github.run_attempt }}" }
+        with: { path: "store/suites\\nstore/findings", key: "suites-\${{ github.run_id }}-\${{ github.run_attempt }}" }
       - uses: actions/upload-artifact@v4
         if: always()
         with: { name: store, path: store }
