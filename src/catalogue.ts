@@ -1,9 +1,14 @@
-/** The checkers of a registry, with what each of them checks. */
+/** What can be named in a plan, each with a summary. */
+import { specifications } from "../checkers/catalogue/catalogue.ts";
+import type { SystemDefinition } from "../systems/define.ts";
 import { parsePlan } from "../systems/plan.ts";
-import { builtins, clientOf } from "./registry.ts";
+import { plantedBugs } from "../systems/raftkv/bugs/catalogue.ts";
+import { sites } from "../systems/raftkv/coverage-points.ts";
+import { builtins, clientOf, isNative, type Registry, workloadsFor } from "./registry.ts";
 import { checkersOfPlan, everyRun } from "./run/assemble.ts";
+import { scenarios } from "./scenarios/index.ts";
 
-export function listCheckers(registry = builtins): { readonly name: string; readonly summary: string }[] {
+export function listCheckers(registry = builtins): Item[] {
   const usersOf = new Map<string, Set<string>>();
   for (const factory of registry.workloads) {
     const plan = parsePlan({ workload: factory.name, client: clientOf(factory) });
@@ -26,3 +31,26 @@ export function listCheckers(registry = builtins): { readonly name: string; read
     { name: "ground-truth", summary: "compares the responses of simulated runs with the committed log" },
   ];
 }
+
+export interface Item {
+  readonly name: string;
+  readonly summary: string;
+}
+
+export const lists: {
+  readonly [kind: string]: (project: Registry, system: SystemDefinition) => readonly Item[];
+} = {
+  workloads: (project, system) => workloadsFor(system, project),
+  faults: (project) => project.faults,
+  checkers: (project) => listCheckers(project),
+  models: () => specifications,
+  systems: (project) => project.systems.map(({ name, summary = "" }) => ({ name, summary })),
+  backends: (project) => project.backends,
+  bugs: (_, system) =>
+    isNative(system)
+      ? plantedBugs.map(({ name, area, mutation }) => ({ name, summary: `${area}: ${mutation}` }))
+      : (system.bugs ?? []),
+  scenarios: () => scenarios,
+  "coverage-points": () =>
+    sites.map(({ name, where, summary }) => ({ name, summary: `${where}: ${summary}` })),
+};

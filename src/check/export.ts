@@ -1,9 +1,14 @@
 /** A history in the format of other tools. Checking the export gives the same verdict. */
+import { closeSync, openSync, writeFileSync } from "node:fs";
+import { stdout } from "node:process";
 import { JepsenPrinter } from "../../core/history/formats/edn-print.ts";
 import { ORIGIN_FIELD, type Origin } from "../../core/history/formats/origin.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json, Op } from "../../core/history/op.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { RunDirectory } from "../store/run-directory.ts";
+import { openHistory } from "./input.ts";
+import { type CheckFlags, type CheckRequest, warnOfUnused } from "./request.ts";
 
 /** By format. */
 export const printers: { readonly [format: string]: (origin: Origin) => (event: Op) => string } = {
@@ -20,7 +25,7 @@ export const printers: { readonly [format: string]: (origin: Origin) => (event: 
   },
 };
 
-export function ownHistory(run: RunDirectory): {
+function ownHistory(run: RunDirectory): {
   readonly history: History;
   readonly origin: Origin;
   readonly torn: boolean;
@@ -40,5 +45,52 @@ export function ownHistory(run: RunDirectory): {
     history,
     torn,
     origin: { nil: "empty", plan, ...(history.columns.unfinished && { unfinished: true }) },
+  };
+}
+
+/** Characters written at once. */
+const BLOCK = 1 << 16;
+
+export interface ExportFlags extends CheckFlags {
+  readonly format: string;
+  readonly output?: string;
+}
+
+/** To the file `output`, or else to standard output. Throws UsageError. */
+export function exportHistory(path: string, flags: ExportFlags & CheckRequest): void {
+  const { warn } = flags;
+  const input = openHistory(path, flags);
+  for (const note of input.notes) warn(note);
+  if (input.run !== undefined) warnOfUnused(flags, ["nil"], "in a run, nil means empty");
+  const { history, origin, torn } = input.run === undefined ? input.read() : ownHistory(input.run);
+  if (torn) warn(`${input.name} ends in the middle of a line, which is left out`);
+  const print = (printers[flags.format] as (typeof printers)[string])(origin);
+  const { write, close } = target(flags.output);
+  let block = "";
+  for (const event of history.events) {
+    block += print(event);
+    if (block.length < BLOCK) continue;
+    write(block);
+    block = "";
+  }
+  write(block);
+  close();
+}
+
+function target(path: string | undefined): { write(text: string): void; close(): void } {
+  if (path === undefined) return { write: (text) => void stdout.write(text), close: () => {} };
+  const writing = <T>(write: () => T): T => {
+    try {
+      return write();
+    } catch (error) {
+      throw new UsageError(
+        `--output: ${path} cannot be written: ${(error as NodeJS.ErrnoException).code ?? String(error)}; name another file`,
+      );
+    }
+  };
+  const descriptor = writing(() => openSync(path, "w"));
+  return {
+    write: (text) => writing(() => writeFileSync(descriptor, text)),
+    close: () => closeSync(descriptor),
   };
 }

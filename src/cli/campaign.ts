@@ -8,17 +8,17 @@ import { QUEUE_TIMEOUT } from "../campaign/executor/open.ts";
 import { parseAddress, type QueueAddress } from "../campaign/executor/queue/address.ts";
 import type { Progress } from "../campaign/progress.ts";
 import type { CampaignEvent, Session } from "../campaign/session.ts";
+import { jobsOf } from "../flags/limits.ts";
 import { quote } from "../run/repeat-line.ts";
 import { parseShard, shardName } from "../settings/shard.ts";
 import { seconds } from "../settings/spellings.ts";
 import { CampaignDirectory } from "../store/campaign-directory.ts";
 import { linkedFolder } from "../store/run-files.ts";
 import { confirmFaults, isAttachOption } from "./attach.ts";
-import { gate } from "./gate.ts";
 import { warnIfGiven } from "./idle-flags.ts";
 import { abortOnSignal } from "./interrupt.ts";
-import { givenOptions, jobsOf } from "./plan-options.ts";
-import { project, sources } from "./project.ts";
+import { givenOptions } from "./plan-options.ts";
+import { gate, project, sources } from "./project.ts";
 import { budgetOf, printShrunk, type ShrinkFlags, shrinkingLine } from "./shrink.ts";
 import { Status } from "./status.ts";
 import { warn } from "./terminal.ts";
@@ -61,14 +61,6 @@ export function addShardOptions(
   return command
     .option("--shard <part>", "run one shard of the trials, such as 2/8; faultline merge joins the shards")
     .option("--resume <directory>", resume);
-}
-
-/** The seconds of `--budget`. Throws UsageError. */
-export function timeBudget({ budget }: { readonly budget?: string }): { readonly budget?: number } {
-  if (budget === undefined) return {};
-  const time = seconds("--budget", budget);
-  if (time <= 0) throw new UsageError(`--budget: ${budget} must be more than 0, such as 10m`);
-  return { budget: time };
 }
 
 /**

@@ -19,9 +19,11 @@ import {
   verdictOf,
 } from "../etcd/differential/page.ts";
 import { sidesOf } from "../etcd/differential/sides.ts";
+import { planInput } from "../flags/plan.ts";
+import { natural } from "../settings/numbers.ts";
 import { seconds } from "../settings/spellings.ts";
 import { addJsonOption, addPageOption, printJson, printPage } from "./output.ts";
-import { natural, planInput } from "./plan-options.ts";
+import { context } from "./project.ts";
 import { printable } from "./terminal.ts";
 
 const EXAMPLES = `
@@ -84,7 +86,7 @@ async function compat(old: string, next: string, flags: CompatFlags): Promise<vo
 }
 
 function settingsOf({ set = [] }: CompatFlags): PlanInput {
-  const { system: _, etcd, docker, ...others } = planInput({ system: "etcd", set });
+  const { system: _, etcd, docker, ...others } = planInput({ system: "etcd", set }, context());
   const [other] = Object.keys(others);
   if (other !== undefined)
     throw new UsageError(`--set ${other}: compat takes only etcd.… and docker.…; leave it out`);

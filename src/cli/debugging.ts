@@ -11,9 +11,9 @@ import { UsageError } from "../../core/usage-error.ts";
 import { at, counted } from "../../reports/html/format.ts";
 import type { Replay, Replayable } from "../run/replay.ts";
 import { guestsOf, stepsOf } from "../run/stops.ts";
+import { natural } from "../settings/numbers.ts";
 import { seconds } from "../settings/spellings.ts";
 import { writeCoverage } from "../store/coverage-file.ts";
-import { natural } from "./plan-options.ts";
 import { project } from "./project.ts";
 import { printable, warn } from "./terminal.ts";
 

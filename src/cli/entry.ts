@@ -10,7 +10,7 @@ import pc from "picocolors";
 import { UsageError } from "../../core/usage-error.ts";
 import { Interrupted } from "../campaign/progress.ts";
 import { reportOmissionsTo } from "../run/best-effort.ts";
-import { fileProblem } from "./file-errors.ts";
+import { fileProblem } from "../store/file-errors.ts";
 import { heedRepeats } from "./repeated-flags.ts";
 import { printable, warn } from "./terminal.ts";
 

@@ -5,14 +5,13 @@ import { Command } from "commander";
 import pc from "picocolors";
 import { bounds, rate } from "../../core/shrink/futures.ts";
 import { describeRise } from "../../reports/explain/cause.ts";
+import { timeBudget } from "../flags/limits.ts";
 import { exploreAndStore, type StoredFutures } from "../run/futures.ts";
 import { simulatedPlan } from "../run/gate/stored-plan.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { olderSpelling } from "./alias-option.ts";
-import { timeBudget } from "./campaign.ts";
-import { allowOption, gate } from "./gate.ts";
 import { addJsonOption, printJson } from "./output.ts";
-import { project, systemOption } from "./project.ts";
+import { allowOption, gate, project, systemOption } from "./project.ts";
 import { Status } from "./status.ts";
 import { printable } from "./terminal.ts";
 

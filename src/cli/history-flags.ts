@@ -2,12 +2,9 @@
 
 import { type Command, Option } from "commander";
 import type { CheckFlags, CheckRequest } from "../check/request.ts";
-import type { CheckLimits } from "../check/verdicts.ts";
 import { AliasOption } from "./alias-option.ts";
-import { allowOption, gate } from "./gate.ts";
-import { budgetIn, jobsOf, stepsOption } from "./plan-options.ts";
-import { project, sources, systemOption } from "./project.ts";
-import { warn } from "./terminal.ts";
+import { stepsOption } from "./plan-options.ts";
+import { allowOption, context, systemOption } from "./project.ts";
 
 export function withReadFlags(command: Command): Command {
   return command
@@ -50,10 +47,5 @@ export function withCheckFlags(command: Command): Command {
 
 /** The flags, with this command's project and terminal. */
 export function requestOf<Flags extends CheckFlags>(flags: Flags): Flags & CheckRequest {
-  return { ...flags, project: project(), sources: sources(), gate: gate(), warn };
-}
-
-/** Throws UsageError. */
-export function limitsOf(flags: CheckFlags): CheckLimits {
-  return { ...budgetIn(flags), jobs: jobsOf(flags) };
+  return { ...flags, ...context() };
 }

@@ -1,17 +1,6 @@
 /** The flags that name the hosts of the backend `ssh`. */
-import fs from "node:fs";
 import type { Command } from "commander";
-import type { SshOptions } from "../../core/plan.ts";
-import { UsageError } from "../../core/usage-error.ts";
-import { readText } from "../store/settings-file.ts";
 import { AliasOption } from "./alias-option.ts";
-
-export interface HostFlags {
-  readonly hosts?: string;
-  readonly hostsFile?: string;
-  readonly sshUser?: string;
-  readonly sshCommand?: string;
-}
 
 export function addHostOptions(command: Command): Command {
   return command
@@ -24,33 +13,4 @@ export function addHostOptions(command: Command): Command {
       "--ssh-command <command>",
       "command that reaches a host in place of ssh, such as 'docker exec -i'",
     );
-}
-
-/** What the flags say, and nothing else. Throws UsageError. */
-export function sshOptionsOf({ hosts, hostsFile, sshUser, sshCommand }: HostFlags): SshOptions {
-  if (hosts !== undefined && hostsFile !== undefined)
-    throw new UsageError("--hosts and --hosts-file both name the hosts; leave one out");
-  const names = (hostsFile === undefined ? hosts?.split(",") : linesOf(hostsFile))?.map((name) =>
-    name.trim(),
-  );
-  return {
-    ...(names !== undefined && { hosts: names }),
-    ...(sshUser !== undefined && { user: sshUser }),
-    ...(sshCommand !== undefined && { command: sshCommand }),
-  };
-}
-
-/** The same as settings of a plan, by their paths. */
-export function hostSettings(flags: HostFlags): { readonly [path: string]: string | string[] } {
-  const options = sshOptionsOf(flags);
-  const settings = Object.entries(options).map(([name, value]) => [`ssh.${name}`, value]);
-  return { ...(options.hosts && { place: "ssh" }), ...Object.fromEntries(settings) };
-}
-
-function linesOf(file: string): string[] {
-  if (!fs.existsSync(file)) throw new UsageError(`--hosts-file: ${file} does not exist; correct the path`);
-  const text = readText(file).replace(/#.*/g, "");
-  const lines = text.split(/[\r\n]/).filter((line) => line.trim() !== "");
-  if (lines.length === 0) throw new UsageError(`--hosts-file: ${file} names no host; write one a line`);
-  return lines;
 }

@@ -11,26 +11,15 @@ import type { HuntEvent, HuntOutcome } from "../campaign/hunt/conclusion.ts";
 import { huntExitCode } from "../campaign/hunt/summary.ts";
 import { resume, start } from "../campaign/lifecycle.ts";
 import { isAimed, type Planted, plantedIn, systemWith } from "../campaign/zoo/quarry.ts";
+import { timeBudget } from "../flags/limits.ts";
+import { type PlanFlags, planInput } from "../flags/plan.ts";
+import { natural } from "../settings/numbers.ts";
 import { addAttachOptions } from "./attach.ts";
-import {
-  addQueueOptions,
-  addShardOptions,
-  type CampaignFlags,
-  resumedFlags,
-  sessionOf,
-  timeBudget,
-} from "./campaign.ts";
+import { addQueueOptions, addShardOptions, type CampaignFlags, resumedFlags, sessionOf } from "./campaign.ts";
 import { failuresText, interruptedText, outcomeText, summaryText } from "./hunt-output.ts";
 import { addJsonOption, addPageOption, addVerboseOption, draftJson, printJson } from "./output.ts";
-import {
-  addPlanOptions,
-  givenOptions,
-  natural,
-  type PlanFlags,
-  planInput,
-  storeOption,
-} from "./plan-options.ts";
-import { project } from "./project.ts";
+import { addPlanOptions, givenOptions, storeOption } from "./plan-options.ts";
+import { context, project } from "./project.ts";
 import { shrinkOption } from "./shrink.ts";
 import { appendStepSummary } from "./step-summary.ts";
 import { runSweep } from "./sweep.ts";
@@ -145,7 +134,7 @@ function limitsOf(flags: HuntFlags): {
 
 async function huntBlind(flags: HuntFlags): Promise<HuntOutcome | undefined> {
   const { budget: _, keepGoing = false, corpus, ...planFlags } = flags;
-  const { seed, ...input } = planInput(planFlags);
+  const { seed, ...input } = planInput(planFlags, context());
   const settings = { input, seed, ...limitsOf(flags), keepGoing, corpus };
   return finishHunt(await start(hunts, settings, sessionOf(flags, showHunt)));
 }

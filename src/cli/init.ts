@@ -1,12 +1,9 @@
 /** `faultline init`: a small working project in the working directory. */
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
+
 import { stdout } from "node:process";
 import { Argument, Command } from "commander";
 import pc from "picocolors";
-import { UsageError } from "../../core/usage-error.ts";
-import { findConfig } from "../project/load.ts";
-import { type Starter, starterFiles, starters } from "../project/starter.ts";
+import { type Starter, starters, writeStarter } from "../project/starter.ts";
 
 const NEXT = `
 Next:
@@ -46,20 +43,7 @@ export function initCommand(): Command {
     .description("create a project: a config, a system, a suite and a CI workflow")
     .addArgument(new Argument("[kind]", "how its nodes run").choices(starters).default("simulated"))
     .action((starter: Starter) => {
-      const files = new Map(starterFiles(starter));
-      const taken = [...new Set([findConfig(".") ?? [], ...files.keys()].flat())].filter((path) =>
-        existsSync(path),
-      );
-      if (taken.length > 0)
-        throw new UsageError(
-          `init would overwrite ${taken.join(", ")}; run it in another folder, or move them away`,
-        );
-      if (!existsSync(".gitignore")) files.set(".gitignore", "node_modules/\nstore/\n");
-      for (const [path, text] of files) {
-        mkdirSync(dirname(path), { recursive: true });
-        writeFileSync(path, text, { flag: "wx" });
-        stdout.write(`${pc.green("wrote")} ${path}\n`);
-      }
+      for (const path of writeStarter(starter)) stdout.write(`${pc.green("wrote")} ${path}\n`);
       const own: { [kind in Starter]?: string } = {
         service: NEXT_WITH_SERVICE,
         maelstrom: NEXT_WITH_MAELSTROM,

@@ -11,14 +11,15 @@ import { exitCode, type RunResult } from "../../core/result.ts";
 import { failuresOf } from "../../core/shrink/failure.ts";
 import { NETWORK, PROTOCOL } from "../../systems/maelstrom/verdicts.ts";
 import { sweepSettings } from "../campaign/sweep/campaign.ts";
-import { isDeterministic } from "../registry.ts";
 import { quote } from "../run/repeat-line.ts";
+import { withDefaults } from "../run/resolve.ts";
 import type { StoredRun } from "../run/stored-run.ts";
 import { type MaelstromFlags, maelstromInput } from "../settings/maelstrom.ts";
+import { natural } from "../settings/numbers.ts";
 import { execute } from "./execute.ts";
 import { addMaelstromOptions, programOf, refuseDashes } from "./maelstrom-flags.ts";
 import { addVerboseOption } from "./output.ts";
-import { complete, natural, storeOption } from "./plan-options.ts";
+import { storeOption } from "./plan-options.ts";
 import { printResult } from "./print.ts";
 import { openProject, project } from "./project.ts";
 import { serveCommand } from "./serve.ts";
@@ -54,7 +55,7 @@ export function maelstromCommand(): Command {
     .action(async (args: readonly string[], flags: TestFlags) => {
       test.setOptionValue("system", programOf(flags.bin, args));
       await openProject(test);
-      const input = maelstromInput(flags, complete, warn);
+      const input = maelstromInput(flags, (plan) => withDefaults(plan, project()), warn);
       const count = natural("--test-count", flags.testCount ?? "1", 1);
       await (count === 1 ? runOnce(input, flags) : runMany(input, count, flags));
     });
@@ -84,7 +85,7 @@ async function runOnce(asked: PlanInput, flags: TestFlags): Promise<void> {
 
 async function runMany({ seed = 0, ...input }: PlanInput, count: number, flags: TestFlags): Promise<void> {
   const settings = sweepSettings({ swarm: false, ...input }, { first: seed, seeds: count }, project());
-  await runSweep({ ...settings, input }, isDeterministic(complete(input)) ? flags : { jobs: "1", ...flags });
+  await runSweep({ ...settings, input }, settings.keep ? { jobs: "1", ...flags } : flags);
 }
 
 function evidenceOf(

@@ -3,11 +3,10 @@
 import { Command } from "commander";
 import { mergeShards, type OwnEvent } from "../campaign/merge.ts";
 import { type CampaignFlags, sessionOf } from "./campaign.ts";
-import { allowOption } from "./gate.ts";
 import { finishHunt, showHunt } from "./hunt.ts";
 import { addJsonOption, addPageOption, addVerboseOption, printJson } from "./output.ts";
 import { storeOption } from "./plan-options.ts";
-import { systemOption } from "./project.ts";
+import { allowOption, systemOption } from "./project.ts";
 import { shrinkOption } from "./shrink.ts";
 import { finishSuite } from "./suite.ts";
 import { finishSweep, showSweep } from "./sweep.ts";

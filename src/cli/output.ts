@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { stderr, stdout } from "node:process";
 import { type Command, Help, Option } from "commander";
 import { bestEffort } from "../run/best-effort.ts";
-import { requireWritable } from "./file-errors.ts";
+import { requireWritable } from "../store/file-errors.ts";
 import { printable } from "./terminal.ts";
 
 /** Set once `--json` has taken standard output for itself. */

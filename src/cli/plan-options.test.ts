@@ -1,8 +1,9 @@
 import { expect, it } from "vitest";
 import type { PlanInput } from "../../core/plan.ts";
 import { Plan, parsePlan } from "../../systems/plan.ts";
+import { planInput } from "../flags/plan.ts";
 import { planFlags } from "../run/repeat-line.ts";
-import { planInput } from "./plan-options.ts";
+import { context } from "./project.ts";
 
 /** A value for every group of settings that a plan has. */
 const groups: { readonly [group: string]: { readonly [setting: string]: unknown } } = {
@@ -24,7 +25,7 @@ it("writes every group of settings into the line that repeats a run", () => {
   expect(Object.keys(groups).sort()).toEqual(known.sort());
   const settings = [...planFlags(groups as PlanInput).matchAll(/--set (?:'([^']*)'|(\S+))/g)];
   const set = settings.map(([, quoted, plain]) => quoted ?? (plain as string));
-  expect(Plan.parse(planInput({ set }))).toEqual(Plan.parse(groups));
+  expect(Plan.parse(planInput({ set }, context()))).toEqual(Plan.parse(groups));
 });
 
 it("reads versions, and adds the fault upgrade", () => {
@@ -35,11 +36,11 @@ it("reads versions, and adds the fault upgrade", () => {
     upgradeTo: "/opt/3.5/etcd",
     rollback: true,
   };
-  expect(planInput({ ...flags, nodeVersion: ["n2=etcd@sha256:a=b"] })).toMatchObject({
+  expect(planInput({ ...flags, nodeVersion: ["n2=etcd@sha256:a=b"] }, context())).toMatchObject({
     faults: ["kill", "upgrade"],
     upgrade: { to: "/opt/3.5/etcd", rollback: true },
     nodeVersions: { n2: "etcd@sha256:a=b" },
   });
-  expect(() => planInput({ rollback: true })).toThrow("add --upgrade-to VERSION");
-  expect(() => planInput({ nodeVersion: ["/opt/etcd"] })).toThrow("write n2=BINARY");
+  expect(() => planInput({ rollback: true }, context())).toThrow("add --upgrade-to VERSION");
+  expect(() => planInput({ nodeVersion: ["/opt/etcd"] }, context())).toThrow("write n2=BINARY");
 });

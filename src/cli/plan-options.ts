@@ -1,58 +1,9 @@
-/** Plans from the command line: flags over a YAML file over defaults. */
+/** The flags that describe a run. */
 
-import { availableParallelism } from "node:os";
 import { type Command, Option } from "commander";
-import { z } from "zod";
-import type { SystemOfServices } from "../../cluster/services/definition.ts";
-import { PlanFields, type PlanInput } from "../../core/plan.ts";
-import { UsageError } from "../../core/usage-error.ts";
-import { parsePlan } from "../../systems/plan.ts";
-import { isCode } from "../project/load.ts";
-import { builtins, systemOf } from "../registry.ts";
-import { idleFlags } from "../run/idle-flags.ts";
-import { withDefaults } from "../run/resolve.ts";
-import { natural, number } from "../settings/numbers.ts";
-import { faultList, nodesOf, planOf, seconds, threads } from "../settings/spellings.ts";
-import { parseSettings } from "../settings/text.ts";
-import { locateReport, readPage, recordIn } from "../store/report-file.ts";
-import { RunDirectory } from "../store/run-directory.ts";
-import { readSettings } from "../store/settings-file.ts";
 import { AliasOption } from "./alias-option.ts";
-import { type AttachFlags, placeOf } from "./attach.ts";
-import { allowOption, gate } from "./gate.ts";
-import { addHostOptions, type HostFlags, hostSettings } from "./host-flags.ts";
-import { project, systemOption } from "./project.ts";
-import { warn } from "./terminal.ts";
-
-export interface PlanFlags extends HostFlags, AttachFlags {
-  readonly plan?: string;
-  readonly workload?: string;
-  readonly faults?: string;
-  readonly faultInterval?: string;
-  readonly target?: string;
-  readonly system?: string;
-  readonly nodes?: string;
-  readonly concurrency?: string;
-  readonly rate?: string;
-  readonly duration?: string;
-  readonly timeout?: string;
-  readonly seed?: string;
-  readonly bug?: string;
-  readonly budget?: string;
-  readonly steps?: string;
-  readonly failFast?: boolean;
-  readonly swarm?: boolean;
-  readonly nodeVersion?: readonly string[];
-  readonly upgradeTo?: string;
-  readonly rollback?: boolean;
-  readonly set?: readonly string[];
-}
-
-export { natural, seconds };
-
-const MOST_JOBS = 256;
-/** A plan counts steps, so that its verdict is the same on every machine. */
-const STEPS_PER_SECOND = 1_000_000;
+import { addHostOptions } from "./host-flags.ts";
+import { allowOption, systemOption } from "./project.ts";
 
 const collect = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value];
 
@@ -93,134 +44,12 @@ export function stepsOption(): Option {
   return new Option("--steps <count>", "the checkers' limit in steps, which is the same on every machine");
 }
 
-/** What `--budget` and `--steps` say where a bare number of `--budget` is steps. `time` is in seconds. Throws UsageError. */
-export function budgetIn({ budget, steps }: Pick<PlanFlags, "budget" | "steps">): {
-  readonly steps?: number | undefined;
-  readonly time?: number;
-} {
-  if (budget === undefined) return { steps: natural("--steps", steps, 1) };
-  if (/^-?[\d.]+$/.test(budget))
-    return { steps: natural("--steps", steps, 1) ?? natural("--budget", budget, 1) };
-  const time = seconds("--budget", budget);
-  if (time <= 0) throw new UsageError(`--budget: ${budget} must be more than 0, such as 10m`);
-  return { steps: natural("--steps", steps, 1), time };
-}
-
 /** Where runs are kept. */
 export function storeOption(): Option {
   return new Option("--store <directory>", "where runs are stored").default("store");
 }
 
-/** What the flags and the file say, nothing added. Throws UsageError. */
-export function planInput(flags: PlanFlags): PlanInput {
-  const { file, isData }: ReturnType<typeof settingsIn> =
-    flags.plan === undefined ? { file: {}, isData: false } : settingsIn(flags.plan);
-  const given: Record<string, unknown> = { ...hostSettings(flags) };
-  const put = (field: string, value: unknown): void => {
-    if (value !== undefined) given[field] = value;
-  };
-  put("workload", flags.workload);
-  put("faults", flags.faults === undefined ? undefined : faultList("--faults", flags.faults));
-  put("faultInterval", seconds("--fault-interval", flags.faultInterval));
-  put("target", flags.target);
-  put("system", flags.system);
-  put("place", placeOf(flags));
-  put("nodes", number("--nodes", flags.nodes));
-  put("rate", number("--rate", flags.rate));
-  put("duration", seconds("--duration", flags.duration));
-  put("timeout", seconds("--timeout", flags.timeout));
-  put("seed", number("--seed", flags.seed));
-  put("bug", flags.bug);
-  const { steps, time } = budgetIn(flags);
-  put("budget", steps ?? (time && Math.ceil(time * STEPS_PER_SECOND)));
-  put("failFast", flags.failFast);
-  put("swarm", flags.swarm);
-  put("upgrade.to", flags.upgradeTo);
-  put("upgrade.rollback", flags.rollback);
-  for (const text of flags.nodeVersion ?? []) put(...nodeVersion(text));
-  const system = project().systems.find(
-    ({ name }) => name === (flags.system ?? file.system ?? systemOf({}, project()).name),
-  );
-  if (
-    given.place === "attached" &&
-    (flags.system ?? file.system) === undefined &&
-    system === builtins.systems[0]
-  )
-    throw new UsageError(
-      "say what runs at the endpoints: add --system etcd, postgres, … or the file of your own",
-    );
-  const assignments = (flags.set ?? []).map((setting) => assignment(setting, system));
-  const layers = [file, given, ...assignments.map(([path, value]) => ({ [path]: value }))];
-  const input = planOf(layers, flags.plan ?? "plan", complete);
-  if (flags.upgradeTo !== undefined && (input.faults === undefined || Array.isArray(input.faults)))
-    input.faults = [...new Set([...(input.faults ?? []), "upgrade"])];
-  if (flags.rollback === true && Object(input.upgrade).to === undefined)
-    throw new UsageError("--rollback: there is no upgrade to roll back; add --upgrade-to VERSION");
-  if (flags.concurrency !== undefined)
-    input.concurrency = threads("--concurrency", flags.concurrency, nodesOf(input, complete));
-  parsePlan({ system: system?.name, ...input }, flags.plan ?? "plan");
-  const own = [...Object.entries(given), ...assignments];
-  const plan: PlanInput = isData
-    ? gate()
-        .allowing(own)
-        .admit(input, flags.plan ?? "plan")
-    : input;
-  const paths = [
-    ...assignments.map(([path]) => path),
-    ...Object.keys(given).filter((path) => path.startsWith("ssh.")),
-  ];
-  for (const sentence of idleFlags(flags, paths, plan, project())) warn(sentence);
-  return plan;
-}
-
-/** What a file of settings holds. The plan of a report or of a run directory is data, and not the user's own word. */
-function settingsIn(given: string): { readonly file: Record<string, unknown>; readonly isData: boolean } {
-  if (isCode(given))
-    throw new UsageError(`--plan: ${given} is code, not a plan; for a project's config, use --config`);
-  const path = locateReport(given);
-  const page = readPage(path);
-  if (page !== undefined) return { file: { ...recordIn(page, path).plan }, isData: true };
-  const file = readSettings(path, 'a plan is a map of settings, such as "workload: register"');
-  return { file, isData: RunDirectory.isStoredPlan(path) };
-}
-
-/** The path and value of a `--node-version`. Throws UsageError. */
-function nodeVersion(text: string): readonly [string, string] {
-  const [, node, version] = /^(\w+)=(.+)$/s.exec(text) ?? [];
-  if (version === undefined)
-    throw new UsageError(`--node-version: ${text} names no node and version; write n2=BINARY, or an image`);
-  return [`nodeVersions.${node}`, version];
-}
-
-/** Threads or processes to work on. Throws UsageError. */
-export function jobsOf({ jobs }: { readonly jobs?: string }): number {
-  const count = natural("--jobs", jobs, 1) ?? availableParallelism();
-  if (jobs !== undefined && count > MOST_JOBS)
-    throw new UsageError(`--jobs: ${count} is too many; at most ${MOST_JOBS}`);
-  return count;
-}
-
 /** Those on the command line. */
 export function givenOptions(command: Command): readonly Option[] {
   return command.options.filter((option) => command.getOptionValueSource(option.attributeName()) === "cli");
-}
-
-/** The path and value of a `--set`. An option of the system may be named without the system, `bug=true` for
- * `kv.bug=true`, and a setting of a service without `services`: `api.replicas=3`. */
-function assignment(setting: string, system: SystemOfServices | undefined): readonly [string, unknown] {
-  const at = setting.indexOf("=");
-  if (at <= 0)
-    throw new UsageError(`--set: ${setting} has no value; write path=value, such as raftkv.preVote=false`);
-  const [given, text] = [setting.slice(0, at), setting.slice(at + 1)];
-  const first = given.split(".")[0] as string;
-  const isOption = system?.options instanceof z.ZodObject && Object.hasOwn(system.options.shape, first);
-  const isOfService = Object.hasOwn(system?.services ?? {}, first) && !(first in PlanFields.shape);
-  const group = isOption ? system.name : isOfService && "services";
-  const path = group === false ? given : `${group}.${given}`;
-  return [path, parseSettings(text, `--set ${path}`, `${text} is not a value`)];
-}
-
-/** A plan with the defaults of its system in this project. */
-export function complete(plan: PlanInput): PlanInput {
-  return withDefaults(plan, project());
 }

@@ -5,7 +5,8 @@ import { Command } from "commander";
 import { afterAll, expect, it, vi } from "vitest";
 import { UsageError } from "../../core/usage-error.ts";
 import { createAuthority } from "../../systems/raftkv/server/certificates.ts";
-import { addPreflightOptions, preflightOptions } from "./preflight-flags.ts";
+import { preflightOptions } from "../etcd/preflight/flags.ts";
+import { addPreflightOptions } from "./preflight-flags.ts";
 
 const home = fs.mkdtempSync(join(tmpdir(), "faultline-flags-"));
 afterAll(() => fs.rmSync(home, { recursive: true }));

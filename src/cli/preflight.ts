@@ -1,13 +1,14 @@
 /** `faultline preflight`: is a running etcd cluster set up well? */
 
-import { stderr, stdout } from "node:process";
+import { stderr, stdin, stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
+import { type PreflightFlags, preflightOptions } from "../etcd/preflight/flags.ts";
 import { renderPreflight } from "../etcd/preflight/page.ts";
 import { type CheckResult, label, type PreflightResult } from "../etcd/preflight/result.ts";
 import { olderSpelling } from "./alias-option.ts";
 import { addJsonOption, addPageOption, printJson, printPage } from "./output.ts";
-import { addPreflightOptions, type PreflightFlags, preflightOptions } from "./preflight-flags.ts";
+import { addPreflightOptions, askPassword } from "./preflight-flags.ts";
 import { printable, warn } from "./terminal.ts";
 
 const EXAMPLES = `
@@ -39,7 +40,7 @@ export function preflightCommand(): Command {
 
 /** The first signal cleans up and exits; the second does not wait. */
 async function examine(flags: PreflightFlags): Promise<PreflightResult> {
-  const options = await preflightOptions(flags);
+  const options = await preflightOptions(flags, stdin.isTTY ? askPassword : undefined);
   // Takes a password off the command line that `ps` shows.
   if (options.access.user !== undefined) process.title = "faultline preflight";
   const { Preflight } = await import("../etcd/preflight/preflight.ts");

@@ -5,11 +5,14 @@ import { relative } from "node:path";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 import { type Command, Option } from "commander";
 import { UsageError } from "../../core/usage-error.ts";
+import { attachingOf } from "../flags/attached.ts";
+import type { FlagContext } from "../flags/plan.ts";
 import type { Project } from "../project/config.ts";
 import { BUILTIN_PREFIX, findConfig, isCode, isFile, loadProject, type Sources } from "../project/load.ts";
 import { builtins, isNative, systemOf } from "../registry.ts";
 import { type Allowance, parseAllowance } from "../run/gate/allowance.ts";
-import { attachingOf } from "./attach.ts";
+import { Gate } from "../run/gate/gate.ts";
+import { warn } from "./terminal.ts";
 
 const INHERITED = "faultline: the project's files";
 let loaded = (getEnvironmentData(INHERITED) as Sources | undefined) ?? {};
@@ -65,7 +68,8 @@ function configIn(command: Command): string | undefined {
 export async function openProject(command: Command): Promise<void> {
   const system = command.getOptionValue("system") as string | undefined;
   const systemFile = system !== undefined && isFile(system) ? system : undefined;
-  loaded = { configFile: configIn(command), systemFile, ...attachingOf(command) };
+  const canAttach = command.options.some(({ long }) => long === "--attach");
+  loaded = { configFile: configIn(command), systemFile, ...(canAttach && attachingOf(command.opts())) };
   current = await loadProject(loaded);
   const texts = (command.getOptionValue("allow") as readonly string[] | undefined) ?? [];
   allowed = texts.map((text) => parseAllowance(text, current));
@@ -80,4 +84,21 @@ export function ignoreProject(): void {
   const names = builtins.systems.filter((system) => !isNative(system)).map(({ name }) => name);
   const systemFiles = Object.fromEntries(names.map((name) => [name, BUILTIN_PREFIX + name]));
   current = { ...current, configFile, systemFiles };
+}
+
+export function allowOption(): Option {
+  return new Option(
+    "--allow <path=value>",
+    "let a stored or received plan have this value, such as a program's path",
+  ).argParser((value: string, earlier: readonly string[] = []) => [...earlier, value]);
+}
+
+/** Every plan that is read from data passes it. */
+export function gate(): Gate {
+  return new Gate(project(), allowances());
+}
+
+/** What the code that reads flags needs of this command. */
+export function context(): FlagContext & { readonly sources: Sources } {
+  return { project: current, sources: loaded, gate: gate(), warn };
 }

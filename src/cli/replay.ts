@@ -8,6 +8,7 @@ import { Command } from "commander";
 import pc from "picocolors";
 import { exitCode } from "../../core/result.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { type PlanFlags, planInput } from "../flags/plan.ts";
 import { isDeterministic } from "../registry.ts";
 import { differenceOfTwoRuns, newRun, storedRun } from "../run/replay.ts";
 import { withDefaults } from "../run/resolve.ts";
@@ -18,10 +19,9 @@ import {
   inspected,
   printCoverage,
 } from "./debugging.ts";
-import { gate } from "./gate.ts";
 import { addJsonOption, printJson } from "./output.ts";
-import { addPlanOptions, type PlanFlags, planInput } from "./plan-options.ts";
-import { project } from "./project.ts";
+import { addPlanOptions } from "./plan-options.ts";
+import { context, gate, project } from "./project.ts";
 import { printable } from "./terminal.ts";
 
 const EXAMPLES = `
@@ -47,7 +47,7 @@ export function replayCommand(): Command {
     .addHelpText("after", EXAMPLES);
   addInspectOptions(command).addOption(coverageOption().conflicts("inspect"));
   return addJsonOption(addPlanOptions(command)).action(async (path: string | undefined, flags: Flags) => {
-    const input = planInput(flags);
+    const input = planInput(flags, context());
     // `--system` alone says where the code of a stored run is.
     const described = Object.keys(input).some((field) => field !== "system");
     if (path !== undefined && described)

@@ -3,7 +3,6 @@
 import { stdout } from "node:process";
 import { Argument, Command, Option } from "commander";
 import pc from "picocolors";
-import type { PlanInput } from "../../core/plan.ts";
 import { lookUp } from "../registry.ts";
 import { requireRunnable } from "../run/resolve.ts";
 import type { StoredRun } from "../run/stored-run.ts";
@@ -17,13 +16,15 @@ import {
   runForm,
   type Scenario,
   shownBy,
+  varied,
 } from "../scenarios/scenario.ts";
+import { natural } from "../settings/numbers.ts";
 import { AliasOption } from "./alias-option.ts";
 import { execute } from "./execute.ts";
 import { warnOfAll } from "./idle-flags.ts";
 import { printItems } from "./list.ts";
 import { addJsonOption, printJson } from "./output.ts";
-import { natural, storeOption } from "./plan-options.ts";
+import { storeOption } from "./plan-options.ts";
 import { runJson } from "./print.ts";
 import { project } from "./project.ts";
 import { printable } from "./terminal.ts";
@@ -73,7 +74,8 @@ interface Shown extends StoredRun {
 /** The exit code of the form that is furthest from what is expected. */
 async function reproduce(scenario: Scenario, flags: ReproFlags): Promise<number> {
   const forms = flags.only === undefined ? formsOf(scenario) : [flags.only];
-  const plans = forms.map((form) => ({ form, plan: withFlags(planOf(scenario, form), flags) }));
+  const seed = natural("--seed", flags.seed, 0);
+  const plans = forms.map((form) => ({ form, plan: varied(planOf(scenario, form), { ...flags, seed }) }));
   for (const { plan } of plans) requireRunnable(plan, project());
   stdout.write(`${pc.bold(scenario.name)}: ${scenario.summary}\n\n${scenario.story}\n\n`);
   const shown: Shown[] = [];
@@ -84,17 +86,6 @@ async function reproduce(scenario: Scenario, flags: ReproFlags): Promise<number>
   printJson({ scenario: scenario.name, forms: runs });
   const codes = shown.map(({ code }) => code);
   return codes.includes(1) ? 1 : Math.max(...codes);
-}
-
-function withFlags(plan: PlanInput, { place, system, seed }: ReproFlags): PlanInput {
-  // Another system gets the options of the scenario's: the isolation level, say.
-  const { [plan.system ?? ""]: options, ...common } = plan as Record<string, unknown>;
-  return {
-    ...(system === undefined || options === undefined ? plan : { ...common, [system]: options }),
-    ...(place === undefined ? {} : { place }),
-    ...(system === undefined ? {} : { system }),
-    ...(seed === undefined ? {} : { seed: natural("--seed", seed, 0) }),
-  };
 }
 
 const colours = { valid: pc.green, invalid: pc.red, unknown: pc.yellow } as const;

@@ -1,14 +1,16 @@
 /** `faultline run`: one plan, from boot to report. */
+
 import { randomInt } from "node:crypto";
 import { Command } from "commander";
 import { exitCode } from "../../core/result.ts";
+import { type PlanFlags, planInput } from "../flags/plan.ts";
 import { addAttachOptions, confirmFaults } from "./attach.ts";
 import { coverageOption, printCoverage } from "./debugging.ts";
 import { execute } from "./execute.ts";
 import { addJsonOption, addVerboseOption, printJson } from "./output.ts";
-import { addPlanOptions, type PlanFlags, planInput, storeOption } from "./plan-options.ts";
+import { addPlanOptions, storeOption } from "./plan-options.ts";
 import { printResult, runJson } from "./print.ts";
-import { project } from "./project.ts";
+import { context, project } from "./project.ts";
 import { type ShrinkFlags, shrinkFailure, shrinkOption } from "./shrink.ts";
 
 const EXAMPLES = `
@@ -28,7 +30,7 @@ export function runCommand(): Command {
     .addOption(coverageOption())
     .addOption(storeOption())
     .action(async (flags: PlanFlags & ShrinkFlags & { readonly coverage?: boolean }) => {
-      const asked = planInput(flags);
+      const asked = planInput(flags, context());
       const input = asked.seed === undefined ? { ...asked, seed: randomInt(1_000_000_000) } : asked;
       await confirmFaults([input], project());
       const executed = await execute(input, flags.store);

@@ -1,24 +1,20 @@
 /** `faultline serve`: the runs and suites of a store in a browser. */
 
-import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
 import type { Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { execPath, stderr, stdout } from "node:process";
-import { promisify } from "node:util";
 import { Command } from "commander";
 import { program } from "../../cluster/installation.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { repeatLine } from "../run/repeat-line.ts";
+import { comparisonPage } from "../serve/comparison.ts";
 import { Replays } from "../serve/replays.ts";
+import { natural } from "../settings/numbers.ts";
 import { RunDirectory } from "../store/run-directory.ts";
-import { allowOption } from "./gate.ts";
 import { onInterrupt } from "./interrupt.ts";
-import { natural, storeOption } from "./plan-options.ts";
-import { project, systemOption } from "./project.ts";
+import { storeOption } from "./plan-options.ts";
+import { allowOption, project, systemOption } from "./project.ts";
 
 interface ServeFlags {
   readonly host: string;
@@ -65,7 +61,7 @@ export function serveCommand(): Command {
           const directory = RunDirectory.open(path);
           return repeatLine(directory.plan(), directory, project());
         },
-        compare,
+        compare: comparisonPage,
       });
       const server = serve({ fetch: app.fetch, hostname: host, port: portOf(port) }) as Server;
       await listening(server, host, port);
@@ -82,25 +78,6 @@ export function serveCommand(): Command {
       });
       await once(server, "close");
     });
-}
-
-const run = promisify(execFile);
-
-/** In a process of its own: reading two long runs takes a while, and this one has others to answer. */
-async function compare(a: string, b: string): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), "faultline-compare-"));
-  try {
-    const page = join(folder, "comparison.html");
-    await run(execPath, [program("src/cli/main"), "compare", a, b, "--page", page]).catch(
-      (error: { readonly code?: unknown }) => {
-        // Which says that the second is worse.
-        if (error.code !== 1) throw error;
-      },
-    );
-    return await readFile(page, "utf8");
-  } finally {
-    await rm(folder, { recursive: true });
-  }
 }
 
 function portOf(text: string): number {

@@ -26,11 +26,10 @@ import { seconds } from "../settings/spellings.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { AliasOption } from "./alias-option.ts";
 import { addAttachOptions, confirmFaults } from "./attach.ts";
-import { allowOption, gate } from "./gate.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "./output.ts";
 import { storeOption } from "./plan-options.ts";
 import { headlineOf, runJson } from "./print.ts";
-import { project, systemOption } from "./project.ts";
+import { allowOption, gate, project, systemOption } from "./project.ts";
 import { Status } from "./status.ts";
 import { printable } from "./terminal.ts";
 

@@ -10,15 +10,17 @@ import { isolationLines, type Measured } from "../campaign/suite/isolation-table
 import { suiteOf } from "../campaign/suite/named.ts";
 import { evidence, kindOf, sinceWords, suiteSentence, whyInconclusive } from "../campaign/suite/page.ts";
 import { suiteExitCode } from "../campaign/suite/summary.ts";
+import { type AttachFlags, placeOf } from "../flags/attached.ts";
+import { type HostFlags, hostSettings } from "../flags/hosts.ts";
+import { natural } from "../settings/numbers.ts";
 import { seconds } from "../settings/spellings.ts";
-import { type AttachFlags, addAttachOptions, placeOf } from "./attach.ts";
+import { addAttachOptions } from "./attach.ts";
 import { addQueueOptions, addShardOptions, type CampaignFlags, resumedFlags, sessionOf } from "./campaign.ts";
-import { allowOption } from "./gate.ts";
-import { addHostOptions, type HostFlags, hostSettings } from "./host-flags.ts";
+import { addHostOptions } from "./host-flags.ts";
 import { briefLines } from "./hunt-output.ts";
 import { addJsonOption, printJson } from "./output.ts";
-import { natural, storeOption } from "./plan-options.ts";
-import { project, systemOption } from "./project.ts";
+import { storeOption } from "./plan-options.ts";
+import { allowOption, project, systemOption } from "./project.ts";
 import { appendStepSummary } from "./step-summary.ts";
 import { printable } from "./terminal.ts";
 

@@ -10,15 +10,18 @@ import { resume, start } from "../campaign/lifecycle.ts";
 import { SEEDS, type SweepSettings, sweepSettings, sweeps } from "../campaign/sweep/campaign.ts";
 import { type SweepEvent, type SweepSummary, sweepExitCode } from "../campaign/sweep/conclusion.ts";
 import { RUNS_PER_PAIR } from "../campaign/sweep/pairs.ts";
+import { budgetIn } from "../flags/limits.ts";
+import { type PlanFlags, planInput } from "../flags/plan.ts";
 import { isDeterministic } from "../registry.ts";
+import { natural } from "../settings/numbers.ts";
 import { AliasOption } from "./alias-option.ts";
 import { addAttachOptions } from "./attach.ts";
 import { addQueueOptions, addShardOptions, type CampaignFlags, resumedFlags, sessionOf } from "./campaign.ts";
 import { briefLines } from "./hunt-output.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "./output.ts";
-import { addPlanOptions, budgetIn, natural, type PlanFlags, planInput, storeOption } from "./plan-options.ts";
+import { addPlanOptions, storeOption } from "./plan-options.ts";
 import { printResult, runJson } from "./print.ts";
-import { project } from "./project.ts";
+import { context, project } from "./project.ts";
 import { shrinkOption } from "./shrink.ts";
 import { printable } from "./terminal.ts";
 
@@ -84,7 +87,10 @@ export function sweepCommand(): Command {
       const range = { first: natural("--first", flags.first, 0), seeds: natural("--seeds", flags.seeds, 1) };
       const choices = { ...range, budget, guided, pairs, keepGoing, requireSites };
       printJson(
-        await runSweep(sweepSettings(planInput(budget ? withoutTime : flags), choices, project()), flags),
+        await runSweep(
+          sweepSettings(planInput(budget ? withoutTime : flags, context()), choices, project()),
+          flags,
+        ),
       );
     });
 }

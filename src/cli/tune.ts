@@ -16,22 +16,16 @@ import {
   tuneExitCode,
 } from "../campaign/tune/conclusion.ts";
 import { renderTuning } from "../campaign/tune/page.ts";
+import { timeBudget } from "../flags/limits.ts";
 import { builtins } from "../registry.ts";
+import { natural } from "../settings/numbers.ts";
 import { seconds } from "../settings/spellings.ts";
-import {
-  addQueueOptions,
-  addShardOptions,
-  type CampaignFlags,
-  resumedFlags,
-  sessionOf,
-  timeBudget,
-} from "./campaign.ts";
-import { allowOption } from "./gate.ts";
+import { addQueueOptions, addShardOptions, type CampaignFlags, resumedFlags, sessionOf } from "./campaign.ts";
 import { warnOfAll } from "./idle-flags.ts";
 import { printItems } from "./list.ts";
 import { addJsonOption, addPageOption, printJson, printPage } from "./output.ts";
-import { natural, storeOption } from "./plan-options.ts";
-import { project, systemOption } from "./project.ts";
+import { storeOption } from "./plan-options.ts";
+import { allowOption, project, systemOption } from "./project.ts";
 
 interface TuneFlags extends CampaignFlags {
   readonly seeds?: string;

@@ -10,13 +10,13 @@ import { closePool, workerPool } from "../campaign/executor/pool.ts";
 import { connect } from "../campaign/executor/queue/connection.ts";
 import { QueueWorker } from "../campaign/executor/queue/worker.ts";
 import { trialKinds } from "../campaign/trial-kinds.ts";
+import { jobsOf } from "../flags/limits.ts";
 import { seconds } from "../settings/spellings.ts";
 import { wholeBuild } from "../store/build.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { queueAddress } from "./campaign.ts";
-import { allowOption } from "./gate.ts";
-import { jobsOf, storeOption } from "./plan-options.ts";
-import { allowances, project, sources, systemOption } from "./project.ts";
+import { storeOption } from "./plan-options.ts";
+import { allowances, allowOption, project, sources, systemOption } from "./project.ts";
 import { printable } from "./terminal.ts";
 
 interface WorkerFlags {

@@ -17,12 +17,14 @@ import {
 } from "../campaign/zoo/matrix.ts";
 import { renderZoo } from "../campaign/zoo/page.ts";
 import { isAimed } from "../campaign/zoo/quarry.ts";
+import { timeBudget } from "../flags/limits.ts";
 import { planFlags, quote, systemFlags } from "../run/repeat-line.ts";
+import { natural } from "../settings/numbers.ts";
 import { seconds } from "../settings/spellings.ts";
 import { olderSpelling } from "./alias-option.ts";
-import { addShardOptions, type CampaignFlags, resumedFlags, sessionOf, timeBudget } from "./campaign.ts";
+import { addShardOptions, type CampaignFlags, resumedFlags, sessionOf } from "./campaign.ts";
 import { addJsonOption, addPageOption, printJson, printPage } from "./output.ts";
-import { natural, storeOption } from "./plan-options.ts";
+import { storeOption } from "./plan-options.ts";
 import { project, systemOption } from "./project.ts";
 import { printable } from "./terminal.ts";
 

@@ -1,6 +1,9 @@
 /** The files of a new project: a starter of examples/, and what every project has around its system. */
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { built } from "../../cluster/installation.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { findConfig } from "./load.ts";
 
 export const starters = ["service", "simulated", "guest", "process", "docker", "maelstrom"] as const;
 export type Starter = (typeof starters)[number];
@@ -8,7 +11,6 @@ export type Starter = (typeof starters)[number];
 const EXAMPLES = new URL("../examples/", built);
 
 const CONFIG = `import { defineConfig } from "faultline";
-import system from "./system.ts";
 
 // Every command tests the first system, unless --system names another.
 export default defineConfig({ systems: [system] });
@@ -112,4 +114,22 @@ export function starterFiles(starter: Starter): ReadonlyMap<string, string> {
     ["suite.yaml", SCHEMA + SUITES[starter]],
     [".github/workflows/faultline.yml", workflow(starter === "service" ? SERVERS : "")],
   ]);
+}
+
+/** Into the working directory. Gives the paths. Throws UsageError if one is taken. */
+export function writeStarter(starter: Starter): readonly string[] {
+  const files = new Map(starterFiles(starter));
+  const taken = [...new Set([findConfig(".") ?? [], ...files.keys()].flat())].filter((path) =>
+    existsSync(path),
+  );
+  if (taken.length > 0)
+    throw new UsageError(
+      `init would overwrite ${taken.join(", ")}; run it in another folder, or move them away`,
+    );
+  if (!existsSync(".gitignore")) files.set(".gitignore", "node_modules/\nstore/\n");
+  for (const [path, text] of files) {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, text, { flag: "wx" });
+  }
+  return [...files.keys()];
 }

@@ -90,3 +90,18 @@ export async function runForm<Run extends { readonly result: RunResult }>(
 export function shownBy(scenario: Scenario, result: RunResult): Failure | undefined {
   return scenario.broken.failures.find((failure) => shows(result, failure));
 }
+
+/** The plan of a form on another backend or system, or with another seed. */
+export function varied(
+  plan: PlanInput,
+  { place, system, seed }: Pick<PlanInput, "place" | "system" | "seed">,
+): PlanInput {
+  // Another system gets the options of the scenario's: the isolation level, say.
+  const { [plan.system ?? ""]: options, ...common } = plan as Record<string, unknown>;
+  return {
+    ...(system === undefined || options === undefined ? plan : { ...common, [system]: options }),
+    ...(place === undefined ? {} : { place }),
+    ...(system === undefined ? {} : { system }),
+    ...(seed === undefined ? {} : { seed }),
+  };
+}

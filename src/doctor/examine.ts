@@ -1,0 +1,112 @@
+/** What this machine and the hosts of `ssh` can do, and what would add the rest. */
+import { arch, platform, release, userInfo } from "node:os";
+import { version as node } from "node:process";
+import { tryDocker } from "../../cluster/docker/abilities.ts";
+import { lacksFuse } from "../../cluster/fuse/mounts.ts";
+import { lacksCommands, serverBundle } from "../../cluster/installation.ts";
+import { lacksSandbox } from "../../cluster/lockstep/sandbox.ts";
+import { lacksNamespaces } from "../../cluster/processes/namespaces.ts";
+import { lacksClocks } from "../../cluster/real/clocks.ts";
+import { lacksDetour } from "../../cluster/real/packet-tunnel.ts";
+import { examineHosts } from "../../cluster/ssh/examine.ts";
+import type { SshOptions } from "../../core/plan.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { versionOf } from "../../systems/etcd/versions.ts";
+import type { Project } from "../project/config.ts";
+import { faultsFor } from "../run/assemble.ts";
+import { resolve } from "../run/resolve.ts";
+
+/** What is there of something, or why it is not and what would help. */
+export type Finding = { readonly has: string } | { readonly lacks: string };
+
+type Features = { readonly [name: string]: Finding };
+
+/** Whether a system can run on a backend here, and with which faults. */
+export type Support = { readonly backend: string; readonly system: string } & (
+  | { readonly lacks: string }
+  | {
+      readonly faults: readonly string[];
+      /** By the reason, which is empty if the backend has no such fault on any machine. */
+      readonly unavailable: readonly { readonly reason: string; readonly faults: readonly string[] }[];
+    }
+);
+
+export function thisMachine(): { readonly [fact in "os" | "release" | "arch" | "node" | "user"]: string } {
+  return { os: platform(), release: release(), arch: arch(), node: node.slice(1), user: userName() };
+}
+
+export async function examine(): Promise<Features> {
+  const daemon = await tryDocker();
+  return {
+    "network namespaces": unless(lacksNamespaces()),
+    "packet faults": unless(lacksDetour()),
+    "clock faults": unless(lacksClocks()),
+    "disk faults": unless(lacksFuse()),
+    "real servers in the simulator": unless(lacksSandbox()),
+    Docker:
+      "lacks" in daemon
+        ? daemon
+        : { has: daemon.engine === "Docker" ? daemon.version : `as Podman ${daemon.version}` },
+    etcd: attempt(() => `${versionOf("etcd")}`),
+    etcdctl: unless(lacksCommands("etcdctl")),
+    "server bundle": attempt(serverBundle),
+  };
+}
+
+/** `cluster` says whether a run could use all of the hosts. */
+export async function examineCluster(options: SshOptions): Promise<{
+  readonly hosts: readonly { readonly name: string; readonly features: Features }[];
+  readonly cluster: Finding;
+}> {
+  const examined = await examineHosts(options);
+  const hosts = [...examined.hosts].map(([name, survey]) => ({
+    name,
+    features:
+      typeof survey === "string"
+        ? { nodes: { lacks: survey } }
+        : {
+            nodes: { has: `with Node ${survey.version.slice(1)}` },
+            "packet faults": unless(survey.lacks.packets),
+            "clock faults": unless(survey.lacks.clocks),
+            "disk faults": unless(survey.lacks.disks),
+          },
+  }));
+  const unfit = [...examined.hosts].filter(([, survey]) => typeof survey === "string").map(([name]) => name);
+  return {
+    hosts,
+    cluster: unless(unfit.length > 0 ? `no node can run on ${unfit.join(", ")}` : examined.together),
+  };
+}
+
+export function supportOf(backend: string, system: string, project: Project): Support {
+  try {
+    const { can, cannot } = faultsFor(resolve({ place: backend, system, faults: [] }, project), project);
+    const unavailable = [...cannot].map(([reason, faults]) => ({ reason, faults }));
+    return { backend, system, faults: can, unavailable };
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    return { backend, system, lacks: error.message };
+  }
+}
+
+/** A container may be run as somebody whom its system does not know. */
+function userName(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    return `uid ${process.getuid?.()}`;
+  }
+}
+
+function unless(lacks: string | undefined): Finding {
+  return lacks === undefined ? { has: "" } : { lacks };
+}
+
+function attempt(find: () => string): Finding {
+  try {
+    return { has: find() };
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    return { lacks: error.message };
+  }
+}

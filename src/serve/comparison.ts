@@ -1,0 +1,27 @@
+/** The page that compares two runs. */
+import { execFile } from "node:child_process";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { execPath } from "node:process";
+import { promisify } from "node:util";
+import { program } from "../../cluster/installation.ts";
+
+const run = promisify(execFile);
+
+/** In a process of its own: reading two long runs takes a while, and this one has others to answer. */
+export async function comparisonPage(a: string, b: string): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), "faultline-compare-"));
+  try {
+    const page = join(folder, "comparison.html");
+    await run(execPath, [program("src/cli/main"), "compare", a, b, "--page", page]).catch(
+      (error: { readonly code?: unknown }) => {
+        // Which says that the second is worse.
+        if (error.code !== 1) throw error;
+      },
+    );
+    return await readFile(page, "utf8");
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
