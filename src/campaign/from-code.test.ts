@@ -120,13 +120,17 @@ it("runs a suite", async () => {
   expect(existsSync(outcome.page ?? "")).toBe(true);
 });
 
-it("runs a study", async () => {
+it("runs a study, and merges its shards to the same figures", async () => {
   const study = { name: "t", question: "?", base: counter, vary: { rate: [5, 10] }, metrics: ["latency"] };
   const { rated } = await tune(study, { ...options("tune"), config, seeds: 2, first: 7 });
   expect(rated.map(({ readings }) => readings.map(({ seed }) => seed))).toEqual([
     [7, 8],
     [7, 8],
   ]);
+  const common = { ...options("tune-shards"), config };
+  for (const shard of ["1/2", "2/2"])
+    await expect(tune(study, { ...common, seeds: 2, first: 7, shard })).rejects.toThrow("merge the shards");
+  expect(await merge([common.store], common)).toMatchObject({ command: "tune", outcome: { rated } });
 });
 
 it("scores the planted bugs of a user's system, aimed where they say how", async () => {

@@ -1,4 +1,5 @@
 /** The campaigns as functions. They print nothing: what happens on the way goes to `onEvent`. */
+
 import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { loadProject } from "../project/load.ts";
@@ -9,10 +10,10 @@ import { parseShard } from "../settings/shard.ts";
 import { parseAddress } from "./executor/queue/address.ts";
 import { hunts } from "./hunt/campaign.ts";
 import type { HuntOutcome } from "./hunt/conclusion.ts";
-import { resume, start } from "./lifecycle.ts";
+import { runCampaign } from "./lifecycle.ts";
 import { type Merged, mergeShards, type OwnEvent } from "./merge.ts";
 import type { CampaignEvent as CommonEvent, Session } from "./session.ts";
-import { resumeSuite, startSuite } from "./suite/campaign.ts";
+import { runSuite } from "./suite/campaign.ts";
 import type { SuiteOutcome } from "./suite/conclusion.ts";
 import { type SuiteChoices, suiteOf } from "./suite/named.ts";
 import type { SuiteInput } from "./suite/suite.ts";
@@ -106,11 +107,9 @@ export async function hunt<Options>(
   const { keepGoing = false, corpus = true } = options;
   const trials = options.trials === Number.POSITIVE_INFINITY ? Number.MAX_SAFE_INTEGER : options.trials;
   const budget = options.budget ?? (trials === undefined ? 60 : undefined);
-  return whole(
-    options.resume === undefined
-      ? start(hunts, { input, seed, budget, trials, keepGoing, corpus }, session)
-      : resume(hunts, options.resume, session, (options.budget ?? trials) ? { budget, trials } : {}),
-  );
+  const settings = { input, seed, budget, trials, keepGoing, corpus };
+  const limits = (options.budget ?? trials) ? { budget, trials } : {};
+  return whole(runCampaign(hunts, session, () => settings, limits));
 }
 
 /**
@@ -125,11 +124,8 @@ export async function sweep<Options>(
 ): Promise<SweepSummary> {
   const { session, input: asked } = await open(options, request);
   const { seed, ...input } = asked;
-  return whole(
-    options.resume === undefined
-      ? start(sweeps, sweepSettings(input, { first: seed, ...options }, session.project), session)
-      : resume(sweeps, options.resume, session, budgetIn(options)),
-  );
+  const settings = () => sweepSettings(input, { first: seed, ...options }, session.project);
+  return whole(runCampaign(sweeps, session, settings, budgetIn(options)));
 }
 
 /**
@@ -140,8 +136,7 @@ export async function sweep<Options>(
  */
 export async function suite(given: string | SuiteInput, options: SuiteOptions = {}): Promise<SuiteOutcome> {
   const { session } = await open(options);
-  if (options.resume !== undefined) return resumeSuite(options.resume, session, options.budget);
-  return startSuite(suiteOf(given, options, session.project), session, options.budget);
+  return runSuite(session, () => suiteOf(given, options, session.project), options.budget);
 }
 
 /**
@@ -154,9 +149,7 @@ export async function suite(given: string | SuiteInput, options: SuiteOptions = 
 export async function tune(given: string | StudyInput, options: TuneOptions = {}): Promise<Conclusion> {
   const { session } = await open(options);
   return whole(
-    options.resume === undefined
-      ? start(tunings, tuneSettings(given, options, session.project), session)
-      : resume(tunings, options.resume, session, budgetIn(options)),
+    runCampaign(tunings, session, () => tuneSettings(given, options, session.project), budgetIn(options)),
   );
 }
 
@@ -168,11 +161,7 @@ export async function tune(given: string | StudyInput, options: TuneOptions = {}
  */
 export async function zoo(options: ZooOptions = {}): Promise<Zoo> {
   const { session } = await open(options);
-  return whole(
-    options.resume === undefined
-      ? start(zoos, zooSettings(options, session.project), session)
-      : resume(zoos, options.resume, session),
-  );
+  return whole(runCampaign(zoos, session, () => zooSettings(options, session.project)));
 }
 
 /**
@@ -233,6 +222,7 @@ async function open<Options>(
     queue: queue === undefined ? undefined : { address: parseAddress(queue) },
     shard: shard === undefined ? undefined : parseShard(shard),
     shrinkBudget: Math.max(0, shrinkBudget),
+    resume: options.resume,
     signal,
     notify: options.onEvent ?? warn,
   };

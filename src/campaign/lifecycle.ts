@@ -65,19 +65,26 @@ export interface Joint<Entry, Outcome> extends Ledger<Entry, Outcome> {
 
 type Recording = Pick<Merging<unknown, unknown, unknown>, "outline">;
 
-/** With a queue or a shard, the trials are recorded. Rejects with UsageError before anything is written. */
-export async function start<Settings extends Stored["settings"], Entry, Outcome, Event>(
+/**
+ * Resumes the directory that the session names, with `changes` in place of the settings that it began with. Otherwise it
+ * starts with `fresh` settings, and records the trials if there is a queue or a shard. Rejects with UsageError before
+ * anything is written.
+ */
+export async function runCampaign<Settings extends Stored["settings"], Entry, Outcome, Event>(
   kind: CampaignKind<Settings, Entry, Outcome, Event>,
-  settings: Settings,
   session: Session<Event>,
+  fresh: () => Settings,
+  changes: Partial<Settings> = {},
 ): Promise<Outcome | undefined> {
-  const { shard, queue } = session;
-  const started = new Date().toISOString();
-  const campaign = kind.open(settings, session, { started, shard: shard ?? WHOLE });
+  const { shard, queue, resume } = session;
+  const earlier = resume === undefined ? undefined : reopenDirectory(kind.command, resume, session);
+  const settings = earlier ? { ...kind.settings(earlier, session.gate), ...changes } : fresh();
+  const origin = earlier ? originOf(earlier) : { started: new Date().toISOString(), shard: shard ?? WHOLE };
+  const campaign = kind.open(settings, session, origin);
   await requireQueue(session);
-  if (shard === undefined && queue === undefined) return conduct(campaign, session);
-  const directory = createDirectory(kind.command, settings, session, started);
-  return conduct(campaign, session, journalIn(directory, kind, campaign.plans, session));
+  const directory =
+    earlier ?? ((shard ?? queue) && createDirectory(kind.command, settings, session, origin.started));
+  return conduct(campaign, session, directory && journalIn(directory, kind, campaign.plans, session));
 }
 
 export function createDirectory(
@@ -88,20 +95,6 @@ export function createDirectory(
 ): CampaignDirectory {
   const fingerprint = fingerprintOf(project);
   return CampaignDirectory.create(store, { version: 1, command, started, shard, fingerprint, settings });
-}
-
-/** `changes` override the settings that the campaign started with. Rejects with UsageError. */
-export async function resume<Settings, Entry, Outcome, Event>(
-  kind: CampaignKind<Settings, Entry, Outcome, Event>,
-  path: string,
-  session: Session<Event>,
-  changes: Partial<Settings> = {},
-): Promise<Outcome | undefined> {
-  const directory = reopenDirectory(kind.command, path, session);
-  const settings = { ...kind.settings(directory, session.gate), ...changes };
-  const campaign = kind.open(settings, session, originOf(directory));
-  await requireQueue(session);
-  return conduct(campaign, session, journalIn(directory, kind, campaign.plans, session));
 }
 
 /** Throws UsageError. */

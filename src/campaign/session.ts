@@ -27,6 +27,8 @@ export interface Session<Own = never> {
   /** `timeout` is in seconds. */
   readonly queue?: { readonly address: QueueAddress; readonly timeout?: number | undefined } | undefined;
   readonly shard?: Shard | undefined;
+  /** The directory of the campaign to continue. */
+  readonly resume?: string | undefined;
   /** CPU-seconds for shrinking each finding. */
   readonly shrinkBudget?: number | undefined;
   readonly signal?: AbortSignal | undefined;

@@ -12,6 +12,7 @@ import { attachedIn } from "../attached/project.ts";
 import { PASSWORD } from "../flags/attached.ts";
 import type { Project } from "../project/config.ts";
 import { placeIn } from "../run/resolve.ts";
+import { collect } from "./options.ts";
 import { printable } from "./terminal.ts";
 
 const HEADING = "A cluster that runs already (--place attached):";
@@ -37,7 +38,7 @@ const OPTIONS: readonly (readonly [flags: string, help: string, isRepeated?: tru
 export function addAttachOptions(command: Command): Command {
   for (const [flags, help, isRepeated] of OPTIONS) {
     const option = new Option(flags, help).helpGroup(HEADING);
-    if (isRepeated) option.argParser((value: string, earlier: readonly string[] = []) => [...earlier, value]);
+    if (isRepeated) option.argParser(collect);
     command.addOption(option);
   }
   return command;

@@ -15,9 +15,8 @@ import { seconds } from "../settings/spellings.ts";
 import { CampaignDirectory } from "../store/campaign-directory.ts";
 import { linkedFolder } from "../store/run-files.ts";
 import { confirmFaults, isAttachOption } from "./attach.ts";
-import { warnIfGiven } from "./idle-flags.ts";
 import { abortOnSignal } from "./interrupt.ts";
-import { givenOptions } from "./plan-options.ts";
+import { givenOptions, warnIfGiven } from "./options.ts";
 import { gate, project, sources } from "./project.ts";
 import { budgetOf, printShrunk, type ShrinkFlags, shrinkingLine } from "./shrink.ts";
 import { Status } from "./status.ts";
@@ -64,21 +63,19 @@ export function addShardOptions(
 }
 
 /**
- * The flags of a command with `--resume`, whose store is that of the directory. `mayChange` are further flags that the
- * command takes then. Throws UsageError.
+ * The flags of a campaign's command. One that is resumed has the store of its directory, and takes only `mayChange` of
+ * the flags that say what is run. Throws UsageError.
  */
-export function resumedFlags(
-  command: Command,
-  path: string,
-  mayChange: readonly string[] = [],
-): CampaignFlags {
+export function campaignFlags(command: Command, mayChange: readonly string[] = []): CampaignFlags {
+  const { resume: path } = command.opts<CampaignFlags>();
+  if (path === undefined) return command.opts();
   const given = givenOptions(command);
   const free = [...OF_EXECUTION.split(" "), ...mayChange];
-  const fixed = given.find((option) => !free.includes(option.attributeName()) && !isAttachOption(option));
+  const fixed =
+    command.args[0] ??
+    given.find((option) => !free.includes(option.attributeName()) && !isAttachOption(option))?.long;
   if (fixed !== undefined)
-    throw new UsageError(
-      `${fixed.long}: a ${command.name()} that is resumed keeps its settings; leave it out`,
-    );
+    throw new UsageError(`${fixed}: a ${command.name()} that is resumed keeps its settings; leave it out`);
   if (!CampaignDirectory.isAt(path) || given.some(({ long }) => long === "--store")) return command.opts();
   const { store } = CampaignDirectory.open(path);
   const link = linkedFolder(store);
@@ -108,6 +105,7 @@ export function sessionOf<Own extends { readonly kind: string } = never>(
     confirm: (plans) => confirmFaults(plans, project(), queue),
     store,
     page: flags.page,
+    resume: flags.resume,
     jobs: jobs === undefined ? undefined : jobsOf(flags),
     queue: queue === undefined ? undefined : { address: queueAddress(queue), timeout },
     shard: shard === undefined ? undefined : parseShard(shard),

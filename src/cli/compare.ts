@@ -7,6 +7,7 @@ import { type Comparison, conclusion } from "../compare/comparison.ts";
 import { described, renderComparison, WORDS } from "../compare/page.ts";
 import { compare } from "../compare/stored.ts";
 import { addJsonOption, addPageOption, printJson, printPage } from "./output.ts";
+import { aligned } from "./terminal.ts";
 
 const EXAMPLES = `
 Examples:
@@ -45,11 +46,8 @@ function print(found: Comparison): void {
     const rows = differences.map(({ name, a, b }) =>
       [name, described(a) || "-", described(b) || "-"].map(cut),
     );
-    const widths = [0, 1, 2].map((column) => Math.max(...rows.map((row) => (row[column] as string).length)));
-    rows.forEach((row, i) => {
-      const { standing } = differences[i] as (typeof differences)[number];
-      const cells = row.map((text, column) => text.padEnd(widths[column] as number)).join("  ");
-      stdout.write(`  ${cells}  ${colours[standing](WORDS[standing])}`.trimEnd().concat("\n"));
-    });
+    const cells = aligned(rows);
+    for (const [i, { standing }] of differences.entries())
+      stdout.write(`${`  ${cells[i]}  ${colours[standing](WORDS[standing])}`.trimEnd()}\n`);
   }
 }

@@ -22,9 +22,10 @@ import { sidesOf } from "../etcd/differential/sides.ts";
 import { planInput } from "../flags/plan.ts";
 import { natural } from "../settings/numbers.ts";
 import { seconds } from "../settings/spellings.ts";
+import { collect } from "./options.ts";
 import { addJsonOption, addPageOption, printJson, printPage } from "./output.ts";
 import { context } from "./project.ts";
-import { printable } from "./terminal.ts";
+import { aligned, printable } from "./terminal.ts";
 
 const EXAMPLES = `
 Examples:
@@ -49,7 +50,6 @@ interface CompatFlags {
 }
 
 export function compatCommand(): Command {
-  const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
   return addPageOption(addJsonOption(new Command("compat")))
     .description("send the same requests to two versions of etcd, and report what differs")
     .argument("<old>", "a binary or an image of etcd, or raftkv")
@@ -117,9 +117,6 @@ function print(comparison: VersionComparison): void {
   for (const { request, reason } of notCompared) line(`  ${request}: ${reason}`);
   if (performance.length === 0) return;
   title("Latency and throughput");
-  const rows = [PERFORMANCE_COLUMNS, ...performance.map(rowOf)];
-  const widths = PERFORMANCE_COLUMNS.map((_, i) => Math.max(...rows.map((row) => (row[i] as string).length)));
-  for (const row of rows)
-    line(`  ${row.map((cell, i) => cell.padEnd(widths[i] as number)).join("  ")}`.trimEnd());
+  for (const row of aligned([PERFORMANCE_COLUMNS, ...performance.map(rowOf)])) line(`  ${row}`.trimEnd());
   stdout.write(pc.dim(`  ${PERFORMANCE_NOTE}\n`));
 }

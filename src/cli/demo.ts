@@ -11,7 +11,7 @@ import { failuresOf } from "../../core/shrink/failure.ts";
 import { replayRun } from "../run/replay.ts";
 import { runInMemory } from "../run/stored-run.ts";
 import { execute } from "./execute.ts";
-import { storeOption } from "./plan-options.ts";
+import { storeOption } from "./options.ts";
 import { printResult } from "./print.ts";
 import { project } from "./project.ts";
 import { shrinkAndKeep } from "./shrink.ts";

@@ -15,8 +15,9 @@ import {
 import { type HostFlags, sshOptionsOf } from "../flags/hosts.ts";
 import { USAGE } from "./entry.ts";
 import { addHostOptions } from "./host-flags.ts";
+import { systemOption } from "./options.ts";
 import { addJsonOption, printJson } from "./output.ts";
-import { project, systemOption } from "./project.ts";
+import { project } from "./project.ts";
 
 export function doctorCommand(): Command {
   return addHostOptions(addJsonOption(new Command("doctor")))

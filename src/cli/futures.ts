@@ -9,9 +9,9 @@ import { timeBudget } from "../flags/limits.ts";
 import { exploreAndStore, type StoredFutures } from "../run/futures.ts";
 import { simulatedPlan } from "../run/gate/stored-plan.ts";
 import { RunDirectory } from "../store/run-directory.ts";
-import { olderSpelling } from "./alias-option.ts";
+import { allowOption, olderSpelling, systemOption } from "./options.ts";
 import { addJsonOption, printJson } from "./output.ts";
-import { allowOption, gate, project, systemOption } from "./project.ts";
+import { gate, project } from "./project.ts";
 import { Status } from "./status.ts";
 import { printable } from "./terminal.ts";
 

@@ -2,9 +2,8 @@
 
 import { type Command, Option } from "commander";
 import type { CheckFlags, CheckRequest } from "../check/request.ts";
-import { AliasOption } from "./alias-option.ts";
-import { stepsOption } from "./plan-options.ts";
-import { allowOption, context, systemOption } from "./project.ts";
+import { AliasOption, allowOption, stepsOption, systemOption } from "./options.ts";
+import { context } from "./project.ts";
 
 export function withReadFlags(command: Command): Command {
   return command

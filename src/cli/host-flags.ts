@@ -1,6 +1,6 @@
 /** The flags that name the hosts of the backend `ssh`. */
 import type { Command } from "commander";
-import { AliasOption } from "./alias-option.ts";
+import { AliasOption } from "./options.ts";
 
 export function addHostOptions(command: Command): Command {
   return command

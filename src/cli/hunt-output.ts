@@ -1,7 +1,9 @@
 /** A blind hunt on a terminal. */
+
 import pc from "picocolors";
 import { counted } from "../../reports/html/format.ts";
 import type { TrackedFinding } from "../campaign/findings/review.ts";
+import type { Finding } from "../campaign/findings/sightings.ts";
 import {
   type Brief,
   briefOf,
@@ -12,7 +14,7 @@ import {
   tallyOf,
 } from "../campaign/findings/words.ts";
 import type { HuntOutcome } from "../campaign/hunt/conclusion.ts";
-import type { BrokenTrials, Finding } from "../campaign/hunt/ledger.ts";
+import type { BrokenTrials } from "../campaign/hunt/ledger.ts";
 import { UNDECLARED } from "../campaign/hunt/space.ts";
 import type { HuntCoverage, HuntSummary } from "../campaign/hunt/summary.ts";
 import type { StoredFinding } from "../campaign/hunt/trial.ts";
@@ -21,7 +23,8 @@ import type { Project } from "../project/config.ts";
 import { isDeterministic } from "../registry.ts";
 import { repeatLine } from "../run/repeat-line.ts";
 import { isVerbose } from "./output.ts";
-import { printable } from "./terminal.ts";
+import { repeatLabel } from "./print.ts";
+import { printable, verdictLabel } from "./terminal.ts";
 
 /** Names in one list, and characters of one explanation; the report and `--json` have all. */
 const NAMED = 24;
@@ -106,8 +109,7 @@ export function briefLines(findings: readonly Brief[]): string[] {
 }
 
 function verdictLine(summary: HuntSummary, tally: string): string {
-  const colour = { valid: pc.green, invalid: pc.red, unknown: pc.yellow, broken: pc.red }[summary.validity];
-  return `\n${colour(pc.bold(summary.validity.toUpperCase()))}  ${printable(verdictWords(summary, tally))}`;
+  return `\n${verdictLabel(summary.validity)}  ${printable(verdictWords(summary, tally))}`;
 }
 
 function coverageLines(coverage: HuntCoverage, trials: number, inDetail: boolean): string[] {
@@ -156,8 +158,7 @@ function trialLines({ also, trials, firstTrial, workloads }: Finding): string[] 
 }
 
 function runLines(run: StoredFinding | undefined, summary: HuntSummary): string[] {
-  const again = isDeterministic(summary) ? "repeat" : "rerun (not deterministic)";
-  return run === undefined ? [] : [`  report: ${run.report}`, `  ${again}: ${run.repeat}`];
+  return run === undefined ? [] : [`  report: ${run.report}`, `  ${repeatLabel(summary)}: ${run.repeat}`];
 }
 
 function brokenLines({ summary, trials, plan }: BrokenTrials, project: Project): string[] {

@@ -6,19 +6,26 @@ import pc from "picocolors";
 import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import { AIMED_SEEDS, aimedAt } from "../campaign/hunt/aimed.ts";
-import { hunts } from "../campaign/hunt/campaign.ts";
+import { type HuntSettings, hunts } from "../campaign/hunt/campaign.ts";
 import type { HuntEvent, HuntOutcome } from "../campaign/hunt/conclusion.ts";
 import { huntExitCode } from "../campaign/hunt/summary.ts";
-import { resume, start } from "../campaign/lifecycle.ts";
+import { runCampaign } from "../campaign/lifecycle.ts";
 import { isAimed, type Planted, plantedIn, systemWith } from "../campaign/zoo/quarry.ts";
 import { timeBudget } from "../flags/limits.ts";
 import { type PlanFlags, planInput } from "../flags/plan.ts";
 import { natural } from "../settings/numbers.ts";
 import { addAttachOptions } from "./attach.ts";
-import { addQueueOptions, addShardOptions, type CampaignFlags, resumedFlags, sessionOf } from "./campaign.ts";
+import {
+  addQueueOptions,
+  addShardOptions,
+  type CampaignFlags,
+  campaignFlags,
+  sessionOf,
+} from "./campaign.ts";
 import { failuresText, interruptedText, outcomeText, summaryText } from "./hunt-output.ts";
+import { givenOptions, storeOption } from "./options.ts";
 import { addJsonOption, addPageOption, addVerboseOption, draftJson, printJson } from "./output.ts";
-import { addPlanOptions, givenOptions, storeOption } from "./plan-options.ts";
+import { addPlanOptions } from "./plan-options.ts";
 import { context, project } from "./project.ts";
 import { shrinkOption } from "./shrink.ts";
 import { appendStepSummary } from "./step-summary.ts";
@@ -85,14 +92,8 @@ export function huntCommand(): Command {
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
     .action(async (name: string | undefined, flags: HuntFlags) => {
-      const path = flags.resume;
-      if (path !== undefined) {
-        if (name !== undefined)
-          throw new UsageError(`${name}: a hunt that is resumed keeps its bug; leave it out`);
-        const session = sessionOf(resumedFlags(command, path, ["budget", "trials"]), showHunt);
-        const limits = flags.budget === undefined && flags.trials === undefined ? {} : limitsOf(flags);
-        return printJson(finishHunt(await resume(hunts, path, session, limits)));
-      }
+      if (flags.resume !== undefined)
+        return printJson(await huntBlind({ ...flags, ...campaignFlags(command, ["budget", "trials"]) }));
       const ways = [name, flags.bug, flags.all].filter((way) => way !== undefined).length;
       if (ways > 1) throw new UsageError("hunt: name one planted bug (faultline list bugs), or give --all");
       const named = [name ?? flags.bug ?? []].flat();
@@ -125,18 +126,15 @@ function blindingFlag(command: Command): string | undefined {
   return system !== undefined ? "--system" : typeof json === "string" ? "--json" : undefined;
 }
 
-function limitsOf(flags: HuntFlags): {
-  readonly budget: number | undefined;
-  readonly trials: number | undefined;
-} {
-  return { budget: timeBudget(flags).budget, trials: natural("--trials", flags.trials, 1) };
-}
-
 async function huntBlind(flags: HuntFlags): Promise<HuntOutcome | undefined> {
   const { budget: _, keepGoing = false, corpus, ...planFlags } = flags;
-  const { seed, ...input } = planInput(planFlags, context());
-  const settings = { input, seed, ...limitsOf(flags), keepGoing, corpus };
-  return finishHunt(await start(hunts, settings, sessionOf(flags, showHunt)));
+  const limits = { budget: timeBudget(flags).budget, trials: natural("--trials", flags.trials, 1) };
+  const settings = (): HuntSettings => {
+    const { seed, ...input } = planInput(planFlags, context());
+    return { input, seed, ...limits, keepGoing, corpus };
+  };
+  const changes = (limits.budget ?? limits.trials) === undefined ? {} : limits;
+  return finishHunt(await runCampaign(hunts, sessionOf(flags, showHunt), settings, changes));
 }
 
 /** A bug that does not say what exposes it is hunted blind, with as many trials as it would have had seeds. */
@@ -160,7 +158,7 @@ async function huntAimed(bugs: readonly Planted[], flags: HuntFlags): Promise<vo
       trials: flags.seeds,
     };
     const outcome = isAimed(bug)
-      ? await runSweep(aimedAt(bug, { first, seeds }, project()), flags)
+      ? await runSweep(flags, () => aimedAt(bug, { first, seeds }, project()))
       : await huntBlind(unaimed as HuntFlags);
     outcomes.push({ bug: bug.name, ...outcome });
     const counts = outcome && ("seeds" in outcome ? outcome.seeds : outcome.trials);

@@ -1,22 +1,17 @@
 /** `faultline kv`: a member of the built-in store as a server of its own, and what goes with it. */
+
 import fs from "node:fs";
 import { join } from "node:path";
 import { stdout } from "node:process";
-import { Command, Option } from "commander";
+import { Command } from "commander";
 import { UsageError } from "../../core/usage-error.ts";
 import { makeDirectoryNow } from "../../systems/raftkv/live/disk.ts";
 import { createAuthority } from "../../systems/raftkv/server/certificates.ts";
 import { configure } from "../../systems/raftkv/server/configuration.ts";
 import { EXPERIMENT, withExperiment } from "../../systems/raftkv/server/experiment.ts";
-import { inspect, NoDataDirectory } from "../../systems/raftkv/server/inspect.ts";
-import {
-  fromEnvironment,
-  fromFile,
-  type Given,
-  merge,
-  SettingsError,
-  settings,
-} from "../../systems/raftkv/server/settings.ts";
+import { inspect } from "../../systems/raftkv/server/inspect.ts";
+import { fromEnvironment, fromFile, merge } from "../../systems/raftkv/server/settings.ts";
+import { addSettings, settingsGivenTo } from "./kv-settings.ts";
 import { snapshotCommand } from "./kv-snapshot.ts";
 
 export function kvCommand(): Command {
@@ -29,44 +24,24 @@ export function kvCommand(): Command {
 }
 
 function startCommand(): Command {
-  const command = new Command("start").description("start one member of a cluster");
-  for (const { name, value, summary, default: fallback } of settings) {
-    const text = fallback === undefined ? summary : `${summary} (default: ${fallback})`;
-    command.addOption(new Option(`--${name} ${value ?? "[true|false]"}`, text));
-  }
-  return command
+  return addSettings(new Command("start").description("start one member of a cluster"))
     .option("--config-file <file>", "settings as YAML; flags and the environment override it")
-    .action(async (flags: { readonly [attribute: string]: string | true | undefined }) => {
-      const configuration = usage(() => {
-        const environment = fromEnvironment(process.env);
-        const file = flags.configFile ?? process.env.FAULTLINE_CONFIG_FILE ?? process.env.ETCD_CONFIG_FILE;
-        const sources = [fromFlags(command, flags), environment];
-        if (typeof file === "string") sources.push(fromFile(readFile(file), file));
-        return withExperiment(configure(merge(sources)), process.env[EXPERIMENT]);
-      });
+    .action(async ({ configFile }: { readonly configFile?: string }, command: Command) => {
+      const sources = [settingsGivenTo(command), fromEnvironment(process.env)];
+      const file = configFile ?? process.env.FAULTLINE_CONFIG_FILE ?? process.env.ETCD_CONFIG_FILE;
+      if (file !== undefined) sources.push(fromFile(readFile(file), file));
+      const configuration = withExperiment(configure(merge(sources)), process.env[EXPERIMENT]);
       // With gRPC and all that: the other commands shall not wait for it.
       const { serve } = await import("../../systems/raftkv/server/main.ts");
       process.exitCode = await serve(configuration);
     });
 }
 
-function fromFlags(
-  command: Command,
-  flags: { readonly [attribute: string]: string | true | undefined },
-): Given {
-  const given = new Map<string, string>();
-  for (const option of command.options) {
-    const value = flags[option.attributeName()];
-    if (value !== undefined) given.set(option.name(), String(value));
-  }
-  return given;
-}
-
 function readFile(path: string): string {
   try {
     return fs.readFileSync(path, "utf8");
   } catch (error) {
-    throw new SettingsError(`--config-file: ${(error as Error).message}`);
+    throw new UsageError(`--config-file: ${(error as Error).message}`);
   }
 }
 
@@ -75,7 +50,7 @@ function inspectCommand(): Command {
     .description("show the contents of a data directory: log, snapshots, corruption")
     .argument("<directory>", "a member's data directory")
     .action((directory: string) => {
-      const { lines, damage } = usage(() => inspect(directory));
+      const { lines, damage } = inspect(directory);
       for (const line of lines) stdout.write(`${line}\n`);
       process.exitCode = damage === undefined ? 0 : 1;
     });
@@ -105,15 +80,4 @@ function certsCommand(): Command {
         stdout.write(`${join(directory, name)}.crt, .key\n`);
       }
     });
-}
-
-/** A mistake in the settings is a mistake in how the command was called. */
-function usage<T>(action: () => T): T {
-  try {
-    return action();
-  } catch (error) {
-    if (error instanceof SettingsError || error instanceof NoDataDirectory)
-      throw new UsageError(error.message);
-    throw error;
-  }
 }

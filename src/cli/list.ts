@@ -4,8 +4,9 @@ import { stdout } from "node:process";
 import { Argument, Command } from "commander";
 import { type Item, lists } from "../catalogue.ts";
 import { systemOf } from "../registry.ts";
+import { systemOption } from "./options.ts";
 import { addJsonOption, printJson } from "./output.ts";
-import { project, systemOption } from "./project.ts";
+import { project } from "./project.ts";
 
 const aliases: { readonly [alias: string]: string } = { places: "backends", sites: "coverage-points" };
 

@@ -7,6 +7,7 @@ import { DISTRIBUTIONS } from "../../systems/maelstrom/options.ts";
 import { TOPOLOGIES } from "../../systems/maelstrom/topology.ts";
 import { maelstromWorkloads } from "../../workloads/maelstrom/index.ts";
 import { MAELSTROM_PREFIX } from "../project/load.ts";
+import { collect } from "./options.ts";
 
 /** Hyphens and dashes that editors and web pages put in the place of "-". */
 const DASHES = /[\u2010-\u2015\u2212]/;
@@ -56,11 +57,7 @@ export function addMaelstromOptions(command: Command): Command {
       ).choices(["simulated", "processes"]),
     )
     .option("-s, --seed <number>", "random seed; in virtual time the same seed repeats the same run")
-    .option(
-      "--set <path=value>",
-      "any other setting of the plan, such as timeout=2",
-      (value: string, earlier: readonly string[] = []) => [...earlier, value],
-    );
+    .option("--set <path=value>", "any other setting of the plan, such as timeout=2", collect);
 }
 
 /** What `--system` says for a program. */

@@ -18,8 +18,8 @@ import { type MaelstromFlags, maelstromInput } from "../settings/maelstrom.ts";
 import { natural } from "../settings/numbers.ts";
 import { execute } from "./execute.ts";
 import { addMaelstromOptions, programOf, refuseDashes } from "./maelstrom-flags.ts";
+import { storeOption } from "./options.ts";
 import { addVerboseOption } from "./output.ts";
-import { storeOption } from "./plan-options.ts";
 import { printResult } from "./print.ts";
 import { openProject, project } from "./project.ts";
 import { serveCommand } from "./serve.ts";
@@ -85,7 +85,7 @@ async function runOnce(asked: PlanInput, flags: TestFlags): Promise<void> {
 
 async function runMany({ seed = 0, ...input }: PlanInput, count: number, flags: TestFlags): Promise<void> {
   const settings = sweepSettings({ swarm: false, ...input }, { first: seed, seeds: count }, project());
-  await runSweep({ ...settings, input }, settings.keep ? { jobs: "1", ...flags } : flags);
+  await runSweep(settings.keep ? { jobs: "1", ...flags } : flags, () => ({ ...settings, input }));
 }
 
 function evidenceOf(

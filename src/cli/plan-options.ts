@@ -1,11 +1,8 @@
 /** The flags that describe a run. */
 
 import { type Command, Option } from "commander";
-import { AliasOption } from "./alias-option.ts";
 import { addHostOptions } from "./host-flags.ts";
-import { allowOption, systemOption } from "./project.ts";
-
-const collect = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value];
+import { AliasOption, allowOption, collect, stepsOption, systemOption } from "./options.ts";
 
 /** Adds the flags that describe a run. Everything a plan holds can also be set by `--set path=value`. */
 export function addPlanOptions(
@@ -38,18 +35,4 @@ export function addPlanOptions(
     .option("--set <path=value>", "any other plan field, such as raftkv.preVote=false", collect)
     .addOption(allowOption());
   return addHostOptions(command);
-}
-
-export function stepsOption(): Option {
-  return new Option("--steps <count>", "the checkers' limit in steps, which is the same on every machine");
-}
-
-/** Where runs are kept. */
-export function storeOption(): Option {
-  return new Option("--store <directory>", "where runs are stored").default("store");
-}
-
-/** Those on the command line. */
-export function givenOptions(command: Command): readonly Option[] {
-  return command.options.filter((option) => command.getOptionValueSource(option.attributeName()) === "cli");
 }

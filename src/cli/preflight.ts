@@ -6,7 +6,7 @@ import pc from "picocolors";
 import { type PreflightFlags, preflightOptions } from "../etcd/preflight/flags.ts";
 import { renderPreflight } from "../etcd/preflight/page.ts";
 import { type CheckResult, label, type PreflightResult } from "../etcd/preflight/result.ts";
-import { olderSpelling } from "./alias-option.ts";
+import { olderSpelling } from "./options.ts";
 import { addJsonOption, addPageOption, printJson, printPage } from "./output.ts";
 import { addPreflightOptions, askPassword } from "./preflight-flags.ts";
 import { printable, warn } from "./terminal.ts";

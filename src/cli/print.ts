@@ -5,6 +5,7 @@ import { stdout } from "node:process";
 import pc from "picocolors";
 import { commonestError } from "../../checkers/progress/stats.ts";
 import type { Verdict } from "../../core/checker.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import { remarksOf } from "../../core/result.ts";
 import { counted } from "../../reports/html/format.ts";
 import { isDeterministic } from "../registry.ts";
@@ -13,9 +14,8 @@ import type { RunSummary } from "../run/stored-run.ts";
 import type { RunParts } from "../store/run-directory.ts";
 import { isVerbose } from "./output.ts";
 import { project } from "./project.ts";
-import { printable } from "./terminal.ts";
+import { printable, VERDICT_COLOURS, verdictLabel } from "./terminal.ts";
 
-const colours = { valid: pc.green, invalid: pc.red, unknown: pc.yellow } as const;
 /** Anomalies shown per checker; the report has all. */
 const SHOWN = 3;
 /** Events listed of one witness. */
@@ -43,7 +43,7 @@ export function runJson(run: RunSummary): object {
 export function printResult(run: RunSummary, headline = headlineOf(run)): void {
   const { plan, result, report, repeat } = run;
   const vacuous = result.vacuous && result.validity === "valid";
-  const colour = vacuous ? pc.yellow : colours[result.validity];
+  const colour = vacuous ? pc.yellow : VERDICT_COLOURS[result.validity];
   const label = vacuous ? "valid, but vacuous" : result.validity;
   const stack = result.nodeEnds.find(({ kind }) => kind === "crash")?.stack ?? [];
   const [common] = result.verdicts.flatMap((verdict) => commonestError(verdict) ?? []);
@@ -51,7 +51,6 @@ export function printResult(run: RunSummary, headline = headlineOf(run)): void {
   const { operations, succeeded, virtualSeconds } = result.counts;
   const unit = isDeterministic(plan) ? "virtual seconds" : "seconds";
   const early = result.phases.recovery === undefined ? ", ended early" : "";
-  const again = isDeterministic(plan) ? "repeat" : "rerun (not deterministic)";
   const lines = [
     ...stack.map((frame) => `    at ${printable(frame)}`),
     ...(isVerbose() ? verdictLines(run, headline) : failedLine(result.verdicts)),
@@ -61,10 +60,16 @@ export function printResult(run: RunSummary, headline = headlineOf(run)): void {
     `faults: ${faults.map(({ fault, starts }) => `${fault} x${starts}`).join(", ") || "none"}`,
     `seed ${plan.seed}: ${counted(operations, "operation")} in ${virtualSeconds} ${unit}${early}${succeeded === undefined ? "" : `; ${succeeded} succeeded`}`,
     `report: ${printable(report)}`,
-    ...(result.validity !== "valid" || result.vacuous ? [`${again}: ${pc.bold(printable(repeat))}`] : []),
+    ...(result.validity !== "valid" || result.vacuous
+      ? [`${repeatLabel(plan)}: ${pc.bold(printable(repeat))}`]
+      : []),
   ];
   stdout.write(`${colour(pc.bold(label.toUpperCase()))}  ${printable(headline)}\n`);
   for (const line of lines) stdout.write(`  ${line}\n`);
+}
+
+export function repeatLabel(plan: Pick<PlanInput, "place">): string {
+  return isDeterministic(plan) ? "repeat" : "rerun (not deterministic)";
 }
 
 /** The checkers that found something, with the names of their anomalies. */
@@ -84,22 +89,20 @@ function verdictLines({ result }: RunSummary, headline: string): readonly string
     ...(result.summary === headline ? [] : [printable(result.summary)]),
     ...result.verdicts.map(
       ({ checker, validity, reason }) =>
-        `${colours[validity](validity.padEnd(8))} ${checker}: ${printable(reason)}`,
+        `${VERDICT_COLOURS[validity](validity.padEnd(8))} ${checker}: ${printable(reason)}`,
     ),
   ];
 }
 
 /** The finding of a history that was checked, as a run prints it. */
 export function printHeadline(headline: string): void {
-  stdout.write(`\n${colours.invalid(pc.bold("INVALID"))}  ${printable(headline)}\n`);
+  stdout.write(`\n${verdictLabel("invalid")}  ${printable(headline)}\n`);
 }
 
 /** Verdicts with their first anomalies. */
 export function printVerdicts(verdicts: readonly Verdict[]): void {
   for (const { checker, validity, reason, anomalies } of verdicts) {
-    stdout.write(
-      `${colours[validity](pc.bold(validity.toUpperCase().padEnd(8)))} ${checker}: ${printable(reason)}\n`,
-    );
+    stdout.write(`${verdictLabel(validity, 8)} ${checker}: ${printable(reason)}\n`);
     for (const { name, explanation, witness } of anomalies.slice(0, SHOWN)) {
       const more = witness.length > EVENTS ? `, … and ${witness.length - EVENTS} more` : "";
       const events = witness.slice(0, EVENTS).join(", ");

@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import { UsageError } from "../../core/usage-error.ts";
 import { attachingOf } from "../flags/attached.ts";
 import type { FlagContext } from "../flags/plan.ts";
@@ -31,20 +31,6 @@ export function project(): Project {
 
 export function sources(): Sources {
   return loaded;
-}
-
-export function systemOption(): Option {
-  return new Option(
-    "--system <name>",
-    "system under test: a name (faultline list systems), or a file, such as ./system.ts",
-  );
-}
-
-export function configOption(): Option {
-  return new Option(
-    "-c, --config <file>",
-    "the project's config (default: faultline.config.ts, if there is one)",
-  );
 }
 
 /** A file that is no code is a plan, where the command takes one. Throws UsageError. */
@@ -84,13 +70,6 @@ export function ignoreProject(): void {
   const names = builtins.systems.filter((system) => !isNative(system)).map(({ name }) => name);
   const systemFiles = Object.fromEntries(names.map((name) => [name, BUILTIN_PREFIX + name]));
   current = { ...current, configFile, systemFiles };
-}
-
-export function allowOption(): Option {
-  return new Option(
-    "--allow <path=value>",
-    "let a stored or received plan have this value, such as a program's path",
-  ).argParser((value: string, earlier: readonly string[] = []) => [...earlier, value]);
 }
 
 /** Every plan that is read from data passes it. */

@@ -3,9 +3,9 @@
 import { stdout } from "node:process";
 import { Command } from "commander";
 import { type ReportFlags, writeReport } from "../check/report.ts";
-import { olderSpelling } from "./alias-option.ts";
 import { guardingHeap } from "./heap-guard.ts";
 import { requestOf, withCheckFlags } from "./history-flags.ts";
+import { olderSpelling } from "./options.ts";
 import { printable } from "./terminal.ts";
 
 export function reportCommand(): Command {

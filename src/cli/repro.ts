@@ -19,15 +19,13 @@ import {
   varied,
 } from "../scenarios/scenario.ts";
 import { natural } from "../settings/numbers.ts";
-import { AliasOption } from "./alias-option.ts";
 import { execute } from "./execute.ts";
-import { warnOfAll } from "./idle-flags.ts";
 import { printItems } from "./list.ts";
+import { AliasOption, storeOption, warnOfAll } from "./options.ts";
 import { addJsonOption, printJson } from "./output.ts";
-import { storeOption } from "./plan-options.ts";
 import { runJson } from "./print.ts";
 import { project } from "./project.ts";
-import { printable } from "./terminal.ts";
+import { printable, verdictLabel } from "./terminal.ts";
 
 interface ReproFlags {
   readonly only?: FormName;
@@ -88,13 +86,11 @@ async function reproduce(scenario: Scenario, flags: ReproFlags): Promise<number>
   return codes.includes(1) ? 1 : Math.max(...codes);
 }
 
-const colours = { valid: pc.green, invalid: pc.red, unknown: pc.yellow } as const;
-
 function print(scenario: Scenario, shown: readonly Shown[]): void {
   const width = Math.max(...shown.map(({ form }) => formOf(scenario, form).way.length));
   const seen: string[] = [];
   for (const { form, result } of shown) {
-    const label = colours[result.validity](pc.bold(result.validity.toUpperCase().padEnd(7)));
+    const label = verdictLabel(result.validity, 7);
     const failure = form === "broken" ? shownBy(scenario, result) : undefined;
     const found =
       failure === undefined ? printable(result.summary) : `${failure.checker}: ${failure.anomaly}`;

@@ -13,8 +13,8 @@ import { Replays } from "../serve/replays.ts";
 import { natural } from "../settings/numbers.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { onInterrupt } from "./interrupt.ts";
-import { storeOption } from "./plan-options.ts";
-import { allowOption, project, systemOption } from "./project.ts";
+import { allowOption, storeOption, systemOption } from "./options.ts";
+import { project } from "./project.ts";
 
 interface ServeFlags {
   readonly host: string;

@@ -24,12 +24,11 @@ import {
 import type { StoredRun } from "../run/stored-run.ts";
 import { seconds } from "../settings/spellings.ts";
 import { RunDirectory } from "../store/run-directory.ts";
-import { AliasOption } from "./alias-option.ts";
 import { addAttachOptions, confirmFaults } from "./attach.ts";
+import { AliasOption, allowOption, storeOption, systemOption } from "./options.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "./output.ts";
-import { storeOption } from "./plan-options.ts";
-import { headlineOf, runJson } from "./print.ts";
-import { allowOption, gate, project, systemOption } from "./project.ts";
+import { headlineOf, repeatLabel, runJson } from "./print.ts";
+import { gate, project } from "./project.ts";
 import { Status } from "./status.ts";
 import { printable } from "./terminal.ts";
 
@@ -149,8 +148,7 @@ function printRun(shrunk: StoredRun & Pick<ShrunkRun, "failure">, effort: string
     ...(result.cause ? describeCause(result.cause) : []),
   ])
     stdout.write(`  ${printable(line)}\n`);
-  const again = isDeterministic(plan) ? "repeat" : "rerun (not deterministic)";
-  stdout.write(`  report: ${report}\n  ${again}: ${pc.bold(repeat)}\n`);
+  stdout.write(`  report: ${report}\n  ${repeatLabel(plan)}: ${pc.bold(repeat)}\n`);
 }
 
 /** Throws UsageError. */

@@ -4,25 +4,32 @@ import pc from "picocolors";
 import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import { builtinSuites } from "../campaign/suite/builtin.ts";
-import { resumeSuite, startSuite } from "../campaign/suite/campaign.ts";
+import { runSuite } from "../campaign/suite/campaign.ts";
 import type { SuiteOutcome } from "../campaign/suite/conclusion.ts";
 import { isolationLines, type Measured } from "../campaign/suite/isolation-table.ts";
 import { suiteOf } from "../campaign/suite/named.ts";
 import { evidence, kindOf, sinceWords, suiteSentence, whyInconclusive } from "../campaign/suite/page.ts";
+import type { Suite } from "../campaign/suite/suite.ts";
 import { suiteExitCode } from "../campaign/suite/summary.ts";
 import { type AttachFlags, placeOf } from "../flags/attached.ts";
 import { type HostFlags, hostSettings } from "../flags/hosts.ts";
 import { natural } from "../settings/numbers.ts";
 import { seconds } from "../settings/spellings.ts";
 import { addAttachOptions } from "./attach.ts";
-import { addQueueOptions, addShardOptions, type CampaignFlags, resumedFlags, sessionOf } from "./campaign.ts";
+import {
+  addQueueOptions,
+  addShardOptions,
+  type CampaignFlags,
+  campaignFlags,
+  sessionOf,
+} from "./campaign.ts";
 import { addHostOptions } from "./host-flags.ts";
 import { briefLines } from "./hunt-output.ts";
+import { allowOption, storeOption, systemOption } from "./options.ts";
 import { addJsonOption, printJson } from "./output.ts";
-import { storeOption } from "./plan-options.ts";
-import { allowOption, project, systemOption } from "./project.ts";
+import { project } from "./project.ts";
 import { appendStepSummary } from "./step-summary.ts";
-import { printable } from "./terminal.ts";
+import { printable, verdictLabel } from "./terminal.ts";
 
 interface SuiteFlags extends CampaignFlags, HostFlags, AttachFlags {
   readonly budget?: string;
@@ -59,25 +66,18 @@ export function suiteCommand(): Command {
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
     .action(async (name: string | undefined, flags: SuiteFlags) => {
-      const { resume: path, system } = flags;
-      const budget = seconds("--budget", flags.budget);
-      if (path !== undefined && name === undefined)
-        return finishSuite(
-          await resumeSuite(path, sessionOf(resumedFlags(command, path, ["budget"])), budget),
+      const session = sessionOf(campaignFlags(command, ["budget"]));
+      const suite = (): Suite => {
+        if (name === undefined) throw new UsageError("suite: name a suite, or give --resume");
+        const place = placeOf(flags);
+        const settings = { ...hostSettings(flags), ...(place && { place }) };
+        return suiteOf(
+          name,
+          { system: flags.system, settings, first: natural("--first", flags.first, 0) },
+          project(),
         );
-      if (path !== undefined || name === undefined)
-        throw new UsageError("suite: name a suite, or give --resume");
-      const place = placeOf(flags);
-      const suite = suiteOf(
-        name,
-        {
-          system,
-          settings: { ...hostSettings(flags), ...(place && { place }) },
-          first: natural("--first", flags.first, 0),
-        },
-        project(),
-      );
-      finishSuite(await startSuite(suite, sessionOf(flags), budget));
+      };
+      finishSuite(await runSuite(session, suite, seconds("--budget", flags.budget)));
     });
 }
 
@@ -93,8 +93,6 @@ export function finishSuite(outcome: SuiteOutcome): void {
 /** Cells that were not run and are named on the terminal; the page has all. */
 const NAMED = 10;
 
-const colours = { valid: pc.green, invalid: pc.red, unknown: pc.yellow, broken: pc.red } as const;
-
 function paint(mark: string, result: Measured): string {
   if (result === "violation") return pc.red(pc.bold(mark));
   return result === "occurs" ? pc.yellow(mark) : mark;
@@ -106,7 +104,7 @@ function print(summary: SuiteOutcome): void {
     const rows = isolation.map((row) => ({ ...row, level: printable(row.level) }));
     stdout.write(`${isolationLines(rows, paint).join("\n")}\n\n`);
   }
-  stdout.write(`${colours[state](pc.bold(state.toUpperCase()))}  ${suiteSentence(summary)}\n`);
+  stdout.write(`${verdictLabel(state)}  ${suiteSentence(summary)}\n`);
   for (const finding of findings) {
     const label = finding.known ? pc.yellow(kindOf(finding).padEnd(7)) : pc.red("invalid");
     stdout.write(

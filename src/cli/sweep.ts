@@ -2,11 +2,10 @@
 
 import { stdout } from "node:process";
 import { Command } from "commander";
-import pc from "picocolors";
 import type { Pair } from "../../core/search/pairs.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
-import { resume, start } from "../campaign/lifecycle.ts";
+import { runCampaign } from "../campaign/lifecycle.ts";
 import { SEEDS, type SweepSettings, sweepSettings, sweeps } from "../campaign/sweep/campaign.ts";
 import { type SweepEvent, type SweepSummary, sweepExitCode } from "../campaign/sweep/conclusion.ts";
 import { RUNS_PER_PAIR } from "../campaign/sweep/pairs.ts";
@@ -14,16 +13,22 @@ import { budgetIn } from "../flags/limits.ts";
 import { type PlanFlags, planInput } from "../flags/plan.ts";
 import { isDeterministic } from "../registry.ts";
 import { natural } from "../settings/numbers.ts";
-import { AliasOption } from "./alias-option.ts";
 import { addAttachOptions } from "./attach.ts";
-import { addQueueOptions, addShardOptions, type CampaignFlags, resumedFlags, sessionOf } from "./campaign.ts";
+import {
+  addQueueOptions,
+  addShardOptions,
+  type CampaignFlags,
+  campaignFlags,
+  sessionOf,
+} from "./campaign.ts";
 import { briefLines } from "./hunt-output.ts";
+import { AliasOption, storeOption } from "./options.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "./output.ts";
-import { addPlanOptions, storeOption } from "./plan-options.ts";
+import { addPlanOptions } from "./plan-options.ts";
 import { printResult, runJson } from "./print.ts";
 import { context, project } from "./project.ts";
 import { shrinkOption } from "./shrink.ts";
-import { printable } from "./terminal.ts";
+import { printable, verdictLabel } from "./terminal.ts";
 
 interface SweepFlags extends PlanFlags, CampaignFlags {
   readonly seeds?: string;
@@ -76,28 +81,26 @@ export function sweepCommand(): Command {
     .addHelpText("after", EXAMPLES)
     .action(async (flags: SweepFlags) => {
       const { time: budget } = budgetIn(flags);
-      if (flags.resume !== undefined) {
-        const session = sessionOf(resumedFlags(command, flags.resume, budget ? ["budget"] : []), showSweep);
-        return printJson(finishSweep(await resume(sweeps, flags.resume, session, budget ? { budget } : {})));
-      }
+      const how = campaignFlags(command, budget ? ["budget"] : []);
       if (flags.seed !== undefined)
         throw new UsageError("--seed: a sweep chooses its seeds; use --first and --seeds");
       const { guided, pairs, keepGoing, requireSites } = flags;
       const { budget: _, ...withoutTime } = flags;
       const range = { first: natural("--first", flags.first, 0), seeds: natural("--seeds", flags.seeds, 1) };
       const choices = { ...range, budget, guided, pairs, keepGoing, requireSites };
-      printJson(
-        await runSweep(
-          sweepSettings(planInput(budget ? withoutTime : flags, context()), choices, project()),
-          flags,
-        ),
-      );
+      const settings = () =>
+        sweepSettings(planInput(budget ? withoutTime : flags, context()), choices, project());
+      printJson(await runSweep(how, settings, budget ? { budget } : {}));
     });
 }
 
 /** Sweeps on the terminal, sets the exit code, and gives what `--json` prints. */
-export async function runSweep(settings: SweepSettings, flags: CampaignFlags): Promise<SweepJson> {
-  return finishSweep(await start(sweeps, settings, sessionOf(flags, showSweep)));
+export async function runSweep(
+  flags: CampaignFlags,
+  settings: () => SweepSettings,
+  changes: Partial<SweepSettings> = {},
+): Promise<SweepJson> {
+  return finishSweep(await runCampaign(sweeps, sessionOf(flags, showSweep), settings, changes));
 }
 
 export function finishSweep(summary: SweepSummary | undefined): SweepJson {
@@ -108,7 +111,7 @@ export function finishSweep(summary: SweepSummary | undefined): SweepJson {
   }
   const { run, shrunk, validity, reason, seeds, tracked } = summary;
   const other = seeds.invalid > 0 ? "other " : "";
-  const valid = `${pc.green(pc.bold("VALID"))}  no ${other}violation in any run${seeds.unknown > 0 ? " that could be checked" : ""}`;
+  const valid = `${verdictLabel("valid")}  no ${other}violation in any run${seeds.unknown > 0 ? " that could be checked" : ""}`;
   for (const line of briefLines(tracked)) stdout.write(`${line}\n`);
   if (validity === "valid")
     stdout.write(`${reason === undefined ? valid : `vacuous: ${printable(reason)}`}\n`);
@@ -144,7 +147,7 @@ function summaryLines(summary: SweepSummary): readonly string[] {
       ({ failure: { checker, anomaly }, seeds: own }) =>
         `  ${checker}: ${printable(anomaly)}  (${own.length === 1 ? "seed" : `${own.length} seeds, first`} ${own[0]})`,
     ),
-    total === 0 && `${pc.yellow(pc.bold("UNKNOWN"))}  no seed was run; raise --budget`,
+    total === 0 && `${verdictLabel("unknown")}  no seed was run; raise --budget`,
   ].filter((line) => line !== false);
 }
 

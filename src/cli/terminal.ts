@@ -18,3 +18,21 @@ export function printable(text: string): string {
 export function warn(message: string): void {
   stderr.write(`${pc.yellow("warning:")} ${printable(message)}\n`);
 }
+
+export const VERDICT_COLOURS = {
+  valid: pc.green,
+  invalid: pc.red,
+  unknown: pc.yellow,
+  broken: pc.red,
+} as const;
+
+/** In capitals and in its colour, at least `width` columns wide. */
+export function verdictLabel(verdict: keyof typeof VERDICT_COLOURS, width = 0): string {
+  return VERDICT_COLOURS[verdict](pc.bold(verdict.toUpperCase().padEnd(width)));
+}
+
+/** The rows of a table, with each column as wide as its longest cell. */
+export function aligned(rows: readonly (readonly string[])[]): string[] {
+  const widths = (rows[0] ?? []).map((_, i) => Math.max(...rows.map((row) => row[i]?.length ?? 0)));
+  return rows.map((row) => row.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join("  "));
+}

@@ -3,10 +3,16 @@
 import { stdout } from "node:process";
 import { Argument, Command, Option } from "commander";
 import pc from "picocolors";
-import { UsageError } from "../../core/usage-error.ts";
-import { resume, start } from "../campaign/lifecycle.ts";
+import { runCampaign } from "../campaign/lifecycle.ts";
 import { builtinStudies } from "../campaign/tune/builtin.ts";
-import { CONFIRMING_RUNS, confirmations, tuneSettings, tunings } from "../campaign/tune/campaign.ts";
+import {
+  CONFIRMING_RUNS,
+  confirmations,
+  requireConfirmable,
+  type TuneSettings,
+  tuneSettings,
+  tunings,
+} from "../campaign/tune/campaign.ts";
 import {
   answers,
   type Conclusion,
@@ -16,16 +22,20 @@ import {
   tuneExitCode,
 } from "../campaign/tune/conclusion.ts";
 import { renderTuning } from "../campaign/tune/page.ts";
-import { timeBudget } from "../flags/limits.ts";
 import { builtins } from "../registry.ts";
 import { natural } from "../settings/numbers.ts";
 import { seconds } from "../settings/spellings.ts";
-import { addQueueOptions, addShardOptions, type CampaignFlags, resumedFlags, sessionOf } from "./campaign.ts";
-import { warnOfAll } from "./idle-flags.ts";
+import {
+  addQueueOptions,
+  addShardOptions,
+  type CampaignFlags,
+  campaignFlags,
+  sessionOf,
+} from "./campaign.ts";
 import { printItems } from "./list.ts";
+import { allowOption, storeOption, systemOption, warnOfAll } from "./options.ts";
 import { addJsonOption, addPageOption, printJson, printPage } from "./output.ts";
-import { storeOption } from "./plan-options.ts";
-import { allowOption, project, systemOption } from "./project.ts";
+import { project } from "./project.ts";
 
 interface TuneFlags extends CampaignFlags {
   readonly seeds?: string;
@@ -65,33 +75,25 @@ export function tuneCommand(): Command {
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
     .action(async (name: string | undefined, flags: TuneFlags) => {
-      const { resume: path, system, confirm } = flags;
-      if (path !== undefined) {
-        if (name !== undefined) throw new UsageError("tune: name a study, or give --resume");
-        const session = sessionOf(resumedFlags(command, path, ["budget"]));
-        return finishTuning(await resume(tunings, path, session, timeBudget(flags)));
-      }
-      if (name === undefined) {
+      const { resume, system, confirm } = flags;
+      if (name === undefined && resume === undefined) {
         warnOfAll(command, "no study is named");
         return printItems(builtinStudies.map((study) => ({ name: study.name, summary: study.question })));
       }
+      const session = sessionOf(campaignFlags(command, ["budget"]));
       const range = { seeds: natural("--seeds", flags.seeds, 2), first: natural("--first", flags.first, 0) };
-      const settings = tuneSettings(
-        name,
-        { system, ...range, budget: seconds("--budget", flags.budget) },
-        project(),
+      const budget = seconds("--budget", flags.budget);
+      const settings = (): TuneSettings => {
+        const chosen = tuneSettings(name ?? "", { system, ...range, budget }, project());
+        if (confirm !== undefined) requireConfirmable(chosen.study, session);
+        return chosen;
+      };
+      const conclusion = await runCampaign(
+        tunings,
+        session,
+        settings,
+        budget === undefined ? {} : { budget },
       );
-      const { study } = settings;
-      if (confirm !== undefined && study.goal === undefined)
-        throw new UsageError(
-          `--confirm: ${study.name} has no goal, so there is no best configuration to confirm; give the study a goal`,
-        );
-      if (confirm !== undefined && flags.shard !== undefined)
-        throw new UsageError(
-          "--confirm: a shard does not know the best configuration; leave one of the two out",
-        );
-      const session = sessionOf(flags);
-      const conclusion = await start(tunings, settings, session);
       finishTuning(conclusion);
       if (conclusion === undefined || confirm === undefined) return;
       let heading = `\n${pc.bold(`On ${confirm}, without simulated latency or loss, ${CONFIRMING_RUNS} runs each:`)}\n`;

@@ -15,8 +15,8 @@ import { seconds } from "../settings/spellings.ts";
 import { wholeBuild } from "../store/build.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { queueAddress } from "./campaign.ts";
-import { storeOption } from "./plan-options.ts";
-import { allowances, allowOption, project, sources, systemOption } from "./project.ts";
+import { allowOption, storeOption, systemOption } from "./options.ts";
+import { allowances, project, sources } from "./project.ts";
 import { printable } from "./terminal.ts";
 
 interface WorkerFlags {

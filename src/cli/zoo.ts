@@ -3,8 +3,7 @@
 import { stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
-import { UsageError } from "../../core/usage-error.ts";
-import { resume, start } from "../campaign/lifecycle.ts";
+import { runCampaign } from "../campaign/lifecycle.ts";
 import { type ZooEvent, zooSettings, zoos } from "../campaign/zoo/campaign.ts";
 import {
   type Control,
@@ -21,11 +20,10 @@ import { timeBudget } from "../flags/limits.ts";
 import { planFlags, quote, systemFlags } from "../run/repeat-line.ts";
 import { natural } from "../settings/numbers.ts";
 import { seconds } from "../settings/spellings.ts";
-import { olderSpelling } from "./alias-option.ts";
-import { addShardOptions, type CampaignFlags, resumedFlags, sessionOf } from "./campaign.ts";
+import { addShardOptions, type CampaignFlags, campaignFlags, sessionOf } from "./campaign.ts";
+import { olderSpelling, storeOption, systemOption } from "./options.ts";
 import { addJsonOption, addPageOption, printJson, printPage } from "./output.ts";
-import { storeOption } from "./plan-options.ts";
-import { project, systemOption } from "./project.ts";
+import { project } from "./project.ts";
 import { printable } from "./terminal.ts";
 
 interface ZooFlags extends CampaignFlags {
@@ -69,10 +67,8 @@ export function zooCommand(): Command {
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
     .action(async (bugs: readonly string[], flags: ZooFlags) => {
-      const { resume: path, system, blind } = flags;
-      if (path !== undefined && bugs.length > 0) throw new UsageError("zoo: name bugs, or give --resume");
-      if (path !== undefined)
-        return finishZoo(await resume(zoos, path, sessionOf(resumedFlags(command, path), showZoo)));
+      const { system, blind } = flags;
+      const session = sessionOf(campaignFlags(command), showZoo);
       const numbers = {
         seed: natural("--seed", flags.seed, 0),
         starts: natural("--starts", flags.starts, 1),
@@ -81,8 +77,9 @@ export function zooCommand(): Command {
         control: seconds("--control", flags.control),
         require: natural("--require", flags.require, 0),
       };
-      const settings = zooSettings({ system, bugs, blind, ...numbers }, project());
-      finishZoo(await start(zoos, settings, sessionOf(flags, showZoo)));
+      finishZoo(
+        await runCampaign(zoos, session, () => zooSettings({ system, bugs, blind, ...numbers }, project())),
+      );
     });
 }
 

@@ -3,7 +3,7 @@
  * drawn faults make a difference.
  */
 import type { Interval } from "../../core/statistics.ts";
-import { grouped } from "../campaign/suite/summary.ts";
+import { grouped } from "../campaign/grouped.ts";
 import type { Trial } from "../campaign/suite/trial.ts";
 import { holm, interval, isSignificant, pairedTest } from "../campaign/tune/paired.ts";
 import type { Difference, Standing } from "./comparison.ts";

@@ -12,7 +12,7 @@ const lines = (text) =>
     .map((line) => JSON.parse(line));
 
 describe("two services", () => {
-  const { cli, latest } = folder("src/project/testdata/shop");
+  const { home, cli, latest } = folder("src/project/testdata/shop");
   const run = (flags) => cli(`run --system ./system.ts --seed 1 --shrink-budget 0 ${flags}`.trim());
   const started = (fault) =>
     lines(latest("history.jsonl")).filter(({ f, type }) => f === `start-${fault}` && type === "ok");
@@ -62,6 +62,23 @@ describe("two services", () => {
       status: 254,
       stderr: expect.stringMatching(/node api-1 .* has not opened its port 8080/),
     });
+  });
+
+  it("are tuned by the setting of one service", async () => {
+    const base = { faults: [], duration: 1, rate: 20 };
+    const vary = { "services.api.replicas": [1, 2] };
+    writeFileSync(
+      join(home, "study.json"),
+      JSON.stringify({ name: "t", question: "?", base, vary, metrics: ["latency"] }),
+    );
+    const { status, stdout, stderr } = await cli(
+      "tune study.json --system ./system.ts --seeds 2 --jobs 1 --json",
+    );
+    expect(status, stderr).toBe(0);
+    const readings = [0, 1].map((seed) => ({ seed, samples: { latency: { value: expect.any(Number) } } }));
+    expect(JSON.parse(stdout).rated).toMatchObject(
+      [1, 2].map((replicas) => ({ plan: { services: { api: { replicas } } }, readings })),
+    );
   });
 
   it("run from YAML, beside a built-in one", async () => {

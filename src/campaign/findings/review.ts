@@ -1,9 +1,9 @@
 /** Compares the findings of a campaign with those of earlier ones: which are new, ongoing, gone and accepted. */
+
 import type { PlanInput } from "../../../core/plan.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
 import type { Html } from "../../../reports/html/html.ts";
-import type { Acceptance } from "../../project/accepted.ts";
-import { ACCEPTED } from "../../project/accepted.ts";
+import { ACCEPTED, type Acceptance } from "../../project/accepted.ts";
 import { isDeterministic } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { quote } from "../../run/repeat-line.ts";
@@ -11,14 +11,13 @@ import { resolve } from "../../run/resolve.ts";
 import { usualShrinkBudget } from "../../run/shrunk-run.ts";
 import { storeCallSites } from "../../run/stored-run.ts";
 import { type FindingRecord, FindingRecords } from "../../store/finding-records.ts";
-import type { Finding } from "../hunt/ledger.ts";
 import { locationOf, type StoredFinding } from "../hunt/trial.ts";
 import type { Session } from "../session.ts";
 import { figureOf } from "./figure.ts";
 import { type Case, type Group, group, type Reduction } from "./grouping.ts";
 import { idOf, isInvariant, needsInWords, type Pattern } from "./pattern.ts";
 import { settingsOf, withoutSettings } from "./settings.ts";
-import type { Sighting } from "./sightings.ts";
+import { type Finding, findingOf, type Sighting, trialsOf } from "./sightings.ts";
 import { namesSite } from "./signature.ts";
 import { type Recheck, type Shrunk, Simulator } from "./simulator.ts";
 import { sorted } from "./traits.ts";
@@ -165,7 +164,8 @@ export async function reviewFindings(
       ...(fails && { accept: acceptLine(id, session) }),
       ...(shrunk && { shrunk }),
     };
-    if (example !== undefined) findings.push({ ...tracked, ...findingOf(each.cases, example, stored) });
+    if (example !== undefined)
+      findings.push({ ...tracked, ...findingOf(each.cases), ...(stored && { stored }) });
     else earlier.push(tracked);
     for (const trial of trialsOf(each.cases)) shownBy.set(trial, [...(shownBy.get(trial) ?? []), tracked]);
     if (scope.isWhole && record.campaigns > 0)
@@ -347,25 +347,6 @@ function trackedOf(
     ...(acceptance && { accepted: acceptance.reason }),
     ...(why !== undefined && { why }),
   };
-}
-
-function findingOf(cases: readonly Case[], example: Case, stored: StoredFinding | undefined): Finding {
-  const others = new Map(cases.map(({ violation }) => [violation.signature, violation]));
-  others.delete(example.violation.signature);
-  const trials = trialsOf(cases);
-  return {
-    ...example.violation,
-    also: [...others.values()],
-    trials: trials.length,
-    firstTrial: trials[0] as number,
-    workloads: [...new Set(cases.map(({ workload }) => workload))],
-    plan: example.plans[0],
-    ...(stored && { stored }),
-  };
-}
-
-function trialsOf(cases: readonly Case[]): number[] {
-  return [...new Set(cases.flatMap(({ trials }) => trials))].sort((a, b) => a - b);
 }
 
 function hashOf({ seed: _, ...given }: PlanInput): number {

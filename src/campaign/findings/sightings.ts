@@ -65,3 +65,39 @@ export class Sightings {
     }
   }
 }
+
+/** A violation that a hunt found, with the trials that showed it. */
+export interface Finding extends Violation {
+  /** Signatures that showed in exactly the same trials, most likely as symptoms of the same bug. */
+  readonly also: readonly Violation[];
+  /** How many trials showed it. */
+  readonly trials: number;
+  /** The number of the first such trial, from 1. */
+  readonly firstTrial: number;
+  readonly workloads: readonly string[];
+  /** The plan of that trial. */
+  readonly plan: PlanInput;
+  readonly stored?: StoredFinding;
+  readonly shrunk?: StoredFinding;
+}
+
+export function trialsOf(sightings: readonly Sighting[]): number[] {
+  return [...new Set(sightings.flatMap(({ trials }) => trials))].sort((a, b) => a - b);
+}
+
+/** The first of the sightings is its example. */
+export function findingOf(sightings: readonly Sighting[]): Finding {
+  const { violation, plans, stored } = sightings[0] as Sighting;
+  const others = new Map(sightings.map((each) => [each.violation.signature, each.violation]));
+  others.delete(violation.signature);
+  const trials = trialsOf(sightings);
+  return {
+    ...violation,
+    also: [...others.values()],
+    trials: trials.length,
+    firstTrial: trials[0] as number,
+    workloads: [...new Set(sightings.map(({ workload }) => workload))],
+    plan: plans[0],
+    ...(stored && { stored }),
+  };
+}

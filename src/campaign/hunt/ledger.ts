@@ -5,25 +5,10 @@ import type { Validity } from "../../../core/checker.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { hitsOf } from "../../../core/result.ts";
 import type { AssertionSummary } from "../../../core/runtime/assertions.ts";
-import { Sightings } from "../findings/sightings.ts";
-import type { Violation } from "../findings/signature.ts";
+import { type Finding, findingOf, Sightings, trialsOf } from "../findings/sightings.ts";
+import { grouped } from "../grouped.ts";
 import type { Draft } from "./draft.ts";
-import type { Breakdown, HuntResult, HuntTask, Observation, StoredFinding } from "./trial.ts";
-
-/** A violation that a hunt found, with the trials that showed it. */
-export interface Finding extends Violation {
-  /** Signatures that showed in exactly the same trials, most likely as symptoms of the same bug. */
-  readonly also: readonly Violation[];
-  /** How many trials showed it. */
-  readonly trials: number;
-  /** The number of the first such trial, from 1. */
-  readonly firstTrial: number;
-  readonly workloads: readonly string[];
-  /** The plan of that trial. */
-  readonly plan: PlanInput;
-  readonly stored?: StoredFinding;
-  readonly shrunk?: StoredFinding;
-}
+import type { Breakdown, HuntResult, HuntTask, Observation } from "./trial.ts";
 
 export interface BrokenTrials extends Pick<Breakdown, "summary" | "refused"> {
   readonly trials: number;
@@ -46,15 +31,6 @@ export interface WorkloadTally {
 /** How often a checker gave each verdict, and how many things it looked at when it decided. */
 export type CheckerTally = { [count in Validity | "checked"]: number };
 
-/** The trials of one signature. */
-interface Occurrence {
-  readonly violation: Violation;
-  readonly trials: number[];
-  readonly workloads: Set<string>;
-  readonly task: HuntTask;
-  readonly stored: StoredFinding | undefined;
-}
-
 export class Ledger {
   readonly trials = { valid: 0, invalid: 0, unknown: 0, broken: 0 };
   readonly workloads = new Map<string, WorkloadTally>();
@@ -65,7 +41,8 @@ export class Ledger {
   operations = 0;
   /** The duration of all histories together. */
   seconds = 0;
-  readonly #occurrences = new Map<string, Occurrence>();
+  /** By signature, the draft of its first trial. */
+  readonly #failing = new Map<string, Draft>();
   readonly #broken = new Map<string, BrokenTrials>();
 
   get total(): number {
@@ -73,7 +50,7 @@ export class Ledger {
   }
 
   get signatures(): readonly string[] {
-    return [...this.#occurrences.keys()];
+    return [...this.#failing.keys()];
   }
 
   get broken(): readonly BrokenTrials[] {
@@ -82,31 +59,14 @@ export class Ledger {
 
   /** The draft of the first trial of each finding. */
   get failingDrafts(): readonly Draft[] {
-    return [...new Set([...this.#occurrences.values()].map(({ task }) => task.draft))];
+    return [...new Set(this.#failing.values())];
   }
 
   /** The findings by signature alone, in the order in which they were found. The conclusion regroups them by cause. */
   get findings(): readonly Finding[] {
-    const groups = new Map<string, Occurrence[]>();
-    for (const occurrence of this.#occurrences.values()) {
-      const trials = occurrence.trials.join();
-      groups.set(trials, [...(groups.get(trials) ?? []), occurrence]);
-    }
-    return [...groups.values()].map((group) => {
-      const [{ violation, trials, workloads, task, stored }, ...others] = group as [
-        Occurrence,
-        ...Occurrence[],
-      ];
-      return {
-        ...violation,
-        also: others.map((other) => other.violation),
-        trials: trials.length,
-        firstTrial: trials[0] as number,
-        workloads: [...workloads],
-        plan: task.plan,
-        ...(stored && { stored }),
-      };
-    });
+    const bySignature = grouped(this.sightings.all, ({ violation }) => violation.signature);
+    const byTrials = grouped([...bySignature.values()], (same) => trialsOf(same).join());
+    return [...byTrials.values()].map((group) => findingOf(group.flat()));
   }
 
   absorb(task: HuntTask, result: HuntResult): void {
@@ -132,18 +92,8 @@ export class Ledger {
       if (validity !== "unknown") counts.checked += checked;
     }
     this.sightings.add(this.total, task.draft.workload, task.plan, result);
-    for (const violation of result.violations) {
-      const occurrence = this.#occurrences.get(violation.signature) ?? {
-        violation,
-        trials: [],
-        workloads: new Set(),
-        task,
-        stored: result.stored,
-      };
-      this.#occurrences.set(violation.signature, occurrence);
-      occurrence.trials.push(this.total);
-      occurrence.workloads.add(task.draft.workload);
-    }
+    for (const { signature } of result.violations)
+      if (!this.#failing.has(signature)) this.#failing.set(signature, task.draft);
   }
 
   tallyOf(workload: string): WorkloadTally {

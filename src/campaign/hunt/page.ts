@@ -8,10 +8,10 @@ import { styleSheet } from "../../../reports/html/style.ts";
 import { PICTURE_STYLE } from "../../../reports/picture/style.ts";
 import type { PastHunt } from "../../store/hunt-directory.ts";
 import type { TrackedFinding } from "../findings/review.ts";
+import type { Finding } from "../findings/sightings.ts";
 import { historyOf, labelOf, needsOf, STILL_FAILS, tallyOf } from "../findings/words.ts";
 import { badge, minute } from "../suite/page.ts";
 import type { HuntOutcome } from "./conclusion.ts";
-import type { Finding } from "./ledger.ts";
 import type { HuntCoverage } from "./summary.ts";
 import { checksOf, gapsOf, outcomeOf, rangeOf, sharesOf, trialsIn } from "./words.ts";
 

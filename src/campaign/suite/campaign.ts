@@ -32,8 +32,18 @@ import { canonical } from "./summary.ts";
 import { keyOf, type Trial } from "./trial.ts";
 import { keptOf, realSuiteTrial, suiteTrial } from "./trial-kind.ts";
 
-/** `budget` is in seconds. Rejects with UsageError before anything is written. */
-export async function startSuite(suite: Suite, session: Session, budget?: number): Promise<SuiteOutcome> {
+/**
+ * A suite that is resumed also repeats the trials that hit an internal error. `budget` is in seconds. Rejects with
+ * UsageError before anything is written.
+ */
+export async function runSuite(session: Session, fresh: () => Suite, budget?: number): Promise<SuiteOutcome> {
+  const { resume: path } = session;
+  if (path !== undefined) {
+    const part = CampaignDirectory.isAt(path) ? reopenDirectory("suite", path, session) : undefined;
+    const directory = openSuite(path, session.gate);
+    return conductSuite(directory, part, await runnableCells(directory.suite, session), session, budget);
+  }
+  const suite = fresh();
   const cells = await runnableCells(suite, session);
   const now = new Date();
   const part = session.shard && createDirectory("suite", suite, session, now.toISOString());
@@ -41,13 +51,6 @@ export async function startSuite(suite: Suite, session: Session, budget?: number
     ? SuiteDirectory.createAt(part.path, suite, part.campaign.started)
     : SuiteDirectory.create(session.store, suite, now);
   return conductSuite(directory, part, cells, session, budget);
-}
-
-/** Also runs the trials again that hit an internal error. Rejects with UsageError. */
-export async function resumeSuite(path: string, session: Session, budget?: number): Promise<SuiteOutcome> {
-  const part = CampaignDirectory.isAt(path) ? reopenDirectory("suite", path, session) : undefined;
-  const directory = openSuite(path, session.gate);
-  return conductSuite(directory, part, await runnableCells(directory.suite, session), session, budget);
 }
 
 function openSuite(path: string, gate: Gate): SuiteDirectory {

@@ -1,9 +1,10 @@
 /** What a suite came to, for build servers. */
 import { cell, code, junitOf, markdownTable, type TestCase } from "../ci-formats.ts";
 import { briefOf } from "../findings/words.ts";
+import { grouped } from "../grouped.ts";
 import { isolationLegend, isolationMarkdown } from "./isolation-table.ts";
 import { evidence, kindOf, sinceWords, suiteSentence, whyInconclusive } from "./page.ts";
-import { type CellState, type CellSummary, grouped, type SuiteSummary } from "./summary.ts";
+import type { CellState, CellSummary, SuiteSummary } from "./summary.ts";
 
 /** A test suite per matrix and a test case per cell. Optional cells, and known or accepted findings, are skipped. */
 export function renderJUnit(summary: SuiteSummary): string {

@@ -7,9 +7,10 @@ import type { SuiteDirectory } from "../../store/suite-directory.ts";
 import { reviewFindings, type Scope, type TrackedFinding } from "../findings/review.ts";
 import { settingsOf } from "../findings/settings.ts";
 import { Sightings } from "../findings/sightings.ts";
+import { grouped } from "../grouped.ts";
 import type { Session } from "../session.ts";
 import { type Cell, cellsOf } from "./suite.ts";
-import { grouped, isKnownIn } from "./summary.ts";
+import { isKnownIn } from "./summary.ts";
 import { keyOf, type Trial } from "./trial.ts";
 
 /** By the key of a trial, the findings that it showed. Cells with the same system, backend and settings are reviewed together. */

@@ -1,7 +1,9 @@
 /** What a suite came to: cell by cell, and finding by finding, beside what it came to before. */
+
 import { ineffectiveFaults } from "../../../core/result.ts";
 import { areAccepted, type TrackedFinding } from "../findings/review.ts";
 import type { Brief } from "../findings/words.ts";
+import { grouped } from "../grouped.ts";
 import { isMostlyUnknown } from "../hunt/summary.ts";
 import { type IsolationRow, isolationTable } from "./isolation-table.ts";
 import { type Cell, isSimulated, type Suite } from "./suite.ts";
@@ -139,18 +141,6 @@ export function canonical(cells: readonly Cell[], recorded: readonly Trial[]): r
       const { run: _run, repeat: _repeat, failed: _failed, ...bare } = trial;
       return kept.size > before ? trial : bare;
     });
-}
-
-/** Items by what `key` says of them, in their order. */
-export function grouped<T>(items: readonly T[], key: (item: T) => string): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const name = key(item);
-    const group = groups.get(name);
-    if (group === undefined) groups.set(name, [item]);
-    else group.push(item);
-  }
-  return groups;
 }
 
 /** Exit code of the command line. */

@@ -1,6 +1,8 @@
 /** Failing seeds by what failed: a thousand seeds that trip over one bug are one finding. */
 
 import type { Failure } from "../../../core/shrink/failure.ts";
+import { grouped } from "../grouped.ts";
+import { signatureOf } from "../suite/trial.ts";
 import type { SeedResult } from "./trial.ts";
 
 export interface SweepFinding {
@@ -11,16 +13,10 @@ export interface SweepFinding {
 
 /** The findings of a sweep, the most frequent first. Each failing seed counts for one, its first. */
 export function findings(results: readonly Pick<SeedResult, "seed" | "failure">[]): readonly SweepFinding[] {
-  const bySignature = new Map<string, { failure: Failure; seeds: number[] }>();
-  for (const { seed, failure } of results) {
-    if (failure === undefined) continue;
-    const signature = `${failure.checker}: ${failure.anomaly}`;
-    const known = bySignature.get(signature);
-    if (known === undefined) bySignature.set(signature, { failure, seeds: [seed] });
-    else known.seeds.push(seed);
-  }
-  for (const { seeds } of bySignature.values()) seeds.sort((a, b) => a - b);
-  return [...bySignature.values()].sort(
-    (a, b) => b.seeds.length - a.seeds.length || (a.seeds[0] as number) - (b.seeds[0] as number),
-  );
+  const failing = results
+    .flatMap(({ seed, failure }) => (failure ? { seed, failure } : []))
+    .sort((a, b) => a.seed - b.seed);
+  return [...grouped(failing, ({ failure }) => signatureOf(failure)).values()]
+    .map((same) => ({ failure: same[0]?.failure as Failure, seeds: same.map(({ seed }) => seed) }))
+    .sort((a, b) => b.seeds.length - a.seeds.length);
 }

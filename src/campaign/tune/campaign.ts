@@ -155,6 +155,16 @@ class Tuning
   }
 }
 
+/** Throws UsageError if the study will have no best configuration. */
+export function requireConfirmable({ name, goal }: Study, { shard }: Session): void {
+  if (goal === undefined)
+    throw new UsageError(
+      `--confirm: ${name} has no goal, so there is no best configuration to confirm; give the study a goal`,
+    );
+  if (shard !== undefined)
+    throw new UsageError("--confirm: a shard does not know the best configuration; leave one of the two out");
+}
+
 /** Runs the two best of each network on a real backend, which has regions but no simulated latency or loss. */
 export async function* confirmations(
   { study, rated }: Conclusion,

@@ -2,10 +2,10 @@
 import { fileURLToPath } from "node:url";
 import { Command } from "commander";
 import type { Run } from "../../../core/runner/run.ts";
+import { withDefaults } from "../../run/resolve.ts";
 import { runInMemory } from "../../run/stored-run.ts";
 import { maelstromInput } from "../../settings/maelstrom.ts";
 import { addMaelstromOptions, programOf } from "../maelstrom-flags.ts";
-import { complete } from "../plan-options.ts";
 import { openProject, project } from "../project.ts";
 import { warn } from "../terminal.ts";
 
@@ -19,7 +19,10 @@ export async function runLine(bin: string, line: string): Promise<Run> {
   const command = addMaelstromOptions(new Command().exitOverride().argument("[arguments...]"));
   command.parse(["--bin", bin, ...line.split(" ")], { from: "user" });
   await openProject(command.setOptionValue("system", programOf(bin, command.args)));
-  return runInMemory(maelstromInput(command.opts(), complete, warn), project());
+  return runInMemory(
+    maelstromInput(command.opts(), (plan) => withDefaults(plan, project()), warn),
+    project(),
+  );
 }
 
 const broadcast = "-w broadcast --time-limit 20";

@@ -8,7 +8,7 @@ import { Compactor } from "./auto-compaction.ts";
 import { createAuthority } from "./certificates.ts";
 import { configure } from "./configuration.ts";
 import { withExperiment } from "./experiment.ts";
-import { fromEnvironment, fromFile, merge, SettingsError } from "./settings.ts";
+import { fromEnvironment, fromFile, merge } from "./settings.ts";
 
 const GIB = 2 ** 30;
 const given = (settings: { readonly [name: string]: string }, heapBytes = 8 * GIB) =>
@@ -186,7 +186,7 @@ describe("a configuration", () => {
     [{ "listen-metrics-urls": "https://127.0.0.1:1" }, "an https URL needs --cert-file"],
     [{ "log-level": "loud" }, "has to be one of debug, info, warn, error"],
   ] as const)("is refused: %j", (settings, message) => {
-    expect(() => given(settings)).toThrow(SettingsError);
+    expect(() => given(settings)).toThrow(UsageError);
     expect(() => given(settings)).toThrow(message);
   });
 

@@ -1,8 +1,10 @@
 /** From settings, which are texts, to what a member and its edge are started with. */
+
 import fs from "node:fs";
 import v8 from "node:v8";
 import type { Nanos } from "../../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { parseDuration } from "../../etcd/protocol/duration.ts";
 import type { EdgeOptions, Listening } from "../api/server.ts";
 import { STORE_LIMITS } from "../kv/validate.ts";
@@ -11,7 +13,7 @@ import { type Founding, nodeOf } from "../live/founding.ts";
 import type { MemberOptions } from "../live/member.ts";
 import { hostOf } from "../live/network.ts";
 import type { Retention } from "./auto-compaction.ts";
-import { type Given, SettingsError } from "./settings.ts";
+import type { Given } from "./settings.ts";
 
 type LogLevel = (typeof LOG_LEVELS)[number];
 const LOG_LEVELS = ["debug", "info", "warn", "error"] as const;
@@ -38,7 +40,7 @@ const REQUEST_TIMEOUT_SECONDS = 5;
 const DEFAULT_PROGRESS_MS = 600_000;
 const MIN_PROGRESS_MS = 100;
 
-/** Throws SettingsError. `heapBytes`: what this process may allocate for objects and texts. */
+/** Throws UsageError. `heapBytes`: what this process may allocate for objects and texts. */
 export function configure(given: Given, heapBytes = v8.getHeapStatistics().heap_size_limit): Configuration {
   const read = new Reader(given);
   const name = memberName(read);
@@ -51,7 +53,7 @@ export function configure(given: Given, heapBytes = v8.getHeapStatistics().heap_
   const heartbeat = read.integer("heartbeat-interval", 1, 10_000);
   const election = read.integer("election-timeout", 1, MAX_ELECTION_MS);
   if (election < 5 * heartbeat)
-    throw new SettingsError(
+    throw new UsageError(
       `--election-timeout ${election} has to be at least five times --heartbeat-interval ${heartbeat}`,
     );
   const maxRequestBytes = read.integer("max-request-bytes", 1, 32 << 20);
@@ -137,7 +139,7 @@ export interface FounderConfiguration extends Founding {
   readonly dataDirectory: string;
 }
 
-/** What makes a founder, without what it is started with. Throws SettingsError. */
+/** What makes a founder, without what it is started with. Throws UsageError. */
 export function configureFounder(given: Given): FounderConfiguration {
   const read = new Reader(given);
   const name = memberName(read);
@@ -154,7 +156,7 @@ export function configureFounder(given: Given): FounderConfiguration {
 function memberName(read: Reader): string {
   const name = read.text("name");
   if (name !== "" && !name.includes(",") && !name.includes("=")) return name;
-  throw new SettingsError(`--name ${JSON.stringify(name)} has to be a string without "," and "="`);
+  throw new UsageError(`--name ${JSON.stringify(name)} has to be a string without "," and "="`);
 }
 
 /** The store lives in the heap, of which the rest of the member, and what is not collected yet, need their part too. */
@@ -162,7 +164,7 @@ function quota(read: Reader, heapBytes: number): number {
   const most = Math.floor(heapBytes / 2);
   const asked = read.integer("quota-backend-bytes", 0, MAX_QUOTA);
   if (asked > most)
-    throw new SettingsError(
+    throw new UsageError(
       `--quota-backend-bytes ${asked} is more than half of the heap, ${heapBytes} bytes: start with NODE_OPTIONS=--max-old-space-size=${Math.ceil((2 * asked) / 2 ** 20)}`,
     );
   return asked || Math.min(DEFAULT_QUOTA, most);
@@ -173,7 +175,7 @@ function advertised(read: Reader, name: string, listen: readonly URL[]): string[
   const urls = read.urls(name, false, listen);
   for (const { hostname } of urls)
     if (hostname === "0.0.0.0" || hostname === "[::]")
-      throw new SettingsError(`--${name} is required: no peer or client can connect to ${hostname}`);
+      throw new UsageError(`--${name} is required: no peer or client can connect to ${hostname}`);
   return urls.map(withoutSlash);
 }
 
@@ -189,7 +191,7 @@ function initialCluster(read: Reader, name: string, own: readonly string[]): Map
   for (const part of text.split(",")) {
     const equals = part.indexOf("=");
     if (equals < 1)
-      throw new SettingsError(
+      throw new UsageError(
         `--initial-cluster: ${JSON.stringify(part)} has to be name=url, such as n1=http://10.0.0.1:2380`,
       );
     const member = part.slice(0, equals);
@@ -198,16 +200,16 @@ function initialCluster(read: Reader, name: string, own: readonly string[]): Map
   }
   const listed = members.get(name);
   if (listed === undefined)
-    throw new SettingsError(
+    throw new UsageError(
       `--initial-cluster does not name this member, ${name}: it has ${[...members.keys()].join(", ")}`,
     );
   if (nodeOf(listed) !== nodeOf(own))
-    throw new SettingsError(
+    throw new UsageError(
       `--initial-cluster has ${name} at ${listed.join(",")}, but --initial-advertise-peer-urls is ${own.join(",")}: they have to agree`,
     );
   const nodes = [...members.values()].map(nodeOf);
   if (new Set(nodes).size < nodes.length)
-    throw new SettingsError("--initial-cluster has two members at the same URLs");
+    throw new UsageError("--initial-cluster has two members at the same URLs");
   return members;
 }
 
@@ -220,7 +222,7 @@ function retention(read: Reader): Retention | undefined {
   }
   const match = /^(\d+)(ms|s|m|h|)$/.exec(text);
   if (match === null)
-    throw new SettingsError(
+    throw new UsageError(
       `--auto-compaction-retention ${JSON.stringify(text)} has to be a time such as 30m or 1h`,
     );
   const units: { readonly [unit: string]: number } = { ms: 1, s: 1e3, m: 6e4, h: 36e5, "": 36e5 };
@@ -232,7 +234,7 @@ function compactionInterval(read: Reader): Nanos {
   const name = "auto-compaction-interval";
   const ms = read.duration(name);
   if (ms >= 100 && ms <= 24 * 36e5) return Math.round(ms * MILLISECOND);
-  throw new SettingsError(`--${name} ${JSON.stringify(read.text(name))} has to be from 100ms to 24h`);
+  throw new UsageError(`--${name} ${JSON.stringify(read.text(name))} has to be from 100ms to 24h`);
 }
 
 function parseUrl(name: string, text: string): URL {
@@ -241,7 +243,7 @@ function parseUrl(name: string, text: string): URL {
     url !== undefined && /^https?:$/.test(url.protocol) && url.pathname === "/" && url.search === "";
   // `URL` drops a port that is the scheme's default.
   if (sound && url.port !== "") return url;
-  throw new SettingsError(`--${name}: ${JSON.stringify(text)} has to be http(s)://host:port`);
+  throw new UsageError(`--${name}: ${JSON.stringify(text)} has to be http(s)://host:port`);
 }
 
 class Reader {
@@ -263,7 +265,7 @@ class Reader {
     const text = this.text(name);
     const value = Number(text);
     if (/^\d+$/.test(text) && value >= low && value <= high) return value;
-    throw new SettingsError(`--${name} ${JSON.stringify(text)} has to be an integer from ${low} to ${high}`);
+    throw new UsageError(`--${name} ${JSON.stringify(text)} has to be an integer from ${low} to ${high}`);
   }
 
   /** Milliseconds. */
@@ -272,26 +274,26 @@ class Reader {
     // etcd's file has nanoseconds.
     const value = /^\d{7,}$/.test(text) ? Number(text) / MILLISECOND : parseDuration(text);
     if (value !== undefined) return value;
-    throw new SettingsError(`--${name} ${JSON.stringify(text)} has to be a time such as 5s or 10m`);
+    throw new UsageError(`--${name} ${JSON.stringify(text)} has to be a time such as 5s or 10m`);
   }
 
   list(name: string): readonly string[] {
     const parts = this.text(name).split(",");
     if (!parts.includes("")) return parts;
-    throw new SettingsError(`--${name} ${JSON.stringify(this.text(name))} has an empty item`);
+    throw new UsageError(`--${name} ${JSON.stringify(this.text(name))} has an empty item`);
   }
 
   choice<C extends string>(name: string, choices: readonly C[]): C {
     const text = this.text(name);
     const found = choices.find((choice) => choice === text);
     if (found !== undefined) return found;
-    throw new SettingsError(`--${name} ${JSON.stringify(text)} has to be one of ${choices.join(", ")}`);
+    throw new UsageError(`--${name} ${JSON.stringify(text)} has to be one of ${choices.join(", ")}`);
   }
 
   flag(name: string): boolean {
     const text = this.optional(name) ?? "false";
     if (text === "true" || text === "false") return text === "true";
-    throw new SettingsError(`--${name} ${JSON.stringify(text)} has to be true or false`);
+    throw new UsageError(`--${name} ${JSON.stringify(text)} has to be true or false`);
   }
 
   /** `listen`: an address of this machine, or localhost: other names may come to mean something else. */
@@ -301,7 +303,7 @@ class Reader {
     const urls = text.split(",").map((part) => parseUrl(name, part));
     for (const { hostname } of urls)
       if (listen && hostname !== "localhost" && !/^[\d.]+$|^\[/.test(hostname))
-        throw new SettingsError(`--${name}: ${hostname} has to be an IP address, or localhost`);
+        throw new UsageError(`--${name}: ${hostname} has to be an IP address, or localhost`);
     return urls;
   }
 
@@ -311,14 +313,14 @@ class Reader {
     );
     const clientCertAuth = this.flag(`${prefix}client-cert-auth`);
     if ((cert === undefined) !== (key === undefined))
-      throw new SettingsError(`--${prefix}cert-file and --${prefix}key-file have to be given together`);
+      throw new UsageError(`--${prefix}cert-file and --${prefix}key-file have to be given together`);
     if (clientCertAuth && ca === undefined)
-      throw new SettingsError(`--${prefix}client-cert-auth needs --${prefix}trusted-ca-file`);
+      throw new UsageError(`--${prefix}client-cert-auth needs --${prefix}trusted-ca-file`);
     const secure = urls.filter(({ protocol }) => protocol === "https:").length;
     if (secure > 0 && secure < urls.length)
-      throw new SettingsError("http and https URLs cannot be mixed in one list");
+      throw new UsageError("http and https URLs cannot be mixed in one list");
     if (secure > 0 && cert === undefined)
-      throw new SettingsError(`an https URL needs --${prefix}cert-file and --${prefix}key-file`);
+      throw new UsageError(`an https URL needs --${prefix}cert-file and --${prefix}key-file`);
     if (cert === undefined || key === undefined || secure === 0) return undefined;
     return {
       get cert() {
@@ -340,7 +342,7 @@ class Reader {
     try {
       return new TextFile(path);
     } catch (error) {
-      throw new SettingsError(`--${name}: ${(error as Error).message}`);
+      throw new UsageError(`--${name}: ${(error as Error).message}`);
     }
   }
 }

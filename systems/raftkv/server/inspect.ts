@@ -1,8 +1,10 @@
 /** What lies in a data directory, and whether a member could start from it. Reads only; also while a member runs. */
+
 import fs from "node:fs";
 import { join, resolve } from "node:path";
 import type { Disk } from "../../../core/runtime/runtime.ts";
 import { DiskError } from "../../../core/runtime/runtime.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { LiveDisk } from "../live/disk.ts";
 import { EventLoop } from "../live/event-loop.ts";
 import { hexId, type Identity, readIdentity } from "../live/identity.ts";
@@ -12,11 +14,6 @@ import { SnapshotError } from "../node/snapshot-format.ts";
 import { WAL_DIRECTORY, WalError } from "../node/wal.ts";
 import { readSegment, type WalRecord } from "../node/wal-format.ts";
 
-/** There is no such directory, or it is no member's. */
-export class NoDataDirectory extends Error {
-  override readonly name = "NoDataDirectory";
-}
-
 export interface Inspection {
   /** What was found, line by line. */
   readonly lines: readonly string[];
@@ -24,11 +21,11 @@ export interface Inspection {
   readonly damage: string | undefined;
 }
 
-/** Throws NoDataDirectory. */
+/** Throws UsageError. */
 export function inspect(dataDirectory: string): Inspection {
   const directory = resolve(dataDirectory);
   const identity = readIdentity(directory);
-  if (identity === undefined) throw new NoDataDirectory(`${directory} is not the data directory of a member`);
+  if (identity === undefined) throw new UsageError(`${directory} is not the data directory of a member`);
   const disk = new LiveDisk(directory, new EventLoop(() => {}));
   const lines = [
     `${directory}: member ${hexId(identity.member)} (${identity.name}) of cluster ${hexId(identity.clusterId)}`,

@@ -2,11 +2,12 @@ import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
+import { UsageError } from "../../../core/usage-error.ts";
 import { snapshotBlobs } from "../api/snapshot-stream.ts";
 import { Store } from "../kv/store.ts";
 import { LiveTestbed } from "../live/testing/testbed.ts";
 import { framesOf } from "../node/snapshot-format.ts";
-import { restoreSnapshot, SnapshotFileError, snapshotStatus } from "./saved-snapshot.ts";
+import { restoreSnapshot, snapshotStatus } from "./saved-snapshot.ts";
 
 const home = fs.mkdtempSync(join(tmpdir(), "faultline-snapshot-"));
 afterAll(() => fs.rmSync(home, { recursive: true }));
@@ -42,10 +43,10 @@ describe("a snapshot in a file", () => {
     const dataDirectory = join(home, "never");
     const refuse = (contents: Uint8Array) => {
       fs.writeFileSync(bad, contents);
-      expect(() => snapshotStatus(bad)).toThrow(SnapshotFileError);
+      expect(() => snapshotStatus(bad)).toThrow(UsageError);
       const initialCluster = new Map([["n1", ["http://127.0.0.1:2380"]]]);
       const restoration = { snapshot: bad, name: "n1", dataDirectory, initialCluster, token: "t" };
-      expect(() => restoreSnapshot(restoration)).toThrow(SnapshotFileError);
+      expect(() => restoreSnapshot(restoration)).toThrow(UsageError);
     };
     for (let at = 0; at < bytes.length; at += 97) {
       const copy = Buffer.from(bytes);

@@ -2,9 +2,11 @@
  * A snapshot in a file of its own: fetched from a member, looked at, made the beginning of a new cluster. The file is
  * what the Maintenance service streams, also to etcdctl: frames, zeros, SHA-256.
  */
+
 import { createHash } from "node:crypto";
 import fs from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { UsageError } from "../../../core/usage-error.ts";
 import { DIGEST_BYTES, SECTOR_BYTES } from "../api/snapshot-stream.ts";
 import { makeDirectoryNow, syncNamesNow } from "../live/disk.ts";
 import { type Founding, foundedId, founders } from "../live/founding.ts";
@@ -24,11 +26,6 @@ import { WAL_DIRECTORY } from "../node/wal.ts";
 
 const BLOCK_BYTES = 1 << 20;
 
-/** The file cannot be used: it is missing, damaged, or none of ours. */
-export class SnapshotFileError extends Error {
-  override readonly name = "SnapshotFileError";
-}
-
 export interface SnapshotStatus {
   /** Of the state in it, equal for equal states. 32 bits. */
   readonly hash: number;
@@ -38,7 +35,7 @@ export interface SnapshotStatus {
   readonly totalSize: number;
 }
 
-/** Reads all of it. Throws SnapshotFileError unless it is whole. */
+/** Reads all of it. Throws UsageError unless it is whole. */
 export function snapshotStatus(path: string): SnapshotStatus {
   const file = new SnapshotFile(path);
   try {
@@ -64,14 +61,12 @@ export interface Restoration extends Founding {
 
 /**
  * Makes the data directory of a founder of a new cluster that begins with the state in a snapshot. Every founder has
- * to be restored from the same file. Writes nothing unless the file is whole: throws SnapshotFileError.
+ * to be restored from the same file. Writes nothing unless the file is whole: throws UsageError.
  */
 export function restoreSnapshot(restoration: Restoration): Identity {
   const directory = resolve(restoration.dataDirectory);
   if (fs.existsSync(directory))
-    throw new SnapshotFileError(
-      `${directory} exists already: a restored member needs a directory of its own`,
-    );
+    throw new UsageError(`${directory} exists already: a restored member needs a directory of its own`);
   const file = new SnapshotFile(restoration.snapshot);
   const aside = `${directory}.restoring`;
   try {
@@ -102,7 +97,7 @@ export function restoreSnapshot(restoration: Restoration): Identity {
   }
 }
 
-/** Throws SnapshotFileError unless what was written there is a whole snapshot. */
+/** Throws UsageError unless what was written there is a whole snapshot. */
 export function checkSnapshot(path: string): void {
   const file = new SnapshotFile(path);
   try {
@@ -119,13 +114,13 @@ class SnapshotFile {
   readonly #path: string;
   readonly #descriptor: number;
 
-  /** Throws SnapshotFileError unless the file is as long as it should be, and checks out as a whole. */
+  /** Throws UsageError unless the file is as long as it should be, and checks out as a whole. */
   constructor(path: string) {
     this.#path = path;
     try {
       this.#descriptor = fs.openSync(path, "r");
     } catch (error) {
-      throw new SnapshotFileError(`the snapshot cannot be read: ${(error as Error).message}`);
+      throw new UsageError(`the snapshot cannot be read: ${(error as Error).message}`);
     }
     try {
       this.size = fs.fstatSync(this.#descriptor).size;
@@ -140,7 +135,7 @@ class SnapshotFile {
     fs.closeSync(this.#descriptor);
   }
 
-  /** Throws SnapshotFileError if it makes no sense. */
+  /** Throws UsageError if it makes no sense. */
   decode(): DecodedSnapshot {
     const decoder = new SnapshotDecoder({ bug: "" });
     try {
@@ -151,7 +146,7 @@ class SnapshotFile {
     }
   }
 
-  /** Throws SnapshotFileError where one is missing. */
+  /** Throws UsageError where one is missing. */
   *frames(): Generator<Uint8Array, void> {
     const end = this.size - DIGEST_BYTES;
     for (let at = 0; ; ) {
@@ -203,7 +198,7 @@ class SnapshotFile {
     return bytes;
   }
 
-  #wrong(what: string): SnapshotFileError {
-    return new SnapshotFileError(`${this.#path} is not a complete snapshot: ${what}`);
+  #wrong(what: string): UsageError {
+    return new UsageError(`${this.#path} is not a complete snapshot: ${what}`);
   }
 }

@@ -3,12 +3,9 @@
  * (`FAULTLINE_DATA_DIR`, or `ETCD_DATA_DIR` for what etcd's own images set), or in a YAML file, the earlier of these
  * taking precedence over the later.
  */
-import { parse as parseYaml } from "yaml";
 
-/** An error in the server's settings. Its message says what is wrong, and what would be right. */
-export class SettingsError extends Error {
-  override readonly name = "SettingsError";
-}
+import { parse as parseYaml } from "yaml";
+import { UsageError } from "../../../core/usage-error.ts";
 
 export interface Setting {
   readonly name: string;
@@ -223,18 +220,18 @@ const SECTIONS: { readonly [section: string]: string } = {
   "peer-transport-security": "peer-",
 };
 
-/** Throws SettingsError. */
+/** Throws UsageError. */
 export function fromFile(text: string, path: string): Given {
   const given = new Map<string, string>();
   let document: unknown;
   try {
     document = parseYaml(text);
   } catch (error) {
-    throw new SettingsError(`${path} is not YAML: ${(error as Error).message.split("\n")[0]}`);
+    throw new UsageError(`${path} is not YAML: ${(error as Error).message.split("\n")[0]}`);
   }
   const add = (fields: unknown, prefix: string): void => {
     if (typeof fields !== "object" || fields === null || Array.isArray(fields))
-      throw new SettingsError(`${path} has to be a mapping of settings`);
+      throw new UsageError(`${path} has to be a mapping of settings`);
     for (const [field, value] of Object.entries(fields)) {
       const section = SECTIONS[field];
       if (section !== undefined && prefix === "") {
@@ -243,10 +240,10 @@ export function fromFile(text: string, path: string): Given {
       }
       const name = `${prefix}${field}`;
       if (!byName.has(name))
-        throw new SettingsError(`${path}: there is no setting ${JSON.stringify(field)}${suggestion(name)}`);
+        throw new UsageError(`${path}: there is no setting ${JSON.stringify(field)}${suggestion(name)}`);
       const isList = Array.isArray(value) && name === "log-outputs";
       if (typeof value === "object" && !isList)
-        throw new SettingsError(`${path}: ${field} has to be a string, a number or a boolean`);
+        throw new UsageError(`${path}: ${field} has to be a string, a number or a boolean`);
       given.set(name, String(value));
     }
   };

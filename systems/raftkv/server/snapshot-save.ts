@@ -1,7 +1,9 @@
 /** Fetches the state of a member, as etcdctl does. */
+
 import fs from "node:fs";
 import { dirname } from "node:path";
 import { ChannelCredentials, Metadata } from "@grpc/grpc-js";
+import type { Certificates } from "../../../cluster/attached/certificates.ts";
 import { AuthClient, MaintenanceClient, type SnapshotResponse } from "../../etcd/protocol/generated/rpc.ts";
 import { syncNamesNow } from "../live/disk.ts";
 import { checkSnapshot } from "./saved-snapshot.ts";
@@ -10,13 +12,13 @@ export interface Source {
   /** "host:port" */
   readonly address: string;
   /** PEM texts; undefined for a connection in the clear. */
-  readonly tls: { readonly ca?: string; readonly cert?: string; readonly key?: string } | undefined;
+  readonly tls: Certificates | undefined;
   readonly user: { readonly name: string; readonly password: string } | undefined;
 }
 
 const DEADLINE_MS = 10_000;
 
-/** Rejects with an error of gRPC's, of the file system's, or SnapshotFileError; then the file is not there. */
+/** Rejects with an error of gRPC's, of the file system's, or UsageError; then the file is not there. */
 export async function saveSnapshot(source: Source, path: string): Promise<void> {
   const { address, tls } = source;
   const pem = (text: string | undefined) => (text === undefined ? null : Buffer.from(text));
