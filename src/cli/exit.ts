@@ -18,7 +18,11 @@ export function killIfStuck(target: number, seconds = 1): ChildProcess {
       left=$((left - cost))
       [ $left -gt 0 ] || { kill -KILL ${target}; break; }
     done`;
-  return spawn("sh", ["-c", watch], { cwd: "/", env: { PATH: env.PATH }, stdio: ["pipe", "ignore", "ignore"] });
+  return spawn("sh", ["-c", watch], {
+    cwd: "/",
+    env: { PATH: env.PATH },
+    stdio: ["pipe", "ignore", "ignore"],
+  });
 }
 
 // Node's exit waits for every thread, also for one that is blocked in a system call, and then no code of ours runs.
