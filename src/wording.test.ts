@@ -82,7 +82,8 @@ it("keeps it out of what is listed", () => {
 
 /** Words that were names once, and the files that keep one as a deprecated alias, a stored key or a label of a seed. */
 const RETIRED: readonly (readonly [words: RegExp, keptIn?: RegExp])[] = [
-  [/^(moats?|custody|casings?|misfits?|judg(e|es|ed|ements?)|spoil(s|t|ed)|unspoil|bite|bitten|biting)$/],
+  [/^(moats?|custody|casings?|judg(e|es|ed|ements?)|spoil(s|t|ed)|unspoil|bite|bitten|biting)$/],
+  [/^misfits?$/, /^reports\/certificate\/evidence\.ts$/],
   [/^ties$/, /^core\/runtime\/agenda\.ts$/],
   [/^blows?$/, /^nemesis\/(aimed\/calls|consensus\/triggered)\.ts$/],
   [/^parcels?$/, /^src\/campaign\/executor\/queue\/|queue\.system\.ts$/],

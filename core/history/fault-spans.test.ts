@@ -13,5 +13,5 @@ it.each([
     5s nemesis invoke heal-${fault}
     6s nemesis ok     heal-${fault} {"bites":1}
   `);
-  expect(faultSpans(history)).toMatchObject([{ until }]);
+  expect(faultSpans(history)).toMatchObject([{ until, hits: 1, bites: 1 }]);
 });

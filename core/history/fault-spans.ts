@@ -22,6 +22,8 @@ export interface FaultSpan {
   readonly healed: Json;
   /** The number of visible effects, if the fault counted them. */
   readonly hits: number | undefined;
+  /** @deprecated Use {@link hits}. */
+  readonly bites: number | undefined;
   /** Why the fault could not be injected; undefined if it was. */
   readonly refused: string | undefined;
 }
@@ -48,13 +50,15 @@ export function faultSpans(history: History): FaultSpan[] {
     if (position === undefined) return;
     open.delete(fault);
     const span = spans[position] as FaultSpan;
-    const hits = fields(healed).bites;
+    const { bites } = fields(healed);
+    const hits = typeof bites === "number" ? bites : undefined;
     spans[position] = {
       ...span,
       // Links work as soon as the heal is invoked. A node that was down is back only when its start completes.
       until: isInstant(fault, span.did) ? span.until : span.cut.length > 0 ? begunAt : until,
       healed,
-      hits: typeof hits === "number" ? hits : undefined,
+      hits,
+      bites: hits,
     };
   };
   for (const event of history.nemesis) {
@@ -120,6 +124,7 @@ function begun(fault: string, event: Op, end: Nanos): FaultSpan {
     did: event.value as Json,
     healed: null,
     hits: undefined,
+    bites: undefined,
     refused: undefined,
   };
 }

@@ -7,7 +7,7 @@ import type { LeaseSignature } from "../../checkers/coordination/lease.ts";
 import type { LockSignature } from "../../checkers/coordination/mutual-exclusion.ts";
 import type { Operation, OperationOf } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import { type Evidence, inTime, type Named, nameOf } from "./evidence.ts";
+import { type Evidence, inTime, type Named, nameOf, withObjection } from "./evidence.ts";
 import type { Step } from "./verifier.ts";
 
 const SECOND = 1_000_000_000;
@@ -27,7 +27,7 @@ export function evidenceOfLock(
     const { f, output } = operation;
     if (f === "acquire")
       return [
-        { ...inTime(operation as Operation, swap(LOCK, null, taken(output.fence))), objection: STILL_HELD },
+        withObjection(inTime(operation as Operation, swap(LOCK, null, taken(output.fence))), STILL_HELD),
         ...endOfHold(client, operation),
       ];
     if (f !== "increment" || !output.written) return [];

@@ -12,7 +12,7 @@ import {
   type WatchSignature,
 } from "../../checkers/watch/signature.ts";
 import type { Operation, OperationOf } from "../../core/history/history.ts";
-import { atRevision, type Evidence, type Named, nameOf } from "./evidence.ts";
+import { atRevision, type Evidence, type Named, nameOf, withObjection } from "./evidence.ts";
 import type { Step } from "./verifier.ts";
 
 type Reply = OperationOf<EtcdSignature, "range" | "put" | "delete" | "txn"> & { readonly type: "ok" };
@@ -113,7 +113,10 @@ function evidenceOfStream(
       order: "revision",
       operations: [
         atRevision(words, revision, [["append", asked ? share : "unrequested events", words]]),
-        { ...atRevision(`${name}, up to revision ${end}`, end + 0.5, [["list", share, heard]]), objection },
+        withObjection(
+          atRevision(`${name}, up to revision ${end}`, end + 0.5, [["list", share, heard]]),
+          objection,
+        ),
       ],
     };
   });
