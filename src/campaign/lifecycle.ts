@@ -1,4 +1,5 @@
 /** How a campaign of any kind is started, resumed, and merged from its shards. */
+import { linkedFolder } from "../store/run-files.ts";
 import { realpathSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import type { z } from "zod";
@@ -153,6 +154,14 @@ export async function merge<Settings, Entry, Outcome, Event>(
 }
 
 const NOTHING: Spent = { seconds: 0, cpuSeconds: 0 };
+
+/** The store that holds a campaign's directory. Throws UsageError. */
+export function storeOfResumed(path: string): string {
+  const { store } = CampaignDirectory.open(path);
+  const link = linkedFolder(store);
+  if (link === undefined) return store;
+  throw new UsageError(`${link} is a link, which could lead out of the store of ${path}; if you trust it, add --store ${quote(store)}`);
+}
 
 function originOf({ campaign: { started, shard = WHOLE } }: CampaignDirectory): Origin {
   return { started, shard };

@@ -1,5 +1,6 @@
 /** What the commands of campaigns share: their flags as a session, and its events as text. */
 
+import { storeOfResumed } from "../campaign/lifecycle.ts";
 import { env, stderr, stdout } from "node:process";
 import type { Command } from "commander";
 import { UsageError } from "../../core/usage-error.ts";
@@ -9,11 +10,9 @@ import { parseAddress, type QueueAddress } from "../campaign/executor/queue/addr
 import type { Progress } from "../campaign/progress.ts";
 import type { CampaignEvent, Session } from "../campaign/session.ts";
 import { jobsOf } from "../flags/limits.ts";
-import { quote } from "../run/repeat-line.ts";
 import { parseShard, shardName } from "../settings/shard.ts";
 import { seconds } from "../settings/spellings.ts";
 import { CampaignDirectory } from "../store/campaign-directory.ts";
-import { linkedFolder } from "../store/run-files.ts";
 import { confirmFaults, isAttachOption } from "./attach.ts";
 import { abortOnSignal } from "./interrupt.ts";
 import { givenOptions, warnIfGiven } from "./options.ts";
@@ -77,13 +76,7 @@ export function campaignFlags(command: Command, mayChange: readonly string[] = [
   if (fixed !== undefined)
     throw new UsageError(`${fixed}: a ${command.name()} that is resumed keeps its settings; leave it out`);
   if (!CampaignDirectory.isAt(path) || given.some(({ long }) => long === "--store")) return command.opts();
-  const { store } = CampaignDirectory.open(path);
-  const link = linkedFolder(store);
-  if (link !== undefined)
-    throw new UsageError(
-      `${link} is a link, which could lead out of the store of ${path}; if you trust it, add --store ${quote(store)}`,
-    );
-  return { ...command.opts<CampaignFlags>(), store };
+  return { ...command.opts<CampaignFlags>(), store: storeOfResumed(path) };
 }
 
 /** The session that the flags ask for. `show` prints the events that are not common to all campaigns. Throws UsageError. */

@@ -1,32 +1,17 @@
 /** The flags that look into the code of guests: `--inspect` and `--coverage`. */
+import { type InspectFlags, PORT, inspectionOf } from "../flags/inspect.ts";
 import { relative } from "node:path";
 import { stderr } from "node:process";
 import { type Command, Option } from "commander";
-import type { Stop } from "../../cluster/guest/debugger.ts";
 import type { Coverage } from "../../core/coverage.ts";
-import type { Plan } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
-import { SECOND } from "../../core/runtime/runtime.ts";
-import { UsageError } from "../../core/usage-error.ts";
-import { at, counted } from "../../reports/html/format.ts";
+import { at } from "../../reports/html/format.ts";
 import type { Replay, Replayable } from "../run/replay.ts";
-import { guestsOf, stepsOf } from "../run/stops.ts";
-import { natural } from "../settings/numbers.ts";
-import { seconds } from "../settings/spellings.ts";
 import { writeCoverage } from "../store/coverage-file.ts";
 import { project } from "./project.ts";
 import { printable, warn } from "./terminal.ts";
 
-export interface InspectFlags {
-  readonly inspect?: boolean;
-  readonly inspectPort?: string;
-  readonly step?: string;
-  readonly at?: string;
-  readonly on?: string;
-}
 
-const PORT = 9229;
-const LAST_PORT = 65_535;
 
 export function addInspectOptions(command: Command): Command {
   command.option("--inspect", "wait for Chrome or VS Code, and stop in the code of a Node program");
@@ -52,13 +37,7 @@ export function printCoverage(coverage: Coverage | undefined, result: RunResult 
 
 /** Replays under a debugger. Rejects with UsageError. */
 export async function inspected(run: Replayable, flags: InspectFlags): Promise<Replay> {
-  const port = natural("--inspect-port", flags.inspectPort ?? String(PORT), 0);
-  if (port > LAST_PORT) throw new UsageError(`--inspect-port: ${port} is no port; give 0 to ${LAST_PORT}`);
-  const guests = requireGuests(run.plan);
-  if (flags.on !== undefined && !guests.includes(flags.on))
-    throw new UsageError(`--on: ${flags.on} runs no Node program; give one of ${guests.join(", ")}`);
-  const moment = momentOf(run, flags);
-  const stop = flags.on === undefined ? moment : { ...moment, nodes: [flags.on] };
+  const { port, stop } = inspectionOf(run, flags, project(), say);
   const { GuestDebugger } = await import("../../cluster/guest/debugger.ts");
   const session = await GuestDebugger.open(port, stop, {
     listening: () => say("Waiting for a debugger: open chrome://inspect, or attach VS Code to this port."),
@@ -77,31 +56,7 @@ export async function inspected(run: Replayable, flags: InspectFlags): Promise<R
   }
 }
 
-function requireGuests(plan: Plan): string[] {
-  const guests = guestsOf(plan, project());
-  if (guests.length > 0) return guests;
-  throw new UsageError(
-    `--inspect: ${plan.system} runs no Node program as a guest; to debug the process itself, use node --inspect-brk`,
-  );
-}
 
-/** Lists the steps of the finding, if it stops at one. */
-function momentOf({ directory }: Replayable, flags: InspectFlags): Stop {
-  const time = seconds("--at", flags.at);
-  if (time !== undefined) return { time: Math.round(time * SECOND), nodes: [] };
-  const steps = directory === undefined ? [] : stepsOf(directory.readWhatFits(), project());
-  if (flags.step === undefined && steps.length === 0) return { time: 0, nodes: [] };
-  const number = natural("--step", flags.step ?? "1", 1);
-  const step = steps[number - 1];
-  if (step === undefined) {
-    const why = directory ? `this run has ${counted(steps.length, "step")}` : "steps need a run directory";
-    throw new UsageError(
-      `--step: ${why}; give ${steps.length > 0 ? "one of them, or " : ""}a time with --at`,
-    );
-  }
-  for (const [i, each] of steps.entries()) say(`${each === step ? ">" : " "} ${i + 1}. ${each.text}`);
-  return step;
-}
 
 function say(line: string): void {
   stderr.write(`${printable(line)}\n`);

@@ -1,16 +1,11 @@
 /** The flags of `maelstrom test`. */
 
 import { type Command, Option } from "commander";
-import { join as shellWords } from "shlex";
-import { UsageError } from "../../core/usage-error.ts";
 import { DISTRIBUTIONS } from "../../systems/maelstrom/options.ts";
 import { TOPOLOGIES } from "../../systems/maelstrom/topology.ts";
 import { maelstromWorkloads } from "../../workloads/maelstrom/index.ts";
-import { MAELSTROM_PREFIX } from "../project/load.ts";
 import { collect } from "./options.ts";
 
-/** Hyphens and dashes that editors and web pages put in the place of "-". */
-const DASHES = /[\u2010-\u2015\u2212]/;
 
 export function addMaelstromOptions(command: Command): Command {
   return command
@@ -60,24 +55,4 @@ export function addMaelstromOptions(command: Command): Command {
     .option("--set <path=value>", "any other setting of the plan, such as timeout=2", collect);
 }
 
-/** What `--system` says for a program. */
-export function programOf(bin: string, args: readonly string[]): string {
-  return MAELSTROM_PREFIX + shellWords([bin, ...args]);
-}
 
-/** Such a word would be passed to the program, and the test would run without the flag. Throws UsageError. */
-export function refuseDashes(words: readonly string[]): void {
-  const end = words.indexOf("--");
-  const wrong = words
-    .slice(0, end < 0 ? undefined : end)
-    .find(
-      (word) =>
-        DASHES.test(word[0] ?? "") || (word.startsWith("-") && DASHES.test(word.split("=")[0] as string)),
-    );
-  if (wrong === undefined) return;
-  const name = wrong.split(DASHES).join("-").replace(/^-+/, "");
-  const dash = wrong.includes("\u2013") ? "an en dash" : "a typographic dash";
-  throw new UsageError(
-    `${wrong} has ${dash} in it, and is not a flag; type ${name.length === 1 ? "-" : "--"}${name}`,
-  );
-}

@@ -12,13 +12,8 @@ import { type PlanFlags, planInput } from "../flags/plan.ts";
 import { isDeterministic } from "../registry.ts";
 import { differenceOfTwoRuns, newRun, storedRun } from "../run/replay.ts";
 import { withDefaults } from "../run/resolve.ts";
-import {
-  addInspectOptions,
-  coverageOption,
-  type InspectFlags,
-  inspected,
-  printCoverage,
-} from "./debugging.ts";
+import { addInspectOptions, coverageOption, inspected, printCoverage } from "./debugging.ts";
+import type { InspectFlags } from "../flags/inspect.ts";
 import { addJsonOption, printJson } from "./output.ts";
 import { addPlanOptions } from "./plan-options.ts";
 import { context, gate, project } from "./project.ts";

@@ -14,6 +14,11 @@ const slowOwners: PlanInput = {
   seed: 1,
 };
 
+const twoHolders = [
+  { checker: "mutual-exclusion", anomaly: "lost update under lock" },
+  { checker: "mutual-exclusion", anomaly: "write behind the fence" },
+];
+
 export const lockScenarios: readonly Scenario[] = [
   {
     name: "lock-outlived",
@@ -28,10 +33,7 @@ export const lockScenarios: readonly Scenario[] = [
     broken: {
       way: "the holder writes unconditionally",
       settings: { "workloadOptions.guard": "none" },
-      failures: [
-        { checker: "mutual-exclusion", anomaly: "lost update under lock" },
-        { checker: "mutual-exclusion", anomaly: "write behind the fence" },
-      ],
+      failures: twoHolders,
     },
     right: { way: "each write carries a fencing token", settings: { "workloadOptions.guard": "fence" } },
   },
@@ -47,10 +49,7 @@ export const lockScenarios: readonly Scenario[] = [
     broken: {
       way: "the holder checks, then writes",
       settings: { "workloadOptions.guard": "check" },
-      failures: [
-        { checker: "mutual-exclusion", anomaly: "lost update under lock" },
-        { checker: "mutual-exclusion", anomaly: "write behind the fence" },
-      ],
+      failures: twoHolders,
     },
     right: { way: "the check is a condition of the write", settings: { "workloadOptions.guard": "fence" } },
   },

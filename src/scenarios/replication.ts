@@ -16,6 +16,17 @@ const leaderCutOff: PlanInput = {
   seed: 1,
 };
 
+const partitioned = {
+      workload: "register",
+      // A serializable read is answered by any member alone.
+      workloadOptions: { staleRead: 0 },
+      nodes: 3,
+      concurrency: 6,
+      rate: 20,
+      timeout: 1,
+      faults: ["partition"],
+};
+
 export const replicationScenarios: readonly Scenario[] = [
   {
     name: "split-brain",
@@ -73,14 +84,7 @@ export const replicationScenarios: readonly Scenario[] = [
     remedy:
       "Enable check-quorum: a leader steps down after an election timeout without a majority (Ongaro's thesis, 6.2).",
     plan: {
-      workload: "register",
-      // A serializable read is answered by any member alone.
-      workloadOptions: { staleRead: 0 },
-      nodes: 3,
-      concurrency: 6,
-      rate: 20,
-      timeout: 1,
-      faults: ["partition"],
+      ...partitioned,
       target: "deaf",
       faultInterval: 20,
       duration: 40,
@@ -104,14 +108,7 @@ export const replicationScenarios: readonly Scenario[] = [
     remedy:
       "Enable pre-vote: a candidate raises its term only if a majority would vote for it (Ongaro's thesis, 9.6). Check-quorum does not help here.",
     plan: {
-      workload: "register",
-      // A serializable read is answered by any member alone.
-      workloadOptions: { staleRead: 0 },
-      nodes: 3,
-      concurrency: 6,
-      rate: 20,
-      timeout: 1,
-      faults: ["partition"],
+      ...partitioned,
       target: "bridge",
       faultInterval: 10,
       duration: 40,

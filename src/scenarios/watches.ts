@@ -2,6 +2,11 @@
 import type { Scenario } from "./scenario.ts";
 
 const guarantee = "a watch delivers every event, in order";
+const mirror = { workload: "mirror", nodes: 3, rate: 60, seed: 0 };
+const missedEvent = [
+  { checker: "revisions", anomaly: "stale value" },
+  { checker: "revisions", anomaly: "lost write" },
+];
 
 export const watchScenarios: readonly Scenario[] = [
   {
@@ -12,22 +17,11 @@ export const watchScenarios: readonly Scenario[] = [
       "The client lists some keys and then watches them. After a lost connection it watches from the current revision.",
     symptom: "One process keeps a value that was replaced or deleted, until the key changes again.",
     remedy: "Remember the revision of the last event, and resume from the next one.",
-    plan: {
-      workload: "mirror",
-      nodes: 3,
-      rate: 60,
-      faults: ["reset", "kill"],
-      faultInterval: 2,
-      duration: 20,
-      seed: 0,
-    },
+    plan: { ...mirror,       faults: ["reset", "kill"],       faultInterval: 2,       duration: 20, },
     broken: {
       way: "the watch resumes at the current revision",
       settings: { "workloadOptions.resume": "now" },
-      failures: [
-        { checker: "revisions", anomaly: "stale value" },
-        { checker: "revisions", anomaly: "lost write" },
-      ],
+      failures: missedEvent,
     },
     right: {
       way: "it resumes after the last event",
@@ -42,22 +36,11 @@ export const watchScenarios: readonly Scenario[] = [
     symptom: "As in watch-gap, but rare, and one event at a time.",
     remedy:
       "Store the revision of the last applied event, and add one in one place only. Resuming too early is harmless if events are applied by revision.",
-    plan: {
-      workload: "mirror",
-      nodes: 3,
-      rate: 60,
-      faults: ["kill"],
-      faultInterval: 2,
-      duration: 20,
-      seed: 0,
-    },
+    plan: { ...mirror,       faults: ["kill"],       faultInterval: 2,       duration: 20, },
     broken: {
       way: "the watch resumes one revision too late",
       settings: { "workloadOptions.resume": "next-but-one" },
-      failures: [
-        { checker: "revisions", anomaly: "stale value" },
-        { checker: "revisions", anomaly: "lost write" },
-      ],
+      failures: missedEvent,
     },
     right: {
       way: "it resumes after the last event",
@@ -85,10 +68,7 @@ export const watchScenarios: readonly Scenario[] = [
     broken: {
       way: "the next watch starts at the current revision",
       settings: { "workloadOptions.resume": "now" },
-      failures: [
-        { checker: "revisions", anomaly: "stale value" },
-        { checker: "revisions", anomaly: "lost write" },
-      ],
+      failures: missedEvent,
     },
     right: {
       way: "it starts after the last event",
@@ -117,10 +97,7 @@ export const watchScenarios: readonly Scenario[] = [
     broken: {
       way: "the watch resumes at the compaction revision",
       settings: { "workloadOptions.compacted": "go-on" },
-      failures: [
-        { checker: "revisions", anomaly: "stale value" },
-        { checker: "revisions", anomaly: "lost write" },
-      ],
+      failures: missedEvent,
     },
     right: { way: "the client lists all keys again", settings: { "workloadOptions.compacted": "list" } },
   },

@@ -183,12 +183,17 @@ function acceptLine(id: string, { store }: Session): string {
   return `npx faultline accept ${id} --reason TEXT${store === "store" ? "" : ` --store ${quote(store)}`}`;
 }
 
+/** Whether the review may run failing trials again, to store and shrink them. */
+function runsAgain(scope: Scope): boolean {
+  return isDeterministic(scope) && (scope.hunt !== undefined || hasAccepted(scope));
+}
+
 function shrinkBudgetOf(
   sightings: readonly Sighting[],
   scope: Scope,
   { project, shrinkBudget }: Session,
 ): number {
-  if (!isDeterministic(scope) || (scope.hunt === undefined && !hasAccepted(scope))) return 0;
+  if (!runsAgain(scope)) return 0;
   const plans = sightings.map(({ plans: [plan] }) => plan);
   const signatures = sorted(sightings.map(({ violation }) => violation.signature)).length;
   return (
@@ -266,9 +271,9 @@ async function runsOf(
     example &&
     (reduction?.run.original ??
       example.stored ??
-      (isDeterministic(scope) ? await simulator.store(example.plans[0]) : undefined));
+      (runsAgain(scope) ? await simulator.store(example.plans[0]) : undefined));
   const trial = stored && cases.find((each) => each.stored === stored);
-  if (stored && trial && isDeterministic(scope))
+  if (stored && trial && scope.hunt && isDeterministic(scope))
     await storeCallSites(stored, resolve(trial.plans[0], project), project);
   if (reduction === undefined && failing !== undefined) {
     const isNeeded = example === undefined || failing.script !== undefined;

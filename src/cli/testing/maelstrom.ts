@@ -2,10 +2,11 @@
 import { fileURLToPath } from "node:url";
 import { Command } from "commander";
 import type { Run } from "../../../core/runner/run.ts";
+import { programOf } from "../../flags/maelstrom.ts";
 import { withDefaults } from "../../run/resolve.ts";
 import { runInMemory } from "../../run/stored-run.ts";
 import { maelstromInput } from "../../settings/maelstrom.ts";
-import { addMaelstromOptions, programOf } from "../maelstrom-flags.ts";
+import { addMaelstromOptions } from "../maelstrom-flags.ts";
 import { openProject, project } from "../project.ts";
 import { warn } from "../terminal.ts";
 

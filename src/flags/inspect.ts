@@ -1,0 +1,62 @@
+/** Where a debugger listens, and where it stops a replay, as flags say it. */
+import type { Stop } from "../../cluster/guest/debugger.ts";
+import type { Plan } from "../../core/plan.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { counted } from "../../reports/html/format.ts";
+import type { Replayable } from "../run/replay.ts";
+import { guestsOf, stepsOf } from "../run/stops.ts";
+import { natural } from "../settings/numbers.ts";
+import { seconds } from "../settings/spellings.ts";
+import type { Project } from "../project/config.ts";
+
+export interface InspectFlags {
+  readonly inspect?: boolean;
+  readonly inspectPort?: string;
+  readonly step?: string;
+  readonly at?: string;
+  readonly on?: string;
+}
+
+export const PORT = 9229;
+
+const LAST_PORT = 65_535;
+
+/** `say` gets the steps of the finding. Throws UsageError. */
+export function inspectionOf(run: Replayable, flags: InspectFlags, project: Project, say: (line: string) => void): { readonly port: number; readonly stop: Stop } {
+  const port = natural("--inspect-port", flags.inspectPort ?? String(PORT), 0);
+  if (port > LAST_PORT) throw new UsageError(`--inspect-port: ${port} is no port; give 0 to ${LAST_PORT}`);
+  const guests = requireGuests(run.plan, project);
+  if (flags.on !== undefined && !guests.includes(flags.on))
+    throw new UsageError(`--on: ${flags.on} runs no Node program; give one of ${guests.join(", ")}`);
+  const moment = momentOf(run, flags, project, say);
+  const stop = flags.on === undefined ? moment : { ...moment, nodes: [flags.on] };
+return { port, stop };
+}
+
+function requireGuests(plan: Plan, project: Project): string[] {
+  const guests = guestsOf(plan, project);
+  if (guests.length > 0) return guests;
+  throw new UsageError(
+    `--inspect: ${plan.system} runs no Node program as a guest; to debug the process itself, use node --inspect-brk`,
+  );
+}
+
+/** Lists the steps of the finding, if it stops at one. */
+function momentOf({ directory }: Replayable, flags: InspectFlags, project: Project, say: (line: string) => void): Stop {
+  const time = seconds("--at", flags.at);
+  if (time !== undefined) return { time: Math.round(time * SECOND), nodes: [] };
+  const steps = directory === undefined ? [] : stepsOf(directory.readWhatFits(), project);
+  if (flags.step === undefined && steps.length === 0) return { time: 0, nodes: [] };
+  const number = natural("--step", flags.step ?? "1", 1);
+  const step = steps[number - 1];
+  if (step === undefined) {
+    const why = directory ? `this run has ${counted(steps.length, "step")}` : "steps need a run directory";
+    throw new UsageError(
+      `--step: ${why}; give ${steps.length > 0 ? "one of them, or " : ""}a time with --at`,
+    );
+  }
+  for (const [i, each] of steps.entries()) say(`${each === step ? ">" : " "} ${i + 1}. ${each.text}`);
+  return step;
+}
+
