@@ -1,5 +1,5 @@
 /** How a campaign of any kind is started, resumed, and merged from its shards. */
-import { linkedFolder } from "../store/run-files.ts";
+
 import { realpathSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import type { z } from "zod";
@@ -11,6 +11,7 @@ import { configFlags, quote } from "../run/repeat-line.ts";
 import { type Shard, WHOLE } from "../settings/shard.ts";
 import { CampaignDirectory, type Campaign as Stored } from "../store/campaign-directory.ts";
 import { RunDirectory } from "../store/run-directory.ts";
+import { linkedFolder } from "../store/run-files.ts";
 import type { Shards } from "../store/shards.ts";
 import { type Campaign, conduct, type Journal, type Ledger, type Spent } from "./engine.ts";
 import { adoptRun, type Move, parseMoved, type RunNames } from "./executor/moved-run.ts";
@@ -160,7 +161,9 @@ export function storeOfResumed(path: string): string {
   const { store } = CampaignDirectory.open(path);
   const link = linkedFolder(store);
   if (link === undefined) return store;
-  throw new UsageError(`${link} is a link, which could lead out of the store of ${path}; if you trust it, add --store ${quote(store)}`);
+  throw new UsageError(
+    `${link} is a link, which could lead out of the store of ${path}; if you trust it, add --store ${quote(store)}`,
+  );
 }
 
 function originOf({ campaign: { started, shard = WHOLE } }: CampaignDirectory): Origin {

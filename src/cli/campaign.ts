@@ -1,12 +1,12 @@
 /** What the commands of campaigns share: their flags as a session, and its events as text. */
 
-import { storeOfResumed } from "../campaign/lifecycle.ts";
 import { env, stderr, stdout } from "node:process";
 import type { Command } from "commander";
 import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import { QUEUE_TIMEOUT } from "../campaign/executor/open.ts";
 import { parseAddress, type QueueAddress } from "../campaign/executor/queue/address.ts";
+import { storeOfResumed } from "../campaign/lifecycle.ts";
 import type { Progress } from "../campaign/progress.ts";
 import type { CampaignEvent, Session } from "../campaign/session.ts";
 import { jobsOf } from "../flags/limits.ts";

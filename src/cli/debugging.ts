@@ -1,17 +1,16 @@
 /** The flags that look into the code of guests: `--inspect` and `--coverage`. */
-import { type InspectFlags, PORT, inspectionOf } from "../flags/inspect.ts";
+
 import { relative } from "node:path";
 import { stderr } from "node:process";
 import { type Command, Option } from "commander";
 import type { Coverage } from "../../core/coverage.ts";
 import type { RunResult } from "../../core/result.ts";
 import { at } from "../../reports/html/format.ts";
+import { type InspectFlags, inspectionOf, PORT } from "../flags/inspect.ts";
 import type { Replay, Replayable } from "../run/replay.ts";
 import { writeCoverage } from "../store/coverage-file.ts";
 import { project } from "./project.ts";
 import { printable, warn } from "./terminal.ts";
-
-
 
 export function addInspectOptions(command: Command): Command {
   command.option("--inspect", "wait for Chrome or VS Code, and stop in the code of a Node program");
@@ -55,8 +54,6 @@ export async function inspected(run: Replayable, flags: InspectFlags): Promise<R
     session.close();
   }
 }
-
-
 
 function say(line: string): void {
   stderr.write(`${printable(line)}\n`);

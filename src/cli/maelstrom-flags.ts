@@ -6,7 +6,6 @@ import { TOPOLOGIES } from "../../systems/maelstrom/topology.ts";
 import { maelstromWorkloads } from "../../workloads/maelstrom/index.ts";
 import { collect } from "./options.ts";
 
-
 export function addMaelstromOptions(command: Command): Command {
   return command
     .requiredOption("--bin <file>", "the program of a node")
@@ -54,5 +53,3 @@ export function addMaelstromOptions(command: Command): Command {
     .option("-s, --seed <number>", "random seed; in virtual time the same seed repeats the same run")
     .option("--set <path=value>", "any other setting of the plan, such as timeout=2", collect);
 }
-
-

@@ -1,14 +1,13 @@
 /** `faultline serve`: the runs and suites of a store in a browser. */
 
-import { type ServeFlags, startServer } from "../serve/server.ts";
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { stderr, stdout } from "node:process";
 import { Command } from "commander";
+import { type ServeFlags, startServer } from "../serve/server.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { allowOption, storeOption, systemOption } from "./options.ts";
 import { project } from "./project.ts";
-
 
 const LOOPBACK = ["localhost", "127.0.0.1", "::1"];
 
@@ -21,7 +20,7 @@ export function serveCommand(): Command {
     .addOption(allowOption())
     .addOption(storeOption())
     .action(async (flags: ServeFlags) => {
- const { host, store } = flags;
+      const { host, store } = flags;
       const { server, replays } = await startServer(flags, project());
       const address = server.address() as AddressInfo;
       const name = address.family === "IPv6" ? `[${address.address}]` : address.address;
@@ -37,5 +36,3 @@ export function serveCommand(): Command {
       await once(server, "close");
     });
 }
-
-

@@ -4,11 +4,11 @@ import type { Plan } from "../../core/plan.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
+import type { Project } from "../project/config.ts";
 import type { Replayable } from "../run/replay.ts";
 import { guestsOf, stepsOf } from "../run/stops.ts";
 import { natural } from "../settings/numbers.ts";
 import { seconds } from "../settings/spellings.ts";
-import type { Project } from "../project/config.ts";
 
 export interface InspectFlags {
   readonly inspect?: boolean;
@@ -23,7 +23,12 @@ export const PORT = 9229;
 const LAST_PORT = 65_535;
 
 /** `say` gets the steps of the finding. Throws UsageError. */
-export function inspectionOf(run: Replayable, flags: InspectFlags, project: Project, say: (line: string) => void): { readonly port: number; readonly stop: Stop } {
+export function inspectionOf(
+  run: Replayable,
+  flags: InspectFlags,
+  project: Project,
+  say: (line: string) => void,
+): { readonly port: number; readonly stop: Stop } {
   const port = natural("--inspect-port", flags.inspectPort ?? String(PORT), 0);
   if (port > LAST_PORT) throw new UsageError(`--inspect-port: ${port} is no port; give 0 to ${LAST_PORT}`);
   const guests = requireGuests(run.plan, project);
@@ -31,7 +36,7 @@ export function inspectionOf(run: Replayable, flags: InspectFlags, project: Proj
     throw new UsageError(`--on: ${flags.on} runs no Node program; give one of ${guests.join(", ")}`);
   const moment = momentOf(run, flags, project, say);
   const stop = flags.on === undefined ? moment : { ...moment, nodes: [flags.on] };
-return { port, stop };
+  return { port, stop };
 }
 
 function requireGuests(plan: Plan, project: Project): string[] {
@@ -43,7 +48,12 @@ function requireGuests(plan: Plan, project: Project): string[] {
 }
 
 /** Lists the steps of the finding, if it stops at one. */
-function momentOf({ directory }: Replayable, flags: InspectFlags, project: Project, say: (line: string) => void): Stop {
+function momentOf(
+  { directory }: Replayable,
+  flags: InspectFlags,
+  project: Project,
+  say: (line: string) => void,
+): Stop {
   const time = seconds("--at", flags.at);
   if (time !== undefined) return { time: Math.round(time * SECOND), nodes: [] };
   const steps = directory === undefined ? [] : stepsOf(directory.readWhatFits(), project);
@@ -59,4 +69,3 @@ function momentOf({ directory }: Replayable, flags: InspectFlags, project: Proje
   for (const [i, each] of steps.entries()) say(`${each === step ? ">" : " "} ${i + 1}. ${each.text}`);
   return step;
 }
-

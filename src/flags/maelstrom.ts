@@ -27,4 +27,3 @@ export function refuseDashes(words: readonly string[]): void {
     `${wrong} has ${dash} in it, and is not a flag; type ${name.length === 1 ? "-" : "--"}${name}`,
   );
 }
-

@@ -17,14 +17,14 @@ const leaderCutOff: PlanInput = {
 };
 
 const partitioned = {
-      workload: "register",
-      // A serializable read is answered by any member alone.
-      workloadOptions: { staleRead: 0 },
-      nodes: 3,
-      concurrency: 6,
-      rate: 20,
-      timeout: 1,
-      faults: ["partition"],
+  workload: "register",
+  // A serializable read is answered by any member alone.
+  workloadOptions: { staleRead: 0 },
+  nodes: 3,
+  concurrency: 6,
+  rate: 20,
+  timeout: 1,
+  faults: ["partition"],
 };
 
 export const replicationScenarios: readonly Scenario[] = [

@@ -17,7 +17,7 @@ export const watchScenarios: readonly Scenario[] = [
       "The client lists some keys and then watches them. After a lost connection it watches from the current revision.",
     symptom: "One process keeps a value that was replaced or deleted, until the key changes again.",
     remedy: "Remember the revision of the last event, and resume from the next one.",
-    plan: { ...mirror,       faults: ["reset", "kill"],       faultInterval: 2,       duration: 20, },
+    plan: { ...mirror, faults: ["reset", "kill"], faultInterval: 2, duration: 20 },
     broken: {
       way: "the watch resumes at the current revision",
       settings: { "workloadOptions.resume": "now" },
@@ -36,7 +36,7 @@ export const watchScenarios: readonly Scenario[] = [
     symptom: "As in watch-gap, but rare, and one event at a time.",
     remedy:
       "Store the revision of the last applied event, and add one in one place only. Resuming too early is harmless if events are applied by revision.",
-    plan: { ...mirror,       faults: ["kill"],       faultInterval: 2,       duration: 20, },
+    plan: { ...mirror, faults: ["kill"], faultInterval: 2, duration: 20 },
     broken: {
       way: "the watch resumes one revision too late",
       settings: { "workloadOptions.resume": "next-but-one" },

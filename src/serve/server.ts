@@ -4,12 +4,12 @@ import type { Server } from "node:http";
 import { execPath } from "node:process";
 import { program } from "../../cluster/installation.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import type { Project } from "../project/config.ts";
 import { repeatLine } from "../run/repeat-line.ts";
-import { comparisonPage } from "./comparison.ts";
-import { Replays } from "./replays.ts";
 import { natural } from "../settings/numbers.ts";
 import { RunDirectory } from "../store/run-directory.ts";
-import type { Project } from "../project/config.ts";
+import { comparisonPage } from "./comparison.ts";
+import { Replays } from "./replays.ts";
 
 export interface ServeFlags {
   readonly host: string;
@@ -19,39 +19,39 @@ export interface ServeFlags {
 }
 
 /** Rejects with UsageError. */
-export async function startServer({ host, port, store, allow = [] }: ServeFlags, project: Project): Promise<{ readonly server: Server; readonly replays: Replays }> {
-      // Loaded here, since they would slow down the start of every other command.
-      const [{ serve }, { serveApp }] = await Promise.all([
-        import("@hono/node-server"),
-        import("./app.ts"),
-      ]);
-      const { configFile } = project;
-      const files = Object.values(project.systemFiles ?? {});
-      const replays = new Replays([
-        execPath,
-        program("src/cli/main"),
-        "replay",
-        ...(configFile === undefined ? [] : ["--config", configFile]),
-        ...files.flatMap((file) => ["--system", file]),
-        ...allow.flatMap((text) => ["--allow", text]),
-      ]);
-      const app = serveApp({
-        store,
-        names: [host],
-        replays,
-        choices: {
-          systems: project.systems.map(({ name }) => name),
-          places: project.backends.map(({ name }) => name),
-        },
-        repeat: (path) => {
-          const directory = RunDirectory.open(path);
-          return repeatLine(directory.plan(), directory, project);
-        },
-        compare: comparisonPage,
-      });
-      const server = serve({ fetch: app.fetch, hostname: host, port: portOf(port) }) as Server;
-      await listening(server, host, port);
-return { server, replays };
+export async function startServer(
+  { host, port, store, allow = [] }: ServeFlags,
+  project: Project,
+): Promise<{ readonly server: Server; readonly replays: Replays }> {
+  // Loaded here, since they would slow down the start of every other command.
+  const [{ serve }, { serveApp }] = await Promise.all([import("@hono/node-server"), import("./app.ts")]);
+  const { configFile } = project;
+  const files = Object.values(project.systemFiles ?? {});
+  const replays = new Replays([
+    execPath,
+    program("src/cli/main"),
+    "replay",
+    ...(configFile === undefined ? [] : ["--config", configFile]),
+    ...files.flatMap((file) => ["--system", file]),
+    ...allow.flatMap((text) => ["--allow", text]),
+  ]);
+  const app = serveApp({
+    store,
+    names: [host],
+    replays,
+    choices: {
+      systems: project.systems.map(({ name }) => name),
+      places: project.backends.map(({ name }) => name),
+    },
+    repeat: (path) => {
+      const directory = RunDirectory.open(path);
+      return repeatLine(directory.plan(), directory, project);
+    },
+    compare: comparisonPage,
+  });
+  const server = serve({ fetch: app.fetch, hostname: host, port: portOf(port) }) as Server;
+  await listening(server, host, port);
+  return { server, replays };
 }
 
 function portOf(text: string): number {
@@ -68,4 +68,3 @@ async function listening(server: Server, host: string, port: string): Promise<vo
     throw new UsageError(`cannot listen on ${host}:${port} (${reason}); choose another --host or --port`);
   }
 }
-
