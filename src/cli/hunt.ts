@@ -84,7 +84,7 @@ export function huntCommand(): Command {
       "--blind",
       "switch the bug on, but do not aim at it; implied by --budget, --trials, --json FILE and plan flags",
     )
-    .option("--aimed", "aim at the bug also with --system or --json FILE; implied by the next three")
+    .option("--aimed", "aim also with --system or --json FILE; implied by --all, --seeds and --first")
     .option("--all", "aim at every planted bug in turn")
     .option("--seeds <count>", `number of seeds of an aimed hunt (default: ${AIMED_SEEDS})`)
     .option("--first <seed>", "the first seed of an aimed hunt (default: 0)")
