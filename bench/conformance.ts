@@ -1,5 +1,5 @@
 /**
- * Holds the models against recorded histories with known verdicts, and prints the CPU time of the checks. Reads the
+ * Checks the models with recorded histories with known verdicts, and prints the CPU time of the checks. Reads the
  * files as `faultline check` does.
  *
  *   npm run bench:conformance -- HISTORIES

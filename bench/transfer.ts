@@ -67,8 +67,8 @@ for (const name of named.length > 0 ? named : Object.keys(USUAL)) {
   const { workload, plan } = lookUp("bug", name, plantedBugs);
   const { faults = ["partition", "kill", "pause"], raftkv } = USUAL[name] ?? {};
   const settings = { ...plan?.raftkv, ...raftkv, peerTransport: "stream" } as const;
-  const quarry = { name, workload, plan: { ...plan, faults, raftkv: settings } };
-  const { seen } = await hunt(aimedSearch(quarry, 0, play), { limit: HUNT, patience: HUNT, cpu });
+  const target = { name, workload, plan: { ...plan, faults, raftkv: settings } };
+  const { seen } = await hunt(aimedSearch(target, 0, play), { limit: HUNT, patience: HUNT, cpu });
   if (seen === undefined) {
     console.log(`| \`${name}\` | not found in the simulator within ${HUNT} CPU-seconds | | |`);
     continue;
@@ -85,6 +85,6 @@ for (const name of named.length > 0 ? named : Object.keys(USUAL)) {
   for (let i = 0; i < Number(replays); i++)
     if (shows((await replay(small.plan)).result, small.failure)) same++;
   const what = `${small.failure.checker}: ${small.failure.anomaly}`;
-  const struck = schedule.map(({ f }) => faultCall(f).fault).join(", ") || "none";
-  console.log(`| \`${name}\` | ${what} | ${struck} | ${same} of ${replays} |`);
+  const injected = schedule.map(({ f }) => faultCall(f).fault).join(", ") || "none";
+  console.log(`| \`${name}\` | ${what} | ${injected} | ${same} of ${replays} |`);
 }

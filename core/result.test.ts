@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
 import { ineffectiveFaults } from "./result.ts";
 
-const struck = (fault: string, starts: number, bites: number) => ({
+const counted = (fault: string, starts: number, bites: number) => ({
   faults: [{ fault, colour: "#000", starts, bites }],
 });
 
 describe("faults that make several runs vacuous", () => {
-  const onlyPause = [struck("kill", 0, 0), struck("pause", 1, 1)];
+  const onlyPause = [counted("kill", 0, 0), counted("pause", 1, 1)];
 
   it("are those that took effect in no run", () => {
-    const runs = [struck("kill", 2, 0), struck("kill", 1, 1), struck("pause", 3, 0)];
+    const runs = [counted("kill", 2, 0), counted("kill", 1, 1), counted("pause", 3, 0)];
     expect(ineffectiveFaults(runs, { swarm: true })).toEqual(["pause"]);
   });
 
@@ -27,7 +27,7 @@ describe("faults that make several runs vacuous", () => {
   });
 
   it("are all if none was ever started", () => {
-    expect(ineffectiveFaults([struck("kill", 0, 0)], { swarm: true })).toEqual(["kill"]);
+    expect(ineffectiveFaults([counted("kill", 0, 0)], { swarm: true })).toEqual(["kill"]);
     expect(ineffectiveFaults([{ faults: [] }], {})).toEqual([]);
   });
 });

@@ -118,7 +118,7 @@ describe("a leader that is made deaf while it hands over", () => {
     expect((await handover(true, "")).result.validity).toBe("valid");
   });
 
-  it("keeps its office for that long if nobody hears it either", async () => {
+  it("stays leader for that long if nobody hears it either", async () => {
     expect((await handover(false, "lease-survives-transfer")).result.validity).toBe("valid");
   });
 });

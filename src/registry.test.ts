@@ -25,7 +25,7 @@ describe("a plan that cannot be run", () => {
   });
 });
 
-describe("what can strike", () => {
+describe("what can be injected", () => {
   afterEach(() => vi.unstubAllEnvs());
 
   it("is everything in the simulator but what only real stores need", () => {

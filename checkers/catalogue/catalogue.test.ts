@@ -120,7 +120,7 @@ describe("a history of any origin", () => {
     expect(verdictOf(model, text)?.anomalies.map(({ name }) => name)).toEqual([anomaly]);
   });
 
-  it("is held against what is named, where its functions say too little", () => {
+  it("is checked against the named model, where its functions say too little", () => {
     const forked =
       '1 invoke read [["r",0,null],["r",1,null]]\n1 ok read [["r",0,1],["r",1,null]]\n2 invoke read [["r",0,null],["r",1,null]]\n2 ok read [["r",0,null],["r",1,1]]';
     expect(verdictOf("long-fork", forked)?.validity).toBe("invalid");

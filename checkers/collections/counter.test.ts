@@ -137,19 +137,19 @@ describe("counter checker on small histories", () => {
   });
 
   it("only rejects what no order explains", () => {
-    let condemned = 0;
+    let rejected = 0;
     fc.assert(
       fc.property(
         histories(fc.array(fc.oneof(add(-1), read, lying), { maxLength: 7 }), system),
         (history) => {
           if (counter.check(history, new Budget(0)).validity !== "invalid") return;
-          condemned++;
+          rejected++;
           expect(explained(history)).toBe(false);
         },
       ),
       { seed: 2, numRuns: 300 },
     );
-    expect(condemned).toBeGreaterThan(30);
+    expect(rejected).toBeGreaterThan(30);
   });
 
   it("misses nothing that a single read of a rising counter of ones can show", () => {
@@ -158,9 +158,9 @@ describe("counter checker on small histories", () => {
     fc.assert(
       fc.property(histories(fc.array(fc.oneof(one, one, lying), { maxLength: 7 }), system), (history) => {
         fc.pre(history.byFunction("read").length === 1);
-        const condemned = counter.check(history, new Budget(0)).validity === "invalid";
-        if (condemned) wrong++;
-        expect(condemned).toBe(!explained(history));
+        const rejected = counter.check(history, new Budget(0)).validity === "invalid";
+        if (rejected) wrong++;
+        expect(rejected).toBe(!explained(history));
       }),
       { seed: 3 },
     );

@@ -133,24 +133,24 @@ describe("queue checkers on small histories", () => {
     let wrong = 0;
     fc.assert(
       fc.property(histories(actions, system([1, 0, 2])), (history) => {
-        const condemned = queue.check(history, new Budget(0)).validity === "invalid";
-        if (condemned) wrong++;
-        expect(condemned).toBe(!explained(history));
+        const rejected = queue.check(history, new Budget(0)).validity === "invalid";
+        if (rejected) wrong++;
+        expect(rejected).toBe(!explained(history));
       }),
       { seed: 2, numRuns: 500 },
     );
     expect(wrong).toBeGreaterThan(20);
   });
 
-  it("only condemn what no order explains", () => {
+  it("only reject what no order explains", () => {
     const sure: readonly Queue["fate"][] = ["ok"];
     const either = [enqueues(sure), enqueues(sure), enqueues(fates), dequeues(sure), dequeues(fates), drain];
     const actions = numbered(fc.oneof(...either), 8);
     let wrong = 0;
     fc.assert(
       fc.property(histories(actions, system([1, 0, 2])), (history) => {
-        const condemned = queue.check(history, new Budget(0)).validity === "invalid";
-        if (!condemned) return;
+        const rejected = queue.check(history, new Budget(0)).validity === "invalid";
+        if (!rejected) return;
         wrong++;
         expect(explained(history)).toBe(false);
       }),

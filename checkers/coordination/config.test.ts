@@ -122,7 +122,7 @@ describe("config checker on small histories", () => {
     });
 
   it("only rejects what no order explains", () => {
-    let condemned = 0;
+    let rejected = 0;
     fc.assert(
       fc.property(
         histories(
@@ -131,13 +131,13 @@ describe("config checker on small histories", () => {
         ),
         (history) => {
           if (verdictOf(history).validity !== "invalid") return;
-          condemned++;
+          rejected++;
           expect(explained(history)).toBe(false);
         },
       ),
       { seed: 1, numRuns: 400 },
     );
-    expect(condemned).toBeGreaterThan(50);
+    expect(rejected).toBeGreaterThan(50);
   });
 
   it("rejects all that no order explains, if every outcome is known", () => {

@@ -62,7 +62,7 @@ describe("causal reverse checker", () => {
           action.call.f === "add" ? { ...action, call: { f: "add" as const, value } } : action,
         ),
       );
-    const condemned = (history: History<SetSignature>): number => {
+    const rejected = (history: History<SetSignature>): number => {
       const adds = history.byFunction("add");
       return history
         .byFunction("read")
@@ -88,7 +88,7 @@ describe("causal reverse checker", () => {
           };
           const count = found.anomalies?.["causal reverse"] ?? 0;
           if (count > 0) wrong++;
-          expect(count).toBe(condemned(history));
+          expect(count).toBe(rejected(history));
         },
       ),
       { seed: 1, numRuns: 300 },

@@ -99,7 +99,7 @@ describe("causal checker", () => {
           }
           return known;
         };
-        const condemned = operations.filter(
+        const rejected = operations.filter(
           (read) =>
             read.f === "read" &&
             [...causesOf(read, new Set())].some(
@@ -109,10 +109,10 @@ describe("causal checker", () => {
         const told = [sessionGuarantees, causal].map(
           (checker) => checker.check(history, new Budget(0)).anomalies,
         );
-        if (condemned.length > 0) violated++;
+        if (rejected.length > 0) violated++;
         if (told[1]?.length !== 0) causally++;
         const guilty = new Set(told.flat().map(({ witness }) => witness.at(-1)));
-        expect([...guilty].sort()).toEqual(condemned.map(({ completeIndex }) => completeIndex).sort());
+        expect([...guilty].sort()).toEqual(rejected.map(({ completeIndex }) => completeIndex).sort());
       }),
       { seed: 1, numRuns: 200 },
     );

@@ -78,7 +78,7 @@ const nemesis = (at: number, f: string, value: ScriptedCall["value"] = null): Sc
 const after = (f: string) => ({ after: { event: "call-acknowledged", f } });
 
 describe.concurrent("a system of a user's", () => {
-  const strike = { chance: 1, holdMs: 1, lagMs: 0 };
+  const always = { chance: 1, holdMs: 1, lagMs: 0 };
   /** `fault` is in force for three seconds of load, with a snapshot at their beginning. */
   async function aimed(fault: string, value: object, bug: string, place = "processes") {
     const script = [
@@ -99,10 +99,10 @@ describe.concurrent("a system of a user's", () => {
     ["ack-hunt", "acknowledges-early", { whom: "called", holdMs: 1 }],
     // This round draws a kill, halfway through the call.
     ["call-hunt", "writes-in-place", { whom: "called", holdMs: 1, round: 4 }],
-    ["event-hunt", "snapshot-in-place", strike],
+    ["event-hunt", "snapshot-in-place", always],
     // This round draws a kill at the line that announces the snapshot.
-    ["io-hunt", "snapshot-in-place", { ...strike, round: 0 }],
-    ["defragment-hunt", "defragment-races", strike],
+    ["io-hunt", "snapshot-in-place", { ...always, round: 0 }],
+    ["defragment-hunt", "defragment-races", always],
     ["quota", "full-acknowledges", { target: "all", room: 0 }],
   ])("%s finds %s, and nothing without it", async (fault, bug, value) => {
     const [planted, clean] = await Promise.all([aimed(fault, value, bug), aimed(fault, value, "none")]);
@@ -113,7 +113,7 @@ describe.concurrent("a system of a user's", () => {
   it("is heard in a container too", async () => {
     const image = localImage();
     if ((await find(await connect(), image.name)) === undefined) await image.make(await connect());
-    expect(await aimed("defragment-hunt", strike, "defragment-races", "docker")).toMatchObject({
+    expect(await aimed("defragment-hunt", always, "defragment-races", "docker")).toMatchObject({
       validity: "invalid",
     });
   });
@@ -147,43 +147,46 @@ describe.concurrent("a system of a user's", () => {
 it.concurrent.each([
   ["etcd", { etcd: { snapshotCount: 10, electionMs: 500, heartbeatMs: 50 } }],
   ["raftkv", { raftkv: { snapshotEvery: 10 } }],
-])("%s reports its elections and snapshots, and survives being struck then", async (system, options) => {
-  const strike = { chance: 1, holdMs: 100, lagMs: 0 };
-  const writes = Array.from({ length: 40 }, (_, i) => ({
-    at: i / 10,
-    thread: i % 3,
-    f: "write",
-    key: "r0",
-    value: i,
-  }));
-  const script = [
-    nemesis(0, "start-leader-hunt", strike),
-    nemesis(0, "start-pause", { target: "leaders" }),
-    nemesis(0, "start-kill", { target: "one", after: { event: "become-leader" } }),
-    ...["heal-kill", "heal-pause", "heal-leader-hunt", "heal-all"].map((f) => nemesis(0, f)),
-    ...writes,
-  ];
-  const faults = ["leader-hunt", "pause", "kill"];
-  const plan = {
-    system,
-    place: "processes",
-    nodes: 3,
-    concurrency: 3,
-    timeout: 2,
-    faults,
-    script,
-    ...options,
-  };
-  const { result } = await runInMemory(plan, project);
-  expect(result.validity, result.summary).not.toBe("invalid");
-  expect(result.faults[0]?.hits).toBeGreaterThan(0);
-  expect(Object.keys(result.reached)).toEqual(
-    expect.arrayContaining([
-      "become-candidate",
-      "vote-granted",
-      "become-leader",
-      "snapshot-begun",
-      "snapshot-saved",
-    ]),
-  );
-});
+])(
+  "%s reports its elections and snapshots, and survives faults at those moments",
+  async (system, options) => {
+    const always = { chance: 1, holdMs: 100, lagMs: 0 };
+    const writes = Array.from({ length: 40 }, (_, i) => ({
+      at: i / 10,
+      thread: i % 3,
+      f: "write",
+      key: "r0",
+      value: i,
+    }));
+    const script = [
+      nemesis(0, "start-leader-hunt", always),
+      nemesis(0, "start-pause", { target: "leaders" }),
+      nemesis(0, "start-kill", { target: "one", after: { event: "become-leader" } }),
+      ...["heal-kill", "heal-pause", "heal-leader-hunt", "heal-all"].map((f) => nemesis(0, f)),
+      ...writes,
+    ];
+    const faults = ["leader-hunt", "pause", "kill"];
+    const plan = {
+      system,
+      place: "processes",
+      nodes: 3,
+      concurrency: 3,
+      timeout: 2,
+      faults,
+      script,
+      ...options,
+    };
+    const { result } = await runInMemory(plan, project);
+    expect(result.validity, result.summary).not.toBe("invalid");
+    expect(result.faults[0]?.hits).toBeGreaterThan(0);
+    expect(Object.keys(result.reached)).toEqual(
+      expect.arrayContaining([
+        "become-candidate",
+        "vote-granted",
+        "become-leader",
+        "snapshot-begun",
+        "snapshot-saved",
+      ]),
+    );
+  },
+);

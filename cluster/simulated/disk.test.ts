@@ -350,7 +350,7 @@ describe("disk", () => {
       expect(machine.world.now - healed).toBeLessThan(SECOND);
     });
 
-    it("error: strikes with its probability", () => {
+    it("error: occurs with its probability", () => {
       const machine = new Machine();
       const file = machine.create("f");
       machine.host.disk.inject({ kind: "error", probability: 0.3 });

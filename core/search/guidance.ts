@@ -76,7 +76,7 @@ function vary(plan: Plan, fresh: Plan, random: Random): Plan {
   };
 }
 
-/** What happened inside the cluster, each with every fault that was in force. */
+/** What happened inside the cluster, each with every fault that was active. */
 export function cellsOf({ trace, result }: Run): readonly string[] {
   const cells = new Set(Object.keys(result.reached));
   const active = new Set<string>();

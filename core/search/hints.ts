@@ -24,9 +24,9 @@ export interface SwarmHints<Options = unknown> {
   readonly replicas?: { readonly [service: string]: readonly number[] };
   /** Coverage points that a hunt lists if it never reached them; by default `simulation.events`. */
   readonly points?: readonly { readonly name: string; readonly workloads?: readonly string[] }[];
-  /** By fault, the only workloads under which it can take effect. */
+  /** For each fault, the only workloads under which it can take effect. */
   readonly onlyFor?: { readonly [fault: string]: readonly string[] };
-  /** By fault, the workloads under which the system does not survive it. */
+  /** For each fault, the workloads under which the system does not survive it. */
   readonly notFor?: { readonly [fault: string]: readonly string[] };
   /** Values to draw from, by option. The system has to be correct with each of them. */
   readonly options?: { readonly [Name in keyof Options]?: readonly Options[Name][] };

@@ -203,14 +203,14 @@ export const restart: Fault = spanFault({
     const target = String(value.target);
     const down = Number(value.downMs) * MILLISECOND;
     const every = Number(value.everyMs) * MILLISECOND;
-    const struck: NodeId[] = [];
+    const victimsHit: NodeId[] = [];
     const end = goOn(async (over) => {
       for (let count = 0; !over(); count++) {
         const victims = await resolveTarget(target, cluster, random.fork(count));
         for (const node of victims) {
           if (ability.state(node) !== "running") continue;
           await (value.power === true && power !== undefined ? power.off(node) : ability.kill(node));
-          struck.push(node);
+          victimsHit.push(node);
         }
         await sleep(runtime, down);
         for (const node of victims) await ability.start(node);
@@ -224,10 +224,10 @@ export const restart: Fault = spanFault({
         everyMs: Number(value.everyMs),
         power: value.power === true && power !== undefined,
       },
-      hits: () => struck.length,
+      hits: () => victimsHit.length,
       async heal() {
         await end();
-        return { evidence: { struck }, hits: struck.length };
+        return { evidence: { struck: victimsHit }, hits: victimsHit.length };
       },
     };
   },

@@ -1,4 +1,4 @@
-/** `faultline accept`: a finding that the project lives with, and why. */
+/** `faultline accept`: records that the project accepts a finding, and why. */
 
 import { stdout } from "node:process";
 import { Command } from "commander";

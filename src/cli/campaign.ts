@@ -79,7 +79,10 @@ export function campaignFlags(command: Command, mayChange: readonly string[] = [
   return { ...command.opts<CampaignFlags>(), store: storeOfResumed(path) };
 }
 
-/** The session that the flags ask for. `show` prints the events that are not common to all campaigns. Throws UsageError. */
+/**
+ * The session that the flags describe. `show` prints the events that are not common to all campaigns. Throws
+ * UsageError.
+ */
 export function sessionOf<Own extends { readonly kind: string } = never>(
   flags: CampaignFlags,
   show?: (event: Own) => void,
@@ -124,7 +127,7 @@ function listener(
     else if (event.kind === "warning") warn(event.message);
     else if (event.kind === "started") {
       deaf = abortOnSignal(interruption);
-      // At the start: a process that is killed has no last word.
+      // This is printed at the start, since a process that is killed cannot print it.
       if (event.resume !== undefined && resume === undefined && (queue ?? shard) !== undefined)
         stderr.write(`if interrupted, resume with ${event.resume}\n`);
     } else if (event.kind === "stopped") deaf();

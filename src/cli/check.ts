@@ -1,4 +1,4 @@
-/** `faultline check FILE`: checks a history: a run of ours, or what was recorded by anybody. */
+/** `faultline check FILE`: checks a history, from a run of Faultline or from elsewhere. */
 
 import { stdout } from "node:process";
 import { Command } from "commander";
@@ -79,7 +79,7 @@ async function check(path: string, asked: Flags): Promise<void> {
   });
 }
 
-/** Of a run of ours with all that its report knows, such as who led. */
+/** For a stored run, the headline uses all that its report knows, such as which node was leader. */
 function headlineOf(
   input: HistoryInput,
   { history, run }: Case,

@@ -124,8 +124,8 @@ describe("a run", () => {
       expect(readFileSync(join(home, "store/register", name, "history.jsonl"), "utf8")).toBe(again);
   });
 
-  it("is the same by flags and by a file, whatever the knob", () => {
-    const knobs: readonly (readonly [field: string, yaml: string, flags: readonly string[]])[] = [
+  it("is the same by flags and by a file, whatever the setting", () => {
+    const spellings: readonly (readonly [field: string, yaml: string, flags: readonly string[]])[] = [
       ["workload", "kv", ["-w", "kv"]],
       ["workloadOptions", "{keys: 3}", ["--set", "workloadOptions.keys=3"]],
       ["faults", "[kill, pause]", ["-f", "kill,pause"]],
@@ -153,12 +153,12 @@ describe("a run", () => {
       ["processor", "{requestMs: 1}", ["--set", "processor.requestMs=1"]],
     ];
     const fields = Object.keys(parsePlan({ target: "one" }));
-    expect(["version", ...knobs.map(([field]) => field)].sort()).toEqual(fields.sort());
+    expect(["version", ...spellings.map(([field]) => field)].sort()).toEqual(fields.sort());
     // Shrinking would leave a smaller run behind.
     const alone = ["--shrink-budget", "0"];
-    faultline(["run", ...alone, ...knobs.flatMap(([, , flags]) => flags)]);
+    faultline(["run", ...alone, ...spellings.flatMap(([, , flags]) => flags)]);
     const byFlags = [latest("plan.json"), latest("history.jsonl")];
-    writeFileSync(join(home, "plan.yaml"), knobs.map(([field, yaml]) => `${field}: ${yaml}\n`).join(""));
+    writeFileSync(join(home, "plan.yaml"), spellings.map(([field, yaml]) => `${field}: ${yaml}\n`).join(""));
     faultline(["run", ...alone, "-c", "plan.yaml"]);
     expect([latest("plan.json"), latest("history.jsonl")]).toEqual(byFlags);
     expect(JSON.parse(byFlags[0] as string)).toMatchObject({

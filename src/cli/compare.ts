@@ -33,7 +33,7 @@ export function compareCommand(): Command {
 }
 
 const colours = { same: pc.dim, other: pc.yellow, better: pc.green, worse: pc.red } as const;
-/** Columns that what is compared may take; the page has all of it. */
+/** The width of a compared value, in columns. The page shows all of it. */
 const MOST = 60;
 
 function print(found: Comparison): void {

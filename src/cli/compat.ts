@@ -1,4 +1,4 @@
-/** `faultline compat OLD NEW`: what two versions of etcd answer differently, and how fast. */
+/** `faultline compat OLD NEW`: compares the responses and the speed of two versions of etcd. */
 
 import { stderr, stdout } from "node:process";
 import { Command } from "commander";
@@ -37,7 +37,7 @@ Exit codes: 0 no difference, 1 differences, 2 none, but not everything could be 
 
 const EXIT_CODES = { same: 0, different: 1, unknown: 2 } as const;
 const COLOURS = { same: pc.green, different: pc.red, unknown: pc.yellow } as const;
-/** Characters of a line; the page and the JSON have all. */
+/** The width of a line. The page and the JSON are not truncated. */
 const WIDTH = 200;
 
 interface CompatFlags {

@@ -29,7 +29,7 @@ const BROKEN: PlanInput = { ...CLEAN, bug: "quorum-half" };
 const SPLIT_BRAIN = "two writes share a revision";
 /** CPU-seconds for shrinking. */
 const SHRINK_BUDGET = "15";
-/** Seeds tried before the hunt is given up. */
+/** How many seeds are tried before the hunt gives up. */
 const SEEDS = 50;
 
 export function demoCommand(): Command {

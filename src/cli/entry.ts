@@ -1,6 +1,6 @@
 /**
- * How a command line of ours begins and ends. Exit codes: 0 valid, 1 invalid, 2 unknown or vacuous, 254 usage error,
- * 255 internal error.
+ * The start and end of a command. Exit codes: 0 valid, 1 invalid, 2 unknown or vacuous, 254 usage error, 255 internal
+ * error.
  */
 
 import { stderr, stdout } from "node:process";
@@ -19,7 +19,7 @@ const BROKEN = 255;
 /** Characters kept at either end of a message that quotes a huge value. */
 const KEPT = 3_000;
 
-/** Commander's complaint and its suggestion in one line, with the command that tells more. */
+/** Puts Commander's error and its suggestion on one line, with the command that shows more help. */
 function oneLine(help: string): (text: string, write: (text: string) => void) => void {
   return (text, write) => {
     const complaint = text
@@ -30,7 +30,7 @@ function oneLine(help: string): (text: string, write: (text: string) => void) =>
   };
 }
 
-/** Has a command, and all below it, complain in one line; `path` is how it is called. */
+/** Makes a command and its subcommands report errors in one line. `path` is how it is called. */
 function prepare(command: Command, path: string): void {
   command.exitOverride().configureOutput({ outputError: oneLine(`${path} --help`) });
   heedRepeats(command);
@@ -41,9 +41,9 @@ function prepare(command: Command, path: string): void {
 export async function runProgram(root: Command): Promise<void> {
   prepare(root, root.name());
   reportOmissionsTo(warn);
-  // A reader that has seen enough (`| head`) is no failure of ours: the work goes on, and its exit code holds.
+  // A reader that closes the pipe (`| head`) is no failure: the work continues, and its exit code holds.
   stdout.on("error", ignoreClosedPipe);
-  // There is nowhere left to say so.
+  // An error on standard error cannot be reported anywhere.
   stderr.on("error", () => {});
   process.on("uncaughtException", (error) => process.exit(failed(error)));
   process.on("exit", (code) => {
@@ -59,7 +59,7 @@ async function exitCode(root: Command): Promise<number> {
     return Number(process.exitCode ?? 0);
   } catch (error) {
     if (error instanceof CommanderError) {
-      // Help and version are errors to commander, and what was asked for to the user.
+      // Commander treats help and version as errors, but the user has asked for them.
       return error.exitCode === 0 ? 0 : USAGE;
     }
     return failed(error);
@@ -87,5 +87,5 @@ function ignoreClosedPipe(error: NodeJS.ErrnoException): void {
   if (error.code !== "EPIPE" && error.code !== "ERR_STREAM_DESTROYED") throw error;
 }
 
-/** What Node exits with when everything waits for what never comes. */
+/** Node's exit code for a top-level await that never settles. */
 const STUCK = 13;

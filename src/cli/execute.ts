@@ -1,4 +1,4 @@
-/** A stored run on a terminal: how far it is, and what an interruption leaves. */
+/** Runs and stores a plan on a terminal, showing its progress and what an interruption leaves. */
 import { faultCall } from "../../core/history/fault-call.ts";
 import { NEMESIS } from "../../core/history/op.ts";
 import type { PlanInput } from "../../core/plan.ts";
@@ -34,7 +34,7 @@ export async function execute(input: PlanInput, store: string): Promise<StoredRu
               return `${plan.workload}  seed ${plan.seed}  ${seconds.toFixed(1)} s of ${plan.duration} ${unit} (${percent} %)  ${operations} operations  ${faults} faults`;
             });
           },
-          // Checkers do not pause, so a signal would not be heard: it shall end the process at once.
+          // Checkers block the event loop, so a signal handler would not run. A signal must end the process at once.
           checking() {
             deaf();
             status.announce(`${plan.workload}  seed ${plan.seed}  checking ${operations} operations`);

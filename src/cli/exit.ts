@@ -1,10 +1,10 @@
-/** No command hangs at its end. */
+/** Makes sure that no command hangs at its exit. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { env, pid, stderr, stdout } from "node:process";
 import { Writable } from "node:stream";
 import { isMainThread } from "node:worker_threads";
 
-/** Looks at a process that exits, until it is killed: while all of its threads sleep, and in any case. */
+/** How often an exiting process is polled before it is killed: while all its threads sleep, and in any case. */
 const LOOKS = { asleep: 10, any: 600 };
 
 /**

@@ -1,4 +1,4 @@
-/** `faultline futures`: from when on a failing simulated run could not be saved any more. */
+/** `faultline futures`: finds the moment from which a simulated failure was inevitable. */
 
 import { stdout } from "node:process";
 import { Command } from "commander";
@@ -21,7 +21,7 @@ Examples:
   npx faultline futures store/register/2030-01-31-020000-seed7 a given run
   npx faultline futures --budget 5m                            for up to five CPU-minutes`;
 
-/** Happenings printed of the stretch in which the likelihood rises; the page has more. */
+/** How many events are printed from the interval in which the probability rises. The page has more. */
 const SHOWN = 15;
 const BAR = 30;
 

@@ -26,7 +26,7 @@ import { isVerbose } from "./output.ts";
 import { repeatLabel } from "./print.ts";
 import { printable, verdictLabel } from "./terminal.ts";
 
-/** Names in one list, and characters of one explanation; the report and `--json` have all. */
+/** The limits on names in one list, and on characters of one explanation. The report and `--json` have all. */
 const NAMED = 24;
 const EXPLAINED = 400;
 
@@ -37,7 +37,7 @@ export function summaryText(summary: HuntSummary, cpuSeconds: number, project: P
   return lines([
     `${counted(trialsIn(summary), "trial")}: ${trials.valid} valid, ${trials.invalid} invalid, ${trials.unknown} unknown${trials.broken > 0 ? `, ${trials.broken} broken` : ""}`,
     `${counted(operations, "operation")} in ${Math.round(seconds)} ${unit}, ${cpuSeconds.toFixed(1)} CPU-seconds`,
-    // If too little was checked, the gaps are the news.
+    // If too little was checked, the gaps matter most.
     ...coverageLines(coverage, trialsIn(summary), isVerbose() || summary.validity === "unknown"),
     ...listed("lines that no trial reached", coverage.unreachedLines.map(rangeOf)),
     ...untriedLines(coverage),
@@ -45,7 +45,7 @@ export function summaryText(summary: HuntSummary, cpuSeconds: number, project: P
   ]);
 }
 
-/** Before shrinking, which takes long and may be interrupted. */
+/** This is printed before shrinking, which takes long and may be interrupted. */
 export function failuresText(summary: HuntSummary): string {
   const failures = summary.findings.map(
     ({ signature, stored }) => `failed: ${pc.red(printable(signature))}  ${stored?.report ?? ""}`,

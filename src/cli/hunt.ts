@@ -10,7 +10,7 @@ import { type HuntSettings, hunts } from "../campaign/hunt/campaign.ts";
 import type { HuntEvent, HuntOutcome } from "../campaign/hunt/conclusion.ts";
 import { huntExitCode } from "../campaign/hunt/summary.ts";
 import { runCampaign } from "../campaign/lifecycle.ts";
-import { isAimed, type Planted, plantedIn, systemWith } from "../campaign/zoo/quarry.ts";
+import { isAimed, type Planted, plantedIn, systemWith } from "../campaign/zoo/targets.ts";
 import { timeBudget } from "../flags/limits.ts";
 import { type PlanFlags, planInput } from "../flags/plan.ts";
 import { natural } from "../settings/numbers.ts";

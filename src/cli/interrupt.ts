@@ -1,12 +1,12 @@
-/** What is said and left when a person, or a supervisor, ends the command. */
+/** Handles SIGINT and SIGTERM: what a command prints and leaves when it is interrupted. */
 import { stderr } from "node:process";
 
 /** Exit codes that shells report of a process which these signals ended. */
 const CODES = { SIGINT: 130, SIGTERM: 143 } as const;
 
 /**
- * Until the returned function is called, a signal prints what `message` gives and exits. Afterwards it ends the
- * process without a word, as it does where nothing is left to say.
+ * Until the returned function is called, a signal prints the result of `message` and exits. Afterwards a signal ends
+ * the process silently.
  */
 export function onInterrupt(message: () => string): () => void {
   return listen((code) => {

@@ -2,7 +2,7 @@
 import { type Command, Option } from "commander";
 import { type Given, settings } from "../../systems/raftkv/server/settings.ts";
 
-/** Those that are named, or else all. */
+/** Adds the settings that are named, or else all, as flags. */
 export function addSettings(command: Command, names?: readonly string[]): Command {
   for (const { name, value = "[true|false]", summary, default: fallback } of settings) {
     const help = fallback === undefined ? summary : `${summary} (default: ${fallback})`;

@@ -12,7 +12,7 @@ import { type SaveFlags, snapshotSource } from "../flags/snapshot-source.ts";
 import { addSettings, settingsGivenTo } from "./kv-settings.ts";
 import { warn } from "./terminal.ts";
 
-/** What `restore` is told, of all that a server is. */
+/** The server's settings that `restore` takes. */
 const FOUNDER_SETTINGS = [
   "name",
   "data-dir",

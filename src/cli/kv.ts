@@ -31,7 +31,7 @@ function startCommand(): Command {
       const file = configFile ?? process.env.FAULTLINE_CONFIG_FILE ?? process.env.ETCD_CONFIG_FILE;
       if (file !== undefined) sources.push(fromFile(readFile(file), file));
       const configuration = withExperiment(configure(merge(sources)), process.env[EXPERIMENT]);
-      // With gRPC and all that: the other commands shall not wait for it.
+      // This is loaded late, so that the other commands do not wait for gRPC.
       const { serve } = await import("../../systems/raftkv/server/main.ts");
       process.exitCode = await serve(configuration);
     });

@@ -20,7 +20,7 @@ export function listCommand(): Command {
     );
 }
 
-/** One a line, name first. */
+/** Prints one item per line, with its name first. */
 export function printItems(items: readonly Item[]): void {
   printJson(items.map(({ name, summary }) => ({ name, summary })));
   const width = Math.max(...items.map((item) => item.name.length));

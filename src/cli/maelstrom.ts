@@ -72,7 +72,7 @@ async function runOnce(asked: PlanInput, flags: TestFlags): Promise<void> {
   const run = await execute({ ...asked, seed }, flags.store);
   const words = argv.slice(2).toSpliced(2, 0, ...(asked.seed === undefined ? ["--seed", `${seed}`] : []));
   const broken = run.result.verdicts.find(({ checker }) => checker === PROTOCOL)?.anomalies[0];
-  // The run was cut short then, so what the other checkers could not decide is no news.
+  // The run was cut short then, so it is expected that the other checkers could not decide.
   const verdicts = run.result.verdicts.filter(
     ({ validity }) => broken === undefined || validity === "invalid",
   );

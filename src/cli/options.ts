@@ -35,7 +35,7 @@ export function storeOption(): Option {
   return new Option("--store <directory>", "where runs are stored").default("store");
 }
 
-/** Those on the command line. */
+/** The options that are on the command line. */
 export function givenOptions(command: Command): readonly Option[] {
   return command.options.filter((option) => command.getOptionValueSource(option.attributeName()) === "cli");
 }

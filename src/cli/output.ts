@@ -86,7 +86,7 @@ export function addPageOption(command: Command): Command {
   });
 }
 
-/** Nothing without `--page`. */
+/** Writes the page, if `--page` is given. */
 export function printPage(render: () => string): void {
   bestEffort("the page", () => {
     if (pageFile === undefined) return;

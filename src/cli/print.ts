@@ -16,9 +16,9 @@ import { isVerbose } from "./output.ts";
 import { project } from "./project.ts";
 import { printable, VERDICT_COLOURS, verdictLabel } from "./terminal.ts";
 
-/** Anomalies shown per checker; the report has all. */
+/** How many anomalies are shown for each checker. The report has all. */
 const SHOWN = 3;
-/** Events listed of one witness. */
+/** How many events of one witness are listed. */
 const EVENTS = 40;
 
 /** Reading a run again is costly, and both kinds of output want its headline. */

@@ -63,7 +63,7 @@ export async function openProject(command: Command): Promise<void> {
   if (systemFile !== undefined) command.setOptionValue("system", systemOf({}, current).name);
 }
 
-/** For commands about built-in systems alone: a project's systems stay out, but repeat lines must say so. */
+/** Leaves out the project's systems, for commands about built-in systems only. Repeat lines must say so. */
 export function ignoreProject(): void {
   const configFile = findConfig(".");
   if (configFile === undefined) return;
@@ -72,7 +72,7 @@ export function ignoreProject(): void {
   current = { ...current, configFile, systemFiles };
 }
 
-/** Every plan that is read from data passes it. */
+/** The gate that every plan from data must pass. */
 export function gate(): Gate {
   return new Gate(project(), allowances());
 }

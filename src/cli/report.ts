@@ -1,4 +1,4 @@
-/** `faultline report RUN`: the page of a stored run, rendered anew, or of a history of any origin. */
+/** `faultline report RUN`: the page of a stored run, rendered again, or of a history of any origin. */
 
 import { stdout } from "node:process";
 import { Command } from "commander";

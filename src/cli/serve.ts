@@ -27,7 +27,7 @@ export function serveCommand(): Command {
       stdout.write(`http://${name}:${address.port}/ shows the runs of ${store}; Ctrl-C ends it\n`);
       if (!LOOPBACK.includes(host))
         stderr.write(
-          "Whoever reaches this address can read all runs and replay them: there is no password.\n",
+          "Anyone who can reach this address can read all runs and replay them: there is no password.\n",
         );
       onInterrupt(() => {
         replays.stopAll();

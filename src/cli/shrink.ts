@@ -1,4 +1,4 @@
-/** `faultline shrink`: a failing run, made as small as it gets and still failing in the same way. */
+/** `faultline shrink`: makes a failing run as small as possible while it still fails in the same way. */
 
 import { stdout } from "node:process";
 import { Command, Option } from "commander";
@@ -51,7 +51,7 @@ export function shrinkOption(): Option {
     "--shrink-budget <seconds>",
     `CPU-seconds for shrinking a failing run; 0 to skip (default: ${SHRINK_BUDGET.usual}; ${SHRINK_BUDGET.guests} for Node programs, ${SHRINK_BUDGET.services} for services)`,
   ).argParser((shrinkBudget) => {
-    // Refused before the run, not when it has failed.
+    // A bad budget is refused before the run, not after it has failed.
     budgetOf({ shrinkBudget });
     return shrinkBudget;
   });

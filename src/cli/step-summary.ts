@@ -2,7 +2,7 @@ import { appendFileSync, readFileSync } from "node:fs";
 import { env } from "node:process";
 import { warn } from "./terminal.ts";
 
-/** The page of a GitHub job is a courtesy: failing to write it must not cost the verdict. */
+/** The summary of a GitHub job is optional, so failing to write it must not cost the verdict. */
 export function appendStepSummary(markdown: string): void {
   const file = env.GITHUB_STEP_SUMMARY;
   if (file === undefined || file === "") return;

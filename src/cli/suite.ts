@@ -90,7 +90,7 @@ export function finishSuite(outcome: SuiteOutcome): void {
   process.exitCode = suiteExitCode(outcome);
 }
 
-/** Cells that were not run and are named on the terminal; the page has all. */
+/** How many cells that were not run are named on the terminal. The page has all. */
 const NAMED = 10;
 
 function paint(mark: string, result: Measured): string {

@@ -94,7 +94,7 @@ export function sweepCommand(): Command {
     });
 }
 
-/** Sweeps on the terminal, sets the exit code, and gives what `--json` prints. */
+/** Sweeps on the terminal, sets the exit code, and returns what `--json` prints. */
 export async function runSweep(
   flags: CampaignFlags,
   settings: () => SweepSettings,

@@ -26,7 +26,7 @@ interface WorkerFlags {
   readonly store: string;
 }
 
-/** Within the 30 s that Kubernetes leaves a pod unless told otherwise. */
+/** This is within the 30 s that Kubernetes gives a pod by default. */
 const GRACE_MS = 20_000;
 
 const EXAMPLES = `

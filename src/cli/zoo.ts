@@ -15,7 +15,7 @@ import {
   zooExitCode,
 } from "../campaign/zoo/matrix.ts";
 import { renderZoo } from "../campaign/zoo/page.ts";
-import { isAimed } from "../campaign/zoo/quarry.ts";
+import { isAimed } from "../campaign/zoo/targets.ts";
 import { timeBudget } from "../flags/limits.ts";
 import { planFlags, quote, systemFlags } from "../run/repeat-line.ts";
 import { natural } from "../settings/numbers.ts";
@@ -36,7 +36,7 @@ interface ZooFlags extends CampaignFlags {
   readonly control: string;
 }
 
-/** More than any start makes. */
+/** A limit that no start reaches. */
 const MOST_TRIALS = 100_000;
 
 const EXAMPLES = `
@@ -179,11 +179,11 @@ function summary(total: Score, rows: readonly Row[]): string {
     (most, { shrunk }) => Math.max(most, (shrunk?.faults ?? 0) + (shrunk?.operations ?? 0)),
     0,
   );
-  const bones = rows.some(({ shrunk }) => shrunk !== undefined)
+  const sizes = rows.some(({ shrunk }) => shrunk !== undefined)
     ? `\nshrunk to a median of ${total.medianFaults} faults and ${total.medianOperations} operations, ${worst} together at worst`
     : "";
   return (
     `${total.mostly} of ${total.bugs} bugs found by most starts (${total.always} by all), ` +
-    `${total.mostlySeen} of them by what clients saw alone; median ${total.medianCpuSeconds.toFixed(1)} CPU-seconds${bones}`
+    `${total.mostlySeen} of them by what clients saw alone; median ${total.medianCpuSeconds.toFixed(1)} CPU-seconds${sizes}`
   );
 }

@@ -16,7 +16,7 @@ import type { Project } from "../project/config.ts";
 import { faultsFor } from "../run/assemble.ts";
 import { resolve } from "../run/resolve.ts";
 
-/** What is there of something, or why it is not and what would help. */
+/** What the machine has of something, or why it lacks it and what would help. */
 export type Finding = { readonly has: string } | { readonly lacks: string };
 
 type Features = { readonly [name: string]: Finding };
@@ -26,7 +26,7 @@ export type Support = { readonly backend: string; readonly system: string } & (
   | { readonly lacks: string }
   | {
       readonly faults: readonly string[];
-      /** By the reason, which is empty if the backend has no such fault on any machine. */
+      /** The faults grouped by reason, which is empty if the backend has no such fault on any machine. */
       readonly unavailable: readonly { readonly reason: string; readonly faults: readonly string[] }[];
     }
 );
@@ -89,7 +89,7 @@ export function supportOf(backend: string, system: string, project: Project): Su
   }
 }
 
-/** A container may be run as somebody whom its system does not know. */
+/** A container may run as a user that has no entry in its system. */
 function userName(): string {
   try {
     return userInfo().username;

@@ -1,4 +1,4 @@
-/** A cluster that runs already, as flags describe it. */
+/** Parses the flags that describe an attached cluster. */
 import { dirname, resolve } from "node:path";
 import { env } from "node:process";
 import { Attachment } from "../../cluster/attached/definition.ts";
@@ -33,7 +33,7 @@ export function placeOf(flags: AttachFlags): string | undefined {
   throw new UsageError(`--place ${flags.place} starts its own nodes; leave it out, or else the endpoints`);
 }
 
-/** What the flags say, and words that say it again without a secret. Throws UsageError, which quotes no value. */
+/** Returns what the flags say, and flags that repeat it without a secret. Throws a UsageError that quotes no value. */
 export function attachingOf(flags: AttachFlags): Pick<Sources, "attaching" | "flags"> {
   const { attach, cacert, cert, key, insecureSkipTlsVerify } = flags;
   const [, user, inline] = flags.password === undefined ? (/^(.*?):(.*)$/s.exec(flags.user ?? "") ?? []) : [];
@@ -72,7 +72,7 @@ function attachmentIn(file: string): Attachment {
   return { ...read, directory: resolve(dirname(file), read.directory ?? ".") };
 }
 
-/** A shell variable stands for whatever may be secret. Commands are never repeated: nobody knows what is in them. */
+/** A shell variable stands for whatever may be secret. Commands are never repeated, since they may hold secrets. */
 function wordsOf(
   flags: AttachFlags,
   given: Attachment & { readonly endpoints: string[] | undefined },

@@ -112,7 +112,7 @@ export function planInput(flags: PlanFlags, { project, gate, warn }: FlagContext
   return plan;
 }
 
-/** What a file of settings holds. The plan of a report or of a run directory is data, and not the user's own word. */
+/** Reads a file of settings. The plan of a report or of a run directory is untrusted data, unlike the user's own file. */
 function settingsIn(given: string): { readonly file: Record<string, unknown>; readonly isData: boolean } {
   if (isCode(given))
     throw new UsageError(`--plan: ${given} is code, not a plan; for a project's config, use --config`);

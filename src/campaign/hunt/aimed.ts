@@ -2,13 +2,13 @@
 import type { Registry } from "../../registry.ts";
 import { type SweepChoices, type SweepSettings, sweepSettings } from "../sweep/campaign.ts";
 import { huntingPlan } from "../zoo/hunt.ts";
-import type { Quarry } from "../zoo/quarry.ts";
+import type { BugTarget } from "../zoo/targets.ts";
 
 export const AIMED_SEEDS = 1_000;
 
 /** Throws UsageError. */
 export function aimedAt(
-  bug: Quarry,
+  bug: BugTarget,
   { first, seeds = AIMED_SEEDS }: SweepChoices,
   project: Registry,
 ): SweepSettings {

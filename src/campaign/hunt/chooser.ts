@@ -16,7 +16,7 @@ export interface Preferences {
 
 export interface Parent {
   readonly draft: Draft;
-  /** Probability that a choice is drawn anew; 0 repeats the draft. */
+  /** Probability that a choice is drawn again; 0 repeats the draft. */
   readonly change: number;
 }
 

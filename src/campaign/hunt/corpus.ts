@@ -29,7 +29,7 @@ const TOURNAMENT = 4;
 const RARE = 0.2;
 
 export class Corpus {
-  /** By feature, the trials that had it. */
+  /** For each feature, the trials that had it. */
   readonly #counts = new Map<number, number>();
   readonly #entries = new Map<string, Entry[]>();
 

@@ -10,7 +10,7 @@ export interface Draft {
   readonly seed: number;
   readonly workload: string;
   readonly faults: readonly string[];
-  /** By label, the value that was picked. */
+  /** For each label, the value that was picked. */
   readonly choices: { readonly [label: string]: Json };
   /** The moments at which it parts from the trials that it continues. */
   readonly branches?: readonly Reseed[] | undefined;

@@ -1,6 +1,6 @@
 /**
  * The search: which trial to run next, given the results so far. It has no clock and does no I/O. Apart from the trials
- * that are under way, its state is a fold of `absorb` over tasks and results.
+ * that are in progress, its state is a fold of `absorb` over tasks and results.
  */
 import type { Fault } from "../../../core/fault.ts";
 import { type Random, seededRandom } from "../../../core/runtime/random.ts";
@@ -50,7 +50,7 @@ export class Hunter {
   readonly #effort = new Effort();
   readonly #failing: Draft[];
   readonly #useful: Draft[];
-  /** By workload: what its finished trials were charged, and how many are under way. */
+  /** For each workload, what its finished trials were charged, and how many are in progress. */
   readonly #spent = new Map<string, number>();
   readonly #running = new Map<string, number>();
   /** The workloads whose last trial added no feature. */

@@ -24,7 +24,7 @@ export interface WorkloadTally {
   undecided?: string;
   /** How often each function succeeded. */
   readonly successes: Map<string, number>;
-  /** By fault, the trials that had it and those in which it took effect. */
+  /** For each fault, the trials that had it and those in which it took effect. */
   readonly faults: Map<string, { drawn: number; effective: number }>;
 }
 
@@ -41,7 +41,7 @@ export class Ledger {
   operations = 0;
   /** The duration of all histories together. */
   seconds = 0;
-  /** By signature, the draft of its first trial. */
+  /** For each signature, the draft of its first trial. */
   readonly #failing = new Map<string, Draft>();
   readonly #broken = new Map<string, BrokenTrials>();
 

@@ -43,7 +43,7 @@ export interface Space {
   readonly namedFaults: boolean;
   /** Sizes of the cluster. */
   readonly nodes: readonly number[];
-  /** By service, the numbers of replicas to draw from. */
+  /** For each service, the numbers of replicas to draw from. */
   readonly replicas?: { readonly [service: string]: readonly number[] };
   readonly leftOut: readonly LeftOut[];
 }

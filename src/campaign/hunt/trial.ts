@@ -34,7 +34,7 @@ export interface Observation extends Pick<RunResult, "summary" | "counts" | "ass
   readonly traits?: Traits;
   readonly verdicts?: readonly Pick<Verdict, "checker" | "validity" | "checked">[];
   readonly faults: readonly FaultCount[];
-  /** By function, how often it succeeded. */
+  /** For each function, how often it succeeded. */
   readonly successes: { readonly [f: string]: number };
   readonly points: readonly string[];
   /** The code of guests that did not run. */

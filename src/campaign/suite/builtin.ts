@@ -4,7 +4,7 @@ import { postgres } from "../../../systems/postgres/system.ts";
 import { isolationSuite } from "./isolation.ts";
 import type { SuiteInput } from "./suite.ts";
 
-/** Every workload once or twice, under faults that each seed draws: minutes on two cores. */
+/** Runs every workload once or twice, under faults that each seed draws. It takes minutes on two cores. */
 const smoke: SuiteInput = {
   name: "smoke",
   base: { swarm: true, duration: 30, rate: 20 },
@@ -19,10 +19,10 @@ const smoke: SuiteInput = {
   ],
 };
 
-/** Most of a night goes to it: it picks up every workload, option and fault by itself. */
+/** The hunt gets most of the night, since it covers every workload, option and fault by itself. */
 const hunt = { name: "hunt", hunt: true, seeds: 50_000 };
 
-/** As long as its budget, for whoever wants to know in the morning. */
+/** Runs for as long as its budget, typically overnight. */
 const nightly: SuiteInput = {
   name: "nightly",
   matrices: [
@@ -95,7 +95,7 @@ const nightly: SuiteInput = {
 
 export const builtinSuites: readonly SuiteInput[] = [smoke, nightly, isolationSuite([postgres, mariadb])];
 
-/** A built-in suite for another system than the one it was written for: the workloads that this one has. */
+/** Adapts a built-in suite to another system, by keeping the workloads that this system has. */
 export function builtinSuiteFor(
   name: string,
   system: string,

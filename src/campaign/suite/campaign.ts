@@ -154,7 +154,7 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
     this.next = schedule(this.#cells, done, hands, executor);
   }
 
-  /** `done` counts the trials before an interruption: a hunt that goes on must not begin with the same ones. */
+  /** `done` counts the trials before an interruption: a resumed hunt must not begin with the same ones. */
   #hunter({ id, plan, seeds }: Cell, done: number): Hunter {
     const begun = this.#hunts.get(id);
     if (begun !== undefined) return begun.hunter;
@@ -192,7 +192,7 @@ export const suiteShards: Merging<Suite, Trial, SuiteOutcome> = {
     });
     const recorded = parts.flatMap(({ trials }) => trials);
     const tried = new Set(recorded.map(({ cell }) => cell));
-    // What could be run is for the shards' machines to say, not for this one.
+    // The shards' machines decide which cells could be run, not this one.
     const leftOut = new Map(
       parts
         .flatMap(({ cells }) => cells)

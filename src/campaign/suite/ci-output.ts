@@ -1,4 +1,4 @@
-/** What a suite came to, for build servers. */
+/** The results of a suite, for CI servers. */
 import { cell, code, junitOf, markdownTable, type TestCase } from "../ci-formats.ts";
 import { briefOf } from "../findings/words.ts";
 import { grouped } from "../grouped.ts";

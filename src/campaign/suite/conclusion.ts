@@ -1,4 +1,4 @@
-/** What a suite leaves when its trials are over: its summary, its page, and files for build servers. */
+/** Writes the outputs of a finished suite: its summary, its page, and files for CI servers. */
 import { relative, resolve } from "node:path";
 import { readAccepted } from "../../project/accepted.ts";
 import { bestEffort } from "../../run/best-effort.ts";
@@ -33,7 +33,7 @@ export async function concludeSuite(
   const isWhole = !CampaignDirectory.isAt(path);
   const scope = { accepted: readAccepted(), isWhole };
   const shown = await reviewSuite(directory, cells, canonical(cells, trials), scope, session);
-  // The neighbours of a shard are not its earlier nights.
+  // The directories beside a shard are not its earlier nights.
   const earlier = isWhole ? directory.earlier() : [];
   const summary = summarize(suite, cells, trials, started, earlier, shown);
   directory.writeSummary(summary);

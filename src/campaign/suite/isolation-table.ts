@@ -5,7 +5,7 @@ import { type Html, html } from "../../../reports/html/html.ts";
 import type { Cell } from "./suite.ts";
 import type { Trial } from "./trial.ts";
 
-/** violation: it occurred, and the level rules it out. */
+/** "violation" means that the anomaly occurred although the level rules it out. */
 export type Measured = "occurs" | "violation" | "prevented" | "not exercised";
 
 export interface IsolationRow {
@@ -62,7 +62,7 @@ const LEGEND: { readonly [result in Measured]: string } = {
   "not exercised": "not exercised",
 };
 
-/** Of the marks that the table has. */
+/** The legend of the marks that the table has. */
 export function isolationLegend(rows: readonly IsolationRow[]): string {
   const shown = new Set<string>(
     rows.flatMap(({ anomalies }) => PHENOMENA.map((name) => anomalies[name].result)),

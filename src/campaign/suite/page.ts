@@ -1,4 +1,4 @@
-/** What a suite came to, as a page: in the morning a person opens this first. */
+/** The page of a suite's results. */
 
 import { htmlDocument } from "../../../reports/html/document.ts";
 import { capital, counted, lasting, listed } from "../../../reports/html/format.ts";
@@ -12,15 +12,15 @@ import type { CellSummary, SuiteFinding, SuiteSummary } from "./summary.ts";
 
 export interface SuitePage {
   readonly summary: SuiteSummary;
-  /** The same suite before, newest first. */
+  /** Earlier runs of the same suite, newest first. */
   readonly earlier: readonly SuiteSummary[];
-  /** From the page to the directory of a run. */
+  /** Returns the link from the page to the directory of a run. */
   readonly linkTo: (run: string) => string;
-  /** The line that goes on with the suite. */
+  /** The command that resumes the suite. */
   readonly resume: string;
 }
 
-/** Earlier suites shown. */
+/** How many earlier runs of the suite are shown. */
 const NIGHTS = 30;
 
 export function renderSuite(page: SuitePage): string {
@@ -48,7 +48,7 @@ ${cellSection(summary)}
 ${earlier.length === 0 ? undefined : trendSection(summary, earlier)}`;
 }
 
-/** In a sentence, what a person should take away. */
+/** Summarizes the suite in one sentence. */
 export function suiteSentence(summary: SuiteSummary): string {
   const { name, cells, done, planned } = summary;
   const left = done < planned ? `, ${planned - done} not run` : "";
@@ -84,7 +84,7 @@ export function kindOf({
   return suites === 1 || isJoined ? "new" : "recurring";
 }
 
-/** For a cell that is unknown, vacuous or not run. */
+/** The reason why a cell is unknown, vacuous or not run. */
 export function whyInconclusive({ state, toothless, valid, invalid, unknown }: CellSummary): string {
   if (state === "not run") return "the budget ended before its first trial";
   if (state === "vacuous") return `${toothless.join(", ")} never took effect`;
@@ -96,7 +96,7 @@ export function badge(state: CellSummary["state"]): "valid" | "invalid" | "unkno
   return state === "broken" ? "invalid" : "unknown";
 }
 
-/** How sure it is that a finding comes back. */
+/** Describes how reliably a finding reproduces. */
 export function evidence({ failed: { times, of } }: SuiteFinding): string {
   if (of === 0) return "was not run again";
   return times === of ? `failed ${of} of ${of} times` : `flaky: failed ${times} of ${of} times`;
@@ -111,7 +111,7 @@ export function sinceWords({ since, suites }: SuiteFinding): string {
   return suites === 1 ? "new" : `since ${minute(since)}, seen by ${suites} suites`;
 }
 
-/** Told apart by sign as well as by colour. */
+/** States differ in their sign as well as in colour. */
 const SIGNS: { readonly [state in CellSummary["state"]]: string } = {
   valid: "✓",
   invalid: "✕",

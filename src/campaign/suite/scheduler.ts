@@ -1,7 +1,6 @@
 /**
- * Runs the trials of a suite: seed by seed over all cells, so that a budget that ends early has seen something of
- * each. Real clusters run one at a time on each machine, on a core that simulated trials leave to them: most of their
- * time is waiting.
+ * Runs the trials of a suite seed by seed over all cells, so that a budget that ends early has covered each cell. Real
+ * clusters mostly wait, so each machine runs one at a time, on a core that simulated trials leave free.
  */
 
 import type { PlanInput } from "../../../core/plan.ts";
@@ -17,11 +16,11 @@ import { type Attempt, distinct, failuresIn, type Kept, keyOf, kindsOf, type Tri
 export interface Hands {
   /** Runs a simulated plan and keeps nothing. Rejects on an internal error. */
   simulate(plan: PlanInput): Promise<Attempt>;
-  /** Runs a plan and keeps the run; asked for one at a time. Rejects on an internal error. */
+  /** Runs a plan and stores the run. It is called for one plan at a time. Rejects on an internal error. */
   perform(plan: PlanInput): Promise<Kept>;
-  /** The same on another machine, for real clusters; asked for once per machine at a time. */
+  /** Like `perform`, for real clusters on another machine. It is called for one plan per machine at a time. */
   performElsewhere?(plan: PlanInput): Promise<Kept>;
-  /** The search of a cell that is a hunt: the same one whenever it is asked. */
+  /** The hunter of a cell that is a hunt. Every call for a cell returns the same one. */
   hunter?(cell: Cell): Pick<Hunter, "next" | "absorb">;
   /** Called once for each trial, when it is over. */
   record(trial: Trial): void;
@@ -33,9 +32,9 @@ interface Outcome {
   readonly attempt: Attempt;
   readonly kept?: Kept;
   readonly failed?: Trial["failed"];
-  /** Those of a real cluster that failed too. */
+  /** The reruns of a real cluster that failed too. */
   readonly reruns?: readonly Attempt[];
-  /** What a hunt drew. */
+  /** The plan that a hunt drew. */
   readonly plan?: PlanInput;
 }
 
@@ -46,7 +45,7 @@ interface Due {
   readonly turn: number;
 }
 
-/** Trials that a simulated hunt gets in each round, in which every other cell gets one. */
+/** How many trials a simulated hunt gets in each round, in which every other cell gets one. */
 const HUNT_TURNS = 100;
 
 /**
@@ -121,7 +120,7 @@ class TrialRunner {
       this.#isFirst(kindsOf(trial.cell, failuresIn(trial), trial.status), trial.seed);
   }
 
-  /** A failure of a kind that is new to the cell is run once more, and kept: it must be the same to the event. */
+  /** A failure of a kind that is new to the cell is run again and stored. The second run must match event for event. */
   async simulated({ cell, seed }: Due): Promise<void> {
     await this.#guard(cell, seed, async (plan) => {
       const attempt = await this.#hands.simulate(plan);
@@ -137,7 +136,7 @@ class TrialRunner {
     });
   }
 
-  /** Whatever fails is tried again, and the suite says how often it did. */
+  /** A failing plan is run again, and the suite reports how often it failed. */
   async real({ cell, seed }: Due): Promise<void> {
     await this.#guard(cell, seed, async (plan) => {
       const perform = (): Promise<Kept> => this.#hands.performElsewhere?.(plan) ?? this.#perform(plan);

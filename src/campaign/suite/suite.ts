@@ -49,7 +49,7 @@ export type Suite = z.infer<typeof Suite>;
 /** A suite as an object, with the fields of a suite file. */
 export type SuiteInput = z.input<typeof Suite>;
 
-/** One plan of a suite, but for its seed. */
+/** One plan of a suite, without its seed. */
 export interface Cell {
   /** Unique in the suite: the matrix and what is special about the cell. */
   readonly id: string;
@@ -60,7 +60,7 @@ export interface Cell {
   readonly reruns: number;
   readonly known: readonly string[];
   readonly hunt?: true;
-  /** Why this machine cannot run it, if so. */
+  /** The reason why this machine cannot run it, if there is one. */
   readonly impossible?: string;
 }
 
@@ -78,8 +78,8 @@ export function parseSuite(value: unknown, source: string): Suite {
 }
 
 /**
- * The cells of a suite, matrix by matrix. `require` throws UsageError for a plan that cannot be run here.
- * Throws UsageError that names the cell if its plan is none, or cannot be run although it is required.
+ * The cells of a suite, matrix by matrix. `require` throws UsageError for a plan that cannot be run here. Throws
+ * UsageError that names the cell if its plan is invalid, or cannot be run although it is required.
  */
 export function cellsOf(
   suite: Suite,
@@ -111,7 +111,10 @@ export function cellsOf(
   );
 }
 
-/** What a shard runs of `cells`. Trials are dealt out diagonally, so that shards get like shares of cells and of seeds. */
+/**
+ * The part of `cells` that a shard runs. Trials are dealt out diagonally, so that shards get equal shares of cells and
+ * of seeds.
+ */
 export function shardOf(cells: readonly Cell[], { index, count }: Shard): readonly Cell[] {
   return cells.flatMap((cell, position) => {
     const skipped = (((index - 1 - position) % count) + count) % count;
@@ -124,7 +127,7 @@ export function isSimulated({ plan }: Cell): boolean {
   return (plan.place ?? Plan.shape.place.parse(undefined)) === "simulated";
 }
 
-/** A value that is listed twice would make two cells of one name, whose trials could not be told apart. */
+/** A value that is listed twice would make two cells of one name, whose trials could not be distinguished. */
 function eachOnce(vary: Matrix["vary"]): Matrix["vary"] {
   const once = <T>(values: readonly T[]): T[] => [
     ...new Map(values.map((value) => [JSON.stringify(value), value])).values(),
@@ -132,7 +135,7 @@ function eachOnce(vary: Matrix["vary"]): Matrix["vary"] {
   return Object.fromEntries(Object.entries(vary).map(([path, values]) => [path, once(values)]));
 }
 
-/** As they are written: to complete a plan is to give it to its system's code. */
+/** The plans as they are written, since completing a plan would pass it to its system's code. */
 export function plansOf(suite: Suite): readonly PlanInput[] {
   return cellsOf(suite, () => {}).map(({ plan }) => plan);
 }

@@ -25,7 +25,7 @@ const trial = (where: string, seed: number, more: Partial<Trial> = {}): Trial =>
   elapsed: 5,
   ...more,
 });
-const struck = (fault: string, bites: number) => ({ fault, starts: 1, bites });
+const counted = (fault: string, bites: number) => ({ fault, starts: 1, bites });
 const stale = { status: "invalid", failure: { checker: "linearizable", anomaly: "stale read" } } as const;
 const STALE = "linearizable: stale read";
 
@@ -46,8 +46,8 @@ describe("the state of a cell", () => {
       trial("broken", 0, { status: "broken" }),
       trial("broken", 1, stale),
       trial("unknown", 0, { status: "unknown" }),
-      trial("vacuous", 0, { faults: [struck("kill", 1), struck("pause", 0)] }),
-      trial("vacuous", 1, { faults: [struck("kill", 0), struck("pause", 0)] }),
+      trial("vacuous", 0, { faults: [counted("kill", 1), counted("pause", 0)] }),
+      trial("vacuous", 1, { faults: [counted("kill", 0), counted("pause", 0)] }),
     ];
     const cells = ["valid", "invalid", "broken", "unknown", "vacuous", "not run"].map((id) => cell(id));
     const found = sum([...cells, cell("impossible", { impossible: "no" })], trials);
@@ -110,7 +110,7 @@ describe("a finding", () => {
   });
 
   it("that is known hides no fault without effect", () => {
-    const trials = [trial("a", 0, { ...stale, faults: [struck("kill", 0)] })];
+    const trials = [trial("a", 0, { ...stale, faults: [counted("kill", 0)] })];
     expect(states(sum([cell("a", { known: [STALE] })], trials))).toEqual(["vacuous"]);
   });
 

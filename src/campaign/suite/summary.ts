@@ -1,4 +1,4 @@
-/** What a suite came to: cell by cell, and finding by finding, beside what it came to before. */
+/** The summary of a suite by cell and by finding, compared with its earlier runs. */
 
 import { ineffectiveFaults } from "../../../core/result.ts";
 import { areAccepted, type TrackedFinding } from "../findings/review.ts";
@@ -9,7 +9,7 @@ import { type IsolationRow, isolationTable } from "./isolation-table.ts";
 import { type Cell, isSimulated, type Suite } from "./suite.ts";
 import { failuresIn, keyOf, kindsOf, latest, signatureOf, type Trial } from "./trial.ts";
 
-/** broken: an internal error. vacuous: a fault that was asked for never took effect. The worst of a cell's trials counts. */
+/** broken: an internal error. vacuous: a requested fault never took effect. The worst of a cell's trials counts. */
 export type CellState =
   | "broken"
   | "invalid"
@@ -34,7 +34,7 @@ export interface CellSummary {
   readonly broken: number;
   readonly operations: number;
   readonly seconds: number;
-  /** Faults that were asked for and never took effect. */
+  /** The requested faults that never took effect. */
   readonly toothless: readonly string[];
   /** Why this machine cannot run it. */
   readonly impossible?: string;
@@ -157,7 +157,7 @@ function summaryOf(cell: Cell, trials: readonly Trial[], shown: Shown): CellSumm
   const count = (status: Trial["status"]) => trials.filter((trial) => trial.status === status).length;
   // Of what a hunt draws, some faults find nothing to hit, and some runs are too short to decide.
   const isAsked = (fault: string): boolean => !cell.hunt || cell.plan.faults?.includes(fault) === true;
-  const toothless = ineffectiveFaults(trials, cell.plan).filter(isAsked);
+  const ineffective = ineffectiveFaults(trials, cell.plan).filter(isAsked);
   const numbers = {
     valid: count("valid"),
     invalid: count("invalid"),
@@ -171,7 +171,7 @@ function summaryOf(cell: Cell, trials: readonly Trial[], shown: Shown): CellSumm
     if (numbers.broken > 0) return "broken";
     if (trials.some((trial) => trial.status === "invalid" && !isKnown(trial))) return "invalid";
     if (cell.hunt ? isMostlyUnknown(numbers.unknown, trials.length) : numbers.unknown > 0) return "unknown";
-    if (toothless.length > 0) return "vacuous";
+    if (ineffective.length > 0) return "vacuous";
     return numbers.invalid > 0 ? "known" : "valid";
   };
   return {
@@ -182,7 +182,7 @@ function summaryOf(cell: Cell, trials: readonly Trial[], shown: Shown): CellSumm
     ...numbers,
     operations: trials.reduce((sum, { operations }) => sum + operations, 0),
     seconds: trials.reduce((sum, { seconds }) => sum + seconds, 0),
-    toothless,
+    toothless: ineffective,
     ...(cell.impossible !== undefined && { impossible: cell.impossible }),
   };
 }
@@ -201,7 +201,7 @@ function findingsOf(
   earlier: readonly SuiteSummary[],
   shown: Shown,
 ): readonly SuiteFinding[] {
-  // A trial counts once for each kind of anomaly, with what it says of that one.
+  // A trial counts once for each kind of anomaly, with its explanation of that kind.
   const failing = trials
     .filter(({ status }) => status === "invalid")
     .flatMap((trial) => failuresIn(trial).map((found) => ({ ...trial, ...found })));
@@ -243,7 +243,7 @@ function findingsOf(
     .sort((a, b) => Number(a.known) - Number(b.known) || b.trials - a.trials);
 }
 
-/** Of a trial's findings, those with this signature. If none has it, it is a symptom of theirs. */
+/** The trial's findings that have this signature. If none has it, the anomaly is a symptom of all of them. */
 function causesOf(signature: string, findings: readonly TrackedFinding[] = []): readonly TrackedFinding[] {
   const own = findings.filter(({ patterns }) => patterns.some((each) => each.signature === signature));
   return own.length > 0 ? own : findings;
@@ -262,7 +262,7 @@ function streak(
   return seen;
 }
 
-/** A trial with an internal error shows nothing to be gone. */
+/** A trial with an internal error cannot show that a finding is gone. */
 function isWhole({ planned, valid, invalid, unknown }: CellSummary): boolean {
   return valid + invalid + unknown === planned;
 }

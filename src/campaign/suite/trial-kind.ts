@@ -1,4 +1,4 @@
-/** A trial of a suite: a run, and what it came to. */
+/** The trial kind of suites: it runs a plan and returns its result. */
 
 import { talliesIn } from "../../../checkers/isolation/checker.ts";
 import type { PlanInput } from "../../../core/plan.ts";
@@ -9,7 +9,7 @@ import { observe } from "../hunt/trial.ts";
 import { Measured } from "../tune/metrics.ts";
 import { type Attempt, foundIn, type Kept } from "./trial.ts";
 
-/** What suites are compared by. */
+/** The metrics by which suites are compared. */
 const METRICS = ["unserved", "latency", "latency-p99"];
 
 function attemptOf(run: Run, { workload = "" }: PlanInput, log?: Iterable<string>): Attempt {
@@ -45,7 +45,7 @@ export function keptOf(run: StoredRun): Kept {
   };
 }
 
-/** On a real cluster. */
+/** The same trial on a real cluster. */
 export const realSuiteTrial: TrialKind<PlanInput, Kept> = {
   ...suiteTrial,
   name: "suite-real",

@@ -1,4 +1,4 @@
-/** A trial: one cell of a suite with one seed, and what came of it. */
+/** A trial: one cell of a suite with one seed, and its result. */
 
 import type { Tallies } from "../../../checkers/isolation/checker.ts";
 import type { Validity } from "../../../core/checker.ts";
@@ -14,18 +14,18 @@ export interface Found extends Failure {
   readonly run?: string;
 }
 
-/** What one run came to. */
+/** The result of one run. */
 export interface Attempt extends Pick<RunResult, "validity" | "summary" | "counts" | "faults" | "traceHash"> {
   readonly failures: readonly Found[];
-  /** What metrics of a tuning say of it, by name. */
+  /** The values of the tuning metrics, by name. */
   readonly figures: { readonly [metric: string]: number };
-  /** Of the workload `isolation`. */
+  /** Only the workload `isolation` has these. */
   readonly phenomena?: Tallies | undefined;
   /** What a hunt learns from it. */
   readonly observation?: Observation;
 }
 
-/** The same of a run that was kept. */
+/** The result of a run that was stored. */
 export interface Kept extends Attempt, Pick<RunResult, "nondeterminism"> {
   /** Path of the run directory. */
   readonly run: string;
@@ -42,12 +42,12 @@ export interface Trial {
   /** The first of `failures`, and all that release 0.1.0 kept. */
   readonly failure?: Failure;
   readonly failures?: readonly Found[];
-  /** Of each run that failed, the trial's own first. */
+  /** The violations of each run that failed, the trial's own first. */
   readonly seen?: readonly Seen[];
-  /** What a hunt drew, if it failed. It has not passed the gate. */
+  /** The plan that a hunt drew, if it failed. It has not passed the gate. */
   readonly plan?: { readonly [field: string]: unknown };
   readonly operations: number;
-  /** Of the history: virtual, or of the wall clock. */
+  /** The duration of the history, in virtual or real time. */
   readonly seconds: number;
   readonly faults: readonly FaultCount[];
   /** Missing on an internal error. */
@@ -62,7 +62,7 @@ export interface Trial {
   readonly elapsed: number;
 }
 
-/** "checker: anomaly", as findings are told apart. */
+/** "checker: anomaly", which identifies a finding. */
 export function signatureOf({ checker, anomaly }: Failure): string {
   return `${checker}: ${anomaly}`;
 }
@@ -83,7 +83,10 @@ export function failuresIn({ failure, failures, summary }: Trial): readonly Foun
   return failures ?? (failure === undefined ? [] : [{ ...failure, summary }]);
 }
 
-/** What tells a simulated trial that is not valid from others of its cell: one run of each kind is kept. */
+/**
+ * The kinds that distinguish a simulated trial that is not valid from others of its cell. One run of each kind is
+ * stored.
+ */
 export function kindsOf(
   cell: string,
   failures: readonly Failure[],
@@ -104,7 +107,7 @@ export function keyOf({ cell, seed }: Pick<Trial, "cell" | "seed">): string {
   return `${cell} ${seed}`;
 }
 
-/** Of a trial that was run again, only the last outcome. */
+/** Keeps only the last outcome of a trial that was run again. */
 export function latest(trials: readonly Trial[]): readonly Trial[] {
   return [...new Map(trials.map((trial) => [keyOf(trial), trial])).values()];
 }

@@ -26,15 +26,15 @@ const validity = z.enum(["valid", "invalid", "unknown"]);
 const SweepFields = z.object({
   first: z.number().int().min(0),
   count: z.number().int().min(1),
-  /** Seconds. */
+  /** The budget in seconds. */
   budget: z.number().positive().optional(),
-  /** After a result like one of these, no later seeds are begun. */
+  /** After one of these results, no later seeds are started. */
   stopsAt: z.array(validity).readonly(),
   /** It looks for one planted bug, so it also stops at a finding that is accepted. */
   isAimed: z.boolean().optional(),
-  /** Keep every run, since none can be had again. */
+  /** Whether to store every run, since real runs cannot be repeated. */
   keep: z.boolean().optional(),
-  /** Vary plans that came to rare states. What a seed does then depends on those before it. */
+  /** Whether to vary plans that reached rare states. A seed's plan then depends on the seeds before it. */
   guided: z.boolean().optional(),
   /** If so, the sweep makes these runs for each pair of faults, `count` in all, instead of the seeds of one plan. */
   runsPerPair: z.number().int().min(1).optional(),
@@ -226,8 +226,8 @@ class Sweep implements Campaign<Entry, SweepSummary | undefined> {
   }
 
   /**
-   * Simulated seeds after the failure that ends a sweep are left out: how many of them were under way depends on the
-   * number of jobs, workers or shards. Real runs all count, since they cannot be had again.
+   * Simulated seeds after the failure that ends a sweep are left out: how many of them were running depends on the
+   * number of jobs, workers or shards. Real runs all count, since they cannot be repeated.
    */
   async conclude({ cpuSeconds }: Spent): Promise<SweepSummary | undefined> {
     if (this.tally.planned === 0) return undefined;

@@ -1,4 +1,4 @@
-/** What a sweep comes to. Its first failure is kept and shrunk. */
+/** The conclusion of a sweep. Its first failure is stored and shrunk. */
 import { dirname } from "node:path";
 import { describeUnmet, mergeAssertions, unmetAssertions } from "../../../core/assertions/summary.ts";
 import type { Validity } from "../../../core/checker.ts";
@@ -25,7 +25,7 @@ import { unreachedSites } from "./coverage.ts";
 import { findings, type SweepFinding } from "./findings.ts";
 import type { SeedResult } from "./trial.ts";
 
-/** What a seed came to, and what was run with it. */
+/** The result of a seed, with the plan that it ran. */
 export type Tried = SeedResult & { readonly input: PlanInput };
 
 /** The result of {@link sweep}. */
@@ -75,7 +75,7 @@ interface Swept {
   readonly scope: Scope;
   readonly requireSites: boolean;
   readonly pairs: readonly PairRun[] | undefined;
-  /** By seed. */
+  /** The results in the order of their seeds. */
   readonly results: readonly Tried[];
   readonly cpuSeconds: number;
 }
@@ -123,7 +123,7 @@ export async function concludeSweep(swept: Swept, session: Session<SweepEvent>):
   return { ...summary, tracked, run, ...(shrunk && { shrunk }) };
 }
 
-/** Undefined if it fails, and then nothing is accepted. */
+/** Returns undefined if the review fails, and then no finding counts as accepted. */
 async function review(
   {
     scope,
@@ -154,15 +154,15 @@ function coverageOf(
   project: Registry,
 ): Pick<SweepSummary, "reason" | "unreached" | "coverage"> {
   // The faults of a pair are requested, not random.
-  const toothless = ineffectiveFaults(results, pairs === undefined ? input : { faults: input.faults });
+  const ineffective = ineffectiveFaults(results, pairs === undefined ? input : { faults: input.faults });
   const hasPoints = systemOf(plan, project) === systemOf({}, builtins) && isDeterministic(plan);
   const unreached = hasPoints ? unreachedSites(plan.workload, results).map(({ name }) => name) : [];
   const assertions = mergeAssertions(results.map((result) => result.assertions));
   const unmet = unmetAssertions(assertions).map(describeUnmet);
   const sometimes = assertions.filter(({ kind }) => kind === "sometimes");
   const reason = [
-    toothless.length > 0 &&
-      `${toothless.join(", ")} never took effect in any run; raise --seeds or --duration`,
+    ineffective.length > 0 &&
+      `${ineffective.join(", ")} never took effect in any run; raise --seeds or --duration`,
     unmet.length > 0 && `${unmet.join("; ")} in any run; raise --seeds, or add faults that lead there`,
     requireSites &&
       (unreached.length > 0 || !hasPoints) &&
@@ -170,7 +170,7 @@ function coverageOf(
   ].find((line) => line !== false);
   const coverage = {
     vacuousRuns: results.filter(({ validity, vacuous }) => validity === "valid" && vacuous).length,
-    neverInjected: ineffectiveFaults(results, {}).filter((fault) => !toothless.includes(fault)),
+    neverInjected: ineffectiveFaults(results, {}).filter((fault) => !ineffective.includes(fault)),
     points: hasPoints ? sitesOf(plan.workload).length : 0,
     sometimes: { count: sometimes.length, met: sometimes.filter(({ passed }) => passed > 0).length },
   };

@@ -1,4 +1,4 @@
-/** Failing seeds by what failed: a thousand seeds that trip over one bug are one finding. */
+/** Groups failing seeds by their failure, so that a thousand seeds that hit one bug are one finding. */
 
 import type { Failure } from "../../../core/shrink/failure.ts";
 import { grouped } from "../grouped.ts";
@@ -7,7 +7,7 @@ import type { SeedResult } from "./trial.ts";
 
 export interface SweepFinding {
   readonly failure: Failure;
-  /** Seeds whose failure it is, in ascending order. */
+  /** The seeds with this failure, in ascending order. */
   readonly seeds: readonly number[];
 }
 

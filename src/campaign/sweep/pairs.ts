@@ -6,7 +6,7 @@ import { UsageError } from "../../../core/usage-error.ts";
 import type { Registry } from "../../registry.ts";
 import { requireRunnable, resolve } from "../../run/resolve.ts";
 
-/** Between them they have single keys, transactions, watches, leases and locks. */
+/** Together these workloads cover single keys, transactions, watches, leases and locks. */
 const WORKLOADS = ["register", "watch", "lock", "append", "registry", "kv"] as const;
 export const RUNS_PER_PAIR = WORKLOADS.length;
 /** All runs are planned before the first is made. */

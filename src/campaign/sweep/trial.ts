@@ -1,4 +1,4 @@
-/** A trial of a sweep: runs seeds one after the other and says what each came to. */
+/** A trial of a sweep: it runs seeds one after the other, and returns the result of each. */
 
 import { z } from "zod";
 import type { Validity } from "../../../core/checker.ts";
@@ -15,7 +15,7 @@ const sweepTask = (plan: z.ZodType<PlanInput>) =>
   z.object({
     /** One for each seed. */
     inputs: z.array(plan).readonly(),
-    /** After a result like one of these, the other seeds are left. */
+    /** After one of these results, the remaining seeds are skipped. */
     stopsAt: z.array(z.enum(["valid", "invalid", "unknown"])).readonly(),
     /** Whether to say what was reached. */
     cells: z.boolean(),
@@ -26,7 +26,7 @@ type SweepTask = z.infer<ReturnType<typeof sweepTask>>;
 
 export interface Attempt {
   readonly result: SeedResult;
-  /** See `cellsOf`; none unless asked for. */
+  /** See `cellsOf`. Empty unless the task asks for them. */
   readonly cells: readonly string[];
 }
 
@@ -44,7 +44,7 @@ export interface SeedResult
   readonly failure: Failure | undefined;
   readonly seen?: Seen | undefined;
   readonly assertions: RunResult["assertions"];
-  /** If the run was stored. It may be what a worker or a shard says. */
+  /** Set if the run was stored. It may come from a worker or a shard, and so is untrusted. */
   readonly kept?: RunSummary;
 }
 
@@ -54,7 +54,7 @@ export const sweepTrial: TrialKind<SweepTask, readonly Attempt[]> = {
   run: sweepSeeds,
 };
 
-/** One seed; says which it was on an internal error. */
+/** Runs one seed. An internal error names the seed. */
 async function attempt(input: PlanInput, keep: boolean, context: TrialContext): Promise<Run | StoredRun> {
   try {
     return await (keep ? context.keep(input) : runInMemory(input, context.project));

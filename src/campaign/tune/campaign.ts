@@ -29,7 +29,10 @@ export interface TuneChoices {
   readonly budget?: number | undefined;
 }
 
-/** How the best are run in real time, and how often: long enough for a few faults. */
+/**
+ * The plan and the number of runs with which the best candidates are confirmed in real time. It is long enough for a
+ * few faults.
+ */
 const CONFIRMATION: PlanInput = { duration: 40, faultInterval: 10, rate: 20 };
 export const CONFIRMING_RUNS = 3;
 const ORDER: readonly Standing[] = ["best", "as good", "worse"];
@@ -118,7 +121,7 @@ class Tuning
     super(shard);
     this.plans = plansOf(study);
     this.budget = budget;
-    // Real clusters beside each other would measure each other.
+    // Real clusters that ran side by side would distort each other's measurements.
     this.jobs = candidates.every(({ plan }) => isDeterministic(plan)) ? undefined : 1;
     this.count = candidates.length * study.seeds;
     this.#study = study;

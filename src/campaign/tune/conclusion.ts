@@ -1,4 +1,4 @@
-/** From what was measured to an answer: what to set, what to keep away from, and how sure that is. */
+/** Turns measurements into a recommendation: what to set, what to avoid, and how certain that is. */
 import type { Validity } from "../../../core/checker.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import type { Interval } from "../../../core/statistics.ts";
@@ -36,7 +36,7 @@ export interface Rated {
   /** By metric; without those that have no data. */
   readonly figures: { readonly [metric: string]: Interval };
   readonly standing: Standing;
-  /** Why it stands there, in words. */
+  /** The reason for its standing. */
   readonly reason: string;
   /** No other setting in this network is better by the goal or a limit without being worse by another. */
   readonly pareto: boolean;
@@ -55,7 +55,7 @@ type Measurement = Candidate & { readonly readings: readonly Reading[] };
 type Figured = Measurement & Pick<Rated, "figures">;
 type Rating = Pick<Rated, "standing" | "reason">;
 
-/** Of candidates that were run with the same seeds, at least two. */
+/** Concludes from candidates that were run with the same seeds, of which there are at least two. */
 export function conclude(study: Study, measured: readonly Measurement[]): Conclusion {
   const rated = study.networks.flatMap((network) =>
     rate(
@@ -177,7 +177,7 @@ export function named(metric: string, rated: Pick<Rated, "figures">): string {
   return `${metric} ${measure(metric, rated)}`;
 }
 
-/** Three digits, as many as such measurements bear. */
+/** Rounds to three digits, which is as precise as such measurements are. */
 export function figure(value: number): string {
   if (!Number.isFinite(value)) return "?";
   const size = Math.abs(value);
@@ -191,7 +191,7 @@ export function decisive({ goal, limits }: Study): readonly string[] {
   return [...new Set([...(goal === undefined ? [] : [goal]), ...Object.keys(limits)])];
 }
 
-/** Configurations that an answer names as no worse than the best. */
+/** How many configurations an answer names as no worse than the best. */
 const RIVALS = 2;
 
 /** A sentence or two for each network. */

@@ -10,11 +10,11 @@ interface Told {
   /** Seconds at which a leader was elected. */
   readonly elected?: readonly number[];
   readonly evidence?: Pick<Verdict, "checker" | "evidence">;
-  readonly weather?: readonly string[];
+  readonly networkFaults?: readonly string[];
 }
 
 /** A metric of a run whose load goes from 0 s to 100 s. */
-function measured(name: string, { history = "", elected = [], evidence, weather = [] }: Told) {
+function measured(name: string, { history = "", elected = [], evidence, networkFaults = [] }: Told) {
   const trace = elected.map(
     (second): ClusterEvent => ({ time: second * SECOND, node: "n1", kind: "become-leader", detail: {} }),
   );
@@ -23,7 +23,7 @@ function measured(name: string, { history = "", elected = [], evidence, weather 
   const run = { history: parseHistory(history), trace, result } as unknown as ConstructorParameters<
     typeof Measured
   >[0];
-  return metrics.find((metric) => metric.name === name)?.measure(new Measured(run, weather));
+  return metrics.find((metric) => metric.name === name)?.measure(new Measured(run, networkFaults));
 }
 
 const killed = `
@@ -46,8 +46,8 @@ describe("false elections", () => {
     });
   });
 
-  it("are not excused by the weather", () => {
-    const sample = measured("false-elections", { history: killed, elected: [12], weather: ["kill"] });
+  it("are not excused by the network's own faults", () => {
+    const sample = measured("false-elections", { history: killed, elected: [12], networkFaults: ["kill"] });
     expect(sample?.value).toBeCloseTo(36);
   });
 });

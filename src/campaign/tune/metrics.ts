@@ -1,4 +1,4 @@
-/** What is measured of a run: each metric makes one number of it, or none if the run has no data for it. */
+/** The metrics of a run. Each gives one number, or none if the run has no data for it. */
 
 import { Service } from "../../../checkers/progress/service.ts";
 import type { FaultSpan } from "../../../core/history/fault-spans.ts";
@@ -11,7 +11,7 @@ import { SUSPECT, TRUST } from "../../../systems/patterns/failure-detector.ts";
 
 export interface Sample {
   readonly value: number;
-  /** For rates: how much was looked at, in the unit that the rate is per. A rate of zero is worth as much as this. */
+  /** For a rate, how much was observed, in the unit that the rate is per. It says how much a rate of zero proves. */
   readonly exposure?: number;
 }
 
@@ -39,8 +39,8 @@ export class Measured {
   /** The operations invoked under load. */
   readonly operations: readonly Operation[];
 
-  /** `weather` names the faults that belong to the network: they excuse nothing. */
-  constructor(run: Pick<Run, "history" | "trace" | "result">, weather: readonly string[] = []) {
+  /** `networkFaults` are part of the network conditions, so they excuse nothing. */
+  constructor(run: Pick<Run, "history" | "trace" | "result">, networkFaults: readonly string[] = []) {
     const { load = 0, recovery, end = 0 } = run.result.phases;
     this.run = run;
     this.from = load;
@@ -48,7 +48,8 @@ export class Measured {
     this.service = new Service(run.history);
     this.operations = run.history.client.filter(({ invokeTime }) => this.during(invokeTime));
     this.faults = faultSpans(run.history).filter(
-      ({ fault, from, refused }) => this.during(from) && refused === undefined && !weather.includes(fault),
+      ({ fault, from, refused }) =>
+        this.during(from) && refused === undefined && !networkFaults.includes(fault),
     );
   }
 
@@ -106,7 +107,7 @@ function perHour(count: number, watched: Nanos): Sample | undefined {
   return exposure > 0 ? { value: count / exposure, exposure } : undefined;
 }
 
-/** Milliseconds below which this share of the operations that succeeded was answered. */
+/** The latency quantile of the successful operations, in milliseconds. */
 function latency({ operations }: Measured, share: number): Sample | undefined {
   const sorted = operations
     .filter(({ type }) => type === "ok")
@@ -126,10 +127,10 @@ function watchLag(measured: Measured, quantile: "p50" | "p99"): Sample | undefin
   return value === undefined ? undefined : { value };
 }
 
-/** Functions that begin or prolong a lease, and answer with its seconds. */
+/** The functions that grant or renew a lease, and return its TTL in seconds. */
 const LEASING = ["grant", "acquire", "register", "keepalive"];
 
-/** Leases that expired although their owner had asked for them in time, each time. */
+/** Counts the leases that expired although their owner had always renewed them in time. */
 function leasesLost(operations: readonly Operation[]): number {
   /** The lease of a client, or one of several, which has a name. */
   const leaseOf = ({ f, process, input, output }: Operation): Json =>
@@ -144,7 +145,7 @@ function leasesLost(operations: readonly Operation[]): number {
     const seconds = type === "ok" ? (output as { readonly ttl: number }).ttl : 0;
     const before = kept.get(lease);
     if (seconds > 0) {
-      // Who waits for a lock keeps its lease alive meanwhile.
+      // A client that waits for a lock keeps its lease alive meanwhile.
       kept.set(lease, { asked: f === "acquire" ? completeTime : invokeTime, ttl: seconds * SECOND });
     } else if (f === "keepalive" && before !== undefined) {
       const slept = invokeTime - before.asked > before.ttl;

@@ -8,17 +8,17 @@ export interface Network {
   /** What it adds to a plan. */
   readonly settings: Pick<PlanInput, "network" | "regions">;
   /** Faults that are network conditions: they excuse no election, and start no outage. */
-  readonly weather: readonly string[];
+  readonly networkFaults: readonly string[];
 }
 
 function uniform(name: string, summary: string, roundTripMs: number, loss?: number): Network {
   const network = { latencyMs: roundTripMs / 2, ...(loss !== undefined && { loss }) };
-  return { name, summary, settings: { network }, weather: [] };
+  return { name, summary, settings: { network }, networkFaults: [] };
 }
 
 function regional(name: string, regions: RegionOptions): Network {
   const summary = `regions ${regionNames(regions).join(", ")}, up to ${longestRoundTripMs({ regions })} ms apart`;
-  return { name, summary, settings: { regions }, weather: [] };
+  return { name, summary, settings: { regions }, networkFaults: [] };
 }
 
 export const networks: readonly Network[] = [
@@ -27,7 +27,7 @@ export const networks: readonly Network[] = [
   uniform("100ms", "across a continent", 100),
   uniform("300ms", "around the world", 300),
   uniform("lossy", "10 ms round trip, 2% packet loss", 10, 0.02),
-  { ...uniform("flapping", "10 ms round trip, flapping links", 10), weather: ["flapping"] },
+  { ...uniform("flapping", "10 ms round trip, flapping links", 10), networkFaults: ["flapping"] },
   regional("continents", {
     nodes: ["us", "eu", "ap"],
     roundTripMs: { us: { eu: 100, ap: 200 }, eu: { ap: 300 } },

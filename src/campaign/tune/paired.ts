@@ -1,22 +1,22 @@
-/** What a few runs say of settings that were tried with the same seeds: means, differences, and how many more it takes. */
+/** Statistics for settings that were run with the same few seeds: means, differences, and how many more runs are needed. */
 import { type Random, seededRandom } from "../../../core/runtime/random.ts";
 import type { Interval } from "../../../core/statistics.ts";
 
-/** Of all figures here: one in twenty may mislead. */
+/** The significance level of all figures here. */
 const LEVEL = 0.05;
 const RESAMPLES = 1_999;
 
 /**
- * The mean of independent values by the studentized bootstrap, which bends with skewed distributions, as those of
- * waiting times are (Efron & Tibshirani, An Introduction to the Bootstrap, 12.5). The same values give the same bounds: without
- * any where there are too few to tell.
+ * The mean of independent values, with its interval by the studentized bootstrap, which suits skewed distributions such
+ * as those of waiting times (Efron & Tibshirani, An Introduction to the Bootstrap, 12.5). The same values give the same
+ * interval, which is unbounded if they are too few.
  */
 export function interval(values: readonly number[]): Interval {
   const n = values.length;
   const { mean, deviation } = moments(values);
   if (n < 2) return { value: mean, low: Number.NEGATIVE_INFINITY, high: Number.POSITIVE_INFINITY };
   if (deviation === 0) return { value: mean, low: mean, high: mean };
-  const random = chance("bootstrap");
+  const random = streamFor("bootstrap");
   const errors = Array.from({ length: RESAMPLES }, () => {
     const drawn = moments(values.map(() => values[random.below(n)] as number));
     // Rare events are missing from some resamples, which would then seem to be sure of their mean.
@@ -27,19 +27,18 @@ export function interval(values: readonly number[]): Interval {
   return { value: mean, low: mean - error(1 - LEVEL / 2), high: mean - error(LEVEL / 2) };
 }
 
-/** The greatest rate, per unit of `exposure`, at which nothing at all is seen in one of forty such measurements. */
+/** The upper confidence limit (97.5 %) of a rate, per unit of `exposure`, if no event was seen. */
 export function rateOfNothing(exposure: number): number {
   return -Math.log(LEVEL / 2) / exposure;
 }
 
 /**
- * How likely differences at least this large on average are if each could as well have had the other sign: a
- * permutation test for pairs, which assumes nothing of their distribution (Good, Permutation Tests, 3.2). Its steps are
- * fine enough to be one of so many `tests`.
+ * The p-value of the mean difference, by a permutation test for pairs, which assumes nothing about their distribution
+ * (Good, Permutation Tests, 3.2). Its resolution is fine enough for a correction for this many `tests`.
  */
 export function pairedTest(differences: readonly number[], tests = 1): number {
   const observed = Math.abs(sum(differences));
-  const random = chance("signs");
+  const random = streamFor("signs");
   const resamples = Math.max(RESAMPLES, Math.ceil((5 * tests) / LEVEL));
   let extreme = 1;
   for (let i = 0; i < resamples; i++) {
@@ -51,8 +50,8 @@ export function pairedTest(differences: readonly number[], tests = 1): number {
 }
 
 /**
- * The p-values of several tests made so much larger that with 95 % not one of those below 0.05 is there by chance
- * (Holm, A simple sequentially rejective multiple test procedure, 1979).
+ * Adjusts the p-values of several tests, so that the probability of any false positive below 0.05 is at most 5 % (Holm,
+ * A simple sequentially rejective multiple test procedure, 1979).
  */
 export function holm(values: readonly number[]): readonly number[] {
   const corrected = [...values];
@@ -71,14 +70,14 @@ export function isSignificant(p: number): boolean {
 }
 
 /**
- * About how many pairs it takes in all to tell such differences from none in four of five attempts, if as many tests
- * are made as `tests` says; Infinity if there is no difference to begin with.
+ * About how many pairs in all are needed to detect such differences with a power of 80 %, among this many `tests`.
+ * Infinity if there is no difference.
  */
 export function pairsNeeded(differences: readonly number[], tests = 1): number {
   const { mean, deviation } = moments(differences);
   if (mean === 0) return Number.POSITIVE_INFINITY;
   const reach = tail(LEVEL / 2 / tests) + tail(0.2);
-  // A sign test cannot speak of fewer.
+  // A sign test needs at least this many pairs to be significant.
   const least = Math.ceil(Math.log2((2 * tests) / LEVEL));
   return Math.max(least, Math.ceil(((reach * deviation) / mean) * ((reach * deviation) / mean)));
 }
@@ -111,7 +110,7 @@ function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0);
 }
 
-/** What is concluded from the same values must not change from one look to the next. */
-function chance(purpose: string): Random {
+/** A seeded stream, so that the same values always give the same conclusion. */
+function streamFor(purpose: string): Random {
   return seededRandom(0).fork(purpose);
 }

@@ -110,7 +110,9 @@ export function candidatesOf(
   complete: Complete = (plan) => plan,
 ): readonly Candidate[] {
   return study.networks.flatMap((name) => {
-    const { settings: shared, weather } = networksOf(study).find((each) => each.name === name) as Network;
+    const { settings: shared, networkFaults } = networksOf(study).find(
+      (each) => each.name === name,
+    ) as Network;
     return Object.entries(study.settings).map(([setting, paths]): Candidate => {
       const source = `${study.name}, ${setting}`;
       let plan = planOf([shared, study.base, paths], source, complete);
@@ -122,17 +124,17 @@ export function candidatesOf(
         if (!isSimulated && name !== "lan" && shared.network !== undefined)
           throw new UsageError(`networks: ${name} is simulated; on a real cluster use lan, or regions`);
         const whole = complete(isSimulated ? plan : real);
-        plan = { ...whole, faults: [...new Set([...parsePlan(whole).faults, ...weather])] };
+        plan = { ...whole, faults: [...new Set([...parsePlan(whole).faults, ...networkFaults])] };
         require(plan);
       } catch (error) {
         throw error instanceof UsageError ? new UsageError(`${source}: ${error.message}`) : error;
       }
-      return { network: name, setting, plan, weather };
+      return { network: name, setting, plan, weather: networkFaults };
     });
   });
 }
 
-/** As they are written: to complete a plan is to give it to its system's code. */
+/** The plans as they are written, since completing a plan would pass it to its system's code. */
 export function plansOf(study: Study): readonly PlanInput[] {
   return Object.values(study.settings).map((paths) => planOf([study.base, paths], study.name));
 }

@@ -10,7 +10,7 @@ import { Measured } from "./metrics.ts";
 export interface TuneTask {
   readonly plan: PlanInput;
   readonly seed: number;
-  /** Faults that belong to the network. */
+  /** The faults that are part of the network conditions. Workers of a queue read them under this key. */
   readonly weather: readonly string[];
   /** Names of the metrics. */
   readonly wanted: readonly string[];

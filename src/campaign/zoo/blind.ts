@@ -1,4 +1,4 @@
-/** The search of `faultline hunt` with a planted bug switched on. Of the bug it gets the name, and nothing of its table. */
+/** The search of `faultline hunt` with a planted bug switched on. It gets the bug's name, but not what exposes it. */
 import type { Plan, PlanInput } from "../../../core/plan.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { builtins } from "../../registry.ts";
@@ -7,14 +7,14 @@ import { Hunter } from "../hunt/hunter.ts";
 import { spaceOf } from "../hunt/space.ts";
 import { breakdown, observe } from "../hunt/trial.ts";
 import type { Search } from "./hunt.ts";
-import type { Quarry } from "./quarry.ts";
+import type { BugTarget } from "./targets.ts";
 
 /**
  * The trials of `faultline hunt --bug BUG --seed SEED --no-corpus --jobs 1`. "" is the build without a bug. A run that
  * fails without the bug too is no find: its plan goes to `falseAlarm`, and the search goes on.
  */
 export function blindSearch(
-  { system, name: bug }: Quarry,
+  { system, name: bug }: BugTarget,
   seed: number,
   run: (plan: Plan) => Promise<Run>,
   falseAlarm: (plan: PlanInput) => void,

@@ -13,12 +13,12 @@ import { type Listed, ListedTrials, listedOutline } from "../listed.ts";
 import type { Session } from "../session.ts";
 import { huntingPlan } from "./hunt.ts";
 import { type Control, control, type Row, row, score, type Zoo } from "./matrix.ts";
-import { equivalentsIn, isAimed, type Planted, plantedIn, type Quarry, systemWith } from "./quarry.ts";
+import { type BugTarget, equivalentsIn, isAimed, type Planted, plantedIn, systemWith } from "./targets.ts";
 import { type ZooResult, type ZooTask, zooTrial } from "./trial.ts";
 
 const ZooSettings = z.object({
   system: z.string(),
-  /** None for all. */
+  /** The names of the bugs; empty for all. */
   bugs: z.array(z.string()).readonly(),
   blind: z.boolean(),
   seed: z.number().int().min(0),
@@ -52,7 +52,7 @@ export interface ZooChoices {
   readonly require?: number | undefined;
 }
 
-/** A bug's row is whole, or a control is. They come in the order of the table. */
+/** Reports that the row of a bug or a control is complete. They come in the order of the table. */
 export type ZooEvent =
   | {
       readonly kind: "row";
@@ -63,9 +63,9 @@ export type ZooEvent =
     }
   | { readonly kind: "control"; readonly control: Control };
 
-/** Between the first seeds of two starts: no start reaches the next. */
+/** The distance between the first seeds of two starts, so that no start reaches the next. */
 const STRIDE = 100_000;
-/** Starts that go on until clients could tell. Where they cannot, each takes all its time. */
+/** How many starts continue until clients see the bug. If clients cannot, each takes its whole budget. */
 const ASKED = 3;
 
 /** Throws UsageError. */
@@ -110,8 +110,8 @@ class ZooRun
   readonly #settings: ZooSettings;
   readonly #session: Session<ZooEvent>;
   readonly #bugs: readonly Planted[];
-  /** Those of the bugs, then those of the controls. */
-  readonly #quarries: readonly Quarry[];
+  /** The bugs, then the controls. */
+  readonly #targets: readonly BugTarget[];
   readonly #rows: Row[] = [];
   readonly #controls: Control[] = [];
 
@@ -119,7 +119,7 @@ class ZooRun
     super(shard);
     const { bugs, blind, starts } = settings;
     const system = systemOf(settings, session.project);
-    const known = ({ name, workload, plan }: Quarry): Quarry => ({
+    const known = ({ name, workload, plan }: BugTarget): BugTarget => ({
       system: system.name,
       name,
       ...(!blind && { ...(workload && { workload }), ...(plan && { plan }) }),
@@ -133,22 +133,24 @@ class ZooRun
       ...(bugs.length ? [] : equivalentsIn(system)),
     ];
     const controls = new Map(sound.map(known).map((each) => [JSON.stringify(each), each]));
-    this.#quarries = [...this.#bugs.map(known), ...(settings.control === 0 ? [] : controls.values())];
-    this.count = this.#quarries.length + this.#bugs.length * (starts - 1);
-    const unaimed = this.#quarries.some((quarry) => !isAimed(quarry)) ? [{ system: system.name }] : [];
-    this.plans = [...this.#quarries.filter(isAimed).map((quarry) => huntingPlan(quarry)), ...unaimed];
+    this.#targets = [...this.#bugs.map(known), ...(settings.control === 0 ? [] : controls.values())];
+    this.count = this.#targets.length + this.#bugs.length * (starts - 1);
+    const unaimed = this.#targets.some((target) => !isAimed(target)) ? [{ system: system.name }] : [];
+    this.plans = [...this.#targets.filter(isAimed).map((target) => huntingPlan(target)), ...unaimed];
   }
 
   protected taskAt(trial: number): ZooTask {
     const { seed, starts, limit, shrinkBudget, control } = this.#settings;
     const rest = trial - this.#bugs.length * starts;
     const start = rest < 0 ? trial % starts : 0;
-    const quarry = this.#quarries[rest < 0 ? Math.floor(trial / starts) : this.#bugs.length + rest] as Quarry;
+    const target = this.#targets[
+      rest < 0 ? Math.floor(trial / starts) : this.#bugs.length + rest
+    ] as BugTarget;
     // Blind hunts with one seed would make the same trials, so that one lucky start would count for every bug.
-    const first = seed + start * STRIDE + (isAimed(quarry) ? 0 : hashLabel(0, quarry.name) % STRIDE);
-    if (rest >= 0) return { quarry, first, limit: control, patience: 0, shrinkBudget: 0 };
-    const patience = start < ASKED && isAimed(quarry) ? limit : 0;
-    return { quarry, first, limit, patience, shrinkBudget: start === 0 ? shrinkBudget : 0 };
+    const first = seed + start * STRIDE + (isAimed(target) ? 0 : hashLabel(0, target.name) % STRIDE);
+    if (rest >= 0) return { quarry: target, first, limit: control, patience: 0, shrinkBudget: 0 };
+    const patience = start < ASKED && isAimed(target) ? limit : 0;
+    return { quarry: target, first, limit, patience, shrinkBudget: start === 0 ? shrinkBudget : 0 };
   }
 
   override absorb(entry: Listed<ZooResult>): void {
@@ -164,17 +166,17 @@ class ZooRun
     const wanted = bug === undefined ? 1 : starts;
     const results = Array.from({ length: wanted }, (_, i) => this.results.get(first + i) ?? []).flat();
     if (first >= this.count || results.length < wanted) return false;
-    const { quarry } = this.taskAt(first);
+    const { quarry: target } = this.taskAt(first);
     if (bug === undefined) {
-      const one = control(quarry, results[0] as ZooResult);
+      const one = control(target, results[0] as ZooResult);
       this.#controls.push(one);
       this.#session.notify({ kind: "control", control: one });
     } else {
-      const asked = isAimed(quarry) ? Math.min(starts, ASKED) : starts;
-      const one = row({ ...quarry, checker: bug.checker ?? "" }, results, asked, results[0]?.shrunk);
+      const asked = isAimed(target) ? Math.min(starts, ASKED) : starts;
+      const one = row({ ...target, checker: bug.checker ?? "" }, results, asked, results[0]?.shrunk);
       const falseAlarms = results.flatMap((each) => each.falseAlarms);
       const position = this.#rows.push(one) - 1;
-      this.#session.notify({ kind: "row", position, row: one, isBlind: !isAimed(quarry), falseAlarms });
+      this.#session.notify({ kind: "row", position, row: one, isBlind: !isAimed(target), falseAlarms });
     }
     return true;
   }

@@ -1,11 +1,11 @@
-/** A timed hunt: run after run with a planted bug, until a run fails, and on until clients alone could tell. */
+/** A timed hunt for a planted bug: it runs until a run fails, and then until clients see the bug. */
 import type { Plan, PlanInput } from "../../../core/plan.ts";
 import { CRASH, type RunResult } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { isSeen } from "../../../core/shrink/failure.ts";
 import { builtins } from "../../registry.ts";
 import { resolve } from "../../run/resolve.ts";
-import type { Quarry } from "./quarry.ts";
+import type { BugTarget } from "./targets.ts";
 
 /** Makes the next run. `seed` is what repeats the search up to it; a run that says nothing of the bug has no result. */
 export type Search = () => Promise<{
@@ -15,9 +15,9 @@ export type Search = () => Promise<{
 }>;
 
 export interface HuntOptions {
-  /** CPU-seconds after which it is given up. */
+  /** The CPU-seconds after which the hunt gives up. */
   readonly limit: number;
-  /** CPU-seconds, from the start on, for which it goes on once a run has failed, until clients alone could tell. */
+  /** The CPU-seconds, counted from the start, for which it continues after a failure until clients see the bug. */
   readonly patience: number;
   /** CPU-seconds used so far by this process. */
   readonly cpu: () => number;
@@ -44,7 +44,7 @@ export interface Hunt {
 }
 
 /** The plan whose seeds hunt for a bug. */
-export function huntingPlan({ system, name, workload, plan }: Quarry): PlanInput {
+export function huntingPlan({ system, name, workload, plan }: BugTarget): PlanInput {
   return {
     ...plan,
     ...(system && { system }),
@@ -56,14 +56,14 @@ export function huntingPlan({ system, name, workload, plan }: Quarry): PlanInput
 
 /** Seed after seed from `first` on, with the workload and faults of the bug's table. */
 export function aimedSearch(
-  quarry: Quarry,
+  target: BugTarget,
   first: number,
   run: (plan: Plan) => Promise<Run>,
   registry = builtins,
 ): Search {
   let next = first;
   return async () => {
-    const plan = resolve({ ...huntingPlan(quarry), seed: next++ }, registry);
+    const plan = resolve({ ...huntingPlan(target), seed: next++ }, registry);
     return { plan, seed: plan.seed, result: (await run(plan)).result };
   };
 }

@@ -24,14 +24,14 @@ it("a hunt goes on from a crash until clients could tell, if it has the patience
   const verdicts = [{ checker: "linearizable", validity: "invalid" }];
   const run = async ({ seed }: Plan) =>
     ({ result: { validity: "invalid", verdicts: seed === 1 ? [] : verdicts } }) as unknown as Run;
-  const quarry = { name: "", workload: "register" };
+  const target = { name: "", workload: "register" };
   const options = { limit: 1, cpu: () => 0 };
-  expect(await hunt(aimedSearch(quarry, 1, run), { ...options, patience: 1 })).toMatchObject({
+  expect(await hunt(aimedSearch(target, 1, run), { ...options, patience: 1 })).toMatchObject({
     found: { seeds: 1, checkers: ["crash"] },
     seen: { seeds: 2, checkers: ["linearizable"] },
   });
   let used = 0;
-  const impatient = await hunt(aimedSearch(quarry, 1, run), {
+  const impatient = await hunt(aimedSearch(target, 1, run), {
     ...options,
     cpu: () => used++,
     limit: 9,
@@ -42,20 +42,20 @@ it("a hunt goes on from a crash until clients could tell, if it has the patience
 
 it("a control does not count unknown runs as valid", async () => {
   const run = async ({ seed }: Plan) => ({ result: { validity: seed === 1 ? "valid" : "unknown" } }) as Run;
-  const quarry = { name: "", workload: "register" };
+  const target = { name: "", workload: "register" };
   let used = 0;
-  const done = await hunt(aimedSearch(quarry, 1, run), { limit: 2, patience: 0, cpu: () => used++ });
-  expect(validRuns(control(quarry, done))).toBe("1 valid, 2 unknown");
+  const done = await hunt(aimedSearch(target, 1, run), { limit: 2, patience: 0, cpu: () => used++ });
+  expect(validRuns(control(target, done))).toBe("1 valid, 2 unknown");
 });
 
 describe("the matrix", () => {
-  const quarry = { name: "b", workload: "kv", checker: "etcd" };
+  const target = { name: "b", workload: "kv", checker: "etcd" };
 
   it("counts a hunt that found nothing with what it used, and what clients saw by itself", () => {
     const inside = sighting(2, "raft-invariants");
     const outside = sighting(5, "linearizable");
     expect(
-      row(quarry, [hunted(5, inside, outside), hunted(60), hunted(60, inside)], 3, undefined),
+      row(target, [hunted(5, inside, outside), hunted(60), hunted(60, inside)], 3, undefined),
     ).toMatchObject({
       starts: 3,
       found: 2,
@@ -79,9 +79,9 @@ describe("the matrix", () => {
     const one = sighting(4, "linearizable");
     const shrunk = { nodes: 3, faults: 1, operations: 4, cpuSeconds: 9 };
     const rows = [
-      row(quarry, [hunted(4, one, one), hunted(4, one, one)], 2, shrunk),
-      row(quarry, [hunted(60, one), hunted(60, one), hunted(60)], 3, { ...shrunk, faults: 3 }),
-      row(quarry, [hunted(60), hunted(60)], 2, undefined),
+      row(target, [hunted(4, one, one), hunted(4, one, one)], 2, shrunk),
+      row(target, [hunted(60, one), hunted(60, one), hunted(60)], 3, { ...shrunk, faults: 3 }),
+      row(target, [hunted(60), hunted(60)], 2, undefined),
     ];
     expect(score(rows)).toEqual({
       bugs: 3,

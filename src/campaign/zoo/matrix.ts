@@ -1,13 +1,13 @@
-/** From many hunts to a table that says how far the tester can be trusted. */
+/** Turns many hunts into the table that shows how reliably Faultline finds bugs. */
 import type { PlanInput } from "../../../core/plan.ts";
 import { type Estimate, estimate, median } from "../../../core/statistics.ts";
 import type { Hunt } from "./hunt.ts";
-import type { Planted, Quarry } from "./quarry.ts";
+import type { BugTarget, Planted } from "./targets.ts";
 
 const ANY = "any workload";
 
-/** How small a failing run of a bug became. */
-export interface Bones {
+/** The size of a bug's shrunk run. */
+export interface ShrunkSize {
   readonly nodes: number;
   readonly faults: number;
   readonly operations: number;
@@ -31,7 +31,7 @@ export interface Row {
   /** The checker that must find it, if the bug names one, and all that did. */
   readonly expected: string;
   readonly checkers: readonly string[];
-  readonly shrunk: Bones | undefined;
+  readonly shrunk: ShrunkSize | undefined;
 }
 
 /** A build without a bug, or with a mutation that violates no guarantee, under the same plans: nothing must be found. */
@@ -87,18 +87,18 @@ export function zooExitCode(zoo: Zoo): number {
   return controls.length > 0 && controls.every(({ valid }) => valid === 0) ? 2 : 0;
 }
 
-/** The row of a bug after hunts of which the first `asked` went on until clients could tell. */
+/** The row of a bug, from hunts of which the first `asked` continued until clients saw it. */
 export function row(
-  quarry: Quarry & { readonly checker: string },
+  target: BugTarget & { readonly checker: string },
   hunts: readonly Hunt[],
   asked: number,
-  shrunk: Bones | undefined,
+  shrunk: ShrunkSize | undefined,
 ): Row {
   const found = hunts.flatMap((hunt) => hunt.found ?? []);
   const seen = hunts.slice(0, asked).flatMap((hunt) => hunt.seen ?? []);
   return {
-    bug: quarry.name,
-    workload: (seen[0] ?? found[0])?.plan.workload ?? quarry.workload ?? ANY,
+    bug: target.name,
+    workload: (seen[0] ?? found[0])?.plan.workload ?? target.workload ?? ANY,
     starts: hunts.length,
     found: found.length,
     seen: seen.length,
@@ -106,14 +106,14 @@ export function row(
     cpuSeconds: estimate(hunts.map((hunt) => (hunt.found ?? hunt).cpuSeconds)),
     seeds: estimate(hunts.map((hunt) => (hunt.found ?? hunt).seeds)),
     seed: (seen[0] ?? found[0])?.seed,
-    expected: quarry.checker,
+    expected: target.checker,
     checkers: [...new Set([...found, ...seen].flatMap(({ checkers }) => checkers))],
     shrunk,
   };
 }
 
-export function control(quarry: Quarry, { seeds, valid, cpuSeconds, found }: Hunt): Control {
-  const { name, workload = quarry.plan?.workload ?? ANY } = quarry;
+export function control(target: BugTarget, { seeds, valid, cpuSeconds, found }: Hunt): Control {
+  const { name, workload = target.plan?.workload ?? ANY } = target;
   const alarm = found && { seed: found.seed, checkers: found.checkers };
   return { name: name === "" ? "no bug" : name, workload, seeds, valid, cpuSeconds, alarm };
 }
@@ -124,14 +124,14 @@ export function validRuns({ seeds, valid }: Pick<Control, "seeds" | "valid">): s
 }
 
 export function score(rows: readonly Row[]): Score {
-  const bones = rows.flatMap(({ shrunk }) => shrunk ?? []);
+  const sizes = rows.flatMap(({ shrunk }) => shrunk ?? []);
   return {
     bugs: rows.length,
     always: rows.filter(({ found, starts }) => found === starts).length,
     mostly: rows.filter(({ found, starts }) => 2 * found > starts).length,
     mostlySeen: rows.filter(({ seen, asked }) => 2 * seen > asked).length,
     medianCpuSeconds: median(rows.map(({ cpuSeconds }) => cpuSeconds.median)),
-    medianFaults: median(bones.map(({ faults }) => faults)),
-    medianOperations: median(bones.map(({ operations }) => operations)),
+    medianFaults: median(sizes.map(({ faults }) => faults)),
+    medianOperations: median(sizes.map(({ operations }) => operations)),
   };
 }

@@ -11,11 +11,12 @@ import { isCostly } from "../../run/shrunk-run.ts";
 import type { TrialKind } from "../executor/executor.ts";
 import { blindSearch } from "./blind.ts";
 import { aimedSearch, type Hunt, hunt, huntingPlan } from "./hunt.ts";
-import type { Bones } from "./matrix.ts";
-import { isAimed, type Quarry } from "./quarry.ts";
+import type { ShrunkSize } from "./matrix.ts";
+import { type BugTarget, isAimed } from "./targets.ts";
 
 export interface ZooTask {
-  readonly quarry: Quarry;
+  /** The bug to hunt. Workers of a queue read it under this key. */
+  readonly quarry: BugTarget;
   readonly first: number;
   /** CPU-seconds. */
   readonly limit: number;
@@ -25,7 +26,7 @@ export interface ZooTask {
 }
 
 export interface ZooResult extends Hunt {
-  readonly shrunk?: Bones;
+  readonly shrunk?: ShrunkSize;
   /** Plans of a blind hunt that fail without the bug too. */
   readonly falseAlarms: readonly PlanInput[];
 }
@@ -33,16 +34,16 @@ export interface ZooResult extends Hunt {
 export const zooTrial: TrialKind<ZooTask, ZooResult> = {
   name: "zoo",
   task: () => z.never(),
-  async run({ quarry, first, limit, patience, shrinkBudget }, { project }) {
+  async run({ quarry: target, first, limit, patience, shrinkBudget }, { project }) {
     const play = (plan: Plan): Promise<Run> =>
       run(assemble(plan, project), { record: () => {}, messages: false });
-    const isSimulated = isDeterministic(withDefaults(huntingPlan(quarry), project));
+    const isSimulated = isDeterministic(withDefaults(huntingPlan(target), project));
     // A real cluster mostly waits.
     const cpu = isSimulated ? cpuClock() : (): number => performance.now() / 1_000;
     const falseAlarms: PlanInput[] = [];
-    const search = isAimed(quarry)
-      ? aimedSearch(quarry, first, play, project)
-      : blindSearch(quarry, first, play, (plan) => falseAlarms.push(plan), project);
+    const search = isAimed(target)
+      ? aimedSearch(target, first, play, project)
+      : blindSearch(target, first, play, (plan) => falseAlarms.push(plan), project);
     const hunted = { ...(await hunt(search, { limit, patience, cpu })), falseAlarms };
     const found = (hunted.seen ?? hunted.found)?.plan;
     if (found === undefined || shrinkBudget === 0 || !isSimulated) return hunted;

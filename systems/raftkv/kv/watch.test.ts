@@ -436,7 +436,7 @@ describe("planted bugs", () => {
     expect(broken(script, bug)).not.toEqual([]);
   });
 
-  it.each(Object.keys(scenes))("%s is met by chance, too", (bug) => {
+  it.each(Object.keys(scenes))("%s is found by random runs, too", (bug) => {
     const found = fc.check(
       fc.property(scripts, (script) => broken(script, bug).length === 0),
       { seed: 1, numRuns: 300, endOnFailure: true },

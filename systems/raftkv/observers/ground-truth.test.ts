@@ -97,7 +97,7 @@ describe("ground truth", () => {
     expect(scene.found).toEqual(["applied twice", "applied twice"]);
   });
 
-  it("tells of each entry that is carried out, and who had asked for it", async () => {
+  it("reports each entry that is applied, and who had requested it", async () => {
     const scene = new Scene();
     const told: unknown[] = [];
     scene.truth.onCarriedOut(({ node, kind, detail }) => told.push({ node, kind, ...detail }));

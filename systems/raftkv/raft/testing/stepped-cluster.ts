@@ -3,7 +3,7 @@
  * says so. The disk of a member is a MemoryStorage and a HardState; a batch is on it only when `persist` says so, and
  * a crash loses the batches that are not. Every step is told to the invariants, which throw a `Violation`.
  *
- * Tests choose the steps: by chance, or all of them.
+ * Tests choose the steps: at random, or all of them.
  */
 import { RaftInvariants } from "../invariants.ts";
 import { MemoryStorage } from "../memory-storage.ts";

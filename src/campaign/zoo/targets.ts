@@ -7,11 +7,11 @@ import { raftkv } from "../../../systems/raftkv/system.ts";
 import { lookUp, type Registry, systemOf } from "../../registry.ts";
 
 /** What a hunt looks for, and where. The name "" stands for no bug, with which nothing must be found. */
-export interface Quarry extends Pick<Bug, "name" | "workload" | "plan"> {
+export interface BugTarget extends Pick<Bug, "name" | "workload" | "plan"> {
   readonly system?: string;
 }
 
-export interface Planted extends Quarry, Bug {
+export interface Planted extends BugTarget, Bug {
   /** The checker that must find it, its area, and what it is modelled on: only the built-in store says. */
   readonly checker?: string;
   readonly area?: string;
@@ -19,7 +19,7 @@ export interface Planted extends Quarry, Bug {
 }
 
 /** A bug that says nothing of what exposes it can only be hunted blind. */
-export function isAimed({ workload, plan }: Quarry): boolean {
+export function isAimed({ workload, plan }: BugTarget): boolean {
   return workload !== undefined || plan !== undefined;
 }
 
@@ -49,6 +49,6 @@ export function plantedIn(system: SystemDefinition, names: readonly string[] = [
 }
 
 /** Mutations that violate no guarantee. */
-export function equivalentsIn(system: SystemDefinition): readonly Quarry[] {
+export function equivalentsIn(system: SystemDefinition): readonly BugTarget[] {
   return system === raftkv ? equivalentMutants.map((mutant) => ({ ...mutant, system: system.name })) : [];
 }
