@@ -47,7 +47,8 @@ export function compareLoad(a: FinishedRun, b: FinishedRun): readonly Difference
   return [
     { name: "operations that succeeded, %", ...percent },
     { name: "median latency, ms", ...latency(0.5) },
-    { name: "p99 latency, ms", ...latency(0.99) },
+    // The name is a key of released JSON.
+    { name: "latency of 99 in 100, ms", ...latency(0.99) },
   ];
 }
 

@@ -26,7 +26,8 @@ const latency = { to: (ms: number) => Math.log(Math.max(ms, 1e-3)), from: Math.e
 const FIGURES: readonly Figure[] = [
   { name: "operations without success, %", metric: "unserved", to: plain, from: plain, least: POINTS },
   { name: "median latency, ms", metric: "latency", ...latency },
-  { name: "p99 latency, ms", metric: "latency-p99", ...latency },
+  // The name is a key of released JSON.
+  { name: "latency of 99 in 100, ms", metric: "latency-p99", ...latency },
 ];
 
 interface Pair {
