@@ -35,7 +35,7 @@ export interface StoredRun extends Run {
 export type RunSummary = Pick<StoredRun, "result" | "report" | "repeat"> & { readonly plan: Untrusted<Plan> };
 
 /** Receives the progress of a run, in order to display it. */
-export interface Progress {
+interface Progress {
   record(event: Op): void;
   /** Called when checking starts. */
   checking(): void;

@@ -22,7 +22,7 @@ import { attemptRead, attemptWrite, ok } from "./outcome.ts";
 import type { Compare, KeyValue, Revision } from "./request.ts";
 
 /** What a reply tells of the register: its value (null if the key does not exist) and both revisions. */
-export type Seen = {
+type Seen = {
   /** A number, or the text found if it is none. */
   readonly value: number | string | null;
   /** Revision of the store the read was served at. */

@@ -21,7 +21,7 @@ export type CellState =
   | "impossible";
 
 /** A cell in one of these states makes its suite unknown. One that is impossible was declared optional, and does not. */
-export const INCONCLUSIVE: readonly CellState[] = ["unknown", "vacuous", "not run"];
+const INCONCLUSIVE: readonly CellState[] = ["unknown", "vacuous", "not run"];
 
 export interface CellSummary {
   readonly id: string;

@@ -44,7 +44,7 @@ export interface SweepSummary {
   readonly seconds: number;
   readonly cpuSeconds: number;
   readonly findings: readonly SweepFinding[];
-  /** The same by their causes, and whether each is new, ongoing or accepted. */
+  /** The findings grouped by cause, each marked as new, ongoing or accepted. */
   readonly tracked: readonly TrackedFinding[];
   /** Coverage points that no seed reached. */
   readonly unreached: readonly string[];
