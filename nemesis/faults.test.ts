@@ -187,7 +187,7 @@ describe("a start that waits for a moment", () => {
   it("says that it never came", async () => {
     const { history } = await scripted({ event: "become-leader", node: "n9" });
     expect(history.nemesis.find(({ type, f }) => type === "info" && f === "start-pause")).toMatchObject({
-      error: "n9 did not say become-leader within 60 seconds",
+      error: "n9 did not report become-leader within 60 seconds",
     });
   });
 });

@@ -1,5 +1,4 @@
 import { z } from "zod";
-import { int } from "../../core/bounds.ts";
 import { sqlOptions } from "../sql/levels.ts";
 
 const Text = z.string().min(1);
@@ -7,7 +6,11 @@ const Text = z.string().min(1);
 export const PostgresOptions = z.object({
   ...sqlOptions,
   synchronous: z.boolean().default(true).describe("with two nodes: a commit waits for the standby"),
-  failoverMs: int(400, 3_600_000)
+  failoverMs: z
+    .number()
+    .int()
+    .min(400)
+    .max(3_600_000)
     .default(2_000)
     .describe("with two nodes: how long the standby is without its primary before it is promoted"),
   schema: z.string().optional().describe("SQL that is run before the first client connects"),

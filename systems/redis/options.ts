@@ -1,6 +1,5 @@
 /** How Redis is set up, and how its clients use it. */
 import { z } from "zod";
-import { int, share } from "../../core/bounds.ts";
 import type { Plan } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 
@@ -13,15 +12,25 @@ export const RedisOptions = z.object({
     .enum(["aof-always", "aof-everysec", "rdb", "none"])
     .default("aof-always")
     .describe("how data is stored; `rdb` is a snapshot every second"),
-  downAfterMs: int(100, 600_000)
+  downAfterMs: z
+    .number()
+    .int()
+    .min(100)
+    .max(600_000)
     .default(1_000)
     .describe("Sentinel's `down-after-milliseconds`; its `failover-timeout` is twice that"),
-  minReplicas: int(0).default(0).describe("`min-replicas-to-write`"),
-  wait: int(0)
+  minReplicas: z.number().int().min(0).default(0).describe("`min-replicas-to-write`"),
+  wait: z
+    .number()
+    .int()
+    .min(0)
     .default(0)
     .describe("replicas that must confirm each write by `WAIT`; with fewer, its outcome is unknown"),
-  lockMs: int(10, 60_000).default(1_000).describe("the lock's TTL"),
-  pauses: share
+  lockMs: z.number().int().min(10).max(60_000).default(1_000).describe("the lock's TTL"),
+  pauses: z
+    .number()
+    .min(0)
+    .max(1)
     .default(0)
     .describe("share of the counter's adds that pause for twice `lockMs` before they write"),
   fencing: z

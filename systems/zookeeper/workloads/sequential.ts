@@ -1,6 +1,5 @@
 /** Writes and local reads of a few znodes, each with the zxid of the version that it made or saw. */
 import { z } from "zod";
-import { int, share } from "../../../core/bounds.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { parseOptions } from "../../../workloads/options.ts";
 import { stateful } from "../../../workloads/stateful.ts";
@@ -9,8 +8,8 @@ import { CLIENT, reading, writing } from "./outcome.ts";
 import { orderedSequential, type SequentialSignature } from "./sequential-checker.ts";
 
 const Options = z.strictObject({
-  keys: int(1, 100).default(3).describe("number of znodes"),
-  reads: share.default(0.7).describe("share of the operations that read"),
+  keys: z.number().int().min(1).max(100).default(3).describe("number of znodes"),
+  reads: z.number().min(0).max(1).default(0.7).describe("share of the operations that read"),
 });
 
 export const sequential: WorkloadFactory<Server> = {

@@ -1,6 +1,5 @@
 /** Clients cache one znode, and renew the cache when its one-shot watch has fired. Others write it. */
 import { z } from "zod";
-import { between, share } from "../../../core/bounds.ts";
 import type { Client } from "../../../core/client.ts";
 import { MILLISECOND, type Runtime } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
@@ -13,12 +12,12 @@ import { CLIENT, reading, writing } from "./outcome.ts";
 import { type WatchSignature, znodeWatch } from "./watch-checker.ts";
 
 const Options = z.strictObject({
-  writes: share.default(0.3).describe("share of the operations that write"),
+  writes: z.number().min(0).max(1).default(0.3).describe("share of the operations that write"),
   rearm: z
     .enum(["with-read", "after-read"])
     .default("with-read")
     .describe("when the next watch is set; `after-read`, when the value was handled, is a bug"),
-  handleMs: between(0, 10_000).default(20).describe("how long a client takes to handle a value"),
+  handleMs: z.number().min(0).max(10_000).default(20).describe("how long a client takes to handle a value"),
 });
 type Options = z.infer<typeof Options>;
 
