@@ -11,6 +11,7 @@ export type Starter = (typeof starters)[number];
 const EXAMPLES = new URL("../examples/", built);
 
 const CONFIG = `import { defineConfig } from "faultline";
+import system from "./system.ts";
 
 // Every command tests the first system, unless --system names another.
 export default defineConfig({ systems: [system] });
