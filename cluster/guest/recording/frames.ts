@@ -15,8 +15,7 @@ export interface Stack {
   readonly packages: readonly string[];
 }
 
-/** Frames that are taken at first, and if those decide nothing. Most of the cost is in the simulator's own, at the bottom. */
-const [SHALLOW, DEEP] = [8, 50];
+const DEPTH = 50;
 const LONGEST_LINE = 160;
 const INSTALLATION = fileURLToPath(built);
 const PACKAGE = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/;
@@ -35,23 +34,16 @@ export class StackReader {
 
   /** The stack below the latest call of `top`. */
   read(top: (...args: never[]) => unknown): Stack {
-    return this.#read(top, SHALLOW) ?? (this.#read(top, DEEP) as Stack);
-  }
-
-  /** Undefined if more frames are needed, and there may be more. */
-  #read(top: (...args: never[]) => unknown, depth: number): Stack | undefined {
     const packages: string[] = [];
-    const frames = framesBelow(top, depth);
     let isInnermost = true;
-    for (const frame of frames) {
+    for (const frame of framesBelow(top)) {
       const file = frame.getFileName();
-      if (isBottom(frame, file)) return { site: undefined, isInnermost: false, packages };
+      if (isBottom(frame, file)) break;
       const found = file ? this.#classify(file, frame) : undefined;
       if (typeof found === "object") return { site: found, isInnermost, packages };
       if (found !== undefined) packages.push(found);
       if (file && !HOOKS.test(file)) isInnermost = false;
     }
-    if (depth === SHALLOW && frames.length === depth) return undefined;
     return { site: undefined, isInnermost: false, packages };
   }
 
@@ -99,13 +91,13 @@ function packageOf(file: string): string | undefined {
   return file.startsWith(INSTALLATION) ? undefined : PACKAGE.exec(file)?.[1];
 }
 
-function framesBelow(top: (...args: never[]) => unknown, depth: number): readonly NodeJS.CallSite[] {
+function framesBelow(top: (...args: never[]) => unknown): readonly NodeJS.CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
   const holder: { stack?: NodeJS.CallSite[] } = {};
   try {
     Object.assign(Error, {
       prepareStackTrace: (_: Error, frames: unknown) => frames,
-      stackTraceLimit: depth,
+      stackTraceLimit: DEPTH,
     });
     Error.captureStackTrace(holder, top);
     return holder.stack ?? [];
