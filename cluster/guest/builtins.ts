@@ -115,7 +115,9 @@ export function builtinOf(guest: Guest, name: string): unknown {
 export function defineGlobals(guest: Guest): void {
   const { realm } = guest;
   realm.define("process", guest.process);
-  realm.define("console", Object.assign(guest.console, { Console: console.Console }));
+  // The last three only speak to a profiler.
+  const { Console, profile, profileEnd, timeStamp } = console;
+  realm.define("console", Object.assign(guest.console, { Console, profile, profileEnd, timeStamp }));
   for (const name of ["performance", "PerformanceObserver"] as const)
     realm.defineLazily(name, () => guest.local(perfHooksOf)[name]);
   for (const name of ["MessageChannel", "MessagePort", "BroadcastChannel"] as const)

@@ -10,6 +10,7 @@ import { sendSignal, signalName } from "./children/table.ts";
 import { execArgvOf } from "./command.ts";
 import { loadEnvFile } from "./environment.ts";
 import { modeOf } from "./fs/arguments.ts";
+import { systemError } from "./fs/errors.ts";
 import { directoryAt } from "./fs/system.ts";
 import type { Guest } from "./guest.ts";
 import { REPLACE } from "./patches/refusals.ts";
@@ -45,8 +46,14 @@ export function createProcess(
   const main = "file" in command.main ? [resolve(guest.cwd, command.main.file)] : [];
   const own = new EventEmitter();
   for (const name of SHARED) Reflect.set(own, name, Reflect.get(process, name));
-  for (const name of REFUSED) Reflect.set(own, name, () => guest.refuse(`process.${name}`, REPLACE));
+  const refusal = (name: string) => () => guest.refuse(`process.${name}`, REPLACE);
+  for (const name of REFUSED) Reflect.set(own, name, refusal(name));
   for (const name of ["getuid", "geteuid", "getgid", "getegid"]) Reflect.set(own, name, () => USER);
+  for (const name of ["setuid", "seteuid", "setgid", "setegid", "setgroups", "initgroups"])
+    Reflect.set(own, name, (id: unknown) => {
+      // A user who is not root can only stay who it is.
+      if (id !== USER || !name.endsWith("id")) throw guest.adopt(systemError("EPERM", name));
+    });
   Object.defineProperty(own, "ppid", {
     get: () => (parent?.alive ? parent.process.pid : 1),
     enumerable: true,
@@ -64,6 +71,7 @@ export function createProcess(
     env: environment(guest, env),
     exitCode: undefined,
     stdin: input(guest),
+    openStdin: () => guest.process.stdin.resume(),
     stdout: output(guest, 1),
     stderr: output(guest, 2),
     nextTick: (...args: Parameters<typeof process.nextTick>) => process.nextTick(...args),
@@ -83,6 +91,7 @@ export function createProcess(
     emitWarning: (...args: unknown[]) => guest.local(warningsOf).emitWarning(...args),
     memoryUsage: Object.assign(() => guest.adopt({ ...MEMORY }), { rss: () => MEMORY.rss }),
     cpuUsage: () => guest.adopt({ user: 0, system: 0 }),
+    report: guest.adopt({ getReport: () => report(guest), writeReport: refusal("report.writeReport") }),
     resourceUsage: () => guest.adopt({ userCPUTime: 0, systemCPUTime: 0, maxRSS: MEMORY.rss / 1_000 }),
     constrainedMemory: () => 0,
     availableMemory: () => 4 * 2 ** 30,
@@ -96,6 +105,21 @@ export function createProcess(
       void Object.assign(module, { exports: guest.loader.addons.load(file) }),
     binding: (name: string) => BINDINGS.get(name) ?? guest.refuse(`process.binding("${name}")`, REPLACE),
   });
+}
+
+let glibc: object | undefined;
+
+/** Only the part that tells glibc from musl, which packages read to pick the build of an addon. */
+function report(guest: Guest): object {
+  if (glibc === undefined) {
+    // Node would otherwise look up the names of its real sockets' addresses.
+    const { excludeNetwork } = Object(process.report);
+    const real = Object.assign(process.report, { excludeNetwork: true });
+    const { glibcVersionRuntime, glibcVersionCompiler } = Object(real.getReport()).header;
+    Object.assign(real, { excludeNetwork });
+    glibc = { glibcVersionRuntime, glibcVersionCompiler };
+  }
+  return guest.adopt({ header: { ...glibc }, sharedObjects: [] });
 }
 
 /** What old packages read by `process.binding`. */

@@ -6,6 +6,8 @@ console.log(process.argv.slice(2), path.basename(process.argv[1]), require.main 
 console.log(process === require("node:process"), process.platform === os.platform(), typeof process.pid);
 console.log(typeof os.hostname(), os.cpus().length > 0, os.freemem() > 0, os.EOL, os.availableParallelism() > 0);
 console.log(typeof process.memoryUsage().heapUsed, typeof process.cpuUsage().user, process.stdout.isTTY);
+console.log(process.report.getReport().header.glibcVersionRuntime, process.setuid(process.getuid()));
+console.log(typeof performance.nodeTiming.nodeStart, console.timeStamp("nothing is printed"));
 process.env.NUMBER = 5;
 console.log([process.env.NUMBER], "%s and %d");
 console.log("%s and %j", "text", { a: [1] }, new Map([[1, { b: 2 }]]), new Set("x"), [, 1n], util.inspect(/r/));
