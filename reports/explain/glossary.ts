@@ -337,7 +337,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "high latency": ["High latency", "the {quantile} stable latency is {elapsedNs}; the limit is {limitNs}"],
   "too many messages": ["Too many messages"],
   "wrong echo": ["Wrong echo", "{expected} came back as {value}"],
-  "value below the bounds": ["Lost increment", "a read returned {value} instead of at least {least}"],
+  "value below the bounds": ["Missed increment", "a read returned {value} instead of at least {least}"],
   "value above the bounds": ["Excess increment", "a read returned {value}, but at most {most} was added"],
   "counter went back": ["Non-monotonic read", "{value} was read after {earlierValue}"],
   "duplicated id": ["Duplicate id", "two requests received {value}"],

@@ -77,6 +77,20 @@ describe("one bug is one finding", () => {
       ],
     ],
     [
+      "whichever of them comes first",
+      [
+        ["set: stale read", "kill pause", "", [1]],
+        ["bank: stale read", "network", "network", [2]],
+      ],
+    ],
+    [
+      "under each checker's own name for one standard anomaly",
+      [
+        ["set: stale read", "", "", [1]],
+        ["election: stale observation", "kill", "kill", [2]],
+      ],
+    ],
+    [
       "under a name whose minimal run also has the other",
       [
         ["set: stale read", "", "", [1]],
@@ -147,6 +161,14 @@ describe("two bugs are two findings", () => {
         ["set: extra", "kill pause", "pause", [1]],
       ],
       ["1", "1"],
+    ],
+    [
+      "that one checker tells apart",
+      [
+        ["etcd: stale read", "", "", [1]],
+        ["etcd: stale value", "", "", [2]],
+      ],
+      ["1", "2"],
     ],
     [
       "as assertions",

@@ -16,7 +16,7 @@ import {
   patternOf,
 } from "./pattern.ts";
 import type { Sighting } from "./sightings.ts";
-import { namesSite } from "./signature.ts";
+import { areSynonyms, namesSite } from "./signature.ts";
 import { NO_TRAITS } from "./traits.ts";
 
 export type Case = Sighting & Evidence;
@@ -257,13 +257,14 @@ class Grouping<Run> {
    * from a fault shows through every function. Only needs that shrinking has proved can separate two patterns.
    */
   #isSame(pattern: Pattern, other: Pattern, { violation: { failure } }: Case, isMinimal: boolean): boolean {
-    const name = ({ signature }: Pattern): string =>
-      pattern.functions.length > 0 ? signature : signature.slice(signature.indexOf(": "));
-    if (name(pattern) !== name(other)) return false;
+    const isOwn = pattern.signature === other.signature;
+    if (!isOwn && (pattern.functions.length > 0 || !areSynonyms(pattern.signature, other.signature)))
+      return false;
     if (!isMinimal || isInvariant(failure)) return isEqual(pattern.settings, other.settings);
     const functions = pattern.faults.length > 0 ? other.functions : pattern.functions;
-    // With its own signature, `other` would have explained a run with more faults.
-    const isCovered = pattern.signature !== other.signature && isSubset(other.faults, pattern.faults);
+    // One workload may need a further fault to show what another shows without.
+    const isCovered =
+      !isOwn && (isSubset(other.faults, pattern.faults) || isSubset(pattern.faults, other.faults));
     return needsAlike({ ...pattern, functions, ...(isCovered && { faults: other.faults }) }, other);
   }
 

@@ -2,6 +2,7 @@
 import { ASSERTIONS } from "../../../core/assertions/verdict.ts";
 import { CRASH, type RunResult } from "../../../core/result.ts";
 import { anomaliesOf, type Failure, isSeen, LIVENESS } from "../../../core/shrink/failure.ts";
+import { wordingOf } from "../../../reports/explain/glossary.ts";
 import { type Found, foundIn, signatureOf } from "../suite/trial.ts";
 import { sorted } from "./traits.ts";
 
@@ -40,6 +41,16 @@ export function violationsOf(result: RunResult): readonly Violation[] {
 /** Whether its signature names the place in the system's code: a crash, or a fatal log entry. */
 export function namesSite({ checker }: Failure): boolean {
   return checker === CRASH || checker === LOGS;
+}
+
+/** Whether two checkers report the same standard anomaly, whatever each of them calls it. */
+export function areSynonyms(a: string, b: string): boolean {
+  const [first, second] = [a, b].map((signature) => {
+    const [checker, ...rest] = signature.split(": ");
+    const anomaly = rest.join(": ");
+    return { checker, title: wordingOf(anomaly)?.[0] ?? anomaly };
+  });
+  return first?.checker !== second?.checker && first?.title === second?.title;
 }
 
 function requestsOf({ checker, anomaly }: Failure, result: RunResult): Pick<Violation, "requests"> {
