@@ -52,7 +52,11 @@ const summaryOf = (directory: string) => JSON.parse(read(directory, "summary.jso
 function essence({ started: _, elapsed: _1, findings, ...rest }: SuiteSummary) {
   return {
     ...rest,
-    findings: findings.map(({ since: _2, example, ...finding }) => ({ ...finding, seed: example.seed })),
+    findings: findings.map(({ since: _2, example, tracked, ...finding }) => ({
+      ...finding,
+      seed: example.seed,
+      tracked: tracked?.map(({ id, state, seen }) => [id, state, seen.trials]),
+    })),
   };
 }
 
