@@ -190,9 +190,8 @@ export class RunNetwork implements Switch {
       },
     });
     await this.#shell(anchor, [
-      "ip address flush dev eth0",
-      "ip link set eth0 down",
-      "ip link set eth0 name unused",
+      // The daemon removes only eth0, so under another name its peer would stay on the machine after the run.
+      "ip link delete eth0",
       `ip link add eth0 type veth peer name port${number} netns 1`,
       `ip address add ${this.#at(number)}/24 dev eth0`,
       "ip link set eth0 up",
