@@ -5,12 +5,13 @@
 import type { NodeId } from "../../core/history/op.ts";
 import { at, counted, listed, where } from "../html/format.ts";
 import { faultLabel } from "./fault-effects.ts";
+import { isCausedBy } from "./fault-outages.ts";
 import type { NodeEvent } from "./finding.ts";
 import { type Leadership, type Overlap, overlapsOf } from "./leadership.ts";
 import type { Outage } from "./outages.ts";
 import type { Candidate } from "./steps.ts";
 import { CLIENTS } from "./subject.ts";
-import { concernedIn, isCausedBy, MOST_DRAWN, type Suspects, tookEffect } from "./suspects.ts";
+import { concernedIn, MOST_DRAWN, type Suspects, tookEffect } from "./suspects.ts";
 import { clipped } from "./values.ts";
 import type { Recording, Violation } from "./violation.ts";
 import { SHORTLY } from "./window.ts";

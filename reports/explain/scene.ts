@@ -2,6 +2,7 @@
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { type FaultSpan, faultSpans } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
+import { narrowed } from "./fault-outages.ts";
 import { type Leadership, leadersOf } from "./leadership.ts";
 import { type Outage, outagesOf, type Traced } from "./outages.ts";
 
@@ -23,11 +24,12 @@ export function sceneOf<Run extends Traced & Pick<FinishedRun, "history">>(
   run: Run,
   leaders?: (run: Run, faults: readonly FaultSpan[], end: Nanos) => readonly Leadership[],
 ): Scene {
-  const spans = faultSpans(run.history);
+  const outages = outagesOf(run);
+  const spans = narrowed(faultSpans(run.history), outages);
   // Without a single operation the history is over before it began, but not the run.
   const end = Math.max(run.history.end, run.trace.at(-1)?.time ?? 0);
   const leaderships = leaders?.(run, spans, end) ?? leadersOf(run, end);
-  return { spans, nodes: membersOf(run, spans), leaderships, reigns: leaderships, outages: outagesOf(run) };
+  return { spans, nodes: membersOf(run, spans), leaderships, reigns: leaderships, outages };
 }
 
 /** Who stands in the trace for what is done to all nodes, or by none. */

@@ -7,6 +7,7 @@ import { CRASH } from "../../core/result.ts";
 import { at, counted, listed, where } from "../html/format.ts";
 import { hasTimes } from "../picture/diagram.ts";
 import { faultLabel, victimsOf } from "./fault-effects.ts";
+import { isCausedBy } from "./fault-outages.ts";
 import { outsideOf } from "./faults.ts";
 import type { Outage } from "./outages.ts";
 import { type DataLoss, dataLosses, unsyncedCall } from "./power-loss.ts";
@@ -105,14 +106,6 @@ function weigher(violation: Violation<Recording>, isLoss: boolean): (span: Fault
     // A fault that names no victims may have hit any node.
     return isPart ? 2 : Number(victims.length === 0 || victims.some((node) => concerned.includes(node)));
   };
-}
-
-/** Whether a node went down or was paused at `time` by this fault: when it began, or at a moment that it aimed at. */
-export function isCausedBy(span: FaultSpan, node: NodeId, time: Nanos): boolean {
-  if (time < span.from) return false;
-  return span.nodes.includes(node)
-    ? time <= span.doneBy
-    : time <= span.until && strings(fields(span.healed).struck).includes(node);
 }
 
 /** When the fault took effect. A kill may have waited for an event. */

@@ -81,6 +81,22 @@ describe("a lost element", () => {
     ]);
   });
 
+  it.each([
+    [3, "No fault took effect in between."],
+    [6, "Fault at 6.000 s: io-hunt (kill) on n1, right after its rename of db.json."],
+  ])("names a fault that waited by what it did at %d s", (seconds, step) => {
+    const after = [{ node: "n1", name: "rename", target: "/data/db.json" }];
+    const script = [
+      ...added,
+      ["2500ms nemesis invoke start-io-hunt {}", "2500ms nemesis ok start-io-hunt {}"],
+      op(5, "n1", "read", null, [1, 2]),
+      ["8s nemesis invoke heal-io-hunt {}"],
+      [`8s nemesis ok heal-io-hunt ${JSON.stringify({ struck: ["n1"], after, bites: 1 })}`],
+      ...gone,
+    ];
+    expect(stepsOf(runOf(set, script, { trace: outage(seconds, "kill") }))).toContain(step);
+  });
+
   it("says so if all is lost", () => {
     const run = runOf(set, [...added, op(3, "n1", "read", null, [1, 2]), op(4, "n1", "read", null, [])]);
     expect(findingOf(run)?.headline).toContain("(all 2 lost)");
