@@ -2,8 +2,9 @@
 import type { Checker } from "../../core/checker.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import { Findings } from "../findings.ts";
+import { outliers } from "./outliers.ts";
 import { type Property, shown, violation } from "./property.ts";
-import { type Outcomes, outcomesOf } from "./retries.ts";
+import { attemptsOf, type Outcomes, outcomesOf } from "./retries.ts";
 import { lastRead, seconds, tooEarly } from "./settling.ts";
 
 export type FinalProperty = Property<[state: Json, operations: { readonly [f: string]: Outcomes }]>;
@@ -14,7 +15,7 @@ export interface Functions {
   readonly retried: readonly string[];
 }
 
-/** It is unknown which writes a user's check is about, so all are shown if there are at most this many. */
+/** It is unknown which writes a user's check is about. Up to this many are shown: all, or those that stand out. */
 const SHOWN_WRITES = 6;
 
 export function finalStateChecker(property: FinalProperty, functions: Functions, within: Nanos): Checker {
@@ -43,7 +44,11 @@ export function finalStateChecker(property: FinalProperty, functions: Functions,
       }
       if (quiet < within) return verdict(0, tooEarly(last, within));
       const counts = functions.writes.map((f) => tally(f, outcomes[f] as Outcomes)).join("; ");
-      const witness = [...(writes.length > SHOWN_WRITES ? [] : writes), since, read];
+      const concerned =
+        writes.length > SHOWN_WRITES
+          ? outliers(attemptsOf(writes, functions.retried), read.output, message).flat()
+          : writes;
+      const witness = [...(concerned.length > SHOWN_WRITES ? [] : concerned), since, read];
       findings.add(
         "wrong final state",
         guarantee,

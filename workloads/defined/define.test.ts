@@ -177,6 +177,33 @@ describe("the final check", () => {
   ])("%s", (_, history, validity) => expect(validityOf(workload, history)).toBe(validity));
 });
 
+describe("the witness of a wrong final state among many writes", () => {
+  const ids = Array.from({ length: 9 }, (_, i) => `id-${i + 1}`);
+  const outcomes = { "id-8": "info add ! reset", "id-9": "fail add ! refused" };
+  const done = ids.slice(0, 7);
+
+  it.each([
+    ["has the write that is missing", done.toSpliced(2, 1), false, ["id-3"]],
+    ["has the write that is there twice", [...done, "id-8", "id-2"], false, ["id-2"]],
+    ["has the write that had failed", [...done, "id-9"], false, ["id-9"]],
+    ["has the only write that is listed", { waiting: { "id-8": true } }, false, ["id-8"]],
+    ["has the write that the check names", done.slice(1), "no mail for id-5.", ["id-5"]],
+    ["has none if the state names none", { total: 3 }, "3 is too few", []],
+  ])("%s", (_, state, result, expected) => {
+    const workload = define({
+      name: "w",
+      operations: ({ write }) => ({ add: write({ args: { id: uniqueId }, run }) }),
+      final: { read: run, check: () => result, withinMs: 1_000 },
+    });
+    const text = [
+      ...ids.map((id, i) => `${i} invoke add {"id":"${id}","n":${i}}\n${i} ${outcomes[id] ?? "ok add"}`),
+      ...["1s", "3s"].map((time) => `${time} 9 invoke final\n${time} 9 ok final ${JSON.stringify(state)}`),
+    ].join("\n");
+    const [{ witness }] = verdictsOf(workload, text)[0].anomalies;
+    expect(ids.filter((_, i) => witness.includes(2 * i))).toEqual(expected);
+  });
+});
+
 describe("a model", () => {
   const having = (step: object) =>
     define({

@@ -3,6 +3,7 @@
  * run had all of that. Whatever no pattern explains counts as another bug.
  */
 import { z } from "zod";
+import { FINAL } from "../../../checkers/properties/settling.ts";
 import { ASSERTIONS } from "../../../core/assertions/verdict.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
 import { type Failure, isSeen } from "../../../core/shrink/failure.ts";
@@ -97,7 +98,8 @@ export function needsInWords(patterns: readonly Pattern[]): string {
       const isAimed = services.length > 0 && ["kill", "power", "pause"].includes(fault);
       return `${FAULT_WORDS.get(fault) ?? `the fault ${fault}`}${isAimed ? ` of ${services[0]}` : ""}`;
     });
-  return [listed(named), functions.length === 0 ? "" : `calls of ${listed(functions)}`, listed(settings)]
+  const calls = functions.filter((f) => f !== FINAL);
+  return [listed(named), calls.length === 0 ? "" : `calls of ${listed(calls)}`, listed(settings)]
     .filter((part) => part !== "")
     .join(", and ");
 }
