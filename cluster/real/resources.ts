@@ -3,7 +3,9 @@ import { type ChildProcess, spawn } from "node:child_process";
 import fs from "node:fs";
 import type { Socket } from "node:net";
 import { program } from "../installation.ts";
-import { directoryOf, newMark, noteSpace } from "./mark.ts";
+import { directoryOf, isKept, newMark, noteSpace } from "./mark.ts";
+
+const VISIBLE_WITHIN_MS = 5_000;
 
 export class RunResources {
   /** The value of the variable that every process of the run has in its environment: 12 hexadecimal digits. */
@@ -24,6 +26,9 @@ export class RunResources {
     });
     this.#reaper.unref();
     (this.#reaper.stdin as Socket).unref();
+    // `spawn` may return before Linux shows the new command line, and a directory without a reaper is removed.
+    const deadline = Date.now() + VISIBLE_WITHIN_MS;
+    while (!isKept(this.mark) && Date.now() < deadline);
     if (mark === undefined) fs.mkdirSync(this.directory, { mode: 0o700 });
     noteSpace(this.mark);
   }
