@@ -6,10 +6,12 @@ import pc from "picocolors";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import { exitCode } from "../../core/result.ts";
 import type { Failure } from "../../core/shrink/failure.ts";
+import { callsOf } from "../../core/shrink/shrinking.ts";
 import { describeCause } from "../../reports/explain/cause.ts";
 import { counted } from "../../reports/html/format.ts";
 import { isDeterministic } from "../registry.ts";
 import { admittedPlan } from "../run/gate/stored-plan.ts";
+import { quote, storedRunLine } from "../run/repeat-line.ts";
 import { RERUN_BUDGET, rerunAndStore } from "../run/rerun.ts";
 import type { RunLocation } from "../run/run-report.ts";
 import {
@@ -39,6 +41,9 @@ Examples:
   npx faultline shrink --budget 5m                            for up to five CPU-minutes
 
 A run of a real cluster is shrunk by running it again, and the budget is real time (default: ${RERUN_BUDGET} seconds).`;
+
+/** A shrunk run with more calls is hard to read, and more time is likely to shorten it. */
+const LONG = 20;
 
 export interface ShrinkFlags {
   readonly store: string;
@@ -134,7 +139,11 @@ async function rerun(
 }
 
 export function printShrunk(shrunk: ShrunkRun): void {
-  printRun(shrunk, `${shrunk.runs} runs, ${shrunk.cpuSeconds.toFixed(1)} CPU-seconds`);
+  const { plan, directory, runs, cpuSeconds } = shrunk;
+  printRun(shrunk, `${runs} runs, ${cpuSeconds.toFixed(1)} CPU-seconds`);
+  if (callsOf(plan) <= LONG) return;
+  const command = storedRunLine(`shrink ${quote(directory.path)} --budget 10m`, plan, directory, project());
+  stdout.write(`  to shrink it further: ${command}\n`);
 }
 
 function printRun(shrunk: StoredRun & Pick<ShrunkRun, "failure">, effort: string): void {
