@@ -27,6 +27,7 @@ interface Parts {
 
 export async function focus(shrinking: Shrinking): Promise<void> {
   if (callsOf(shrinking.plan) <= TOLERABLE) return;
+  await dropLaterOperations(shrinking);
   await dropLaterFaults(shrinking);
   const { spans, operations, ending } = partsOf(shrinking.best);
   const last = spans.at(-1);
@@ -51,6 +52,14 @@ function partsOf({ plan, run, failure }: Found): Parts {
   const witness = script.filter((_, i) => proof.has(became[i]?.invokeIndex ?? -1));
   const operations = script.filter((call) => call.thread !== undefined && !witness.includes(call));
   return { spans, operations, ending: joined([...faults.filter((unit) => !spans.includes(unit)), witness]) };
+}
+
+/** Takes out the operations after the last one of the witness. They are there if the final reads show the failure. */
+async function dropLaterOperations(shrinking: Shrinking): Promise<void> {
+  const { spans, operations, ending } = partsOf(shrinking.best);
+  const last = ending.findLast(({ thread }) => thread !== undefined);
+  const earlier = operations.filter(({ at }) => last === undefined || at <= last.at);
+  if (earlier.length < operations.length) await shrinking.acceptSeeds(joined([...spans, earlier, ending]), 1);
 }
 
 /** Takes out the faults after the last one that is needed, and the operations after its span. */
