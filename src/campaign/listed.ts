@@ -28,8 +28,11 @@ export abstract class ListedTrials<Task, Result> {
 
   protected abstract taskAt(trial: number): Task;
 
+  protected abstract isInvalid(result: Result): boolean;
+
   get tally(): Tally {
-    return { done: this.results.size, planned: shareOf(this.count, this.shard), invalid: 0, broken: 0 };
+    const invalid = [...this.results.values()].filter((result) => this.isInvalid(result)).length;
+    return { done: this.results.size, planned: shareOf(this.count, this.shard), invalid, broken: 0 };
   }
 
   absorb({ trial, result }: Listed<Result>): void {

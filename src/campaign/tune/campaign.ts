@@ -128,6 +128,10 @@ class Tuning
     this.#candidates = candidates;
   }
 
+  protected isInvalid({ validity }: Reading): boolean {
+    return validity === "invalid";
+  }
+
   protected taskAt(trial: number): TuneTask {
     const { length } = this.#candidates;
     const { plan, weather } = this.#candidates[trial % length] as Candidate;

@@ -139,6 +139,10 @@ class ZooRun
     this.plans = [...this.#targets.filter(isAimed).map((target) => huntingPlan(target)), ...unaimed];
   }
 
+  protected isInvalid({ found }: ZooResult): boolean {
+    return found !== undefined;
+  }
+
   protected taskAt(trial: number): ZooTask {
     const { seed, starts, limit, shrinkBudget, control } = this.#settings;
     const rest = trial - this.#bugs.length * starts;
