@@ -18,26 +18,42 @@ export function isCausedBy(span: FaultSpan, node: NodeId, time: Nanos): boolean 
  */
 export function narrowed(spans: readonly FaultSpan[], outages: readonly Outage[]): FaultSpan[] {
   return spans.map((span) => {
-    const { struck, after } = fields(span.healed);
-    const nodes = strings(struck);
-    if (span.nodes.length > 0 || nodes.length === 0) return span;
-    const own = outages.filter(
-      ({ node, from }) =>
-        isCausedBy(span, node, from) &&
-        spans.every((other) => other === span || !isCausedBy(other, node, from)),
-    );
+    const own = span.nodes.length > 0 ? [] : outagesBy(span, spans, outages);
     const [first] = own;
-    if (first === undefined || own.length !== nodes.length || own.some(({ from }) => from !== first.from))
-      return span;
+    if (first === undefined || own.some(({ from }) => from !== first.from)) return span;
+    const { after } = fields(span.healed);
     const call = Array.isArray(after) ? fields(after[0]) : {};
     const did = {
       ...fields(span.did),
       kind: [...new Set(own.map(actionOf))].join(", "),
       ...(call.name !== undefined && call.name !== LOG_LINE && { afterSystemCall: call }),
     };
-    const until = Math.min(span.until, Math.max(...own.map((outage) => outage.until)));
-    return { ...span, nodes, from: first.from, doneBy: first.from, until, did };
+    // Without its heal, it is not known what else the fault did.
+    const end = span.healed === null ? span.until : Math.max(...own.map(({ until }) => until));
+    const nodes = own.map(({ node }) => node);
+    return { ...span, nodes, from: first.from, doneBy: first.from, until: Math.min(span.until, end), did };
   });
+}
+
+/** The outages that only this fault can have caused. None if it did something else, too. */
+function outagesBy(span: FaultSpan, spans: readonly FaultSpan[], outages: readonly Outage[]): Outage[] {
+  const { length } = strings(fields(span.healed).struck);
+  if (length === 0 && !mayBeAimed(span)) return [];
+  const mayHaveCaused = (each: FaultSpan, { node, from }: Outage): boolean =>
+    isCausedBy(each, node, from) || (mayBeAimed(each) && from >= each.from && from <= each.until);
+  const own = outages.filter(
+    (outage) =>
+      outage.cause !== "crashed" &&
+      outage.cause !== "exited" &&
+      mayHaveCaused(span, outage) &&
+      spans.every((other) => other === span || !mayHaveCaused(other, outage)),
+  );
+  return length === 0 || own.length === length ? own : [];
+}
+
+/** An aimed fault names its victims when it is healed, and a shrunk run may end before that. */
+function mayBeAimed({ healed, did, nodes, refused }: FaultSpan): boolean {
+  return healed === null && nodes.length === 0 && refused === undefined && "holdMs" in fields(did);
 }
 
 function actionOf({ cause, kind }: Outage): string {

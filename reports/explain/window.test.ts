@@ -97,6 +97,14 @@ describe("a lost element", () => {
     expect(stepsOf(runOf(set, script, { trace: outage(seconds, "kill") }))).toContain(step);
   });
 
+  it("says what a power loss took, though the run ends before its fault is healed", () => {
+    const start = ["invoke", "ok"].map((type) => `3s nemesis ${type} start-ack-hunt {"holdMs":500}`);
+    const trace = outage(4, "power-lost", { lostPages: 1, files: ["db.json"] });
+    expect(stepsOf(runOf(set, [...added, start, ...gone], { trace }))).toContainEqual(
+      expect.stringMatching(/^Fault at 4.000 s: ack-hunt \(power loss\) on n1; db.json lost a page/),
+    );
+  });
+
   it("says so if all is lost", () => {
     const run = runOf(set, [...added, op(3, "n1", "read", null, [1, 2]), op(4, "n1", "read", null, [])]);
     expect(findingOf(run)?.headline).toContain("(all 2 lost)");
@@ -229,6 +237,29 @@ it("points to the writes that were delivered again, if it is not known which wen
   const anomaly = { name: "wrong final state", witness: [15], facts: { culprit: 15 } };
   const run = runOf(finds(anomaly), [...writes, op(9, "n1", "final", null, 2)], { messages });
   expect(stepsOf(run)).toContainEqual(expect.stringMatching(/^1 message .* during reset on n1\.$/));
+});
+
+it("does not take the polls of the final state for deliveries", () => {
+  const script = [
+    op(1, "n1", "deposit", { id: "id-1" }),
+    op(8, "n1", "final", null, 2),
+    op(9, "n1", "final", null, 2),
+  ];
+  const messages = [8.01e9, 9.01e9].map((sent) => ({
+    from: "db",
+    to: "n1",
+    what: "id-1",
+    sent,
+    arrived: sent + 1,
+  }));
+  const anomaly = { name: "wrong final state", witness: [0, 5], facts: { culprit: 5 } };
+  expect(stepsOf(runOf(finds(anomaly), script, { messages })).join(" ")).not.toContain("twice");
+  const earlier = messages.map((message) => ({
+    ...message,
+    sent: message.sent - 5e9,
+    arrived: message.arrived - 5e9,
+  }));
+  expect(stepsOf(runOf(finds(anomaly), script, { messages: earlier })).join(" ")).toContain("twice");
 });
 
 it("states a checker's inference as one explanation", () => {

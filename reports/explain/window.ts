@@ -57,7 +57,10 @@ export function windowOf(
   const subject = subjectOf(facts, witness);
   const begun = Math.min(from, origin?.invokeTime ?? from, right?.invokeTime ?? from);
   const messages = subject
-    ? messagesAbout(subject, run.messages?.filter(({ sent }) => sent >= begun && sent <= until) ?? [])
+    ? withoutFinalReads(
+        client,
+        messagesAbout(subject, run.messages?.filter(({ sent }) => sent >= begun && sent <= until) ?? []),
+      )
     : [];
   const repeats = subject?.isId ? repeatsIn(messages) : [];
   // Effects on the outside world are requests of HTTP.
@@ -101,8 +104,23 @@ export function windowOf(
   return { ...known, from: start ?? Math.max(0, from - SHORTLY), until, isBounded: start !== undefined };
 }
 
+/** The final state is polled, so its messages would pass for repeated deliveries. */
+function withoutFinalReads(
+  client: readonly Operation[],
+  messages: readonly MessageRecord[],
+): MessageRecord[] {
+  const reads = client.filter(({ f, type }) => f === FINAL && type === "ok");
+  return messages.filter(
+    ({ from, to, sent }) =>
+      !reads.some(
+        ({ node, invokeTime, completeTime }) =>
+          (node === from || node === to) && sent >= invokeTime && sent <= completeTime,
+      ),
+  );
+}
+
 function redeliveredIn({ history, messages = [] }: Recording): MessageRecord[][] {
-  const repeats = repeatsIn(messages).slice(0, MOST_REPEATS);
+  const repeats = repeatsIn(withoutFinalReads(history.client, messages)).slice(0, MOST_REPEATS);
   const ids = repeats.length === 0 ? undefined : idsIn(history.client);
   return ids === undefined ? [] : repeats.filter(([first]) => isAbout(ids, first?.what ?? ""));
 }
