@@ -30,7 +30,7 @@ export interface GuestProcess extends EventEmitter {
 /** Facts about Node, and functions that are patched in place. */
 const SHARED = [
   ...["version", "versions", "platform", "arch", "release", "features", "config", "execPath"],
-  ...["allowedNodeEnvironmentFlags", "hrtime", "uptime"],
+  ...["allowedNodeEnvironmentFlags", "hrtime", "uptime", "ref", "unref"],
 ];
 const REFUSED = ["execve", "setUncaughtExceptionCaptureCallback"];
 const MEMORY = { rss: 64e6, heapTotal: 32e6, heapUsed: 16e6, external: 2e6, arrayBuffers: 1e6 };
@@ -49,6 +49,14 @@ export function createProcess(
   const refusal = (name: string) => () => guest.refuse(`process.${name}`, REPLACE);
   for (const name of REFUSED) Reflect.set(own, name, refusal(name));
   for (const name of ["getuid", "geteuid", "getgid", "getegid"]) Reflect.set(own, name, () => USER);
+  // Programs test for these before they use them, and Node 20 has neither.
+  if ("threadCpuUsage" in process)
+    Reflect.set(own, "threadCpuUsage", () => guest.adopt({ user: 0, system: 0 }));
+  if ("finalization" in process) {
+    const names = ["register", "registerBeforeExit", "unregister"];
+    const refusals = names.map((name) => [name, refusal(`finalization.${name}`)]);
+    Reflect.set(own, "finalization", guest.adopt(Object.fromEntries(refusals)));
+  }
   for (const name of ["setuid", "seteuid", "setgid", "setegid", "setgroups", "initgroups"])
     Reflect.set(own, name, (id: unknown) => {
       // A user who is not root can only stay who it is.

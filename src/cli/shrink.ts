@@ -17,6 +17,7 @@ import type { RunLocation } from "../run/run-report.ts";
 import {
   extent,
   isShrinkable,
+  SHOWN_CALLS,
   SHRINK_BUDGET,
   type ShrunkRun,
   scriptLines,
@@ -41,9 +42,6 @@ Examples:
   npx faultline shrink --budget 5m                            for up to five CPU-minutes
 
 A run of a real cluster is shrunk by running it again, and the budget is real time (default: ${RERUN_BUDGET} seconds).`;
-
-/** A shrunk run with more calls is hard to read, and more time is likely to shorten it. */
-const LONG = 20;
 
 export interface ShrinkFlags {
   readonly store: string;
@@ -141,7 +139,7 @@ async function rerun(
 export function printShrunk(shrunk: ShrunkRun): void {
   const { plan, directory, runs, cpuSeconds } = shrunk;
   printRun(shrunk, `${runs} runs, ${cpuSeconds.toFixed(1)} CPU-seconds`);
-  if (callsOf(plan) <= LONG) return;
+  if (callsOf(plan) <= SHOWN_CALLS) return;
   const command = storedRunLine(`shrink ${quote(directory.path)} --budget 10m`, plan, directory, project());
   stdout.write(`  to shrink it further: ${command}\n`);
 }

@@ -38,7 +38,7 @@ interface Shrinking {
 }
 
 /** How many calls of a shrunk run are listed. The plan has all of them. */
-const SHOWN = 20;
+export const SHOWN_CALLS = 20;
 /** The share of the budget that is reserved for experiments, and their limit in CPU-seconds. */
 const EXPERIMENTS = { part: 1 / 4, seconds: 10 };
 
@@ -141,10 +141,10 @@ export function extent({ nodes, faults, duration, rate, script }: Plan): string 
 
 /** The calls of a plan's script, a line each. */
 export function scriptLines({ script = [] }: Plan): string[] {
-  const lines = script.slice(0, SHOWN).map(({ at, thread, f, key, value }) => {
+  const lines = script.slice(0, SHOWN_CALLS).map(({ at, thread, f, key, value }) => {
     const who = thread === undefined ? "nemesis" : `client ${thread}`;
     const what = [f, key ?? "", value === null ? "" : JSON.stringify(value)].join(" ");
     return `${at.toFixed(3).padStart(8)} s  ${who.padEnd(9)}  ${what.replace(/ +/g, " ").trimEnd()}`;
   });
-  return script.length > SHOWN ? [...lines, `… and ${script.length - SHOWN} more`] : lines;
+  return script.length > SHOWN_CALLS ? [...lines, `… and ${script.length - SHOWN_CALLS} more`] : lines;
 }

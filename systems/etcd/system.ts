@@ -1,4 +1,4 @@
-/** etcd itself, as any system is described. */
+/** The definition of etcd as a system under test. */
 
 import { defineSystem } from "../define.ts";
 import { clientOf } from "./members.ts";

@@ -1,4 +1,4 @@
-/** The Raft key-value store of this repository, as any system is described. */
+/** The definition of the built-in Raft key-value store as a system under test. */
 
 import { defineSystem } from "../define.ts";
 import { clientOf } from "../etcd/members.ts";

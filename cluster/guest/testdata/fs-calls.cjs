@@ -92,11 +92,11 @@ async function main() {
   process.umask(0o027);
   const home = process.cwd();
   for (const [i, calls] of sequences.entries()) {
-    fs.mkdirSync(`${home}/${i}/work/a`, { recursive: true });
+    fs.mkdirSync(`${home}/${i}/cwd/a`, { recursive: true });
     fs.writeFileSync(`${home}/${i}/mark`, "");
     // A link may lead out of the directory, but nothing can be made there.
     fs.chmodSync(`${home}/${i}`, 0o500);
-    process.chdir(`${home}/${i}/work`);
+    process.chdir(`${home}/${i}/cwd`);
     fs.writeFileSync("b", "contents");
     const files = [];
     for (const call of calls) {

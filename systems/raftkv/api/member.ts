@@ -19,7 +19,7 @@ export interface LocalMember {
   >;
   readonly log: Log;
   readonly metrics: Pick<MemberMetrics, "registry">;
-  /** A connection of its own, as any client's. */
+  /** Opens a new client connection to this member. */
   dial(handlers: ConnectionHandlers<ServerMessage>): MemberConnection;
 }
 
