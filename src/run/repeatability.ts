@@ -1,5 +1,6 @@
 /** Checks that a simulated plan gives the same run again, and finds where two runs diverge. */
 
+import { isDeepStrictEqual } from "node:util";
 import { simulatedBackend } from "../../cluster/simulated/backend.ts";
 import {
   findDivergence,
@@ -51,7 +52,13 @@ export async function withCallSites(
 ): Promise<Run | undefined> {
   if (result.validity !== "invalid" || !needsReplay(result, plan, registry)) return undefined;
   const traced = await run(assemble(plan, registry), { ...UNRECORDED, messages: true, callSites: true });
-  return traced.result.traceHash === result.traceHash ? traced : undefined;
+  return isDeepStrictEqual(courseOf(traced.result), courseOf(result)) ? traced : undefined;
+}
+
+/** The trace hash cannot be compared: it covers stacks that guests log or send, and taking call sites adds frames. */
+function courseOf({ counts, phases, faults, summary }: RunResult): unknown {
+  // A stored result has no undefined fields.
+  return JSON.parse(JSON.stringify({ counts, phases, faults, summary }));
 }
 
 /**
@@ -62,9 +69,11 @@ export async function replayed(first: Run, plan: Plan, registry: Registry): Prom
   const { result } = first;
   if (!needsReplay(result, plan, registry)) return first;
   const traced = await bestEffort("the call sites", () => withCallSites(result, plan, registry));
-  if (traced !== undefined) return { ...first, messages: traced.messages, files: traced.files ?? [] };
-  // Taking call sites may make a long callback so slow that it counts as an endless loop.
-  if ((await run(assemble(plan, registry), UNRECORDED)).result.traceHash === result.traceHash) return first;
+  // Taking call sites may change a stack, or make a long callback so slow that it counts as an endless loop.
+  const isRepeated =
+    traced?.result.traceHash === result.traceHash ||
+    (await run(assemble(plan, registry), UNRECORDED)).result.traceHash === result.traceHash;
+  if (isRepeated) return traced ? { ...first, messages: traced.messages, files: traced.files ?? [] } : first;
   const difference = (await firstDifference(plan, registry)) ?? "the first run differs from all later ones.";
   const nondeterminism = `nondeterminism: this seed does not repeat: ${difference}`;
   return { ...first, result: { ...result, nondeterminism, notes: [...result.notes, nondeterminism] } };

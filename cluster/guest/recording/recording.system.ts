@@ -12,7 +12,6 @@ afterAll(() => rmSync(store, { recursive: true, force: true }));
 
 async function failure(system, plan) {
   const { result } = await runPlan({ ...plan, system }, { store });
-  // The replay has the trace hash of the run without call sites.
   expect(result).toMatchObject({ validity: "invalid" });
   expect(result.nondeterminism).toBeUndefined();
   const read = (name) => readFileSync(join(store, "latest", name), "utf8");

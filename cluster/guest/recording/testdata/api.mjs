@@ -45,3 +45,6 @@ createServer(async (request, response) => {
   ]);
   response.end(JSON.stringify(count ?? null));
 }).listen(8080, process.env.LISTEN);
+
+// This stack ends in frames of the simulator, which differ while call sites are taken.
+setTimeout(() => console.error(new Error("a logged error").stack));
