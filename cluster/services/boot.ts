@@ -56,7 +56,7 @@ export class PortClosed extends Error {
 /** The advice for a program that has not found a relative path, such as the project's `.env`. */
 export function directoryAdvice(hasOwnDirectory: boolean, log: readonly string[]): string[] {
   if (!hasOwnDirectory || !log.some((line) => /ENOENT: [^']*'[^/]/.test(line))) return [];
-  return ["A node runs in its own directory. Add createDirectory: false to its program for the project's."];
+  return [`A node runs in its own directory. Add worksIn: "project" to its program for the project's.`];
 }
 
 /** The error for a node that never served. That is a wrong setup, not a finding. `log` is the end of the node's log. */

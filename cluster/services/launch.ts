@@ -13,6 +13,7 @@ import { addressesOf, serviceAt, servicesOf } from "../services/services.ts";
 import type { NodeContext, NumberedPeer, Peer, RealSystem, ServiceNodeContext } from "./program.ts";
 import { type Job, stepsOf } from "./start/job.ts";
 import { commandsOf, inProject, jobOf, type Project } from "./start/project.ts";
+import { withWorkingDirectory } from "./start/working-directory.ts";
 import { planOfNode } from "./versions.ts";
 
 const Word = z.union([z.string(), z.number()], "expected a string or a number").transform(String);
@@ -50,6 +51,10 @@ export const ProgramFields = z.strictObject({
     .default("SIGTERM")
     .describe("the signal for a graceful stop"),
   createDirectory: z.boolean().default(true).describe("false if the program makes its directory itself"),
+  worksIn: z
+    .enum(["project", "directory"])
+    .optional()
+    .describe("the working directory: the node's own view of the project, or its bare directory"),
 });
 
 /** A `Program` whose `command` is among its `commands`. These are empty where an image's own command is meant. */
@@ -60,7 +65,7 @@ export type Launch = Readonly<Omit<z.output<typeof ProgramFields>, "command" | "
   readonly project?: Project;
   /** See `jobOf`. */
   readonly jobs?: { readonly [command: string]: Job };
-  /** What its commands leave out. */
+  /** What its commands leave out, or do not see. */
   readonly remarks?: readonly string[];
 };
 
@@ -143,6 +148,8 @@ export function launchOf(
   };
   if (!rest.createDirectory && rest.init.length + Object.keys(rest.files).length > 0)
     throw new UsageError(`${what}: files and init need the node's directory; leave out createDirectory`);
+  if (!rest.createDirectory && rest.worksIn !== undefined)
+    throw new UsageError(`${what}: worksIn needs the node's directory; leave out createDirectory`);
   for (const [name, url] of Object.entries(rest.hosts ?? {})) {
     if (plan.place !== "simulated")
       throw new UsageError(
@@ -155,7 +162,7 @@ export function launchOf(
   // A container of an image of its own does not see the tester's files.
   const isForeign = backend === "docker" && ("image" in definition || "compose" in definition);
   try {
-    const fitted = isForeign ? launch : inProject(launch, plan);
+    const fitted = isForeign ? launch : withWorkingDirectory(inProject(launch, plan), plan, spec.directory);
     noteSecrets(fitted);
     return fitted;
   } catch (error) {

@@ -86,6 +86,11 @@ export interface Program {
    * `files` or `init`.
    */
   readonly createDirectory?: boolean;
+  /**
+   * The working directory: the node's own view of the project, or its bare `directory`. By default, the project's
+   * programs get the former, and installed servers the latter.
+   */
+  readonly worksIn?: "project" | "directory";
 }
 
 /** A node of the cluster, with its address. */

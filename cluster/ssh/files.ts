@@ -5,11 +5,11 @@ import { delimiter, dirname, isAbsolute, relative, resolve } from "node:path";
 import { UsageError } from "../../core/usage-error.ts";
 import { statsOf } from "../real/project/copy.ts";
 import { isInside, isOfSystem, isOwn, Manifest, plainPath } from "../real/project/manifest.ts";
-import { PATH, relocation } from "../real/project/paths.ts";
 import type { Launch } from "../services/launch.ts";
 import { withPaths } from "../services/node-paths.ts";
 import { stepsOf } from "../services/start/job.ts";
 import { binFolders } from "../services/start/packages.ts";
+import { PATH, relocation } from "../services/start/paths.ts";
 import { type Host, onHost } from "./hosts.ts";
 import { sendFiles } from "./transfer.ts";
 

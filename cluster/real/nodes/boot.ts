@@ -92,6 +92,8 @@ function endOf(how: number | string): string {
 
 function failure(nodes: Nodes, node: NodeId, what: string): UsageError {
   const lines = nodes.get(node).log.tail(SHOWN);
-  const advice = nodes.machines.advice?.(nodes.launch(node), lines);
-  return bootFailure(nodes.system.name, node, what, lines, advice);
+  const launch = nodes.launch(node);
+  const advice = nodes.machines.advice?.(launch, lines) ?? [];
+  const remarks = launch.remarks?.map((text) => `${node}: ${text}`);
+  return bootFailure(nodes.system.name, node, what, lines, advice.length > 0 ? advice : remarks);
 }

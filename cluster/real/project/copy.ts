@@ -2,8 +2,8 @@
 import fs from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import type { Launch } from "../../services/launch.ts";
-import { commandsOf, isInside, type Project } from "../../services/start/project.ts";
-import { relocation } from "./paths.ts";
+import { isInside, type Project } from "../../services/start/project.ts";
+import { isGiven } from "../../services/start/working-directory.ts";
 
 /** How much is copied to a disk that takes faults, which is in memory, and to any other. */
 const MOST = { faulty: { entries: 1_000, bytes: 32 << 20 }, plain: { entries: 20_000, bytes: 256 << 20 } };
@@ -59,11 +59,7 @@ export function linkOf(folder: string, link: string): string {
 
 /** A program that is given an empty directory may take every file there for its data, so its copy lies beside that. */
 export function isCopiedBeside(launch: Launch, directory: string): boolean {
-  const without = relocation(new Map([[directory, ""]]));
-  return (
-    launch.init.length + Object.keys(launch.files).length === 0 &&
-    [...commandsOf(launch).flat(), ...Object.values(launch.env)].some((text) => without(text) !== text)
-  );
+  return launch.init.length + Object.keys(launch.files).length === 0 && isGiven(launch, directory);
 }
 
 /** Removes from a node's stored data what the `original` folder has too: stored runs are passed on, and `.env` is not. */

@@ -4,6 +4,7 @@ import { expect, it } from "vitest";
 import { ProgramFields } from "../../services/launch.ts";
 import { inProject } from "../../services/start/project.ts";
 import { folderWith } from "../../services/start/testing/folder.ts";
+import { withWorkingDirectory } from "../../services/start/working-directory.ts";
 import { Manifest } from "./manifest.ts";
 
 const empty = (paths: string): { readonly [path: string]: string } =>
@@ -32,7 +33,8 @@ function manifestWith(...named: readonly string[]): Manifest {
   const manifest = new Manifest();
   const launch = ProgramFields.parse({ commands: [["npm", "start"]] });
   for (const path of named) manifest.add(join(here, path));
-  manifest.addProject(inProject(launch, { place: "ssh", system: "shop", services: {} }, here));
+  const plan = { place: "ssh", system: "shop", services: {} };
+  manifest.addProject(withWorkingDirectory(inProject(launch, plan, here), plan, "/data", here));
   return manifest;
 }
 

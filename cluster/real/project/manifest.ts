@@ -6,6 +6,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { resolve as resolveImport } from "import-meta-resolve";
 import { code } from "../../installation.ts";
 import type { Launch } from "../../services/launch.ts";
+import { relativeImports } from "../../services/start/imports.ts";
 import { stepsOf } from "../../services/start/job.ts";
 import { behindShim, installedProgram, textOf } from "../../services/start/packages.ts";
 import { commandsOf, jobOf, type Project } from "../../services/start/project.ts";
@@ -17,9 +18,7 @@ const SYSTEM = /^\/(?:usr|s?bin|lib\w*|etc|dev|proc|sys|run|snap|nix|var\/(?:lib
 const JAVASCRIPT = /\.[cm]?[jt]sx?$/;
 /** Scripts that load their neighbours in ways of their own. */
 const SCRIPT = /\.(?:py|rb|sh|pl|lua|php|exs)$/;
-const RELATIVE = /["'`](\.\.?\/[^"'`\n]*)["'`]/g;
 const PACKAGE = /\b(?:from|import|require)\s*\(?\s*["'](((?:@[\w.-]+\/)?\w[\w.-]*)(?:\/[^"'\n]*)?)["']/g;
-const ENDINGS = ["", ".js", ".ts", ".tsx", ".json", "/index.js", "/index.ts"];
 /** A logger's transport is a package that nothing imports. */
 const TRANSPORT = /\btarget: *["'](((?:@[\w.-]+\/)?\w[\w.-]*))["']/g;
 /** Tests and the settings of tools, whose packages no node needs. */
@@ -171,12 +170,7 @@ export class Manifest {
     if (!fs.statSync(file).isFile()) return;
     const text = withoutTypes(fs.readFileSync(file, "utf8"));
     for (const name of ["package.json", "tsconfig.json"]) this.#nearest(dirname(file), name);
-    for (const [, named = ""] of text.matchAll(RELATIVE)) {
-      const path = resolve(dirname(file), named);
-      const candidates = [...ENDINGS.map((ending) => path + ending), path.replace(/js$/, "ts")];
-      const found = candidates.find((each) => statsOf(each)?.isFile());
-      if (found !== undefined && !isOfSystem(found)) this.add(found);
-    }
+    for (const found of relativeImports(file, text)) if (!isOfSystem(found)) this.add(found);
     for (const [, specifier = "", name = ""] of text.matchAll(PACKAGE)) {
       this.#installed(name, file);
       const ways = [

@@ -100,15 +100,3 @@ it.each([
 ])("refuses %s", (script, message) => {
   expect(() => launched(script)).toThrow(message);
 });
-
-it.each([
-  ["gunicorn app:app", true],
-  ["python3.11 -u -m shop", true],
-  ["java -Xmx1g -cp dist/*:/opt/driver.jar shop.Main", true],
-  ["java -cp /opt/zookeeper.jar org.apache.Main zoo.cfg", false],
-  ["redis-server --dir .", false],
-])("%s works in the project: %s", (line, isInProject) => {
-  const launch = ProgramFields.parse({ commands: [line.split(" ")] });
-  const { project } = inProject(launch, { place: "simulated", system: "shop", services: {} }, here);
-  expect(project !== undefined).toBe(isInProject);
-});

@@ -1,22 +1,14 @@
 /** Fits a launch to the project in Faultline's working directory: its scripts, programs and files. */
-import { existsSync } from "node:fs";
-import { homedir, tmpdir } from "node:os";
-import { join, relative, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join, relative } from "node:path";
 import type { Plan } from "../../../core/plan.ts";
-import { built } from "../../installation.ts";
 import { quoted } from "../../shell.ts";
 import { isNodeCommand } from "../command.ts";
 import type { Launch } from "../launch.ts";
 import { withPaths } from "../node-paths.ts";
-import { expand, MANAGER } from "./expand.ts";
+import { expand } from "./expand.ts";
 import { type Job, lineOf, mapSteps, NOTHING, type Step, stepsOf, wordsOf } from "./job.ts";
-import { binFolders, isFile } from "./packages.ts";
+import { binFolders } from "./packages.ts";
 import { skippedIn } from "./skipped.ts";
-
-/** Interpreters and launchers that look for their code in the working directory. */
-const RUNTIME =
-  /(?:^|\/)(?:python|pypy|g?unicorn|uvicorn|hypercorn|daphne|granian|uwsgi|waitress-serve|flask|fastapi|django-admin|celery|rq|uv|poetry|pipenv|ruby|bundle|rails|puma|rackup|php|perl|dotnet|deno|bun|go|cargo|mvn|gradle|mix|make)[\d.]*$/;
 
 /** A folder that a node works in. What it changes there goes to its own directory. */
 export interface Project {
@@ -37,7 +29,7 @@ export function jobOf({ jobs }: Launch, command: readonly string[]): Job {
 /** Each command becomes one program with absolute paths, or a line for `sh`. Throws UsageError. */
 export function inProject(
   launch: Launch,
-  plan: Pick<Plan, "place" | "system" | "services">,
+  plan: Pick<Plan, "place" | "services">,
   here = process.cwd(),
 ): Launch {
   const own = Object.keys(launch.files);
@@ -93,7 +85,7 @@ export function inProject(
     if (!isPlain || job.written !== undefined) jobs[quoted(words)] = job;
     return words;
   };
-  const result = {
+  return {
     ...launch,
     commands: launch.commands.map(fitted),
     init: launch.init.map(fitted),
@@ -103,61 +95,6 @@ export function inProject(
     jobs,
     remarks: [...remarks],
   };
-  const isPackaged = plan.services !== undefined || Object.keys(jobs).length > 0;
-  if (
-    !launch.createDirectory ||
-    !canShow(here, plan.place) ||
-    !isPackaged ||
-    !result.commands.some((command) => isOfProject(jobOf(result, command), here, own))
-  )
-    return result;
-  const hasStore = ["latest", "corpus", plan.system].some((name) => existsSync(join(here, "store", name)));
-  return { ...result, project: { folder: here, hidden: hasStore ? ["store"] : [] } };
-}
-
-function canShow(folder: string, place: string): boolean {
-  // The directories of nodes are among the temporary files, and cannot lie over a folder that holds them.
-  if (isInside(folder, tmpdir())) return false;
-  // Nobody expects a home directory to be sent, and a colon ends the path of a volume.
-  return place === "ssh" ? !isInside(folder, homedir()) : place !== "docker" || !folder.includes(":");
-}
-
-/** An installed server, such as a database, expects an empty directory. */
-function isOfProject(job: Job, here: string, own: readonly string[]): boolean {
-  return stepsOf(job).some(({ command, env }) => {
-    if (command.some((word) => word.startsWith(fileURLToPath(built)))) return false;
-    // A program among the node's `files` belongs to no package.
-    if (
-      own.some(
-        (file) =>
-          file === "package.json" ||
-          (/\.(?:[cm]?[jt]s|py|rb|php|pl)$/.test(file) && command.some((word) => join(word) === file)),
-      )
-    )
-      return false;
-    const [program = "", first = "", line = ""] = command;
-    const words = [program, ...(first === "-c" ? line.split(/[\s;]+/) : [first])].filter(
-      (word) => !own.includes(join(word)),
-    );
-    const isNamed = (word: string): boolean =>
-      isInside(here, resolve(here, word)) && isFile(resolve(here, word));
-    // Java runs installed servers too, so its jar, class path or class has to be the project's.
-    const isClass = (word: string): boolean =>
-      word.split(":").some((part) => {
-        const path = resolve(here, part.replace(/\*$/, "."));
-        return (
-          !own.includes(part) &&
-          isInside(here, path) &&
-          (existsSync(path) || isNamed(`${part.replaceAll(".", "/")}.class`))
-        );
-      });
-    return (
-      "npm_lifecycle_event" in env ||
-      words.some((word) => RUNTIME.test(word)) ||
-      (words.some((word) => /(?:^|\/)java$/.test(word)) && [...command, ...words].some(isClass)) ||
-      words.some((word) => isNodeCommand([word]) || MANAGER.test(word) || isNamed(word))
-    );
-  });
 }
 
 /** A folder is inside itself. */
