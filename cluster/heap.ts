@@ -25,6 +25,10 @@ export function hasRoomFor(bytes: number): boolean {
 const GROWTH = { share: 0.2, bytes: 40 * MEGABYTE };
 /** A smaller heap is left to V8: a forced collection also discards much of the simulator's optimized code. */
 const SMALL = 128 * MEGABYTE;
+/** Optimized code ends with its guest, so in large ones only the hottest repays its cost. */
+const OPTIMIZE_LATE = process.versions.node.startsWith("20.")
+  ? "--interrupt-budget=3000000"
+  : "--invocation-count-for-turbofan=100000";
 let survived = 0;
 let gc: (() => void) | undefined;
 
@@ -38,6 +42,7 @@ export function trimHeap(): void {
   survived ||= used();
   if (used() < Math.max(SMALL, survived * (1 + GROWTH.share), survived + GROWTH.bytes)) return;
   collect();
+  setFlagsFromString(OPTIMIZE_LATE);
   survived = used();
 }
 
