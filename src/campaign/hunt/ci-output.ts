@@ -3,7 +3,7 @@ import { counted } from "../../../reports/html/format.ts";
 import { findingTable, testCaseOf } from "../../findings/ci-output.ts";
 import { cell, junitOf, markdownTable, type TestCase } from "../ci-formats.ts";
 import type { HuntOutcome } from "./conclusion.ts";
-import { checksOf, gapsOf, outcomeOf, rangeOf, sharesOf, trialsIn } from "./words.ts";
+import { checksOf, gapsOf, outcomeOf, sharesOf, trialsIn, unreachedWords } from "./words.ts";
 
 /**
  * A test case per finding, guarantee and assertion, and one for the hunt. Only findings are failures, so each bug counts
@@ -47,7 +47,7 @@ export function renderJUnit(outcome: HuntOutcome): string {
 export function renderMarkdown(outcome: HuntOutcome): string {
   const { system, place, findings, earlier, broken, coverage } = outcome;
   const { checkers, assertions } = checksOf(outcome);
-  const unreached = coverage.unreachedLines.map(rangeOf).join(", ");
+  const unreached = unreachedWords(coverage.unreachedLines).join(", ");
   const named = (name: string, gap: string | undefined): string =>
     `${cell(name)}${gap ? ` <b>${gap}</b>` : ""}`;
   return [

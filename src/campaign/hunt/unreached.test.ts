@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { expect, it } from "vitest";
 import { linesOf, unreachedInBoth, unreachedOf } from "./unreached.ts";
+import { unreachedWords } from "./words.ts";
 
 const block = (line, column, endLine, endColumn) => ({
   file: resolve("a.js"),
@@ -31,4 +32,10 @@ it("keeps only what no run has reached", () => {
   const both = unreachedInBoth(run(1, 1, 0, 0, 0, 1, 1), run(1, 0, 1, 1, 0, 1, 1));
   expect(lines(both)).toEqual(["a.js:5-7"]);
   expect(lines(unreachedInBoth(both, {}))).toEqual(["a.js:5-7"]);
+});
+
+it("names a few ranges, and counts many", () => {
+  const ranges = Array.from({ length: 30 }, (_, i) => ({ file: `${i % 2}.js`, line: i + 1, endLine: i + 1 }));
+  expect(unreachedWords(ranges.slice(0, 2))).toEqual(["0.js:1", "1.js:2"]);
+  expect(unreachedWords(ranges)).toEqual([expect.stringContaining("30 places in 2 files")]);
 });

@@ -110,7 +110,16 @@ export function checksOf({ checkers, assertions }: HuntSummary) {
   };
 }
 
-/** "server.mjs:12–15". */
+const MOST_RANGES = 24;
+
+/** A large application has thousands of ranges, and the first few say nothing. */
+export function unreachedWords(ranges: readonly UnreachedLines[]): string[] {
+  if (ranges.length <= MOST_RANGES) return ranges.map(rangeOf);
+  const files = new Set(ranges.map(({ file }) => file));
+  return [`${counted(ranges.length, "place")} in ${counted(files.size, "file")}, which the page lists`];
+}
+
+/** "server.mjs:12 to line 15". */
 export function rangeOf({ file, line, column, endLine }: UnreachedLines): string {
   return `${file}:${line}${column === undefined ? "" : `:${column}`}${endLine > line ? ` to line ${endLine}` : ""}`;
 }

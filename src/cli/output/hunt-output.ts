@@ -9,7 +9,14 @@ import type { HuntOutcome } from "../../campaign/hunt/conclusion.ts";
 import type { BrokenTrials } from "../../campaign/hunt/ledger.ts";
 import { UNDECLARED } from "../../campaign/hunt/space.ts";
 import type { HuntCoverage, HuntSummary } from "../../campaign/hunt/summary.ts";
-import { gapsOf, rangeOf, sharesOf, trialsIn, UNTRIED, verdictWords } from "../../campaign/hunt/words.ts";
+import {
+  gapsOf,
+  sharesOf,
+  trialsIn,
+  UNTRIED,
+  unreachedWords,
+  verdictWords,
+} from "../../campaign/hunt/words.ts";
 import type { Finding, TrackedFinding } from "../../findings/finding.ts";
 import { extentOf, labelOf, NEEDS_STORE, remarksOn, tallyOf } from "../../findings/words.ts";
 import type { Project } from "../../project/config.ts";
@@ -42,7 +49,7 @@ export function summaryText(summary: HuntSummary, cpuSeconds: number, project: P
     ...(summary.findings.length > 0 && !isVerbose()
       ? []
       : [
-          ...listed("code that no trial reached", coverage.unreachedLines.map(rangeOf)),
+          ...listed("code that no trial reached", unreachedWords(coverage.unreachedLines)),
           ...unsuccessfulLines(coverage.unsuccessful).map((line) => printable(line)),
           ...untriedLines(coverage),
         ]),
