@@ -12,6 +12,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { addressesOf, serviceAt, servicesOf } from "../services/services.ts";
 import type { NodeContext, NumberedPeer, Peer, RealSystem, ServiceNodeContext } from "./program.ts";
 import { type Job, stepsOf } from "./start/job.ts";
+import { withLocalhostExposed } from "./start/localhost.ts";
 import { commandsOf, inProject, jobOf, type Project } from "./start/project.ts";
 import { withWorkingDirectory } from "./start/working-directory.ts";
 import { planOfNode } from "./versions.ts";
@@ -45,6 +46,7 @@ export const ProgramFields = z.strictObject({
     .describe(
       "by the name of an outside host, the URL of the service that stands in for it in the simulator",
     ),
+  exposesLocalhost: z.boolean().optional().describe("true to reach a server that listens only on localhost"),
   user: z.string().min(1).optional().describe("the user that commands run as, if Faultline is root"),
   stopSignal: z
     .custom<NodeJS.Signals>((name) => String(name) in constants.signals, "expected a signal, such as SIGINT")
@@ -148,8 +150,10 @@ export function launchOf(
   };
   if (!rest.createDirectory && rest.init.length + Object.keys(rest.files).length > 0)
     throw new UsageError(`${what}: files and init need the node's directory; leave out createDirectory`);
-  if (!rest.createDirectory && rest.worksIn !== undefined)
-    throw new UsageError(`${what}: worksIn needs the node's directory; leave out createDirectory`);
+  if (!rest.createDirectory && (rest.worksIn || rest.exposesLocalhost))
+    throw new UsageError(
+      `${what}: worksIn and exposesLocalhost need the node's directory; leave out createDirectory`,
+    );
   for (const [name, url] of Object.entries(rest.hosts ?? {})) {
     if (plan.place !== "simulated")
       throw new UsageError(
@@ -164,7 +168,9 @@ export function launchOf(
   try {
     const fitted = isForeign ? launch : withWorkingDirectory(inProject(launch, plan), plan, spec.directory);
     noteSecrets(fitted);
-    return fitted;
+    return fitted.exposesLocalhost && plan.place !== "simulated"
+      ? withLocalhostExposed(fitted, definition.ports ?? [], context)
+      : fitted;
   } catch (error) {
     throw error instanceof UsageError ? new UsageError(`${what}: ${error.message}`) : error;
   }

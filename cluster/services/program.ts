@@ -77,6 +77,11 @@ export interface Program {
    * such a host, also with `https`, reach the service as plain text. It needs a Node program in the simulator.
    */
   readonly hosts?: { readonly [name: string]: string };
+  /**
+   * Lets clients and other nodes reach the service's `ports` although the program listens only on `localhost`. On real
+   * backends it needs a Node program.
+   */
+  readonly exposesLocalhost?: boolean;
   /** The user that commands run as if Faultline is root: a name, or `uid[:gid]`. The node's directory belongs to this user. */
   readonly user?: string;
   /** The signal that shuts the node down; SIGTERM by default. */

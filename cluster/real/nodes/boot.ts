@@ -10,12 +10,14 @@ import { PROBE_PAUSE } from "../../services/admin/requests.ts";
 import { bootFailure, inOrder, Setups } from "../../services/boot.ts";
 import type { RealSystem } from "../../services/program.ts";
 import type { Service } from "../../services/services.ts";
+import { listensOnlyOnLoopback } from "./listeners.ts";
 import type { Nodes } from "./nodes.ts";
 import type { Probes } from "./probes.ts";
 
 /** The default boot timeout. It is generous, since CI machines are slow. */
 const BOOT_MS = 120_000;
 const SETUP_TIMEOUT: Nanos = 30 * SECOND;
+const ON_LOOPBACK: Nanos = 10 * SECOND;
 /** Lines of a log that an error shows. */
 const SHOWN = 15;
 
@@ -51,7 +53,11 @@ export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
       names.map(async (node) => {
         waiting.set(node, "has not finished its init");
         await nodes.start(node);
-        await until(node, "has not opened its port", () => probes.listens(node));
+        const requireReachable = loopbackWatch(nodes, node);
+        await until(node, "has not opened its port", () => {
+          requireReachable();
+          return probes.listens(node);
+        });
       }),
     );
     for (const node of names)
@@ -85,6 +91,28 @@ export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
   }
 }
 
+/** Returns a check that throws UsageError once the project's program has listened only on loopback for a while. */
+function loopbackWatch(nodes: Nodes, node: NodeId): () => void {
+  const { member, service } = nodes.get(node);
+  const [port] = service.definition.ports ?? [];
+  const { project, commands, exposesLocalhost } = nodes.launch(node);
+  const isPlain = project && commands.length === 1 && !commands.flat().some((word) => word.endsWith(".sh"));
+  // An installed or wrapped server may do so while it initialises, and a shared network has the servers of others.
+  if (!port || !isPlain || nodes.machines.address(node).startsWith("127.")) return () => {};
+  const { clock } = nodes.runtime;
+  let since = clock.monotonic();
+  return () => {
+    if (member.pid === undefined || !listensOnlyOnLoopback(member.pid, port)) since = clock.monotonic();
+    if (clock.monotonic() - since < ON_LOOPBACK) return;
+    const remedy = exposesLocalhost ? "use --place simulated" : "add exposesLocalhost: true to its program";
+    throw failure(
+      nodes,
+      node,
+      `listens at port ${port} only on localhost; let it listen on 0.0.0.0, or ${remedy}`,
+    );
+  };
+}
+
 function endOf(how: number | string): string {
   if (how === 0) return "ended at boot with exit code 0; its processes must stay in the foreground";
   return `ended at boot (${typeof how === "number" ? `exit code ${how}` : how})`;
@@ -92,8 +120,6 @@ function endOf(how: number | string): string {
 
 function failure(nodes: Nodes, node: NodeId, what: string): UsageError {
   const lines = nodes.get(node).log.tail(SHOWN);
-  const launch = nodes.launch(node);
-  const advice = nodes.machines.advice?.(launch, lines) ?? [];
-  const remarks = launch.remarks?.map((text) => `${node}: ${text}`);
-  return bootFailure(nodes.system.name, node, what, lines, advice.length > 0 ? advice : remarks);
+  const advice = nodes.machines.advice?.(nodes.launch(node), lines);
+  return bootFailure(nodes.system.name, node, what, lines, advice);
 }

@@ -66,6 +66,7 @@ export class Addresses {
   readonly #owners = new Map<string, Set<string>>();
   readonly #ephemerals = new Map<string, number>();
   readonly #standIns = new Map<string, URL>();
+  readonly #exposed = new Map<string, readonly number[]>();
 
   constructor(network: SimulatedNetwork, nodes: readonly string[], remarks: Remarks) {
     this.#network = network;
@@ -99,6 +100,17 @@ export class Addresses {
   /** From now on, `from` reaches these URLs in place of the outside hosts. */
   redirect(from: string, urls: { readonly [name: string]: string }): void {
     for (const [name, url] of Object.entries(urls)) this.#standIns.set(`${from} ${name}`, new URL(url));
+  }
+
+  /** From now on, a TCP socket at one of these ports of the host's loopback is reachable from outside too. */
+  expose(host: string, ports: readonly number[]): void {
+    this.#exposed.set(host, ports);
+  }
+
+  /** Like `portsAt`, for a socket of this host. */
+  portsOf(host: string, transport: Transport, port: number, address: string, ipv6Only: boolean): string[] {
+    const isExposed = transport === "tcp" && address === LOOPBACK && this.#exposed.get(host)?.includes(port);
+    return portsAt(transport, port, isExposed ? "0.0.0.0" : address, ipv6Only);
   }
 
   standInFor(name: string, from: string): { readonly host: string; readonly port: number } | undefined {
@@ -183,7 +195,7 @@ export class Addresses {
     if (bound.length === 0) return;
     const remedy = isLocal(address)
       ? `use ${bound[0]} to reach it`
-      : "let it listen on the `listen` address that `program` is given, or on 0.0.0.0";
+      : `let it listen on the \`listen\` address that \`program\` is given, or on 0.0.0.0${transport === "tcp" ? ", or add exposesLocalhost: true to its program" : ""}`;
     this.#remarks.add(
       `bound ${transport}/${number}`,
       `${host} listens on ${transport.toUpperCase()} port ${number} only at ${bound.join(" and ")}, so it cannot be reached at ${address}; ${remedy}.`,

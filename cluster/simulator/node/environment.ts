@@ -25,7 +25,7 @@ export function startupCommand(guest: Guest): NodeCommand {
     } catch (error) {
       if (isOptional && codeOf(error) === "ENOENT") continue;
       throw new UsageError(
-        `the program of ${guest.runtime.node} cannot read its --env-file ${file} (${codeOf(error)}); commands run in the node's directory, so give the file's absolute path, or list it in the program's files`,
+        `the program of ${guest.runtime.node} cannot read its --env-file ${file} (${codeOf(error)}); create it, give its absolute path, or list it in the program's files`,
       );
     }
   }

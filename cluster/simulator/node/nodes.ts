@@ -75,7 +75,11 @@ export class GuestNodes {
         stopped: undefined,
         disk: "sound",
       });
-    for (const [node, { hosts = {} }] of launches) this.guests.surroundings.addresses.redirect(node, hosts);
+    const { addresses } = this.guests.surroundings;
+    for (const [node, { hosts = {}, exposesLocalhost }] of launches) {
+      addresses.redirect(node, hosts);
+      if (exposesLocalhost) addresses.expose(node, serviceAt(services, node).definition.ports ?? []);
+    }
     simulation.onEvent(({ node, kind }) => {
       this.#isUp ||= kind === "phase-load";
       this.#hasRecovered = kind === "phase-final" || (this.#hasRecovered && kind !== "phase-round");

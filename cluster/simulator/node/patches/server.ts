@@ -1,5 +1,4 @@
 /** What stands in for libuv's handle under Node's own `net.Server`. */
-import { portsAt } from "../../network/addresses.ts";
 import { type Code, StreamSocket, TCP } from "../../network/socket.ts";
 import type { EventLoop } from "../event-loop.ts";
 import { NetworkHandle, TcpHandle } from "./tcp.ts";
@@ -54,7 +53,7 @@ export class ServerHandle extends NetworkHandle {
     const { addresses } = surroundings;
     this.local = { address, port: port || addresses.ephemeralPort(runtime.node) };
     return addresses.canBind(runtime.node, address)
-      ? portsAt("tcp", this.local.port, address, ipv6Only)
+      ? addresses.portsOf(runtime.node, "tcp", this.local.port, address, ipv6Only)
       : "EADDRNOTAVAIL";
   }
 

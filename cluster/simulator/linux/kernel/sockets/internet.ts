@@ -1,7 +1,7 @@
 /** Addresses and ports of TCP and UDP. As for guests, IPv6 has only loopback and the mapped addresses of IPv4. */
 import { isIPv4 } from "node:net";
 import { SECOND } from "../../../../../core/runtime/runtime.ts";
-import { type Addresses, portsAt, type Transport } from "../../../network/addresses.ts";
+import type { Addresses, Transport } from "../../../network/addresses.ts";
 import type { Name } from "../../../network/socket.ts";
 import { E, fail } from "../abi.ts";
 import { AF_INET, OPTION, SOCK_STREAM, Socket } from "./socket.ts";
@@ -37,7 +37,13 @@ export abstract class InternetSocket extends Socket {
     const transport: Transport = this.type === SOCK_STREAM ? "tcp" : "udp";
     if (!this.addresses.canBind(node, address)) fail(E.EADDRNOTAVAIL);
     const local = { address, port: port || this.addresses.ephemeralPort(node) };
-    const ports = portsAt(transport, local.port, address, this.option(OPTION.ipv6Only) !== 0);
+    const ports = this.addresses.portsOf(
+      node,
+      transport,
+      local.port,
+      address,
+      this.option(OPTION.ipv6Only) !== 0,
+    );
     if (this.conflicts(ports)) return port === 0 ? this.take({ address, port }) : fail(E.EADDRINUSE);
     this.local = local;
     this.ports = ports;
