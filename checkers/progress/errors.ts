@@ -91,15 +91,21 @@ export function errors({ reads, failOn, timeout }: ErrorRules): Checker {
   };
 }
 
+const MOST_NAMED = 4;
+
 /** One line with the counts of a verdict of `errors`; undefined if nothing failed. */
 export function failedWithoutFault({ checker, evidence = null }: Verdict): string | undefined {
   const { failed } = fields(evidence);
   if (checker !== NAME || !Array.isArray(failed) || failed.length === 0) return undefined;
-  const parts = failed.map(fields).map(({ f, count, of, kinds = null }) => {
-    const counts = Object.entries(fields(kinds)).map(([kind, times]) => `${kind} x${times}`);
-    return `${f} ${count} of ${of} (${counts.join(", ")})`;
-  });
-  return `failed without a fault: ${parts.join(", ")}`;
+  const parts = failed
+    .slice(0, MOST_NAMED)
+    .map(fields)
+    .map(({ f, count, of, kinds = null }) => {
+      const counts = Object.entries(fields(kinds)).map(([kind, times]) => `${kind} x${times}`);
+      return `${f} ${count} of ${of} (${counts.join(", ")})`;
+    });
+  const more = failed.length > MOST_NAMED ? `, and ${failed.length - MOST_NAMED} more` : "";
+  return `failed without a fault: ${parts.join(", ")}${more}`;
 }
 
 function beforeFaults(history: History): readonly Operation[] {
