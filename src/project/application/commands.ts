@@ -64,3 +64,38 @@ export function workerOf(project: Survey): string[] | undefined {
   );
   return name === undefined ? undefined : scriptCommand(project, name);
 }
+
+/** The settings files that these commands' scripts require, and that the project lacks. */
+export function envFilesOf(
+  { scripts, workspace, files }: Survey,
+  commands: readonly (readonly string[])[],
+): string[] {
+  const names = new Set(commands.flat());
+  const found = new Set<string>();
+  for (const name of names) {
+    const line = [`pre${name}`, name].map((each) => scripts.get(each) ?? "").join(" ");
+    for (const word of line.split(/\s+/)) if (scripts.has(word)) names.add(word);
+    for (const [, file = ""] of line.matchAll(/--env-file[= ]["']?([\w.][\w./-]*)/g))
+      found.add(posix.join(workspace, file));
+  }
+  return [...found].filter((file) => !file.startsWith("..") && !files.includes(file));
+}
+
+/** A seed may need settings or drop data, so it is only suggested. */
+export function seedOf(project: Survey): string[] | undefined {
+  const name = [...project.scripts.keys()].find(
+    (each) => /\bseeds?\b/.test(each) && !/create|make|generate|undo|revert|^post|^pre/.test(each),
+  );
+  return name === undefined ? undefined : scriptCommand(project, name);
+}
+
+/** Fastify does so unless it is given a host. */
+export function listensOnLocalhost({ code, packages }: Survey): boolean {
+  const calls = code.match(/\.listen\([^;]{0,160}/g) ?? [];
+  const isFastify = packages.some((name) => /(^|-)fastify$/.test(name));
+  return calls.some(
+    (call) =>
+      /["'](localhost|127\.0\.0\.1)["']/.test(call) ||
+      (isFastify && !/\bhost\b|0\.0\.0\.0|["']::/i.test(call)),
+  );
+}

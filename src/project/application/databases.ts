@@ -41,6 +41,8 @@ const DATABASES: readonly Database[] = [
   },
 ];
 const OTHER_DRIVERS = /^(mongodb|mongoose|amqplib|kafkajs|nats|mssql|@elastic\/elasticsearch)$/;
+/** Images that only people use. */
+const CONSOLES = /adminer|pgadmin|phpmyadmin|mongo-express/;
 const MIGRATING =
   /^((db|database|typeorm|knex|sequelize)[:-])?migrat(e|ions?)([:-](run|up|latest|deploy|db))?$/;
 /** A script that expects "up" as an argument. */
@@ -75,7 +77,7 @@ export function databasesOf(
       notes.push([database.service, `${database.use}(), because of ${reason}`]);
     }
   const others = [
-    ...images.filter((image) => !DATABASES.some(({ known }) => known.test(image))),
+    ...images.filter((image) => !CONSOLES.test(image) && !DATABASES.some(({ known }) => known.test(image))),
     ...packages.filter((name) => OTHER_DRIVERS.test(name)),
   ];
   if (others.length > 0)

@@ -164,3 +164,26 @@ it("finds the routes of Next.js, and lets it compile its config", async () => {
   expect(defaults.addons).toEqual(["@next/swc"]);
   expect(all.match(/(?<="GET )[^"]+/g)).toEqual(["/api/users", "/api/posts"]);
 });
+
+it.each([
+  ["fastify", "app.listen({ port })", true],
+  ["fastify", "app.listen({ port, host })", undefined],
+  ["express", "app.listen(port)", undefined],
+  ["express", "app.listen(port, '127.0.0.1')", true],
+])("exposes a server of %s with %s: %s", async (framework, code, expected) => {
+  const files = { "package.json": manifest(START, framework), "server.js": code };
+  expect((await guess(files)).exposesLocalhost).toBe(expected);
+});
+
+it("stands in for missing settings files, and suggests the seed", async () => {
+  const scripts = {
+    start: "npm run app",
+    app: "node --env-file=.env --env-file defaults.env a",
+    test: "node --env-file=.env.test",
+    "seed:create": "a",
+    "seed:run": "b",
+  };
+  const { files, all } = await guess({ "package.json": manifest(scripts, "pg"), "defaults.env": "" });
+  expect(files).toEqual({ ".env": "" });
+  expect(all).toContain('"seed:run"');
+});

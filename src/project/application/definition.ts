@@ -1,5 +1,5 @@
 /** The definition that `init` writes for an existing application. */
-import { scriptCommand, startOf, workerOf } from "./commands.ts";
+import { envFilesOf, listensOnLocalhost, scriptCommand, seedOf, startOf, workerOf } from "./commands.ts";
 import { type Database, databasesOf, migrationsOf } from "./databases.ts";
 import { environmentOf } from "./environment.ts";
 import { type Field, fieldOf, literal, objectOf } from "./source.ts";
@@ -32,9 +32,12 @@ export async function applicationIn(root: string): Promise<Application | undefin
   const db = databases.find(({ service }) => service === "db");
   const tables = db === undefined ? {} : migrationsOf(project, db, start);
   const { port, values } = environmentOf(project, variables, databases, start);
+  const isLocal = listensOnLocalhost(project);
   const worker = workerOf(project);
   if (worker !== undefined) notes.unshift(["worker", worker.join(" ")]);
-  notes.unshift(["app", `${start.command.join(" ")}, at port ${port}`]);
+  notes.unshift(["app", `${start.command.join(" ")}, at port ${port}${isLocal ? " of localhost" : ""}`]);
+  const seed = db && seedOf(project);
+  if (seed) notes.push(["to do", `add ${literal(seed)} to the program's init if it needs that data`]);
 
   const taken = ["listen", "services"].filter((word) =>
     [...values.values()].some((value) => value.startsWith(word)),
@@ -43,6 +46,9 @@ export async function applicationIn(root: string): Promise<Application | undefin
   const isInline = values.size <= MOST_INLINE;
   const program = (command: readonly string[], init?: readonly string[]): string => {
     const first: Field[] = init === undefined ? [] : [["init", `[${literal(init)}]`]];
+    const lacking = envFilesOf(project, [command, init ?? []]);
+    if (lacking.length > 0) first.push(["files", objectOf(lacking.map((file) => [file, '""']))]);
+    if (isLocal && command === start.command) first.push(["exposesLocalhost", "true"]);
     return `program: (node) => (${objectOf([...first, ["command", literal(command)], ["env", "env(node)"]])})`;
   };
   const afterTables = literal([...databases.map(({ service }) => service), "app"]);
