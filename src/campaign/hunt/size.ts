@@ -121,12 +121,14 @@ export function sized(plan: PlanInput, { operations, burst, rounds }: Size, fixe
   const seconds = operations / (fixed.rate === 0 ? Infinity : (fixed.rate ?? 1));
   const duration = fixed.duration ?? Math.min(drawn, Math.max(shortest, seconds));
   const rate = Math.min(drawnRate, Number((operations / duration).toPrecision(2)));
+  const isSparse = drawnRate > 0 && drawnRate * duration <= operations;
   return {
     ...plan,
     duration,
     faultInterval: fixed.faultInterval ?? Math.min(duration / 2, Math.max(faultInterval, duration / 3)),
-    // So few operations would hardly ever overlap by chance.
-    ...(fixed.rate === undefined && { rate, burstSize: fixed.burstSize ?? burst }),
+    ...(fixed.rate === undefined && { rate }),
+    // So few operations would hardly ever overlap by chance. Bursts keep the mean rate.
+    ...((fixed.rate === undefined || isSparse) && { burstSize: fixed.burstSize ?? burst }),
     ...(rounds !== undefined && { roundsPerBoot: rounds }),
   };
 }
