@@ -190,7 +190,7 @@ export function showHunt(event: HuntEvent): void {
   } else if (event.kind === "found") {
     const { seconds, signatures, report = "" } = event;
     stdout.write(
-      `found after ${Math.round(seconds)} s: ${pc.red(printable(signatures.join("; ")))}  ${report}\n`,
+      `found after ${Math.round(seconds)} s: ${pc.red(printable([...new Set(signatures)].join("; ")))}  ${report}\n`,
     );
   } else {
     stdout.write(summaryText(event.summary, event.cpuSeconds, project()));
