@@ -57,8 +57,8 @@ async function inspect(cwd: string, flags: readonly string[], expression: string
   expect(url).toMatch(/^ws:\/\/127\.0\.0\.1:/);
   const client = ["--experimental-websocket", CLIENT, url, expression, ...breakpoint];
   const { stdout } = await promisify(execFile)(process.execPath, client);
+  expect(await exit, errors).toEqual([1, null]);
   expect(await output).toContain("IDENTICAL");
-  expect(await exit).toEqual([1, null]);
   return { ...JSON.parse(stdout), errors };
 }
 

@@ -38,7 +38,10 @@ async function atBreakpoint() {
 
 await once(socket, "open");
 await send("Debugger.enable");
+// Node loses this message if it comes between the opening of the port and the wait.
+const reminder = setInterval(() => send("Runtime.runIfWaitingForDebugger"), 5000);
 const pause = await (file === undefined ? pauseAfter("Runtime.runIfWaitingForDebugger") : atBreakpoint());
+clearInterval(reminder);
 const [{ location, callFrameId }] = pause.callFrames;
 const map = mapOf(location.scriptId);
 const entry = new SourceMap(map).findEntry(location.lineNumber, location.columnNumber);
@@ -46,5 +49,6 @@ const source = map.sourcesContent[map.sources.indexOf(entry.originalSource)];
 const { result } = await send("Debugger.evaluateOnCallFrame", { callFrameId, expression, returnByValue: true });
 const code = source.split("\n")[entry.originalLine].slice(entry.originalColumn);
 console.log(JSON.stringify({ file: entry.originalSource, line: entry.originalLine + 1, code, value: result.value }));
-await send("Debugger.resume");
-process.exit();
+// The replay hangs up first: Node may crash if a debugger leaves while a message to it is queued (nodejs/node#34833).
+socket.onclose = socket.onerror = () => process.exit();
+for (;;) await pauseAfter("Debugger.resume");
