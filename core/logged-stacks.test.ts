@@ -43,6 +43,11 @@ it.each([
   ["ConnectionError: gone", PYTHON, "/app/db.py:12,/app/app.py:30"],
   ["java.sql.SQLException: gone", JAVA, "Tickets.java:12"],
   ["Error: gone", NODE, "/app/api.mjs:12"],
+  [
+    "Error: grey",
+    "Error: grey\n    at load \x1b[90m(/app/\x1b[39mdb.js:7:1\x1b[90m)\x1b[39m",
+    "/app/db.js:7",
+  ],
 ])("finds %s and the user's lines", (error, text, lines) => {
   const log = text.split("\n");
   const sites = ownFrames(stackAt(log, log.indexOf(error)));

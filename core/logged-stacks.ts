@@ -1,4 +1,5 @@
 /** The stack traces of Node, Go, Java and Python in a log. */
+import { stripVTControlCharacters } from "node:util";
 import type { CallSite } from "./call-site.ts";
 
 const NODE = /^\s+at (?:async )?(?:.*\()?(?:file:\/\/)?([^(]+):(\d+):\d+\)?(?: \{)?$/;
@@ -32,10 +33,11 @@ export function ownFrames(lines: readonly string[]): CallSite[] {
 
 /** The frames of the error in line `at`, innermost first. Python prints them before it, and the others after. */
 export function stackAt(log: readonly string[], at: number): string[] {
+  const plain = (i: number): string => stripVTControlCharacters(log[i] ?? "end");
   const run = (step: number, within: RegExp): string[] => {
     const lines: string[] = [];
-    for (let i = at + step; lines.length < MOST_LINES && within.test(log[i] ?? "end"); i += step)
-      lines.push(log[i] as string);
+    for (let i = at + step; lines.length < MOST_LINES && within.test(plain(i)); i += step)
+      lines.push(plain(i));
     return lines;
   };
   const before = run(-1, /^\s/).filter((line) => PYTHON.test(line));

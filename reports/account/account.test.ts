@@ -152,6 +152,13 @@ it("quotes the last error of a node that has refused everything since, and one o
   expect(textAfter(500)).toEqual(["succeeds", ...failures]);
 });
 
+it("leaves out another operation's call that arrived after the failure", () => {
+  const lines = [LIKE[0], "20ms 1@api-1 invoke read", "50ms 1@api-1 fail read ! 500", LIKE[1]];
+  const messages = served(11, 900, [30, "select early", "0"], [49.5, "select late", "0"]);
+  const { rows } = found(lines, { witness: [2] }, { messages }).account;
+  expect(rows.flatMap(({ text, outcome }) => (outcome ? text : []))).toEqual(["select early"]);
+});
+
 it("leaves out what the replicas of a dependency ask each other", () => {
   const messages = ["db", "api"].flatMap((name) =>
     exchange(`${name}-1`, `${name}-2`, 950, `GET /${name}`, "200", 953),
