@@ -82,7 +82,10 @@ export function errors({ reads, failOn, timeout }: ErrorRules): Checker {
           },
         );
       }
-      const failed = groups(ended, ({ f }) => f).flatMap(([f, own]) => tally(f, own));
+      // Only the first few are printed, and refusals are usual.
+      const failed = groups(ended, ({ f }) => f)
+        .sort(([, a], [, b]) => malfunctions(b) - malfunctions(a))
+        .flatMap(([f, own]) => tally(f, own));
       return findings.verdict(NAME, ended.length, "operations", {
         doubt: tooFew(warm),
         evidence: { failed },
@@ -125,6 +128,10 @@ function queuedIn(ended: readonly Ended[]): (failed: Operation) => boolean {
   const median = latencies.sort((a, b) => a - b)[latencies.length >> 1] ?? 0;
   const hasQueue = median > 2 * (latencies[0] ?? 0);
   return (failed) => hasQueue && latencyOf(failed) >= SECOND && latencyOf(failed) < 4 * median;
+}
+
+function malfunctions(ended: readonly Ended[]): number {
+  return ended.filter(({ error }) => error !== undefined && isMalfunction(error.kind)).length;
 }
 
 function tally(f: string, own: readonly Ended[]): readonly Json[] {
