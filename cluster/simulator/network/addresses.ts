@@ -195,7 +195,7 @@ export class Addresses {
     if (bound.length === 0) return;
     const remedy = isLocal(address)
       ? `use ${bound[0]} to reach it`
-      : `let it listen on the \`listen\` address that \`program\` is given, or on 0.0.0.0${transport === "tcp" ? ", or add exposesLocalhost: true to its program" : ""}`;
+      : `let it listen on the \`listen\` address that \`program\` is given, or on 0.0.0.0${transport === "tcp" && bound.includes(LOOPBACK) ? ", or add exposesLocalhost: true to its program" : ""}`;
     this.#remarks.add(
       `bound ${transport}/${number}`,
       `${host} listens on ${transport.toUpperCase()} port ${number} only at ${bound.join(" and ")}, so it cannot be reached at ${address}; ${remedy}.`,
