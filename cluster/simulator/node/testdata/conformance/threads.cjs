@@ -11,7 +11,8 @@ const cells = () => new Int32Array(new SharedArrayBuffer(16));
 
 function events(worker) {
   const seen = [];
-  worker.on("online", () => seen.push("online"));
+  // Node sends this event and the messages through different ports, so either may come first.
+  worker.on("online", () => seen.unshift("online"));
   worker.on("message", (value) => seen.push(value));
   worker.on("error", (error) => seen.push([error instanceof Error, error.name, error.code]));
   return new Promise((resolve) => worker.on("exit", (code) => resolve(JSON.stringify([...seen, code]))));
