@@ -43,7 +43,7 @@ export function callRows(focus: Focus): Candidate[] {
     const own = BEGINS.test(request.what) ? RANK.context : READS.test(request.what) ? RANK.read : RANK.write;
     if (operation !== undefined) {
       if (!operations.includes(operation)) return undefined;
-      // A call that was still on its usual way cannot have affected another operation.
+      // A call that had yet to arrive cannot have changed the data that the culprit saw.
       if (operation !== focus.culprit && !call.fate && (request.arrived ?? 0) > focus.until) return undefined;
       if (reply?.decoded?.isError) return RANK.result;
       if (!focus.involved.includes(operation))
