@@ -57,6 +57,17 @@ export function withDescendants(pids: readonly number[]): number[] {
   return [...found];
 }
 
+/** Those of all its threads. Unlike `withDescendants`, it needs CONFIG_PROC_CHILDREN, and reads no other process. */
+export function childrenOf(pid: number): number[] {
+  const lists = threadsOf(pid).map((thread) => readProc(pid, `task/${thread}/children`));
+  return lists.join(" ").split(" ").filter(Boolean).map(Number);
+}
+
+/** `pid` and all below it, parents first. */
+export function treeOf(pid: number): number[] {
+  return [pid, ...childrenOf(pid).flatMap(treeOf)];
+}
+
 /** A negative `pid` is a process group. */
 export function signal(pid: number, name: NodeJS.Signals): void {
   try {

@@ -220,6 +220,11 @@ export const PlanFields = z.strictObject({
   seed: int(0, Number.MAX_SAFE_INTEGER)
     .default(0)
     .describe("random seed; `faultline run` picks a new one unless it is set"),
+  bootSeed: int(0, Number.MAX_SAFE_INTEGER)
+    .optional()
+    .describe(
+      "in the simulator, the seed of the boot and of `setup`, after which `seed` takes over; hunts set it",
+    ),
   bug: inert(z.string()).default("").describe("a planted bug to switch on"),
   budget: z
     .number()
@@ -251,11 +256,11 @@ export const PlanFields = z.strictObject({
   setupSnapshot: inert(z.boolean())
     .optional()
     .describe(
-      "whether cases and a hunt's trials may begin at the state after `setup`; by default where that pays",
+      "whether cases, trials and the shrinker's runs may begin at a snapshot after `setup`; by default where that pays",
     ),
   beginsAtSnapshot: inert(z.boolean())
     .optional()
-    .describe("a simulated run begins after `setup` and a clean restart of all nodes; hunts set it"),
+    .describe("a simulated run begins after `setup` and a clean restart of all nodes; hunts of 0.3.0 set it"),
   modules: z
     .record(z.string(), z.string().min(1))
     .optional()

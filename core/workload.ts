@@ -74,7 +74,7 @@ export interface Workload<S extends Signature, Api> {
   /** Runs before the first operation, against any node. It is retried if it rejects, so it must be idempotent. */
   setup?(api: Api): Promise<void>;
   /**
-   * `setup` in two parts: what a snapshot keeps, and what follows each boot, such as logins.
+   * `setup` in two parts: what outlasts a restart of all nodes, and what has to follow it, such as logins.
    *
    * @hidden
    */

@@ -161,6 +161,7 @@ const application = [
   "src/flags/",
   "src/findings/accept.ts",
   "src/project/",
+  "src/run/branching/",
   "src/run/replay.ts",
   "src/run/stored-run.ts",
   "src/serve/",

@@ -19,7 +19,7 @@ export interface Candidate extends Serial {
 }
 
 /** It changes every digit of a time up to its minutes, and few beyond them. */
-export const LATER_MS = 437_321;
+const LATER_MS = 437_321;
 const SKIPPED = 1_000;
 const DELAYS = [
   { stepMs: 1_234, settleMs: 1_234, slowerMs: 3 },
@@ -100,7 +100,7 @@ export class Repetitions {
 }
 
 /** With longer waits between its steps, and before its reads. */
-export function delayed(given: Case, stepMs: number, settleMs = stepMs): Case {
+function delayed(given: Case, stepMs: number, settleMs = stepMs): Case {
   const later = (steps: Case["during"]): Case["during"] =>
     steps.map((step, i) => ({ ...step, waitMs: (step.waitMs ?? (i === 0 ? 0 : given.gapMs)) + stepMs }));
   return {

@@ -11,8 +11,10 @@ import { type Candidate, Repetitions, type Run } from "./repetitions.ts";
 import { lastOf, resultOf, type Serial } from "./results.ts";
 import { isSame } from "./values.ts";
 
+type Listed = Pick<ListedOperation, "f" | "isRead" | "retries">;
+
 export interface Specification {
-  readonly operations: readonly ListedOperation[];
+  readonly operations: readonly Listed[];
   readonly intended: Intended;
   readonly run: Run;
 }
@@ -296,7 +298,7 @@ export class Search {
     return mayMix && this.#demands.length > 1 ? skipped(0, "declared as partial") : nearest;
   }
 
-  #listed(step: number): ListedOperation | undefined {
+  #listed(step: number): Listed | undefined {
     return this.specification.operations.find(({ f }) => f === this.case.during[step]?.f);
   }
 }

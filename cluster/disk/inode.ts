@@ -22,13 +22,4 @@ export class Inode extends Contents {
     this.path = path;
     this.key = key;
   }
-
-  /** The copy is durable, and has no name yet. */
-  copy(): Inode {
-    const copy = new Inode(this.path, this.key);
-    for (const offset of this.pages()) copy.write(offset, this.page(offset));
-    copy.truncate(this.size);
-    copy.endSync(copy.beginSync());
-    return copy;
-  }
 }

@@ -113,17 +113,6 @@ export class Names {
     inode.links++;
   }
 
-  /** Fills an empty disk, durably. Returns the copy of each inode. */
-  copyTo(other: Names): ReadonlyMap<Inode, Inode> {
-    const inodes = new Set([...this.#directories.values(), ...this.#live.values()]);
-    const copies = new Map(Array.from(inodes, (inode) => [inode, inode.copy()]));
-    other.#plain.clear();
-    for (const key of this.#plain) other.#plain.add(key);
-    for (const [key, inode] of this.#directories) other.#directories.set(key, copies.get(inode) as Inode);
-    for (const [name, inode] of this.#live) other.establish(name, copies.get(inode) as Inode);
-    return copies;
-  }
-
   change(change: NameChange): void {
     const { from, to, inode } = change;
     this.#beforeChange?.(inode, inode.links === 0);

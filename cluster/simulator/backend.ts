@@ -1,7 +1,6 @@
 /** The simulated backend: one process, virtual time, nothing to install. */
 import type { Backend } from "../../core/backend.ts";
 import type { Ability } from "../../core/cluster.ts";
-import type { Nanos } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
 import { type Plan, reseedsOf } from "../../core/plan.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
@@ -10,8 +9,7 @@ import { type Service, servicesOf } from "../services/services.ts";
 import type { SimulatedSystem } from "./definition.ts";
 import type { WorldWatching } from "./divergence.ts";
 import { Machines } from "./machines.ts";
-import type { SnapshotWatching } from "./snapshot.ts";
-import { SimulatedStage } from "./stage.ts";
+import { eventsPerSecond, SimulatedStage } from "./stage.ts";
 import { World } from "./world/world.ts";
 
 const NAME = "simulated";
@@ -64,8 +62,8 @@ export function simulatedPlace<Api>(
       return new Set((Object.keys(can) as Ability[]).filter((ability) => can[ability] !== undefined));
     },
     lacks: (ability) => SOURCES[ability] && `the system has to ${SOURCES[ability]}`,
-    async boot(plan, watching: WorldWatching & SnapshotWatching, needs) {
-      const world = worldOf(plan, system, watching.epoch);
+    async boot(plan, watching: WorldWatching, needs) {
+      const world = worldOf(plan, system);
       watching.world?.(world);
       for (const { at, seed } of reseedsOf(plan)) world.reseedAt(Math.round(at * SECOND), seed);
       const stage = stageOf(world, plan, watching, needs);
@@ -75,17 +73,11 @@ export function simulatedPlace<Api>(
   };
 }
 
-/**
- * The limits for event storms allow for normal load. An operation takes some tens of events, and an idle cluster some
- * hundreds per second. A node that catches up over half a millisecond of reordered datagrams takes 200,000 in one
- * second, but not for long.
- */
-function worldOf(plan: Plan, { simulation }: SimulatedSystem, epoch?: Nanos): World {
-  const usual = plan.rate > 0 ? 20_000 + 100 * plan.rate : 10_000_000;
-  return new World(plan.seed, {
-    eventsPerSecond: simulation?.eventsPerSecond?.(plan) ?? usual,
+/** A node that catches up over half a millisecond of reordered datagrams takes 200,000 events in one second, but not for long. */
+function worldOf(plan: Plan, system: SimulatedSystem): World {
+  return new World(plan.bootSeed ?? plan.seed, {
+    eventsPerSecond: eventsPerSecond(plan, system),
     burst: 1_000_000,
     ...(plan.simulatedClock?.start && { epoch: Date.parse(plan.simulatedClock.start) * MILLISECOND }),
-    ...(epoch !== undefined && { epoch }),
   });
 }

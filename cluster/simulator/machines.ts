@@ -42,7 +42,8 @@ interface Machine {
 export class Machines implements Simulation {
   readonly world: World;
   readonly system: SimulatedSystem;
-  readonly plan: Plan;
+  /** A branch of a snapshot replaces it before the load. */
+  plan: Plan;
   readonly options: unknown;
   readonly nodes: readonly NodeId[];
   readonly regions: Regions | undefined;

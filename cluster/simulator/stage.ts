@@ -1,7 +1,8 @@
 /** A simulated cluster for the runner: it advances virtual time, and reports what was observed inside. */
 
 import type { Nanos } from "../../core/history/op.ts";
-import type { Observed, Stage } from "../../core/place.ts";
+import type { Observed, SavedPrograms, Stage } from "../../core/place.ts";
+import type { Plan } from "../../core/plan.ts";
 import type { NodeEnd } from "../../core/result.ts";
 import type { Runtime } from "../../core/runtime/runtime.ts";
 import { mergeScopes } from "../../core/scope.ts";
@@ -9,6 +10,7 @@ import type { Clocks } from "../../core/search/waits.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { SimulatedCluster } from "./cluster.ts";
+import type { SimulatedSystem } from "./definition.ts";
 import type { Machines } from "./machines.ts";
 import { awaitNodes } from "./models/async-nodes.ts";
 import { ProgramCrash } from "./program-crash.ts";
@@ -20,6 +22,7 @@ export class SimulatedStage<Api> implements Stage<Api> {
   readonly #world: World;
   readonly #machines: Machines;
   #isUp = false;
+  #limit: Nanos = 0;
   #stopAwaiting: (() => void) | undefined;
 
   constructor(machines: Machines, connect: (context: ClientContext) => Api) {
@@ -29,7 +32,9 @@ export class SimulatedStage<Api> implements Stage<Api> {
     this.#machines = machines;
     this.cluster = new SimulatedCluster(this.#machines, connect);
     world.onTrace(({ kind }) => {
-      this.#isUp ||= kind === "phase-load";
+      if (kind !== "phase-load") return;
+      this.#isUp = true;
+      if (machines.plan.bootSeed !== undefined) world.random.reseed(machines.plan.seed);
     });
   }
 
@@ -63,7 +68,8 @@ export class SimulatedStage<Api> implements Stage<Api> {
       this.#isUp ? undefined : this.cluster.abandonBoot();
     const run = this.#machines.hooks.run ?? world.run.bind(world);
     const began = world.now;
-    const end = (): Nanos => began + limit + this.cluster.overtime;
+    this.#limit = limit;
+    const end = (): Nanos => began + this.#limit + this.cluster.overtime;
     let verdict: Awaited<ReturnType<typeof run>>;
     do verdict = await run(() => settled || bootFailure() !== undefined, end());
     while (verdict === "limit" && world.now < end());
@@ -83,6 +89,16 @@ export class SimulatedStage<Api> implements Stage<Api> {
       case "idle":
         return `nothing was left to happen ${at}, though operations were under way`;
     }
+  }
+
+  save(): SavedPrograms | undefined {
+    return this.#machines.hooks.save?.();
+  }
+
+  continueAs(plan: Plan, limit: Nanos): void {
+    this.#limit = limit;
+    this.#machines.plan = plan;
+    this.#world.allow(eventsPerSecond(plan, this.#machines.system));
   }
 
   bootProgress(): string | undefined {
@@ -143,6 +159,14 @@ export class SimulatedStage<Api> implements Stage<Api> {
   remarks(): readonly string[] {
     return this.#machines.hooks.remarks?.() ?? [];
   }
+}
+
+/**
+ * The limit for event storms allows for normal load. An operation takes some tens of events, and an idle cluster some
+ * hundreds per second.
+ */
+export function eventsPerSecond(plan: Plan, { simulation }: SimulatedSystem): number {
+  return simulation?.eventsPerSecond?.(plan) ?? (plan.rate > 0 ? 20_000 + 100 * plan.rate : 10_000_000);
 }
 
 /** Names only: paths and lines would make a result differ from one machine to the next. */

@@ -90,7 +90,14 @@ export function checkedRun<Api>(
     result,
     trace,
     messages: observed.messages,
-    ...(recorded.course && { course: recorded.course }),
+    ...(recorded.course && {
+      course: recorded.course,
+      operations: (workload.operations?.() ?? []).map(({ f, isRead, retries = 0 }) => ({
+        f,
+        isRead,
+        retries,
+      })),
+    }),
     ...(stage.clocks && { clocks: stage.clocks() }),
     ...(files && { files }),
     ...(firstReached && { firstReached }),
@@ -107,7 +114,7 @@ export async function concludedCase<Api>(
 ): Promise<Run> {
   const { result } = finished;
   if (result.validity === "invalid") return finished;
-  const compared = test.compare === undefined ? [] : [await test.compare(course, sink.signal)];
+  const compared = test.compare === undefined ? [] : [await test.compare({ ...finished, course }, sink)];
   const own = result.verdicts.filter(({ validity }) => validity !== "unknown");
   const hasProperty = own.some(({ checker }) => test.workload.checkers.some(({ name }) => name === checker));
   // A property decides alone if all results were masked.

@@ -11,7 +11,7 @@ import type { Plan } from "../plan.ts";
 import type { RunResult } from "../result.ts";
 import type { Omissions } from "../scope.ts";
 import type { Clocks } from "../search/waits.ts";
-import type { Workload } from "../workload.ts";
+import type { ListedOperation, Workload } from "../workload.ts";
 import type { Ending } from "./ending.ts";
 
 /** Everything that a run needs, as {@link assemble} returns it. */
@@ -33,17 +33,26 @@ export interface Test<Api> {
    */
   readonly ending?: Ending;
   /**
-   * Makes the runs that this one builds on, such as that for its snapshot, unless this thread has them.
+   * Makes the runs that this one builds on, such as one without faults, unless this thread has them.
    *
    * @hidden
    */
   prepare?(signal: AbortSignal | undefined): Promise<void>;
   /**
+   * Returns this test with another plan that has the same boot. It keeps the workload, and so what `setup` has left in it.
+   *
+   * @hidden
+   */
+  variant?(plan: Plan): Pick<Test<Api>, "plan" | "faults" | "checkers">;
+  /**
    * Compares a case with serial runs, once its own cluster has stopped.
    *
    * @hidden
    */
-  compare?(course: Course, signal: AbortSignal | undefined): Promise<Verdict>;
+  compare?(
+    finished: Run & { readonly course: Course },
+    sink: Pick<Sink, "signal" | "snapshots">,
+  ): Promise<Verdict>;
 }
 
 /** Receives a run's events, and says what else is recorded. */
@@ -64,10 +73,26 @@ export interface Sink {
    * @hidden
    */
   onStage?(stage: Pick<Stage<unknown>, "bootProgress" | "writeLogs">): void;
+  /**
+   * May make the run, and those that it is compared with, as branches of a snapshot.
+   *
+   * @hidden
+   */
+  readonly snapshots?: Snapshots | undefined;
   /** Called when all events are recorded and checking begins, which may take long without a pause. */
   onChecking?(): void;
   /** @deprecated Use `onChecking`. */
   judging?(): void;
+}
+
+/**
+ * Saves the boots of runs. A branch of a snapshot has the trace of its run from the start.
+ *
+ * @hidden
+ */
+export interface Snapshots {
+  /** Resolves to the run of `test`, before any comparison with serial runs. `boot` makes that run from the start. */
+  run(test: Test<unknown>, sink: Sink, boot: (sink: Sink) => Promise<Run>): Promise<Run>;
 }
 
 /** A finished run: its history and its verdict. */
@@ -84,6 +109,18 @@ export interface Run {
    * @hidden
    */
   readonly course?: Course;
+  /**
+   * The workload's operations after `setup`, if the plan is a case.
+   *
+   * @hidden
+   */
+  readonly operations?: readonly Pick<ListedOperation, "f" | "isRead" | "retries">[];
+  /**
+   * Whether it began at a snapshot.
+   *
+   * @hidden
+   */
+  readonly isBranch?: true;
   /**
    * What the simulator has seen of the clocks of the programs.
    *

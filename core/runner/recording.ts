@@ -27,6 +27,7 @@ import type { FaultSummary } from "../result.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { wait } from "../runtime/wait.ts";
 import { UsageError } from "../usage-error.ts";
+import { watchCalls } from "../wire/remote-calls.ts";
 import { CallEvents } from "./calls.ts";
 import { CasePlayer } from "./case.ts";
 import { markingContention } from "./contention.ts";
@@ -46,7 +47,16 @@ const SETUPS = 30;
 /** The share of the plan's budget that a check in mid-run may take. */
 const MID_RUN = 1 / 20;
 
+/** What listens from the boot on. The recording of a branch takes it over from that of its snapshot. */
+interface Listening {
+  readonly began: Nanos;
+  readonly calls: CallEvents;
+  readonly injectors: Map<string, Injector>;
+  player?: CasePlayer;
+}
+
 export class Recording<Api> {
+  readonly listening: Listening;
   readonly #test: Test<Api>;
   readonly #stage: Stage<Api>;
   readonly #driver: Driver;
@@ -68,18 +78,25 @@ export class Recording<Api> {
   /** The verdicts of the rounds before the present one. */
   readonly earlierRounds: Validity[] = [];
 
-  constructor(test: Test<Api>, stage: Stage<Api>, record: (event: Op) => void) {
+  constructor(test: Test<Api>, stage: Stage<Api>, record: (event: Op) => void, inherited?: Listening) {
     this.#test = test;
     this.#stage = stage;
     const { plan, workload } = test;
     const nodes = stage.cluster.entry ?? stage.cluster.nodes;
     this.#nodes = nodes;
-    const calls = new CallEvents();
+    const listening: Listening = inherited ?? {
+      began: stage.began ?? stage.runtime.clock.monotonic(),
+      calls: new CallEvents(),
+      injectors: new Map(),
+    };
+    this.listening = listening;
+    const { began, calls, injectors } = listening;
     const { traffic } = stage.cluster.can;
     const isRace = plan.exploredCase !== undefined && isFaultlessRace(plan.exploredCase);
     const marked = traffic && plan.failOn?.length ? markingContention(traffic, isRace) : (event: Op) => event;
     for (const fault of test.faults) {
-      const injector = fault.open(stage.cluster, stage.runtime, calls);
+      const injector = injectors.get(fault.name) ?? fault.open(stage.cluster, stage.runtime, calls);
+      injectors.set(fault.name, injector);
       this.#injectors.set(fault.name, injector);
       this.#starts.set(fault.name, 0);
     }
@@ -92,7 +109,7 @@ export class Recording<Api> {
         (process) => nodes[((process % plan.concurrency) + this.#firstNode) % nodes.length] as NodeId,
       ),
       concurrency: plan.concurrency,
-      began: stage.began,
+      began,
       nemesis: (call) => this.#perform(call),
       record: (happened) => {
         const event = announced(marked(stage.redact?.(happened) ?? happened), test.faults);
@@ -135,16 +152,19 @@ export class Recording<Api> {
         driver: this.#driver,
         runtime: stage.runtime,
         concurrency: plan.concurrency,
-        traffic: stage.cluster.can.traffic,
         operations: () => workload.operations?.() ?? [],
         hits: () => this.#injectors.get(AT_CALL)?.bites() ?? 0,
         ready: (node) => stage.cluster.ready([node]),
       });
+    if (this.#player === undefined) return;
+    if (listening.player === undefined) watchCalls(traffic, (call) => listening.player?.hear(call));
+    listening.player = this.#player;
   }
 
-  playUntil(sink: Sink): Promise<void> {
+  /** `branch` is called after `setup`, and returns the recording that plays the rest. */
+  playUntil(sink: Sink, branch?: () => Recording<Api>): Promise<void> {
     const { signal } = sink;
-    if (signal === undefined) return this.#play(sink);
+    if (signal === undefined) return this.#play(sink, branch);
     return new Promise((resolve, reject) => {
       signal.throwIfAborted();
       // The sockets of simulated clients may be closed only within an event.
@@ -154,30 +174,31 @@ export class Recording<Api> {
           reject(signal.reason);
         });
       signal.addEventListener("abort", abort);
-      this.#play(sink)
+      this.#play(sink, branch)
         .then(resolve, reject)
         .finally(() => signal.removeEventListener("abort", abort));
     });
   }
 
   /** Runs all phases, and resolves when the last operation has completed. */
-  async #play(sink: Sink): Promise<void> {
-    const { plan, workload, faults } = this.#test;
+  async #play(sink: Sink, branch: (() => Recording<Api>) | undefined): Promise<void> {
+    const { workload } = this.#test;
     const { cluster } = this.#stage;
     await cluster.ready(cluster.nodes);
     const first = this.#nodes[0] as NodeId;
     if (workload.setup !== undefined) await this.#setUp(workload.setup.bind(workload, cluster.api(first)));
-    this.#enter("load");
-    if (this.#player !== undefined) {
-      this.course = await this.#player.play();
-      await this.#settle();
+    const own = branch?.() ?? this;
+    const { plan, faults } = own.#test;
+    own.#enter("load");
+    if (own.#player !== undefined) {
+      own.course = await own.#player.play();
+      await own.#settle();
     } else if (plan.script !== undefined) {
-      await this.#driver.phase(scripted(plan.script));
-      if (concludes(plan.script) && !this.#hasFailed && (await this.#settle(true)))
-        await this.#endWithProbes();
-    } else await this.#playRounds(new Load(plan, workload.generator, faults, this.#stage), sink);
-    this.#enter("end");
-    this.#driver.close();
+      await own.#driver.phase(scripted(plan.script));
+      if (concludes(plan.script) && !own.#hasFailed && (await own.#settle(true))) await own.#endWithProbes();
+    } else await own.#playRounds(new Load(plan, workload.generator, faults, this.#stage), sink);
+    own.#enter("end");
+    own.#driver.close();
   }
 
   async #playRounds(load: Load, sink: Sink): Promise<void> {

@@ -11,6 +11,7 @@
 
 import { catchingAssertions, SetupAssertion, strayVerdict } from "../assertions/stray.ts";
 import { waitingOf } from "../case.ts";
+import type { Ability } from "../cluster.ts";
 import type { Nanos, Op } from "../history/op.ts";
 import type { Stage } from "../place.ts";
 import { SECOND } from "../runtime/runtime.ts";
@@ -30,6 +31,22 @@ const GRACE_ROUND_TRIPS = 1_500;
 const CASE_GRACES = 10;
 
 export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
+  const boot = (own: Sink): Promise<Run> => fromStart(test, own);
+  let finished = await (sink.snapshots?.run(test as Test<unknown>, sink, boot) ?? boot(sink));
+  if (finished.course !== undefined) finished = await concludedCase(finished, finished.course, test, sink);
+  return finished;
+}
+
+/** A run that is saved after its `setup`, in order to go on from there as any test with the same boot. */
+export interface Branching<Api> {
+  /** Returns the test that goes on. Its faults and checkers count, and its workload is the one that was set up. */
+  choose(stage: Stage<Api>): Test<Api>;
+  /** Gets the run while its cluster is still up. */
+  finish(run: Run): void;
+}
+
+/** Resolves to the run before any comparison with serial runs. */
+export async function fromStart<Api>(test: Test<Api>, sink: Sink, branching?: Branching<Api>): Promise<Run> {
   let hasBegun = false;
   const record = (event: Op): void => {
     hasBegun = true;
@@ -37,51 +54,86 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
   };
   for (;;) {
     try {
-      return await bootAndRun(test, sink, record);
+      return await bootAndRun(test, sink, record, branching);
     } catch (error) {
       if (hasBegun || !(error instanceof BootAgain)) throw error;
     }
   }
 }
 
-async function bootAndRun<Api>(test: Test<Api>, sink: Sink, record: Sink["record"]): Promise<Run> {
-  const { plan, workload } = test;
-  const { messages, callSites = false, remains } = sink;
-  const needs = new Set([...test.faults, test.ending].flatMap((each) => each?.needs ?? []));
+/** The abilities that a run uses. */
+export function needsOf({
+  plan,
+  faults,
+  ending,
+}: Pick<Test<unknown>, "plan" | "faults" | "ending">): Set<Ability> {
+  const needs = new Set([...faults, ending].flatMap((each) => each?.needs ?? []));
   if (plan.regions !== undefined) needs.add("packets");
   if (plan.exploredCase !== undefined || (plan.services && plan.failOn?.length)) needs.add("traffic");
+  return needs;
+}
+
+async function bootAndRun<Api>(
+  booted: Test<Api>,
+  sink: Sink,
+  record: Sink["record"],
+  branching: Branching<Api> | undefined,
+): Promise<Run> {
+  let test = booted;
+  const { messages, callSites = false, remains } = sink;
   const watching = { messages, callSites, ...(remains === undefined ? {} : { remains }) };
   if (test.prepare) await test.prepare(sink.signal);
-  await workload.prepare?.();
+  await test.workload.prepare?.();
   let stage: Stage<Api>;
   try {
-    stage = await test.place.boot(plan, watching, needs);
+    stage = await test.place.boot(test.plan, watching, needsOf(test));
   } catch (error) {
     if (error instanceof SetupAssertion) return failedAtBoot([strayVerdict(error.message)]);
     // A remark may name the cause, such as another backend or port than the user expects.
     if (error instanceof UsageError) error.message = [error.message, ...(test.remarks ?? [])].join("\n");
     throw error;
   }
+  const remarked = (run: Run): Run => {
+    const remarks = [...(test.remarks ?? []), ...(stage.remarks?.() ?? [])];
+    return remarks.length === 0 ? run : { ...run, result: { ...run.result, remarks } };
+  };
   let failed = true;
   let finished: Run;
   try {
     sink.onStage?.(stage);
-    const recorded = new Recording(test, stage, record);
-    const grace = GRACE + GRACE_ROUND_TRIPS * (stage.cluster.can.regions?.longestRoundTrip ?? 0);
-    const round = Math.round(plan.duration * SECOND) + grace;
-    const limit = plan.exploredCase
-      ? CASE_GRACES * round + recorded.longestWaiting + waitingOf(plan.exploredCase)
-      : (plan.roundsPerBoot ?? 1) * (round + recorded.longestWaiting);
+    let recorded = new Recording(test, stage, record);
+    const branch =
+      branching &&
+      (() => {
+        test = branching.choose(stage);
+        recorded = new Recording(test, stage, record, recorded.listening);
+        stage.continueAs?.(test.plan, limitOf(test, stage, recorded));
+        return recorded;
+      });
+    const limit = branching ? GRACE : limitOf(test, stage, recorded);
     const { result: stuck, verdicts: stray } = await catchingAssertions(() =>
-      stage.drive(recorded.playUntil(sink), limit + (test.ending?.limit ?? 0)),
+      stage.drive(recorded.playUntil(sink, branch), limit),
     );
     (sink.onChecking ?? sink.judging)?.call(sink);
     finished = checkedRun(test, stage, recorded, stuck, stray);
+    branching?.finish(remarked(finished));
     failed = finished.result.validity === "invalid";
   } finally {
     await stage.close(failed);
   }
-  if (finished.course !== undefined) finished = await concludedCase(finished, finished.course, test, sink);
-  const remarks = [...(test.remarks ?? []), ...(stage.remarks?.() ?? [])];
-  return remarks.length === 0 ? finished : { ...finished, result: { ...finished.result, remarks } };
+  return remarked(finished);
+}
+
+/** The time after which a run counts as stuck. */
+function limitOf<Api>(
+  { plan, ending }: Test<Api>,
+  stage: Stage<Api>,
+  { longestWaiting }: Recording<Api>,
+): Nanos {
+  const grace = GRACE + GRACE_ROUND_TRIPS * (stage.cluster.can.regions?.longestRoundTrip ?? 0);
+  const round = Math.round(plan.duration * SECOND) + grace;
+  const limit = plan.exploredCase
+    ? CASE_GRACES * round + longestWaiting + waitingOf(plan.exploredCase)
+    : (plan.roundsPerBoot ?? 1) * (round + longestWaiting);
+  return limit + (ending?.limit ?? 0);
 }

@@ -2,7 +2,7 @@
 
 import { counted, listed } from "../../reports/html/format.ts";
 import { ACCEPTED } from "../project/accepted.ts";
-import { AT_SNAPSHOT } from "../run/snapshot.ts";
+import { RESTARTED } from "../run/restarted.ts";
 import { commitName } from "../store/commit.ts";
 import type { TrackedFinding } from "./finding.ts";
 
@@ -94,7 +94,7 @@ export function remarksOn(finding: TrackedFinding): string[] {
     historyOf(finding),
     accepted === undefined ? "" : `accepted: ${accepted}`,
     needs && `${isProven ? "needs" : "seen with"} ${needs}`,
-    "plan" in finding && Object(finding.plan).beginsAtSnapshot ? AT_SNAPSHOT : "",
+    "plan" in finding && Object(finding.plan).beginsAtSnapshot ? RESTARTED : "",
     also.length === 0 ? "" : `also: ${also.map(({ signature }) => signature).join(", ")}`,
   ].filter((remark) => remark !== "");
 }

@@ -57,8 +57,8 @@ import {
 } from "./guards.ts";
 import { NO_REGIONS } from "./region-guards.ts";
 import { remarksOn } from "./remarks.ts";
+import { withRestart } from "./restarted.ts";
 import { withSerialRuns } from "./serial-runs.ts";
-import { withSnapshot } from "./snapshot.ts";
 
 /** The checkers that every run gets, whatever its workload. */
 export const everyRun: readonly Checker[] = [stats, liveness];
@@ -108,13 +108,7 @@ export async function freshTest(resolved: Resolved): Promise<Test<unknown>> {
 export function testOf(resolved: Resolved, project = resolved.registry): Test<unknown> {
   const { plan, registry, system, services, workload: factory } = resolved;
   const place = placeOf(resolved);
-  const faults = plan.faults.map((name) => {
-    const usual = lookUp("fault", name, registry.faults);
-    const fault = formOn(place, canReplaceNode(usual, plan, place) ? usual : withoutMembers(usual));
-    if (typeof fault === "string")
-      throw new UsageError(`backend ${place.name} refuses fault ${name}: ${fault}`);
-    return plan.services === undefined ? fault : formForServices(fault);
-  });
+  const faults = faultsOn(place, plan, registry);
   requireVersions(plan, system);
   requireFaults(faults, plan, place, registry.faults, services);
   requireEvents(plan, system, place);
@@ -126,25 +120,46 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
   const workload = createWorkload(factory, plan, entryOf(services).nodes.length);
   const why = (plan.roundsPerBoot ?? 1) > 1 ? whyOneRound(plan, workload) : undefined;
   if (why !== undefined) throw new UsageError(`roundsPerBoot: ${why}; leave it out, and raise --duration`);
-  const checkers = checkersFor(plan, registry, workload);
+  // `setup` adds probes, and a variant must get the checkers that it would have had from the start.
+  const probes = workload.probes?.();
+  const unset = {
+    checkers: workload.checkers,
+    ...(probes && { probes: () => probes }),
+    ...(workload.isGenerated && { isGenerated: workload.isGenerated }),
+  };
   // A case is compared with serial runs instead.
   const isBlind =
     plan.exploredCase === undefined &&
     workload.exploring !== undefined &&
     workload.checkers.length + registry.checkers.length === 0;
   const placed = place.services?.(plan) ?? services;
+  const partsOf = (own: Plan, forms = faultsOn(place, own, registry)) => ({
+    plan: own,
+    faults: forms.map((fault) => withinService(fault, placed, own.target)),
+    checkers: checkersFor(own, registry, unset),
+  });
   const test = {
-    plan,
+    ...partsOf(plan, faults),
     place,
     workload,
-    faults: faults.map((fault) => withinService(fault, placed, plan.target)),
-    checkers,
+    variant: (other: Plan) => partsOf(other),
     remarks: [...remarksOn(system, plan), ...ignored],
     ...(isBlind && { omissions: NO_PROPERTY }),
   };
   const testFor = (other: Plan): Promise<Test<unknown>> => freshTest(resolveNames(other, project));
-  const whole = withEndState(withSnapshot(test, project, testFor), services, project, testFor);
+  const whole = withEndState(withRestart(test), services, project, testFor);
   return withSerialRuns(whole, project, testFor);
+}
+
+/** The plan's faults, each in its form for this backend. Throws UsageError. */
+function faultsOn(place: Place<unknown>, plan: Plan, registry: Registry): Fault[] {
+  return plan.faults.map((name) => {
+    const usual = lookUp("fault", name, registry.faults);
+    const fault = formOn(place, canReplaceNode(usual, plan, place) ? usual : withoutMembers(usual));
+    if (typeof fault === "string")
+      throw new UsageError(`backend ${place.name} refuses fault ${name}: ${fault}`);
+    return plan.services === undefined ? fault : formForServices(fault);
+  });
 }
 
 /** Whether the nodes that the fault may hit have `members`, and are enough to replace one of them. */
@@ -327,7 +342,7 @@ function createWorkload(
     timeout,
     roundTrip: Math.round(longestRoundTripMs(plan) * MILLISECOND),
     isShared: plan.place === "attached",
-    random: seededRandom(plan.seed).fork("workload"),
+    random: seededRandom(plan.bootSeed ?? plan.seed).fork("workload"),
     options: plan.workloadOptions,
   });
   // In place: a workload may have getters, which a copy would evaluate too early.

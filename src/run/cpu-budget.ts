@@ -7,10 +7,12 @@ const POLLING_MS = 250;
 export class CpuBudget {
   readonly #refusal: UsageError;
   readonly #interruption: AbortSignal | undefined;
+  readonly #clock: () => number;
   #left: number;
 
-  /** Nothing is left once `interruption` is aborted. */
-  constructor(seconds: number, interruption?: AbortSignal) {
+  /** Nothing is left once `interruption` is aborted. `clock` gives the CPU-seconds that count. */
+  constructor(seconds: number, interruption?: AbortSignal, clock = cpuClock()) {
+    this.#clock = clock;
     this.#interruption = interruption;
     this.#left = seconds;
     this.#refusal = new UsageError(`the limit of ${seconds} CPU-seconds is reached; raise --shrink-budget`);
@@ -20,7 +22,8 @@ export class CpuBudget {
   async spend<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const isOver = (used: number): boolean => used >= this.#left || this.#interruption?.aborted === true;
     if (isOver(0)) throw this.#refusal;
-    const [used, ending] = [cpuClock(), new AbortController()];
+    const [before, ending] = [this.#clock(), new AbortController()];
+    const used = (): number => this.#clock() - before;
     const timer = setInterval(() => isOver(used()) && ending.abort(this.#refusal), POLLING_MS);
     try {
       return await work(ending.signal);

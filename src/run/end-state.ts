@@ -3,7 +3,7 @@
  * and the trials of a hunt share one.
  */
 import { newReplica, settledKeys } from "../../checkers/end-state/checkers.ts";
-import { CONCLUDE, concludes, type Plan } from "../../core/plan.ts";
+import { CONCLUDE, concludes, type Plan, PlanFields } from "../../core/plan.ts";
 import type { Test } from "../../core/runner/run.ts";
 import type { Omission } from "../../core/scope.ts";
 import { Secrets } from "../../core/secrets/secrets.ts";
@@ -12,10 +12,17 @@ import type { Control } from "../../workloads/defined/end-state/control.ts";
 import { comparing, learning } from "../../workloads/defined/end-state/ending.ts";
 import { isDeterministic, type Registry } from "../registry.ts";
 import { runMasked } from "./masked-run.ts";
-import { bootOf } from "./snapshot.ts";
 
 /** A string says why there is none. */
 const known = new WeakMap<Registry, Map<string, Control | string>>();
+
+/** With a run's own seed, programs would draw the same ids in both. */
+const SEED = 2 ** 31 - 1;
+/** The fields that say what boots, besides the system's options. */
+const OF_SYSTEM: readonly string[] = [
+  ...["system", "place", "workload", "client", "nodes", "services", "bug"],
+  ...["modules", "addons", "linuxPrograms", "nodeVersions", "regions"],
+];
 
 const DURING_LOAD: Omission = {
   what: "results during the load",
@@ -54,7 +61,6 @@ export function withEndState(
       const all = known.get(registry) ?? new Map<string, Control | string>();
       control = all.get(key) ?? (await runControl(await testFor(quiet), signal));
       known.set(registry, all.set(key, control));
-      await test.prepare?.(signal);
     },
   };
 }
@@ -71,9 +77,13 @@ function whyNot(plan: Plan, services: readonly ServiceNodes[]): string | undefin
   return isUpgraded ? "a new version may have other keys and reads" : undefined;
 }
 
-/** An operation that the plan has switched off stays off. */
+/** Whatever a trial draws, and the shrinker changes, has its default here. An operation that is switched off stays off. */
 function controlPlanOf(plan: Plan): Plan {
-  const { simulatedClock: _, ...boot } = bootOf(plan);
+  const kept = Object.entries(plan).filter(
+    ([name]) => OF_SYSTEM.includes(name) || !(name in PlanFields.shape),
+  );
+  const quiet = PlanFields.parse({ system: plan.system, seed: SEED, faults: [] });
+  const boot = { ...quiet, ...Object.fromEntries(kept) } as Plan;
   const off = Object.entries(plan.workloadOptions).filter(([, weight]) => weight === 0);
   return { ...boot, workloadOptions: Object.fromEntries(off), script: [{ at: 0, f: CONCLUDE, value: null }] };
 }

@@ -4,15 +4,24 @@ import { checkAgainstSerialRuns, SERIAL } from "../../checkers/serial/serial-run
 import { WALL_EPOCH } from "../../cluster/simulator/world/world.ts";
 import { type Case, type Course, faultsOf } from "../../core/case.ts";
 import type { Plan } from "../../core/plan.ts";
-import { run, type Test } from "../../core/runner/run.ts";
+import { run, type Sink, type Test } from "../../core/runner/run.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { ServiceContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { skipSequences } from "../../systems/sql/sequences.ts";
 import { isDeterministic, type Registry } from "../registry.ts";
 
+interface Known {
+  /** A string says why the run did not end. */
+  readonly course: Course | string;
+  /** A run from the start is compared only with others from the start. */
+  readonly isBranch: boolean | undefined;
+}
+
+type Making = Pick<Sink, "signal" | "snapshots">;
+
 /** Many cases share their serial runs. A project that is loaded anew may have other code, and starts without any. */
-const known = new WeakMap<Registry, Map<string, Course | string>>();
+const known = new WeakMap<Registry, Map<string, Known>>();
 const MOST_KNOWN = 500;
 
 class Unfinished extends Error {}
@@ -28,37 +37,32 @@ export function withSerialRuns(
   if (given === undefined) return test;
   requireCase(given, plan);
   if (!given.compare) return test;
-  const courses = known.get(registry) ?? new Map<string, Course | string>();
+  const courses = known.get(registry) ?? new Map<string, Known>();
   known.set(registry, courses);
-  const courseOf = async (
-    serial: Plan,
-    skipped: number,
-    signal: AbortSignal | undefined,
-  ): Promise<Course> => {
+  const courseOf = async (serial: Plan, skipped: number, { signal, snapshots }: Making): Promise<Course> => {
     const key = JSON.stringify([serial, skipped]);
     let found = courses.get(key);
-    if (found === undefined) {
-      const { course, result } = await run(skipping(await testFor(serial), skipped), {
-        record() {},
-        messages: false,
-        signal,
-      });
-      found = course ?? result.summary;
+    if (found === undefined || (found.isBranch && snapshots === undefined)) {
+      // A snapshot has only the `setup` that follows from the plan.
+      const sink = { record() {}, messages: false, signal, snapshots: skipped === 0 ? snapshots : undefined };
+      const { course, result, isBranch } = await run(skipping(await testFor(serial), skipped), sink);
+      found = { course: course ?? result.summary, isBranch };
     }
     courses.delete(key);
     courses.set(key, found);
     if (courses.size > MOST_KNOWN) courses.delete(courses.keys().next().value as string);
-    if (typeof found === "string") throw new Unfinished(`a run without faults did not end: ${found}`);
-    return found;
+    if (typeof found.course === "string")
+      throw new Unfinished(`a run without faults did not end: ${found.course}`);
+    return found.course;
   };
   return {
     ...test,
-    compare: (course, signal) =>
+    compare: ({ course, operations = [] }, making) =>
       checkAgainstSerialRuns(given, course, {
-        operations: workload.operations?.() ?? [],
+        operations,
         intended: workload.exploring?.().intended ?? {},
         run: (serial, conditions = {}) =>
-          courseOf(planUnder(plan, serial, conditions), conditions.skipped ?? 0, signal),
+          courseOf(planUnder(plan, serial, conditions), conditions.skipped ?? 0, making),
       }).catch((error: unknown) => {
         if (!(error instanceof Unfinished)) throw error;
         return { checker: SERIAL, validity: "unknown", reason: error.message, checked: 0, anomalies: [] };
@@ -67,12 +71,13 @@ export function withSerialRuns(
 }
 
 /** The plan with another case, and with another seed, clock or latency. */
-export function planUnder(plan: Plan, given: Case, { reseed = 0, laterMs, slowerMs = 0 }: Conditions): Plan {
+function planUnder(plan: Plan, given: Case, { reseed = 0, laterMs, slowerMs = 0 }: Conditions): Plan {
   const { seed, network, simulatedClock: clock } = plan;
   const began = clock?.start === undefined ? WALL_EPOCH / MILLISECOND : Date.parse(clock.start);
   return {
     ...plan,
     seed: seed + reseed,
+    ...(plan.bootSeed !== undefined && { bootSeed: plan.bootSeed + reseed }),
     network: { ...network, latencyMs: network.latencyMs + slowerMs },
     ...(laterMs && { simulatedClock: { ...clock, start: new Date(began + laterMs).toISOString() } }),
     faults: given.faults.length > 0 ? plan.faults : faultsOf(given),

@@ -3,21 +3,24 @@
 import { cpuClock } from "../../cluster/cpu-time.ts";
 import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import { hasEndlessLoop } from "../../cluster/simulator/program-crash.ts";
+import type { Cause } from "../../core/cause.ts";
 import type { Anomaly, Verdict } from "../../core/checker.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import type { NodeEnd, RunResult } from "../../core/result.ts";
 import { overallVerdict } from "../../core/runner/overall-verdict.ts";
-import type { Run } from "../../core/runner/run.ts";
+import type { Run, Sink } from "../../core/runner/run.ts";
 import { masked } from "../../core/secrets/masking.ts";
 import { Secrets } from "../../core/secrets/secrets.ts";
-import { type Failure, shows } from "../../core/shrink/failure.ts";
+import { type Failure, failuresOf, shows } from "../../core/shrink/failure.ts";
 import { sizeOf } from "../../core/shrink/script.ts";
-import { shrink } from "../../core/shrink/shrink.ts";
+import { type Shrunk, shrink } from "../../core/shrink/shrink.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import type { Project } from "../project/config.ts";
 import { isDeterministic, systemOf } from "../registry.ts";
 import { freshTest, resolveNames } from "./assemble.ts";
 import { bestEffort } from "./best-effort.ts";
+import { ThreadSnapshots } from "./branching/snapshots.ts";
 import { Experiments } from "./causes.ts";
 import { CpuBudget } from "./cpu-budget.ts";
 import { runMasked } from "./masked-run.ts";
@@ -76,32 +79,58 @@ export function usualShrinkBudget(plans: readonly PlanInput[], project: Project)
 export async function shrinkAndStore(
   plan: Plan,
   project: Project,
-  { store, budget, ignored = () => [], original, signal: interruption }: Shrinking,
+  shrinking: Shrinking,
   progress?: (best: Plan, cpuSeconds: number) => void,
 ): Promise<ShrunkRun> {
+  const { store, original } = shrinking;
   const spent = cpuClock();
+  const snapshots = resolveNames(plan, project).costly ? new ThreadSnapshots(project) : undefined;
+  let found = await search(plan, project, shrinking, progress, snapshots).finally(() => snapshots?.close());
+  // After a doubt, what the branches have shown does not count, and neither does what they have cost.
+  if (snapshots?.isDoubted && snapshots.branches > 0)
+    found = await search(plan, project, shrinking, progress);
+  const { plan: small, failure, runs, cause } = found;
+  const cpuSeconds = spent();
+  const source = original && storedAt(original, plan);
+  const stored = await runAndStoreShrunk(small, project, store, cause, source);
+  if (!shows(stored.result, failure)) throw notRepeated(stored.result, "the shrunk run did not fail again");
+  // The moments of the futures are those of the shrunk run.
+  const shared = cause && { ...cause, futures: undefined };
+  if (source) await storeCause(source, shared, ["shrunk", stored.directory], project, original.repeat);
+  return { ...stored, failure, runs, cpuSeconds };
+}
+
+async function search(
+  plan: Plan,
+  project: Project,
+  { budget, ignored = () => [], signal: interruption }: Shrinking,
+  progress?: (best: Plan, cpuSeconds: number) => void,
+  snapshots?: ThreadSnapshots,
+): Promise<Shrunk & { readonly cause: Cause | undefined }> {
+  const used = cpuClock();
+  // A snapshot costs several boots, which would leave a real application no budget for its branches.
+  const spent = (): number => used() - (snapshots?.upkeep ?? 0);
   const resolved = resolveNames(plan, project);
   // Runs of a system that is written for the simulator are a hundred times as cheap.
   const reserved = Math.min(budget * EXPERIMENTS.part, EXPERIMENTS.seconds) / (resolved.costly ? 1 : 4);
+  const branches = new WeakMap<Plan, Run>();
+  const runOf = async (candidate: Plan, how: Pick<Sink, "signal" | "snapshots">): Promise<Run> =>
+    runMasked(await freshTest(resolveNames(candidate, project)), { record() {}, messages: false, ...how });
   const experiments = new Experiments(async (candidate, signal) => {
-    const finished = await runMasked(await freshTest(resolveNames(candidate, project)), {
-      record: () => {},
-      messages: false,
-      signal,
-    });
+    const finished = await runOf(candidate, { signal, snapshots });
+    if (finished.isBranch) branches.set(candidate, finished);
     return { ...finished, result: without(ignored(finished), finished.result) };
   });
-  const candidates = new CpuBudget(budget, interruption);
-  let best = plan;
-  const {
-    plan: small,
-    failure,
-    runs,
-  } = await shrink(plan, {
+  const candidates = new CpuBudget(budget, interruption, spent);
+  const first =
+    snapshots && plan.exploredCase === undefined ? await startOf(plan, experiments, snapshots) : undefined;
+  const start = first?.plan ?? plan;
+  let best = start;
+  const shrunk = await shrink(start, {
     // A smaller plan may cost far more than the given one, whose own run the shrinker cannot do without.
-    run: (candidate) =>
-      candidate === plan
-        ? experiments.run(plan)
+    run: async (candidate) =>
+      candidate === start
+        ? (first?.run ?? experiments.run(start))
         : candidates.spend((signal) => experiments.run(candidate, signal)),
     ...resolved,
     spent: () => {
@@ -112,6 +141,7 @@ export async function shrinkAndStore(
       best = smaller;
     },
   });
+  const { plan: small, failure } = shrunk;
   const end = Math.min(budget, spent() + EXPERIMENTS.seconds);
   const cause = await bestEffort("the experiments", () =>
     experiments.causeOf(small, failure, () => {
@@ -119,14 +149,30 @@ export async function shrinkAndStore(
       return interruption?.aborted ? 0 : end - spent();
     }),
   );
-  const cpuSeconds = spent();
-  const source = original && storedAt(original, plan);
-  const stored = await runAndStoreShrunk(small, project, store, cause, source);
-  if (!shows(stored.result, failure)) throw notRepeated(stored.result, "the shrunk run did not fail again");
-  // The moments of the futures are those of the shrunk run.
-  const shared = cause && { ...cause, futures: undefined };
-  if (source) await storeCause(source, shared, ["shrunk", stored.directory], project, original.repeat);
-  return { ...stored, failure, runs, cpuSeconds };
+  const branch = branches.get(small);
+  if (branch) snapshots?.confirmed(branch, await runOf(small, {}));
+  return { ...shrunk, cause };
+}
+
+/** The run to shrink. Lock-step has no snapshots, so it is left if the failure shows without it too. */
+async function startOf(
+  plan: Plan,
+  experiments: Experiments,
+  snapshots: ThreadSnapshots,
+): Promise<{ readonly plan: Plan; readonly run: Run }> {
+  const run = await experiments.run(plan);
+  const [failure] = failuresOf(run.result);
+  const moved = await snapshots.aside(async () => {
+    try {
+      const other = failure && (await snapshots.withoutLockstep(plan));
+      return other && { plan: other, run: await experiments.run(other) };
+    } catch (error) {
+      // Not every server can be a Linux program, and not on every machine.
+      if (error instanceof UsageError) return undefined;
+      throw error;
+    }
+  });
+  return moved && failure && shows(moved.run.result, failure) ? moved : { plan, run };
 }
 
 export function without(ignored: Ignored, result: RunResult): RunResult {

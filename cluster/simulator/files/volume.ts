@@ -75,28 +75,6 @@ export class Volume {
     return Volume.#all.get(names) ?? new Volume(names).#mountAll(directory, devices);
   }
 
-  /** Fills an empty disk with the files of another, and their attributes. */
-  static copy(from: Names, to: Names): Names {
-    const copies = from.copyTo(to);
-    const original = Volume.#all.get(from);
-    if (original === undefined) return to;
-    const volume = new Volume(to);
-    volume.#count = original.#count;
-    volume.#hasOverlay = original.#hasOverlay;
-    volume.#hidden = original.#hidden;
-    for (const [old, inode] of copies) {
-      const node = original.#nodes.get(old);
-      if (node === undefined) continue;
-      const { dentries: _, origin, ...attributes } = node;
-      volume.#nodes.set(inode, {
-        ...attributes,
-        inode,
-        origin: origin && { ...origin, seen: new Set(origin.seen) },
-      });
-    }
-    return to;
-  }
-
   private constructor(names: Names) {
     this.names = names;
     Volume.#all.set(names, this);

@@ -39,7 +39,7 @@ const idle = new Map<Machine, NodeJS.Timeout>();
 
 export class Machine {
   readonly #sandbox = new Sandbox();
-  readonly #template: string | Uint8Array | undefined;
+  readonly #template: string | undefined;
   readonly #log: number;
   readonly #logBuffer = Buffer.alloc(16_384);
   #decoder = new StringDecoder();
@@ -47,8 +47,8 @@ export class Machine {
   /** A step was cut short, so the sandbox is in an unknown state. */
   #isBusy = false;
 
-  /** `template` is the archive of the node's first directory, or its file. Throws UsageError. */
-  static acquire(template: string | Uint8Array | undefined): Machine {
+  /** `template` is the file of the archive of the node's first directory. Throws UsageError. */
+  static acquire(template: string | undefined): Machine {
     const machine = [...idle.keys()].find((each) => each.#template === template) ?? new Machine(template);
     clearTimeout(idle.get(machine));
     idle.delete(machine);
@@ -56,15 +56,14 @@ export class Machine {
     return machine;
   }
 
-  private constructor(template: string | Uint8Array | undefined) {
+  private constructor(template: string | undefined) {
     const sandbox = this.#sandbox;
     this.#template = template;
     fs.writeFileSync(sandbox.path("library.so"), lockstepLibrary());
     this.#log = fs.openSync(sandbox.path("log"), "w+");
     sandbox.send(HEARTBEAT);
     if (template === undefined) return;
-    if (typeof template === "string") fs.copyFileSync(template, sandbox.path("template.tar"));
-    else fs.writeFileSync(sandbox.path("template.tar"), template);
+    fs.copyFileSync(template, sandbox.path("template.tar"));
     sandbox.run("mkdir template && tar -xf template.tar -C template && rm template.tar");
   }
 
@@ -123,16 +122,6 @@ export class Machine {
     if (!this.#isBusy) this.#sandbox.send("wait $! 2>/dev/null");
     instance.threads.close();
     instance.connections.close();
-  }
-
-  /** The node's directory, once its server has ended; undefined if a step was cut short. Throws UsageError. */
-  archive(): Uint8Array | undefined {
-    if (this.#isBusy) return undefined;
-    const file = this.#sandbox.path("node.tar");
-    this.#sandbox.run("tar --sort=name -cf node.tar -C node .");
-    const bytes = fs.readFileSync(file);
-    fs.rmSync(file);
-    return bytes;
   }
 
   /** The run is over. */

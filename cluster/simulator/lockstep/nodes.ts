@@ -1,6 +1,7 @@
 /** The nodes of one service in lock-step: starts and stops them, and says what their ends mean. */
 import { constants } from "node:os";
 import type { NodeId } from "../../../core/history/op.ts";
+import type { Watching } from "../../../core/place.ts";
 import type { NodeRuntime } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Simulation, SimulationHooks } from "../definition.ts";
@@ -8,7 +9,6 @@ import { current } from "../node/current.ts";
 import { MARKS } from "../node/node-log.ts";
 import { SHUTDOWN } from "../node/nodes.ts";
 import { ProgramCrash } from "../program-crash.ts";
-import type { SnapshotWatching } from "../snapshot.ts";
 import type { LockstepSystem } from "./definition.ts";
 import { Machine } from "./machine.ts";
 import { ServerNode } from "./node.ts";
@@ -20,8 +20,6 @@ const SIGNALLED = 128;
 
 interface Slot {
   readonly log: ServerLog;
-  /** The archive of its first directory. */
-  readonly archive: string | Uint8Array | undefined;
   /** Set at the node's first start. */
   machine: Machine | undefined;
   incarnation: ServerNode | undefined;
@@ -37,12 +35,7 @@ export class LockstepNodes {
   readonly #prepared: Prepared;
   readonly #slots = new Map<NodeId, Slot>();
 
-  constructor(
-    simulation: Simulation,
-    system: LockstepSystem,
-    prepared: Prepared,
-    { remains, restore, saveTo }: SnapshotWatching,
-  ) {
+  constructor(simulation: Simulation, system: LockstepSystem, prepared: Prepared, { remains }: Watching) {
     this.#simulation = simulation;
     this.#system = system;
     this.#prepared = prepared;
@@ -50,7 +43,6 @@ export class LockstepNodes {
       const log = new ServerLog(node, system.logs);
       this.#slots.set(node, {
         log,
-        archive: restore?.archives.get(node) ?? prepared.archive,
         machine: undefined,
         incarnation: undefined,
         hasServed: false,
@@ -77,10 +69,8 @@ export class LockstepNodes {
       directory: (node) => this.#slot(node).machine?.directory,
       checkedLogs: () => (system.logs?.fatal === undefined ? undefined : logs),
       close: async () => {
-        for (const [node, slot] of this.#slots) {
+        for (const slot of this.#slots.values()) {
           slot.incarnation?.end();
-          const archive = saveTo && slot.machine?.archive();
-          if (archive) saveTo?.archives.set(node, archive);
           slot.machine?.release();
           slot.machine = undefined;
         }
@@ -104,7 +94,7 @@ export class LockstepNodes {
       server,
       command: [program, ...server.args(plan)],
       port: this.#system.ports?.[0] ?? 0,
-      machine: () => (slot.machine ??= Machine.acquire(slot.archive)),
+      machine: () => (slot.machine ??= Machine.acquire(this.#prepared.archive)),
       log: (text) => slot.log.add(tester.clock.monotonic(), text),
       listening: () => {
         slot.hasServed = true;

@@ -1,8 +1,8 @@
 /** A system whose nodes are real servers in lock-step, as the simulator runs it. It needs the scheduler of guests. */
+import type { Watching } from "../../../core/place.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import type { ClientContext } from "../../../core/system.ts";
 import type { SimulatedSystem } from "../definition.ts";
-import type { SnapshotWatching } from "../snapshot.ts";
 import { checkLockstep, type Installed } from "./check.ts";
 import type { LockstepSystem } from "./definition.ts";
 import { LockstepNodes } from "./nodes.ts";
@@ -25,7 +25,7 @@ export async function prepareLockstep(system: LockstepSystem, options: unknown):
 }
 
 /** The system for one run. */
-export function lockstepSystem(system: LockstepSystem, watching: SnapshotWatching): SimulatedSystem {
+export function lockstepSystem(system: LockstepSystem, watching: Watching): SimulatedSystem {
   let nodes: LockstepNodes;
   const listens = async ({ runtime }: ClientContext, all: readonly string[]): Promise<void> => {
     // The runner makes its first probes before the simulation runs, when sockets are still real.
@@ -36,7 +36,7 @@ export function lockstepSystem(system: LockstepSystem, watching: SnapshotWatchin
     name: system.name,
     async setup(context) {
       await listens(context, context.nodes);
-      if (watching.restore === undefined) await system.setup?.(context);
+      await system.setup?.(context);
     },
     async ready(context) {
       await listens(context, [context.node]);

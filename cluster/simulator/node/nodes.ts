@@ -5,7 +5,6 @@ import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { type NodeRuntime, SECOND } from "../../../core/runtime/runtime.ts";
 import type { UsageError } from "../../../core/usage-error.ts";
 import { isLasting } from "../../disk/faults.ts";
-import { Names } from "../../disk/names.ts";
 import { bootFailure, directoryAdvice } from "../../services/boot.ts";
 import type { Launch } from "../../services/launch.ts";
 import type { RealSystem } from "../../services/program.ts";
@@ -14,7 +13,6 @@ import type { Step } from "../../services/start/job.ts";
 import { jobOf } from "../../services/start/project.ts";
 import { isRestarted, RESTART_DELAY } from "../../services/supervisor.ts";
 import type { Simulation, SimulationHooks } from "../definition.ts";
-import { Volume } from "../files/volume.ts";
 import type { Launcher } from "../launcher.ts";
 import type { Machines } from "../machines.ts";
 import { ProgramCrash } from "../program-crash.ts";
@@ -118,21 +116,6 @@ export class GuestNodes {
     return this.#node(node);
   }
 
-  /** Copies the disks of the guests. */
-  save(disks: Map<NodeId, Names>): void {
-    for (const node of this.#nodes.keys())
-      if (!this.launcher?.runs(node))
-        disks.set(node, Volume.copy(this.#machines.disk(node).names, new Names()));
-  }
-
-  /** Before any node starts. */
-  restore(disks: ReadonlyMap<NodeId, Names>): void {
-    for (const [node, names] of disks) {
-      Volume.copy(names, this.#machines.disk(node).names);
-      this.#node(node).initialised = true;
-    }
-  }
-
   #start(runtime: NodeRuntime): void {
     const { node } = runtime;
     const own = this.#node(node);
@@ -169,7 +152,8 @@ export class GuestNodes {
     const { node } = runtime;
     const own = this.#node(node);
     const host = this.#machines.host(node);
-    if (!this.#isUp) return void this.guests.abort(this.#bootFailure(node, life, end));
+    if (!this.#isUp && own.stopped === undefined)
+      return void this.guests.abort(this.#bootFailure(node, life, end));
     life.excused ||= life.expectsExit;
     if (own.stopped === undefined && this.#supervise(node)) life.excused = true;
     if (end.crash !== undefined && !life.excused) return void host.crash(end.crash);

@@ -1,8 +1,10 @@
 /** How each service runs in the simulator. A program runs there what it runs as a process. */
 
+import type { Ability } from "../../../core/cluster.ts";
+import { fields } from "../../../core/history/fault-spans.ts";
 import type { NodeId } from "../../../core/history/op.ts";
-import { type Plan, suggestion } from "../../../core/plan.ts";
-import { nodesOf } from "../../../core/services.ts";
+import { type Plan, statedFaultCalls, suggestion } from "../../../core/plan.ts";
+import { nodesOf, providedBy } from "../../../core/services.ts";
 import { completePlan, optionsOf } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { isNodeCommand } from "../../services/command.ts";
@@ -37,6 +39,12 @@ export function isOperated(system: System, launches: ReadonlyMap<NodeId, Simulat
     launches.size > 0 &&
     [...launches.values()].every(({ isLinux }) => isLinux)
   );
+}
+
+/** Whether the run uses an ability that one of the services provides. */
+export function needsOperator(system: System, plan: Plan, needs: ReadonlySet<Ability>): boolean {
+  const awaitsEvent = statedFaultCalls(plan).some(({ value }) => "after" in fields(value));
+  return providedBy(servicesOf(system, plan), [...needs, ...(awaitsEvent ? ["events"] : [])]).length > 0;
 }
 
 /** `service` with what it lacks in the simulator. */

@@ -2,11 +2,11 @@
 
 import type { ContextWithGuests, StartChild } from "../../../core/child.ts";
 import type { Ability } from "../../../core/cluster.ts";
-import { fields } from "../../../core/history/fault-spans.ts";
-import { type Plan, statedFaultCalls } from "../../../core/plan.ts";
+import type { Watching } from "../../../core/place.ts";
+import type { Plan } from "../../../core/plan.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
-import { nodesOf, providedBy } from "../../../core/services.ts";
+import { nodesOf } from "../../../core/services.ts";
 import { optionsOf, type ServiceContext } from "../../../core/system.ts";
 import { Stuck } from "../../services/boot.ts";
 import { isNodeCommand } from "../../services/command.ts";
@@ -22,9 +22,8 @@ import { describeBytes } from "../node/describe.ts";
 import type { Guests } from "../node/guests.ts";
 import { GuestNodes } from "../node/nodes.ts";
 import { runTool, startTool } from "../node/tools.ts";
-import type { SnapshotWatching } from "../snapshot.ts";
 import { runOrFallBack } from "./fallback.ts";
-import { isOperated, kindOf, launchesOf, type System, withLimits } from "./launch.ts";
+import { isOperated, kindOf, launchesOf, needsOperator, type System, withLimits } from "./launch.ts";
 import { SimulatedNodes } from "./managed.ts";
 import { operatorHooks } from "./operator.ts";
 import { interiors } from "./visit/interior.ts";
@@ -42,7 +41,7 @@ export interface GuestSystem {
 export async function guestSystem(
   system: System,
   plan: Plan,
-  watching: SnapshotWatching,
+  watching: Watching,
   needs: ReadonlySet<Ability> = new Set(),
 ): Promise<GuestSystem> {
   let guests: GuestNodes;
@@ -54,9 +53,7 @@ export async function guestSystem(
     isNodeCommand(settings.command)
       ? startTool(guests.guests, settings, handlers)
       : linux.startClient(settings, handlers);
-  const awaitsEvent = statedFaultCalls(plan).some(({ value }) => "after" in fields(value));
-  const isAdministered =
-    providedBy(servicesOf(system, plan), [...needs, ...(awaitsEvent ? ["events"] : [])]).length > 0;
+  const isAdministered = needsOperator(system, plan, needs);
   // Loaded late: a search keeps no messages.
   const recording = watching.messages ? await import("../node/recording/record.ts") : undefined;
   const host: SimulatedSystem = {
@@ -81,13 +78,13 @@ export async function guestSystem(
           launch: launches.has(node) ? guests.launch(node) : undefined,
           computer: linux.computer(node),
         }));
-        if (watching.restore) guests.restore(watching.restore.disks);
         recording?.record(guests.guests, system, watching);
         const writeLogs = (): void => {
           if (watching.remains !== undefined) guests.logs.write(watching.remains);
         };
         return {
           ...(managed && (isAdministered || isOperated(system, launches)) && operatorHooks(managed)),
+          save: () => linux.save(),
           platform: () => linux.platform(),
           context: (context): ContextWithGuests => ({
             ...context,
@@ -107,7 +104,6 @@ export async function guestSystem(
           run: (isDone, limit) => runOrFallBack(guests, isDone, limit),
           async close() {
             await guests.guests.hooks.close().finally(() => linux.close());
-            if (watching.saveTo) guests.save(watching.saveTo.disks);
             writeLogs();
           },
         };
@@ -131,7 +127,6 @@ export async function guestSystem(
           () => guests,
           () => linux,
           (node) => managed?.isRemoved(node) === true,
-          watching.restore !== undefined,
         ),
     }[kind]();
     services.push({ ...withLimits(system, plan, service), definition: { ...definition, ...simulated } });
@@ -158,7 +153,6 @@ function programOf(
   guests: () => GuestNodes,
   linux: () => LinuxNodes,
   isRemoved: (node: string) => boolean,
-  isRestored: boolean,
 ): Partial<SimulatedSystem> {
   /** `later` are the nodes that are probed after this one. */
   const listens = async (
@@ -184,7 +178,6 @@ function programOf(
     async setup(context: ServiceContext) {
       for (const [i, node] of context.nodes.entries())
         await listens(context, node, context.nodes.slice(i + 1));
-      if (isRestored) return;
       for (const node of context.nodes)
         for (const command of guests()
           .launch(node)

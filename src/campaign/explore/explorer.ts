@@ -18,7 +18,6 @@ import { breakdown } from "../trial.ts";
 import { Cases, type Pending } from "./cases.ts";
 import { LONG_MS } from "./events.ts";
 import { briefly, failOnOf } from "./race-errors.ts";
-import { bootsFor, type SnapshotTask, SnapshotUse } from "./snapshot-use.ts";
 import { BARE, type CaseResult, caseTrial, Waits } from "./trial.ts";
 
 /**
@@ -46,14 +45,21 @@ export interface Subject {
   readonly compares: boolean;
   /** The names of the checkers that the workload and the project add. */
   readonly properties: readonly string[];
-  readonly snapshot: SnapshotUse;
-  cases?: Cases;
+  /** What its further plans have, since branches with these cost less than boots in lock-step. */
+  linuxPrograms?: readonly string[] | undefined;
+  cases?: Cases | undefined;
 }
 
 export interface Job extends Pending {
   readonly subject: Subject;
   /** It has one once it has begun. */
   plan?: PlanInput | undefined;
+}
+
+/** What remains for exploring. */
+interface Left {
+  readonly seconds: number;
+  readonly cases: number;
 }
 
 export interface Finished {
@@ -64,6 +70,9 @@ export interface Finished {
 
 /** A client waits out the longest delay, since an operation without a response may or may not have been applied. */
 const TIMEOUT = 60;
+
+/** A snapshot is worth trying if so many more cases are known, and may run. */
+const ROOM = 20;
 
 /** The faults of hunts that stand for each action. A system that declares none of them is spared it. */
 const DECLARED_AS: { readonly [action in CallFault["action"]]: readonly string[] } = {
@@ -87,6 +96,9 @@ export class Explorer {
   quickest = Number.POSITIVE_INFINITY;
   readonly #running = new Map<number, Promise<void>>();
   #count = 0;
+  /** A branch has differed from its run from the start. */
+  #isDoubted = false;
+  #hasSnapshot = false;
 
   /** With `trustsProperties`, a workload that has properties is checked by those alone. */
   constructor(space: Space, seed: number, trustsProperties = false) {
@@ -95,8 +107,7 @@ export class Explorer {
       [...faults, AT_CALL].some((name) => names.includes(name)) ? [] : action,
     );
     this.subjects = subjectsOf(space, seed, trustsProperties);
-    for (const subject of this.subjects)
-      this.#add(subject, { f: "", rank: 0, build: () => Case.parse({ settleMs: LONG_MS, compare: false }) });
+    for (const subject of this.subjects) this.#survey(subject);
   }
 
   get seesWatches(): boolean {
@@ -104,7 +115,7 @@ export class Explorer {
   }
 
   /** Runs the likeliest case. If the next ones depend on those that are running, it waits for one of them. */
-  next(engine: Engine<CaseEntry>, known: readonly string[]): Promise<void> | undefined {
+  next(engine: Engine<CaseEntry>, known: readonly string[], left: Left): Promise<void> | undefined {
     let best: readonly [number, Job] | undefined;
     for (const each of this.open)
       if (!this.#running.has(each[0]) && each[1].rank < (best?.[1].rank ?? Infinity)) best = each;
@@ -117,7 +128,7 @@ export class Explorer {
         plan: job.plan as PlanInput,
         idle: job.subject.cases?.survey.idle ?? {},
         known,
-        snapshot: snapshotTaskOf(job),
+        mayBranch: this.#mayBranch(job.subject, left),
         raceFailsOn: job.event === "race" && !isOutside(job) ? failOnOf(job.subject.base) : undefined,
       })
       .catch((error: unknown) => {
@@ -125,8 +136,7 @@ export class Explorer {
         return breakdown(error);
       })
       .then((outcome) => {
-        const boots = "snapshot" in outcome ? bootsFor(outcome.snapshot) : 1;
-        this.quickest = Math.min(this.quickest, (engine.spent().seconds - began) / boots);
+        this.quickest = Math.min(this.quickest, engine.spent().seconds - began);
         engine.record({ case: number, outcome, ...engine.spent() });
       })
       .finally(() => this.#running.delete(number));
@@ -143,6 +153,8 @@ export class Explorer {
       return undefined;
     }
     if (job?.plan === undefined) return this.#absorbForeign(entry.outcome);
+    // Release 0.3.0 began such a case at a copy of the nodes' files, so it runs again.
+    if ("snapshot" in entry.outcome && entry.outcome.snapshot === "used") return undefined;
     this.open.delete(entry.case);
     const { outcome: result } = entry;
     const { subject } = job;
@@ -159,7 +171,10 @@ export class Explorer {
         ...plan,
         exploredCase: { ...plan.exploredCase, ...(result.isBare && BARE), ...Waits.parse(waits) },
       };
-      subject.snapshot.absorb(job.f, job.event, result.snapshot);
+      this.#hasSnapshot ||= result.branching === "used" || result.linuxPrograms !== undefined;
+      this.#isDoubted ||= result.branching === "differs";
+      const isUseless = result.branching === "useless" && plan.linuxPrograms !== undefined;
+      subject.linuxPrograms = isUseless ? undefined : (result.linuxPrograms ?? subject.linuxPrograms);
       if (profile !== undefined && result.validity !== "invalid") job.learn?.(profile);
       if (sites !== undefined && result.validity !== "invalid") job.learnSites?.(sites);
       if (job.event === undefined)
@@ -174,8 +189,13 @@ export class Explorer {
     }
     const finished = { job, plan, result };
     this.finished.push(finished);
-    if (subject.snapshot.isRefuted) this.#reopenRestored(subject);
+    if (this.#isDoubted) for (const each of this.subjects) this.#discardBranches(each);
     return finished;
+  }
+
+  #mayBranch({ base }: Subject, { seconds, cases }: Left): boolean {
+    const hasRoom = Math.min(cases, this.open.size) >= ROOM && seconds >= ROOM * this.quickest;
+    return !this.#isDoubted && (hasRoom || this.#hasSnapshot || base.setupSnapshot === true);
   }
 
   /** The cases of another release run again. Its findings stay, since their stored runs say which cases they were. */
@@ -200,11 +220,21 @@ export class Explorer {
     return finished;
   }
 
-  #reopenRestored(subject: Subject): void {
-    for (const each of this.finished.filter((one) => one.job.subject === subject && isRestored(one))) {
-      this.finished.splice(this.finished.indexOf(each), 1);
-      this.#add(subject, each.job);
-    }
+  /** Cases follow from the results of earlier ones, so all begins again. Stored findings were replayed, and stay. */
+  #discardBranches(subject: Subject): void {
+    subject.linuxPrograms = undefined;
+    const own = this.finished.filter(({ job }) => job.subject === subject);
+    if (!own.some(({ result }) => result.validity !== "broken" && result.branching === "used")) return;
+    for (const each of own)
+      if (each.result.validity !== "invalid" || each.result.stored === undefined)
+        this.finished.splice(this.finished.indexOf(each), 1);
+    for (const [number, job] of this.open) if (job.subject === subject) this.open.delete(number);
+    subject.cases = undefined;
+    this.#survey(subject);
+  }
+
+  #survey(subject: Subject): void {
+    this.#add(subject, { f: "", rank: 0, build: () => Case.parse({ settleMs: LONG_MS, compare: false }) });
   }
 
   #add(subject: Subject, pending: Pending): void {
@@ -228,33 +258,18 @@ export function explorerOf({ seed = 0, ...input }: PlanInput, registry: Registry
   return explorer;
 }
 
-export function isRestored({ result }: Finished): boolean {
-  return result.validity !== "broken" && result.snapshot === "used";
-}
-
-function snapshotTaskOf({ subject: { snapshot, cases }, f, event, plan }: Job): SnapshotTask | undefined {
-  // What a program does by itself depends on its memory, which a snapshot lacks.
-  if (isOutside({ f })) return undefined;
-  const { before = [], during = [], after = [], reads = [] } = plan?.exploredCase ?? {};
-  const functions = [...before, ...during, ...after, ...reads].map((step) => step.f);
-  return snapshot.next(
-    f,
-    event,
-    functions.filter((each) => !cases?.survey.reads.includes(each)),
-  );
-}
-
 function digestOf({ workload, exploredCase }: PlanInput): string {
   return hashLabel(0, JSON.stringify([workload, exploredCase])).toString(16);
 }
 
-function planOf({ subject: { base, cases }, event, build }: Job): PlanInput {
+function planOf({ subject: { base, cases, linuxPrograms }, event, build }: Job): PlanInput {
   const given = build();
   const concurrency = (cases?.survey.replicas ?? 1) + 1;
   // Serial runs cannot show that a request hangs in them too.
   const failOn = event === undefined ? (base.failOn ?? ["timeout" as const]) : [];
   return {
     ...base,
+    ...(linuxPrograms && { linuxPrograms: [...linuxPrograms] }),
     failOn,
     concurrency,
     faults: faultsOf(given),
@@ -280,12 +295,12 @@ function subjectsOf(space: Space, seed: number, trustsProperties: boolean): Subj
         script: [],
       };
       const resolved = resolveAll(base, registry);
-      const { workload, plan } = testOf(resolved);
+      const { workload } = testOf(resolved);
       if (workload.operations === undefined || !faultsFor(resolved).can.includes(AT_CALL)) return [];
       const hasProperties = workload.checkers.length > 0;
       const compares = workload.exploring !== undefined && !(trustsProperties && hasProperties);
       const properties = [...workload.checkers, ...registry.checkers].map((checker) => checker.name);
-      return [{ workload: name, base, compares, properties, snapshot: new SnapshotUse(plan.setupSnapshot) }];
+      return [{ workload: name, base, compares, properties }];
     },
   );
 }

@@ -4,7 +4,7 @@ import { leavesOf, without } from "../../../checkers/serial/values.ts";
 import type { Step } from "../../../core/case.ts";
 import type { Json } from "../../../core/history/op.ts";
 import type { ListedOperation } from "../../../core/workload.ts";
-import { type Arguments, argumentsOf, SERIALS } from "./variants.ts";
+import { type Arguments, argumentsOf } from "./variants.ts";
 
 export interface Operation extends Omit<ListedOperation, "draw">, Arguments {
   readonly isGenerated?: boolean | undefined;
@@ -69,15 +69,6 @@ export function withMakers(
   const near = nearest(operation, choice);
   const maker = near[prefix.filter((each) => each.operation === operation).length % near.length] as Choice;
   return withMakers([...withMakers(prefix, maker, all), maker], choice, all);
-}
-
-/** Every operation after its makers. Reads come first too, since a write may delete what they need. */
-export function tourOf(all: readonly Operation[]): Step[] {
-  const reads = all.filter(({ isRead }) => isRead);
-  return [...reads, ...all.filter(({ isRead }) => !isRead), ...reads]
-    .map((operation) => ({ operation, variant: 0 }))
-    .reduce<Choice[]>((done, choice) => [...withMakers(done, choice, all), choice], [])
-    .map((choice, position) => stepOf(choice, position % SERIALS));
 }
 
 export function lacking({ needs }: Operation, prefix: readonly Choice[]): Json[] {

@@ -8,7 +8,7 @@ import { learnFrom, masked } from "../../../core/secrets/masking.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { givenSecrets } from "../../store/masks.ts";
 import { amount, cutShort, type End, omitted, scopeOfTrial } from "../scope.ts";
-import { type Explorer, type Finished, isRestored } from "./explorer.ts";
+import type { Explorer, Finished } from "./explorer.ts";
 import { notComparedBy, notTriedBy } from "./omissions.ts";
 
 type Explored = Pick<Explorer, "subjects" | "finished" | "open" | "spared">;
@@ -27,7 +27,6 @@ export function isChecked({ job, result }: Finished): boolean {
 
 export function scopeOfExplorer(explorer: Explored, end: End = "budget"): Scope {
   const { finished, open, spared } = explorer;
-  const restored = finished.filter((each) => each.job.event !== undefined && isRestored(each)).length;
   const scope = mergeScopes([
     { notCompared: notComparedBy(explorer) },
     {
@@ -40,16 +39,7 @@ export function scopeOfExplorer(explorer: Explored, end: End = "budget"): Scope 
       ],
     },
     scopeOfCases(finished),
-    {
-      notTried: [
-        ...omitted(spared, "not among the system's faults"),
-        ...omitted(
-          restored > 0 ? [`a full boot in ${counted(restored, "case")}`] : [],
-          "begun at a snapshot after setup",
-          "--set setupSnapshot=false",
-        ),
-      ],
-    },
+    { notTried: omitted(spared, "not among the system's faults") },
   ]);
   // Arguments and errors come from the profiles, which no run has masked.
   const secrets = givenSecrets(explorer.subjects[0]?.base ?? {});

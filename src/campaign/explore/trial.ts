@@ -11,6 +11,7 @@ import type { Run, Test } from "../../../core/runner/run.ts";
 import { locationOf } from "../../findings/sightings.ts";
 import { kindOf } from "../../findings/violation.ts";
 import { resolveNames } from "../../run/assemble.ts";
+import { snapshotsOf } from "../../run/branching/snapshots.ts";
 import { notRepeated } from "../../run/repeatability.ts";
 import { resolve } from "../../run/resolve.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
@@ -21,7 +22,6 @@ import { type Operation, sampled } from "./operations.ts";
 import { type Clocks, type Idle, idleIn, type Profile, pollsIn, profileOf } from "./profile.ts";
 import { briefly, malfunctioningIn } from "./race-errors.ts";
 import { type Sites, sitesIn } from "./sites.ts";
-import { compareCase, playRestored, SnapshotTask } from "./snapshot-use.ts";
 import { roomAmong } from "./variants.ts";
 
 interface CaseTask {
@@ -29,7 +29,8 @@ interface CaseTask {
   readonly idle: Idle;
   /** The kinds of violation for which a run is already stored. */
   readonly known: readonly string[];
-  readonly snapshot?: SnapshotTask | undefined;
+  /** Whether it and its serial runs may begin at a snapshot. */
+  readonly mayBranch?: boolean | undefined;
   /** If the case is a race, the errors that are violations in it. */
   readonly raceFailsOn?: readonly Malfunction[] | undefined;
 }
@@ -87,7 +88,7 @@ export const caseTrial: TrialKind<CaseTask, CaseResult> = {
       plan,
       idle: z.record(z.string(), z.number()),
       known: z.array(z.string()),
-      snapshot: SnapshotTask.optional(),
+      mayBranch: z.boolean().optional(),
       raceFailsOn: z.array(z.enum(MALFUNCTIONS)).optional(),
     }),
   run: (task, context) =>
@@ -104,16 +105,18 @@ async function runWhole(task: CaseTask, context: TrialContext): Promise<CaseObse
   if (!seen.malfunctioning?.length || raceFailsOn.length === 0 || seen.stored !== undefined) return seen;
   const exploredCase = briefly(Case.parse(task.plan.exploredCase));
   const plan = { ...task.plan, failOn: [...raceFailsOn], exploredCase };
-  const brief = await runCase({ ...task, plan, snapshot: undefined }, context);
+  const brief = await runCase({ ...task, plan }, context);
   const decides = brief.stored !== undefined || (brief.validity === "invalid" && seen.validity !== "invalid");
-  return decides ? { ...brief, isBrief: true } : seen;
+  if (decides) return { ...brief, isBrief: true };
+  return { ...seen, ...(brief.branching && seen.branching !== "differs" && { branching: brief.branching }) };
 }
 
 async function runCase(task: CaseTask, context: TrialContext): Promise<CaseObservation> {
   const plan = resolve(task.plan, context.project);
   const given = plan.exploredCase as Case;
-  const run = await (task.snapshot === "use" ? playRestored(plan, context) : play(plan, context));
-  if (run === undefined) return bootInstead(task, true, context);
+  // A survey asks the workload itself, which only a run from the start sets up in this thread.
+  const snapshots = task.mayBranch && given.during.length > 0 ? snapshotsOf(context.project) : undefined;
+  const run = await play(plan, { ...context, snapshots });
   const { test } = run;
   const longer = longerWaits(given, run, test, task.idle);
   if (longer)
@@ -130,20 +133,31 @@ async function runCase(task: CaseTask, context: TrialContext): Promise<CaseObser
     ...(course && task.raceFailsOn && { malfunctioning: malfunctioningIn(course) }),
     ...(course && learnedFrom(course, run, task, context)),
   };
-  if (task.snapshot === "use")
-    return seen.validity === "valid" && seen.isHit
-      ? { ...seen, snapshot: "used" }
-      : bootInstead(task, seen.validity !== "valid", context);
-  if (task.snapshot === "compare" && seen.validity !== "invalid")
-    return { ...seen, snapshot: await compareCase(run, task.idle, context) };
-  if (seen.violations.every((each) => task.known.includes(kindOf(each)))) return seen;
+  const report = () => snapshots?.report(plan, run, task.plan.linuxPrograms === undefined, context.signal);
+  if (seen.violations.every((each) => task.known.includes(kindOf(each))))
+    return { ...seen, ...(await report()) };
+  if (snapshots === undefined || !snapshots.isUsedBy(plan, run)) return kept(task, seen, run, context);
+  // A new finding is replayed from the start, and so are its serial runs.
+  const replay = snapshots.confirmed(run, await play(plan, context));
+  if (!snapshots.isDoubted) return kept(task, seen, replay, context);
+  return { ...(await runCase({ ...task, mayBranch: false }, context)), branching: "differs" };
+}
+
+/** Stores a case with a new violation. */
+async function kept(
+  task: CaseTask,
+  seen: CaseObservation,
+  { result, test }: Played,
+  context: TrialContext,
+): Promise<CaseObservation> {
+  const given = test.plan.exploredCase as Case;
   // Only the comparison may need more reads and writes to show what is wrong.
   if (
     given.after.length + given.reads.length > 0 &&
     seen.violations.every(({ failure }) => failure.checker !== SERIAL)
   ) {
     const shorter = { ...task.plan, exploredCase: { ...given, ...BARE } };
-    const bare = await runCase({ ...task, plan: shorter, snapshot: undefined }, context);
+    const bare = await runCase({ ...task, plan: shorter, mayBranch: false }, context);
     if (bare.stored !== undefined) return { ...bare, isBare: true };
   }
   const again = await context.keep(task.plan, result);
@@ -178,16 +192,6 @@ function clocksOf({ clocks }: Run): Clocks {
     leaseMs: longest(clocks?.leases),
     ...(clocks?.watches && { hasWatches: true }),
   };
-}
-
-/** Only a pass counts on a snapshot, so a finding never depends on one. */
-async function bootInstead(
-  task: CaseTask,
-  hasFailed: boolean,
-  context: TrialContext,
-): Promise<CaseObservation> {
-  const seen = await runCase({ ...task, snapshot: undefined }, context);
-  return hasFailed && seen.validity === "valid" ? { ...seen, snapshot: "differs" } : seen;
 }
 
 /** Waiting costs CPU time, so a case first settles briefly. A difference counts only after the whole time. */

@@ -232,6 +232,7 @@ class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     return explorer.next(
       engine,
       this.#hunter.ledger.sightings.all.map(({ violation }) => kindOf(violation)),
+      { seconds: this.#opened + seconds - engine.spent().seconds, cases: most - explorer.finished.length },
     );
   }
 

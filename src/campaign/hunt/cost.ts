@@ -3,7 +3,7 @@ import { loadedCode, realNow, threadCpu } from "../../../cluster/cpu-time.ts";
 import { NEMESIS, type Op } from "../../../core/history/op.ts";
 import { PROBE } from "../../../core/history/probed.ts";
 import type { Plan, PlanInput } from "../../../core/plan.ts";
-import type { Run, Test } from "../../../core/runner/run.ts";
+import type { Run, Sink, Test } from "../../../core/runner/run.ts";
 import { freshTest, resolveNames } from "../../run/assemble.ts";
 import { runMasked } from "../../run/masked-run.ts";
 import { resolve } from "../../run/resolve.ts";
@@ -39,6 +39,7 @@ export interface Played extends Run {
 export interface Metering extends Pick<TrialContext, "project" | "signal"> {
   /** An estimate is the same on every machine, but does not see what a program computes. */
   readonly isEstimated?: boolean | undefined;
+  readonly snapshots?: Sink["snapshots"];
 }
 
 let trials = 0;
@@ -52,10 +53,10 @@ export async function runMetered(plan: PlanInput, how: Metering, allowance?: All
   return { ...run, cost: { ...run.cost, isCold: trials++ === 0 && !how.isEstimated } };
 }
 
-/** Taking a snapshot is no part of the cost. */
+/** Taking a snapshot, and checking it, is no part of the cost. */
 export async function play(
   plan: Plan,
-  { project, signal, isEstimated }: Metering,
+  { project, signal, isEstimated, snapshots }: Metering,
   { cpuSeconds, seconds = Infinity }: Allowance = { cpuSeconds: Infinity },
 ): Promise<Played> {
   const test = await freshTest(resolveNames(plan, project));
@@ -74,7 +75,7 @@ export async function play(
     if (process === NEMESIS && f === PROBE) marks.end ??= used();
   };
   const isEnough = (): boolean => used() - (marks.load ?? 0) >= cpuSeconds || realNow() >= deadline;
-  const run = await runMasked(test, { record, messages: false, signal, isEnough });
+  const run = await runMasked(test, { record, messages: false, signal, isEnough, snapshots });
   const own = used();
   const { load = own, end = own } = marks;
   // The events and a server's time are known only at the end, so they are spread over the parts.

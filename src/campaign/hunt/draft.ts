@@ -27,20 +27,27 @@ export interface Draft {
   readonly outlasts?: number | undefined;
   /** The target of that fault, if it is to outlast a failover. */
   readonly target?: string | undefined;
-  /** Whether its run began at the snapshot after `setup`. */
+  /** If it shared a boot: the seed of that, and the servers that left lock-step for it. */
+  readonly boot?:
+    | { readonly seed: number; readonly linuxPrograms?: readonly string[] | undefined }
+    | undefined;
+  /** Only drafts of release 0.3.0 have it: the run began after a clean restart of all nodes. */
   readonly isRestored?: boolean | undefined;
   /** Only drafts of release 0.2.0 have these moments, at which the run is reseeded. */
   readonly branches?: readonly Reseed[] | undefined;
 }
 
+const Seed = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER);
+
 export const Draft: z.ZodType<Draft> = z.object({
-  seed: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER),
+  seed: Seed,
   workload: z.string(),
   faults: z.array(z.string()),
   choices: z.record(z.string(), z.json()),
   size: Size.optional(),
   outlasts: z.literal([NO_WAIT, ...WAITS]).optional(),
   target: z.string().optional(),
+  boot: z.object({ seed: Seed, linuxPrograms: z.array(z.string()).optional() }).optional(),
   isRestored: z.boolean().optional(),
   branches: z.array(Reseed).optional(),
 });

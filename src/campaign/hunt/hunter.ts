@@ -14,11 +14,11 @@ import { drawPlan, loadOf, plainChooser } from "./draw.ts";
 import { choiceKey, Effort, faultKey, workloadKey } from "./effort.ts";
 import { Ledger } from "./ledger.ts";
 import { FAILOVER_TURNS, Outlaster, PERIOD } from "./outlasting.ts";
-import { Restoring } from "./restoring.ts";
+import { type SharedBoot, SharedBoots } from "./shared-boots.ts";
 import { type Sizer, sized } from "./size.ts";
 import { applies, type Space, type WorkloadChoice, whyRefused, withMembers } from "./space.ts";
 import { isSlow, Waits } from "./time.ts";
-import { asRun, type HuntResult, type HuntTask, type Observation } from "./trial.ts";
+import { asRun, type HuntResult, type HuntTask, type Observation, restarted } from "./trial.ts";
 import { linesOf, type Unreached, type UnreachedLines, unreachedInBoth } from "./unreached.ts";
 
 /** The share of the trials that vary a draft of the corpus, and the share of its choices that they draw again. */
@@ -51,6 +51,7 @@ interface Limits {
   readonly size: Size | undefined;
   /** Undefined if the faults do not depend on their cost. */
   readonly sizer: Sizer | undefined;
+  readonly shared: SharedBoot | undefined;
 }
 
 export class Hunter {
@@ -67,7 +68,7 @@ export class Hunter {
   readonly #corpus = new Corpus();
   readonly #waits = new Waits();
   readonly #effort = new Effort();
-  readonly #restoring: Restoring;
+  readonly #boots: SharedBoots;
   readonly #failing: Draft[];
   readonly #useful: Draft[];
   /** For each workload, what its finished trials were charged, and how many are in progress. */
@@ -86,7 +87,7 @@ export class Hunter {
     this.sizer = deterministic && !simulatedBackend.runs(system) && !isCluster ? sizer : undefined;
     this.space = space;
     this.seed = seed;
-    this.#restoring = new Restoring(space);
+    this.#boots = new SharedBoots(space);
     const fits = ({ workload }: Draft): boolean => space.workloads.some(({ name }) => name === workload);
     this.#failing = memory.failing.filter(fits);
     this.#useful = memory.useful.filter(fits);
@@ -124,6 +125,8 @@ export class Hunter {
   next(seconds = Number.POSITIVE_INFINITY, planned = Number.POSITIVE_INFINITY): HuntTask {
     this.#issued = Math.max(this.#issued, this.ledger.total) + 1;
     this.#outlasting = Math.max(this.#outlasting, this.ledger.total - this.#ordinary.total);
+    const doubted = this.#boots.nextDoubted();
+    if (doubted !== undefined) return { ...doubted, known: this.ledger.signatures };
     const outlasting = this.#nextOutlasting();
     if (outlasting !== undefined) return outlasting;
     const random = seededRandom(this.seed).fork("hunt").fork(this.#number);
@@ -136,19 +139,29 @@ export class Hunter {
     // A real cluster also has to boot and to recover.
     const fitting = this.space.deterministic ? Number.POSITIVE_INFINITY : seconds / 2;
     const longest = Math.min(fitting, Math.max(loadOf(this.space).short, this.#ordinary.seconds * LONGEST));
-    const size = this.#possible(failing ? failing.size : this.sizer?.next(random.fork("size")), workload);
+    const left = { seconds, trials: planned - this.ledger.total };
+    const running = [...this.#running.values()].reduce((sum, count) => sum + count, 0);
+    const shared = recalled
+      ? undefined
+      : this.#boots.next(workload.name, this.sizer?.isCostly === true, left, running);
+    const usual = failing ? failing.size : this.sizer?.next(random.fork("size"));
+    // Rounds make up for a costly boot, which a branch does not have.
+    const size =
+      shared && usual
+        ? { operations: usual.operations, burst: usual.burst }
+        : this.#possible(usual, workload);
     const sizer = failing ? undefined : this.sizer;
     const drawn = this.#draw(
       workload,
       recalled?.seed ?? random.below(SEEDS),
       parent,
-      { longest, size, sizer },
+      { longest, size, sizer, shared },
       random,
     );
     let task = size?.rounds && sizer ? { ...drawn, allowance: sizer.allowance(seconds) } : drawn;
-    const left = { seconds, trials: planned - this.ledger.total };
-    if (failing === undefined) task = this.#restoring.next(task, sizer?.isCostly === true, left);
-    else if (failing.isRestored) task = this.#restoring.restored(task);
+    const boot = this.space.deterministic ? (shared ?? recalled)?.boot : undefined;
+    if (boot) task = { ...this.#boots.withBoot(task, boot), ...(shared && { mayBranch: true }) };
+    if (failing?.isRestored && mayRestart(this.space)) task = restarted(task);
     this.#running.set(workload.name, (this.#running.get(workload.name) ?? 0) + 1);
     const branches = this.space.deterministic ? recalled?.branches : undefined;
     if (branches === undefined) return task;
@@ -170,9 +183,10 @@ export class Hunter {
       return;
     }
     this.#ordinary.absorb(task, result);
-    this.#restoring.absorb(task, result);
+    this.#boots.absorb(task, result);
     const faults = this.space.faults.filter(({ name }) => draft.faults.includes(name));
-    if (ran && result.cost) this.sizer?.absorb(result.cost, result.counts.operations, faults);
+    const fullBoot = ran && result.branching === "used" ? this.#boots.bootOf(draft.workload) : undefined;
+    if (ran && result.cost) this.sizer?.absorb(result.cost, result.counts.operations, faults, fullBoot);
     const cost = ran ? this.#costOf(result) : this.#meanCost();
     const discovered = ran ? this.#corpus.count(result.features) : [];
     const repeated = result.validity === "invalid" && this.ledger.signatures.length === known;
@@ -255,7 +269,7 @@ export class Hunter {
     workload: WorkloadChoice,
     seed: number,
     parent: Parent | undefined,
-    { longest, size, sizer }: Limits,
+    { longest, size, sizer, shared }: Limits,
     random: Random,
   ): HuntTask {
     const { space } = this;
@@ -263,6 +277,7 @@ export class Hunter {
       space.system.services !== undefined &&
       !space.namedFaults &&
       this.#number === BASELINE &&
+      shared === undefined &&
       parent?.change !== 0;
     const apt = space.faults.filter((fault) => !isBaseline && applies(space, fault, workload.name));
     const waits = this.#waits.affordable;
@@ -277,9 +292,10 @@ export class Hunter {
       // The length of runs follows its own schedule: by coverage for its cost, the shortest would always win.
       choiceWeight: (label, value) =>
         label === "duration" ? 1 : this.#effort.weight(choiceKey(label, value)),
-      calm: !space.namedFaults && this.#ordinary.total >= space.workloads.length,
+      calm: shared === undefined && !space.namedFaults && this.#ordinary.total >= space.workloads.length,
       longest,
       waits,
+      given: shared?.choices,
       room: size && sizer && { least: rounds >> 1, most: FAULTS_PER_ROUND * rounds },
     };
     for (let attempt = 0; ; attempt++) {
@@ -321,4 +337,11 @@ export class Hunter {
     const unmet = drawn === 0 ? untried : here.drawn === 0 ? 1.5 : 1;
     return this.#effort.weight(faultKey(name)) * Math.min(3, affinity) * unmet * this.#waits.weight(name);
   }
+}
+
+/** A failure that needs a restart of all nodes counts only where the hunt may restart them anyway. */
+function mayRestart({ fixed, faults, system }: Space): boolean {
+  const restarts = ({ name }: Fault): boolean =>
+    ["stop", "kill", "power"].includes(name) && !system.swarm?.onlyFor?.[name];
+  return fixed.target === undefined && faults.some(restarts);
 }

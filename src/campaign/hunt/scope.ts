@@ -1,6 +1,5 @@
 /** The scope of a hunt: that of its trials, and what it never drew or reached. */
 import { mergeScopes, type Omission, type Scope } from "../../../core/scope.ts";
-import { counted } from "../../../reports/html/format.ts";
 import { cutShort, omitted, undecided, unmet, within } from "../scope.ts";
 import type { Hunter } from "./hunter.ts";
 import { UNDECLARED } from "./space.ts";
@@ -62,11 +61,6 @@ export function scopeOfHunt(
         ),
         ...omitted(unreachedWords(unreachedLines), "code that no trial reached"),
         ...omitted(points.missed, "coverage points never reached"),
-        ...omitted(
-          ledger.restored > 0 ? [`a full boot in ${counted(ledger.restored, "trial")}`] : [],
-          "begun at a snapshot after setup",
-          "--set setupSnapshot=false",
-        ),
         ...leftOut.flatMap(({ kind, name, reason }) =>
           reason === UNDECLARED ? [] : { what: kind === "fault" ? name : `workload ${name}`, why: reason },
         ),

@@ -49,14 +49,16 @@ export class Sizer {
   #spent = 0;
   #onRestarts = 0;
 
-  absorb(cost: Cost, operations: number, faults: readonly Fault[]): void {
+  /** `fullBoot` is what the trial's boot would have cost if it had not been a branch. */
+  absorb(cost: Cost, operations: number, faults: readonly Fault[], fullBoot?: number): void {
     const share = cost.isCold ? 1 / COLD : 1;
     const [boot, load, end] = [share * cost.boot, share * cost.load, share * cost.end];
-    if (this.#samples.push({ ...cost, boot, load, end, operations }) > RECENT) this.#samples.shift();
+    if (this.#samples.push({ ...cost, boot: fullBoot ?? boot, load, end, operations }) > RECENT)
+      this.#samples.shift();
     this.#trials++;
     this.#spent += boot + load + end;
     // A program that often exits by itself must still be killed.
-    if (faults.some(endsProcesses)) this.#onRestarts += Math.min(load, cost.restarts * boot);
+    if (faults.some(endsProcesses)) this.#onRestarts += Math.min(load, cost.restarts * (fullBoot ?? boot));
     // A busy machine only adds to a cost, so the least is the steadiest measure.
     const warm = preferring(this.#samples, ({ isCold }) => !isCold);
     if (

@@ -97,7 +97,7 @@ export function summarize(hunter: Hunter, ending?: Ending): HuntSummary {
     scope: scopeOfHunt(hunter, coverage, ending === "interrupted"),
     trials: { ...trials },
     rounds: ledger.rounds,
-    ...(ledger.restored > 0 && { snapshotTrials: ledger.restored }),
+    ...(ledger.branches > 0 && { snapshotTrials: ledger.branches }),
     operations,
     seconds,
     findings,

@@ -4,7 +4,7 @@ import { SLOW_FAULTS, WAITS } from "../../../core/search/waits.ts";
 import type { Chooser } from "./draw.ts";
 import type { Observation } from "./trial.ts";
 
-export const SPECIAL_DATE = "special date";
+const SPECIAL_DATE = "special date";
 const DATES = [
   // Half a day and five seconds before clocks change in Europe and in New York, and half a day in Sydney.
   ...["2024-03-30T12:00:00Z", "2024-03-31T00:59:55Z", "2024-10-26T12:00:00Z", "2024-10-27T00:59:55Z"],

@@ -9,10 +9,9 @@ import type { Clocks } from "../../../core/search/waits.ts";
 import { locationOf } from "../../findings/sightings.ts";
 import { kindOf, violationsOf } from "../../findings/violation.ts";
 import { isDeterministic } from "../../registry.ts";
+import { type SnapshotReport, snapshotsOf } from "../../run/branching/snapshots.ts";
 import { notRepeated } from "../../run/repeatability.ts";
-import { resolve } from "../../run/resolve.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
-import { compareTour, playRestored, type SnapshotOutcome, SnapshotTask } from "../explore/snapshot-use.ts";
 import { type Breakdown, breakdown, resultOf, type TrialResult } from "../trial.ts";
 import { type Allowance, type Cost, runMetered } from "./cost.ts";
 import { Draft } from "./draft.ts";
@@ -29,13 +28,12 @@ export interface HuntTask {
   readonly allowance?: Allowance | undefined;
   /** Whether its cost is estimated instead of measured. */
   readonly isEstimated?: boolean | undefined;
-  readonly snapshot?: SnapshotTask | undefined;
-  /** Whether a failure counts that shows only on the snapshot. */
-  readonly mayRestart?: boolean | undefined;
+  /** Whether it may begin at a snapshot. */
+  readonly mayBranch?: boolean | undefined;
 }
 
 /** What a hunt learns from a run. */
-export interface Observation extends TrialResult, Pick<RunResult, "rounds">, Features {
+export interface Observation extends TrialResult, Pick<RunResult, "rounds">, Features, SnapshotReport {
   /** Missing in the journals of earlier releases. */
   readonly verdicts?: readonly Pick<Verdict, "checker" | "validity" | "checked">[];
   /** For each function, how often it succeeded. */
@@ -47,7 +45,8 @@ export interface Observation extends TrialResult, Pick<RunResult, "rounds">, Fea
   /** Another node took over while a leader was cut off. */
   readonly hasFailedOver?: boolean;
   readonly cost?: Cost;
-  readonly snapshot?: SnapshotOutcome;
+  /** Only in journals of release 0.3.0: "used" if it began at a copy of the nodes' files. */
+  readonly snapshot?: unknown;
 }
 
 export type HuntResult = Observation | Breakdown;
@@ -61,8 +60,7 @@ export const huntTrial: TrialKind<HuntTask, HuntResult> = {
       known: z.array(z.string()),
       allowance: z.object({ cpuSeconds: z.number(), seconds: z.number().optional() }).optional(),
       isEstimated: z.boolean().optional(),
-      snapshot: SnapshotTask.optional(),
-      mayRestart: z.boolean().optional(),
+      mayBranch: z.boolean().optional(),
     }),
   run: (task, context) =>
     (isDeterministic(task.plan) ? simulated(task, context) : real(task, context)).catch((error: unknown) => {
@@ -71,38 +69,48 @@ export const huntTrial: TrialKind<HuntTask, HuntResult> = {
     }),
 };
 
-/** The task with its snapshot and the rounds that its allowance has left it, so that its plan alone repeats the run. */
-export function asRun(task: HuntTask, { rounds, snapshot }: Observation): HuntTask {
-  const plan = { ...task.plan, ...(snapshot === "used" && { beginsAtSnapshot: true }) };
-  const draft = { ...task.draft, ...(snapshot === "used" && { isRestored: true }) };
-  if (rounds === undefined || draft.size === undefined) return { ...task, plan, draft };
+/** The task with the rounds that its allowance has left it, so that its plan alone repeats the run. */
+export function asRun(
+  given: HuntTask,
+  { rounds, snapshot }: Pick<Observation, "rounds" | "snapshot">,
+): HuntTask {
+  const task = snapshot === "used" ? restarted(given) : given;
+  const { plan, draft } = task;
+  if (rounds === undefined || draft.size === undefined) return task;
   const size = { ...draft.size, rounds: rounds.run };
   return { ...task, plan: { ...plan, roundsPerBoot: rounds.run }, draft: { ...draft, size } };
 }
 
-/** The run that counts. A new failure on the snapshot is tried on a full boot, which is the plainer finding. */
-async function decisive(task: HuntTask, { project, signal }: TrialContext): Promise<[Run, SnapshotOutcome?]> {
-  const { plan, known, allowance, isEstimated, snapshot, mayRestart } = task;
+/** The task as release 0.3.0 ran it on a copy of the nodes' files. */
+export function restarted(task: HuntTask): HuntTask {
+  return {
+    ...task,
+    plan: { ...task.plan, beginsAtSnapshot: true },
+    draft: { ...task.draft, isRestored: true },
+  };
+}
+
+/** The run that counts. A branch with a new failure is replayed from the start. */
+async function decisive(task: HuntTask, { project, signal }: TrialContext): Promise<[Run, SnapshotReport?]> {
+  const { plan, known, allowance, isEstimated, mayBranch } = task;
   const how = { project, signal, isEstimated };
-  const showsNew = (run: Run): boolean => isNew({ violations: violationsOf(run) }, known);
-  const restored = snapshot === "use" && (await playRestored(resolve(plan, project), how, allowance));
-  if (restored && !showsNew(restored)) return [restored, "used"];
-  if (restored && mayRestart) {
-    // Neither the budget nor a breakdown may cost the finding.
-    const full = await runMetered(plan, how, allowance).catch(() => undefined);
-    return full && showsNew(full) ? [full] : [restored, "used"];
-  }
-  const full = await runMetered(plan, how, allowance);
-  if (snapshot === undefined || showsNew(full)) return [full];
-  return [full, snapshot === "use" ? "differs" : await compareTour(full.test, how)];
+  const snapshots = mayBranch ? snapshotsOf(project) : undefined;
+  const run = await runMetered(plan, { ...how, snapshots }, allowance);
+  if (snapshots === undefined) return [run];
+  if (!isNew({ violations: violationsOf(run) }, known))
+    return [run, await snapshots.report(run.test.plan, run, plan.linuxPrograms === undefined, signal)];
+  // The budget must not cost the finding.
+  const replay = () => runMetered(asRun(task, run.result).plan, { project, isEstimated });
+  const full = run.isBranch ? snapshots.confirmed(run, await replay()) : run;
+  return [full, snapshots.isDoubted ? { branching: "differs" } : {}];
 }
 
 async function simulated(task: HuntTask, context: TrialContext): Promise<Observation> {
   const { draft, known } = task;
-  const [first, snapshot] = await decisive(task, context);
+  const [first, report] = await decisive(task, context);
   const seen = {
     ...observe(draft.workload, first),
-    ...(snapshot && { snapshot }),
+    ...report,
     ...(draft.target !== undefined && { hasFailedOver: hasFailedOver(first, draft.target) }),
   };
   if (!isNew(seen, known)) return seen;

@@ -31,6 +31,8 @@ export const SYSCALL_INSTRUCTION = 0x050f;
 
 export interface Host extends Addon {
   readonly shared: Buffer;
+  /** The address of that memory in this process. */
+  readonly sharedAt: number;
   readonly clock: Float64Array;
   /** The same memory, for the fields that are ints. */
   readonly counts: Int32Array;
@@ -56,7 +58,7 @@ export function must(what: string, result: number): number {
   return result;
 }
 
-function binary(name: string): string {
+export function binary(name: string): string {
   return fileURLToPath(new URL(`supervisor/${name}`, built));
 }
 
@@ -64,19 +66,21 @@ function load(): Host {
   const module = { exports: {} as Addon };
   process.dlopen(module, binary("addon.node"));
   const { call, view, start } = module.exports;
-  const share = (bytes: number): [fd: number, memory: ArrayBuffer] => {
+  const share = (bytes: number): [fd: number, memory: ArrayBuffer, address: number] => {
     const [MFD_CLOEXEC, READ_WRITE, MAP_SHARED] = [1, 3, 1];
     const fd = must("memfd_create", call(SYS.memfd_create, text("faultline"), MFD_CLOEXEC));
     must("ftruncate", call(SYS.ftruncate, fd, bytes));
-    return [fd, view(must("mmap", call(SYS.mmap, 0, bytes, READ_WRITE, MAP_SHARED, fd)), bytes)];
+    const address = must("mmap", call(SYS.mmap, 0, bytes, READ_WRITE, MAP_SHARED, fd));
+    return [fd, view(address, bytes), address];
   };
-  const [[sharedFd, memory], [watchFd, watch]] = [share(SHARED.bytes), share(PAGE)];
+  const [[sharedFd, memory, sharedAt], [watchFd, watch]] = [share(SHARED.bytes), share(PAGE)];
   const shared = Buffer.from(memory);
   readFileSync(binary("clock.so")).copy(shared, SHARED.vdso);
   shared.writeUInt16LE(SYSCALL_INSTRUCTION, SHARED.instruction);
   return {
     ...module.exports,
     shared,
+    sharedAt,
     clock: new Float64Array(memory),
     counts: new Int32Array(memory),
     watch: new Int32Array(watch),

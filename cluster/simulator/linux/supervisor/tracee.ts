@@ -19,6 +19,8 @@ const [POKETEXT, POKEUSER, CONT, GETREGS, SETREGS, DETACH, SYSCALL] = [4, 6, 7, 
 const [SETOPTIONS, GETEVENTMSG, PEEKSIGINFO, GETSIGMASK, SETSIGMASK] = [
   0x4200, 0x4201, 0x4209, 0x420a, 0x420b,
 ];
+const [GETREGSET, SETREGSET, GET_SYSCALL_INFO] = [0x4204, 0x4205, 0x420e];
+const [AT_FILTER, XSTATE, XSTATE_BYTES] = [3, 0x202, 16_384];
 const [FORKED, CLONED, EXECUTED, FILTERED] = [1, 3, 4, 7];
 const [TRACESYSGOOD, EXITKILL] = [1, 1 << 20];
 const OPTIONS = [FORKED, CLONED, EXECUTED, FILTERED].reduce(
@@ -62,7 +64,7 @@ function set(registers: Int32Array, at: number, value: number): void {
 export class Tracee implements Task {
   number = -1;
   /** As the tracer's namespace numbers them. */
-  readonly pid: number;
+  pid: number;
   #tid: number;
   readonly #host = theHost();
   /** As they were when it made its present call. */
@@ -85,6 +87,10 @@ export class Tracee implements Task {
     if (!isStop(code)) must("tracing a process", -(code >> 8) || -E.EPERM);
     this.#ptrace(SETOPTIONS, 0, OPTIONS);
     this.#ptrace(GETREGS, 0, this.#registers);
+  }
+
+  get tid(): number {
+    return this.#tid;
   }
 
   get proc(): string {
@@ -214,6 +220,30 @@ export class Tracee implements Task {
   set blocked(signals: bigint) {
     mask[0] = signals;
     this.#ptrace(SETSIGMASK, 8, mask);
+  }
+
+  /** The registers beyond the general ones. */
+  get vectors(): Buffer {
+    const { shared, sharedAt } = this.#host;
+    const vector = longs(sharedAt + SHARED.arguments, XSTATE_BYTES);
+    this.#ptrace(GETREGSET, XSTATE, vector);
+    return Buffer.from(shared.subarray(SHARED.arguments, SHARED.arguments + longAt(vector, 8)));
+  }
+
+  set vectors(bytes: Buffer) {
+    const { shared, sharedAt } = this.#host;
+    this.#ptrace(SETREGSET, XSTATE, longs(sharedAt + SHARED.arguments, bytes.copy(shared, SHARED.arguments)));
+  }
+
+  /** Stands for another stopped thread from now on, which gets this one's registers when it is resumed. */
+  adopt(tid: number, pid: number): void {
+    [this.#tid, this.pid, this.#end, this.#processor] = [tid, pid, undefined, undefined];
+    leaders.add(pid);
+    early.delete(tid);
+    this.#ptrace(GET_SYSCALL_INFO, status.byteLength, status);
+    this.#isAtEntry = ((status[0] as number) & 0xff) === AT_FILTER;
+    // Linux must not perform the call that the other thread was about to make.
+    if (this.#isAtEntry) this.perform(SYS.getpid, []);
   }
 
   reap(): number {

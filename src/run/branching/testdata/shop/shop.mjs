@@ -1,4 +1,4 @@
-// A shop's price is in a file or only in memory, and its sales are in Redis.
+// A shop's price is in a file, and its sales are in Redis.
 import { randomUUID } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -6,7 +6,7 @@ import { connect } from "node:net";
 
 const [variant, url] = process.argv.slice(2);
 const prices = existsSync("prices.json") ? JSON.parse(readFileSync("prices.json", "utf8")) : {};
-let isCareful = false;
+let hasOpened = false;
 let sales = 0;
 
 function redis(...words) {
@@ -25,19 +25,16 @@ const routes = {
   async open() {
     const shop = randomUUID();
     prices[shop] = 5;
-    isCareful = variant !== "careless";
-    if (variant !== "price in memory") writeFileSync("prices.json", JSON.stringify(prices));
+    hasOpened = true;
+    writeFileSync("prices.json", JSON.stringify(prices));
     await redis("SET", shop, "100");
     return { shop };
   },
   async sell(shop) {
-    await redis("SET", "last", "sale");
-    await redis("EXPIRE", "last", "100000");
     const add = () => redis("INCRBY", shop, String(prices[shop] ?? 0));
-    const retries = !isCareful && variant.startsWith("care");
-    const total = await (retries ? add().catch(add) : add());
+    const total = await (variant === "careless" ? add().catch(add) : add());
     // It needs a restart between the opening and the first sale.
-    const miscounts = variant === "reopened" && !isCareful && ++sales === 2 && total === 110;
+    const miscounts = variant === "reopened" && !hasOpened && ++sales === 2 && total === 110;
     return { total: miscounts ? 2 * total : total };
   },
 };

@@ -1,0 +1,140 @@
+/**
+ * The process that holds one snapshot. It boots a plan, saves itself after `setup`, and then runs each plan that it is
+ * sent as a branch. It ends at whatever goes wrong, and the thread that has started it boots instead.
+ */
+import { readSync, writeSync } from "node:fs";
+import { threadCpu } from "../../../cluster/cpu-time.ts";
+import {
+  awaitInput,
+  endWithParent,
+  restoreProcess,
+  saveProcess,
+} from "../../../cluster/simulator/linux/snapshot/rewind.ts";
+import { slices } from "../../../cluster/simulator/node/scheduler.ts";
+import { asTester } from "../../../cluster/simulator/node/watchdog.ts";
+import { AT_CALL } from "../../../core/case.ts";
+import type { Op } from "../../../core/history/op.ts";
+import type { SavedPrograms, Stage } from "../../../core/place.ts";
+import { type Branching, fromStart, needsOf, type Run, type Test } from "../../../core/runner/run.ts";
+import { Secrets } from "../../../core/secrets/secrets.ts";
+import { loadProject } from "../../project/load.ts";
+import { freshTest, resolveNames } from "../assemble.ts";
+import { runMasked } from "../masked-run.ts";
+import { type Branch, CHANNEL, decoded, encoded, HEADER, type Reply, type Trunk } from "./messages.ts";
+
+/** Closing a run whose programs are half restored would wait for ever. */
+function end(reason: unknown): never {
+  writeSync(2, `${Object(reason).message ?? reason}\n`);
+  process.kill(process.pid, "SIGKILL");
+  throw reason;
+}
+
+/** Runs `work` within an event of the simulation, which must not notice. */
+function outside<Result>(work: () => Result): Result {
+  return asTester(() => {
+    try {
+      return work();
+    } catch (error) {
+      return end(error);
+    }
+  });
+}
+
+function read(length: number): Buffer {
+  const bytes = Buffer.allocUnsafe(length);
+  for (let at = 0; at < length; )
+    at += readSync(CHANNEL, bytes, at, length - at, null) || end("the channel is closed");
+  return bytes;
+}
+
+function receive<Request>(): Request {
+  return decoded(read(read(HEADER).readUInt32LE()));
+}
+
+class Branches implements Branching<unknown> {
+  readonly secrets = new Secrets();
+  readonly #trunk: Test<unknown>;
+  readonly #events: [Op, number][] = [];
+  #programs: SavedPrograms | undefined;
+  #began = 0;
+
+  constructor(trunk: Test<unknown>) {
+    this.#trunk = trunk;
+  }
+
+  choose(stage: Stage<unknown>): Test<unknown> {
+    return outside(() => {
+      const programs = stage.save?.() ?? end("its backend has no snapshots");
+      this.#programs = programs;
+      saveProcess();
+      // Each branch begins here.
+      programs.restore();
+      const { plan, omissions = {}, remarks = [] } = receive<Branch>();
+      this.#began = threadCpu().own;
+      this.#send("begun");
+      return { ...this.#trunk, ...this.#trunk.variant?.(plan), omissions, remarks };
+    });
+  }
+
+  record(event: Op): void {
+    this.#events.push([event, outside(() => threadCpu().own - this.#began)]);
+  }
+
+  isEnough(): boolean {
+    return outside(() => {
+      this.#send("round");
+      return receive();
+    });
+  }
+
+  finish({ history, ...run }: Run): void {
+    outside(() => {
+      const programs = this.#programs ?? end(`its setup did not end: ${run.result.summary}`);
+      const isUnfinished = history.columns.unfinished === true;
+      this.#send({ run, history: history.events, isUnfinished, secrets: this.secrets.values });
+      // The last branch needs no restore.
+      awaitInput(CHANNEL);
+      programs.leave();
+      restoreProcess();
+    });
+  }
+
+  #send(state: Reply["state"]): void {
+    const bytes = encoded({
+      events: this.#events.splice(0),
+      cpuSeconds: threadCpu().own - this.#began,
+      state,
+    });
+    for (let at = 0; at < bytes.length; ) at += writeSync(CHANNEL, bytes, at);
+  }
+}
+
+/** Of the built-in faults, only this one listens before the load. It does nothing else until it is started. */
+function listeningToCalls(test: Test<unknown>): Test<unknown> {
+  const { plan, faults } = test;
+  if (plan.faults.includes(AT_CALL) || plan.services === undefined || !needsOf(test).has("traffic"))
+    return test;
+  return { ...test, faults: [...faults, ...(test.variant?.({ ...plan, faults: [AT_CALL] }).faults ?? [])] };
+}
+
+endWithParent();
+slices.haveTimeout = false;
+const { sources, plan } = receive<Trunk>();
+const project = await loadProject(sources);
+const testOfPlan = (): Promise<Test<unknown>> => freshTest(resolveNames(plan, project));
+// What V8 compiles within a branch is lost with it, so a whole run comes first.
+
+await fromStart(await testOfPlan(), { record() {}, messages: false, isEnough: () => true });
+const trunk = listeningToCalls(await testOfPlan());
+const branches = new Branches(trunk);
+await runMasked(
+  trunk,
+  {
+    record: (event) => branches.record(event),
+    isEnough: () => branches.isEnough(),
+    messages: false,
+    snapshots: { run: (test, sink) => fromStart(test, sink, branches) },
+  },
+  branches.secrets,
+);
+end("it did not boot");

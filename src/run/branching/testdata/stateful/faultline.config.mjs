@@ -1,0 +1,18 @@
+import { defineSystem, defineWorkload } from "faultline";
+
+const steps = defineWorkload({
+  name: "steps",
+  operations: ({ write }) => ({
+    step: write({ run: ({ http }) => http.post("/step") }),
+    edit: write({ run: ({ http }) => http.post("/edit") }),
+  }),
+});
+
+const stateful = defineSystem({
+  name: "stateful",
+  defaults: { place: "simulated" },
+  services: { api: { ports: [8080], program: () => ({ command: ["/usr/bin/python3", "-S", "./server.py"] }) } },
+  workloads: [steps],
+});
+
+export default { systems: [stateful] };
