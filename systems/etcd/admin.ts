@@ -16,9 +16,11 @@ const TENANT_KEY = "faultline-tenant";
 export function connected<Arguments extends readonly unknown[], T>(
   operation: (client: EtcdClient, ...rest: Arguments) => Promise<T>,
 ): (context: ClientContext, ...rest: Arguments) => Promise<T> {
-  return async ({ address, endpoint, timeout, options }, ...rest) => {
+  return async ({ address, endpoint, timeout, options, network }, ...rest) => {
     const client =
-      endpoint === undefined ? connect(address, timeout, Object(options)) : clientAt(endpoint, timeout);
+      endpoint === undefined
+        ? connect(address, timeout, Object(options), network !== undefined)
+        : clientAt(endpoint, timeout);
     try {
       return await operation(client, ...rest);
     } finally {

@@ -90,8 +90,17 @@ export function memberFlags(member: MemberSpec): string[] {
   ];
 }
 
-export function connect(address: string, timeout: Nanos, access: Access = {}): EtcdClient {
-  return new EtcdClient(testerAddress(address, access), { timeout, password: rootPassword(access) });
+export function connect(
+  address: string,
+  timeout: Nanos,
+  access: Access = {},
+  isSimulated = false,
+): EtcdClient {
+  return new EtcdClient(testerAddress(address, access), {
+    timeout,
+    password: rootPassword(access),
+    isSimulated,
+  });
 }
 
 /** A client for an endpoint of a cluster that somebody else runs. */
@@ -106,7 +115,8 @@ export function clientAt(
 
 /** A workload's client, which reports what it sees to faults that wait for it. */
 export function clientOf(context: ClientContext): EtcdClient {
-  const { address, endpoint, timeout } = context;
+  const { address, endpoint, timeout, network } = context;
   if (endpoint !== undefined) return clientAt(endpoint, timeout);
-  return new ReportingClient(`${address}:${CLIENT_PORT}`, { timeout, password: PASSWORD }, context);
+  const options = { timeout, password: PASSWORD, isSimulated: network !== undefined };
+  return new ReportingClient(`${address}:${CLIENT_PORT}`, options, context);
 }

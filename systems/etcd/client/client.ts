@@ -33,9 +33,17 @@ import {
   snapshotCall,
   type UnaryCall,
 } from "./calls.ts";
-import { openChannel } from "./channel.ts";
+import {
+  type CallHandle,
+  type CallOptions,
+  type CallStream,
+  type Channel,
+  openChannel,
+  type Status,
+} from "./channel.ts";
 import { toHeader, withDefaults } from "./convert.ts";
 import { failureOf, isDisconnection } from "./failure.ts";
+import { PlainChannel } from "./plain/channel.ts";
 import { fromCreate, WatchStream } from "./watch.ts";
 
 export interface EtcdClientOptions {
@@ -49,6 +57,8 @@ export interface EtcdClientOptions {
   /** Whom a request without a caller is sent as, from the first one on. The user "" never has a token. */
   readonly user?: string | undefined;
   readonly tls?: EndpointTls | undefined;
+  /** Whether the member is in the simulator. Without `tls`, the client then does without grpc-js, which is quicker. */
+  readonly isSimulated?: boolean | undefined;
 }
 
 export const ROOT = "root";
@@ -76,7 +86,7 @@ function metadataOf(token: string | undefined): grpc.Metadata {
   return metadata;
 }
 
-function deadlineIn(timeout: Nanos): grpc.CallOptions {
+function deadlineIn(timeout: Nanos): CallOptions {
   return timeout === Number.POSITIVE_INFINITY ? {} : { deadline: Date.now() + timeout / MILLISECOND };
 }
 
@@ -91,24 +101,22 @@ function idleWatchCall(): { readonly path: string; readonly request: Buffer } {
 export class EtcdClient implements ServerApi {
   /** By user. A client without a `password` sends what is here, and never logs in by itself. */
   readonly tokens = new Map<string, string>();
-  readonly #address: string;
   readonly #timeout: Nanos;
   readonly #calls = new Set<{ cancel(): void }>();
   readonly #password: string | undefined;
   readonly #user: string | undefined;
-  readonly #tls: EndpointTls | undefined;
+  readonly #openChannel: () => Channel;
   /** Watch streams that were opened in this turn, by user. */
   readonly #opening = new Map<string, WatchStream>();
-  #connection: grpc.Client | undefined;
+  #connection: Channel | undefined;
   #closed = false;
 
   /** `address` is "host:port". Nothing is sent yet. */
-  constructor(address: string, { timeout, password, user, tls }: EtcdClientOptions) {
-    this.#address = address;
+  constructor(address: string, { timeout, password, user, tls, isSimulated }: EtcdClientOptions) {
     this.#timeout = timeout;
     this.#password = password;
     this.#user = user;
-    this.#tls = tls;
+    this.#openChannel = () => (isSimulated && !tls ? new PlainChannel(address) : openChannel(address, tls));
   }
 
   /** `timeout` replaces the client's own, for a request that is one message each way. */
@@ -185,7 +193,7 @@ export class EtcdClient implements ServerApi {
     { path, requestSerialize, responseDeserialize }: StreamMethod<Q, A>,
     metadata = new grpc.Metadata(),
     timeout: Nanos = Number.POSITIVE_INFINITY,
-  ): grpc.ClientDuplexStream<Q, A> {
+  ): CallStream<Q> {
     const connection = this.#connect();
     const stream = connection.makeBidiStreamRequest(
       path,
@@ -266,19 +274,16 @@ export class EtcdClient implements ServerApi {
   }
 
   /** Throws ApiError once it is closed. */
-  #connect(): grpc.Client {
+  #connect(): Channel {
     if (this.#closed) throw new ApiError("CANCELLED", "context canceled", true);
-    this.#connection ??= openChannel(this.#address, this.#tls);
+    this.#connection ??= this.#openChannel();
     return this.#connection;
   }
 
   /** Remembers a call as long as it lasts. */
-  #follow(
-    connection: grpc.Client,
-    call: grpc.ClientUnaryCall | grpc.ClientDuplexStream<never, unknown>,
-  ): void {
+  #follow(connection: Channel, call: CallHandle): void {
     this.#calls.add(call);
-    call.on("status", (ended: grpc.StatusObject) => {
+    call.on("status", (ended) => {
       this.#calls.delete(call);
       if (ended.code === grpc.status.OK || !isDisconnection(failureOf(ended))) return;
       // grpc-js would wait before it connects again, longer each time.
@@ -328,7 +333,7 @@ export class EtcdClient implements ServerApi {
     const metadata = metadataOf(token);
     const connection = this.#connect();
     return new Promise((resolve, reject) => {
-      const done: grpc.requestCallback<Buffer> = (error, answer) => {
+      const done = (error: Status | null, answer?: Buffer): void => {
         if (error !== null) reject(failureOf(error));
         else resolve(answer as Buffer);
       };

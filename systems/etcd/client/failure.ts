@@ -8,10 +8,11 @@ import { STATUS_NUMBERS } from "../protocol/status.ts";
 const CODES = new Map(Object.entries(STATUS_NUMBERS).map(([code, number]) => [number, code as StatusCode]));
 
 /** grpc-js found nobody, or lost them. What it says besides holds times and addresses. */
-const NOBODY = "No connection established";
-const LOST = "Connection dropped";
+export const NOBODY = "No connection established";
+export const LOST = "Connection dropped";
 /** How grpc-js ends its account of a deadline that passed before a connection was there for the request. */
-const UNSENT = /(?:Waiting for LB pick|waiting for name resolution|waiting for metadata filters)$/;
+export const WAITING = "Waiting for LB pick";
+const UNSENT = new RegExp(`(?:${WAITING}|waiting for name resolution|waiting for metadata filters)$`);
 
 export function failureOf({ code, details }: Pick<ServiceError, "code" | "details">): ApiError {
   if (code === status.UNAVAILABLE && details.startsWith(NOBODY))

@@ -1,9 +1,10 @@
 /** The watches of one gRPC stream. The stream is closed when the last of them has ended. */
-import type { ClientDuplexStream, ServiceError } from "@grpc/grpc-js";
+import type { ServiceError } from "@grpc/grpc-js";
 import type { Watch, WatchHandlers, WatchResponse } from "../../../workloads/etcd/client/api.ts";
 import type { WatchCreateRequest } from "../../../workloads/etcd/client/request.ts";
 import { fromBytes } from "../protocol/bytes.ts";
 import type * as pb from "../protocol/generated/rpc.ts";
+import type { CallStream } from "./channel.ts";
 import { toEvent, toHeader } from "./convert.ts";
 import { failureOf } from "./failure.ts";
 
@@ -11,7 +12,7 @@ const FILTERS = { "no-put": 0, "no-delete": 1 } as const;
 /** The watch id of a requested progress notification, which applies to all watches of the stream. */
 const ALL_WATCHES = -1n;
 
-type WatchCall = ClientDuplexStream<pb.WatchRequest, pb.WatchResponse>;
+type WatchCall = CallStream<pb.WatchRequest>;
 
 interface Entry {
   readonly handlers: WatchHandlers;

@@ -4,8 +4,8 @@
  * caught up with the past, until which a compaction ends it.
  */
 import { isDeepStrictEqual } from "node:util";
-import type { ClientDuplexStream } from "@grpc/grpc-js";
 import type { Random } from "../../../../core/runtime/random.ts";
+import type { CallStream } from "../../../../systems/etcd/client/channel.ts";
 import type { EtcdClient } from "../../../../systems/etcd/client/client.ts";
 import { fromCreate } from "../../../../systems/etcd/client/watch.ts";
 import * as pb from "../../../../systems/etcd/protocol/generated/rpc.ts";
@@ -27,7 +27,7 @@ class Listener {
   answers = 0;
   /** The last revision of the mark that was delivered. */
   marked = 0;
-  readonly #stream: ClientDuplexStream<pb.WatchRequest, pb.WatchResponse>;
+  readonly #stream: CallStream<pb.WatchRequest>;
 
   constructor(client: EtcdClient) {
     this.#stream = client.open(pb.WatchService.watch);

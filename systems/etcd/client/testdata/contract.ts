@@ -46,11 +46,11 @@ export function watch(client: KvApi, request: WatchCreateRequest) {
 }
 
 /** Defines the tests; `address` is asked for when they run. */
-export function describeContract(server: string, address: () => string): void {
+export function describeContract(server: string, address: () => string, isSimulated = false): void {
   describe(`a client of ${server}`, () => {
     let client: EtcdClient;
     beforeAll(() => {
-      client = new EtcdClient(address(), { timeout: 20 * SECOND });
+      client = new EtcdClient(address(), { timeout: 20 * SECOND, isSimulated });
     });
     afterAll(() => client.close());
 
