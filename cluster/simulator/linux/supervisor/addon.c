@@ -1,6 +1,7 @@
 // Lets the simulator's own thread be the tracer, which halves the context switches of a stop. See `Addon` in host.ts.
 #include <linux/fcntl.h>
 #include <linux/prctl.h>
+#include <linux/ptrace.h>
 #include <linux/signal.h>
 #include <stddef.h>
 #include "shared.h"
@@ -50,6 +51,21 @@ static value copy(env e, info i) {
   return number(e, call6(a[0], a[1], (long)local, 1, (long)remote, 1, 0));
 }
 
+// All the system calls of a usual stop, since entering the addon costs as much as one of them. Returns ptrace's error.
+static value move(env e, info i) {
+  enum { RAX = 10 * 8, ORIG_RAX = 15 * 8, STOPPED = 0x7f };
+  long a[MOST_ARGS], error = 0;
+  read_args(e, i, a);
+  struct move *m = (void *)a[0];
+  // Two single registers cost less than all.
+  if (m->skips) error = CALL(ptrace, PTRACE_POKEUSR, m->tid, ORIG_RAX, -1) ?: CALL(ptrace, PTRACE_POKEUSR, m->tid, RAX, m->result);
+  error = error ?: CALL(ptrace, m->request, m->tid, 0, m->signal);
+  if (error) return number(e, error);
+  m->found = CALL(wait4, m->whom, &m->status, m->flags);
+  if (m->found == m->tid && (m->status & 0xff) == STOPPED) error = CALL(ptrace, PTRACE_GETREGS, m->tid, 0, m->registers);
+  return number(e, error);
+}
+
 static value view(env e, info i) {
   long a[MOST_ARGS];
   value result = NULL;
@@ -79,6 +95,6 @@ static value start(env e, info i) {
 value napi_register_module_v1(env e, value exports) {
   value function;
 #define EXPORT(name) napi_create_function(e, #name, -1, name, NULL, &function), napi_set_named_property(e, exports, #name, function)
-  EXPORT(call), EXPORT(copy), EXPORT(view), EXPORT(start);
+  EXPORT(call), EXPORT(copy), EXPORT(move), EXPORT(view), EXPORT(start);
   return exports;
 }

@@ -12,6 +12,8 @@ interface Addon {
   call(number: number, ...args: (number | bigint | ArrayBufferView)[]): number;
   /** `number` is that of process_vm_readv or process_vm_writev. */
   copy(number: number, tid: number, address: number, bytes: Uint8Array, length: number): number;
+  /** Makes the move that lies at `address`. */
+  move(address: number): number;
   view(address: number, length: number): ArrayBuffer;
   /** Starts the keeper, and returns its pid. */
   start(path: Buffer, sharedFd: number, watchFd: number): number;
@@ -29,6 +31,14 @@ export const SHARED = {
 } as const;
 export const SYSCALL_INSTRUCTION = 0x050f;
 
+/** A `struct move`, seen as its double, its ints and its registers. */
+interface Move {
+  readonly address: number;
+  readonly result: Float64Array;
+  readonly fields: Int32Array;
+  readonly registers: Int32Array;
+}
+
 export interface Host extends Addon {
   readonly shared: Buffer;
   /** The address of that memory in this process. */
@@ -37,6 +47,7 @@ export interface Host extends Addon {
   /** The same memory, for the fields that are ints. */
   readonly counts: Int32Array;
   readonly watch: Int32Array;
+  readonly next: Move;
   startKeeper(): number;
 }
 
@@ -73,7 +84,9 @@ function load(): Host {
     const address = must("mmap", call(SYS.mmap, 0, bytes, READ_WRITE, MAP_SHARED, fd));
     return [fd, view(address, bytes), address];
   };
-  const [[sharedFd, memory, sharedAt], [watchFd, watch]] = [share(SHARED.bytes), share(PAGE)];
+  const [[sharedFd, memory, sharedAt], [watchFd, watch, watchAt]] = [share(SHARED.bytes), share(PAGE)];
+  // It lies behind `struct watch`, where no program can reach it.
+  const [MOVE, FIELDS, REGISTERS] = [64, 8, 40];
   const shared = Buffer.from(memory);
   readFileSync(binary("clock.so")).copy(shared, SHARED.vdso);
   shared.writeUInt16LE(SYSCALL_INSTRUCTION, SHARED.instruction);
@@ -84,6 +97,12 @@ function load(): Host {
     clock: new Float64Array(memory),
     counts: new Int32Array(memory),
     watch: new Int32Array(watch),
+    next: {
+      address: watchAt + MOVE,
+      result: new Float64Array(watch, MOVE, 1),
+      fields: new Int32Array(watch, MOVE + FIELDS, 8),
+      registers: new Int32Array(watch, MOVE + REGISTERS, 2 * 27),
+    },
     startKeeper: () => must("vfork", start(text(binary("keeper")), sharedFd, watchFd)),
   };
 }

@@ -23,6 +23,14 @@ struct watch {
   enum { FINE, SPINS, SLEEPS } verdict;
 };
 
+// One move of a stopped thread: see `move` in addon.c.
+struct move {
+  double result;
+  int skips, request, tid, signal, whom, flags;
+  int found, status;  // from wait4
+  long registers[27];
+};
+
 struct time { long seconds, fraction; };
 
 static inline __attribute__((always_inline)) long call6(long number, long a, long b, long c, long d, long e, long f) {

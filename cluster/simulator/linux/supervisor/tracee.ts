@@ -15,7 +15,7 @@ import { must, SHARED, SYSCALL_INSTRUCTION, theHost } from "./host.ts";
 import { bringAlong } from "./processor.ts";
 import { SITE_BYTES, shortcutFor } from "./shortcuts.ts";
 
-const [POKETEXT, POKEUSER, CONT, GETREGS, SETREGS, DETACH, SYSCALL] = [4, 6, 7, 12, 13, 17, 24];
+const [POKETEXT, CONT, GETREGS, SETREGS, DETACH, SYSCALL] = [4, 7, 12, 13, 17, 24];
 const [SETOPTIONS, GETEVENTMSG, PEEKSIGINFO, GETSIGMASK, SETSIGMASK] = [
   0x4200, 0x4201, 0x4209, 0x420a, 0x420b,
 ];
@@ -36,6 +36,7 @@ const ARGUMENTS = [14, 13, RDX, 7, 9, 8];
 /** Positions in the structures of shared.h. */
 const [NOW, WALL_OFFSET, FREE_READS, SOCKET, EPOLL, LENGTH, BYTES] = [0, 1, 4, 5, 6, 7, 8];
 const [MOVES, PID, TID, VERDICT] = [0, 1, 2, 3];
+const [SKIPS, REQUEST, MOVED, SIGNAL, WHOM, FLAGS, FOUND, STATUS] = [0, 1, 2, 3, 4, 5, 6, 7];
 const SPINS = 1;
 const [CLONE_THREAD, AT_RANDOM, AT_SYSINFO_EHDR] = [0x1_0000, 25, 33];
 const [READS_PER_STOP, READ_COST] = [200, 200];
@@ -51,6 +52,12 @@ const leaders = new Set<number>();
 const early = new Map<number, number>();
 
 const isStop = (code: number): boolean => (code & 0xff) === 0x7f;
+
+/** Returns the result of ptrace, unless that is an error. */
+function traced(result: number): number {
+  if (result === -E.ESRCH) throw GONE;
+  return must("ptrace", result);
+}
 
 function get(registers: Int32Array, at: number): number {
   return (registers[2 * at + 1] as number) * 2 ** 32 + ((registers[2 * at] as number) >>> 0);
@@ -115,10 +122,6 @@ export class Tracee implements Task {
     if (!this.#isAtEntry) {
       if (this.number >= 0 || result !== undefined) set(registers, RAX, result ?? this.perform());
       this.#ptrace(SETREGS, 0, registers);
-    } else if (result !== undefined) {
-      // Linux skips the call. Two single registers cost less than all.
-      this.#ptrace(POKEUSER, 8 * ORIG_RAX, -1);
-      this.#ptrace(POKEUSER, 8 * RAX, result);
     }
     clock[NOW] = time.now;
     clock[WALL_OFFSET] = time.wallOffset;
@@ -127,7 +130,7 @@ export class Tracee implements Task {
     counts[EPOLL] = epoll;
     counts[LENGTH] = bytes.length;
     if (bytes.length > 0) this.#host.shared.set(bytes, 4 * BYTES);
-    this.#isAtEntry = this.#runToCall();
+    this.#isAtEntry = this.#runToCall(this.#isAtEntry ? result : undefined);
     time.now = clock[NOW];
     this.number = this.#isAtEntry ? get(registers, ORIG_RAX) : -1;
     return counts[LENGTH] !== bytes.length;
@@ -265,9 +268,7 @@ export class Tracee implements Task {
   }
 
   #ptrace(request: number, address: number | Buffer, data: number | bigint | ArrayBufferView): number {
-    const result = this.#host.call(SYS.ptrace, request, this.#living, address, data);
-    if (result === -E.ESRCH) throw GONE;
-    return must("ptrace", result);
+    return traced(this.#host.call(SYS.ptrace, request, this.#living, address, data));
   }
 
   #bytes(address: number, length: number): Buffer {
@@ -284,12 +285,15 @@ export class Tracee implements Task {
     if (code) this.patch(site, code);
   }
 
-  /** Signals reach the thread on the way. Returns false if it has stopped for reading the cycle counter too often. */
-  #runToCall(): boolean {
-    const { clock, counts } = this.#host;
-    for (let signal = 0; ; ) {
-      const code = this.#move(CONT, signal, false);
-      this.#ptrace(GETREGS, 0, this.#registers);
+  /**
+   * With a `result`, Linux skips the present call. Signals reach the thread on the way. Returns false if it has stopped
+   * for reading the cycle counter too often.
+   */
+  #runToCall(result: number | undefined): boolean {
+    const { clock, counts, next } = this.#host;
+    for (let signal = 0, instead = result; ; instead = undefined) {
+      const code = this.#move(CONT, signal, false, instead);
+      this.#registers.set(next.registers);
       if (code >> 16 === FILTERED) return true;
       signal = code >> 8;
       if (signal !== SIG.SIGSEGV) continue;
@@ -331,7 +335,7 @@ export class Tracee implements Task {
     }
     this.#isAtEntry = false;
     if (blocked !== undefined) this.blocked = blocked;
-    this.#ptrace(GETREGS, 0, changed);
+    changed.set(this.#host.next.registers);
     return get(changed, RAX);
   }
 
@@ -352,18 +356,31 @@ export class Tracee implements Task {
     this.patch(entry, code);
   }
 
-  /** Returns the wait status of its next stop. */
-  #move(request: number, signal: number, endsOthers: boolean): number {
-    const { watch } = this.#host;
+  /** Returns the wait status of its next stop, and leaves its registers in the host's `next`. */
+  #move(request: number, signal: number, endsOthers: boolean, result?: number): number {
+    const { watch, next, move } = this.#host;
+    const { fields } = next;
+    const collectsOthers = endsOthers || this.#tid === this.pid;
     this.#processor = bringAlong(this.#living, this.#processor);
     (watch[MOVES] as number)++;
     watch[VERDICT] = 0;
     watch[TID] = this.#tid;
     watch[PID] = this.pid;
+    next.result[0] = result ?? 0;
+    fields[SKIPS] = result === undefined ? 0 : 1;
+    fields[REQUEST] = request;
+    fields[MOVED] = this.#tid;
+    fields[SIGNAL] = signal;
+    fields[WHOM] = collectsOthers ? -1 : this.#tid;
+    fields[FLAGS] = collectsOthers ? OWN_TRACEES : ANY_KIND;
     let code: number;
     try {
-      this.#ptrace(request, 0, signal);
-      code = this.#wait(endsOthers || this.#tid === this.pid);
+      traced(move(next.address));
+      code = fields[STATUS] as number;
+      if (fields[FOUND] !== this.#tid || !isStop(code)) {
+        code = this.#wait(collectsOthers, this.#own(fields[FOUND] as number, code));
+        if (isStop(code)) this.#ptrace(GETREGS, 0, next.registers);
+      }
     } finally {
       watch[PID] = 0;
     }
@@ -373,25 +390,30 @@ export class Tracee implements Task {
   }
 
   /** Linux reports an exec, and the end of a first thread, only once the process's other threads are collected. */
-  #wait(collectsOthers: boolean): number {
+  #wait(collectsOthers: boolean, known?: number): number {
     const { call } = this.#host;
-    let code = early.get(this.#tid);
-    if (code !== undefined) early.delete(this.#tid);
+    let code = known ?? early.get(this.#tid);
+    early.delete(this.#tid);
     while (code === undefined) {
       const who = collectsOthers
         ? call(SYS.wait4, -1, status, OWN_TRACEES)
         : call(SYS.wait4, this.#tid, status, ANY_KIND);
-      if (who === -E.EINTR) continue;
-      const found = status[0] as number;
-      if (must("wait4", who) === this.pid && found >> 16 === EXECUTED) this.#tid = who;
-      if (who === this.#tid) code = found;
-      else if (isStop(found) || leaders.has(who)) early.set(who, found);
+      code = this.#own(who, status[0] as number);
     }
     if (!isStop(code)) {
       this.#end = code;
       leaders.delete(this.#tid);
     }
     return code;
+  }
+
+  /** Takes what wait4 has given. Returns the status if it is this thread's, and else keeps it for its own. */
+  #own(who: number, found: number): number | undefined {
+    if (who === -E.EINTR) return undefined;
+    if (must("wait4", who) === this.pid && found >> 16 === EXECUTED) this.#tid = who;
+    if (who === this.#tid) return found;
+    if (isStop(found) || leaders.has(who)) early.set(who, found);
+    return undefined;
   }
 
   #stuck(spins: boolean): MachineError {
