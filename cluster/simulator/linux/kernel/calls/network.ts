@@ -1,7 +1,7 @@
 /** Making and connecting sockets, and their options. */
 import { MICROSECOND } from "../../../../../core/runtime/runtime.ts";
 import { E, IN, ints, NOTHING, O_CLOEXEC, O_NONBLOCK, USER } from "../abi.ts";
-import { nameIfIgnored } from "../ignored.ts";
+import { HARMLESS_OPTIONS, nameIfIgnored } from "../ignored.ts";
 import { OPTION } from "../sockets/options.ts";
 import { AF_INET, AF_INET6, AF_UNIX, SOCK_DGRAM, SOCK_STREAM, Socket } from "../sockets/socket.ts";
 import { TcpSocket } from "../sockets/tcp.ts";
@@ -14,6 +14,8 @@ import { onFile, ready } from "./io.ts";
 const [TYPE_BITS, SHUT_RDWR] = [0xf, 2];
 const [IPPROTO_TCP, IPPROTO_UDP, IPPROTO_IPV6] = [6, 17, 41];
 const TCP_INFO_BYTES = 232;
+/** In seconds. */
+const LONGEST_KEEP_ALIVE = 32_767;
 
 export function onSocket(
   handler: (
@@ -70,10 +72,20 @@ function optionOf(
     return Buffer.concat([ints(socket.state)], TCP_INFO_BYTES);
   }
   if (level === IPPROTO_IPV6 && socket.family === AF_INET6) return ints(socket.option(key));
-  // The placeholder of an accepted socket has inherited nothing.
+  // The placeholder of an accepted socket has inherited nothing, and none is told of the usual options.
   const value = socket.options.get(key);
   if (value) thread.perform("setsockopt", fd, level, name, value, value.length);
   return undefined;
+}
+
+/** Whether Linux is sure to accept an int for a TCP socket, which saves asking it. */
+function isUsual(thread: Thread, level: number, name: number, address: number): boolean {
+  const key = name >= 0 && name < 1_000 ? 1_000 * level + name : undefined;
+  if (key === OPTION.reuseAddress || key === OPTION.keepAlive || key === HARMLESS_OPTIONS.TCP_NODELAY)
+    return true;
+  if (key !== OPTION.keepIdle && key !== OPTION.keepInterval) return false;
+  const seconds = thread.int(address);
+  return seconds >= 1 && seconds <= LONGEST_KEEP_ALIVE;
 }
 
 export const network: Handlers = {
@@ -123,9 +135,13 @@ export const network: Handlers = {
     return value ? writeName(thread, value.subarray(0, thread.int(length)), out, length) : PASS;
   }),
   setsockopt: onSocket((thread, socket, level, name, value, length) => {
-    const result = level === IPPROTO_IPV6 && socket.family === AF_INET6 ? 0 : thread.perform();
+    const key = 1_000 * level + name;
+    const isKnown =
+      (level === IPPROTO_IPV6 && socket.family === AF_INET6) ||
+      (socket instanceof TcpSocket && length === 4 && isUsual(thread, level, name, value));
+    const result = isKnown ? 0 : thread.perform();
     if (result < 0) return result;
-    const [key, bytes] = [1_000 * level + name, thread.read(value, length | 0)];
+    const bytes = thread.read(value, length | 0);
     const ignored = nameIfIgnored(key, bytes);
     if (ignored !== undefined) thread.kernel.ignored(ignored);
     if (bytes.length === 0) return 0;
