@@ -39,6 +39,9 @@ export type Handlers = { readonly [name in CallName]?: Handler };
 /** The signals that are ignored by default. */
 const HARMLESS = ["SIGCHLD", "SIGURG", "SIGWINCH", "SIGCONT", "SIGTSTP", "SIGTTIN", "SIGTTOU"] as const;
 
+/** Room for values that are decoded at once. */
+const [INT, TIME] = [Buffer.alloc(4), Buffer.alloc(16)];
+
 export class Thread {
   readonly kernel: Kernel;
   readonly process: Process;
@@ -105,8 +108,11 @@ export class Thread {
 
   read(address: number, length: number): Buffer {
     if (length < 0 || length >= 2 ** 31) fail(E.EINVAL);
-    const bytes = Buffer.allocUnsafe(length);
-    if (length > 0 && this.task.read(address, bytes) < length) fail(E.EFAULT);
+    return this.#fill(Buffer.allocUnsafe(length), address);
+  }
+
+  #fill(bytes: Buffer, address: number): Buffer {
+    if (bytes.length > 0 && this.task.read(address, bytes) < bytes.length) fail(E.EFAULT);
     return bytes;
   }
 
@@ -117,7 +123,7 @@ export class Thread {
   }
 
   int(address: number): number {
-    return this.read(address, 4).readInt32LE();
+    return this.#fill(INT, address).readInt32LE();
   }
 
   path(address: number): string {
@@ -134,7 +140,7 @@ export class Thread {
   /** A timespec, or with the unit MICROSECOND a timeval. A null pointer means for ever. */
   time(address: number, unit = 1, epoch = 0): Nanos {
     if (address === 0) return Infinity;
-    const bytes = this.read(address, 16);
+    const bytes = this.#fill(TIME, address);
     const seconds = longAt(bytes, 0);
     const fraction = longAt(bytes, 8);
     if (seconds < 0 || fraction < 0 || fraction >= SECOND) fail(E.EINVAL);

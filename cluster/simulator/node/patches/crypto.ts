@@ -2,7 +2,7 @@
 import crypto, { type KeyObject } from "node:crypto";
 import { MICROSECOND } from "../../../../core/runtime/runtime.ts";
 import { FIXED_KEYS, privateKeyOf } from "../crypto/keys.ts";
-import { type Inputs, intercept, interceptInput, type Method } from "../current.ts";
+import { current, type Inputs, intercept, interceptInput, type Method, wrap } from "../current.ts";
 import type { EventLoop } from "../event-loop.ts";
 
 /** What a job of the thread pool takes. */
@@ -25,9 +25,14 @@ export function patchCrypto(): void {
     "diffieHellman",
   ])
     pooled(name, name);
-  // Memory that was not initialised is a source of randomness too.
+  // Memory that was not initialised is a source of randomness too. Every message needs some, so this does without the
+  // arrays of `intercept` and the checks of Buffer's `fill`.
+  const { fill } = Uint8Array.prototype;
   for (const name of ["allocUnsafe", "allocUnsafeSlow"])
-    intercept(Buffer, name, (_, args, real) => (real.apply(Buffer, args) as Buffer).fill(0));
+    wrap(Buffer, name, (real) => (size, alignment) => {
+      const bytes = real.call(Buffer, size, alignment) as Buffer;
+      return current.loop === undefined ? bytes : fill.call(bytes, 0);
+    });
 }
 
 /** With a callback, `name` does the work of its synchronous twin, and the callback follows as an event. */

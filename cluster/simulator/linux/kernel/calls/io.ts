@@ -56,6 +56,12 @@ function slice(spans: readonly Span[], from: number, length: number): Span[] {
   return found;
 }
 
+function gather(thread: Thread, spans: readonly Span[]): Buffer {
+  const first = spans[0];
+  if (first !== undefined && spans.length === 1) return thread.read(first[0], first[1]);
+  return Buffer.concat(spans.map((span) => thread.read(span[0], span[1])));
+}
+
 /** A handler for calls whose first argument is a simulated file. */
 export function onFile(
   handler: (
@@ -128,10 +134,10 @@ export function* send(
   let done = 0;
   try {
     for (;;) {
-      const parts = Buffer.isBuffer(source)
-        ? [source.subarray(done)]
-        : slice(source, done, PIECE).map((span) => thread.read(span[0], span[1]));
-      const taken = file.write(parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts), envelope);
+      const bytes = Buffer.isBuffer(source)
+        ? source.subarray(done)
+        : gather(thread, slice(source, done, PIECE));
+      const taken = file.write(bytes, envelope);
       done += taken ?? 0;
       if (taken !== undefined && done >= length) return done;
       if (taken === undefined && !(yield* ready(thread, file, OUT, flags))) return done || -E.EAGAIN;

@@ -52,10 +52,14 @@ function* epollWait(
   if ((most | 0) <= 0) return -E.EINVAL;
   const epoll = epollAt(thread, fd);
   thread.process.likelyEpoll = fd | 0;
-  if (timeout > 0) yield* awaitAny(thread, () => epoll.poll(thread) !== 0, timeout, mask);
-  if (epoll.poll(thread) === 0) return 0;
+  const until = (): boolean => epoll.poll(thread) !== 0;
+  if (timeout > 0 && !until())
+    yield { until, deadline: thread.kernel.now + timeout, interrupt: E.EINTR, mask };
+  if (!until()) return 0;
   const events = epoll.collect(thread, most | 0);
-  return thread.write(out, Buffer.concat(events)) + events.length;
+  return (
+    thread.write(out, events.length === 1 ? (events[0] as Buffer) : Buffer.concat(events)) + events.length
+  );
 }
 
 function* poll(thread: Thread, address: number, count: number, timeout: Nanos, mask: number): Blocking {
