@@ -1,6 +1,7 @@
 /**
- * What three real etcd members cost in the simulator: `npm run bench -- linux FIGURE [COUNT]`.
+ * What three real etcd members cost in the simulator: `npm run bench -- linux FIGURE [COUNT] [CHECKOUT]`.
  * Figures: speed (virtual seconds per CPU-second), trials (an hour, beside processes), memory (over many trials).
+ * The figure warm plays COUNT warm trials, with faults and without, by turns with the built CHECKOUT if there is one.
  * The figure preload compares PostgreSQL and Redis in lock-step and as Linux programs.
  */
 import { readdirSync, readFileSync } from "node:fs";
@@ -8,6 +9,7 @@ import { cpuClock, realNow, threadCpu } from "../cluster/cpu-time.ts";
 import type { PlanInput } from "../core/plan.ts";
 import { builtins } from "../src/registry.ts";
 import { runInMemory } from "../src/run/stored-run.ts";
+import { compare } from "./side-by-side.ts";
 
 const ETCD: PlanInput = {
   system: "etcd",
@@ -39,6 +41,16 @@ async function speed(seconds = 60): Promise<void> {
     console.log(
       `${name}: ${(virtual / used()).toFixed(1)} virtual seconds per CPU-second, ${share.toFixed(0)} % of it in etcd`,
     );
+  }
+}
+
+async function warm(turns = 5, against?: string): Promise<void> {
+  for (const [name, plan] of [
+    ["kills and partitions", TRIAL],
+    ["no faults", { duration: TRIAL.duration }],
+  ] as const) {
+    const plans = (turn: number): PlanInput[] => [{ ...ETCD, ...plan, seed: turn + 1 }];
+    await compare({ name, plans, warmUp: 3, turns, withServers: true }, against);
   }
 }
 
@@ -100,7 +112,7 @@ async function preload(count = 5): Promise<void> {
   }
 }
 
-const figures = { speed, trials, memory, preload };
-const [name = "", count] = process.argv.slice(2);
+const figures = { speed, warm, trials, memory, preload };
+const [name = "", count, against] = process.argv.slice(2);
 if (!Object.hasOwn(figures, name)) throw new Error(`name a figure: ${Object.keys(figures).join(", ")}`);
-await figures[name as keyof typeof figures](count === undefined ? undefined : Number(count));
+await figures[name as keyof typeof figures](count === undefined ? undefined : Number(count), against);

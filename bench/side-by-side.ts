@@ -16,6 +16,8 @@ export interface Case {
   /** Turns before those that count. */
   readonly warmUp: number;
   readonly turns: number;
+  /** Whether the CPU time of real servers counts too. */
+  readonly withServers?: boolean;
 }
 
 function reply<T>(child: ChildProcess): Promise<T> {
@@ -42,6 +44,7 @@ async function play(children: ChildProcess[], { plans }: Case, from: number, to:
 /** Prints the figures of this build, and those of the built checkout `against`. */
 export async function compare(measured: Case, against: string | undefined): Promise<void> {
   const { name, system, warmUp, turns } = measured;
+  const cpu = measured.withServers ? "allCpuSeconds" : "cpuSeconds";
   const builds = new Map([["this build", new URL("../src/", import.meta.url)]]);
   if (against !== undefined) builds.set(against, pathToFileURL(`${resolve(against, "dist/src")}/`));
   const children = [...builds.values()].map(({ href }) =>
@@ -53,12 +56,11 @@ export async function compare(measured: Case, against: string | undefined): Prom
   for (const child of children) child.disconnect();
   const [own = 0, other] = [...builds.keys()].map((build, i) => {
     const [before, after] = [warm[i], last[i]] as [Totals, Totals];
-    const rate = (of: keyof Totals): number =>
-      (after[of] - before[of]) / (after.cpuSeconds - before.cpuSeconds);
+    const rate = (of: keyof Totals): number => (after[of] - before[of]) / (after[cpu] - before[cpu]);
     console.log(
       `${name}, ${build}: per CPU-second ${rate("operations").toFixed(0)} operations, ${rate("events").toFixed(0)} events, ` +
-        `${rate("virtualSeconds").toFixed(0)} virtual seconds, ${rate("runs").toFixed(2)} runs; ` +
-        `${after.peakMegabytes.toFixed(0)} MB at most; warm-up ${before.cpuSeconds.toFixed(1)} CPU-s`,
+        `${rate("virtualSeconds").toFixed(measured.withServers ? 2 : 0)} virtual seconds, ${rate("runs").toFixed(2)} runs; ` +
+        `${after.peakMegabytes.toFixed(0)} MB at most; warm-up ${before[cpu].toFixed(1)} CPU-s`,
     );
     return rate("operations");
   });
