@@ -1,5 +1,6 @@
 /** Looks for a serial run that explains a case, and makes as few runs as it can. */
 import { type Attempts, type Case, type Course, type Intended, RESTART, type Step } from "../../core/case.ts";
+import type { Anomaly } from "../../core/checker.ts";
 import type { Json } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { Omission } from "../../core/scope.ts";
@@ -17,6 +18,7 @@ export interface Specification {
   readonly operations: readonly Listed[];
   readonly intended: Intended;
   readonly run: Run;
+  readonly isKnown?: ((anomaly: Anomaly) => boolean) | undefined;
 }
 
 /** What the outcome of an operation demands of a serial run. */
@@ -46,6 +48,7 @@ export class Search {
   readonly #candidates = new Map<string, Candidate>();
   #demands: readonly Demand[];
   #waivesTraces = false;
+  #isExplained: Promise<boolean> | undefined;
 
   constructor(given: Case, course: Course, specification: Specification) {
     this.case = given;
@@ -60,9 +63,13 @@ export class Search {
     this.#repetitions = new Repetitions(this.comparison, specification.run, lateMs + (given.rereadMs ?? 0));
   }
 
-  /** The comparison with a serial run that agrees, or else with the nearest. */
-  async outcome(): Promise<Outcome> {
-    await this.#search();
+  /**
+   * The comparison with a serial run that agrees, or else with the nearest. Unless it `isThorough`, one other seed must
+   * do, since each needs a boot of its own.
+   */
+  async outcome(isThorough: boolean): Promise<Outcome> {
+    this.#isExplained ??= this.#search();
+    if (!(await this.#isExplained) && isThorough) await this.#vary();
     return this.outcomeWith(this.specification.intended);
   }
 
@@ -119,19 +126,23 @@ export class Search {
     return this.#demands[step]?.isApplied === true;
   }
 
-  async #search(): Promise<void> {
+  async #search(): Promise<boolean> {
     const repetitions = this.#repetitions;
     const plain = (steps: readonly Step[]): Case[] => [this.#plain(steps)];
     // Runs on one replica and without long waits explain nearly every case, and many cases share them.
-    if (await this.#tries(plain)) return;
+    if (await this.#tries(plain)) return true;
     const [fullest] = [...this.#candidates.values()] as [Candidate];
     await repetitions.reseed(fullest);
-    if (this.#agrees()) return;
+    if (this.#agrees()) return true;
     this.#waivesTraces = true;
     await this.#readDisclaimers();
-    if ((await this.#tries(plain)) || this.#agrees()) return;
-    if (this.#hasNumbers() && (await repetitions.skip(fullest)) && this.#agrees()) return;
-    if (await this.#tries((steps) => this.#faithful(steps))) return;
+    if ((await this.#tries(plain)) || this.#agrees()) return true;
+    if (this.#hasNumbers() && (await repetitions.skip(fullest)) && this.#agrees()) return true;
+    return this.#tries((steps) => this.#faithful(steps));
+  }
+
+  async #vary(): Promise<void> {
+    const repetitions = this.#repetitions;
     // What is learned may make another run the nearest.
     for (const studied = new Set<Candidate>(); ; ) {
       const { candidate } = this.ranked()[0] as Ranked;

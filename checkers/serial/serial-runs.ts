@@ -30,11 +30,17 @@ export async function checkAgainstSerialRuns(
   specification: Specification,
 ): Promise<Verdict> {
   const search = new Search(given, course, specification);
-  const { mismatches, checked, notCompared: all } = await search.outcome();
+  const { isKnown } = specification;
+  const quick = isKnown && (await verdictOf(search, false));
+  return quick?.anomalies.every((each) => isKnown?.(each)) ? quick : verdictOf(search, true);
+}
+
+async function verdictOf(search: Search, isThorough: boolean): Promise<Verdict> {
+  const { mismatches, checked, notCompared: all } = await search.outcome(isThorough);
   const notCompared = [...new Map(all.map((each) => [JSON.stringify(each), each])).values()];
   const verdict = { checker: SERIAL, checked, notCompared, anomalies: [] };
   if (mismatches.length > 0) {
-    const anomaly = await anomalyOf(search, mismatches);
+    const anomaly = await anomalyOf(search, mismatches, isThorough);
     return { ...verdict, validity: "invalid", reason: anomaly.explanation, anomalies: [anomaly] };
   }
   return checked > 0
@@ -47,7 +53,11 @@ export function comparedNothing({ checker, validity, notCompared }: Verdict): bo
   return checker === SERIAL && validity === "unknown" && notCompared !== undefined;
 }
 
-async function anomalyOf(search: Search, mismatches: readonly Mismatch[]): Promise<Anomaly> {
+async function anomalyOf(
+  search: Search,
+  mismatches: readonly Mismatch[],
+  isThorough: boolean,
+): Promise<Anomaly> {
   const first = firstOf(mismatches);
   const { completion, part } = first.result;
   const others = search
@@ -62,7 +72,7 @@ async function anomalyOf(search: Search, mismatches: readonly Mismatch[]): Promi
   const { during, after, reads } = search.actual.course;
   const shown = [...after, ...reads.flat()].flat().filter((each) => each.completion === completion);
   const own = await diagnosisOf(search, mismatches);
-  const { name, explanation, functions, symptoms } = (await withoutPartner(search, own)) ?? own;
+  const { name, explanation, functions, symptoms } = (await withoutPartner(search, own, isThorough)) ?? own;
   return {
     name,
     guarantee: "serial equivalence",
@@ -92,7 +102,11 @@ function firstOf(mismatches: readonly Mismatch[]): Mismatch {
 }
 
 /** The diagnosis of the first operation alone, if the faults do the same to it without the second. */
-async function withoutPartner(search: Search, { symptoms }: Diagnosis): Promise<Diagnosis | undefined> {
+async function withoutPartner(
+  search: Search,
+  { symptoms }: Diagnosis,
+  isThorough: boolean,
+): Promise<Diagnosis | undefined> {
   const { case: given, specification } = search;
   if (search.actual.order.length < 2 || given.faults.length === 0) return undefined;
   const single = { ...given, during: given.during.slice(0, 1), compare: false };
@@ -101,7 +115,7 @@ async function withoutPartner(search: Search, { symptoms }: Diagnosis): Promise<
     (course) => new Search(single, course, specification),
     () => undefined,
   );
-  const { mismatches = [] } = (await alone?.outcome().catch(() => undefined)) ?? {};
+  const { mismatches = [] } = (await alone?.outcome(isThorough).catch(() => undefined)) ?? {};
   if (alone === undefined || mismatches.length === 0) return undefined;
   const diagnosis = await diagnosisOf(alone, mismatches);
   return symptoms.every((each) => diagnosis.symptoms.includes(each)) ? diagnosis : undefined;

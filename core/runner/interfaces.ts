@@ -1,7 +1,7 @@
 /** What a run takes, and what it gives. */
 import type { FileOperation } from "../call-site.ts";
 import type { Course } from "../case.ts";
-import type { Checker, Verdict } from "../checker.ts";
+import type { Anomaly, Checker, Verdict } from "../checker.ts";
 import type { Coverage } from "../coverage.ts";
 import type { Fault } from "../fault.ts";
 import type { History } from "../history/history.ts";
@@ -45,13 +45,21 @@ export interface Test<Api> {
    */
   variant?(plan: Plan): Pick<Test<Api>, "plan" | "faults" | "checkers">;
   /**
+   * How many numbers the sequences of its databases skip after `setup`, by `skip`.
+   *
+   * @hidden
+   */
+  readonly skipped?: number;
+  /** @hidden */
+  skip?(api: Api, numbers: number): Promise<void>;
+  /**
    * Compares a case with serial runs, once its own cluster has stopped.
    *
    * @hidden
    */
   compare?(
     finished: Run & { readonly course: Course },
-    sink: Pick<Sink, "signal" | "snapshots">,
+    sink: Pick<Sink, "signal" | "snapshots" | "isKnown">,
   ): Promise<Verdict>;
 }
 
@@ -79,6 +87,12 @@ export interface Sink {
    * @hidden
    */
   readonly snapshots?: Snapshots | undefined;
+  /**
+   * Whether another case has shown this difference from serial runs, and it has outlasted all their repetitions.
+   *
+   * @hidden
+   */
+  readonly isKnown?: ((anomaly: Anomaly) => boolean) | undefined;
   /** Called when all events are recorded and checking begins, which may take long without a pause. */
   onChecking?(): void;
   /** @deprecated Use `onChecking`. */

@@ -188,7 +188,8 @@ export class Recording<Api> {
     const first = this.#nodes[0] as NodeId;
     if (workload.setup !== undefined) await this.#setUp(workload.setup.bind(workload, cluster.api(first)));
     const own = branch?.() ?? this;
-    const { plan, faults } = own.#test;
+    const { plan, faults, skipped, skip } = own.#test;
+    if (skipped) await skip?.(cluster.api(first), skipped);
     own.#enter("load");
     if (own.#player !== undefined) {
       own.course = await own.#player.play();

@@ -38,16 +38,27 @@ let gc: (() => void) | undefined;
 
 /** Collects garbage if the heap has grown much. V8 alone would let dead guests pile up to four times the live heap. */
 export function trimHeap(): void {
-  // Buffers are freed only some time after a collection, and young objects need none.
-  const used = (): number =>
-    getHeapSpaceStatistics()
-      .filter(({ space_name: name }) => !name.startsWith("new_"))
-      .reduce((sum, space) => sum + space.space_used_size, 0);
-  survived ||= used();
-  if (used() < Math.max(SMALL, survived * (1 + GROWTH.share), survived + GROWTH.bytes)) return;
+  survived ||= usedByOld();
+  if (usedByOld() >= Math.max(SMALL, survived * (1 + GROWTH.share), survived + GROWTH.bytes)) settleHeap();
+}
+
+/** Collects garbage. From now on, only the hottest code is optimized. */
+export function settleHeap(): void {
   collect();
   setFlagsFromString(OPTIMIZE_LATE);
-  survived = used();
+  survived = usedByOld();
+}
+
+/** Without its optimizer, V8 still uses what that has compiled so far. */
+export function useOptimizer(isUsed: boolean): void {
+  setFlagsFromString(isUsed ? "--opt" : "--no-opt");
+}
+
+/** Buffers are freed only some time after a collection, and young objects need none. */
+function usedByOld(): number {
+  return getHeapSpaceStatistics()
+    .filter(({ space_name: name }) => !name.startsWith("new_"))
+    .reduce((sum, space) => sum + space.space_used_size, 0);
 }
 
 function collect(): void {

@@ -36,16 +36,15 @@ export function withSerialRuns(
   const given = plan.exploredCase;
   if (given === undefined) return test;
   requireCase(given, plan);
-  if (!given.compare) return test;
+  if (!given.compare) return { ...test, skip };
   const courses = known.get(registry) ?? new Map<string, Known>();
   known.set(registry, courses);
   const courseOf = async (serial: Plan, skipped: number, { signal, snapshots }: Making): Promise<Course> => {
     const key = JSON.stringify([serial, skipped]);
     let found = courses.get(key);
     if (found === undefined || (found.isBranch && snapshots === undefined)) {
-      // A snapshot has only the `setup` that follows from the plan.
-      const sink = { record() {}, messages: false, signal, snapshots: skipped === 0 ? snapshots : undefined };
-      const { course, result, isBranch } = await run(skipping(await testFor(serial), skipped), sink);
+      const sink = { record() {}, messages: false, signal, snapshots };
+      const { course, result, isBranch } = await run({ ...(await testFor(serial)), skipped }, sink);
       found = { course: course ?? result.summary, isBranch };
     }
     courses.delete(key);
@@ -57,10 +56,12 @@ export function withSerialRuns(
   };
   return {
     ...test,
+    skip,
     compare: ({ course, operations = [] }, making) =>
       checkAgainstSerialRuns(given, course, {
         operations,
         intended: workload.exploring?.().intended ?? {},
+        isKnown: making.isKnown,
         run: (serial, conditions = {}) =>
           courseOf(planUnder(plan, serial, conditions), conditions.skipped ?? 0, making),
       }).catch((error: unknown) => {
@@ -85,17 +86,9 @@ function planUnder(plan: Plan, given: Case, { reseed = 0, laterMs, slowerMs = 0 
   };
 }
 
-/** After its setup, the sequences of its databases skip so many numbers. */
-function skipping(test: Test<unknown>, numbers: number): Test<unknown> {
-  if (numbers === 0) return test;
-  const { workload } = test;
-  const setup = workload.setup?.bind(workload);
-  workload.setup = async (api) => {
-    await setup?.(api);
-    for (const service of Object.values((api as Partial<ServiceContext>).services ?? {}))
-      await skipSequences(service, numbers);
-  };
-  return test;
+async function skip(api: unknown, numbers: number): Promise<void> {
+  for (const service of Object.values((api as Partial<ServiceContext>).services ?? {}))
+    await skipSequences(service, numbers);
 }
 
 function requireCase(given: Case, plan: Plan): void {

@@ -1,5 +1,5 @@
 /** The cases of one workload: each event at each call of each of its scenes. */
-import { type CallFault, Case, EFFECTS, type Step } from "../../../core/case.ts";
+import { BACKGROUND, type CallFault, Case, EFFECTS, type Step } from "../../../core/case.ts";
 import { kindOfCall } from "../../../core/wire/remote-calls.ts";
 import {
   at,
@@ -85,6 +85,8 @@ export class Cases {
   readonly slow = new Set<Operation>();
   readonly #rules: Rules;
   readonly #seen = new Set<string>();
+  /** For a way through the code and its slow polls: whether reads stay the same over them, or who waits to learn that. */
+  readonly #steady = new Map<string, boolean | ((isSteady: boolean) => void)[]>();
 
   constructor(survey: Survey, rules: Rules) {
     this.survey = survey;
@@ -139,9 +141,50 @@ export class Cases {
           settleMs: depth === 0 ? LONG_MS : this.#patienceFor([choice]),
           compare: false,
         }),
-      learn,
+      learn: (profile) =>
+        profile.unpolled && !seeksLimit ? this.#weighPolls(draft, profile, learn) : learn(profile),
       isNeeded,
     });
+  }
+
+  /**
+   * A poll that sees the new state may refresh a copy that reads return, or only compute statistics. So one run reads
+   * before and after it. If nothing changes, the poll is background work, and no case of the operation waits for it.
+   */
+  #weighPolls(draft: Draft, profile: Profile, learn: (profile: Profile) => void): void {
+    const { prefix, choice } = draft;
+    const { f } = choice.operation;
+    const { calls, paths, lagMs, unpolled = profile } = profile;
+    const polls = [...new Set(calls.slice(unpolled.calls.length).map(kindOfCall))].sort();
+    const key = JSON.stringify([f, choice.variant > 0, paths[0], polls]);
+    const proceed = (isSteady: boolean): void =>
+      learn(isSteady ? { ...profile, calls: unpolled.calls, lagMs: unpolled.lagMs } : profile);
+    const known = this.#steady.get(key);
+    if (typeof known === "boolean") proceed(known);
+    else if (known !== undefined) known.push(proceed);
+    else {
+      const waiting = [proceed];
+      this.#steady.set(key, waiting);
+      this.#rules.add({
+        f,
+        rank: 0,
+        build: () =>
+          Case.parse({
+            before: this.#before(draft),
+            during: [stepOf(choice, prefix.length)],
+            after: [{ f: BACKGROUND, value: Math.min(lagMs, LONG_MS) }],
+            reads: this.#readsAfter([...prefix, choice], prefix.length),
+            gapMs: this.#gapOf(prefix),
+            settleMs: gapAfter(unpolled.lagMs),
+            rereadMs: 0,
+            compare: false,
+          }),
+        learn: ({ isSteady = false }) => {
+          this.#steady.set(key, isSteady);
+          for (const each of waiting) each(isSteady);
+        },
+      });
+    }
   }
 
   #addCases(scene: Scene): void {
@@ -367,17 +410,9 @@ export class Cases {
     ];
   }
 
-  /** Rounded up to a power of two, so that cases share their serial runs. */
   #gapOf(choices: readonly Choice[]): number {
-    const lag = Math.max(
-      0,
-      ...choices
-        .flatMap(({ operation }) => this.scenes.get(operation) ?? [])
-        .map(({ profile }) => profile.lagMs),
-    );
-    let gap = LEAST_GAP_MS;
-    while (gap < LEAST_GAP_MS + lag) gap *= 2;
-    return Math.min(gap, LONG_MS);
+    const scenes = choices.flatMap(({ operation }) => this.scenes.get(operation) ?? []);
+    return gapAfter(Math.max(0, ...scenes.map(({ profile }) => profile.lagMs)));
   }
 
   #holdOf(choices: readonly Choice[]): number {
@@ -391,6 +426,13 @@ export class Cases {
   #pollsPerMs(): number {
     return Object.values(this.survey.idle).reduce((sum, period) => sum + 1 / Math.max(1, period), 0);
   }
+}
+
+/** Rounded up to a power of two, so that cases share their serial runs. */
+function gapAfter(lagMs: number): number {
+  let gap = LEAST_GAP_MS;
+  while (gap < LEAST_GAP_MS + lagMs) gap *= 2;
+  return Math.min(gap, LONG_MS);
 }
 
 /** Events of one rank take turns with those of other operations, so that one with many calls does not hold them up. */

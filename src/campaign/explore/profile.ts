@@ -1,6 +1,6 @@
 /** Learns from the wire which calls an operation makes, also later through a worker. */
 import { lastOf, resultOf } from "../../../checkers/serial/results.ts";
-import { leavesOf } from "../../../checkers/serial/values.ts";
+import { isSame, leavesOf } from "../../../checkers/serial/values.ts";
 import type { Attempts, CallFault, Course, LoggedCall } from "../../../core/case.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import { CLIENTS } from "../../../core/regions.ts";
@@ -36,6 +36,10 @@ export interface Profile {
   readonly requests: readonly Call[];
   /** How long after the response its last call may end; 0 if all ended before. */
   readonly lagMs: number;
+  /** What holds if its last calls are left out, which are slow polls that only read the new state. */
+  readonly unpolled?: Pick<Profile, "calls" | "lagMs">;
+  /** Whether the run has two rounds of reads, with the same results. */
+  readonly isSteady?: true;
   /** The way through the code of the operation, and of each one `after` it. */
   readonly paths: readonly string[];
   /** An item for each word of its calls that changes with every repetition, as a counter does. */
@@ -66,6 +70,8 @@ export const MOST_OF_A_KIND = 3;
 const MOST_WORDS = 6;
 /** A value counts as changing if so many repetitions in a row differ in it. */
 const COMPARED = 3;
+/** It costs less to wait for a quicker poll than to find out whether that matters. */
+const SLOW_POLL_MS = 10_000;
 const READS =
   /^(?:(?:select|show|begin|start transaction|rollback|savepoint)\b(?!.*(?:advisory|nextval|notify))|(?:[HM]?GET|HMGET|HGETALL|HEAD|H?EXISTS|P?TTL|[LXZ](?:REV)?RANGE\w*|[HLX]LEN|LINDEX|[SZ]CARD|ZSCORE|SMEMBERS|SISMEMBER|KEYS|[HSZ]?SCAN|(?:UN)?WATCH|MULTI)\b|KV\/Range)/i;
 export const ENDS_TRANSACTION = /^(?:commit|end|exec)\b/i;
@@ -102,14 +108,22 @@ export function profileOf(course: Course, idle: Idle): Profile {
   const own = made.filter((each) => !setup.includes(each) && !isReplication(each));
   const kinds = [...groupBy(own, ({ first }) => kindOfCall(first)).values()];
   const kept = own.filter((each) => kinds.some((same) => same.slice(0, MOST_OF_A_KIND).includes(each)));
-  // A poll that returns the new state goes on for ever, and is no work of the operation.
-  const late = [...groupBy(own, signatureOf).values()]
-    .flatMap((same) => (same.length > MOST_OF_A_KIND ? same.slice(0, 1) : same))
-    .filter((each) => endOf(each) > completion.time);
-  const lags = late.map((each) => (endOf(each) - completion.time) / MILLISECOND + periodOf(each, idle));
+  const workOf = (some: readonly Exchange[]): Pick<Profile, "calls" | "lagMs"> => ({
+    calls: kept.filter((each) => some.includes(each)).map((each) => callOf(each, kept, completion.time)),
+    lagMs: lagOf(some, completion.time, idle),
+  });
+  const isPoll = (each: Exchange): boolean =>
+    endOf(each) > completion.time && !mayWrite(each.first) && periodOf(each, idle) > 0;
+  const [whole, unpolled] = [
+    workOf(own),
+    workOf(own.slice(0, own.findLastIndex((each) => !isPoll(each)) + 1)),
+  ];
+  const [early, late] = course.reads.map((round) => round.map((each) => resultOf(lastOf(each))));
   const words = wordsIn(course);
   return {
-    calls: kept.map((each) => callOf(each, kept, completion.time)),
+    ...whole,
+    ...(whole.lagMs - unpolled.lagMs >= SLOW_POLL_MS && { unpolled }),
+    ...(early && late && isSame(early, late) && { isSteady: true }),
     skipped: {
       loop: kindsOf(own.filter((each) => !kept.includes(each))),
       setup: kindsOf(setup),
@@ -126,11 +140,20 @@ export function profileOf(course: Course, idle: Idle): Profile {
     requests: window
       .filter((each) => each.first.from === CLIENTS && isWithin(each, attempts))
       .map((each) => callOf(each, [], completion.time)),
-    lagMs: Math.ceil(Math.max(0, ...lags)),
     paths: [attempts, ...after].map((step, i) => pathOf(step, exchanges, idle, words[i] ?? [])),
     changing: changingIn(after.slice(0, COMPARED).map((step) => exchangesOf(step, exchanges, idle))),
     error: completion.type === "ok" ? undefined : completion.error,
   };
+}
+
+function lagOf(own: readonly Exchange[], responded: number, idle: Idle): number {
+  // A poll that returns the new state goes on for ever, and is no work of the operation.
+  const late = [...groupBy(own, signatureOf).values()]
+    .flatMap((same) => (same.length > MOST_OF_A_KIND ? same.slice(0, 1) : same))
+    .filter((each) => endOf(each) > responded);
+  return Math.ceil(
+    Math.max(0, ...late.map((each) => (endOf(each) - responded) / MILLISECOND + periodOf(each, idle))),
+  );
 }
 
 export function exchangesIn(calls: readonly LoggedCall[]): Exchange[] {

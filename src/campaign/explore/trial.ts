@@ -1,15 +1,17 @@
 /** One case: a plan in, JSON out. */
 
 import { z } from "zod";
+import { detailOf } from "../../../checkers/details.ts";
 import { comparedNothing, SERIAL } from "../../../checkers/serial/serial-runs.ts";
 import { entryOf } from "../../../cluster/services/services.ts";
 import { AT_CALL, Case, type Course, isOutside } from "../../../core/case.ts";
+import type { Anomaly } from "../../../core/checker.ts";
 import { MALFUNCTIONS, type Malfunction } from "../../../core/error-kinds.ts";
 import type { Plan, PlanInput } from "../../../core/plan.ts";
 import { hitsOf } from "../../../core/result.ts";
 import type { Run, Test } from "../../../core/runner/run.ts";
 import { locationOf } from "../../findings/sightings.ts";
-import { kindOf } from "../../findings/violation.ts";
+import { kindOf, signatureOf } from "../../findings/violation.ts";
 import { resolveNames } from "../../run/assemble.ts";
 import { snapshotsOf } from "../../run/branching/snapshots.ts";
 import { notRepeated } from "../../run/repeatability.ts";
@@ -116,7 +118,11 @@ async function runCase(task: CaseTask, context: TrialContext): Promise<CaseObser
   const given = plan.exploredCase as Case;
   // A survey asks the workload itself, which only a run from the start sets up in this thread.
   const snapshots = task.mayBranch && given.during.length > 0 ? snapshotsOf(context.project) : undefined;
-  const run = await play(plan, { ...context, snapshots });
+  const isKnown =
+    task.known.length === 0
+      ? undefined
+      : (anomaly: Anomaly) => task.known.includes(kindOfDifference(anomaly));
+  const run = await play(plan, { ...context, snapshots, isKnown });
   const { test } = run;
   const longer = longerWaits(given, run, test, task.idle);
   if (longer)
@@ -138,9 +144,13 @@ async function runCase(task: CaseTask, context: TrialContext): Promise<CaseObser
     return { ...seen, ...(await report()) };
   if (snapshots === undefined || !snapshots.isUsedBy(plan, run)) return kept(task, seen, run, context);
   // A new finding is replayed from the start, and so are its serial runs.
-  const replay = snapshots.confirmed(run, await play(plan, context));
+  const replay = snapshots.confirmed(run, await play(plan, { ...context, isKnown }));
   if (!snapshots.isDoubted) return kept(task, seen, replay, context);
   return { ...(await runCase({ ...task, mayBranch: false }, context)), branching: "differs" };
+}
+
+function kindOfDifference({ name, facts }: Anomaly): string {
+  return kindOf({ signature: signatureOf({ checker: SERIAL, anomaly: name }), detail: detailOf(facts) });
 }
 
 /** Stores a case with a new violation. */

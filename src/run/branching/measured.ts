@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { threadCpu } from "../../../cluster/cpu-time.ts";
 import type { Run, Sink, Test } from "../../../core/runner/run.ts";
-import type { Branch } from "./messages.ts";
+import { type Branch, branchOf } from "./messages.ts";
 
 export type Running = (sink: Sink) => Promise<Run>;
 
@@ -30,12 +30,8 @@ export function digestOf({ result: { traceHash, counts, faults, verdicts }, hist
     .digest("hex");
 }
 
-export function referenceOf(
-  { plan, omissions, remarks }: Test<unknown>,
-  { run, ...cost }: Measured,
-): Reference {
-  const branch = { plan, ...(omissions && { omissions }), ...(remarks && { remarks }) };
-  return { ...cost, branch, validity: run.result.validity, digest: digestOf(run) };
+export function referenceOf(test: Test<unknown>, { run, ...cost }: Measured): Reference {
+  return { ...cost, branch: branchOf(test), validity: run.result.validity, digest: digestOf(run) };
 }
 
 /** A sink with which a run has as many rounds as an earlier one. */

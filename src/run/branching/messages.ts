@@ -16,7 +16,11 @@ export interface Trunk {
 }
 
 /** Each further request: the data of a test with the same boot. */
-export type Branch = Pick<Test<unknown>, "plan" | "omissions" | "remarks">;
+export type Branch = Pick<Test<unknown>, "plan" | "omissions" | "remarks" | "skipped">;
+
+export function branchOf({ plan, omissions, remarks, skipped }: Branch): Branch {
+  return { plan, ...(omissions && { omissions }), ...(remarks && { remarks }), ...(skipped && { skipped }) };
+}
 
 export interface Reply {
   /** Those since the last reply, each with the CPU-seconds that the branch had used until then. */

@@ -16,11 +16,18 @@ import { AT_CALL } from "../../../core/case.ts";
 import type { Op } from "../../../core/history/op.ts";
 import type { SavedPrograms, Stage } from "../../../core/place.ts";
 import { type Branching, fromStart, needsOf, type Run, type Test } from "../../../core/runner/run.ts";
+import { useOptimizer } from "../../../core/runtime/heap.ts";
 import { Secrets } from "../../../core/secrets/secrets.ts";
 import { loadProject } from "../../project/load.ts";
 import { freshTest, resolveNames } from "../assemble.ts";
 import { runMasked } from "../masked-run.ts";
 import { type Branch, CHANNEL, decoded, encoded, HEADER, type Reply, type Trunk } from "./messages.ts";
+
+const REHEARSALS = 3;
+/** What V8 optimizes is lost with its branch, so that pays only after so many CPU-seconds. */
+const LONG_BRANCH = 0.5;
+/** The thread of a queue's worker outlives its campaigns, and must not hold their memory. */
+const IDLE_MS = 300_000;
 
 /** Closing a run whose programs are half restored would wait for ever. */
 function end(reason: unknown): never {
@@ -66,18 +73,23 @@ class Branches implements Branching<unknown> {
     return outside(() => {
       const programs = stage.save?.() ?? end("its backend has no snapshots");
       this.#programs = programs;
+      // A restore changes nothing yet, and its code is compiled for all branches.
+      for (let i = 0; i < REHEARSALS; i++) programs.restore();
+      useOptimizer(false);
       saveProcess();
       // Each branch begins here.
       programs.restore();
-      const { plan, omissions = {}, remarks = [] } = receive<Branch>();
+      const { plan, omissions = {}, remarks = [], skipped = 0 } = receive<Branch>();
       this.#began = threadCpu().own;
       this.#send("begun");
-      return { ...this.#trunk, ...this.#trunk.variant?.(plan), omissions, remarks };
+      return { ...this.#trunk, ...this.#trunk.variant?.(plan), omissions, remarks, skipped };
     });
   }
 
   record(event: Op): void {
-    this.#events.push([event, outside(() => threadCpu().own - this.#began)]);
+    const used = outside(() => threadCpu().own - this.#began);
+    if (used >= LONG_BRANCH && (this.#events.at(-1)?.[1] ?? 0) < LONG_BRANCH) useOptimizer(true);
+    this.#events.push([event, used]);
   }
 
   isEnough(): boolean {
@@ -93,7 +105,7 @@ class Branches implements Branching<unknown> {
       const isUnfinished = history.columns.unfinished === true;
       this.#send({ run, history: history.events, isUnfinished, secrets: this.secrets.values });
       // The last branch needs no restore.
-      awaitInput(CHANNEL);
+      if (!awaitInput(CHANNEL, IDLE_MS)) end("it was not used");
       programs.leave();
       restoreProcess();
     });
@@ -123,7 +135,6 @@ const { sources, plan } = receive<Trunk>();
 const project = await loadProject(sources);
 const testOfPlan = (): Promise<Test<unknown>> => freshTest(resolveNames(plan, project));
 // What V8 compiles within a branch is lost with it, so a whole run comes first.
-
 await fromStart(await testOfPlan(), { record() {}, messages: false, isEnough: () => true });
 const trunk = listeningToCalls(await testOfPlan());
 const branches = new Branches(trunk);

@@ -10,6 +10,7 @@ import type { Run, Sink } from "../../../core/runner/run.ts";
 import { collecting } from "../../../core/secrets/secrets.ts";
 import {
   type Branch,
+  branchOf,
   CHANNEL,
   decoded,
   encoded,
@@ -69,14 +70,14 @@ export class Snapshot {
   }
 
   /** Rejects with Lost, or with the reason of the sink's signal. Either way the snapshot is closed. */
-  async run({ plan, omissions, remarks }: Branch, sink: Sink): Promise<Run> {
+  async run(branch: Branch, sink: Sink): Promise<Run> {
     const meter = { own: 0, servers: this.#counted };
     const advance = (own: number, servers = meter.servers): void => {
       countThreadCpu(own - meter.own, servers - meter.servers);
       Object.assign(meter, { own, servers });
     };
     let isRunning = false;
-    this.#channel.write(encoded({ plan, ...(omissions && { omissions }), ...(remarks && { remarks }) }));
+    this.#channel.write(encoded(branchOf(branch)));
     try {
       for (;;) {
         const reply = await this.#next(sink.signal);

@@ -201,7 +201,7 @@ export class ThreadSnapshots implements Snapshots {
     const others = this.#held().filter(({ lastUse }) => this.#runs - lastUse < IDLE_RUNS).length;
     const { lockstep, spent } = boot;
     if (!isForced(boot) && lockstep.length > 0 && spent.boot < LOCKSTEP_SHARE * spent.whole) return false;
-    const before = isForced(boot) ? 1 : BOOTS_BEFORE[others + lockstep.length === 0 ? "first" : "further"];
+    const before = isForced(boot) ? 1 : BOOTS_BEFORE[others === 0 ? "first" : "further"];
     if (boot.boots < before + boot.penalty || others >= MOST.snapshots) return false;
     const hasRoom = isForced(boot) || (process.availableMemory?.() ?? freemem()) >= FREE_BYTES;
     boot.isUseless = !hasRoom || lacksSnapshots() !== undefined;

@@ -1,5 +1,5 @@
 /** What the parts of a snapshot share. */
-import { readFileSync } from "node:fs";
+import { closeSync, openSync, readFileSync } from "node:fs";
 import { type Argument, MachineError, type Task } from "../kernel/machine.ts";
 import { type CallName, SYS } from "../kernel/numbers.ts";
 import { must } from "../supervisor/host.ts";
@@ -16,6 +16,14 @@ export function refuse(what: string): never {
 
 export function readText(file: string): string {
   return readFileSync(file, "utf8");
+}
+
+/** Returns the result of a call on the open file, which must succeed. */
+export function opened(file: string, flags: string, call: (fd: number) => number): number {
+  const fd = openSync(file, flags);
+  const result = call(fd);
+  closeSync(fd);
+  return must(`access to ${file}`, result);
 }
 
 /** Addresses or offsets, without `end`. */

@@ -1,16 +1,16 @@
 /** The memory of one Linux process: its mappings, the pages that only it has, and the shared memory that has no file. */
 import fs from "node:fs";
-import { longAt, PAGE } from "../kernel/abi.ts";
+import { PAGE } from "../kernel/abi.ts";
 import type { Task } from "../kernel/machine.ts";
 import { SYS } from "../kernel/numbers.ts";
-import { must, SHARED, theHost } from "../supervisor/host.ts";
-import { inject, overlay, readText, refuse, type Span } from "./calls.ts";
+import { SHARED, theHost } from "../supervisor/host.ts";
+import type { Tracee } from "../supervisor/tracee.ts";
+import { inject, opened, overlay, readText, refuse, type Span } from "./calls.ts";
+import { ownPages, trackWrites } from "./pages.ts";
 
 const [READ, WRITE, EXECUTE] = [1, 2, 4];
 const [MAP_SHARED, MAP_PRIVATE, MAP_FIXED, MAP_ANONYMOUS, MAP_NORESERVE] = [1, 2, 0x10, 0x20, 0x4000];
 const [MADV_DONTNEED, MADV_REMOVE, SHM_REMAP] = [4, 9, 0o4_0000];
-const [PAGEMAP_SCAN, FILE_OR_ZERO, PRESENT_OR_SWAPPED, RUN_BYTES] = [0xc060_6610, 36, 24, 24];
-const USER_SPACE = 0x7fff_ffff_f000;
 
 export interface Area extends Span {
   readonly protection: number;
@@ -29,15 +29,21 @@ interface Pages extends Span {
 export class SavedMemory {
   readonly areas: readonly Area[];
   readonly #task: Task;
+  readonly #maps: string;
   readonly #brk: number;
   readonly #pages: (Pages & { readonly isWritable: boolean })[] = [];
   readonly #shared: (readonly [Area, readonly Pages[]])[] = [];
 
   /** A piece of shared memory is saved with the first process that has it. `seen` has those of earlier ones. */
-  constructor(task: Task, seen: Set<string>) {
+  constructor(task: Tracee, seen: Set<string>) {
     this.#task = task;
     this.#brk = inject(task, "brk", 0);
-    this.areas = areasOf(task);
+    this.#maps = mapsOf(task);
+    this.areas = areasIn(this.#maps);
+    trackWrites(
+      task,
+      this.areas.filter(({ isShared, protection }) => !isShared && protection !== 0),
+    );
     overlay(this.areas, ownPages(task), (stretch, area, run) => {
       if (area && run)
         this.#pages.push({ ...pagesAt(task, stretch), isWritable: (area.protection & WRITE) > 0 });
@@ -58,13 +64,16 @@ export class SavedMemory {
     inject(task, "brk", this.#brk);
     const stack = this.areas.find(({ path }) => path === "[stack]");
     if (stack) growStack(task, stack.start);
-    overlay(this.areas, areasOf(task), (stretch, was, is) => this.#remap(stretch, was, is));
-    overlay(this.#pages, ownPages(task), ({ start, end }, was) => {
+    const maps = mapsOf(task);
+    const isRemapped = maps !== this.#maps;
+    if (isRemapped) overlay(this.areas, areasIn(maps), (stretch, was, is) => this.#remap(stretch, was, is));
+    overlay(this.#pages, ownPages(task), ({ start, end }, was, is) => {
       if (!was) inject(task, "madvise", start, end - start, MADV_DONTNEED);
+      if (!was || is?.isClean) return;
+      const pages = { start, end, bytes: was.bytes.subarray(start - was.start, end - was.start) };
+      // Pages that cannot be written seldom change, and may still be shared with the parent.
+      if (was.isWritable || !pagesAt(task, pages).bytes.equals(pages.bytes)) put(task, pages);
     });
-    // Pages that cannot be written seldom change, and may still be shared with the parent.
-    for (const pages of this.#pages)
-      if (pages.isWritable || !pagesAt(task, pages).bytes.equals(pages.bytes)) put(task, pages);
     for (const [area, saved] of this.#shared) {
       overlay(saved, residentPages(task, area), ({ start, end }, was) => {
         if (!was) inject(task, "madvise", start, end - start, MADV_REMOVE);
@@ -72,7 +81,7 @@ export class SavedMemory {
       for (const pages of saved) put(task, pages);
     }
     const shared = this.areas.filter(({ isShared }) => isShared);
-    overlay(shared, areasOf(task), (_, was, is) => {
+    overlay(shared, isRemapped ? areasIn(mapsOf(task)) : shared, (_, was, is) => {
       if (was?.file === undefined) return;
       if (is?.file === undefined || is.file !== (moved.get(was.file) ?? is.file)) refuse("shared memory");
       moved.set(was.file, is.file);
@@ -109,8 +118,12 @@ function isSame(was: Area, is: Area): boolean {
   return was.path === is.path && was.shift === is.shift && was.isShared === is.isShared;
 }
 
-function areasOf({ proc }: Task): Area[] {
-  const lines = readText(`${proc}/maps`).matchAll(/^(\w{1,12})-(\w+) (\S+) (\w+) (\S+ \d+) *(.*)$/gm);
+function mapsOf({ proc }: Task): string {
+  return readText(`${proc}/maps`);
+}
+
+function areasIn(maps: string): Area[] {
+  const lines = maps.matchAll(/^(\w{1,12})-(\w+) (\S+) (\w+) (\S+ \d+) *(.*)$/gm);
   return Array.from(lines, ([, from, to, rights = "", offset, file, path = ""]) => {
     const start = Number(`0x${from}`);
     const has = (letter: string): number => Number(rights.includes(letter));
@@ -123,23 +136,6 @@ function areasOf({ proc }: Task): Area[] {
       path,
       shift: Number(`0x${offset}`) - start,
     };
-  });
-}
-
-/** The pages whose contents only this process has. */
-function ownPages({ proc }: Task): Span[] {
-  const { shared, sharedAt, call } = theHost();
-  const room = Math.floor((SHARED.bytes - SHARED.arguments) / RUN_BYTES);
-  const range = [0, USER_SPACE, 0, sharedAt + SHARED.arguments, room, 0];
-  const query = BigUint64Array.from(
-    [96, 0, ...range, FILE_OR_ZERO, FILE_OR_ZERO, PRESENT_OR_SWAPPED, 0],
-    BigInt,
-  );
-  const count = opened(`${proc}/pagemap`, "r", (fd) => call(SYS.ioctl, fd, PAGEMAP_SCAN, query));
-  if (count === room) refuse("memory that is so scattered");
-  return Array.from({ length: count }, (_, i) => {
-    const at = SHARED.arguments + RUN_BYTES * i;
-    return { start: longAt(shared, at), end: longAt(shared, at + 8) };
   });
 }
 
@@ -176,11 +172,4 @@ function put(task: Task, pages: Pages): void {
 function transfer({ proc }: Task, number: number, { start, bytes }: Pages): void {
   const done = opened(`${proc}/mem`, "r+", (fd) => theHost().call(number, fd, bytes, bytes.length, start));
   if (done < bytes.length) refuse("a part of the memory");
-}
-
-function opened(file: string, flags: string, use: (fd: number) => number): number {
-  const fd = fs.openSync(file, flags);
-  const result = use(fd);
-  fs.closeSync(fd);
-  return must(`access to ${file}`, result);
 }

@@ -1,8 +1,8 @@
 /** Saves this process with its heap, and puts it back in place. So it stays the tracer of its Linux programs. */
 import { existsSync } from "node:fs";
 import { getSystemErrorName } from "node:util";
-import { setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
+import { getHeapCodeStatistics } from "node:v8";
+import { settleHeap } from "../../../../core/runtime/heap.ts";
 import { allows } from "../../../files.ts";
 import { probedOnce } from "../../namespaces.ts";
 import { SIG } from "../kernel/abi.ts";
@@ -54,17 +54,19 @@ export function endWithParent(): void {
   for (const signal of [SIG.SIGINT, SIG.SIGTERM, SIG.SIGHUP]) call(SYS.rt_sigaction, signal, IGNORE, 0, 8);
 }
 
-/** Waits until `fd` can be read, or is closed. */
-export function awaitInput(fd: number): void {
-  while (theHost().call(SYS.poll, Int32Array.of(fd, 1), 1, -1) < 0);
+/** Waits until `fd` can be read, or is closed. Returns false if that takes longer than `ms`. */
+export function awaitInput(fd: number, ms: number): boolean {
+  for (;;) {
+    const ready = theHost().call(SYS.poll, Int32Array.of(fd, 1), 1, ms);
+    if (ready >= 0) return ready > 0;
+  }
 }
 
 /** Returns false, and then true after each `restoreProcess`. Only the main thread may call it, and only once. */
 export function saveProcess(): boolean {
-  // A guest that starts later must not see `gc`.
-  setFlagsFromString("--expose-gc");
-  runInNewContext("gc")();
-  setFlagsFromString("--no-expose-gc");
+  settleHeap();
+  // It waits for the sweeper, which would otherwise write to the whole heap in each branch.
+  getHeapCodeStatistics();
   unpin();
   return addon().save() !== 0;
 }
