@@ -416,3 +416,18 @@ describe("the identity of a finding", () => {
     expect(await identityOf("doubled write")).toBe(await identityOf("doubled"));
   });
 });
+
+it("tries further seeds only for a difference that is not known yet", async () => {
+  const boots = async (isKnown?: Options["isKnown"]) => {
+    let count = 0;
+    const boot: Boot = (world) => {
+      count++;
+      return counts()(world);
+    };
+    return [(await anomalyOf(boot, "half", { isKnown }))?.name, count] as const;
+  };
+  const [[name, all], other, known] = [await boots(), await boots(() => false), await boots(() => true)];
+  expect([other[0], known[0]]).toEqual([name, name]);
+  expect(other[1]).toBeGreaterThanOrEqual(all);
+  expect(known[1]).toBeLessThanOrEqual(all - 7);
+});

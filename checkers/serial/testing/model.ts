@@ -5,6 +5,7 @@ import type { Json } from "../../../core/history/op.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import type { Conditions } from "../repetitions.ts";
+import type { Specification } from "../search.ts";
 import { checkAgainstSerialRuns } from "../serial-runs.ts";
 
 /** What a service gets from its surroundings. */
@@ -55,13 +56,14 @@ export interface Service {
 
 export interface Options extends Partial<Case> {
   readonly intended?: Intended;
+  readonly isKnown?: Specification["isKnown"];
 }
 
 /** Checks a case with one write for each of `faults`, which name functions of the service. */
 export function verdictOf(
   boot: (world: World) => Service,
   faults: readonly string[],
-  { intended = {}, ...rest }: Options = {},
+  { intended = {}, isKnown, ...rest }: Options = {},
 ): Promise<Verdict> {
   const { read, effects } = boot(new World({}));
   const given = Case.parse({
@@ -100,6 +102,7 @@ export function verdictOf(
   return checkAgainstSerialRuns(given, play(given), {
     operations: [],
     intended,
+    isKnown,
     run: async (serial, conditions) => play(serial, conditions),
   });
 }

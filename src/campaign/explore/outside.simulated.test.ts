@@ -4,6 +4,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, it } from "vitest";
 import { defineSystem, defineWorkload, explore, runPlan, uniqueId } from "../../index.ts";
+import { builtins } from "../../registry.ts";
+import { explorerOf } from "./explorer.ts";
 
 const FILE = fileURLToPath(new URL("testdata/outside.mjs", import.meta.url));
 const root = mkdtempSync(join(tmpdir(), "faultline-outside-"));
@@ -56,4 +58,20 @@ it("passes a service that exits at a failed start, and tries again in the next t
     expect.arrayContaining(["events in a restart", "events in background work"]),
   );
   expect(scope.notTried.map(({ what }) => what).join()).toMatch(/timers and expiries beyond \d{4,} s/);
+});
+
+it.each([
+  ["polls-for-reads", 35_000],
+  ["polls-for-statistics", 100],
+])("the cases of a service that %s wait %i ms for the work of a write", async (form, gapMs) => {
+  const explorer = explorerOf({ system: form, faults }, { ...builtins, systems: [systemOf(form)] });
+  const context = { project: { ...builtins, systems: [systemOf(form)] } };
+  const engine = {
+    spent: () => ({ seconds: 0, cpuSeconds: 0 }),
+    record: (entry) => explorer.absorb(entry),
+    executor: { run: (kind, task) => kind.run(task, context) },
+  };
+  const first = () => explorer.finished.find(({ job }) => job.event !== undefined);
+  while (first() === undefined) await explorer.next(engine, [], { seconds: 0, cases: 0 });
+  expect(first().plan.exploredCase.gapMs).toBe(gapMs);
 });

@@ -13,7 +13,10 @@ function withReplies(...lines: string[]): string[] {
     const common = { from: "api-1", to: "redis-1", protocol: "resp", text: "1", errors: [], nth: 1 };
     return { ...common, time: Number(time), turn, operation, exchange: operation };
   });
-  const profile = profileOf({ before: [], calls, during: [[attempt]], after: [], settled: 10 }, {});
+  const profile = profileOf(
+    { before: [], reads: [], calls, during: [[attempt]], after: [], settled: 10 },
+    {},
+  );
   return profile.calls.filter(({ reply }) => reply).map(({ operation }) => operation);
 }
 
@@ -36,7 +39,7 @@ it("counts a PING, unless the repetitions make the next call without it", () => 
         completion: { ...attempt.completion, time: 10 * run + 9 },
       },
     ]);
-    const profile = profileOf({ before: [], calls, during: [first], after, settled: 10 }, {});
+    const profile = profileOf({ before: [], reads: [], calls, during: [first], after, settled: 10 }, {});
     return [profile.calls.map(({ operation }) => operation), profile.skipped.setup];
   };
   const usual = ["PING", "GET"];

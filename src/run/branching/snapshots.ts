@@ -34,8 +34,8 @@ export const PAYS = { boot: 0.7, share: 0.5, branch: 0.75 };
 const LOCKSTEP_SHARE = 2 / 3;
 /** How many full boots come before a snapshot, which costs about four. The first one of a thread also compiles code. */
 const BOOTS_BEFORE = { first: 2, further: 4 };
-/** Besides its first branch after a restart of a node, a snapshot has this one replayed from the start, and then one in so many. */
-const SAMPLE = { first: 10, every: 50 };
+/** Besides its first branch after a restart of a node, a snapshot has these replayed from the start, and then one in so many. */
+const SAMPLE = { first: [10, 50], every: 200 };
 const MOST = { snapshots: 3, boots: 50 };
 /** A snapshot makes room for another once so many runs have gone by without it. */
 const IDLE_RUNS = 20;
@@ -129,7 +129,8 @@ export class ThreadSnapshots implements Snapshots {
     }
     const { branches, afterRestart } = boot;
     if (hasRestart(branch.run)) boot.afterRestart ??= branches + 1;
-    if (![SAMPLE.first, afterRestart].includes(branches) && branches % SAMPLE.every !== 0) return branch.run;
+    if (![...SAMPLE.first, afterRestart].includes(branches) && branches % SAMPLE.every !== 0)
+      return branch.run;
     return this.confirmed(branch.run, await this.aside(() => booting(repeating(branch, sink.signal))));
   }
 

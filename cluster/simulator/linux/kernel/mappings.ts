@@ -13,6 +13,8 @@ interface Mapping {
   readonly end: number;
 }
 
+const PATH_COLUMN = 73;
+
 export function mappingAt({ proc }: Task, address: number): Mapping | undefined {
   const lines = readFileSync(`${proc}/maps`, "utf8").matchAll(/^(\w+)-(\w+) ...(.) (\w+) (\S+ \d+) *(.*)$/gm);
   for (const [, from, to, sharing, start, file = "", path = ""] of lines) {
@@ -27,4 +29,33 @@ export function mappingAt({ proc }: Task, address: number): Mapping | undefined 
       };
   }
   return undefined;
+}
+
+/**
+ * The text of `maps`, as programs read it. Whether Linux has joined two neighbours depends on the past of their pages, and
+ * the numbers of files on the host. A longer text would take more calls to read, and so shift the run.
+ */
+export function steadyMaps(maps: string): string {
+  const areas: { from: string; to: string; rights: string; offset: string; path: string }[] = [];
+  const shiftOf = ({ from, offset }: { from: string; offset: string }): bigint =>
+    BigInt(`0x${offset}`) - BigInt(`0x${from}`);
+  for (const line of maps.matchAll(/^(\w+)-(\w+) (\S+) (\w+) \S+ \d+ *(.*)$/gm)) {
+    const [, from = "", to = "", rights = "", offset = "", path = ""] = line;
+    const [area, last] = [{ from, to, rights, offset, path }, areas.at(-1)];
+    const isJoined =
+      last?.to === from &&
+      last.rights === rights &&
+      (path.startsWith("/")
+        ? last.path === path && shiftOf(last) === shiftOf(area)
+        : [last.path, path].every((each) => each === "" || each === "[heap]"));
+    if (isJoined) Object.assign(last, { to, path: path || last.path });
+    else areas.push(area);
+  }
+  const files = [...new Set(areas.map(({ path }) => path))];
+  const lines = areas.map(({ from, to, rights, offset, path }) => {
+    const file = path.startsWith("/") ? `00:01 ${files.indexOf(path) + 1}` : "00:00 0";
+    const head = `${from}-${to} ${rights} ${offset} ${file} `;
+    return path === "" ? head : `${head.padEnd(PATH_COLUMN)}${path}`;
+  });
+  return lines.join("\n");
 }

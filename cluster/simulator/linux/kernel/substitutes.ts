@@ -7,6 +7,7 @@ import { MOST_REQUESTS } from "./calls/aio.ts";
 import { MEMORY, RELEASE, TICK } from "./calls/hardware.ts";
 import type { Kernel } from "./kernel.ts";
 import { DISK } from "./machine.ts";
+import { steadyMaps } from "./mappings.ts";
 import type { Process } from "./process.ts";
 import { NAME_SERVER } from "./sockets/dns.ts";
 import { SOCKET_TABLES } from "./sockets/tables.ts";
@@ -63,6 +64,8 @@ const OF_NODE: { readonly [path: string]: (kernel: Kernel) => string } = {
 /** Each process has 256 MB of addresses, 64 MB of them resident. */
 const OF_PROCESS = new Map<string, (process: Process) => string>([
   ["statm", () => "65536 16384 0 0 0 0 0"],
+  // glibc finds the first thread's stack here.
+  ["maps", ({ proc }) => steadyMaps(readFileSync(`${proc}/maps`, "utf8"))],
   ["mounts", () => MOUNTS],
   ["cgroup", () => "0::/"],
   [
@@ -94,8 +97,8 @@ const OF_PROCESS = new Map<string, (process: Process) => string>([
   ],
 ]);
 
-/** What repeats by itself. glibc finds the first thread's stack in `maps`. */
-const REAL = /^(?:(?:maps|exe|cmdline|comm|environ|limits|task|)$|(?:fd|cwd)\b)/;
+/** What repeats by itself. */
+const REAL = /^(?:(?:exe|cmdline|comm|environ|limits|task|)$|(?:fd|cwd)\b)/;
 
 /** Common libraries look for these in every program, and do without them. */
 const ROUTINE = /\/(?:filesystems|mountinfo|fips_enabled|overcommit_memory|ngroups_max|attr\/current)$/;

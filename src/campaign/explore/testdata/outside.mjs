@@ -3,6 +3,7 @@ import { createServer } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 
 const [, , form] = process.argv;
+const ids = (notes) => notes.map(({ id }) => id);
 const serve = (routes) =>
   createServer(async (request, response) => {
     const [, name, value] = request.url.split(/[/?]/);
@@ -25,7 +26,8 @@ if (form === "store") {
     old,
     archive: (id) => void (state.archived.includes(id) || state.archived.push(id)),
     drop,
-    all: () => ({ ...state, notes: state.notes.map(({ id }) => id) }),
+    all: () => ({ ...state, notes: ids(state.notes) }),
+    ids: () => ids(state.notes),
   });
 } else {
   const call = async (method, path) => {
@@ -37,9 +39,13 @@ if (form === "store") {
   const greeting = await call("GET", "greeting").catch((error) => {
     if (form !== "swallowed-at-start") throw error;
   });
+  // These forms poll the notes, and only one shows what it has seen.
+  let polled = [];
+  if (form.startsWith("polls"))
+    setInterval(async () => (polled = await call("GET", "ids").catch(() => polled)), 15_000);
   serve({
     add: (id) => call("POST", `add?${id}`),
-    all: async () => ({ greeting, ...(await call("GET", "all")) }),
+    all: async () => (form === "polls-for-reads" ? polled : { greeting, ...(await call("GET", "all")) }),
   });
   // Once an hour, it archives the notes that are over an hour old.
   for (;;) {

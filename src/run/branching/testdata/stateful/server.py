@@ -55,6 +55,7 @@ def step():
         files, log.tell(), is_locked(), os.pread(nameless.fileno(), 99, 0), shared[0], shared[4096], mapped[0],
         len(signals), signal.sigpending(), os.waitpid(zombie, 0), threading.active_count(), os.umask(0o77),
         resource.getrlimit(resource.RLIMIT_NOFILE)[0], os.path.exists("/tmp/new"), os.dup(0), open("/proc/self/cmdline").read(),
+        open("/proc/self/maps").read(),
     ]
     os.remove(f"files/{files[-1][0]}")
     open(f"files/{files[0][0]}", "a").write("+")
