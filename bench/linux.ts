@@ -50,7 +50,10 @@ async function warm(turns = 5, against?: string): Promise<void> {
     ["no faults", { duration: TRIAL.duration }],
   ] as const) {
     const plans = (turn: number): PlanInput[] => [{ ...ETCD, ...plan, seed: turn + 1 }];
-    await compare({ name, plans, warmUp: 3, turns, withServers: true }, against);
+    await compare(
+      { name, plans, warmUp: 3, turns, withServers: true, comparedBy: "virtualSeconds" },
+      against,
+    );
   }
 }
 

@@ -8,6 +8,8 @@ import { pathToFileURL } from "node:url";
 import type { PlanInput } from "../core/plan.ts";
 import type { Totals } from "./simulator-process.ts";
 
+const RATES = { operations: "operations", virtualSeconds: "virtual seconds" } as const;
+
 export interface Case {
   readonly name: string;
   /** A module whose default export is the plans' system, unless that is built in. */
@@ -18,6 +20,8 @@ export interface Case {
   readonly turns: number;
   /** Whether the CPU time of real servers counts too. */
   readonly withServers?: boolean;
+  /** The rate whose ratio the last line gives; by default, that of operations. */
+  readonly comparedBy?: keyof typeof RATES;
 }
 
 function reply<T>(child: ChildProcess): Promise<T> {
@@ -43,7 +47,7 @@ async function play(children: ChildProcess[], { plans }: Case, from: number, to:
 
 /** Prints the figures of this build, and those of the built checkout `against`. */
 export async function compare(measured: Case, against: string | undefined): Promise<void> {
-  const { name, system, warmUp, turns } = measured;
+  const { name, system, warmUp, turns, comparedBy = "operations" } = measured;
   const cpu = measured.withServers ? "allCpuSeconds" : "cpuSeconds";
   const builds = new Map([["this build", new URL("../src/", import.meta.url)]]);
   if (against !== undefined) builds.set(against, pathToFileURL(`${resolve(against, "dist/src")}/`));
@@ -62,7 +66,8 @@ export async function compare(measured: Case, against: string | undefined): Prom
         `${rate("virtualSeconds").toFixed(measured.withServers ? 2 : 0)} virtual seconds, ${rate("runs").toFixed(2)} runs; ` +
         `${after.peakMegabytes.toFixed(0)} MB at most; warm-up ${before[cpu].toFixed(1)} CPU-s`,
     );
-    return rate("operations");
+    return rate(comparedBy);
   });
-  if (other !== undefined) console.log(`${name}: ${(own / other).toFixed(2)} times the other's operations`);
+  if (other !== undefined)
+    console.log(`${name}: ${(own / other).toFixed(2)} times the other's ${RATES[comparedBy]} per CPU-second`);
 }
