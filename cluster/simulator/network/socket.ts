@@ -54,6 +54,8 @@ export interface Wire {
   readonly addresses: Addresses;
   /** Probability that a write to a socket arrives in two pieces. */
   readonly split: number;
+  /** Only a replay that records call sites has one. It reads the stack of each writer. */
+  readonly recorder?: object | undefined;
   /** Puts what was sent into the trace hash. */
   sent(from: string, to: string, bytes: Uint8Array): void;
   /** Names in the verdict an option or flag that a program of the node has set, and that has no effect. */
@@ -113,7 +115,7 @@ export class StreamSocket {
 
   /** Linux wakes a writer when a third of the buffers is free. */
   get isWritable(): boolean {
-    return !this.isClosed && (this.isBroken || this.#room >= this.#buffers / 3);
+    return !this.isClosed && (this.isBroken || this.#room() >= this.#buffers / 3);
   }
 
   get isBroken(): boolean {
@@ -123,6 +125,12 @@ export class StreamSocket {
   /** Whether no byte is left to read, and none will come. */
   get isAtEnd(): boolean {
     return this.#gotEnd && this.#inbox.length <= 1;
+  }
+
+  /** Whether it stays writable after so many more bytes, and no fault can act on them as they are written. */
+  takesQuietly(length: number): boolean {
+    if (this.isClosed || this.isBroken || this.end?.network.traffic.isDecoding !== false) return false;
+    return this.#room() - length >= this.#buffers / 3;
   }
 
   bind(address: string, port: number): Code | undefined {
@@ -192,7 +200,7 @@ export class StreamSocket {
       else this.process.timer(1, () => this.#refuseWrites());
       return fits ? bytes.length : this.write(bytes);
     }
-    const taken = Math.max(0, Math.min(bytes.length, this.#room));
+    const taken = Math.max(0, Math.min(bytes.length, this.#room()));
     this.end?.tcp?.wrote(taken);
     if (taken > 0) this.#send(taken === bytes.length ? bytes : bytes.subarray(0, taken));
     return taken;
@@ -226,7 +234,7 @@ export class StreamSocket {
     connection.tcp.onDelivered = () => this.events?.drained();
   }
 
-  get #room(): number {
+  #room(): number {
     return this.#buffers - (this.end?.tcp?.undelivered ?? 0);
   }
 
@@ -287,7 +295,7 @@ export class StreamSocket {
     this.wasReset = !isOrderly;
     // A reset after the peer's FIN is a broken pipe, and so is any write to a Unix socket whose peer is gone.
     const refusal = isOrderly || this.isUnix || (this.#gotEnd && code === "ECONNRESET") ? "EPIPE" : code;
-    const isUnnoticed = isOrderly && !this.isUnix && this.#room === this.#buffers;
+    const isUnnoticed = isOrderly && !this.isUnix && this.#room() === this.#buffers;
     this.#refusal = isUnnoticed ? "silently" : refusal;
     this.#arrive(isOrderly ? "FIN" : code);
   }

@@ -9,6 +9,7 @@ import { E, Failure, SIG } from "./abi.ts";
 import type { Alarm } from "./alarm.ts";
 import { Futexes } from "./calls/futex.ts";
 import { handlerOf } from "./calls/table.ts";
+import { Choices } from "./choices.ts";
 import type { Pipe } from "./files/pipe.ts";
 import { resume } from "./foresight.ts";
 import type { Ignored } from "./ignored.ts";
@@ -18,6 +19,7 @@ import type { Process } from "./process.ts";
 import type { InternetSocket } from "./sockets/internet.ts";
 import type { UnixSocket } from "./sockets/unix.ts";
 import type { Storage } from "./storage.ts";
+import { EARLY_CALLS } from "./sure.ts";
 import { type Blocking, type Deadline, PASS, type Result, type Thread, type Wait } from "./thread.ts";
 
 /** How far a busy node may get ahead of the simulator before the other nodes have a turn. */
@@ -68,6 +70,8 @@ export class Kernel implements Time {
   now: Nanos;
   wallOffset: Nanos;
   hasEnded = false;
+  /** When the present turn is over. */
+  turnEnd: Nanos = 0;
   /** The thread whose call is being handled. */
   current: Thread | undefined;
   readonly runtime: KernelRuntime;
@@ -84,7 +88,7 @@ export class Kernel implements Time {
   readonly unixSockets = new Map<string, UnixSocket>();
   readonly pipes = new Map<string, Pipe>();
   readonly tcpRandom: Random;
-  readonly choices: Random;
+  readonly choices: Choices;
   readonly #entropy: Random;
   readonly #ready: Thread[] = [];
   #timer: Timer | undefined;
@@ -99,7 +103,7 @@ export class Kernel implements Time {
     this.now = runtime.clock.monotonic() + runtime.random.fork("start").below(LONGEST_START);
     this.wallOffset = computer.wallOffset();
     this.tcpRandom = runtime.random.fork("tcp");
-    this.choices = runtime.random.fork("threads");
+    this.choices = new Choices(runtime.random.fork("threads"));
     this.#entropy = runtime.random.fork("entropy");
   }
 
@@ -126,6 +130,16 @@ export class Kernel implements Time {
   /** As monotonic time. */
   timeOf({ deadline = Infinity, isWall }: Deadline): Nanos {
     return isWall ? deadline - this.wallOffset : deadline;
+  }
+
+  /** How many quick calls the present thread can make before the turn ends, without giving way or meeting a fault. */
+  undisturbedCalls(): number {
+    const { computer } = this;
+    // These act at a call, or look at the thread that makes it.
+    if (computer.isAimedAt() || computer.beforeCall || computer.wire.recorder) return 0;
+    if (computer.storage.mirror.disk.faulty || computer.isPaused()) return 0;
+    if (this.preferred.size > 0 || !this.#pace.isQuickFor(EARLY_CALLS)) return 0;
+    return this.choices.misses(PREEMPTION, EARLY_CALLS);
   }
 
   /** Kills the node's processes. */
@@ -161,14 +175,15 @@ export class Kernel implements Time {
     this.#turnAt = -Infinity;
     this.now = Math.max(this.now, this.runtime.clock.monotonic());
     this.wallOffset = this.computer.wallOffset();
-    const next = this.#runUntil(this.now + MOST_AHEAD);
+    this.turnEnd = this.now + MOST_AHEAD;
+    const next = this.#run();
     this.#turnAt = Infinity;
     this.wake(next);
   };
 
   /** Returns when there is more to do. */
-  #runUntil(limit: Nanos): Nanos {
-    while (this.#mayRun(limit)) {
+  #run(): Nanos {
+    while (this.#mayRun()) {
       const thread = this.#choose();
       if (typeof thread === "number") {
         this.#pace.rest();
@@ -176,16 +191,18 @@ export class Kernel implements Time {
       }
       while (
         this.#step(thread) &&
-        this.#mayRun(limit) &&
+        this.#mayRun() &&
         this.preferred.size === 0 &&
         !this.choices.chance(PREEMPTION)
       );
+      // A pause cannot come between calls that have been made.
+      while (thread.task.isAhead && !this.hasEnded && this.#step(thread));
     }
     return this.now;
   }
 
-  #mayRun(limit: Nanos): boolean {
-    return this.now < limit && !this.hasEnded && !this.computer.isPaused();
+  #mayRun(): boolean {
+    return this.now < this.turnEnd && !this.hasEnded && !this.computer.isPaused();
   }
 
   /** A thread that can run, or else the next deadline. */
@@ -199,7 +216,7 @@ export class Kernel implements Time {
     for (const thread of this.threads) {
       if (thread.process.isStopped) continue;
       const { wait } = thread;
-      const deadline = wait === undefined ? 0 : this.timeOf(wait);
+      const deadline = wait === undefined ? 0 : wait.deadline - (wait.isWall ? this.wallOffset : 0);
       if (wait && deadline > this.now && !wait.until?.() && !thread.isInterrupted(wait))
         next = Math.min(next, deadline);
       else if (this.preferred.size > 0 && this.preferred.delete(thread)) return thread;
@@ -268,8 +285,9 @@ export class Kernel implements Time {
 function follow(thread: Thread, handler: Blocking, step: IteratorResult<Wait, Result>): Result | undefined {
   if (step.done) return step.value;
   thread.handler = handler;
-  thread.wait = step.value;
+  const { until, deadline, isWall = false, interrupt, mask } = step.value;
+  thread.wait = { until, deadline: deadline ?? Infinity, isWall, interrupt, mask, looks: undefined };
   const { kernel } = thread;
-  if (step.value.deadline !== undefined) kernel.computer.waits(kernel.timeOf(step.value) - kernel.now);
+  if (deadline !== undefined) kernel.computer.waits(kernel.timeOf(thread.wait) - kernel.now);
   return undefined;
 }

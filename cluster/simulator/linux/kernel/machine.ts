@@ -29,6 +29,11 @@ export interface Foresight {
   readonly bytes: Buffer;
   /** It has no events. */
   readonly epoll: number;
+  /** So many calls that are `sure` (see sure.ts) may be made before the time `until`, each at this cost. */
+  readonly calls: number;
+  readonly until: Nanos;
+  readonly cost: Nanos;
+  readonly sure: Uint8Array;
 }
 
 /** A real thread, stopped at a system call. Errors are negative results. */
@@ -42,7 +47,13 @@ export interface Task {
   /** Sets of signals. */
   readonly pending: bigint;
   readonly blocked: bigint;
+  /** Whether its code can make calls without a stop. */
+  readonly mayRunAhead: boolean;
+  /** Whether it has made the present call in that way. No other task may then move before this one is resumed. */
+  readonly isAhead: boolean;
   argument(position: number): number;
+  /** Where a descriptor is in its file, before the present call. */
+  positionOf(fd: number): number;
   /**
    * Ends the call with `result`, or without one leaves it to Linux, and runs the thread to its next stop. Returns
    * whether it has read the bytes of `foresight` on the way.

@@ -48,7 +48,8 @@ const numbered = (names: string, first: number): [string, number][] =>
 const CALLS = [...numbered(FROM_0, 0), ...numbered(FROM_424, 424)];
 const NAMES = new Map(CALLS.map(([name, number]) => [number, name]));
 
-export const SYS = Object.fromEntries(CALLS) as { readonly [name in CallName]: number };
+/** A copy, since V8 would look up each field of the original in a hash table. */
+export const SYS = { ...Object.fromEntries(CALLS) } as { readonly [name in CallName]: number };
 
 export function nameOf(number: number): string {
   return NAMES.get(number) ?? String(number);

@@ -11,7 +11,7 @@ import { Output } from "./files/devices.ts";
 import { nameOf } from "./numbers.ts";
 import type { Thread } from "./thread.ts";
 
-const CALL_COST: Nanos = 2 * MICROSECOND;
+export const CALL_COST: Nanos = 2 * MICROSECOND;
 /** So many calls without work or rest are quick. Over as many again, their cost rises to a millisecond. */
 const QUICK_CALLS = 50_000;
 /** A new call makes up for so many others. A thread that polls beside one that works is thus slowed all the same. */
@@ -24,6 +24,11 @@ export class Pace {
   /** The calls that no work has made up for. */
   #idle = 0;
   readonly #seen = new Set<string>();
+
+  /** Whether so many more calls will take the least time, unexamined. */
+  isQuickFor(calls: number): boolean {
+    return this.#idle + calls < QUICK_CALLS / 2;
+  }
 
   /** No thread can run. */
   rest(): void {

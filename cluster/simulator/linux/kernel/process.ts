@@ -6,6 +6,7 @@ import type { Alarm } from "./alarm.ts";
 import type { Description, File } from "./files/file.ts";
 import type { Kernel } from "./kernel.ts";
 import { MachineError, type Task } from "./machine.ts";
+import { Sure, UNSURE } from "./sure.ts";
 import { Thread } from "./thread.ts";
 
 export class Process {
@@ -29,6 +30,7 @@ export class Process {
   /** The descriptors that it is likely to read and to wait on next. */
   likelyRead = -1;
   likelyEpoll = -1;
+  readonly sure = new Sure();
   hasEnded = false;
   hasExecuted = false;
   /** Whether its calls of `readlink` stop. */
@@ -72,6 +74,7 @@ export class Process {
   close(fd: number): void {
     const description = this.descriptors.get(fd);
     this.descriptors.delete(fd);
+    this.sure.writes[fd] = UNSURE;
     description?.release();
   }
 

@@ -19,7 +19,7 @@ const table = (rows: object): string =>
     .join("\n");
 const [ALL, NONE] = [`${MEMORY / 1_024} kB`, "0 kB"];
 const MOUNTS = `root / ext4 ro 0 0\ndisk ${DISK} ext4 rw 0 0`;
-const uuidOf = (random: Random): string =>
+const uuidOf = (random: Pick<Random, "below">): string =>
   "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx".replace(/x/g, () => random.below(16).toString(16));
 const nameOf = ({ proc }: Process): string => readFileSync(`${proc}/comm`, "utf8").trim();
 const parentOf = ({ parent }: Process): number => (parent?.hasEnded === false ? parent.pid : 1);

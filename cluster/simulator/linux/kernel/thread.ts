@@ -29,6 +29,14 @@ export interface Wait extends Deadline {
   /** The address of a signal mask that applies during the wait. */
   readonly mask?: number;
 }
+/** A wait in one shape for all, since the kernel looks at each of them whenever it chooses a thread. */
+export interface Blocked extends Required<Deadline> {
+  readonly until: Wait["until"];
+  readonly interrupt: number | undefined;
+  readonly mask: number | undefined;
+  /** How often Go's monitor has yet to see it, once that is decided. */
+  looks: number | undefined;
+}
 export type Blocking<Value = Result> = Generator<Wait, Value, boolean>;
 export type Handler = (
   thread: Thread,
@@ -49,7 +57,7 @@ export class Thread {
   tid: number;
   /** Both are set while it is blocked. */
   handler: Blocking | undefined;
-  wait: Wait | undefined;
+  wait: Blocked | undefined;
   #held: File | undefined;
   /** Linux keeps the signals. It is asked only after one was sent. */
   #mayHaveSignals = false;
@@ -164,7 +172,7 @@ export class Thread {
     return this.#signals.pending;
   }
 
-  isInterrupted({ interrupt, mask }: Wait): boolean {
+  isInterrupted({ interrupt, mask }: Blocked): boolean {
     if (!this.#mayHaveSignals || interrupt === undefined || this.pendingSignals === 0n || !this.#signals)
       return false;
     if (this.#signals.interrupts === undefined) {

@@ -57,12 +57,13 @@ static value move(env e, info i) {
   long a[MOST_ARGS], error = 0;
   read_args(e, i, a);
   struct move *m = (void *)a[0];
+  struct parking *parking = (void *)a[1];
   // Two single registers cost less than all.
   if (m->skips) error = CALL(ptrace, PTRACE_POKEUSR, m->tid, ORIG_RAX, -1) ?: CALL(ptrace, PTRACE_POKEUSR, m->tid, RAX, m->result);
   error = error ?: CALL(ptrace, m->request, m->tid, 0, m->signal);
   if (error) return number(e, error);
   m->found = CALL(wait4, m->whom, &m->status, m->flags);
-  if (m->found == m->tid && (m->status & 0xff) == STOPPED) error = CALL(ptrace, PTRACE_GETREGS, m->tid, 0, m->registers);
+  if (m->found == m->tid && (m->status & 0xff) == STOPPED && !parking->is_parked) error = CALL(ptrace, PTRACE_GETREGS, m->tid, 0, m->registers);
   return number(e, error);
 }
 

@@ -12,8 +12,8 @@ interface Addon {
   call(number: number, ...args: (number | bigint | ArrayBufferView)[]): number;
   /** `number` is that of process_vm_readv or process_vm_writev. */
   copy(number: number, tid: number, address: number, bytes: Uint8Array, length: number): number;
-  /** Makes the move that lies at `address`. */
-  move(address: number): number;
+  /** Makes the move that lies at `address`. `parking` is the address of that structure. */
+  move(address: number, parking: number): number;
   view(address: number, length: number): ArrayBuffer;
   /** Starts the keeper, and returns its pid. */
   start(path: Buffer, sharedFd: number, watchFd: number): number;
@@ -24,6 +24,10 @@ export const SHARED = {
   address: 0x7000_0000_0000,
   bytes: 2 ** 20,
   fd: 3,
+  /** A `struct ahead`. */
+  ahead: PAGE / 2 + 64,
+  /** A `struct parking`. */
+  parking: 3_200,
   vdso: PAGE,
   /** A `syscall` instruction. */
   instruction: 4 * PAGE,

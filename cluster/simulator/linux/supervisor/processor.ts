@@ -9,12 +9,14 @@ import { theHost } from "./host.ts";
 
 /** In real time, since a tracer of low priority makes few stops on a processor that something else has taken. */
 const PINNED_MS = 200;
+const MOVES_PER_LOOK = 8;
 const SA_NOCLDSTOP = 1n;
 
 /** The processors that the tracer had before it was pinned. */
 const allowed = new Uint8Array(1_024);
 let processor: number | undefined;
 let pinnedAt = 0;
+let moves = 0;
 
 /** To be called before a thread runs. Takes and returns the processor that the thread is pinned to. */
 export function bringAlong(tid: number, at: number | undefined): number | undefined {
@@ -30,7 +32,7 @@ export function bringAlong(tid: number, at: number | undefined): number | undefi
   }
   const here = processor;
   if (at !== here) pin(tid, here);
-  if (realNow() - pinnedAt > PINNED_MS) unpin();
+  if (++moves % MOVES_PER_LOOK === 0 && realNow() - pinnedAt > PINNED_MS) unpin();
   return here;
 }
 

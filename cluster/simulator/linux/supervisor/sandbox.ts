@@ -6,7 +6,7 @@
 import fs from "node:fs";
 import { countServerCpu } from "../../../cpu-time.ts";
 import { allowingNamespaces, probedOnce } from "../../namespaces.ts";
-import { E, IN, ints, longAt, longs, O_CLOEXEC, SIG, USER } from "../kernel/abi.ts";
+import { E, IN, ints, longAt, longs, O_CLOEXEC, PAGE, SIG, USER } from "../kernel/abi.ts";
 import { GONE, type Held, type Machine, MachineError, type Task } from "../kernel/machine.ts";
 import { SYS } from "../kernel/numbers.ts";
 import { isBuilt, must, SHARED, theHost } from "./host.ts";
@@ -176,7 +176,7 @@ export function take(task: Task, pid: number, fd: number): number {
 
 /** A program for seccomp. */
 function filterOf(unstopped: readonly number[]): Buffer {
-  const [ARCHITECTURE, X86_64] = [4, 0xc000_003e];
+  const [ARCHITECTURE, PLACE, X86_64, SKIP_2_IF_EQUAL] = [4, 8, 0xc000_003e, 0x2_0015];
   const [SKIP_5_UNLESS_EQUAL, AND, FLAGS, MAP_SHARED, MAP_ANONYMOUS] = [0x500_0015, 0x54, 40, 1, 0x20];
   return ints(
     ...[LOAD, ARCHITECTURE, SKIP_IF_EQUAL, X86_64, RETURN, KILL, LOAD, NUMBER],
@@ -184,6 +184,10 @@ function filterOf(unstopped: readonly number[]): Buffer {
     ...[SKIP_5_UNLESS_EQUAL, SYS.mmap, LOAD, FLAGS, AND, MAP_SHARED | MAP_ANONYMOUS],
     ...[SKIP_UNLESS_EQUAL, MAP_SHARED, RETURN, TRACE, LOAD, NUMBER],
     ...unstopped.flatMap((number) => [SKIP_UNLESS_EQUAL, number, RETURN, ALLOW]),
+    // The writes of clock.c pass, since it notes them.
+    ...[SKIP_2_IF_EQUAL, SYS.write, SKIP_IF_EQUAL, SYS.pwrite64, RETURN, TRACE],
+    ...[LOAD, PLACE + 4, SKIP_IF_EQUAL, SHARED.address / 2 ** 32, RETURN, TRACE],
+    ...[LOAD, PLACE, AND, -PAGE, SKIP_UNLESS_EQUAL, SHARED.vdso, RETURN, ALLOW],
     ...[RETURN, TRACE],
   );
 }

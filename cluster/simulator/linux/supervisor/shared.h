@@ -18,6 +18,36 @@ struct clock {
   char bytes[];
 };
 
+// A call that was made without a stop. `offset` is where its bytes lie among the arguments.
+struct early_call {
+  double number, arguments[4], result, position, now, unread, offset;
+};
+
+// See kernel/sure.ts.
+enum { UNSURE, ROOMY_SOCKET, PLAIN_FILE };
+#define SLEEPERS 16
+struct sure {
+  unsigned char writes[256];
+  double sleepers[SLEEPERS];
+};
+
+// See ahead.ts. It lies behind the clock's bytes.
+#define AHEAD_ADDRESS (SHARED_ADDRESS + 2048 + 64)
+#define EARLY_BYTES (32 * 1024)
+#define ARGUMENTS_ADDRESS (SHARED_ADDRESS + 5 * 4096)
+struct ahead {
+  double until, cost, most, count, used;
+  struct sure sure;
+  struct early_call calls[8];
+};
+
+// See parking.ts. It lies 3200 bytes into the mapping.
+struct parking {
+  long registers[27];
+  int is_parked, length;
+  char bytes[512];
+};
+
 struct watch {
   int moves, pid, tid;  // pid is 0 while no thread runs
   enum { FINE, SPINS, SLEEPS } verdict;

@@ -1,6 +1,6 @@
 /** A thread under ptrace. It is stopped, except within the methods that move it. */
 import { readFileSync } from "node:fs";
-import { E, ERESTARTNOINTR, ERESTARTSYS, longAt, longs, SIG, signalBit, text } from "../kernel/abi.ts";
+import { E, ERESTARTNOINTR, ERESTARTSYS, longAt, longs, PAGE, SIG, signalBit, text } from "../kernel/abi.ts";
 import {
   type Argument,
   type Foresight,
@@ -11,9 +11,11 @@ import {
 } from "../kernel/machine.ts";
 import { mappingAt } from "../kernel/mappings.ts";
 import { nameOf, SYS } from "../kernel/numbers.ts";
+import { EarlyCalls } from "./ahead.ts";
 import { must, SHARED, SYSCALL_INSTRUCTION, theHost } from "./host.ts";
+import { PARK, Parking } from "./parking.ts";
 import { bringAlong } from "./processor.ts";
-import { SITE_BYTES, shortcutFor } from "./shortcuts.ts";
+import { mayHaveShortcut, SITE_BYTES, shortcutFor } from "./shortcuts.ts";
 
 const [POKETEXT, CONT, GETREGS, SETREGS, DETACH, SYSCALL] = [4, 7, 12, 13, 17, 24];
 const [SETOPTIONS, GETEVENTMSG, PEEKSIGINFO, GETSIGMASK, SETSIGMASK] = [
@@ -37,7 +39,7 @@ const ARGUMENTS = [14, 13, RDX, 7, 9, 8];
 const [NOW, WALL_OFFSET, FREE_READS, SOCKET, EPOLL, LENGTH, BYTES] = [0, 1, 4, 5, 6, 7, 8];
 const [MOVES, PID, TID, VERDICT] = [0, 1, 2, 3];
 const [SKIPS, REQUEST, MOVED, SIGNAL, WHOM, FLAGS, FOUND, STATUS] = [0, 1, 2, 3, 4, 5, 6, 7];
-const SPINS = 1;
+const [SPINS, REP_MOVSB] = [1, 0xf3a4];
 const [CLONE_THREAD, AT_RANDOM, AT_SYSINFO_EHDR] = [0x1_0000, 25, 33];
 const [READS_PER_STOP, READ_COST] = [200, 200];
 
@@ -70,6 +72,7 @@ function set(registers: Int32Array, at: number, value: number): void {
 
 export class Tracee implements Task {
   number = -1;
+  mayRunAhead = false;
   /** As the tracer's namespace numbers them. */
   pid: number;
   #tid: number;
@@ -78,10 +81,18 @@ export class Tracee implements Task {
   readonly #registers = new Int32Array(2 * REGISTERS);
   /** Whether Linux has yet to perform that call. */
   #isAtEntry = false;
+  /** Whether it has stopped for that call in clock.c. Then only the registers of the call are known. */
+  #isParked = false;
+  readonly #parking = new Parking();
+  /** How many bytes of the call's output wait there. */
+  #left = 0;
   /** The thread that its last clone has made. */
   #child = 0;
   /** The places that were checked for a shortcut. */
   readonly #sites = new Set<number>();
+  readonly #early = new EarlyCalls();
+  /** Whether it has ended after its early calls. */
+  #isGone = false;
   #end: number | undefined;
   #processor: number | undefined;
 
@@ -105,20 +116,49 @@ export class Tracee implements Task {
   }
 
   get threadPointer(): number {
+    this.#unpark();
     return get(this.#registers, FS_BASE);
   }
 
+  get isAhead(): boolean {
+    return this.#early.isPresent;
+  }
+
+  positionOf(fd: number): number {
+    if (this.isAhead) return this.#early.position;
+    return Number.parseInt(readFileSync(`${this.proc}/fdinfo/${fd}`, "utf8").slice("pos:".length), 10);
+  }
+
   argument(position: number): number {
+    if (this.isAhead) return this.#early.argument(position);
     return get(this.#registers, ARGUMENTS[position] as number);
   }
 
-  resume(result: number | undefined, time: Time, { socket, bytes, epoll }: Foresight): boolean {
+  resume(result: number | undefined, time: Time, foresight: Foresight): boolean {
     const { clock, counts } = this.#host;
+    const early = this.#early;
+    if (early.isPresent) early.pass(result);
+    else this.#run(result, time, foresight);
+    if (early.isPresent) {
+      time.now = early.now;
+      this.number = early.number;
+      return early.unread !== foresight.bytes.length;
+    }
+    if (this.#isGone) throw GONE;
+    time.now = clock[NOW] as number;
+    this.number = this.#isAtEntry ? get(this.#registers, ORIG_RAX) : -1;
+    return counts[LENGTH] !== foresight.bytes.length;
+  }
+
+  #run(result: number | undefined, time: Time, foresight: Foresight): void {
+    const { clock, counts } = this.#host;
+    const { socket, bytes, epoll } = foresight;
     const registers = this.#registers;
     // Linux restarts only a call that it has run.
     if ((result === -ERESTARTSYS || result === -ERESTARTNOINTR) && this.#isAtEntry)
       this.perform(SYS.getpid, []);
-    if (this.number === SYS.read || this.number === SYS.epoll_pwait) this.#cutShort();
+    if (result === undefined) this.#unpark();
+    if (!this.#isParked && mayHaveShortcut(this.number)) this.#cutShort();
     if (!this.#isAtEntry) {
       if (this.number >= 0 || result !== undefined) set(registers, RAX, result ?? this.perform());
       this.#ptrace(SETREGS, 0, registers);
@@ -130,13 +170,20 @@ export class Tracee implements Task {
     counts[EPOLL] = epoll;
     counts[LENGTH] = bytes.length;
     if (bytes.length > 0) this.#host.shared.set(bytes, 4 * BYTES);
-    this.#isAtEntry = this.#runToCall(this.#isAtEntry ? result : undefined);
-    time.now = clock[NOW];
-    this.number = this.#isAtEntry ? get(registers, ORIG_RAX) : -1;
-    return counts[LENGTH] !== bytes.length;
+    this.#early.allow(foresight);
+    this.#isGone = false;
+    try {
+      this.#isAtEntry = this.#runToCall(this.#isAtEntry ? result : undefined);
+    } catch (error) {
+      if (error !== GONE) throw error;
+      this.#isGone = true;
+    }
+    this.#early.collect();
   }
 
   perform(number = this.number, args?: readonly Argument[]): number {
+    if (this.isAhead) return this.#early.result;
+    this.#unpark();
     const { shared } = this.#host;
     changed.set(this.#registers);
     const outputs: [Buffer, number][] = [];
@@ -166,6 +213,7 @@ export class Tracee implements Task {
     const own = this.#registers;
     for (const at of [...ARGUMENTS, RIP]) task.#registers.set(own.subarray(2 * at, 2 * at + 2), 2 * at);
     task.blocked = this.blocked;
+    task.mayRunAhead = this.mayRunAhead;
     return { id, task };
   }
 
@@ -174,6 +222,7 @@ export class Tracee implements Task {
     if (result < 0) return result;
     this.#registers.set(changed);
     this.#sites.clear();
+    this.mayRunAhead = false;
     this.#mapShared();
     const long = (at: number): number => longAt(this.#bytes(at, 8), 0);
     let at = get(this.#registers, RSP);
@@ -186,11 +235,16 @@ export class Tracee implements Task {
   }
 
   read(address: number, into: Uint8Array): number {
-    return this.#host.copy(SYS.process_vm_readv, this.#living, address, into, into.length);
+    if (this.isAhead) return this.#early.read(address, into);
+    return this.#host.copy(SYS.process_vm_readv, this.#living(), address, into, into.length);
   }
 
   write(address: number, bytes: Uint8Array): number {
-    return this.#host.copy(SYS.process_vm_writev, this.#living, address, bytes, bytes.length);
+    if (this.#isParked && this.#mayLeave(address) && this.#parking.leave(bytes)) {
+      this.#left = bytes.length;
+      return bytes.length;
+    }
+    return this.#host.copy(SYS.process_vm_writev, this.#living(), address, bytes, bytes.length);
   }
 
   patch(address: number, code: Buffer): void {
@@ -241,6 +295,7 @@ export class Tracee implements Task {
   /** Stands for another stopped thread from now on, which gets this one's registers when it is resumed. */
   adopt(tid: number, pid: number): void {
     [this.#tid, this.pid, this.#end, this.#processor] = [tid, pid, undefined, undefined];
+    [this.#isParked, this.#left] = [false, 0];
     leaders.add(pid);
     early.delete(tid);
     this.#ptrace(GET_SYSCALL_INFO, status.byteLength, status);
@@ -262,13 +317,13 @@ export class Tracee implements Task {
   }
 
   /** The id of a thread that has ended may be another's by now. */
-  get #living(): number {
+  #living(): number {
     if (this.#end !== undefined || !leaders.has(this.pid)) throw GONE;
     return this.#tid;
   }
 
   #ptrace(request: number, address: number | Buffer, data: number | bigint | ArrayBufferView): number {
-    return traced(this.#host.call(SYS.ptrace, request, this.#living, address, data));
+    return traced(this.#host.call(SYS.ptrace, request, this.#living(), address, data));
   }
 
   #bytes(address: number, length: number): Buffer {
@@ -277,12 +332,34 @@ export class Tracee implements Task {
     return bytes;
   }
 
+  /** Whether these are the events with which its call ends, and their place is its stack, where a write cannot fail. */
+  #mayLeave(address: number): boolean {
+    const above = address - get(this.#registers, RSP);
+    return this.number === SYS.epoll_pwait && address === this.argument(1) && above >= 0 && above < PAGE / 4;
+  }
+
+  /** Puts a parked thread where it would have stopped without clock.c. With a `result`, its call is over. */
+  #unpark(result?: number): void {
+    if (!this.#isParked) return;
+    this.#isParked = false;
+    const registers = this.#registers;
+    const [number, at] = [get(registers, ORIG_RAX), get(registers, RIP)];
+    this.#ptrace(GETREGS, 0, registers);
+    set(registers, ORIG_RAX, result === undefined ? number : -1);
+    set(registers, RIP, at);
+    set(registers, RCX, at);
+    if (result !== undefined) set(registers, RAX, result);
+    this.#ptrace(SETREGS, 0, registers);
+    if (this.#left > 0) this.write(this.argument(1), this.#parking.left(this.#left));
+    this.#left = 0;
+  }
+
   #cutShort(): void {
     const site = get(this.#registers, RIP) - 2 - SITE_BYTES;
     if (this.#sites.has(site)) return;
     this.#sites.add(site);
     const code = shortcutFor(this.#bytes(site, SITE_BYTES), this.#host.shared);
-    if (code) this.patch(site, code);
+    if (code) this.patch(site + SITE_BYTES - code.length, code);
   }
 
   /**
@@ -291,17 +368,31 @@ export class Tracee implements Task {
    */
   #runToCall(result: number | undefined): boolean {
     const { clock, counts, next } = this.#host;
-    for (let signal = 0, instead = result; ; instead = undefined) {
+    const parking = this.#parking;
+    if (this.#isParked) {
+      set(this.#registers, RAX, result as number);
+      parking.registers.set(this.#registers);
+    }
+    for (let signal = 0, instead = this.#isParked ? undefined : result; ; instead = undefined) {
       const code = this.#move(CONT, signal, false, instead);
-      this.#registers.set(next.registers);
+      // A signal has come before the thread could take its result, which the handler's calls would overwrite.
+      if (this.#isParked && code >> 16 === 0 && get(next.registers, ORIG_RAX) === PARK) this.#unpark(result);
+      else this.#registers.set(parking.isReached ? parking.registers : next.registers);
+      this.#isParked = parking.isReached;
+      this.mayRunAhead ||= this.#isParked;
+      this.#left = 0;
       if (code >> 16 === FILTERED) return true;
       signal = code >> 8;
-      if (signal !== SIG.SIGSEGV) continue;
-      // The cycle counter runs at 1 GHz of virtual time.
+      if (signal !== SIG.SIGSEGV && signal !== SIG.SIGBUS) continue;
       const at = get(this.#registers, RIP);
+      if (this.#endsCopy(at)) {
+        signal = 0;
+        continue;
+      }
+      // The cycle counter runs at 1 GHz of virtual time.
       const instruction = this.#bytes(at, 3).readUIntBE(0, 3);
       const length = instruction >> 8 === 0x0f31 ? 2 : instruction === 0x0f01f9 ? 3 : 0;
-      if (length === 0) continue;
+      if (length === 0 || signal !== SIG.SIGSEGV) continue;
       const now = (clock[NOW] as number) + READ_COST;
       clock[NOW] = now;
       set(this.#registers, RIP, at + length);
@@ -312,6 +403,16 @@ export class Tracee implements Task {
       this.#ptrace(SETREGS, 0, this.#registers);
       signal = 0;
     }
+  }
+
+  /** A bad address in a call is an error, and no signal. So a copy of clock.c that meets one is cut short. */
+  #endsCopy(at: number): boolean {
+    const offset = at - SHARED.address;
+    if (offset < SHARED.vdso || offset >= SHARED.instruction) return false;
+    if (this.#host.shared.readUInt16BE(offset) !== REP_MOVSB) return false;
+    set(this.#registers, RIP, at + 2);
+    this.#ptrace(SETREGS, 0, this.#registers);
+    return true;
   }
 
   /** Makes a call with the arguments in `changed`: in place of the present one, or else by the instruction at `site`. */
@@ -358,10 +459,10 @@ export class Tracee implements Task {
 
   /** Returns the wait status of its next stop, and leaves its registers in the host's `next`. */
   #move(request: number, signal: number, endsOthers: boolean, result?: number): number {
-    const { watch, next, move } = this.#host;
+    const { watch, next, move, sharedAt } = this.#host;
     const { fields } = next;
     const collectsOthers = endsOthers || this.#tid === this.pid;
-    this.#processor = bringAlong(this.#living, this.#processor);
+    this.#processor = bringAlong(this.#living(), this.#processor);
     (watch[MOVES] as number)++;
     watch[VERDICT] = 0;
     watch[TID] = this.#tid;
@@ -373,9 +474,10 @@ export class Tracee implements Task {
     fields[SIGNAL] = signal;
     fields[WHOM] = collectsOthers ? -1 : this.#tid;
     fields[FLAGS] = collectsOthers ? OWN_TRACEES : ANY_KIND;
+    this.#parking.open(this.#left);
     let code: number;
     try {
-      traced(move(next.address));
+      traced(move(next.address, sharedAt + SHARED.parking));
       code = fields[STATUS] as number;
       if (fields[FOUND] !== this.#tid || !isStop(code)) {
         code = this.#wait(collectsOthers, this.#own(fields[FOUND] as number, code));

@@ -18,6 +18,10 @@ export class SimulatedTraffic implements Traffic {
     this.#network = network;
   }
 
+  get isDecoding(): boolean {
+    return this.#shared !== undefined;
+  }
+
   /** To be called before the first connection opens. */
   decode(observer: Shared["observer"]): void {
     this.#shared = { firstWrites: new Map(), observer };

@@ -23,6 +23,13 @@ interface Waiter {
   readonly expected: number;
   readonly bits: number;
   isWoken: boolean;
+  /** Its place among the sleepers that its process is sure of, or -1. */
+  slot: number;
+}
+
+function unlist(waiter: Waiter): void {
+  if (waiter.slot >= 0) waiter.word.thread.process.sure.sleepers[waiter.slot] = 0;
+  waiter.slot = -1;
 }
 
 function placeOf(word: Word): string {
@@ -55,12 +62,15 @@ export class Futexes {
     interrupt = deadline === Infinity ? ERESTARTSYS : E.EINTR,
   ): Blocking<number> {
     if (word.thread.int(word.address) !== expected) return -E.EAGAIN;
-    const waiter = { word, expected, bits, isWoken: false };
+    const { sleepers } = word.thread.process.sure;
+    const waiter = { word, expected, bits, isWoken: false, slot: word.isShared ? -1 : sleepers.indexOf(0) };
+    if (waiter.slot >= 0) sleepers[waiter.slot] = word.address;
     this.#waiters.add(waiter);
     try {
       return (yield { until: () => waiter.isWoken, deadline, isWall, interrupt }) ? 0 : -E.ETIMEDOUT;
     } finally {
       this.#waiters.delete(waiter);
+      unlist(waiter);
     }
   }
 
@@ -75,6 +85,7 @@ export class Futexes {
     for (const waiter of this.#waiters) {
       if (count >= most + moved) break;
       if (waiter.isWoken || !(waiter.bits & bits) || !isSame(word, waiter.word)) continue;
+      unlist(waiter);
       if (count++ < most || waiter.word.thread.process !== word.thread.process) waiter.isWoken = true;
       else Object.assign(waiter.word, { address: to, place: undefined });
     }

@@ -5,8 +5,9 @@
 import type { Nanos } from "../../../../../core/history/op.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../../core/runtime/runtime.ts";
 import { E } from "../abi.ts";
+import type { Kernel } from "../kernel.ts";
 import { SYS } from "../numbers.ts";
-import { type Blocking, type Handlers, PASS, type Thread, type Wait } from "../thread.ts";
+import { type Blocked, type Blocking, type Handlers, PASS, type Thread } from "../thread.ts";
 
 const FIRST_NAP: Nanos = 20 * MICROSECOND;
 const LONGEST_NAP: Nanos = 200 * MILLISECOND;
@@ -18,25 +19,24 @@ const LOOKS = 2;
 const FUTEX_WAIT_PRIVATE = 128;
 
 const monitors = new WeakSet<Thread>();
-const looksLeft = new WeakMap<Wait, number>();
 
 /** Whether it waits in Go's scheduler, and so keeps no goroutine from running. */
-function isParked({ task }: Thread): boolean {
+function isIdle({ task }: Thread): boolean {
   if (task.number === SYS.futex) return task.argument(1) === FUTEX_WAIT_PRIVATE && task.argument(2) === 0;
   return task.number === SYS.epoll_pwait;
 }
 
-function callToSee(monitor: Thread): Wait | undefined {
+function isSeen(kernel: Kernel, wait: Blocked): boolean {
+  return kernel.timeOf(wait) - kernel.now > SHORT_CALL || kernel.choices.chance(SEEN);
+}
+
+function callToSee(monitor: Thread): Blocked | undefined {
   const { kernel, process } = monitor;
   for (const thread of process.threads) {
     const { wait } = thread;
-    if (wait === undefined || thread === monitor || isParked(thread)) continue;
-    if (!looksLeft.has(wait))
-      looksLeft.set(
-        wait,
-        kernel.timeOf(wait) - kernel.now > SHORT_CALL || kernel.choices.chance(SEEN) ? LOOKS : 0,
-      );
-    if (looksLeft.get(wait)) return wait;
+    if (wait === undefined || thread === monitor) continue;
+    wait.looks ??= isIdle(thread) || !isSeen(kernel, wait) ? 0 : LOOKS;
+    if (wait.looks > 0) return wait;
   }
   return undefined;
 }
@@ -47,7 +47,7 @@ function* nap(monitor: Thread, length: Nanos): Blocking {
   const until = (): boolean => process.processorTime >= sliceEnd || callToSee(monitor) !== undefined;
   yield { until, deadline: began + LONGEST_NAP, interrupt: E.EINTR };
   const seen = callToSee(monitor);
-  if (seen) looksLeft.set(seen, (looksLeft.get(seen) as number) - 1);
+  if (seen?.looks) seen.looks--;
   if (kernel.now < began + length) yield { deadline: began + length, interrupt: E.EINTR };
   return 0;
 }

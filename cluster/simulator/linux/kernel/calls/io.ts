@@ -4,6 +4,8 @@ import { E, ERESTARTSYS, ERR, Failure, fail, HUP, IN, longAt, longs, OUT, SIG } 
 import { LinuxFile } from "../files/events.ts";
 import { discard, type Envelope, type File } from "../files/file.ts";
 import { Socket } from "../sockets/socket.ts";
+import { TcpSocket } from "../sockets/tcp.ts";
+import { ROOMY_SOCKET } from "../sure.ts";
 import {
   type Blocking,
   type Handler,
@@ -167,7 +169,11 @@ export const io: Handlers = {
     return read(thread, file, [[address, length]]);
   }),
   readv: onFile((thread, file, address, count) => read(thread, file, spansAt(thread, address, count | 0))),
-  write: onFile((thread, file, address, length) => send(file, [[address, length]], { thread }, 0)),
+  write: onFile((thread, file, address, length) => {
+    if (file instanceof TcpSocket && file.promiseRoom())
+      thread.process.sure.writes[thread.task.argument(0) | 0] = ROOMY_SOCKET;
+    return send(file, [[address, length]], { thread }, 0);
+  }),
   writev: onFile((thread, file, address, count) =>
     send(file, spansAt(thread, address, count | 0), { thread }, 0),
   ),

@@ -9,6 +9,7 @@ import { AT_FDCWD, E, fail, PAGE } from "../abi.ts";
 import { lengthOf, type Span, spansAt } from "../calls/io.ts";
 import { Description } from "../files/file.ts";
 import { mappingAt } from "../mappings.ts";
+import { PLAIN_FILE } from "../sure.ts";
 import { type Blocking, type Handler, type Handlers, PASS, type Thread } from "../thread.ts";
 import type { Vnode } from "./mirror.ts";
 import { absolute, pathAt } from "./paths.ts";
@@ -91,7 +92,9 @@ function* write(
   const flags = file.flags | (request?.flags ?? 0);
   if (length <= 0) return request ? 0 : thread.perform();
   const inode = mirror.load(node);
-  const start = flags & O_APPEND ? inode.size : (position ?? positionOf(thread, fd));
+  const waitsFor = syncOfWrites(flags);
+  if (!waitsFor) thread.process.sure.writes[fd] = PLAIN_FILE;
+  const start = flags & O_APPEND ? inode.size : (position ?? task.positionOf(fd));
   mayFail(thread, start + length > node.reserved && inode.grows(start, length));
   let end = start;
   const note = (parts: readonly Span[], count: number): number => {
@@ -126,7 +129,6 @@ function* write(
     writePart(address + cut, length - cut);
   }
   yield* changed(thread, "write", path);
-  const waitsFor = syncOfWrites(flags);
   const range = { caller: file.caller, from: start, to: end };
   return (waitsFor && (yield* sync(thread, [inode], path, { waitsFor, ...range }))) || end - start;
 }
@@ -151,10 +153,6 @@ export function writeAt(
     0,
     flags & O_APPEND ? RWF_APPEND : 0,
   );
-}
-
-function positionOf({ task }: Thread, fd: number): number {
-  return Number.parseInt(fs.readFileSync(`${task.proc}/fdinfo/${fd}`, "utf8").slice("pos:".length), 10);
 }
 
 export function resize(node: Vnode, size: number): void {

@@ -18,14 +18,15 @@ interface Interest extends Watcher {
   /** An epoll_event. */
   event: Buffer;
   wanted: number;
+  isCandidate: boolean;
 }
 
 export class Epoll extends File {
   readonly #interests = new Map<Watcher, Interest>();
-  readonly #candidates = new Set<Interest>();
+  readonly #candidates: Interest[] = [];
 
   get isQuiet(): boolean {
-    return this.#candidates.size === 0;
+    return this.#candidates.length === 0;
   }
 
   control(operation: number, fd: number, file: File, read: () => Buffer): void {
@@ -42,24 +43,19 @@ export class Epoll extends File {
   }
 
   override poll(asking: Thread): number {
-    if (this.isQuiet) return 0;
-    for (const interest of this.#candidates) {
-      if (due(interest, asking)) return IN;
-      this.#candidates.delete(interest);
-    }
-    return 0;
+    while (!this.isQuiet && !due(this.#candidates[0] as Interest, asking)) this.#takeFirst();
+    return this.isQuiet ? 0 : IN;
   }
 
   /** Returns epoll_event structures. What was reported goes to the back, so that nothing starves. */
   collect(asking: Thread, most: number): Buffer[] {
     const found: Buffer[] = [];
-    for (const interest of [...this.#candidates]) {
-      if (found.length === most) break;
-      this.#candidates.delete(interest);
+    for (let left = this.#candidates.length; left > 0 && found.length < most; left--) {
+      const interest = this.#takeFirst();
       const events = due(interest, asking);
       if (events === 0) continue;
       if (interest.wanted & ONE_SHOT) interest.wanted = 0;
-      else if (!(interest.wanted & EDGE_TRIGGERED)) this.#candidates.add(interest);
+      else if (!(interest.wanted & EDGE_TRIGGERED)) this.#list(interest);
       interest.event.writeInt32LE(events);
       if (events & IN) asking.process.likelyRead = interest.fd;
       found.push(interest.event);
@@ -78,17 +74,31 @@ export class Epoll extends File {
       file,
       event,
       wanted: 0,
+      isCandidate: false,
       notify: (events) => {
         if (!(withSynonyms(events) & interest.wanted)) return;
-        this.#candidates.add(interest);
+        this.#list(interest);
         this.changed(IN);
       },
       forget: () => {
-        for (const set of [this.#interests, this.#candidates, file.watchers]) set.delete(interest);
+        for (const set of [this.#interests, file.watchers]) set.delete(interest);
+        if (interest.isCandidate) this.#candidates.splice(this.#candidates.indexOf(interest), 1);
+        interest.isCandidate = false;
       },
     };
     this.#interests.set(interest, interest);
     file.watchers.add(interest);
+    return interest;
+  }
+
+  #list(interest: Interest): void {
+    if (!interest.isCandidate) this.#candidates.push(interest);
+    interest.isCandidate = true;
+  }
+
+  #takeFirst(): Interest {
+    const interest = this.#candidates.shift() as Interest;
+    interest.isCandidate = false;
     return interest;
   }
 

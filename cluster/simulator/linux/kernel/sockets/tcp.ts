@@ -9,6 +9,7 @@ import { type Segment, StreamSocket, TCP } from "../../../network/socket.ts";
 import { DEFAULT_KEEP_ALIVE } from "../../../network/tcp.ts";
 import { E, ERESTARTSYS, ERR, fail, HUP, IN, NOTHING, OUT, RDHUP } from "../abi.ts";
 import type { Envelope } from "../files/file.ts";
+import { EARLY_BYTES, UNSURE } from "../sure.ts";
 import type { Blocking } from "../thread.ts";
 import { InternetSocket } from "./internet.ts";
 import { OPTION } from "./options.ts";
@@ -30,6 +31,8 @@ export class TcpSocket extends InternetSocket {
   #wasFull = false;
   /** How many bytes can still be read after both directions were shut down. */
   #left = Infinity;
+  /** Whether a process may count on its room. */
+  #hasPromised = false;
 
   override get name(): Buffer {
     return this.#stream?.local ? this.encode(this.#stream.local) : super.name;
@@ -73,6 +76,12 @@ export class TcpSocket extends InternetSocket {
     const inbox = this.#stream?.inbox ?? [];
     const first = inbox[0] ?? NOTHING;
     return inbox.length <= 1 && typeof first === "object" ? first : undefined;
+  }
+
+  /** Whether it takes `EARLY_BYTES` at once. If so, it clears `Process.sure` when that ends. */
+  promiseRoom(): boolean {
+    this.#hasPromised ||= this.#isRoomy();
+    return this.#hasPromised;
   }
 
   override listen(): void {
@@ -153,6 +162,7 @@ export class TcpSocket extends InternetSocket {
     if (stream?.end === undefined || this.#outputEnded) return fail(this.takeError() || E.EPIPE);
     if (bytes.length === 0) return 0;
     const taken = stream.write(bytes);
+    this.#reviewPromise();
     // A write to a peer that has closed succeeds, and draws the reset.
     if (stream.isBroken) this.#break(typeof taken === "string" ? E[taken] : E.EPIPE);
     if (typeof taken === "string") return fail(this.takeError());
@@ -176,6 +186,7 @@ export class TcpSocket extends InternetSocket {
       if (how !== SHUT_RD && !this.#outputEnded) this.#stream?.shutdown();
       this.#outputEnded ||= how !== SHUT_RD;
       this.#inputEnded ||= how !== SHUT_WR;
+      this.#reviewPromise();
       if (this.#inputEnded && this.#outputEnded) this.#left = this.unread;
       if (this.#outputEnded && !this.#gotFin) this.linger();
     }
@@ -192,6 +203,18 @@ export class TcpSocket extends InternetSocket {
 
   get #arrived(): Buffer[] {
     return this.#stream?.inbox.filter((item) => typeof item === "object") ?? [];
+  }
+
+  #isRoomy(): boolean {
+    return this.#state === "open" && !this.#outputEnded && this.#stream?.takesQuietly(EARLY_BYTES) === true;
+  }
+
+  #reviewPromise(): void {
+    if (!this.#hasPromised || this.#isRoomy()) return;
+    this.#hasPromised = false;
+    for (const process of this.kernel.processes)
+      for (const [fd, description] of process.descriptors)
+        if (description === this) process.sure.writes[fd] = UNSURE;
   }
 
   #listenersAt(port: string): this[] {
@@ -240,6 +263,7 @@ export class TcpSocket extends InternetSocket {
         else this.#break(E[code]);
       },
       arrived: () => {
+        this.#reviewPromise();
         const last = stream.inbox.at(-1);
         if (typeof last === "object" && this.#inputEnded && this.#outputEnded) this.#refuse(stream);
         else if (typeof last !== "string") this.changed(this.#outputEnded ? undefined : IN);
@@ -272,6 +296,7 @@ export class TcpSocket extends InternetSocket {
     this.#state = "closed";
     this.error = error;
     this.#inputEnded = this.#outputEnded = true;
+    this.#reviewPromise();
     this.changed();
   }
 
