@@ -12,7 +12,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import type { HuntResult } from "../src/campaign/hunt/trial.ts";
-import { journalIn } from "./journal.ts";
 import { peakMemory } from "./peak-memory.ts";
 
 /** A package that is unpacked as the project, or the dependencies of one. */
@@ -88,8 +87,15 @@ function runUnderFaults(name: string, cwd: string, newerEtcd: string): void {
 
 /** What the journal of a running hunt holds so far. */
 function progressIn(store: string): { rounds: number; trials: number; invalid: number; cpuSeconds: number } {
+  const hunts = join(store, "campaigns");
+  const files = fs.existsSync(hunts)
+    ? fs.readdirSync(hunts).map((name) => join(hunts, name, "trials.jsonl"))
+    : [];
+  const journal = files.find((file) => fs.existsSync(file));
+  const lines = journal === undefined ? [] : fs.readFileSync(journal, "utf8").split("\n").slice(0, -1);
   const progress = { rounds: 0, trials: 0, invalid: 0, cpuSeconds: 0 };
-  for (const { result, cpuSeconds } of journalIn<{ result?: HuntResult; cpuSeconds: number }>(store)) {
+  for (const line of lines) {
+    const { result, cpuSeconds }: { result?: HuntResult; cpuSeconds: number } = JSON.parse(line);
     if (result === undefined) continue;
     progress.trials++;
     progress.cpuSeconds = cpuSeconds;

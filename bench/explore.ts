@@ -1,52 +1,35 @@
 /**
  * What exploring costs, with servers, serial runs and the replays of findings:
  *
- *   npm run bench -- explore [FOLDER[:SYSTEM]...] [--minutes N] [--against CHECKOUT [--cases N]]
+ *   npm run bench -- explore [FOLDER[:SYSTEM]...] [--budget TIME] [--against CHECKOUT]
  *
- * It explores each project to the end, or for N CPU-minutes, and gives the memory of all processes on the way. The built
- * CHECKOUT explores at the same time, and both are compared after N cases. Without a folder, it takes the starter service
- * and a service in Django. `applications --directory` installs others.
+ * It explores each project to the end or for TIME, and gives the memory of all processes on the way. The built CHECKOUT
+ * goes first, and this build then runs as many cases. A first run also fills caches, such as that of a migrated database.
+ * Without a folder, it takes the starter service and a service in Django. `applications --directory` installs others.
  */
 import { spawn } from "node:child_process";
-import { once } from "node:events";
 import fs from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
+import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
-import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { SERIAL } from "../checkers/serial/serial-runs.ts";
 import { readProc, treeOf } from "../cluster/proc.ts";
 import type { ExploreOutcome } from "../src/campaign/explore/campaign.ts";
-import type { CaseEntry } from "../src/campaign/explore/explorer.ts";
-import { journalIn } from "./journal.ts";
 
 const PROJECTS = ["examples/starter-service:./system.ts", "src/verdicts/testdata/explore:./blog.mjs"];
-const EXPLORE = "explore --jobs 1 --budget 10h --keep-going --json";
-/** The numbers of cases after which the memory is shown: the highest of the last `WINDOW`. */
-const [MARKS, WINDOW] = [[50, 500], 25];
+/** The memory is given at the first line of progress with so many trials. */
+const MARKS = [50, 500];
 
 const own = fileURLToPath(new URL("../..", import.meta.url));
 const { values, positionals } = parseArgs({
   options: {
-    minutes: { type: "string", default: "15" },
-    cases: { type: "string", default: "Infinity" },
+    budget: { type: "string", default: "1h" },
     against: { type: "string" },
   },
   allowPositionals: true,
 });
-
-/** The CPU-seconds at the end of each case so far. A run that only learns is not compared with serial runs. */
-function casesIn(store: string): number[] {
-  return journalIn<CaseEntry>(store).flatMap((entry) => {
-    if (!("outcome" in entry) || entry.outcome.validity === "broken") return [];
-    const { validity, verdicts = [] } = entry.outcome;
-    return validity === "invalid" || verdicts.some(({ checker }) => checker === SERIAL)
-      ? entry.cpuSeconds
-      : [];
-  });
-}
 
 /** Shared pages count once. */
 function megabytesOf(pid: number): number {
@@ -54,55 +37,76 @@ function megabytesOf(pid: number): number {
   return Math.round(sizes.reduce((sum, size = "0") => sum + Number(size), 0) / 1_024);
 }
 
-/** Resolves to the result of `casesIn`. */
-async function explore(
-  project: string,
-  checkout: string,
-  isEnough: (cases: number[]) => boolean,
-): Promise<number[]> {
-  const [cwd = "", system] = project.split(":");
-  const label = `${project.split("/").at(-1)}, ${checkout === own ? "this build" : checkout}`;
-  const store = fs.mkdtempSync(join(tmpdir(), "faultline-bench-"));
-  const words = [...EXPLORE.split(" "), "--store", store, ...(system ? ["--system", system] : [])];
-  const main = join(checkout, "dist/src/cli/main.js");
-  const child = spawn(process.execPath, [main, ...words], { cwd, stdio: ["ignore", "pipe", "pipe"] });
-  const [output, errors, ended] = [text(child.stdout), text(child.stderr), once(child, "exit")];
-  const peaks = new Map<number, number>();
-  let cases: number[] = [];
-  while (!isEnough(cases) && !(await Promise.race([ended, sleep(500)]))) {
-    // The journal is removed at the end.
-    const seen = casesIn(store);
-    if (seen.length > cases.length) cases = seen;
-    const mark = MARKS.find((each) => cases.length <= each && cases.length > each - WINDOW);
-    if (mark) peaks.set(mark, Math.max(peaks.get(mark) ?? 0, megabytesOf(child.pid as number)));
+/** A copy of the folder that imports the checkout's build, and finds its libraries. */
+function copyInto(checkout: string, folder: string): string {
+  const copy = join(checkout, "dist/projects", basename(folder));
+  const link = join(copy, "node_modules/faultline");
+  fs.rmSync(copy, { recursive: true, force: true });
+  fs.cpSync(folder, copy, { recursive: true, verbatimSymlinks: true });
+  if (fs.existsSync(link)) {
+    fs.unlinkSync(link);
+    fs.symlinkSync(checkout, link);
   }
-  child.kill("SIGINT");
-  if ((await output) === "") throw new Error(await errors);
-  const { coverage, cpuSeconds, validity, reason, findings, scope }: ExploreOutcome = JSON.parse(
-    await output,
-  );
-  const left = scope.notTried.find(({ what }) => what.startsWith("at least"))?.what ?? "none";
-  const memory = [...peaks].map(([mark, megabytes]) => `; ${megabytes} MB up to case ${mark}`).join("");
-  console.log(
-    `${label}: ${coverage.cases} cases in ${cpuSeconds.toFixed(0)} CPU-seconds, ${left} left${memory}`,
-  );
-  console.log(`  ${validity}${reason ? `: ${reason}` : ""}`);
-  for (const { summary } of findings) console.log(`  ${summary}`);
-  if (findings.length > 0) console.log(`  their runs are in ${store}`);
-  else fs.rmSync(store, { recursive: true });
-  return cases;
+  return copy;
 }
 
-const against = values.against && resolve(values.against);
+async function explore(
+  cwd: string,
+  checkout: string,
+  flags: readonly string[],
+): Promise<[ExploreOutcome, string[]]> {
+  const words = [
+    join(checkout, "dist/src/cli/main.js"),
+    "explore",
+    "--jobs=1",
+    "--keep-going",
+    "--json",
+    ...flags,
+  ];
+  const child = spawn(process.execPath, words, { cwd, stdio: ["ignore", "pipe", "pipe"] });
+  const [output, memory, errors] = [text(child.stdout), [] as string[], [] as string[]];
+  for await (const line of createInterface(child.stderr)) {
+    const [, trials] = /^(\d+) of \d+ trials/.exec(line) ?? [];
+    if (trials === undefined) errors.push(line);
+    else if (Number(trials) >= (MARKS[memory.length] ?? Infinity))
+      memory.push(`${megabytesOf(child.pid as number)} MB after ${trials}`);
+  }
+  if ((await output) === "") throw new Error(errors.join("\n"));
+  return [JSON.parse(await output), memory];
+}
+
+async function measure(
+  project: string,
+  checkout: string,
+  limits: readonly string[],
+): Promise<ExploreOutcome> {
+  const [folder = "", system] = project.split(":");
+  const cwd = checkout === own ? folder : copyInto(checkout, folder);
+  const store = fs.mkdtempSync(join(tmpdir(), "faultline-bench-"));
+  const flags = [`--store=${store}`, ...(system ? [`--system=${system}`] : []), ...limits];
+  const [outcome, memory] = await explore(cwd, checkout, flags);
+  const { coverage, cpuSeconds, validity, reason, findings } = outcome;
+  const label = `${basename(folder)}, ${checkout === own ? "this build" : checkout}`;
+  const lines = [
+    `${label}: ${coverage.cases} cases in ${cpuSeconds.toFixed(0)} CPU-seconds, ${coverage.remaining} left`,
+    ...memory,
+    `${validity}${reason ? `: ${reason}` : ""}`,
+    ...findings.map(({ summary, stored }) => `${summary} (${stored?.directory})`),
+  ];
+  console.log(lines.join("\n  "));
+  if (findings.length === 0) fs.rmSync(store, { recursive: true });
+  return outcome;
+}
+
+const rateOf = ({ coverage, cpuSeconds }: ExploreOutcome): number => coverage.cases / cpuSeconds;
+
 for (const project of positionals.length > 0 ? positionals : PROJECTS.map((each) => join(own, each))) {
-  const [cases, others] = await Promise.all([
-    explore(project, own, (done) => (done.at(-1) ?? 0) >= 60 * Number(values.minutes)),
-    against && explore(project, against, ({ length }) => length >= Number(values.cases)),
+  const budget = `--budget=${values.budget}`;
+  const other = values.against ? await measure(project, resolve(values.against), [budget]) : undefined;
+  const outcome = await measure(project, own, [
+    budget,
+    ...(other ? [`--trials=${other.coverage.cases}`] : []),
   ]);
-  if (!others) continue;
-  const count = Math.min(cases.length, others.length);
-  const [spent = 0, other = 0] = [cases[count - 1], others[count - 1]];
-  console.log(
-    `the first ${count} cases take ${spent.toFixed(0)} CPU-seconds against ${other.toFixed(0)}: ${(other / spent).toFixed(2)} times as many per CPU-second`,
-  );
+  if (other)
+    console.log(`${(rateOf(outcome) / rateOf(other)).toFixed(2)} times as many cases per CPU-second`);
 }
