@@ -133,7 +133,8 @@ export class SimulatedNetwork {
 
   constructor(world: World, options: Partial<NetworkOptions> = {}) {
     this.world = world;
-    this.options = { ...DEFAULTS, ...options };
+    // A spread would have a new shape in each run, and V8 would compile the way of a message again.
+    this.options = Object.assign({}, DEFAULTS, options);
     this.#random = world.random.fork("network");
   }
 

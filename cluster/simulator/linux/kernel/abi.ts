@@ -1,4 +1,5 @@
 /** Numbers and layouts of Linux on x86-64. */
+import { Buffer } from "node:buffer";
 import { constants } from "node:os";
 import type { Nanos } from "../../../../core/history/op.ts";
 import { SECOND } from "../../../../core/runtime/runtime.ts";

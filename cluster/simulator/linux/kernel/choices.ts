@@ -1,10 +1,15 @@
 /** The random stream of a kernel's schedule. Looking ahead in it changes none of its numbers. */
 import { type Random, reseedsOf } from "../../../../core/runtime/random.ts";
 
+/** How far it can look. */
+const ROOM = 16;
+
 export class Choices {
   readonly #random: Random;
-  /** Numbers that were drawn early, and how often the stream had been seeded again by then. */
-  #ahead: number[] = [];
+  /** A ring of `#count` numbers that were drawn early, and how often the stream had been seeded again by then. */
+  readonly #ahead = new Float64Array(ROOM);
+  #first = 0;
+  #count = 0;
   #reseeds = 0;
 
   constructor(random: Random) {
@@ -21,22 +26,30 @@ export class Choices {
 
   /** How many of the next calls of `chance` will be false before one is true, up to `most`. */
   misses(probability: number, most: number): number {
-    const ahead = this.#valid();
+    this.#followSeed();
     for (let count = 0; count < most; count++) {
-      if (count === ahead.length) ahead.push(this.#random.next());
-      if ((ahead[count] as number) < probability) return count;
+      const at = (this.#first + count) % ROOM;
+      if (count === this.#count) {
+        this.#ahead[at] = this.#random.next();
+        this.#count++;
+      }
+      if ((this.#ahead[at] as number) < probability) return count;
     }
     return most;
   }
 
   #next(): number {
-    return this.#valid().shift() ?? this.#random.next();
+    this.#followSeed();
+    if (this.#count === 0) return this.#random.next();
+    const number = this.#ahead[this.#first] as number;
+    this.#first = (this.#first + 1) % ROOM;
+    this.#count--;
+    return number;
   }
 
-  #valid(): number[] {
+  #followSeed(): void {
     const reseeds = reseedsOf(this.#random);
-    if (reseeds !== this.#reseeds) this.#ahead = [];
+    if (reseeds !== this.#reseeds) this.#count = 0;
     this.#reseeds = reseeds;
-    return this.#ahead;
   }
 }

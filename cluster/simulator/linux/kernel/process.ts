@@ -74,7 +74,7 @@ export class Process {
   close(fd: number): void {
     const description = this.descriptors.get(fd);
     this.descriptors.delete(fd);
-    this.sure.writes[fd] = UNSURE;
+    this.sure.kinds[fd] = UNSURE;
     description?.release();
   }
 

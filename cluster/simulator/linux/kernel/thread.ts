@@ -1,4 +1,5 @@
 /** A thread as the handlers of system calls see it: its memory, its descriptors and its pending signals. */
+import { Buffer } from "node:buffer";
 import { readFileSync } from "node:fs";
 import type { Nanos } from "../../../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../../../core/runtime/runtime.ts";

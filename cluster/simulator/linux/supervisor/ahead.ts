@@ -8,12 +8,15 @@ import { SHARED, theHost } from "./host.ts";
 
 /** Positions in `struct ahead` and in `struct early_call`, which has only doubles. */
 const [UNTIL, COST, MOST, COUNT, USED, SURE] = [0, 1, 2, 3, 4, 5];
-const [NUMBER, ARGUMENTS, RESULT, POSITION, NOW, UNREAD, OFFSET, FIELDS] = [0, 1, 5, 6, 7, 8, 9, 10];
+const [NUMBER, ARGUMENTS, RESULT, POSITION, NOW, UNREAD, SOURCE, OFFSET, FIELDS] = [
+  0, 1, 6, 7, 8, 9, 10, 11, 12,
+];
 const START = SHARED.ahead / 8;
 const CALLS = START + SURE + SURE_BYTES / 8;
 
 export class EarlyCalls {
   readonly #host = theHost();
+  readonly #memory = this.#host.shared.buffer;
   /** Where the present call lies, and where the calls end. */
   #at = 0;
   #end = 0;
@@ -51,8 +54,9 @@ export class EarlyCalls {
 
   /** The memory that the call has read, as it was then. */
   read(address: number, into: Uint8Array): number {
-    const start = SHARED.arguments + this.#field(OFFSET) + address - this.argument(1);
-    return this.#host.shared.copy(into, 0, start, start + into.length);
+    const start = SHARED.arguments + this.#field(OFFSET) + address - this.#field(SOURCE);
+    into.set(new Uint8Array(this.#memory, start, into.length));
+    return into.length;
   }
 
   /** Before the thread moves. */

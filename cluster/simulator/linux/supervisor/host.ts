@@ -27,7 +27,7 @@ export const SHARED = {
   /** A `struct ahead`. */
   ahead: PAGE / 2 + 64,
   /** A `struct parking`. */
-  parking: 3_200,
+  parking: 0xd00,
   vdso: PAGE,
   /** A `syscall` instruction. */
   instruction: 4 * PAGE,

@@ -1,5 +1,5 @@
 /**
- * Where Go waits, its thread stops in clock.c, at a call without effect. Its real call, the result and epoll's events
+ * For its most frequent calls, a thread of Go stops in clock.c, at a call without effect. Its real call, the result and epoll's events
  * pass through shared memory, which saves four of the six system calls that the tracer makes for a stop.
  */
 import { SHARED, theHost } from "./host.ts";

@@ -18,16 +18,16 @@ struct clock {
   char bytes[];
 };
 
-// A call that was made without a stop. `offset` is where its bytes lie among the arguments.
+// A call that was made without a stop. The bytes at `source` have a copy among the arguments, at `offset`.
 struct early_call {
-  double number, arguments[4], result, position, now, unread, offset;
+  double number, arguments[5], result, position, now, unread, source, offset;
 };
 
 // See kernel/sure.ts.
-enum { UNSURE, ROOMY_SOCKET, PLAIN_FILE };
+enum { UNSURE, TCP_SOCKET, ROOMY_SOCKET, PLAIN_FILE };
 #define SLEEPERS 16
 struct sure {
-  unsigned char writes[256];
+  unsigned char kinds[256];
   double sleepers[SLEEPERS];
 };
 
@@ -41,12 +41,15 @@ struct ahead {
   struct early_call calls[8];
 };
 
-// See parking.ts. It lies 3200 bytes into the mapping.
+// See parking.ts.
+#define PARKING_ADDRESS 0x700000000d00L
 struct parking {
   long registers[27];
   int is_parked, length;
   char bytes[512];
 };
+_Static_assert(AHEAD_ADDRESS + sizeof(struct ahead) <= PARKING_ADDRESS, "they overlap");
+_Static_assert(PARKING_ADDRESS + sizeof(struct parking) <= SHARED_ADDRESS + 4096, "it reaches the vDSO");
 
 struct watch {
   int moves, pid, tid;  // pid is 0 while no thread runs

@@ -1,7 +1,7 @@
 /**
- * Go reads each socket until it is empty, polls before it waits, and writes and wakes far more often than it waits.
+ * Go reads each socket until it is empty, polls before it waits, and makes many calls whose results are sure.
  * Where it makes these calls, the last bytes before the `syscall` instruction are replaced by a call into clock.c, which
- * knows the result without a stop.
+ * spares the stop, or makes it cheaper.
  */
 import { longs } from "../kernel/abi.ts";
 import { SYS } from "../kernel/numbers.ts";

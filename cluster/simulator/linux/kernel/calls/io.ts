@@ -1,4 +1,5 @@
 /** Reading and writing simulated files. */
+import { Buffer } from "node:buffer";
 import type { Nanos } from "../../../../../core/history/op.ts";
 import { E, ERESTARTSYS, ERR, Failure, fail, HUP, IN, longAt, longs, OUT, SIG } from "../abi.ts";
 import { LinuxFile } from "../files/events.ts";
@@ -171,7 +172,7 @@ export const io: Handlers = {
   readv: onFile((thread, file, address, count) => read(thread, file, spansAt(thread, address, count | 0))),
   write: onFile((thread, file, address, length) => {
     if (file instanceof TcpSocket && file.promiseRoom())
-      thread.process.sure.writes[thread.task.argument(0) | 0] = ROOMY_SOCKET;
+      thread.process.sure.kinds[thread.task.argument(0) | 0] = ROOMY_SOCKET;
     return send(file, [[address, length]], { thread }, 0);
   }),
   writev: onFile((thread, file, address, count) =>

@@ -7,6 +7,7 @@ import { AF_INET, AF_INET6, AF_UNIX, SOCK_DGRAM, SOCK_STREAM, Socket } from "../
 import { TcpSocket } from "../sockets/tcp.ts";
 import { UdpSocket } from "../sockets/udp.ts";
 import { UnixSocket } from "../sockets/unix.ts";
+import { TCP_SOCKET } from "../sure.ts";
 import { type Blocking, type Handler, type Handlers, PASS, type Result, type Thread } from "../thread.ts";
 import { openPair } from "./descriptors.ts";
 import { onFile, ready } from "./io.ts";
@@ -39,7 +40,9 @@ export function writeName(thread: Thread, name: Buffer | undefined, out: number,
 /** The host need not have IPv6. */
 function openSocket(thread: Thread, socket: Socket, flags: number): number {
   const family = socket.family === AF_UNIX ? AF_UNIX : AF_INET;
-  return thread.open(socket, flags, thread.perform("socket", family, socket.type | flags));
+  const fd = thread.open(socket, flags, thread.perform("socket", family, socket.type | flags));
+  if (socket instanceof TcpSocket) thread.process.sure.kinds[fd] = TCP_SOCKET;
+  return fd;
 }
 
 function* accept(thread: Thread, listener: Socket, out: number, length: number, flags: number): Blocking {
@@ -78,7 +81,7 @@ function optionOf(
   return undefined;
 }
 
-/** Whether Linux is sure to accept an int for a TCP socket, which saves asking it. */
+/** Whether Linux is sure to accept an int for a TCP socket, which saves asking it. clock.c knows these too. */
 function isUsual(thread: Thread, level: number, name: number, address: number): boolean {
   const key = name >= 0 && name < 1_000 ? 1_000 * level + name : undefined;
   if (key === OPTION.reuseAddress || key === OPTION.keepAlive || key === HARMLESS_OPTIONS.TCP_NODELAY)

@@ -34,7 +34,8 @@ export interface Layout {
 }
 
 const imageOf = ({ inode, mode, target }: Vnode): Image => ({ ...contentsOf(inode), mode, target });
-const isWithin = (folder: string, path: string): boolean => `${path}/`.startsWith(`${folder}/`);
+const isWithin = (folder: string, path: string): boolean =>
+  path.startsWith(folder) && (path.length === folder.length || path[folder.length] === "/");
 
 export class Mirror {
   readonly disk: SimulatedDisk;

@@ -93,7 +93,7 @@ function* write(
   if (length <= 0) return request ? 0 : thread.perform();
   const inode = mirror.load(node);
   const waitsFor = syncOfWrites(flags);
-  if (!waitsFor) thread.process.sure.writes[fd] = PLAIN_FILE;
+  if (!waitsFor) thread.process.sure.kinds[fd] = PLAIN_FILE;
   const start = flags & O_APPEND ? inode.size : (position ?? task.positionOf(fd));
   mayFail(thread, start + length > node.reserved && inode.grows(start, length));
   let end = start;

@@ -214,7 +214,7 @@ export class TcpSocket extends InternetSocket {
     this.#hasPromised = false;
     for (const process of this.kernel.processes)
       for (const [fd, description] of process.descriptors)
-        if (description === this) process.sure.writes[fd] = UNSURE;
+        if (description === this) process.sure.kinds[fd] = UNSURE;
   }
 
   #listenersAt(port: string): this[] {

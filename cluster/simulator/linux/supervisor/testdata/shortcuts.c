@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/futex.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
@@ -18,10 +19,12 @@
 #include <unistd.h>
 
 long go(long number, long a, const void *b, long c, long d);
+long go_option(long fd, long level, long name, const int *value);
 long go_poll(long fd, void *events, long most, long ms);
 long go_futex(volatile int *address, long operation, long value);
 __asm__(
-    "go: push %rbx; mov %rdi, %rax; mov %rsi, %rbx; mov %rcx, %rdi; mov %rdx, %rcx; mov %r8, %rsi; xor %r8d, %r8d\n"
+    "go_option: mov %rcx, %r8; mov %rdx, %rcx; mov %rsi, %rdx; mov %rdi, %rsi; mov $54, %edi\n"
+    "go: push %rbx; mov %rdi, %rax; mov %rsi, %rbx; mov %rcx, %rdi; mov %rdx, %rcx; mov %r8, %rsi; mov $4, %r8d\n"
     "   mov %rsi, %r10; mov %rdi, %rdx; mov %rcx, %rsi; mov %rbx, %rdi; syscall; pop %rbx; ret\n"
     "go_poll: mov %rcx, %r10; mov $0, %r8; mov $281, %eax; syscall; ret\n"
     "go_futex: sub $48, %rsp; xor %r10d, %r10d; mov 32(%rsp), %r8; mov 40(%rsp), %r9d; mov $202, %eax; syscall\n"
@@ -56,6 +59,12 @@ static void connect_pair(void) {
 static void sockets(void) {
   connect_pair();
   SHOW(go(SYS_write, client, BAD, 3, 0)), SHOW(go(SYS_pwrite64, client, "x", 1, 0));
+  for (int value = 0; value < 50000; value += 20000) {
+    int found;
+    SHOW(go_option(server, SOL_TCP, TCP_KEEPIDLE, &value)), SHOW(go_option(server, SOL_SOCKET, SO_KEEPALIVE, &value));
+    if (value) getsockopt(server, SOL_TCP, TCP_KEEPIDLE, &found, &(socklen_t){4}), SHOW(found);
+  }
+  SHOW(go_option(server, SOL_TCP, TCP_NODELAY, BAD)), SHOW(go_option(epoll, SOL_TCP, TCP_NODELAY, &has_times));
   // A buffer that changes after its write.
   for (char digit = '0'; digit <= '9'; digit++) SHOW(go(SYS_write, client, &digit, 1, 0));
   usleep(50000), show_bytes(SHOW(go(SYS_read, server, bytes, 99, 0)));
