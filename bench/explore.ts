@@ -4,7 +4,7 @@
  *   npm run bench -- explore [FOLDER[:SYSTEM]...] [--budget TIME] [--against CHECKOUT]
  *
  * It explores each project to the end or for TIME, and gives the memory of all processes on the way. The built CHECKOUT
- * goes first, and this build then runs as many cases. A first run also fills caches, such as that of a migrated database.
+ * does the same at the same time. A first run also fills caches, such as that of a migrated database.
  * Without a folder, it takes the starter service and a service in Django. `applications --directory` installs others.
  */
 import { spawn } from "node:child_process";
@@ -25,7 +25,7 @@ const MARKS = [50, 500];
 const own = fileURLToPath(new URL("../..", import.meta.url));
 const { values, positionals } = parseArgs({
   options: {
-    budget: { type: "string", default: "1h" },
+    budget: { type: "string", default: "15m" },
     against: { type: "string" },
   },
   allowPositionals: true,
@@ -75,18 +75,15 @@ async function explore(
   return [JSON.parse(await output), memory];
 }
 
-async function measure(
-  project: string,
-  checkout: string,
-  limits: readonly string[],
-): Promise<ExploreOutcome> {
+/** Resolves to the cases per CPU-second. */
+async function measure(project: string, checkout: string): Promise<number> {
   const [folder = "", system] = project.split(":");
-  const cwd = checkout === own ? folder : copyInto(checkout, folder);
+  const cwd = checkout === own ? folder : copyInto(checkout, resolve(folder));
   const store = fs.mkdtempSync(join(tmpdir(), "faultline-bench-"));
-  const flags = [`--store=${store}`, ...(system ? [`--system=${system}`] : []), ...limits];
+  const flags = [`--store=${store}`, ...(system ? [`--system=${system}`] : []), `--budget=${values.budget}`];
   const [outcome, memory] = await explore(cwd, checkout, flags);
   const { coverage, cpuSeconds, validity, reason, findings } = outcome;
-  const label = `${basename(folder)}, ${checkout === own ? "this build" : checkout}`;
+  const label = `${basename(resolve(folder))}, ${checkout === own ? "this build" : checkout}`;
   const lines = [
     `${label}: ${coverage.cases} cases in ${cpuSeconds.toFixed(0)} CPU-seconds, ${coverage.remaining} left`,
     ...memory,
@@ -95,18 +92,11 @@ async function measure(
   ];
   console.log(lines.join("\n  "));
   if (findings.length === 0) fs.rmSync(store, { recursive: true });
-  return outcome;
+  return coverage.cases / cpuSeconds;
 }
 
-const rateOf = ({ coverage, cpuSeconds }: ExploreOutcome): number => coverage.cases / cpuSeconds;
-
+const checkouts = [own, ...(values.against ? [resolve(values.against)] : [])];
 for (const project of positionals.length > 0 ? positionals : PROJECTS.map((each) => join(own, each))) {
-  const budget = `--budget=${values.budget}`;
-  const other = values.against ? await measure(project, resolve(values.against), [budget]) : undefined;
-  const outcome = await measure(project, own, [
-    budget,
-    ...(other ? [`--trials=${other.coverage.cases}`] : []),
-  ]);
-  if (other)
-    console.log(`${(rateOf(outcome) / rateOf(other)).toFixed(2)} times as many cases per CPU-second`);
+  const [rate = 0, other] = await Promise.all(checkouts.map((checkout) => measure(project, checkout)));
+  if (other) console.log(`${(rate / other).toFixed(2)} times as many cases per CPU-second`);
 }
