@@ -295,6 +295,11 @@ describe("prepare", () => {
     expect(play(`bash -c ': >/dev/tcp/${address}/1' 2>/dev/null; echo here`, "true")).toEqual(["here"]);
   });
 
+  it("runs on the node if it looks up another node, but not an outside host", () => {
+    expect(play("getent hosts db; echo here", "true")).toEqual(["here"]);
+    expect(play("getent hosts updates.example; echo here", "true")).toEqual([]);
+  });
+
   it("runs on the node if it fails, or does more than make files", () => {
     expect(play("echo why; exit 3", "true")).toEqual(["why", "ended with 3"]);
     expect(play("mv a b", "ls")).toEqual(["b"]);

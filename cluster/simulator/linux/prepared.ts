@@ -88,12 +88,10 @@ function prepare(
   const plan = completePlan({ place: "simulated", nodes: 1, seed: 0 }, system);
   const services = servicesOf(system, plan).map((service) => ({ ...service, nodes: [node] }));
   const machines = new Machines(world, system, plan, false, services);
-  const wire = {
-    addresses: new Addresses(machines.links, machines.nodes, new Remarks()),
-    split: 0,
-    sent() {},
-    ignored() {},
-  };
+  const addresses = new Addresses(machines.links, machines.nodes, new Remarks());
+  // No run knows an outside host, such as one that a tool asks for updates. A name without a dot may be another node's.
+  addresses.lookUp = (name) => void (name.includes(".") || giveUp());
+  const wire = { addresses, split: 0, sent() {}, ignored() {} };
   const around = { machines, wire, called() {}, abort: giveUp };
   const computer: LinuxComputer = new LinuxComputer(node, around, launch.project, (thread) =>
     reachesOut(thread) ? giveUp() : inputs.called(thread),
@@ -113,9 +111,9 @@ function prepare(
   }
 }
 
-/** Whether the call connects or sends to an address other than loopback, or asks for a name. */
+/** Whether the call connects or sends to an address other than loopback. */
 function reachesOut(thread: Thread): boolean {
-  const [AF_INET, AF_INET6, DNS_PORT, LOOPBACK] = [2, 10, 53, 127];
+  const [AF_INET, AF_INET6, LOOPBACK] = [2, 10, 127];
   const { task } = thread;
   const position = { connect: 1, sendto: 4 }[nameOf(task.number)];
   if (position === undefined) return false;
@@ -124,7 +122,7 @@ function reachesOut(thread: Thread): boolean {
   // Java maps the addresses of IPv4 into IPv6.
   const isMapped = address[0] === AF_INET6 && address.readUInt16BE(18) === 0xffff;
   if (address[0] !== AF_INET && !isMapped) return false;
-  return address[isMapped ? 20 : 4] !== LOOPBACK || address.readUInt16BE(2) === DNS_PORT;
+  return address[isMapped ? 20 : 4] !== LOOPBACK;
 }
 
 /** The host's files that the commands have looked at, also those that were missing, as they then were. */
