@@ -128,7 +128,7 @@ export class Explorer {
         plan: job.plan as PlanInput,
         idle: job.subject.cases?.survey.idle ?? {},
         known,
-        mayBranch: this.#mayBranch(job.subject, left),
+        room: this.#roomFor(job.subject, left),
         raceFailsOn: job.event === "race" && !isOutside(job) ? failOnOf(job.subject.base) : undefined,
       })
       .catch((error: unknown) => {
@@ -193,9 +193,10 @@ export class Explorer {
     return finished;
   }
 
-  #mayBranch({ base }: Subject, { seconds, cases }: Left): boolean {
-    const hasRoom = Math.min(cases, this.open.size) >= ROOM && seconds >= ROOM * this.quickest;
-    return !this.#isDoubted && (hasRoom || this.#hasSnapshot || base.setupSnapshot === true);
+  /** The cases that a snapshot would serve; 0 if none may be used. */
+  #roomFor({ base }: Subject, { seconds, cases }: Left): number {
+    const room = Math.max(1, Math.min(cases, this.open.size, Math.floor(seconds / this.quickest) || 0));
+    return !this.#isDoubted && (room >= ROOM || this.#hasSnapshot || base.setupSnapshot === true) ? room : 0;
   }
 
   /** The cases of another release run again. Its findings stay, since their stored runs say which cases they were. */

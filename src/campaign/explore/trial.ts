@@ -31,8 +31,8 @@ interface CaseTask {
   readonly idle: Idle;
   /** The kinds of violation for which a run is already stored. */
   readonly known: readonly string[];
-  /** Whether it and its serial runs may begin at a snapshot. */
-  readonly mayBranch?: boolean | undefined;
+  /** If it and its serial runs may begin at a snapshot, how many cases are still to run. */
+  readonly room?: number | undefined;
   /** If the case is a race, the errors that are violations in it. */
   readonly raceFailsOn?: readonly Malfunction[] | undefined;
 }
@@ -90,7 +90,7 @@ export const caseTrial: TrialKind<CaseTask, CaseResult> = {
       plan,
       idle: z.record(z.string(), z.number()),
       known: z.array(z.string()),
-      mayBranch: z.boolean().optional(),
+      room: z.number().optional(),
       raceFailsOn: z.array(z.enum(MALFUNCTIONS)).optional(),
     }),
   run: (task, context) =>
@@ -117,7 +117,8 @@ async function runCase(task: CaseTask, context: TrialContext): Promise<CaseObser
   const plan = resolve(task.plan, context.project);
   const given = plan.exploredCase as Case;
   // A survey asks the workload itself, which only a run from the start sets up in this thread.
-  const snapshots = task.mayBranch && given.during.length > 0 ? snapshotsOf(context.project) : undefined;
+  const snapshots = task.room && given.during.length > 0 ? snapshotsOf(context.project) : undefined;
+  if (snapshots) snapshots.room = task.room ?? 0;
   const isKnown =
     task.known.length === 0
       ? undefined
@@ -146,7 +147,7 @@ async function runCase(task: CaseTask, context: TrialContext): Promise<CaseObser
   // A new finding is replayed from the start, and so are its serial runs.
   const replay = snapshots.confirmed(run, await play(plan, { ...context, isKnown }));
   if (!snapshots.isDoubted) return kept(task, seen, replay, context);
-  return { ...(await runCase({ ...task, mayBranch: false }, context)), branching: "differs" };
+  return { ...(await runCase({ ...task, room: 0 }, context)), branching: "differs" };
 }
 
 function kindOfDifference({ name, facts }: Anomaly): string {
@@ -167,7 +168,7 @@ async function kept(
     seen.violations.every(({ failure }) => failure.checker !== SERIAL)
   ) {
     const shorter = { ...task.plan, exploredCase: { ...given, ...BARE } };
-    const bare = await runCase({ ...task, plan: shorter, mayBranch: false }, context);
+    const bare = await runCase({ ...task, plan: shorter, room: 0 }, context);
     if (bare.stored !== undefined) return { ...bare, isBare: true };
   }
   const again = await context.keep(task.plan, result);

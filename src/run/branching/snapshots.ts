@@ -30,6 +30,8 @@ import { Lost, Snapshot } from "./snapshot.ts";
  * that share of the run from the start.
  */
 export const PAYS = { boot: 0.7, share: 0.5, branch: 0.75 };
+/** Before so many runs, a boot of these CPU-seconds is enough. A quicker one costs hardly more than a restore. */
+const MANY = { runs: 150, boot: 0.4 };
 /** What follows the boot costs about twice as much without lock-step, so the boots must be this share of all runs. */
 const LOCKSTEP_SHARE = 2 / 3;
 /** How many full boots come before a snapshot, which costs about four. The first one of a thread also compiles code. */
@@ -85,6 +87,8 @@ export class ThreadSnapshots implements Snapshots {
   /** A branch has differed from its run from the start. */
   isDoubted = false;
   branches = 0;
+  /** How many runs are known to follow. */
+  room = 0;
   readonly #project: Registry;
   /** By key, the one that was used last at the end. */
   readonly #boots = new Map<string, Boot>();
@@ -218,9 +222,11 @@ export class ThreadSnapshots implements Snapshots {
     log(`a boot costs ${cost.boot.toFixed(2)} of its run's ${cost.whole.toFixed(2)} CPU-seconds`);
     boot.spent.whole += cost.whole;
     boot.spent.boot += cost.boot;
-    const isCostly = isForced(boot) || cost.boot >= Math.max(PAYS.boot, PAYS.share * cost.whole);
+    const least = this.room >= MANY.runs ? MANY.boot : PAYS.boot;
+    const isCostly = isForced(boot) || cost.boot >= Math.max(least, PAYS.share * cost.whole);
     // The first run of a thread is slow for its compiling, so one quick boot outweighs it.
-    boot.isUseless ||= !isForced(boot) && cost.boot < PAYS.boot;
+    boot.isUseless ||= !isForced(boot) && cost.boot < (this.room > 0 ? MANY.boot : PAYS.boot);
+    if (!isForced(boot) && cost.boot < least) boot.boots = 0;
     if (!isCostly || run.result.phases.load === undefined) return run;
     boot.boots++;
     boot.reference = referenceOf(test, { run, ...cost });

@@ -20,8 +20,8 @@ interface Addon {
   restore(): never;
 }
 
-/** Real time goes on, and V8 would collect the garbage of an old snapshot in every branch. */
-export const NODE_FLAGS = ["--no-memory-reducer"];
+/** Real time goes on, and V8 would collect the garbage of an old snapshot in every branch. It would also compile again. */
+export const NODE_FLAGS = ["--no-memory-reducer", "--no-flush-bytecode"];
 
 let loaded: Addon | undefined;
 
