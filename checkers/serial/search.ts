@@ -138,7 +138,9 @@ export class Search {
     await this.#readDisclaimers();
     if ((await this.#tries(plain)) || this.#agrees()) return true;
     if (this.#hasNumbers() && (await repetitions.skip(fullest)) && this.#agrees()) return true;
-    return this.#tries((steps) => this.#faithful(steps));
+    return (
+      (await this.#tries((steps) => this.#faithful(steps))) || this.#tries((steps) => this.#unpolled(steps))
+    );
   }
 
   async #vary(): Promise<void> {
@@ -237,7 +239,15 @@ export class Search {
   #plain(steps: readonly Step[]): Case {
     const { gapMs } = this.case;
     const during = steps.map(({ f, value }) => ({ f, value, thread: 0 }));
-    return { ...this.case, during, faults: [], compare: false, settleMs: gapMs, rereadMs: gapMs };
+    return {
+      ...this.case,
+      during,
+      faults: [],
+      poll: undefined,
+      compare: false,
+      settleMs: gapMs,
+      rereadMs: gapMs,
+    };
   }
 
   /** With the replicas and the waits of the case, since a service may depend on both. */
@@ -256,9 +266,17 @@ export class Search {
       ...this.case,
       during: steps.map(({ f, value, thread }, i) => ({ f, value, thread, waitMs: waits[i] })),
       faults: [],
+      poll: undefined,
       compare: false,
       settleMs,
     }));
+  }
+
+  /** A worker may find the work of one operation only after the next, however quick it usually is. */
+  #unpolled(steps: readonly Step[]): Case[] {
+    const { poll, settleMs } = this.case;
+    if (poll === undefined || steps.length < 2 || steps[0] !== this.step(0)) return [];
+    return [{ ...this.#plain(steps), faults: [poll], settleMs }];
   }
 
   #partly(candidate: Candidate, intended: Intended): Partly | undefined {

@@ -6,7 +6,7 @@ import type { Random } from "../../../core/runtime/random.ts";
 import type { Connection, ConnectionHandlers, NodeRuntime, Protocol } from "../../../core/runtime/runtime.ts";
 import { type Addresses, destinationOf, portsAt, type Route } from "./addresses.ts";
 import { CLIENTS } from "./network.ts";
-import { End } from "./stream.ts";
+import { End, SEGMENT_SIZE } from "./stream.ts";
 import {
   type ByteProtocol,
   DEFAULT_KEEP_ALIVE,
@@ -31,7 +31,6 @@ export const TCP: ByteProtocol<Segment> = {
 };
 /** Bytes that the kernels of both ends hold together before a writer has to wait. */
 const BUFFERS = { unix: 208 * 1024, loopback: 2 * 1024 * 1024, remote: 256 * 1024 };
-const SEGMENT_SIZE = 1_460;
 /** Bytes are joined into pieces of about this size. */
 const PIECE = 64 * 1024;
 

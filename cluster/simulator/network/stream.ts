@@ -22,6 +22,8 @@ import type { Endpoint, Listener, SimulatedNetwork } from "./network.ts";
 import { type ByteProtocol, LONGEST_RETRANSMISSION, TcpState } from "./tcp.ts";
 import type { Gate } from "./traffic/gate.ts";
 
+/** The bytes that one packet carries. */
+export const SEGMENT_SIZE = 1_460;
 const SYN = Symbol("syn");
 const OPEN = Symbol("open");
 const FIN = Symbol("fin");

@@ -364,6 +364,7 @@ export class Cases {
           (call) => call.isLate && call.mayWrite && kindOfCall(call) === kindOfCall(fault),
         ),
     );
+    const poll = partner && this.#pollOf(scene.profile, this.#holdOf([partner.choice]));
     return Case.parse({
       before: this.#before(scene),
       during: second === undefined ? [first] : [first, second],
@@ -378,10 +379,18 @@ export class Cases {
           : Math.min(LONG_MS, 2 * gapMs + RETRYING_MS),
       rereadMs: gapMs,
       isAsynchronous,
+      ...(poll && { poll }),
       compare:
         this.#rules.compares &&
         !acting.some(({ operation }, i) => (i === 0 || !operation.isRead) && this.isCompound(operation)),
     });
+  }
+
+  /** Delays the poll that leads to the late calls. A quick worker gets its reply even before the client does. */
+  #pollOf({ calls }: Profile, forMs: number): CallFault | undefined {
+    const early = calls.slice(0, calls.findIndex(({ isLate, isRoutine }) => isLate && !isRoutine) + 1);
+    const poll = early.findLast((call) => this.survey.polls.includes(kindOfCall(call)));
+    return poll && at(poll, "late-request", 0, forMs)[0]?.fault;
   }
 
   /** On two replicas, if there are two. */

@@ -147,3 +147,8 @@ it("keeps the findings in the journal of another release, and runs its other cas
 it("refuses a system without services", async () => {
   await expect(explore({ system: "raftkv", workload: "register" }, options())).rejects.toThrow(UsageError);
 });
+
+it("lets a second operation come before the poll of a quick worker", async () => {
+  const { validity, findings } = await explore({ system: systemOf("quick-worker"), faults: [] }, options());
+  expect(validity, findings[0]?.explanation.join("\n")).toBe("valid");
+});

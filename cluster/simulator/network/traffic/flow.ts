@@ -1,6 +1,6 @@
 /** One direction of a decoded connection. Positions count the bytes that its sender has written. */
 import type { WireMessage } from "../../../../core/wire/traffic.ts";
-import type { End } from "../stream.ts";
+import { type End, SEGMENT_SIZE } from "../stream.ts";
 import { Gate, type Mark, NOTHING } from "./gate.ts";
 
 export class Flow {
@@ -63,13 +63,15 @@ export class Flow {
   message(text: string): WireMessage {
     const { gate, frames, start } = this;
     const at = Math.max(start, gate.passed);
+    // What precedes it in its write, and in its packet, shares its fate.
+    const packet = Math.max(gate.passed, start - (Math.max(0, start - this.written) % SEGMENT_SIZE));
     return {
       text,
       bytes: Buffer.concat(frames).subarray(at - start),
-      lose: () => gate.add({ at, kind: "lose" }),
-      hold: () => this.hold(at),
+      lose: () => gate.add({ at: packet, kind: "lose" }),
+      hold: () => this.hold(packet),
       split: (byte) => gate.add({ at: at + byte, kind: "split" }),
-      cut: (byte) => gate.add({ at: at + byte, kind: "cut" }),
+      cut: (byte) => gate.add({ at: byte === 0 ? packet : at + byte, kind: "cut" }),
     };
   }
 }

@@ -13,6 +13,8 @@ async function call(method, url) {
 const get = (key = "n") => call("GET", `${STORE}/get?key=${key}`);
 const add = (by, key = "n", most = Infinity) => call("POST", `${STORE}/add?key=${key}&by=${by}&most=${most}`);
 const mail = () => call("POST", `${MAIL}/send`);
+const take = () => call("POST", `${STORE}/take`).catch(() => {});
+if (process.argv[2] === "quick-worker") setInterval(take, 5_000);
 const numbers = {};
 let connections = 10;
 
@@ -24,6 +26,8 @@ const services = {
       if (sum <= Number(most)) numbers[key] = sum;
       return sum <= Number(most);
     },
+    mark: () => !numbers.done && (numbers.due = true),
+    take: () => !numbers.done && numbers.due === true && (numbers.done = true),
   },
   "last-seat": {
     read: async () => ({ sold: await get(), at: Date.now(), trace: randomBytes(3).toString("base64") }),
@@ -53,6 +57,8 @@ const services = {
       if (right) throw new Error("not saved");
     },
   },
+  // A job is due until a worker takes it, which a write wakes at once.
+  "quick-worker": { read: () => get("done"), write: () => call("POST", `${STORE}/mark`).finally(() => void take()) },
   "resent-mail": { read: () => 0, write: async () => void (await mail().catch(mail)) },
   "double-refund": {
     async write({ id }) {
