@@ -126,7 +126,7 @@ export class Explorer {
     const running = engine.executor
       .run(caseTrial, {
         plan: job.plan as PlanInput,
-        idle: job.subject.cases?.survey.idle ?? {},
+        idle: job.subject.cases?.outside.idle ?? {},
         known,
         room: this.#roomFor(job.subject, left),
         raceFailsOn: job.event === "race" && !isOutside(job) ? failOnOf(job.subject.base) : undefined,

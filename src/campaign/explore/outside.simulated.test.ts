@@ -60,18 +60,27 @@ it("passes a service that exits at a failed start, and tries again in the next t
   expect(scope.notTried.map(({ what }) => what).join()).toMatch(/timers and expiries beyond \d{4,} s/);
 });
 
-it.each([
-  ["polls-for-reads", 35_000],
-  ["polls-for-statistics", 100],
-])("the cases of a service that %s wait %i ms for the work of a write", async (form, gapMs) => {
-  const explorer = explorerOf({ system: form, faults }, { ...builtins, systems: [systemOf(form)] });
-  const context = { project: { ...builtins, systems: [systemOf(form)] } };
+/** The gaps of the cases that follow from all runs without faults. */
+async function gapsOf(form: string): Promise<number[]> {
+  const project = { ...builtins, systems: [systemOf(form)] };
+  const explorer = explorerOf({ system: form, faults }, project);
   const engine = {
     spent: () => ({ seconds: 0, cpuSeconds: 0 }),
     record: (entry) => explorer.absorb(entry),
-    executor: { run: (kind, task) => kind.run(task, context) },
+    executor: { run: (kind, task) => kind.run(task, { project }) },
   };
-  const first = () => explorer.finished.find(({ job }) => job.event !== undefined);
-  while (first() === undefined) await explorer.next(engine, [], { seconds: 0, cases: 0 });
-  expect(first().plan.exploredCase.gapMs).toBe(gapMs);
+  const cases = [];
+  while (explorer.open.size > 0) {
+    await explorer.next(engine, [], { seconds: 0, cases: 0 });
+    for (const [number, job] of explorer.open) if (job.event && explorer.open.delete(number)) cases.push(job);
+  }
+  return [...new Set(cases.filter(({ f }) => f === "add").map((job) => job.build().gapMs))];
+}
+
+it.each([
+  ["polls-for-reads", 35_000],
+  ["polls-for-statistics", 100],
+  ["polls-and-sweeps", 100],
+])("the cases of a service that %s wait %i ms for the work of a write", async (form, gapMs) => {
+  expect(await gapsOf(form)).toEqual([gapMs]);
 });

@@ -19,7 +19,7 @@ import {
   RETRYING_MS,
 } from "./events.ts";
 import { type Choice, lacking, nearest, type Operation, stepOf } from "./operations.ts";
-import { type Clocks, ENDS_TRANSACTION, MOST_OF_A_KIND } from "./profile.ts";
+import { type Clocks, ENDS_TRANSACTION, type Idle, MOST_OF_A_KIND } from "./profile.ts";
 import { LONGEST_PREFIX, type Scene } from "./scenes.ts";
 import { MARGIN_MS, type Site, type Sites } from "./sites.ts";
 import type { Survey } from "./trial.ts";
@@ -50,6 +50,8 @@ interface Setting {
 
 /** After the likely faults and races of operations. */
 const RANK = 18;
+/** That of the run which shows the timers: before the operations are tried after prefixes. */
+const TIMERS_RANK = 13;
 /** Before all else, for a program that watches: a write between its first read and its watch is easily missed. */
 const FIRST = -1;
 /**
@@ -72,6 +74,8 @@ export class Outside {
   readonly restarts: boolean;
   /** The shortest wait for background work after a write. */
   reachMs = LONG_MS;
+  /** With the calls of slow timers, which would pass for the late work of an operation that has a long prefix. */
+  idle: Idle;
   readonly #survey: Survey;
   readonly #scenes: ReadonlyMap<Operation, readonly Scene[]>;
   readonly #host: Host;
@@ -84,6 +88,7 @@ export class Outside {
 
   constructor(survey: Survey, scenes: ReadonlyMap<Operation, readonly Scene[]>, host: Host) {
     const { callers = [], clocks = NO_CLOCKS, events = 0, polls } = survey;
+    this.idle = survey.idle;
     this.#survey = survey;
     this.#scenes = scenes;
     this.#host = host;
@@ -100,6 +105,7 @@ export class Outside {
       this.#learn({ work: background }, ms, (sites) => {
         // Both runs have paid for a boot, so only their difference is the price of waiting.
         if (ms > 2 * LONG_MS) this.#eventsPerMs = Math.max(0, sites.events - events) / (ms - LONG_MS);
+        this.idle = { ...sites.idle, ...survey.idle };
         this.#learnedBare(background, sites.all);
       });
     }
@@ -180,9 +186,10 @@ export class Outside {
   #learn({ work: { node }, write, gapMs }: Setting, ms: number, learnSites: (sites: Sites) => void): void {
     const prefix = prefixOf(write);
     const step = node === undefined ? { f: BACKGROUND, value: ms } : { f: RESTART, value: node };
+    const usual = write !== undefined ? RANK + 1 : node === undefined ? TIMERS_RANK : RANK;
     this.#host.add({
       f: step.f,
-      rank: this.#watches && node !== undefined ? FIRST : RANK + Number(write !== undefined),
+      rank: this.#watches && node !== undefined ? FIRST : usual,
       build: () =>
         Case.parse({
           before: prefix.map((each, i) => stepOf(each, i)),

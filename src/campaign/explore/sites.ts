@@ -4,7 +4,15 @@ import { groupBy } from "../../../core/history/group.ts";
 import { CLIENTS } from "../../../core/regions.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { kindOfCall, serviceName } from "../../../core/wire/remote-calls.ts";
-import { type Call, callOf, ENDS_TRANSACTION, type Exchange, exchangesIn, shapeOf } from "./profile.ts";
+import {
+  type Call,
+  callOf,
+  ENDS_TRANSACTION,
+  type Exchange,
+  exchangesIn,
+  type Idle,
+  shapeOf,
+} from "./profile.ts";
 
 /** The first of the calls that have the same request and the same reply, but for their numbers. */
 export interface Site extends Call {
@@ -23,6 +31,8 @@ export interface Sites {
   readonly all: readonly Site[];
   /** The simulator's events in the run. */
   readonly events: number;
+  /** The calls of background work before any operation. */
+  readonly idle?: Idle;
 }
 
 /** A case that waits for a timer arms its fault so long before the call. */

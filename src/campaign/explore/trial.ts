@@ -4,7 +4,7 @@ import { z } from "zod";
 import { detailOf } from "../../../checkers/details.ts";
 import { comparedNothing, SERIAL } from "../../../checkers/serial/serial-runs.ts";
 import { entryOf } from "../../../cluster/services/services.ts";
-import { AT_CALL, Case, type Course, isOutside } from "../../../core/case.ts";
+import { AT_CALL, Case, type Course, isOutside, passingMs, type Step } from "../../../core/case.ts";
 import type { Anomaly } from "../../../core/checker.ts";
 import { MALFUNCTIONS, type Malfunction } from "../../../core/error-kinds.ts";
 import type { Plan, PlanInput } from "../../../core/plan.ts";
@@ -20,6 +20,7 @@ import type { TrialContext, TrialKind } from "../executor/executor.ts";
 import { type Played, play } from "../hunt/cost.ts";
 import { type Observation, observe } from "../hunt/trial.ts";
 import { type Breakdown, breakdown } from "../trial.ts";
+import { LONG_MS } from "./events.ts";
 import { type Operation, sampled } from "./operations.ts";
 import { type Clocks, type Idle, idleIn, type Profile, pollsIn, profileOf } from "./profile.ts";
 import { briefly, malfunctioningIn } from "./race-errors.ts";
@@ -187,13 +188,15 @@ function learnedFrom(
   context: TrialContext,
 ): Pick<CaseObservation, "survey" | "profile" | "sites"> {
   const { plan } = run.test;
-  const { during, faults } = plan.exploredCase as Case;
+  const { before, during, faults } = plan.exploredCase as Case;
   const clocks = clocksOf(run);
   const { events } = run.result.counts;
   if (during.length === 0)
     return { survey: { ...surveyOf(plan, run.test, course, context), clocks, events } };
   if (!isOutside(during[0])) return { profile: { ...profileOf(course, idle), clocks } };
-  return faults.length === 0 ? { sites: { all: sitesIn(course), events } } : {};
+  if (faults.length > 0) return {};
+  const waitedMs = before.length === 0 ? passingMs(during[0] as Step) : 0;
+  return { sites: { all: sitesIn(course), events, ...(waitedMs > 0 && { idle: idleIn(course, waitedMs) }) } };
 }
 
 function clocksOf({ clocks }: Run): Clocks {
@@ -219,7 +222,7 @@ function longerWaits(
     part === "after" ||
     anomaly?.name === "lasting failure" ||
     given.isAsynchronous ||
-    Object.keys(idle).length > 0;
+    Object.values(idle).some((periodMs) => periodMs <= LONG_MS);
   const { staleMs = mayRecover ? RECOVERY_MS : STALE_MS } = workload.exploring?.().intended ?? {};
   const settleMs = Math.max(given.settleMs, staleMs + MARGIN_MS);
   const rereadMs = part === "reread" ? settleMs : given.rereadMs;

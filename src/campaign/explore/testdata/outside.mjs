@@ -43,6 +43,8 @@ if (form === "store") {
   let polled = [];
   if (form.startsWith("polls"))
     setInterval(async () => (polled = await call("GET", "ids").catch(() => polled)), 15_000);
+  // Its first turn comes just after a run without operations has ended.
+  if (form === "polls-and-sweeps") setInterval(() => call("POST", "turn").catch(() => {}), 36_000);
   serve({
     add: (id) => call("POST", `add?${id}`),
     all: async () => (form === "polls-for-reads" ? polled : { greeting, ...(await call("GET", "all")) }),
