@@ -43,6 +43,7 @@ export async function finish(shrinking: Shrinking, isGiven: boolean): Promise<vo
   await reduce(shrinking, THINNED);
   await idleToEnd(shrinking);
   while (await substitute(shrinking)) await reduce(shrinking, THINNED);
+  shrinking.isCutShort = shrinking.isOver;
   await thinHeals(shrinking);
   shrinking.allowed = SETTLED;
   await trigger(shrinking);

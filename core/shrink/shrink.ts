@@ -22,6 +22,8 @@ export interface Shrunk {
   readonly size: ReturnType<typeof sizeOf>;
   /** How many runs the search took. */
   readonly runs: number;
+  /** True if the budget ended while calls were still being removed, so that a smaller plan may fail too. */
+  readonly isCutShort?: boolean | undefined;
 }
 
 /**
@@ -47,5 +49,5 @@ export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk
   await finish(shrinking, plan.script !== undefined);
   const { plan: smallest, failure: left, run } = shrinking.best;
   const size = sizeOf(smallest.script ?? scriptOf(run.history, smallest.concurrency, Infinity));
-  return { plan: smallest, failure: left, size, runs: shrinking.runs };
+  return { plan: smallest, failure: left, size, runs: shrinking.runs, isCutShort: shrinking.isCutShort };
 }

@@ -67,6 +67,8 @@ export class Shrinking {
   budget = { from: 0, size: 1 };
   allowed = 1;
   runs = 1;
+  /** Whether the budget ended while calls were still being removed. */
+  isCutShort = false;
   /** The share of the budget that the longest run took. No run starts with less than that left. */
   #costliest = 0;
   /** The share of the budget that the last run took. */

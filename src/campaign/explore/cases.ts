@@ -1,10 +1,11 @@
 /** The cases of one workload: each event at each call of each of its scenes. */
-import { BACKGROUND, type CallFault, Case, EFFECTS, type Step } from "../../../core/case.ts";
+import { type CallFault, Case, EFFECTS, type Step } from "../../../core/case.ts";
 import { kindOfCall } from "../../../core/wire/remote-calls.ts";
 import {
   at,
   faultsAt,
   furtherFaults,
+  gapAfter,
   gapsAt,
   HOLD_MS,
   IN_A_ROW,
@@ -30,6 +31,7 @@ import { Outside } from "./outside.ts";
 import type { Profile } from "./profile.ts";
 import { type Draft, isCaching, type Scene, Scenes } from "./scenes.ts";
 import type { Sites } from "./sites.ts";
+import { SlowPolls } from "./slow-polls.ts";
 import type { Survey } from "./trial.ts";
 import { MOST_REPEATS } from "./variants.ts";
 
@@ -79,14 +81,13 @@ export class Cases {
   readonly survey: Survey;
   readonly found: Scenes;
   readonly outside: Outside;
+  readonly polls: SlowPolls;
   /** For each operation that was run, its scenes. */
   readonly scenes = new Map<Operation, Scene[]>();
   /** The writes whose work takes too long to repeat them `MOST_REPEATS` times. */
   readonly slow = new Set<Operation>();
   readonly #rules: Rules;
   readonly #seen = new Set<string>();
-  /** For a way through the code and its slow polls: whether reads stay the same over them, or who waits to learn that. */
-  readonly #steady = new Map<string, boolean | ((isSteady: boolean) => void)[]>();
 
   constructor(survey: Survey, rules: Rules) {
     this.survey = survey;
@@ -96,6 +97,11 @@ export class Cases {
       gapOf: (choices) => this.#gapOf(choices),
       readsAfter: (done, focus) => this.#readsAfter(done, focus),
       isCompound: (operation) => this.isCompound(operation),
+    });
+    this.polls = new SlowPolls(survey, {
+      add: rules.add,
+      opening: (draft) => ({ before: this.#before(draft), gapMs: this.#gapOf(draft.prefix) }),
+      readsAfter: (done, focus) => this.#readsAfter(done, focus),
     });
     this.found = new Scenes(survey.operations, this.scenes, {
       run: (draft, learn, isNeeded) => this.#run(draft, learn, isNeeded),
@@ -141,50 +147,9 @@ export class Cases {
           settleMs: depth === 0 ? LONG_MS : this.#patienceFor([choice]),
           compare: false,
         }),
-      learn: (profile) =>
-        profile.unpolled && !seeksLimit ? this.#weighPolls(draft, profile, learn) : learn(profile),
+      learn: (profile) => (seeksLimit ? learn(profile) : this.polls.weigh({ ...draft, profile }, learn)),
       isNeeded,
     });
-  }
-
-  /**
-   * A poll that sees the new state may refresh a copy that reads return, or only compute statistics. So one run reads
-   * before and after it. If nothing changes, the poll is background work, and no case of the operation waits for it.
-   */
-  #weighPolls(draft: Draft, profile: Profile, learn: (profile: Profile) => void): void {
-    const { prefix, choice } = draft;
-    const { f } = choice.operation;
-    const { calls, paths, lagMs, unpolled = profile } = profile;
-    const polls = [...new Set(calls.slice(unpolled.calls.length).map(kindOfCall))].sort();
-    const key = JSON.stringify([f, choice.variant > 0, paths[0], polls]);
-    const proceed = (isSteady: boolean): void =>
-      learn(isSteady ? { ...profile, calls: unpolled.calls, lagMs: unpolled.lagMs } : profile);
-    const known = this.#steady.get(key);
-    if (typeof known === "boolean") proceed(known);
-    else if (known !== undefined) known.push(proceed);
-    else {
-      const waiting = [proceed];
-      this.#steady.set(key, waiting);
-      this.#rules.add({
-        f,
-        rank: 0,
-        build: () =>
-          Case.parse({
-            before: this.#before(draft),
-            during: [stepOf(choice, prefix.length)],
-            after: [{ f: BACKGROUND, value: Math.min(lagMs, LONG_MS) }],
-            reads: this.#readsAfter([...prefix, choice], prefix.length),
-            gapMs: this.#gapOf(prefix),
-            settleMs: gapAfter(unpolled.lagMs),
-            rereadMs: 0,
-            compare: false,
-          }),
-        learn: ({ isSteady = false }) => {
-          this.#steady.set(key, isSteady);
-          for (const each of waiting) each(isSteady);
-        },
-      });
-    }
   }
 
   #addCases(scene: Scene): void {
@@ -435,13 +400,6 @@ export class Cases {
   #pollsPerMs(): number {
     return Object.values(this.survey.idle).reduce((sum, period) => sum + 1 / Math.max(1, period), 0);
   }
-}
-
-/** Rounded up to a power of two, so that cases share their serial runs. */
-function gapAfter(lagMs: number): number {
-  let gap = LEAST_GAP_MS;
-  while (gap < LEAST_GAP_MS + lagMs) gap *= 2;
-  return Math.min(gap, LONG_MS);
 }
 
 /** Events of one rank take turns with those of other operations, so that one with many calls does not hold them up. */

@@ -27,6 +27,13 @@ export const DOWN_MS = 100;
 /** After these, nothing has been read or changed yet. */
 export const IDLE_STATEMENT = /^(?:begin|start transaction|rollback|multi|unwatch)\b[^;]*;?$/i;
 
+/** How long a case waits for late calls. It is rounded up to a power of two, so that cases share their serial runs. */
+export function gapAfter(lagMs: number): number {
+  let gap = LEAST_GAP_MS;
+  while (gap < LEAST_GAP_MS + lagMs) gap *= 2;
+  return Math.min(gap, LONG_MS);
+}
+
 export function at(
   call: Call,
   action: CallFault["action"],

@@ -7,6 +7,7 @@ import { hashLabel } from "../../../core/runtime/random.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Registry } from "../../registry.ts";
 import { faultsFor, testOf } from "../../run/assemble.ts";
+import { log } from "../../run/branching/snapshots.ts";
 import { isOfWorkload, storedCase } from "../../run/gate/stored-plan.ts";
 import { resolveAll } from "../../run/resolve.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
@@ -73,6 +74,7 @@ const TIMEOUT = 60;
 
 /** A snapshot is worth trying if so many more cases are known, and may run. */
 const ROOM = 20;
+const BRANCHES_PER_BOOT = 3;
 
 /** The faults of hunts that stand for each action. A system that declares none of them is spared it. */
 const DECLARED_AS: { readonly [action in CallFault["action"]]: readonly string[] } = {
@@ -195,8 +197,12 @@ export class Explorer {
 
   /** The cases that a snapshot would serve; 0 if none may be used. */
   #roomFor({ base }: Subject, { seconds, cases }: Left): number {
-    const room = Math.max(1, Math.min(cases, this.open.size, Math.floor(seconds / this.quickest) || 0));
-    return !this.#isDoubted && (room >= ROOM || this.#hasSnapshot || base.setupSnapshot === true) ? room : 0;
+    const affordable = Math.floor((BRANCHES_PER_BOOT * seconds) / this.quickest) || 0;
+    const room = Math.max(1, Math.min(cases, this.open.size, affordable));
+    if (this.#isDoubted) return 0;
+    if (room >= ROOM || this.#hasSnapshot || base.setupSnapshot === true) return room;
+    log(`none is tried yet: ${this.open.size} cases are known, and ${room} of them may still run`);
+    return 0;
   }
 
   /** The cases of another release run again. Its findings stay, since their stored runs say which cases they were. */

@@ -188,7 +188,7 @@ function valuesOf(choice: Choice): string[] {
   );
 }
 
-function callsIn({ scenes, survey, outside }: Cases): Omission[] {
+function callsIn({ scenes, survey, outside, polls }: Cases): Omission[] {
   const all = (of: (profile: Profile) => readonly string[]): string[] =>
     [...scenes.values()].flat().flatMap(({ profile }) => of(profile));
   const faulted = new Set(all(({ calls }) => calls.map(kindOfCall)));
@@ -203,6 +203,11 @@ function callsIn({ scenes, survey, outside }: Cases): Omission[] {
     ...each(
       survey.polls.filter((kind) => !outside.faulted.has(kind)).map(callText),
       "polls that find no work",
+      HUNT,
+    ),
+    ...each(
+      [...polls.skipped].map(callText),
+      "slow polls that no case waited for, since they changed no result",
       HUNT,
     ),
     ...each(outside.restarts ? [] : ["calls at a restart"], "without the fault kill", "add it to the faults"),

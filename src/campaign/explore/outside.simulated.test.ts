@@ -79,6 +79,7 @@ async function gapsOf(form: string): Promise<number[]> {
 
 it.each([
   ["polls-for-reads", 35_000],
+  ["polls-for-writes", 35_000],
   ["polls-for-statistics", 100],
   ["polls-and-sweeps", 100],
 ])("the cases of a service that %s wait %i ms for the work of a write", async (form, gapMs) => {

@@ -1,9 +1,10 @@
 /** Learns from the wire which calls an operation makes, also later through a worker. */
 import { lastOf, resultOf } from "../../../checkers/serial/results.ts";
-import { isSame, leavesOf } from "../../../checkers/serial/values.ts";
+import { leavesOf } from "../../../checkers/serial/values.ts";
 import type { Attempts, CallFault, Course, LoggedCall } from "../../../core/case.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import { CLIENTS } from "../../../core/regions.ts";
+import { hashLabel } from "../../../core/runtime/random.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { kindOfCall, serviceName } from "../../../core/wire/remote-calls.ts";
 
@@ -38,8 +39,8 @@ export interface Profile {
   readonly lagMs: number;
   /** What holds if its last calls are left out, which are slow polls that only read the new state. */
   readonly unpolled?: Pick<Profile, "calls" | "lagMs">;
-  /** Whether the run has two rounds of reads, with the same results. */
-  readonly isSteady?: true;
+  /** A hash of the results of its first round of reads. */
+  readonly readings?: number;
   /** The way through the code of the operation, and of each one `after` it. */
   readonly paths: readonly string[];
   /** An item for each word of its calls that changes with every repetition, as a counter does. */
@@ -118,12 +119,12 @@ export function profileOf(course: Course, idle: Idle): Profile {
     workOf(own),
     workOf(own.slice(0, own.findLastIndex((each) => !isPoll(each)) + 1)),
   ];
-  const [early, late] = course.reads.map((round) => round.map((each) => resultOf(lastOf(each))));
+  const results = course.reads[0]?.map((each) => resultOf(lastOf(each))) ?? [];
   const words = wordsIn(course);
   return {
     ...whole,
     ...(whole.lagMs - unpolled.lagMs >= SLOW_POLL_MS && { unpolled }),
-    ...(early && late && isSame(early, late) && { isSteady: true }),
+    ...(results.length > 0 && { readings: hashLabel(0, JSON.stringify(results)) }),
     skipped: {
       loop: kindsOf(own.filter((each) => !kept.includes(each))),
       setup: kindsOf(setup),

@@ -10,6 +10,7 @@ import {
   restoreProcess,
   saveProcess,
 } from "../../../cluster/simulator/linux/snapshot/rewind.ts";
+import { clientFiles } from "../../../cluster/simulator/node/patches/files.ts";
 import { slices } from "../../../cluster/simulator/node/scheduler.ts";
 import { asTester } from "../../../cluster/simulator/node/watchdog.ts";
 import { AT_CALL } from "../../../core/case.ts";
@@ -47,6 +48,11 @@ function outside<Result>(work: () => Result): Result {
   });
 }
 
+/** A run from the start may reset such a file in its `setup`, and a branch would see what earlier ones have left. */
+function requireSameFiles(): void {
+  if (clientFiles.changed !== undefined) end(`a client has changed ${clientFiles.changed}`);
+}
+
 function read(length: number): Buffer {
   const bytes = Buffer.allocUnsafe(length);
   for (let at = 0; at < length; )
@@ -71,6 +77,7 @@ class Branches implements Branching<unknown> {
 
   choose(stage: Stage<unknown>): Test<unknown> {
     return outside(() => {
+      requireSameFiles();
       const programs = stage.save?.() ?? end("its backend has no snapshots");
       this.#programs = programs;
       // A restore changes nothing yet, and its code is compiled for all branches.
@@ -104,6 +111,7 @@ class Branches implements Branching<unknown> {
       const programs = this.#programs ?? end(`its setup did not end: ${run.result.summary}`);
       const isUnfinished = history.columns.unfinished === true;
       this.#send({ run, history: history.events, isUnfinished, secrets: this.secrets.values });
+      requireSameFiles();
       // The last branch needs no restore.
       if (!awaitInput(CHANNEL, IDLE_MS)) end("it was not used");
       programs.leave();
@@ -136,6 +144,7 @@ const project = await loadProject(sources);
 const testOfPlan = (): Promise<Test<unknown>> => freshTest(resolveNames(plan, project));
 // What V8 compiles within a branch is lost with it, so a whole run comes first.
 await fromStart(await testOfPlan(), { record() {}, messages: false, isEnough: () => true });
+clientFiles.changed = undefined;
 const trunk = listeningToCalls(await testOfPlan());
 const branches = new Branches(trunk);
 await runMasked(

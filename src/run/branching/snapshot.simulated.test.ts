@@ -60,11 +60,15 @@ describe.skipIf(lacksSnapshots())("a snapshot of a Linux program", () => {
     expect(digestOf(branch)).toBe(digestOf(full));
   });
 
-  it("notices what it cannot restore, before the next branch begins", async () => {
-    const edit = await testOf({ script: [{ at: 1, thread: 0, f: "edit" }] });
-    expect((await snapshot.run(edit, SINK)).history.succeeded).toBe(1);
+  it.each([
+    ["a file of the project", "edit", "server.py"],
+    ["a file of a client", "tidy", "no-such-notes.txt"],
+  ])("notices a change of %s, before the next branch begins", async (_, f, file) => {
+    const changing = await testOf({ script: [{ at: 1, thread: 0, f }] });
+    if (f === "tidy") snapshot = new Snapshot({ sources, plan: (await testOf({})).plan });
+    expect((await snapshot.run(changing, SINK)).history.succeeded).toBe(1);
     await expect(snapshot.run(await testOf({}), SINK)).rejects.toMatchObject({
-      message: expect.stringContaining("server.py"),
+      message: expect.stringContaining(file),
       wasRunning: false,
     });
   });

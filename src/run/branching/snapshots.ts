@@ -209,7 +209,9 @@ export class ThreadSnapshots implements Snapshots {
     const before = isForced(boot) ? 1 : BOOTS_BEFORE[others === 0 ? "first" : "further"];
     if (boot.boots < before + boot.penalty || others >= MOST.snapshots) return false;
     const hasRoom = isForced(boot) || (process.availableMemory?.() ?? freemem()) >= FREE_BYTES;
-    boot.isUseless = !hasRoom || lacksSnapshots() !== undefined;
+    const obstacle = hasRoom ? lacksSnapshots() : "less than 1 GB of memory is free";
+    if (obstacle !== undefined) log(`none is tried: ${obstacle}`);
+    boot.isUseless = obstacle !== undefined;
     return !boot.isUseless;
   }
 
@@ -257,7 +259,7 @@ export class ThreadSnapshots implements Snapshots {
       });
     const { whole } = rival ?? reference;
     const pays = cost !== undefined && (isForced(boot) || cost <= PAYS.branch * whole);
-    if (cost !== undefined)
+    if (cost !== undefined && !this.isDoubted)
       log(
         `one was ${pays ? "taken" : "dropped"}: a branch costs ${cost.toFixed(2)} CPU-seconds, against ${whole.toFixed(2)}`,
       );
@@ -315,7 +317,7 @@ export class ThreadSnapshots implements Snapshots {
 }
 
 /** Explains the choices, since they change no result and so appear in no report. */
-function log(line: string): void {
+export function log(line: string): void {
   const file = process.env.FAULTLINE_SNAPSHOTS;
   if (file) appendFileSync(file, `${line}\n`);
 }

@@ -3,7 +3,7 @@
  * ends in virtual time. Guests have modules of their own, on their disks.
  */
 import fs from "node:fs";
-import { intercept, type Method } from "../current.ts";
+import { current, intercept, interceptInput, type Method } from "../current.ts";
 import type { EventLoop } from "../event-loop.ts";
 import type { Operations } from "../fs/file-operations.ts";
 import { Dir } from "../fs/handles.ts";
@@ -25,7 +25,27 @@ const operations: Operations = Object.fromEntries(
   ]),
 );
 
+/** The first argument of these is a path that they change, or whose folder they do. */
+const CHANGING =
+  "appendFile writeFile truncate copyFile cp rename link symlink unlink rm rmdir mkdir mkdtemp".split(" ");
+const { O_WRONLY, O_RDWR } = fs.constants;
+
+/** The latest file of this machine that a client has changed. No snapshot holds that. */
+export const clientFiles: { changed?: string | undefined } = {};
+
 export function patchFiles(): void {
+  for (const name of [...CHANGING, "open"])
+    interceptInput(fs, `${name}Sync`, (_, args, real) => {
+      const [file, flags = "r"] = args;
+      const writes =
+        name !== "open" ||
+        (typeof flags === "number" ? flags & (O_WRONLY | O_RDWR) : /[wa+]/.test(`${flags}`));
+      // The simulator reaches the files of its Linux programs through /proc.
+      const isOfMachine = typeof file !== "number" && !/^\/(?:proc|dev)\//.test(`${file}`);
+      if (writes && isOfMachine && (current.loop?.globals ?? globalThis) === globalThis)
+        clientFiles.changed = `${file}`;
+      return real.apply(fs, args);
+    });
   const owners = { fs, promises: fs.promises };
   for (const form of ["fs", "promises"] as const)
     for (const name of [...NAMES, "exists"])

@@ -39,14 +39,14 @@ if (form === "store") {
   const greeting = await call("GET", "greeting").catch((error) => {
     if (form !== "swallowed-at-start") throw error;
   });
-  // These forms poll the notes, and only one shows what it has seen.
+  // These forms poll the notes, and not all use what they have seen.
   let polled = [];
   if (form.startsWith("polls"))
     setInterval(async () => (polled = await call("GET", "ids").catch(() => polled)), 15_000);
   // Its first turn comes just after a run without operations has ended.
   if (form === "polls-and-sweeps") setInterval(() => call("POST", "turn").catch(() => {}), 36_000);
   serve({
-    add: (id) => call("POST", `add?${id}`),
+    add: (id) => (form === "polls-for-writes" && polled.length > 0 ? false : call("POST", `add?${id}`)),
     all: async () => (form === "polls-for-reads" ? polled : { greeting, ...(await call("GET", "all")) }),
   });
   // Once an hour, it archives the notes that are over an hour old.

@@ -140,9 +140,9 @@ async function rerun(
 
 /** A campaign explains the findings of a service at its end. */
 export function printShrunk(shrunk: ShrunkRun, later: Later = {}): void {
-  const { plan, directory, runs, cpuSeconds } = shrunk;
+  const { plan, directory, runs, isCutShort, cpuSeconds } = shrunk;
   printRun(shrunk, `${runs} runs, ${cpuSeconds.toFixed(1)} CPU-seconds`, later);
-  if (callsOf(plan) <= SHOWN_CALLS) return;
+  if (callsOf(plan) <= SHOWN_CALLS && !(isCutShort && plan.services)) return;
   const store = dirname(dirname(directory.path));
   const where = store === "store" ? "" : ` --store ${quote(store)}`;
   const command = storedRunLine(

@@ -1,3 +1,4 @@
+import { rm } from "node:fs/promises";
 import { defineSystem, defineWorkload } from "faultline";
 
 const steps = defineWorkload({
@@ -5,6 +6,7 @@ const steps = defineWorkload({
   operations: ({ write }) => ({
     step: write({ run: ({ http }) => http.post("/step") }),
     edit: write({ run: ({ http }) => http.post("/edit") }),
+    tidy: write({ run: () => rm("no-such-notes.txt", { force: true }) }),
   }),
 });
 
