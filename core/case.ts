@@ -81,9 +81,13 @@ export const Case = z.strictObject({
     .boolean()
     .default(false)
     .describe("the operations leave work to be done after their response"),
-  poll: CallFault.optional().describe(
-    "delays the poll that finds the first operation's work, in a serial run that has the second before it",
-  ),
+  latePoll: z
+    .array(CallFault)
+    .max(1)
+    .optional()
+    .describe(
+      "delays the poll that finds the first operation's work, in a serial run that has the second before it",
+    ),
   compare: z.boolean().default(true).describe("the run must agree with some serial run without faults"),
 });
 export type Case = z.infer<typeof Case>;

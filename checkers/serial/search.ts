@@ -243,7 +243,7 @@ export class Search {
       ...this.case,
       during,
       faults: [],
-      poll: undefined,
+      latePoll: undefined,
       compare: false,
       settleMs: gapMs,
       rereadMs: gapMs,
@@ -266,7 +266,7 @@ export class Search {
       ...this.case,
       during: steps.map(({ f, value, thread }, i) => ({ f, value, thread, waitMs: waits[i] })),
       faults: [],
-      poll: undefined,
+      latePoll: undefined,
       compare: false,
       settleMs,
     }));
@@ -274,9 +274,9 @@ export class Search {
 
   /** A worker may find the work of one operation only after the next, however quick it usually is. */
   #unpolled(steps: readonly Step[]): Case[] {
-    const { poll, settleMs } = this.case;
-    if (poll === undefined || steps.length < 2 || steps[0] !== this.step(0)) return [];
-    return [{ ...this.#plain(steps), faults: [poll], settleMs }];
+    const { latePoll = [], settleMs } = this.case;
+    if (latePoll.length === 0 || steps.length < 2 || steps[0] !== this.step(0)) return [];
+    return [{ ...this.#plain(steps), faults: latePoll, settleMs }];
   }
 
   #partly(candidate: Candidate, intended: Intended): Partly | undefined {

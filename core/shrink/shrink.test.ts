@@ -181,8 +181,9 @@ describe("shrink", () => {
     const script = Array.from({ length: 20 }, (_, value) => ({ at: value, thread: 0, f: "write", value }));
     const { run, spent } = failing((plan) => (plan.script?.length === 20 ? ["register: stale read"] : []));
     const costly = () => 300 * spent();
-    await shrink({ ...start, script }, { run, spent: costly });
+    expect((await shrink({ ...start, script }, { run, spent: costly })).isCutShort).toBe(true);
     expect(costly()).toBeCloseTo(0.9);
+    expect((await shrink({ ...start, script }, { run, spent: () => 0 })).isCutShort).toBe(false);
   });
 
   it("keeps the failure and little else", async () => {

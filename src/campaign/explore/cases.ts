@@ -344,7 +344,7 @@ export class Cases {
           : Math.min(LONG_MS, 2 * gapMs + RETRYING_MS),
       rereadMs: gapMs,
       isAsynchronous,
-      ...(poll && { poll }),
+      ...(poll && { latePoll: [poll] }),
       compare:
         this.#rules.compares &&
         !acting.some(({ operation }, i) => (i === 0 || !operation.isRead) && this.isCompound(operation)),
