@@ -58,7 +58,9 @@ export class Snapshot {
       this.#wake();
     };
     this.#child = child.on("error", gone).on("close", gone);
-    this.#channel = channel.on("error", gone).on("data", (bytes: Buffer) => {
+    // A write fails as soon as the process has ended, but its reason may still be on the way.
+    channel.on("error", () => {});
+    this.#channel = channel.on("data", (bytes: Buffer) => {
       this.#received.push(bytes);
       this.#wake();
     });
