@@ -25,18 +25,20 @@ const operations: Operations = Object.fromEntries(
   ]),
 );
 
-/** The first argument of these is a path that they change, or whose folder they do. */
-const CHANGING =
-  "appendFile writeFile truncate copyFile cp rename link symlink unlink rm rmdir mkdir mkdtemp".split(" ");
+/** The calls that change files, by the position of the path that they change. */
+const CHANGING = [
+  ["open", "appendFile", "writeFile", "truncate", "unlink", "rm", "rmdir", "mkdir", "mkdtemp"],
+  ["copyFile", "cp", "rename", "link", "symlink"],
+];
 const { O_WRONLY, O_RDWR } = fs.constants;
 
 /** The latest file of this machine that a client has changed. No snapshot holds that. */
 export const clientFiles: { changed?: string | undefined } = {};
 
 export function patchFiles(): void {
-  for (const name of [...CHANGING, "open"])
+  for (const name of CHANGING.flat())
     interceptInput(fs, `${name}Sync`, (_, args, real) => {
-      const [file, flags = "r"] = args;
+      const [file, flags = "r"] = args.slice(CHANGING.findIndex((names) => names.includes(name)));
       const writes =
         name !== "open" ||
         (typeof flags === "number" ? flags & (O_WRONLY | O_RDWR) : /[wa+]/.test(`${flags}`));

@@ -1,5 +1,5 @@
 import { rm } from "node:fs/promises";
-import { defineSystem, defineWorkload } from "faultline";
+import { defineSystem, defineWorkload, effects } from "faultline";
 
 const steps = defineWorkload({
   name: "steps",
@@ -13,7 +13,11 @@ const steps = defineWorkload({
 const stateful = defineSystem({
   name: "stateful",
   defaults: { place: "simulated" },
-  services: { api: { ports: [8080], program: () => ({ command: ["/usr/bin/python3", "-S", "./server.py"] }) } },
+  // A node that depends on another is started by the tester, whose changes of files are no client's.
+  services: {
+    mail: effects(),
+    api: { ports: [8080], dependsOn: ["mail"], program: () => ({ command: ["/usr/bin/python3", "-S", "./server.py"] }) },
+  },
   workloads: [steps],
 });
 
