@@ -37,7 +37,7 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
   return finished;
 }
 
-/** A run that is saved after its `setup`, in order to go on from there as any test with the same boot. */
+/** A run that is saved after its `setup`. It can go on from there as any test with the same boot. */
 export interface Branching<Api> {
   /** Returns the test that goes on. Its faults and checkers count, and its workload is the one that was set up. */
   choose(stage: Stage<Api>): Test<Api>;

@@ -49,7 +49,7 @@ const FREE_BYTES = 2 ** 30;
  */
 export type SnapshotOutcome = "used" | "useless" | "differs";
 
-/** What a trial tells its campaign. */
+/** What a trial reports to its campaign. */
 export interface SnapshotReport {
   readonly branching?: SnapshotOutcome;
   /** With these, further plans can be branches, which was measured to be cheaper than lock-step. */

@@ -49,7 +49,7 @@ export class Stream {
   isComplete = false;
   /** While it is false, the server gets no more room. */
   isReading = true;
-  /** 0 until the server is told of it. */
+  /** 0 until its headers are sent. */
   id = 0;
   localEnded = false;
   remoteEnded = false;

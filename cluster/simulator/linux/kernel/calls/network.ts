@@ -75,7 +75,7 @@ function optionOf(
     return Buffer.concat([ints(socket.state)], TCP_INFO_BYTES);
   }
   if (level === IPPROTO_IPV6 && socket.family === AF_INET6) return ints(socket.option(key));
-  // The placeholder of an accepted socket has inherited nothing, and none is told of the usual options.
+  // The placeholder of an accepted socket has inherited nothing, and the usual options are set on none.
   const value = socket.options.get(key);
   if (value) thread.perform("setsockopt", fd, level, name, value, value.length);
   return undefined;
