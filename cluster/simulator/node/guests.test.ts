@@ -288,6 +288,16 @@ describe("the network", () => {
     expect((await play(talk(address), { plan: { nodes: 2, network: { split: 0 } } })).lines).toEqual([line]);
   });
 
+  it("gives errors the same stack, whatever limit the simulator's process has", async () => {
+    const source = `require("net").connect(80, "n1").on("error", ({ stack }) => console.log(stack))`;
+    const { stackTraceLimit } = Error;
+    const { lines } = await play(source);
+    Error.stackTraceLimit = 1;
+    const limited = await play(source).finally(() => Object.assign(Error, { stackTraceLimit }));
+    expect(lines.length).toBeGreaterThan(2);
+    expect(limited.lines).toEqual(lines);
+  });
+
   it("says if a node has reached another on localhost", async () => {
     const remarks = async (address) => (await play(talk(address), { plan: { nodes: 2 } })).remarks;
     expect(await remarks("localhost")).toEqual([

@@ -29,6 +29,8 @@ const TIMEOUT_MS = 600_000;
 const STARTUP: Nanos = 100 * MILLISECOND;
 /** Events for which a run goes on. */
 const AFTER_REFUSAL = 5_000;
+/** Node's default. Programs log the errors of their sockets, and a library such as Babel raises the limit when it loads. */
+const STACK_FRAMES = 10;
 const SLICE = Symbol.for("faultline.slice");
 const callSlice = new Script('globalThis[Symbol.for("faultline.slice")]()', { filename: "faultline:slice" });
 
@@ -181,6 +183,8 @@ export class Scheduler {
     });
     const restore = reinstatePatches();
     const realAgent = http.globalAgent;
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = STACK_FRAMES;
     let isOver = false;
     return () => {
       if (isOver) return;
@@ -192,6 +196,7 @@ export class Scheduler {
       this.#blocked.length = 0;
       current.loop = undefined;
       http.globalAgent = realAgent;
+      Error.stackTraceLimit = stackTraceLimit;
       Object.defineProperty(globalThis, SLICE, { value: undefined });
       detachTimers();
       for (const cleanup of this.#cleanups.splice(0)) cleanup();
