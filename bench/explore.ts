@@ -1,10 +1,11 @@
 /**
  * What exploring costs, with servers, serial runs and the replays of findings:
  *
- *   npm run bench -- explore [FOLDER[:SYSTEM]...] [--budget TIME] [--against CHECKOUT]
+ *   npm run bench -- explore [FOLDER[:SYSTEM]...] [--minutes 15] [--against CHECKOUT]
  *
- * It explores each project to the end or for TIME, and gives the memory of all processes on the way. The built CHECKOUT
- * does the same at the same time. A first run also fills caches, such as that of a migrated database.
+ * It explores each project to the end or for so many CPU-minutes, and gives the memory of all processes on the way. The
+ * built CHECKOUT does the same at the same time. The minutes are then real ones, since an older build gives no result
+ * when it is interrupted. A first run also fills caches, such as that of a migrated database.
  * Without a folder, it takes the starter service and a service in Django. `applications --directory` installs others.
  */
 import { spawn } from "node:child_process";
@@ -15,7 +16,7 @@ import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { readProc, treeOf } from "../cluster/proc.ts";
+import { cpuSeconds, readProc, treeOf } from "../cluster/proc.ts";
 import type { ExploreOutcome } from "../src/campaign/explore/campaign.ts";
 
 const PROJECTS = ["examples/starter-service:./system.ts", "src/verdicts/testdata/explore:./blog.mjs"];
@@ -25,7 +26,7 @@ const MARKS = [50, 500];
 const own = fileURLToPath(new URL("../..", import.meta.url));
 const { values, positionals } = parseArgs({
   options: {
-    budget: { type: "string", default: "15m" },
+    minutes: { type: "string", default: "15" },
     against: { type: "string" },
   },
   allowPositionals: true,
@@ -61,16 +62,23 @@ async function explore(
     "--jobs=1",
     "--keep-going",
     "--json",
+    `--budget=${values.against ? values.minutes : 1_000}m`,
     ...flags,
   ];
   const child = spawn(process.execPath, words, { cwd, stdio: ["ignore", "pipe", "pipe"] });
   const [output, memory, errors] = [text(child.stdout), [] as string[], [] as string[]];
+  const limit = setInterval(() => {
+    if (values.against || cpuSeconds(treeOf(child.pid as number)) < 60 * Number(values.minutes)) return;
+    clearInterval(limit);
+    child.kill("SIGINT");
+  }, 2_000).unref();
   for await (const line of createInterface(child.stderr)) {
     const [, trials] = /^(\d+) of \d+ trials/.exec(line) ?? [];
     if (trials === undefined) errors.push(line);
     else if (Number(trials) >= (MARKS[memory.length] ?? Infinity))
       memory.push(`${megabytesOf(child.pid as number)} MB after ${trials}`);
   }
+  clearInterval(limit);
   if ((await output) === "") throw new Error(errors.join("\n"));
   return [JSON.parse(await output), memory];
 }
@@ -80,19 +88,19 @@ async function measure(project: string, checkout: string): Promise<number> {
   const [folder = "", system] = project.split(":");
   const cwd = checkout === own ? folder : copyInto(checkout, resolve(folder));
   const store = fs.mkdtempSync(join(tmpdir(), "faultline-bench-"));
-  const flags = [`--store=${store}`, ...(system ? [`--system=${system}`] : []), `--budget=${values.budget}`];
+  const flags = [`--store=${store}`, ...(system ? [`--system=${system}`] : [])];
   const [outcome, memory] = await explore(cwd, checkout, flags);
-  const { coverage, cpuSeconds, validity, reason, findings } = outcome;
+  const { coverage, cpuSeconds: used, validity, reason, findings } = outcome;
   const label = `${basename(resolve(folder))}, ${checkout === own ? "this build" : checkout}`;
   const lines = [
-    `${label}: ${coverage.cases} cases in ${cpuSeconds.toFixed(0)} CPU-seconds, ${coverage.remaining} left`,
+    `${label}: ${coverage.cases} cases in ${used.toFixed(0)} CPU-seconds, ${coverage.remaining} left`,
     ...memory,
     `${validity}${reason ? `: ${reason}` : ""}`,
     ...findings.map(({ summary, stored }) => `${summary} (${stored?.directory})`),
   ];
   console.log(lines.join("\n  "));
   if (findings.length === 0) fs.rmSync(store, { recursive: true });
-  return coverage.cases / cpuSeconds;
+  return coverage.cases / used;
 }
 
 const checkouts = [own, ...(values.against ? [resolve(values.against)] : [])];
