@@ -57,10 +57,16 @@ export function failuresOf(result: RunResult): readonly Failure[] {
 }
 
 /** Whether a result holds `failure`, perhaps among others. */
-export function shows(result: RunResult, { checker, anomaly }: Failure): boolean {
-  if (checker === CRASH)
-    return result.nodeEnds.some((end) => end.kind === "crash" && kindOf(end) === anomaly);
-  return anomaliesOf(result, checker).some(({ name }) => name === anomaly);
+export function shows(result: RunResult, failure: Failure): boolean {
+  if (failure.checker === CRASH) return crashOf(result, failure) !== undefined;
+  return anomaliesOf(result, failure.checker).some(({ name }) => name === failure.anomaly);
+}
+
+/** The first crash of the kind that `failure` names, if it names one. */
+export function crashOf({ nodeEnds }: RunResult, { checker, anomaly }: Failure): NodeEnd | undefined {
+  return checker === CRASH
+    ? nodeEnds.find((end) => end.kind === "crash" && kindOf(end) === anomaly)
+    : undefined;
 }
 
 /**

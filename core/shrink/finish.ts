@@ -10,17 +10,17 @@ import { isRandom, makeConcrete } from "./concrete.ts";
 import { hasSymptom, isSeen, shows } from "./failure.ts";
 import { focus } from "./focus.ts";
 import { reduce, toScript } from "./reduce.ts";
-import { operationsOf, scripted } from "./script.ts";
+import { LINGER, operationsOf, scripted } from "./script.ts";
 import { callsOf, SEEDS, type Shrinking, THINNED, TOLERABLE } from "./shrinking.ts";
 
 /** After this share of the whole budget, times are no longer rounded. */
 const SETTLED = 0.98;
 /** A script with a random fault gets only this share: whether it fails without a call is mostly luck. */
 const WHILE_RANDOM = 0.4;
+/** The cheaper form of a plan has other timing, with which a race shows only for some seeds. */
+const CHEAP_SEEDS = 20;
 /** A fault that waits for an event starts waiting at most this long before it. */
 const WAIT: Nanos = 200 * MILLISECOND;
-/** Seconds after the end of a run at which a call is added. */
-const LINGER = 0.1;
 /** Times are rounded to these, in seconds, the coarsest that still fails. */
 const ROUNDING = [0.1, 0.01, 0.001];
 
@@ -35,6 +35,8 @@ export async function finish(shrinking: Shrinking, isGiven: boolean): Promise<vo
   shrinking.needsSymptom =
     hasSymptom(shrinking.best.run.result) && (isGiven || callsOf(shrinking.plan) <= TOLERABLE);
   if (shrinking.options.costly === true) await focus(shrinking);
+  const cheaper = await shrinking.options.cheaper?.(shrinking.plan);
+  if (cheaper !== undefined) await shrinking.acceptAny(cheaper, CHEAP_SEEDS);
   if (isRandom(shrinking.best)) {
     await reduce(shrinking, WHILE_RANDOM);
     shrinking.allowed = THINNED;
@@ -72,7 +74,7 @@ async function resetOptions(shrinking: Shrinking): Promise<void> {
 async function idleToEnd(shrinking: Shrinking): Promise<void> {
   const { plan, run, failure } = shrinking.best;
   const { script = [] } = plan;
-  if (script.length === 0 || isSeen(failure.checker)) return;
+  if ([undefined, IDLE].includes(script.at(-1)?.f) || isSeen(failure.checker)) return;
   const idle = { at: run.history.end / SECOND + LINGER, f: IDLE, value: null };
   if (await shrinking.acceptSeeds([...script, idle], 1)) await reduce(shrinking, THINNED);
 }

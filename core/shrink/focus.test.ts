@@ -1,8 +1,12 @@
 import { expect, it } from "vitest";
 import { parsePlan } from "../../systems/plan.ts";
+import { History } from "../history/history.ts";
 import { parseHistory } from "../history/notation.ts";
+import { NEMESIS } from "../history/op.ts";
 import { CONCLUDE } from "../plan.ts";
+import { SECOND } from "../runtime/runtime.ts";
 import { focus } from "./focus.ts";
+import { shrink } from "./shrink.ts";
 import { Shrinking } from "./shrinking.ts";
 
 it("takes out the writes after the one that the final state lacks, in one run", async () => {
@@ -28,4 +32,25 @@ it("takes out the writes after the one that the final state lacks, in one run", 
   await focus(shrinking);
   expect(shrinking.plan.script.map(({ value }) => value)).toEqual([0, 1, 2, null]);
   expect(shrinking.runs).toBe(2);
+});
+
+it("shrinks a crash of a costly run without repeating the operations long before it", async () => {
+  const events = Array.from({ length: 50 }, (_, value) => [
+    { process: 0, type: "invoke", f: "add", value },
+    { process: 0, type: "ok", f: "add", value },
+  ]);
+  const kill = ["invoke", "ok"].map((type) => ({ process: NEMESIS, type, f: "start-kill", value: {} }));
+  const ops = events.toSpliced(40, 0, kill).flat();
+  const history = new History(ops.map((op, index) => ({ ...op, index, time: index * SECOND })));
+  const crash = { kind: "crash", node: "app", reason: "no database", time: 82.5 * SECOND };
+  const lengths = [];
+  const run = async ({ script }) => {
+    if (script) lengths.push(script.length);
+    const crashes = script?.some(({ f }) => f === "start-kill") ?? true;
+    const [validity, nodeEnds] = crashes ? ["invalid", [crash]] : ["valid", []];
+    return { history, trace: [], result: { validity, nodeEnds, verdicts: [], phases: {} } };
+  };
+  const { size } = await shrink(parsePlan({ faults: ["kill"] }), { run, spent: () => 0, costly: true });
+  expect(size).toEqual({ faults: 1, operations: 0 });
+  expect(Math.max(...lengths)).toBeLessThan(10);
 });

@@ -8,7 +8,7 @@ import type { ScriptedCall } from "../plan.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { ddmin } from "./ddmin.ts";
 import { proofOf } from "./failure.ts";
-import { joined, operationsOf, type Unit, unitsOf } from "./script.ts";
+import { joined, operationsOf, scripted, type Unit, unitsOf } from "./script.ts";
 import { callsOf, type Found, SEEDS, type Shrinking, TOLERABLE } from "./shrinking.ts";
 
 /** Seconds before and after the span of a fault from which operations are kept. */
@@ -23,6 +23,31 @@ interface Parts {
   readonly operations: readonly ScriptedCall[];
   /** The calls that show the failure: the recovery, and the operations of the witness. */
   readonly ending: readonly ScriptedCall[];
+}
+
+/**
+ * Tries a few small scripts before any long one: the witness with the operations that overlap it, and close-ups of the
+ * last fault before it. `found` has the script of a run that was not scripted. Returns whether one fails.
+ */
+export async function guess(shrinking: Shrinking, found: Found): Promise<boolean> {
+  if (callsOf(found.plan) <= TOLERABLE) return false;
+  const { plan, run, failure } = found;
+  const { spans, operations, ending } = partsOf(found);
+  const became = operationsOf(plan, run.history);
+  const proof = proofOf(run, failure).filter((op) => became.includes(op));
+  const overlapping = (plan.script ?? []).filter((call, i) => {
+    const { invokeTime = Infinity, completeTime = 0 } = became[i] ?? {};
+    return (
+      operations.includes(call) &&
+      proof.some((op) => op.invokeTime <= completeTime && invokeTime <= op.completeTime)
+    );
+  });
+  const end = proof.length === 0 ? Infinity : Math.max(...proof.map(({ completeTime }) => completeTime));
+  const last = spans.findLast(([start]) => (start?.at ?? 0) * SECOND <= end);
+  const race = proof.length === 0 ? [] : [joined([overlapping.slice(-TOLERABLE), ending])];
+  for (const script of [...(last ? closeUps(found, last) : []), ...race])
+    if (await shrinking.accept(scripted(plan, script))) return true;
+  return false;
 }
 
 export async function focus(shrinking: Shrinking): Promise<void> {

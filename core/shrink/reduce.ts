@@ -4,9 +4,11 @@ import { IDLE } from "../history/op.ts";
 import { CONCLUDE, type ScriptedCall } from "../plan.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { ddmin } from "./ddmin.ts";
-import { lastWitness } from "./failure.ts";
+import { crashOf, lastWitness } from "./failure.ts";
+import { guess } from "./focus.ts";
 import {
   joined,
+  LINGER,
   operationsOf,
   portable,
   renumbered,
@@ -15,7 +17,7 @@ import {
   type Unit,
   unitsOf,
 } from "./script.ts";
-import { callsOf, SEEDS, type Shrinking, TOLERABLE } from "./shrinking.ts";
+import { callsOf, type Found, SEEDS, type Shrinking, TOLERABLE } from "./shrinking.ts";
 import { variations } from "./variations.ts";
 
 /** How many seeds a step may try if it would remove everything. Smaller steps get fewer. */
@@ -29,7 +31,12 @@ export async function toScript(shrinking: Shrinking): Promise<void> {
   if (await toLastRound(shrinking)) return;
   const { plan, run, failure } = shrinking.best;
   const witness = lastWitness(run.result, failure);
-  if (shrinking.options.costly === true && (await toConcludingScript(shrinking, witness))) return;
+  if (shrinking.options.costly === true) {
+    const script = untilFailure(shrinking.best);
+    const whole = script && scripted(plan, script);
+    if (whole && ((await guess(shrinking, { plan: whole, run, failure })) || (await shrinking.accept(whole))))
+      return;
+  }
   for (const end of witness === undefined ? [Infinity] : [witness, Infinity]) {
     const script = scriptOf(run.history, plan.concurrency, end);
     if (!(await shrinking.accept(scripted(plan, script)))) continue;
@@ -55,17 +62,26 @@ async function toLastRound(shrinking: Shrinking): Promise<boolean> {
 }
 
 /**
- * If the final reads show the failure, they are left to the workload. As scripted calls they would cost a run each to
- * remove, and would not adapt to a smaller run.
+ * The calls of a run up to its failure, if the time of that is known. If the final reads show it, they are left to the
+ * workload. As scripted calls they would cost a run each to remove, and would not adapt to a smaller run.
  */
-async function toConcludingScript(shrinking: Shrinking, witness: number | undefined): Promise<boolean> {
-  const { plan, run } = shrinking.best;
+function untilFailure({ plan, run, failure }: Found): readonly ScriptedCall[] | undefined {
   const { history, result } = run;
   const { recovery = Infinity } = result.phases;
-  const end = history.events.find(({ time, type }) => time >= recovery && type === "invoke")?.index;
-  if (end === undefined || witness === undefined || witness < end) return false;
-  const conclusion = { at: recovery / SECOND, f: CONCLUDE, value: null };
-  return shrinking.accept(scripted(plan, [...scriptOf(history, plan.concurrency, end), conclusion]));
+  const before = (end: number): readonly ScriptedCall[] => scriptOf(history, plan.concurrency, end);
+  const firstFrom = (from: number): number =>
+    history.events.find(({ time, type }) => time >= from && type === "invoke")?.index ?? Infinity;
+  const crash = crashOf(result, failure);
+  if (crash !== undefined && crash.time < recovery)
+    return [
+      ...before(firstFrom(crash.time)),
+      { at: Math.max(0, crash.time / SECOND) + LINGER, f: IDLE, value: null },
+    ];
+  const witness = crash === undefined ? lastWitness(result, failure) : Infinity;
+  if (witness === undefined) return undefined;
+  const end = firstFrom(recovery);
+  if (witness < end) return before(witness);
+  return [...before(end), { at: recovery / SECOND, f: CONCLUDE, value: null }];
 }
 
 /** Bisects for the shortest prefix of the script that fails, since calls after the failure cannot matter. */
@@ -156,9 +172,10 @@ async function thinUnits(shrinking: Shrinking, kind: "faults" | "operations", le
   await ddmin(units[kind], fails, least);
 }
 
-/** A script of few calls runs quickly with guests, but not if each run has to boot services or servers. */
+/** A script of few calls runs quickly, unless each run has to boot services. Of theirs, only a race depends on the seed. */
 function worthOf({ plan, options, lastCost }: Shrinking): number {
   if (options.costly !== true) return WORTH;
-  if (callsOf(plan) > TOLERABLE || plan.services !== undefined) return WORTH_IF_COSTLY;
+  const isCheapRace = plan.bootSeed !== undefined && plan.faults.length === 0;
+  if (callsOf(plan) > TOLERABLE || (plan.services !== undefined && !isCheapRace)) return WORTH_IF_COSTLY;
   return Math.max(WORTH_IF_COSTLY, Math.min(WORTH, STEP_SHARE / lastCost));
 }

@@ -9,6 +9,9 @@ import { CONCLUDE, type Plan, type ScriptedCall } from "../plan.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import type { ShrinkHints } from "../workload.ts";
 
+/** Seconds after the end of a run at which a call is added. */
+export const LINGER = 0.1;
+
 /** The invocations of a history, the nemesis's and the final heals included, that come before event `end`. */
 export function scriptOf(history: History, concurrency: number, end: number): readonly ScriptedCall[] {
   const script: ScriptedCall[] = [];

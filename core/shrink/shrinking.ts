@@ -34,6 +34,8 @@ export interface ShrinkOptions {
    * searching for a short one.
    */
   readonly costly?: boolean;
+  /** Returns a form of a small plan whose variations and other seeds cost less. The search goes on with it if it fails too. */
+  readonly cheaper?: (plan: Plan) => Promise<Plan | undefined>;
   /** Called with each smaller plan that still fails. */
   readonly progress?: (plan: Plan) => void;
 }

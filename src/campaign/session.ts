@@ -71,8 +71,8 @@ export async function shrinkIn(
   const run = await shrinkAndStore(
     plan,
     project,
-    { store, budget, ignored, original, signal },
-    (best, cpuSeconds) => session.notify({ kind: "shrinking", best, cpuSeconds, budget }),
+    { store, budget, isUsual: session.shrinkBudget === undefined, ignored, original, signal },
+    (best, cpuSeconds, limit) => session.notify({ kind: "shrinking", best, cpuSeconds, budget: limit }),
   );
   session.notify({ kind: "shrunk", run, isReviewed });
   return run;

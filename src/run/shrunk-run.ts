@@ -11,10 +11,9 @@ import { overallVerdict } from "../../core/runner/overall-verdict.ts";
 import type { Run, Sink } from "../../core/runner/run.ts";
 import { masked } from "../../core/secrets/masking.ts";
 import { Secrets } from "../../core/secrets/secrets.ts";
-import { type Failure, failuresOf, shows } from "../../core/shrink/failure.ts";
+import { type Failure, shows } from "../../core/shrink/failure.ts";
 import { sizeOf } from "../../core/shrink/script.ts";
 import { type Shrunk, shrink } from "../../core/shrink/shrink.ts";
-import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import type { Project } from "../project/config.ts";
 import { isDeterministic, systemOf } from "../registry.ts";
@@ -42,6 +41,8 @@ interface Shrinking {
   readonly store: string;
   /** CPU-seconds. */
   readonly budget: number;
+  /** The user has named no budget, so a system with a slow boot gets more. */
+  readonly isUsual?: boolean;
   /** Anomalies that do not count. Otherwise an easier bug in the same run would replace the one being shrunk. */
   readonly ignored?: ((run: Run) => Ignored) | undefined;
   /** The stored run of the plan, which gets the cause too, and a link to the shrunk run. */
@@ -67,6 +68,10 @@ export function isShrinkable({ plan, result }: Pick<StoredRun, "plan" | "result"
 
 /** CPU-seconds. A cluster of guests needs many seeds for each step; a service's failure hardly depends on the seed. */
 export const SHRINK_BUDGET = { usual: 60, guests: 300, services: 30 };
+/** How many times the usual budget services get whose boot is slow. A run with a restart pays for it even as a branch. */
+export const IF_SLOW = 4;
+
+type Progress = (best: Plan, cpuSeconds: number, budget: number) => void;
 
 /** CPU-seconds for shrinking these plans, unless the user says otherwise. */
 export function usualShrinkBudget(plans: readonly PlanInput[], project: Project): number {
@@ -80,7 +85,7 @@ export async function shrinkAndStore(
   plan: Plan,
   project: Project,
   shrinking: Shrinking,
-  progress?: (best: Plan, cpuSeconds: number) => void,
+  progress?: Progress,
 ): Promise<ShrunkRun> {
   const { store, original } = shrinking;
   const spent = cpuClock();
@@ -103,16 +108,17 @@ export async function shrinkAndStore(
 async function search(
   plan: Plan,
   project: Project,
-  { budget, ignored = () => [], signal: interruption }: Shrinking,
-  progress?: (best: Plan, cpuSeconds: number) => void,
+  { budget: given, isUsual, ignored = () => [], signal: interruption }: Shrinking,
+  progress?: Progress,
   snapshots?: ThreadSnapshots,
 ): Promise<Shrunk & { readonly cause: Cause | undefined }> {
   const used = cpuClock();
   // A snapshot costs several boots, which would leave a real application no budget for its branches.
   const spent = (): number => used() - (snapshots?.upkeep ?? 0);
   const resolved = resolveNames(plan, project);
+  const budget = (): number => given * (isUsual && plan.services && snapshots?.bootsSlowly ? IF_SLOW : 1);
   // Runs of a system that is written for the simulator are a hundred times as cheap.
-  const reserved = Math.min(budget * EXPERIMENTS.part, EXPERIMENTS.seconds) / (resolved.costly ? 1 : 4);
+  const reserved = Math.min(given * EXPERIMENTS.part, EXPERIMENTS.seconds) / (resolved.costly ? 1 : 4);
   const branches = new WeakMap<Plan, Run>();
   const runOf = async (candidate: Plan, how: Pick<Sink, "signal" | "snapshots">): Promise<Run> =>
     runMasked(await freshTest(resolveNames(candidate, project)), { record() {}, messages: false, ...how });
@@ -121,58 +127,35 @@ async function search(
     if (finished.isBranch) branches.set(candidate, finished);
     return { ...finished, result: without(ignored(finished), finished.result) };
   });
-  const candidates = new CpuBudget(budget, interruption, spent);
-  const first =
-    snapshots && plan.exploredCase === undefined ? await startOf(plan, experiments, snapshots) : undefined;
-  const start = first?.plan ?? plan;
-  let best = start;
-  const shrunk = await shrink(start, {
+  const candidates = new CpuBudget(given, interruption, () => (spent() * given) / budget());
+  let best = plan;
+  const shrunk = await shrink(plan, {
     // A smaller plan may cost far more than the given one, whose own run the shrinker cannot do without.
-    run: async (candidate) =>
-      candidate === start
-        ? (first?.run ?? experiments.run(start))
+    run: (candidate) =>
+      candidate === plan
+        ? experiments.run(plan)
         : candidates.spend((signal) => experiments.run(candidate, signal)),
     ...resolved,
+    cheaper: async (small) => snapshots?.forBranches(small, interruption),
     spent: () => {
-      progress?.(best, spent());
-      return interruption?.aborted ? Infinity : spent() / (budget - reserved);
+      progress?.(best, spent(), budget());
+      return interruption?.aborted ? Infinity : spent() / (budget() - reserved);
     },
     progress: (smaller) => {
       best = smaller;
     },
   });
   const { plan: small, failure } = shrunk;
-  const end = Math.min(budget, spent() + EXPERIMENTS.seconds);
+  const end = Math.min(budget(), spent() + EXPERIMENTS.seconds);
   const cause = await bestEffort("the experiments", () =>
     experiments.causeOf(small, failure, () => {
-      progress?.(small, spent());
+      progress?.(small, spent(), budget());
       return interruption?.aborted ? 0 : end - spent();
     }),
   );
   const branch = branches.get(small);
   if (branch) snapshots?.confirmed(branch, await runOf(small, {}));
   return { ...shrunk, cause };
-}
-
-/** The run to shrink. Lock-step has no snapshots, so it is left if the failure shows without it too. */
-async function startOf(
-  plan: Plan,
-  experiments: Experiments,
-  snapshots: ThreadSnapshots,
-): Promise<{ readonly plan: Plan; readonly run: Run }> {
-  const run = await experiments.run(plan);
-  const [failure] = failuresOf(run.result);
-  const moved = await snapshots.aside(async () => {
-    try {
-      const other = failure && (await snapshots.withoutLockstep(plan));
-      return other && { plan: other, run: await experiments.run(other) };
-    } catch (error) {
-      // Not every server can be a Linux program, and not on every machine.
-      if (error instanceof UsageError) return undefined;
-      throw error;
-    }
-  });
-  return moved && failure && shows(moved.run.result, failure) ? moved : { plan, run };
 }
 
 export function without(ignored: Ignored, result: RunResult): RunResult {

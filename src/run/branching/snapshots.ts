@@ -94,6 +94,7 @@ export class ThreadSnapshots implements Snapshots {
   readonly #boots = new Map<string, Boot>();
   readonly #bootOfPlan = new WeakMap<Plan, Boot>();
   #runs = 0;
+  #quickestBoot: number | undefined;
   #upkeep = (): number => 0;
 
   constructor(project: Registry) {
@@ -105,8 +106,13 @@ export class ThreadSnapshots implements Snapshots {
     return this.#upkeep();
   }
 
+  /** Whether every full boot so far was slow enough for a snapshot. */
+  get bootsSlowly(): boolean {
+    return (this.#quickestBoot ?? 0) >= PAYS.boot;
+  }
+
   /** Counts `work` as upkeep, and not as part of the run that is being measured. */
-  async aside<Result>(work: () => Promise<Result>): Promise<Result> {
+  async #aside<Result>(work: () => Promise<Result>): Promise<Result> {
     const [before, used] = [this.upkeep, cpuClock()];
     this.#upkeep = () => before + used();
     try {
@@ -122,7 +128,7 @@ export class ThreadSnapshots implements Snapshots {
     const boot = isPlain && !this.isDoubted ? this.#bootOf(test) : undefined;
     if (boot === undefined || boot.isUseless) return booting(sink);
     if (boot.lockstep.length === 0 && this.#isDue(boot))
-      await this.aside(() => this.#take(boot, sink.signal));
+      await this.#aside(() => this.#take(boot, sink.signal));
     const branch = await this.#branch(boot, test, sink);
     if (branch === undefined) return this.#boot(boot, test, sink, booting);
     if (branch instanceof Lost) {
@@ -135,7 +141,7 @@ export class ThreadSnapshots implements Snapshots {
     if (hasRestart(branch.run)) boot.afterRestart ??= branches + 1;
     if (![...SAMPLE.first, afterRestart].includes(branches) && branches % SAMPLE.every !== 0)
       return branch.run;
-    return this.confirmed(branch.run, await this.aside(() => booting(repeating(branch, sink.signal))));
+    return this.confirmed(branch.run, await this.#aside(() => booting(repeating(branch, sink.signal))));
   }
 
   /** Takes a run and its replay from the start, and returns the latter. */
@@ -162,16 +168,35 @@ export class ThreadSnapshots implements Snapshots {
   }
 
   /**
-   * For a plan that has run here: the same with Linux programs in place of lock-step, if its boot is costly. Undefined if
-   * no snapshot would come of that.
+   * For a plan that has run here: takes a snapshot that its variations can share, other seeds included, and returns the
+   * plan in the form that begins there. Undefined if no snapshot pays.
    */
-  async withoutLockstep(plan: Plan): Promise<Plan | undefined> {
-    const boot = this.#bootOfPlan.get(plan);
-    if (!boot?.lockstep.length || boot.isUseless || lacksSnapshots() !== undefined) return undefined;
-    // The first boot may have been slow only for its compiling.
-    const idle = await freshTest(resolveNames(scripted(plan, []), this.#project));
-    const { whole } = await measured((sink) => fromStart(idle, sink), { record() {}, messages: false });
-    return isForced(boot) || whole >= PAYS.boot ? supervising(plan, boot.lockstep) : undefined;
+  async forBranches(plan: Plan, signal?: AbortSignal): Promise<Plan | undefined> {
+    const hasRunOnce = this.#runs === 1;
+    const known = this.#bootOf(await freshTest(resolveNames(plan, this.#project)));
+    if (known === undefined || known.isUseless || lacksSnapshots() !== undefined) return undefined;
+    const idle = async (form: Plan): Promise<Boot | undefined> => {
+      const test = await freshTest(resolveNames(scripted(form, []), this.#project));
+      const boot = this.#bootOf(test);
+      const sink = { record() {}, messages: false, signal };
+      if (boot) await this.#boot(boot, test, sink, (own) => fromStart(test, own));
+      return boot;
+    };
+    return this.#aside(async () => {
+      // The first boot may have been slow only for its compiling.
+      if (hasRunOnce && (await idle(plan))?.isUseless) return undefined;
+      const seeded = { ...plan, bootSeed: plan.bootSeed ?? plan.seed };
+      const shared = known.lockstep.length > 0 ? supervising(seeded, known.lockstep) : seeded;
+      try {
+        const boot = await idle(shared);
+        if (boot?.reference && !boot.snapshot && !boot.isUseless && hasRoomFor(boot))
+          await this.#take(boot, signal);
+        return boot?.snapshot && shared;
+      } catch (error) {
+        log(`none was taken: ${Object(error).message}`);
+        return undefined;
+      }
+    });
   }
 
   close(): void {
@@ -208,8 +233,7 @@ export class ThreadSnapshots implements Snapshots {
     if (!isForced(boot) && lockstep.length > 0 && spent.boot < LOCKSTEP_SHARE * spent.whole) return false;
     const before = isForced(boot) ? 1 : BOOTS_BEFORE[others === 0 ? "first" : "further"];
     if (boot.boots < before + boot.penalty || others >= MOST.snapshots) return false;
-    const hasRoom = isForced(boot) || (process.availableMemory?.() ?? freemem()) >= FREE_BYTES;
-    const obstacle = hasRoom ? lacksSnapshots() : "less than 1 GB of memory is free";
+    const obstacle = hasRoomFor(boot) ? lacksSnapshots() : "less than 1 GB of memory is free";
     if (obstacle !== undefined) log(`none is tried: ${obstacle}`);
     boot.isUseless = obstacle !== undefined;
     return !boot.isUseless;
@@ -222,6 +246,7 @@ export class ThreadSnapshots implements Snapshots {
   async #boot(boot: Boot, test: Test<unknown>, sink: Sink, booting: Running): Promise<Run> {
     const { run, ...cost } = await measured(booting, sink);
     log(`a boot costs ${cost.boot.toFixed(2)} of its run's ${cost.whole.toFixed(2)} CPU-seconds`);
+    this.#quickestBoot = Math.min(this.#quickestBoot ?? Infinity, cost.boot);
     boot.spent.whole += cost.whole;
     boot.spent.boot += cost.boot;
     const least = this.room >= MANY.runs ? MANY.boot : PAYS.boot;
@@ -328,6 +353,10 @@ function supervising(plan: Plan, services: readonly string[]): Plan {
 
 function hasRestart({ trace }: Run): boolean {
   return trace.some(({ kind }) => kind === "process-ended" || kind === "power-lost");
+}
+
+function hasRoomFor(boot: Boot): boolean {
+  return isForced(boot) || (process.availableMemory?.() ?? freemem()) >= FREE_BYTES;
 }
 
 function isForced({ trunk }: Boot): boolean {

@@ -16,6 +16,7 @@ import { RERUN_BUDGET, rerunAndStore } from "../../../run/rerun.ts";
 import type { RunLocation } from "../../../run/run-report.ts";
 import {
   extent,
+  IF_SLOW,
   isShrinkable,
   SHOWN_CALLS,
   SHRINK_BUDGET,
@@ -54,7 +55,7 @@ export interface ShrinkFlags {
 export function shrinkOption(): Option {
   return new Option(
     "--shrink-budget <seconds>",
-    `CPU-seconds for shrinking a failing run; 0 to skip (default: ${SHRINK_BUDGET.usual}; ${SHRINK_BUDGET.guests} for Node programs, ${SHRINK_BUDGET.services} for services)`,
+    `CPU-seconds for shrinking a failing run; 0 to skip (default: ${SHRINK_BUDGET.usual}; ${SHRINK_BUDGET.guests} for Node programs, ${SHRINK_BUDGET.services} for services, ${SHRINK_BUDGET.services * IF_SLOW} if they boot slowly)`,
   ).argParser((shrinkBudget) => {
     // A bad budget is refused before the run, not after it has failed.
     budgetOf({ shrinkBudget });
@@ -105,8 +106,8 @@ async function shrinkAndKeep(plan: Plan, flags: ShrinkFlags, original: RunLocati
   const shrunk = await shrinkAndStore(
     plan,
     project(),
-    { store: flags.store, budget, original },
-    (best, spent) => status.update(() => shrinkingLine(best, spent, budget)),
+    { store: flags.store, budget, isUsual: flags.shrinkBudget === undefined, original },
+    (best, spent, limit) => status.update(() => shrinkingLine(best, spent, limit)),
   ).finally(() => status.clear());
   printShrunk(shrunk);
   return shrunk;
