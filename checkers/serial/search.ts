@@ -145,6 +145,10 @@ export class Search {
 
   async #vary(): Promise<void> {
     const repetitions = this.#repetitions;
+    // A time or an id may show only in the next best order, and be all that differs from it.
+    const [nearest, ...others] = this.ranked() as [Ranked, ...Ranked[]];
+    const rival = others.find(({ candidate }) => !isSame(candidate.order, nearest.candidate.order));
+    if (rival && (await repetitions.reseed(rival.candidate)) && this.#agrees()) return;
     // What is learned may make another run the nearest.
     for (const studied = new Set<Candidate>(); ; ) {
       const { candidate } = this.ranked()[0] as Ranked;

@@ -431,3 +431,16 @@ it("tries further seeds only for a difference that is not known yet", async () =
   expect(other[1]).toBeGreaterThanOrEqual(all);
   expect(known[1]).toBeLessThanOrEqual(all - 7);
 });
+
+it("learns what varies in a response that only the second order gives", async () => {
+  const boot: Boot = (world) => {
+    let isGone = false;
+    const remove = inTurn(() => (isGone = true), {});
+    const like = () => (isGone ? CONFLICT : { at: world.iso() });
+    const overtaking = () => [like(), remove()][0];
+    return { remove, like, held: () => ({}), overtaking, write: () => ({}), read: () => ({ isGone }) };
+  };
+  const during = ["remove", "like"].map((f, thread) => ({ f, value: null, thread }));
+  const late = (world) => ({ ...boot(world), held: inTurn(() => (world.ms += 7), {}) });
+  expect((await verdictOf(late, ["held", "overtaking"], { during })).validity).toBe("valid");
+});
