@@ -35,7 +35,7 @@ export async function finish(shrinking: Shrinking, isGiven: boolean): Promise<vo
   shrinking.needsSymptom =
     hasSymptom(shrinking.best.run.result) && (isGiven || callsOf(shrinking.plan) <= TOLERABLE);
   if (shrinking.options.costly === true) await focus(shrinking);
-  const cheaper = await shrinking.options.cheaper?.(shrinking.plan);
+  const cheaper = shrinking.isOver ? undefined : await shrinking.options.cheaper?.(shrinking.plan);
   if (cheaper !== undefined) await shrinking.acceptAny(cheaper, CHEAP_SEEDS);
   if (isRandom(shrinking.best)) {
     await reduce(shrinking, WHILE_RANDOM);
