@@ -4,7 +4,7 @@ import { OPTIMIZE_LATE } from "./src/cli/testing/main.ts";
 
 const file = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-export const ANY = "{src,systems,reports,cluster,workloads,nemesis,checkers,core}/**/*";
+export const ANY = "{src,systems,reports,cluster,workloads,nemesis,checkers,core,tools}/**/*";
 /** See vitest.system.config.ts. */
 const SYSTEM = "**/*.{simulated,real}.test.ts";
 /** Tests that patch Node or replace modules, and so cannot share a process. */
