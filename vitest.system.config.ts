@@ -5,20 +5,20 @@
  * and look at what is left on the machine, so they run one at a time unless `.ci/run` gives each file a machine of its
  * own. Those of "timed" measure time, and always run alone. No test may rebuild dist/, which the others are running.
  */
+import { readFileSync } from "node:fs";
+import { relative } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { OPTIMIZE_LATE } from "./src/cli/testing/main.ts";
+import { laneOf, parseCosts, rowOf, TABLE } from "./tools/ci/costs.ts";
 import { ciPool } from "./tools/ci/pool.ts";
+import { minutes, REAL_FILES_AT_ONCE } from "./tools/ci/tiers.ts";
 import { ANY, execArgv, experimental } from "./vitest.config.ts";
 
 /** Needs Compose itself, at DOCKER_COMPOSE. */
 const COMPOSE = "cluster/docker/compose/oracle.simulated.test.ts";
-/** Has examples of both kinds, and runs those of its project. */
-const DOCS = "src/docs/examples.real.test.ts";
-const TIMED = ["cluster/real/aimed.real.test.ts", "cluster/real/network/regions.real.test.ts"];
-/** The longest files, which start first so that no core is idle at the end. */
-const LONG =
-  /\/(verdicts\/|docs\/examples|cli\/commands\.|real\/place|determinism|real-services|docker\/backend|queue\.real)/;
+const costs = parseCosts(readFileSync(TABLE, "utf8"));
+const TIMED = costs.filter((check) => laneOf(check) === "timed").map(({ name }) => name);
 
 /**
  * V8 spends spare cores on making a program end sooner, and a machine that runs tests has none. These flags, which the
@@ -29,9 +29,11 @@ const THRIFTY = ["--single-threaded-gc", "--min-semi-space-size=16", OPTIMIZE_LA
 const times = process.env.CI_TIMES;
 const poolOf = (isolated: boolean) => (times === undefined ? "forks" : ciPool({ times, isolated }));
 
+/** The longest files start first, so that no core is idle at the end. */
 class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId }: TestSpecification): number => (LONG.test(moduleId) ? 0 : 1);
+    const rank = ({ moduleId }: TestSpecification): number =>
+      -minutes([rowOf(relative(".", moduleId), costs)]);
     return (await super.sort(files)).sort((one, other) => rank(one) - rank(other));
   }
 }
@@ -48,9 +50,9 @@ export default defineConfig({
         extends: true,
         test: {
           name: "simulated",
-          include: [`${ANY}.simulated.test.ts`, DOCS],
+          include: [`${ANY}.simulated.test.ts`],
           exclude: process.env.DOCKER_COMPOSE === undefined ? [COMPOSE] : [],
-          env: { SYSTEM_TESTS: "simulated", V8_FLAGS: THRIFTY.join(" ") },
+          env: { V8_FLAGS: THRIFTY.join(" ") },
           execArgv: [...execArgv, ...THRIFTY],
           pool: poolOf(false),
           maxWorkers: "100%",
@@ -65,9 +67,8 @@ export default defineConfig({
           name: "real",
           include: [`${ANY}.real.test.ts`],
           exclude: TIMED,
-          env: { SYSTEM_TESTS: "real" },
           pool: poolOf(true),
-          maxWorkers: times === undefined ? 1 : 3,
+          maxWorkers: times === undefined ? 1 : REAL_FILES_AT_ONCE,
           sequence: { groupOrder: 2 },
         },
       },

@@ -57,8 +57,8 @@ function installProgram(name: string, version: string, cwd: string): void {
 }
 
 function fetchEtcd35(directory: string): string {
-  if (!fs.existsSync(directory)) execFileSync(join(own, ".ci/etcd35"), [directory]);
-  return join(directory, "etcd");
+  execFileSync(join(own, ".ci/install"), ["etcd35", directory]);
+  return join(directory, "etcd35/etcd");
 }
 
 /** Runs the program under each set of faults, and the plans in its folder. */
@@ -149,7 +149,7 @@ try {
     }
     fs.cpSync(join(own, "bench/applications", name), cwd, { recursive: true });
     if (source !== undefined) await measure(name, cwd);
-    else runUnderFaults(name, cwd, process.env.ETCD_35 ?? fetchEtcd35(join(home, "etcd35")));
+    else runUnderFaults(name, cwd, process.env.ETCD_35 ?? fetchEtcd35(home));
   }
 } finally {
   if (values.directory === undefined) fs.rmSync(home, { recursive: true });

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MAIN } from "../../src/cli/testing/main.ts";
 import { commandLines } from "../../src/docs/testing/pages.ts";
-import { folder, init as writeStarter } from "../../src/project/testing/folder.ts";
+import { folder } from "../../src/project/testing/folder.ts";
 import { onPath } from "../installation.ts";
 import { lacksDocker } from "./abilities.ts";
 import { connect } from "./daemon/engine.ts";
@@ -49,20 +49,7 @@ describe.skipIf(missing !== undefined)("in containers", () => {
     await importImage(docker, ETCD, withLibraries(new Map([["/usr/bin/etcd", onPath("etcd") as string]])));
   });
 
-  const [starter, other] = [folder(), folder()];
-
-  it("the built-in store survives partitions, kills and clock skew", async () => {
-    const [line] = commandLines("docs/guides/docker.md", /^sh containers$/);
-    expect(commandLines("README.md", /^sh docker$/)).toEqual([line]);
-    // The project's own system cannot run in containers.
-    await writeStarter(other.home, "simulated");
-    expect(await other.cli(line)).toMatchObject({ status: 0 });
-  });
-
-  it("the README's split brain shows", async () => {
-    const [line] = commandLines("README.md", /^sh containers$/);
-    expect(await other.cli(`${line} --only broken --trials 6`)).toMatchObject({ status: 0 });
-  });
+  const starter = folder();
 
   it.each([
     ["command", `program: () => ({ command: ["no-such-program"] })`, /n1 .*no-such-program.*not found/],

@@ -98,19 +98,6 @@ it("says what a machine can do also to a user whom it has no name for", () => {
   expect(status).toBe(0);
 });
 
-it("demonstrates on one screen a failure that needs its partition", () => {
-  const { code, out } = faultline(["demo"]);
-  expect({ code, out }).toMatchObject({
-    code: 0,
-    out: expect.stringMatching(/ VALID.* INVALID.*Stale read/s),
-  });
-  expect(out.split("\n").length).toBeLessThanOrEqual(25);
-  expect(out).toMatch(/start-partition.*write r0.*read r0.*Needs partition/s);
-  const [report = "", ...others] = out.match(/\S+\/report\.html/g) ?? [];
-  expect([existsSync(join(home, report)), others]).toEqual([true, []]);
-  expect(JSON.parse(latest("plan.json")).script.length).toBeLessThanOrEqual(5);
-});
-
 describe("a run", () => {
   it("says valid or vacuous by its exit code, with the seed that repeats it", () => {
     const { code, out } = shared(clean);

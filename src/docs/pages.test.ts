@@ -57,7 +57,7 @@ describe("a test runs every code block of", () => {
       const starter = folder.startsWith("starter-") ? [folder.replace("starter-", "init ")] : [];
       return [path, `examples/${folder}`, ...starter].some(isMentioned);
     }
-    // examples.real.test.ts writes such a block as a file.
+    // testing/examples.ts writes such a block as a file.
     if (/^[\w-]+\.\w+$/.test(label)) return others.some((body) => body.includes(label));
     return label !== "" && isMentioned(`/^${info}$/`);
   }

@@ -14,7 +14,7 @@ const SILENT_MINUTES = 5;
 const LOOK_SECONDS = 10;
 
 interface Settings {
-  /** The file that gets a line for each test file: wall seconds, CPU seconds, project and path. */
+  /** The file that gets a line for each test file: wall seconds, CPU seconds and path. */
   readonly times: string;
   /** Whether each file runs in `.ci/isolated`. */
   readonly isolated: boolean;
@@ -27,7 +27,6 @@ export function ciPool(settings: Settings): PoolRunnerInitializer {
 class TimedWorker implements PoolWorker {
   readonly name = NAME;
   readonly cacheFs = true;
-  readonly #project: string;
   readonly #times: string;
   readonly #home: string | undefined;
   readonly #child: ChildProcess;
@@ -38,8 +37,7 @@ class TimedWorker implements PoolWorker {
   #silentSeconds = 0;
   #cpuSeconds = 0;
 
-  constructor({ distPath, execArgv, env, project }: PoolOptions, { times, isolated }: Settings) {
-    this.#project = project.name;
+  constructor({ distPath, execArgv, env }: PoolOptions, { times, isolated }: Settings) {
     this.#times = times;
     this.#home = isolated ? mkdtempSync(join(tmpdir(), "ci-")) : undefined;
     const node = [process.execPath, ...execArgv, join(distPath, "workers/forks.js")];
@@ -100,7 +98,7 @@ class TimedWorker implements PoolWorker {
     if (pid === undefined || exitCode !== null || signalCode !== null) return;
     const tree = withDescendants([pid]);
     const seconds = [(performance.now() - this.#began) / 1_000, cpuSeconds(tree)].map(Math.round);
-    appendFileSync(this.#times, `${[...seconds, this.#project, this.#file].join("\t")}\n`);
+    appendFileSync(this.#times, `${[...seconds, this.#file].join("\t")}\n`);
     for (const each of tree) signal(each, "SIGKILL");
   }
 }

@@ -64,8 +64,7 @@ describe.each(["simulated", ...places.map(({ name }) => name)])("on %s", (place)
     ["kill", { target: "n1" }],
     ["pause", { target: "n1" }],
     ["partition", { shape: "n1|n2" }],
-    // A busy machine may hold the tester up just when it takes a time.
-  ])("the outage of a %s is that which the server saw", { retry: 2 }, async (fault, value) => {
+  ])("the outage of a %s is that which the server saw", async (fault, value) => {
     const script = [...requests, { at: 2, f: `start-${fault}`, value }].sort((a, b) => a.at - b.at);
     const measured = await measure({ system: "standby", place, faults: [fault], script });
     const served = measured.operations.filter(({ type }) => type === "ok");

@@ -13,7 +13,7 @@ export const EXAMPLES = {
   java: { folder: "examples/languages", system: "java", build: buildJava },
 };
 
-/** Debian 12 has the client of etcd 3.4, under its earlier import path. `.ci/go-libraries` makes GO_LIBRARIES. */
+/** Debian 12 has the client of etcd 3.4, under its earlier import path. `.ci/install` makes GO_LIBRARIES. */
 export function buildGo(cwd: string, program: string): void {
   for (const file of readdirSync(cwd).flatMap((name) => (name.endsWith(".go") ? [join(cwd, name)] : [])))
     writeFileSync(file, readFileSync(file, "utf8").replaceAll("etcd/client/v3", "etcd/clientv3"));

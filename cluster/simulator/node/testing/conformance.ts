@@ -7,6 +7,9 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { onTestFinished } from "vitest";
 
+if (process.env.CI !== undefined && process.env.OTHER_NODES === undefined)
+  throw new Error("OTHER_NODES must name the other versions of Node");
+
 /** `.ci/run` names the other versions. */
 export const NODES = [process.execPath, ...(process.env.OTHER_NODES?.split(delimiter) ?? [])];
 

@@ -1,0 +1,72 @@
+/** The table of what CI can run, and of what each part costs on two cores. */
+import { readdirSync } from "node:fs";
+import { join, sep } from "node:path";
+
+export const TABLE = ".ci/costs.tsv";
+const HEADER = "check\ttier\tcpu\twall\tneeds\tpassed";
+const NONE = "-";
+const FOLDERS = ["checkers", "cluster", "core", "nemesis", "reports", "src", "systems", "workloads"];
+
+/** The checks that are commands in `.ci/run`. Each other check is a file of system tests. */
+export const STEPS: readonly string[] = ["lint", "types", "unit", "zoo"];
+/** What `.ci/install` fetches only for the files that need it. */
+export const DOWNLOADS: readonly string[] = ["compose", "etcd35", "gallery", "nodes"];
+/** Besides those, a file may need idle cores, because it measures time. */
+const NEEDS = [...DOWNLOADS, "idle"];
+
+export interface Check {
+  readonly name: string;
+  readonly tier: "gate" | "full";
+  readonly cpuSeconds: number;
+  readonly wallSeconds: number;
+  readonly needs: readonly string[];
+  /** The commit at which it passed with these costs. */
+  readonly passedAt: string | undefined;
+}
+
+export function parseCosts(text: string): Check[] {
+  const [, ...rows] = text.trim().split(/\r?\n/);
+  return rows.filter((row) => row.trim() !== "").map(parseRow);
+}
+
+function parseRow(row: string): Check {
+  const [name = "", tier, cpu, wall, listed = NONE, passed = NONE] = row.trim().split(/\s+/);
+  const needs = listed === NONE ? [] : listed.split(",");
+  const wrong = (rule: string): Error => new Error(`${TABLE}: ${name}: ${rule}`);
+  if (tier !== "gate" && tier !== "full") throw wrong("the tier must be gate or full");
+  if (!/^\d+ \d+$/.test(`${cpu} ${wall}`)) throw wrong("cpu and wall must be whole seconds");
+  if (!needs.every((need) => NEEDS.includes(need))) throw wrong(`it can need only ${NEEDS.join(", ")}`);
+  if (!/^(-|[\da-f]+)$/.test(passed)) throw wrong(`passed must be a commit's id, or ${NONE}`);
+  const passedAt = passed === NONE ? undefined : passed;
+  return { name, tier, cpuSeconds: Number(cpu), wallSeconds: Number(wall), needs, passedAt };
+}
+
+export function formatCosts(checks: readonly Check[]): string {
+  const rows = checks.map(({ name, tier, cpuSeconds, wallSeconds, needs, passedAt }) =>
+    [name, tier, cpuSeconds, wallSeconds, needs.join(",") || NONE, passedAt ?? NONE].join("\t"),
+  );
+  return `${[HEADER, ...rows.sort()].join("\n")}\n`;
+}
+
+/** The names of the checks that the repository at `root` has, whatever the table says. */
+export function checksIn(root: string): string[] {
+  const files = FOLDERS.flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })
+      .filter((path) => /\.(simulated|real)\.test\.ts$/.test(path))
+      .map((path) => `${folder}/${path.replaceAll(sep, "/")}`),
+  );
+  return [...STEPS, ...files].sort();
+}
+
+/** The check's row. One that has none yet belongs to the full tier. */
+export function rowOf(name: string, table: readonly Check[]): Check {
+  const row = table.find((check) => check.name === name);
+  return row ?? { name, tier: "full", cpuSeconds: 0, wallSeconds: 0, needs: [], passedAt: undefined };
+}
+
+/** Where a check runs: as a step, or in that project of vitest.system.config.ts. */
+export function laneOf({ name, needs }: Check): "step" | "timed" | "real" | "simulated" {
+  if (STEPS.includes(name)) return "step";
+  if (needs.includes("idle")) return "timed";
+  return name.endsWith(".real.test.ts") ? "real" : "simulated";
+}
