@@ -2,9 +2,11 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, it, vi } from "vitest";
-import { copyOf, faultline, started } from "./testing/command-line.ts";
+import { started } from "./testing/command-line.ts";
+import { installed } from "./testing/package.ts";
 import { ever } from "./testing/surface.ts";
 
+const project = installed();
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 
 async function freeUrls(): Promise<string[]> {
@@ -21,7 +23,11 @@ const MEMBER = ["--name", "n1", "--initial-advertise-peer-urls", "http://127.0.0
 async function serve(home: string, directory: string): Promise<string> {
   const [clients, peers] = (await freeUrls()) as [string, string];
   const listening = ["--listen-client-urls", clients, "--listen-peer-urls", peers];
-  started(["kv", "start", ...MEMBER, "--data-dir", directory, ...listening], home).stdout?.resume();
+  started(
+    ["kv", "start", ...MEMBER, "--data-dir", directory, ...listening],
+    home,
+    project.main,
+  ).stdout?.resume();
   await vi.waitUntil(async () => (await fetch(`${clients}/health`).catch(() => undefined))?.ok, 60_000);
   return clients;
 }
@@ -54,8 +60,8 @@ async function expectEverything(url: string): Promise<void> {
 }
 
 it("a server starts on the data directory, and serves the same routes", async () => {
-  const home = copyOf("0.1.0/kv");
-  expect(await faultline(["kv", "inspect", "data"], home)).toMatchObject({ status: 0 });
+  const { path: home, call } = project.open("0.1.0/kv");
+  expect(await call("kv inspect data")).toMatchObject({ status: 0 });
   const url = await serve(home, "data");
   await expectEverything(url);
   const statuses = (paths: readonly string[]) =>
@@ -71,10 +77,10 @@ it("a server starts on the data directory, and serves the same routes", async ()
 });
 
 it("a snapshot is restored", async () => {
-  const home = copyOf("0.1.0/kv");
-  const { stdout } = await faultline(["kv", "snapshot", "status", "snapshot.db", "-w", "json"], home);
+  const { path: home, call } = project.open("0.1.0/kv");
+  const { stdout } = await call("kv snapshot status snapshot.db -w json");
   expect(JSON.parse(stdout)).toMatchObject({ hash: 755779197, revision: 9, totalKey: 4 });
   const restore = ["kv", "snapshot", "restore", "snapshot.db", ...MEMBER, "--data-dir", "restored"];
-  expect(await faultline(restore, home)).toMatchObject({ status: 0 });
+  expect(await call(restore.join(" "))).toMatchObject({ status: 0 });
   await expectEverything(await serve(home, "restored"));
 });

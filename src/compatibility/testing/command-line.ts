@@ -27,8 +27,8 @@ export function faultline(words: readonly string[], cwd?: string, main = MAIN): 
 }
 
 /** A server that ends with the test. */
-export function started(words: readonly string[], cwd: string): ChildProcess {
-  const child = spawn(process.execPath, [MAIN, ...words], { cwd, env, stdio: ["ignore", "pipe", "ignore"] });
+export function started(words: readonly string[], cwd: string, main = MAIN): ChildProcess {
+  const child = spawn(process.execPath, [main, ...words], { cwd, env, stdio: ["ignore", "pipe", "ignore"] });
   const ended = once(child, "exit");
   onTestFinished(async () => {
     child.kill("SIGKILL");

@@ -1,0 +1,55 @@
+/** The programs and starter projects of earlier releases run with the packed package. */
+import { describe, expect, it } from "vitest";
+import { installed } from "./testing/package.ts";
+
+const { open } = installed(["fast-check"]);
+
+it("programs run", () => {
+  const ran = open(".").evaluate(`[
+    (await (await load("./0.1.0/programs/plans.ts")).runAssembled()).result.validity,
+    (await (await load("./0.1.0/programs/run-tally.ts")).runTally({ nodes: 3, duration: 5, rate: 10, faultInterval: 1 })).result.validity,
+    (await load("./0.1.0-e5c02b10/programs/clients.ts")).system.name,
+  ]`);
+  expect(ran).toEqual(["valid", "valid", "constant"]);
+});
+
+it("the arguments and the gallery's definitions of 0.4.0 are accepted", () => {
+  const names = ["consul", "galera", "sentinel", "valkey"];
+  const loaded = open("0.4.0/programs").evaluate(`[
+    (await load("./arguments.ts")).plan.faultSchedule[0].fault,
+    ${names.map((name) => `(await load("./gallery/${name}.ts")).default.name`)}
+  ]`);
+  expect(loaded).toEqual(["kill", ...names]);
+});
+
+it.each(["log", "ack-queue"])("a system of 0.4.0 with connect passes the workload %s", async (name) => {
+  const { call } = open("0.4.0/programs/broker");
+  expect(await call(`run --system ./system.ts -w ${name} -s 1`)).toMatchObject({ status: 0 });
+});
+
+describe("a project from init", () => {
+  const call = (kind: string, line: string) => open(`0.1.0-e5c02b10/projects/${kind}`).call(line);
+
+  it.each(["simulated", "guest", "maelstrom"])("%s passes a run", async (kind) => {
+    expect(await call(kind, "run -d 10s -f partition --fault-interval 1 -s 1")).toMatchObject({ status: 0 });
+  });
+
+  it("simulated has its planted bug found", async () => {
+    const sweep = "sweep --set bug=true -d 10s --seeds 50 --jobs 1 --shrink-budget 0";
+    expect(await call("simulated", sweep)).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining("linearizable: stale read"),
+    });
+  });
+
+  it("cluster of 0.4.0 passes its suite", async () => {
+    const { status, stdout } = await open("0.4.0/projects/cluster").call(
+      "suite suite.yaml --trials 1 --seed 1 --set rate=20 --jobs 1 --json",
+    );
+    expect([status, JSON.parse(stdout)]).toMatchObject([0, { done: 2, overrides: ["--set rate=20"] }]);
+  });
+
+  it.each(["process", "docker"])("%s is loaded", async (kind) => {
+    expect((await call(kind, "list systems")).stdout).toMatch(/^notes /);
+  });
+});

@@ -1,0 +1,3 @@
+name: nightly
+matrices:
+  - { name: reads, vary: { workload: [labels, stocks] }, seeds: 1 }

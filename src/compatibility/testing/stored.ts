@@ -1,0 +1,34 @@
+/** The names of what releases stored in testdata/. */
+
+/** In the store of 0.1.0. */
+export const VALID = "register/2025-01-31-040000-seed7";
+export const INVALID = "kv/2025-01-31-020001-seed0";
+export const NIGHT = "suites/nightly/2025-01-31-020000";
+/** What the failing runs of both releases 0.1.0 show. */
+export const ANOMALY = "revision without a write";
+
+/** In the store of `0.3.0/tuned`. */
+export const TUNING = "tunings/ticks/2026-12-29-034543";
+
+/** What each release left of exploring `projects/till`. The ids are those of the race and of the retry. */
+export const EXPLORED = [
+  {
+    release: "0.3.0",
+    run: "store/payments/2026-12-29-034530-seed0",
+    summary: "store/explorations/till/2026-12-29-034524/summary.json",
+    ids: ["F-855f81", "F-99fe20"],
+  },
+  {
+    release: "0.4.0",
+    run: "store/payments/2026-12-30-104006-seed0",
+    summary: "store/explorations/till/2026-12-30-103955/summary.json",
+    ids: ["F-6b7009", "F-b4c5fd"],
+  },
+] as const;
+
+/** In `projects/kiosk` of 0.4.0: the finding that has regressed, the accepted one, and the last night of the main series. */
+export const KIOSK = {
+  label: "F-b6475f",
+  debt: "F-64e116",
+  night: "suites/nightly/2026-12-30-103938",
+} as const;
