@@ -1,3 +1,5 @@
+import { realpathSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import { OPTIMIZE_LATE } from "./src/cli/testing/main.ts";
@@ -13,6 +15,9 @@ const PATCHING = [
   "src/project/reload.test.ts",
   "src/docs/generated.test.ts",
 ];
+
+/** Only a test that hangs takes this long, however busy the machine is. */
+const HUNG_MS = 300_000;
 
 /** Simulations make much short-lived garbage; the worker threads of the command line get the same room. */
 export const execArgv = ["--max-semi-space-size=64", OPTIMIZE_LATE];
@@ -30,7 +35,12 @@ export default defineConfig({
     ],
   },
   test: {
-    testTimeout: 60_000,
+    testTimeout: HUNG_MS,
+    hookTimeout: HUNG_MS,
+    expect: { poll: { timeout: HUNG_MS } },
+    setupFiles: ["core/testing/seed.ts"],
+    // On macOS the temporary directory is behind a link. No test may find the machine's Docker daemon.
+    env: { TMPDIR: realpathSync(tmpdir()), DOCKER_HOST: "unix:///nowhere/docker.sock" },
     // One more than the default on two cores, which keeps one for whoever waits.
     maxWorkers: "100%",
     execArgv,
