@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Random, seededRandom } from "./runtime/random.ts";
 import { estimate, isCertain, likelier, likelihood, median, resampled } from "./statistics.ts";
+import { systemTest } from "./testing/thorough.ts";
 
 const upTo = (n: number): number[] => Array.from({ length: n }, (_, i) => i + 1);
 
@@ -74,22 +75,25 @@ describe("what is resampled", () => {
   const drawn = (random: Random, count: number, from: number): number[] =>
     Array.from({ length: count }, () => from + random.exponential(1));
 
-  it("holds the true difference in about 95 of 100 measurements, and certainty is as rare without one", () => {
-    const random = seededRandom(1);
-    const times = 100;
-    let held = 0;
-    let certain = 0;
-    for (let i = 0; i < times; i++) {
-      const stream = random.fork(i);
-      const samples = [drawn(stream, 30, 0), drawn(stream, 30, 0.5)];
-      const { low, high } = resampled(samples, difference, stream.fork("resampling"));
-      if (low <= 0.5 && 0.5 <= high) held++;
-      const same = [drawn(stream, 30, 0), drawn(stream, 30, 0)];
-      if (isCertain(resampled(same, difference, stream.fork("same")))) certain++;
-    }
-    expect(likelihood(held, times)).toSatisfy(({ low, high }) => low < 0.95 && 0.95 < high);
-    expect(likelihood(certain, times)).toSatisfy(({ low, high }) => low < 0.05 && 0.05 < high);
-  });
+  systemTest(
+    "holds the true difference in about 95 of 100 measurements, and certainty is as rare without one",
+    () => {
+      const random = seededRandom(1);
+      const times = 100;
+      let held = 0;
+      let certain = 0;
+      for (let i = 0; i < times; i++) {
+        const stream = random.fork(i);
+        const samples = [drawn(stream, 30, 0), drawn(stream, 30, 0.5)];
+        const { low, high } = resampled(samples, difference, stream.fork("resampling"));
+        if (low <= 0.5 && 0.5 <= high) held++;
+        const same = [drawn(stream, 30, 0), drawn(stream, 30, 0)];
+        if (isCertain(resampled(same, difference, stream.fork("same")))) certain++;
+      }
+      expect(likelihood(held, times)).toSatisfy(({ low, high }) => low < 0.95 && 0.95 < high);
+      expect(likelihood(certain, times)).toSatisfy(({ low, high }) => low < 0.05 && 0.05 < high);
+    },
+  );
 
   it("is certain of a difference that is large", () => {
     const random = seededRandom(2);

@@ -4,6 +4,7 @@ import type { Ability } from "../core/cluster.ts";
 import type { Plan, PlanInput } from "../core/plan.ts";
 import type { RunResult } from "../core/result.ts";
 import { run } from "../core/runner/run.ts";
+import { draws, systemTest } from "../core/testing/thorough.ts";
 import { assemble, faultsFor, resolveNames } from "../src/run/assemble.ts";
 import { resolvePlan } from "../systems/plan.ts";
 import { swarm } from "../systems/raftkv/search.ts";
@@ -53,7 +54,7 @@ async function play(fault: string, seed: number): Promise<RunResult> {
     faultInterval: 4,
     nodes: 3,
     duration: 25,
-    rate: 20,
+    rate: fault in settings ? 20 : draws(20),
     seed,
     raftkv,
   });
@@ -80,7 +81,7 @@ describe.each(ordinary.map(({ name }) => name))("%s", (name) => {
   });
 });
 
-it.each<[fault: string, bug: string, plan: PlanInput]>([
+systemTest.each<[fault: string, bug: string, plan: PlanInput]>([
   ["depose", "read-without-quorum", {}],
   ["member-hunt", "vote-not-persisted", { faults: ["membership"], seed: 15 }],
   ["compaction-hunt", "watch-skips-compacted", { workload: "watch", workloadOptions: { compactions: 0 } }],

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, describe, expect, it, vi } from "vitest";
+import { systemTest } from "../core/testing/thorough.ts";
 import { UsageError } from "../core/usage-error.ts";
 import { DEFINITE } from "../systems/redis/errors.ts";
 import { ERRORS } from "../systems/zookeeper/client/errors.ts";
@@ -74,7 +75,8 @@ describe("a plan that cannot be run", () => {
   afterEach(() => vi.unstubAllEnvs());
   const refusal = (plan) => () => assemble(resolve({ faults: [], ...plan }), builtins);
 
-  it.each([
+  // Elsewhere than on Linux, the backend is refused first.
+  systemTest.each([
     ["redis", "run apt-get install redis-server"],
     ["zookeeper", "run apt-get install zookeeper"],
   ])("says how to install %s", (system, remedy) => {
@@ -83,12 +85,15 @@ describe("a plan that cannot be run", () => {
     expect(refusal({ system })).toThrow(remedy);
   });
 
+  systemTest("says what the home of zookeeper lacks", () => {
+    expect(refusal({ system: "zookeeper", zookeeper: { home: "/nowhere" } })).toThrow("has no directory lib");
+  });
+
   it.each([
     [{ system: "redis", redis: { topology: "sentinel" } }, "add --nodes 3"],
     [{ system: "redis", nodes: 3, redis: { topology: "single" } }, "add --nodes 1"],
     [{ system: "redis", nodes: 3, redis: { wait: 3 } }, "more than the 2 replicas"],
     [{ system: "redis", timeout: 1, redis: { pauses: 0.1 } }, "add --timeout 4s"],
-    [{ system: "zookeeper", zookeeper: { home: "/nowhere" } }, "has no directory lib"],
   ])("names the remedy: %j", (plan, remedy) => {
     expect(refusal(plan)).toThrow(remedy);
   });

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
 import type { PlanInput } from "../core/plan.ts";
+import { systemTest } from "../core/testing/thorough.ts";
 import { UsageError } from "../core/usage-error.ts";
 import { faults } from "../nemesis/index.ts";
 import { parsePlan } from "../systems/plan.ts";
@@ -47,7 +48,8 @@ describe("what can be injected", () => {
     ]);
   });
 
-  it("and what cannot make up all faults of real members, with what would help", () => {
+  // The backend needs Linux.
+  systemTest("and what cannot make up all faults of real members, with what would help", () => {
     vi.stubEnv("PATH", "/nowhere");
     const { can, cannot } = faultsFor(resolveNames(parsePlan({ place: "processes" })));
     expect(can).toContain("kill");

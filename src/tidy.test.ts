@@ -297,6 +297,37 @@ describe("the tree", () => {
   });
 });
 
+describe("unit tests", () => {
+  const units = sources.filter(({ path }) => /(?<!\.simulated|\.real|^src\/tidy)\.test\.ts$/.test(path));
+  /** Strings may hold the programs of guests, whose chance and clocks are simulated. */
+  const codeOf = (text: string): string =>
+    withoutComments(text).replace(/`(\\.|[^`\\])*`|"(\\.|[^"\\\n])*"|'(\\.|[^'\\\n])*'/gs, '""');
+
+  it.each([
+    ["skip nothing", /\b(it|describe)\.(skip|runIf|todo)/, "it.runIf(isLinux)"],
+    [
+      "have no retry or time limit of their own",
+      /\b(it|describe)\("", \{|^ *\}, [\d_]{4,}\);/m,
+      "}, 5_000);",
+    ],
+    ["wait with expect.poll, whose limit is long", /\bvi\.wait(For|Until)\(/, "vi.waitFor(isOver)"],
+    ["draw nothing without a seed", /Math\.random\(|\brandom(Bytes|Int)\(/, "randomInt(6)"],
+    // A hunt would take its seed from the clock.
+    ["give hunts a seed", /^(?!.*\bseed: ).*\bhunt\(.*\btrials: /s, "hunt(plan, { trials: 1 })"],
+  ])("%s", (_, pattern, rejected) => {
+    expect(codeOf(rejected)).toMatch(pattern);
+    expect(units.filter(({ text }) => pattern.test(codeOf(text))).map(({ path }) => path)).toEqual([]);
+  });
+
+  it("leave cases only to a system test that exists", () => {
+    const needed = units
+      .filter(({ imports }) => imports.includes("core/testing/thorough.ts"))
+      .map(({ path }) => `${path.split("/")[0]}/thorough.simulated.test.ts`);
+    const present = sources.map(({ path }) => path).filter((path) => path.includes("/thorough.simulated."));
+    expect(new Set(present)).toEqual(new Set(needed));
+  });
+});
+
 describe("planted bugs", () => {
   const planted = new Map<string, string[]>();
   for (const { path, text } of product) {

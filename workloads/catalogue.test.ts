@@ -5,6 +5,7 @@ import { Budget } from "../core/checker.ts";
 import { checkAll } from "../core/compose.ts";
 import { run } from "../core/runner/run.ts";
 import { seededRandom } from "../core/runtime/random.ts";
+import { oneIn } from "../core/testing/thorough.ts";
 import { assemble } from "../src/run/assemble.ts";
 import { parsePlan } from "../systems/plan.ts";
 import { Store } from "../systems/raftkv/kv/store.ts";
@@ -129,19 +130,21 @@ describe("planted bugs", () => {
   const cut = { faults: ["partition"], faultInterval: 2, duration: 6, rate: 60 };
   /** A member that restarts has forgotten what it had shown. */
   const restarted = { faults: ["kill", "restart", "power"], faultInterval: 3, duration: 20 };
-  it.each([
-    ["counter", "follower-reads-locally", cut, ["value below the bounds"]],
-    ["unique-ids", "quorum-half", split, ["duplicated id"]],
-    ["set", "quorum-half", split, ["causal reverse"]],
-    ["long-fork", "quorum-half", split, ["long fork"]],
-    ["g2", "quorum-half", split, ["write skew"]],
-    ["monotonic", "quorum-half", split, ["one revision, two values"]],
-    ["monotonic", "follower-reads-locally", cut, ["stale read"]],
-    ["sequential", "quorum-half", split, ["writes out of order"]],
-    ["causal", "quorum-half", split, ["causality violation"]],
-    ["causal", "follower-reads-locally", restarted, ["own write not read"]],
-    ["queue", "quorum-half", split, ["lost element", "element out of order"]],
-  ])("%s finds %s", async (workload, bug, given, expected) => {
+  it.each(
+    oneIn(3, [
+      ["counter", "follower-reads-locally", cut, ["value below the bounds"]],
+      ["unique-ids", "quorum-half", split, ["duplicated id"]],
+      ["set", "quorum-half", split, ["causal reverse"]],
+      ["long-fork", "quorum-half", split, ["long fork"]],
+      ["g2", "quorum-half", split, ["write skew"]],
+      ["monotonic", "quorum-half", split, ["one revision, two values"]],
+      ["monotonic", "follower-reads-locally", cut, ["stale read"]],
+      ["sequential", "quorum-half", split, ["writes out of order"]],
+      ["causal", "quorum-half", split, ["causality violation"]],
+      ["causal", "follower-reads-locally", restarted, ["own write not read"]],
+      ["queue", "quorum-half", split, ["lost element", "element out of order"]],
+    ]),
+  )("%s finds %s", async (workload, bug, given, expected) => {
     const base = { workload, nodes: 3 };
     const found = new Set<string>();
     for (let seed = 0; seed < 10 && !expected.every((name) => found.has(name)); seed++) {

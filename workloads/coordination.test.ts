@@ -1,6 +1,7 @@
 /** Workloads of coordination on a small simulated cluster: clean builds pass, planted bugs do not, seeds repeat. */
 import { describe, expect, it } from "vitest";
 import { run } from "../core/runner/run.ts";
+import { oneIn } from "../core/testing/thorough.ts";
 import { assemble } from "../src/run/assemble.ts";
 import { parsePlan } from "../systems/plan.ts";
 
@@ -23,14 +24,16 @@ function play(workload: string, bug = "", workloadOptions: Options = {}) {
 /** Checkers of every run. */
 const everywhere = new Set(["stats", "liveness", "raft-invariants", "progress-invariants", "ground-truth"]);
 
-describe.each([
-  ["replica", ["compact", "delete", "hash", "head", "put", "scan", "txn"]],
-  ["snapshot", ["backup", "compact", "delete", "discard", "put", "restore", "verify"]],
-  ["registry", ["deregister", "follow", "keepalive", "list", "register"]],
-  ["rights", ["act", "enrol", "grant", "reinstate", "revoke", "setup", "suspend"]],
-  ["config", ["follow", "read", "update"]],
-  ["election", ["campaign", "follow", "keepalive", "observe", "proclaim", "resign"]],
-])("%s workload", (workload, functions) => {
+describe.each(
+  oneIn(3, [
+    ["replica", ["compact", "delete", "hash", "head", "put", "scan", "txn"]],
+    ["snapshot", ["backup", "compact", "delete", "discard", "put", "restore", "verify"]],
+    ["registry", ["deregister", "follow", "keepalive", "list", "register"]],
+    ["rights", ["act", "enrol", "grant", "reinstate", "revoke", "setup", "suspend"]],
+    ["config", ["follow", "read", "update"]],
+    ["election", ["campaign", "follow", "keepalive", "observe", "proclaim", "resign"]],
+  ]),
+)("%s workload", (workload, functions) => {
   it("finds nothing wrong with a healthy cluster, succeeds with each function, and repeats", async () => {
     const first = await play(workload);
     const verdict = first.result.verdicts.find(({ checker }) => !everywhere.has(checker));
@@ -46,10 +49,12 @@ describe.each([
 });
 
 describe("clients that are slower than leases last", () => {
-  it.each([
-    ["lease", "revoke"],
-    ["registry", "deregister"],
-  ])("end some of them all the same: %s", async (workload, f) => {
+  it.each(
+    oneIn(2, [
+      ["lease", "revoke"],
+      ["registry", "deregister"],
+    ]),
+  )("end some of them all the same: %s", async (workload, f) => {
     const plan = parsePlan({ workload, faults: [], nodes: 3, duration: 200, rate: 3, seed: 1 });
     const { history } = await run(assemble(plan), { record() {}, messages: false });
     const ends = history.client.filter((op) => op.f === f);
@@ -61,10 +66,12 @@ describe("clients that are slower than leases last", () => {
 
 describe("whoever waits in a queue", () => {
   // His lease outlives the run: lost in the queue, he would be in everybody's way to its end.
-  it.each([
-    ["lock", "acquire"],
-    ["election", "campaign"],
-  ])("leaves it in time, be the time of an operation ever so short: %s", async (workload, waits) => {
+  it.each(
+    oneIn(2, [
+      ["lock", "acquire"],
+      ["election", "campaign"],
+    ]),
+  )("leaves it in time, be the time of an operation ever so short: %s", async (workload, waits) => {
     const plan = parsePlan({
       workload,
       workloadOptions: { ttl: 60 },

@@ -7,6 +7,7 @@ import { type Run, run } from "../core/runner/run.ts";
 import type { Random } from "../core/runtime/random.ts";
 import { isSeen, LIVENESS } from "../core/shrink/failure.ts";
 import { shrink } from "../core/shrink/shrink.ts";
+import { oneIn, systemTest } from "../core/testing/thorough.ts";
 import { storyOfHistory } from "../reports/explain/story.ts";
 import { violationsOf } from "../src/findings/violation.ts";
 import { builtins } from "../src/registry.ts";
@@ -88,19 +89,21 @@ beforeEach(() => {
 
 const registered = builtins.workloads.map(({ name, client = "etcd" }) => ({ client, workload: name }));
 
-it.each(registered.filter(({ client, workload }) => !(`${client} ${workload}` in EXCEPTED)))(
-  "$workload over the client $client",
-  async (named) => {
-    const { title = /^Lost write/, ...special } =
-      SPECIAL[`${named.client} ${named.workload}`] ?? SPECIAL[named.workload] ?? {};
-    const play = await withLastFault({ ...named, isWrite, ...special });
-    // One node has no other to compare its hashes with.
-    const clean = (await play("nothing")).result.verdicts.filter(({ checker }) => checker !== "replica");
-    expect(clean.filter(({ validity }) => validity !== "valid")).toEqual([]);
-    expect(headlineOf(await play("everything"))).toMatch(title);
-    expect(headlineOf(await play("its last write"))).toMatch(title);
-  },
-);
+it.each(
+  oneIn(
+    3,
+    registered.filter(({ client, workload }) => !(`${client} ${workload}` in EXCEPTED)),
+  ),
+)("$workload over the client $client", async (named) => {
+  const { title = /^Lost write/, ...special } =
+    SPECIAL[`${named.client} ${named.workload}`] ?? SPECIAL[named.workload] ?? {};
+  const play = await withLastFault({ ...named, isWrite, ...special });
+  // One node has no other to compare its hashes with.
+  const clean = (await play("nothing")).result.verdicts.filter(({ checker }) => checker !== "replica");
+  expect(clean.filter(({ validity }) => validity !== "valid")).toEqual([]);
+  expect(headlineOf(await play("everything"))).toMatch(title);
+  expect(headlineOf(await play("its last write"))).toMatch(title);
+});
 
 const KILL = [
   { at: 2, f: "start-kill", value: { target: "all" } },
@@ -121,7 +124,7 @@ describe("append", () => {
     ]);
   });
 
-  it("is shrunk to a script that still shows the loss", async () => {
+  systemTest("is shrunk to a script that still shows the loss", async () => {
     const registry = forgetful("everything");
     const input = { ...base, workload: "append", duration: 2, rate: 10, faultInterval: 1 };
     let runs = 0;

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { Budget } from "../core/checker.ts";
 import { run } from "../core/runner/run.ts";
 import { seededRandom } from "../core/runtime/random.ts";
+import { oneIn } from "../core/testing/thorough.ts";
 import { assemble } from "../src/run/assemble.ts";
 import { parsePlan } from "../systems/plan.ts";
 import { Store } from "../systems/raftkv/kv/store.ts";
@@ -43,15 +44,17 @@ it("takes the final backup in time where one in pages would time out", async () 
   expect(result.verdicts.find(({ checker }) => checker === "liveness")).toMatchObject({ validity: "valid" });
 });
 
-describe.each([
-  ["watch", "watch", ["compact", "delete", "put", "read", "scan", "txn", "watch"]],
-  ["lock", "mutual-exclusion", ["acquire", "increment", "keepalive", "read", "release"]],
-  ["lease", "lease", ["grant", "inspect", "keepalive", "put", "read", "revoke"]],
-  ["set", "set", ["add", "read"]],
-  ["bank", "bank", ["read", "transfer"]],
-  ["append", "list-append", ["txn"]],
-  ["wr", "rw-register", ["txn"]],
-])("%s workload", (workload, checker, functions) => {
+describe.each(
+  oneIn(3, [
+    ["watch", "watch", ["compact", "delete", "put", "read", "scan", "txn", "watch"]],
+    ["lock", "mutual-exclusion", ["acquire", "increment", "keepalive", "read", "release"]],
+    ["lease", "lease", ["grant", "inspect", "keepalive", "put", "read", "revoke"]],
+    ["set", "set", ["add", "read"]],
+    ["bank", "bank", ["read", "transfer"]],
+    ["append", "list-append", ["txn"]],
+    ["wr", "rw-register", ["txn"]],
+  ]),
+)("%s workload", (workload, checker, functions) => {
   it("finds nothing wrong with a healthy cluster, succeeds with each function, and repeats", async () => {
     const first = await play(workload);
     expect(first.result.verdicts.find((verdict) => verdict.checker === checker)).toMatchObject({

@@ -7,6 +7,7 @@ import type { PlanInput } from "../core/plan.ts";
 import type { Run } from "../core/runner/run.ts";
 import type { NodeRuntime } from "../core/runtime/runtime.ts";
 import type { ClientContext } from "../core/system.ts";
+import { oneIn, systemTest } from "../core/testing/thorough.ts";
 import { faultline, fileWith, jsonLines } from "../src/cli/testing/history-commands.ts";
 import { projectOf } from "../src/project/config.ts";
 import { runInMemory } from "../src/run/stored-run.ts";
@@ -191,7 +192,7 @@ describe("every workload", () => {
     expect(anomalies(await play(kind, { bug: true }))).toContainEqual(expect.stringMatching(anomaly));
   });
 
-  it.each(Object.keys(servers))("%s has journals that check --workload reads", async (kind) => {
+  it.each(oneIn(3, Object.keys(servers)))("%s has journals that check --workload reads", async (kind) => {
     for (const bug of [false, true]) {
       const journal = fileWith(jsonLines((await play(kind, { bug })).history.events));
       const { code, text } = await faultline("check", journal, "--workload", workloadOf[kind] ?? kind);
@@ -240,16 +241,21 @@ describe("every replica", () => {
 });
 
 describe("ack-queue", () => {
-  it("finds an element that was delivered and never comes again, and a delivery after a confirmed ack", async () => {
-    const { result } = await play("ack-queue", { bug: true });
-    expect(result.verdicts[0]?.anomalies[0]?.explanation).toMatch(/without an ack, and it never came again/);
-    const workloadOptions = { confirmsAcks: true };
-    expect((await play("ack-queue", { workloadOptions })).result.validity).toBe("valid");
-    const change: Change = (client) => ({ ...client, ack() {} });
-    expect(anomalies(await play("ack-queue", { workloadOptions, change }))).toContain(
-      "delivery after its ack",
-    );
-  });
+  systemTest(
+    "finds an element that was delivered and never comes again, and a delivery after a confirmed ack",
+    async () => {
+      const { result } = await play("ack-queue", { bug: true });
+      expect(result.verdicts[0]?.anomalies[0]?.explanation).toMatch(
+        /without an ack, and it never came again/,
+      );
+      const workloadOptions = { confirmsAcks: true };
+      expect((await play("ack-queue", { workloadOptions })).result.validity).toBe("valid");
+      const change: Change = (client) => ({ ...client, ack() {} });
+      expect(anomalies(await play("ack-queue", { workloadOptions, change }))).toContain(
+        "delivery after its ack",
+      );
+    },
+  );
 
   it("waits for a redelivery as long as its option says", async () => {
     // Like a visibility timeout of 20 s that begins with the run.

@@ -5,6 +5,7 @@ import { History } from "../../core/history/history.ts";
 import { parseHistory } from "../../core/history/notation.ts";
 import type { Op } from "../../core/history/op.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
+import { draws } from "../../core/testing/thorough.ts";
 import type { ObservedEvent } from "../watch/signature.ts";
 import { etcdChecker } from "./checker.ts";
 import type { EtcdEntry, EtcdSignature } from "./signature.ts";
@@ -445,7 +446,7 @@ describe("histories of one copy", () => {
         expect([validity, anomalies]).toEqual(["valid", []]);
       }),
       // Some others may be too much to find out.
-      { numRuns: 60, seed: 1 },
+      { numRuns: draws(60), seed: 1 },
     );
   });
 
@@ -460,7 +461,7 @@ describe("histories of one copy", () => {
         );
         expect(anomalies).toEqual([]);
       }),
-      { numRuns: 20, seed: 1 },
+      { numRuns: draws(20), seed: 1 },
     );
   });
 
@@ -577,7 +578,7 @@ describe("histories of one copy", () => {
           expect(verdictOf(changed as Op<EtcdSignature>[]).validity).toBe("invalid");
         }
       }),
-      { numRuns: 40 },
+      { numRuns: draws(40) },
     );
   });
 

@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import type { Json } from "../../core/history/op.ts";
+import { draws } from "../../core/testing/thorough.ts";
 import { type RegisterCall, register } from "../models/register.ts";
 import { claimedLinearization } from "./claimed-order.ts";
 import { isLinearization } from "./linearization.ts";
@@ -117,9 +118,9 @@ describe("claimedLinearization", () => {
         expect(isLinearization(model, actions, order ?? [])).toBe(true);
         pending += (order ?? []).filter((position) => actions[position]?.completed === PENDING).length;
       }),
-      { seed, numRuns: 500 },
+      { seed, numRuns: draws(500) },
     );
-    expect(pending).toBeGreaterThan(500);
+    expect(pending).toBeGreaterThan(draws(500));
   });
 
   it("decides by the definition when one answer is wrong, whatever the revisions say", () => {
@@ -132,9 +133,9 @@ describe("claimedLinearization", () => {
         });
         kinds[expectDefinition(wrong).kind]++;
       }),
-      { seed, numRuns: 2000 },
+      { seed, numRuns: draws(2000) },
     );
-    expect(Math.min(kinds.linearizable, kinds.violation)).toBeGreaterThan(200);
+    expect(Math.min(kinds.linearizable, kinds.violation)).toBeGreaterThan(draws(200));
   });
 
   it("decides by the definition when revisions lie", () => {
@@ -152,9 +153,9 @@ describe("claimedLinearization", () => {
         ways[result.by]++;
         expect(isLinearization(model, lying, result.order)).toBe(true);
       }),
-      { seed, numRuns: 2000 },
+      { seed, numRuns: draws(2000) },
     );
-    expect(Math.min(ways.values, ways.revisions, ways.search)).toBeGreaterThan(50);
+    expect(Math.min(ways.values, ways.revisions, ways.search)).toBeGreaterThan(draws(50));
   });
 
   it("decides by the definition when values are written twice", () => {
@@ -169,7 +170,7 @@ describe("claimedLinearization", () => {
         });
         expectDefinition(ambiguous);
       }),
-      { seed, numRuns: 1000 },
+      { seed, numRuns: draws(1000) },
     );
   });
 
@@ -263,7 +264,7 @@ describe("isLinearization", () => {
           isLinearizable(model, history),
         );
       }),
-      { seed, numRuns: 300 },
+      { seed, numRuns: draws(300) },
     );
   });
 });

@@ -4,6 +4,7 @@ import { Budget } from "../../core/checker.ts";
 import { printEvents } from "../../core/history/notation.ts";
 import type { Json } from "../../core/history/op.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
+import { draws, oneIn } from "../../core/testing/thorough.ts";
 import { type CounterCall, counter } from "../models/counter.ts";
 import { type RegisterCall, register } from "../models/register.ts";
 import { type Action, PENDING } from "./model.ts";
@@ -50,7 +51,7 @@ const registerCall: fc.Arbitrary<{ input: RegisterCall; output: Json }> = fc.one
     .tuple(small, small, fc.boolean())
     .map(([from, to, swapped]) => ({ input: { f: "cas", value: [from, to] } as const, output: swapped })),
 );
-describe.each(subjects)("the definition, on random histories of a $name", (subject) => {
+describe.each(oneIn(2, subjects))("the definition, on random histories of a $name", (subject) => {
   const random = seededRandom(seed);
 
   it("has the same answers as everything else", () => {
@@ -111,9 +112,9 @@ describe("minimalWitness", () => {
           else expect(output).toEqual(forgotten ? undefined : original.output);
         }
       }),
-      { seed, numRuns: 2000 },
+      { seed, numRuns: draws(2000) },
     );
-    expect(violations).toBeGreaterThan(200);
+    expect(violations).toBeGreaterThan(draws(200));
   });
 
   it("makes no violation where there was none", () => {
@@ -134,7 +135,7 @@ describe("minimalWitness", () => {
         const weaker = part.map((item) => blinded(model, item));
         expect(isLinearizable(model, actionsIn([...weaker, ...rest]))).toBe(true);
       }),
-      { seed, numRuns: 3000 },
+      { seed, numRuns: draws(3000) },
     );
   });
 

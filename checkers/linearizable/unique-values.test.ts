@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import type { Json } from "../../core/history/op.ts";
+import { draws } from "../../core/testing/thorough.ts";
 import { fifoQueue, type QueueCall } from "../models/queue.ts";
 import { type RegisterCall, register } from "../models/register.ts";
 import { crossCheck, Disagreement } from "./decision.ts";
@@ -99,9 +100,9 @@ describe("decideByValues", () => {
           expect(isLinearizable(model, core)).toBe(false);
         }
       }),
-      { seed, numRuns: 3000 },
+      { seed, numRuns: draws(3000) },
     );
-    expect(Math.min(counts.linearizable, counts.violation)).toBeGreaterThan(500);
+    expect(Math.min(counts.linearizable, counts.violation)).toBeGreaterThan(draws(500));
     expect(counts.undecided).toBeLessThan(30);
   });
 
@@ -120,7 +121,7 @@ describe("decideByValues", () => {
             expect(isLinearization(model, actions, result.order)).toBe(true);
         },
       ),
-      { seed, numRuns: 100 },
+      { seed, numRuns: draws(100) },
     );
   });
 });

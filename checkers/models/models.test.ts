@@ -3,6 +3,7 @@ import { Budget, type Verdict } from "../../core/checker.ts";
 import { History } from "../../core/history/history.ts";
 import { parseHistory } from "../../core/history/notation.ts";
 import type { Json, Op } from "../../core/history/op.ts";
+import { systemTest } from "../../core/testing/thorough.ts";
 import type { EtcdOperation, EtcdTxn } from "../etcd/signature.ts";
 import { asCalled, linearizable } from "../linearizable/checker.ts";
 import type { Model } from "../linearizable/model.ts";
@@ -423,23 +424,21 @@ describe("stack", () => {
   });
 });
 
-describe("fifo-queue", () => {
-  it("was found empty more often than a function takes arguments", () => {
-    const times = 150_000;
-    const events = Array.from({ length: 2 * times }, (_, index) => ({
-      index,
-      time: index,
-      process: 0,
-      type: index % 2 === 0 ? "invoke" : "ok",
-      f: "dequeue",
-      value: null,
-    }));
-    const { validity, checked } = linearizable(fifoQueue, asCalled).check(
-      new History(events as unknown as Op[]),
-      new Budget(100_000),
-    );
-    expect({ validity, checked }).toEqual({ validity: "valid", checked: times });
-  });
+systemTest("a fifo-queue was found empty more often than a function takes arguments", () => {
+  const times = 150_000;
+  const events = Array.from({ length: 2 * times }, (_, index) => ({
+    index,
+    time: index,
+    process: 0,
+    type: index % 2 === 0 ? "invoke" : "ok",
+    f: "dequeue",
+    value: null,
+  }));
+  const { validity, checked } = linearizable(fifoQueue, asCalled).check(
+    new History(events as unknown as Op[]),
+    new Budget(100_000),
+  );
+  expect({ validity, checked }).toEqual({ validity: "valid", checked: times });
 });
 
 describe("multi-register", () => {

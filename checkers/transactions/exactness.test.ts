@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import { History } from "../../core/history/history.ts";
 import type { Json, Op } from "../../core/history/op.ts";
+import { draws, systemTest } from "../../core/testing/thorough.ts";
 import { analyseLists, analyseRegisters } from "./analysis.ts";
 import { type Isolation, simulateDatabase } from "./testdata/simulated-database.ts";
 import type { MicroOp, TransactionSignature } from "./transaction.ts";
@@ -241,7 +242,7 @@ describe("brute force", () => {
         seen.add(JSON.stringify(expected));
         expect(found).toEqual(expected);
       }),
-      { numRuns: 250, seed: 1 },
+      { numRuns: draws(250), seed: 1 },
     );
     expect(seen.size).toBeGreaterThan(3);
   });
@@ -266,9 +267,9 @@ describe("brute force", () => {
           }
         }
       }),
-      { numRuns: 250, seed: 2 },
+      { numRuns: draws(250), seed: 2 },
     );
-    expect(wrong).toBeGreaterThan(100);
+    expect(wrong).toBeGreaterThan(draws(100));
     expect(refuted / wrong).toBeGreaterThan(0.9);
   });
 });
@@ -300,7 +301,7 @@ describe("a database with", () => {
           lost: 0.05,
         });
         const { ruledOut, committed } = analyse(history, new Budget(STEPS));
-        expect(committed).toBeGreaterThan(100);
+        expect(committed).toBeGreaterThan(draws(100));
         expect(ruledOut.has(holds)).toBe(false);
         if (ruledOut.has(broken)) refuted++;
       }
@@ -323,7 +324,7 @@ describe("a database with", () => {
   });
 });
 
-it("counts more anomalies than a function takes arguments", () => {
+systemTest("counts more anomalies than a function takes arguments", () => {
   const pairs = 150_000;
   const events: object[] = [];
   const tell = (process: number, type: string, read: string, written: string) => {

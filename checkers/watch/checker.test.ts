@@ -4,6 +4,7 @@ import { Budget, type Verdict } from "../../core/checker.ts";
 import { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
+import { draws } from "../../core/testing/thorough.ts";
 import { watchChecker } from "./checker.ts";
 import type {
   Change,
@@ -703,7 +704,7 @@ function drawRequest(store: Store, random: (bound: number) => number): WatchRequ
 }
 
 /** Draws from fast-check's own stream, so that failures shrink and repeat. */
-const draws = fc.array(fc.nat(1_000_000), { minLength: 400, maxLength: 400 }).map((numbers) => {
+const dice = fc.array(fc.nat(1_000_000), { minLength: 400, maxLength: 400 }).map((numbers) => {
   let next = 0;
   return (bound: number) => (numbers[next++ % numbers.length] as number) % bound;
 });
@@ -763,7 +764,7 @@ describe("watch checker on random histories", () => {
   it("says the same as the definition", () => {
     const seen = { right: 0, wrong: 0 };
     fc.assert(
-      fc.property(draws, (random) => {
+      fc.property(dice, (random) => {
         const store = randomStore(random, true);
         const request = { ...drawRequest(store, random), previous: true };
         let responses = observe(store, request, random);
@@ -780,7 +781,7 @@ describe("watch checker on random histories", () => {
 
   it("finds nothing wrong with what a correct node tells", () => {
     fc.assert(
-      fc.property(draws, (random) => {
+      fc.property(dice, (random) => {
         const store = randomStore(random);
         for (let i = 0; i < 6; i++) {
           const request = drawRequest(store, random);
@@ -788,7 +789,7 @@ describe("watch checker on random histories", () => {
         }
         expect(store.verdict.anomalies).toEqual([]);
       }),
-      { seed: 11, numRuns: 200 },
+      { seed: 11, numRuns: draws(200) },
     );
   });
 
@@ -883,7 +884,7 @@ describe("watch checker on random histories", () => {
   it.each(corruptions)("notices when a node %s", (_, guarantees, corrupt) => {
     let corrupted = 0;
     fc.assert(
-      fc.property(draws, (random) => {
+      fc.property(dice, (random) => {
         const store = randomStore(random);
         const revisions = store.changes(1, store.revision, everything);
         fc.pre(revisions.length > 1);

@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { DiskFault } from "../../core/cluster.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { draws } from "../../core/testing/thorough.ts";
 import { ServedSubject, type Subject, subjects } from "../fuse/testdata/subjects.ts";
 import { PAGE } from "./contents.ts";
 import { Inode } from "./inode.ts";
@@ -180,7 +181,7 @@ describe.each(subjects)("a %s disk", (_name, make) => {
           disk.powerOff();
           expect(Buffer.compare(disk.read("f"), before)).toBe(0);
         }),
-        { seed: 20_240_504, numRuns: 100 },
+        { seed: 20_240_504, numRuns: draws(100) },
       );
     });
   });
@@ -418,5 +419,5 @@ it("a sync keeps a file as it was at the request, whatever is written to the pag
     file.truncate(file.size + PAGE);
     expect(text(file.read(0, file.size))).toBe(platter + "\0".repeat(PAGE));
   });
-  fc.assert(law, { seed: 1, numRuns: 300 });
+  fc.assert(law, { seed: 1, numRuns: draws(300) });
 });

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import type { PlanInput } from "../../core/plan.ts";
 import { completePlan } from "../../core/system.ts";
+import { systemTest } from "../../core/testing/thorough.ts";
 import { Admission } from "../../src/campaign/executor/queue/admission.ts";
 import { projectOf } from "../../src/project/config.ts";
 import { assemble } from "../../src/run/assemble.ts";
@@ -55,7 +56,8 @@ describe("a version", () => {
     expect(names).toEqual(["store:1", "store:2", "store:3", "store:3"]);
   });
 
-  it.each<[PlanInput, string]>([
+  // The backend needs Linux.
+  systemTest.each<[PlanInput, string]>([
     [{ nodeVersions: { n4: "echo" } }, "nodeVersions: there is no node n4"],
     [{ nodeVersions: { n1: { cach: 2 } } }, 'nodeVersions.n1: store: there is no "cach"'],
     [{ upgrade: { to: "/no/such/program" } }, "/no/such/program, which does not exist"],

@@ -4,6 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
+import { seededRandom } from "../../core/runtime/random.ts";
+import { systemTest } from "../../core/testing/thorough.ts";
 import { findDivergence, type WatchedRun } from "./divergence.ts";
 import { busyWorld, type Flaw } from "./testdata/busy-world.ts";
 import { World } from "./world/world.ts";
@@ -24,7 +26,7 @@ describe("one seed", () => {
     expect(new Set(hashes).size).toBe(seeds.length);
   });
 
-  it("gives one trace in processes with other heaps, and in this one", async () => {
+  systemTest("gives one trace in processes with other heaps, and in this one", async () => {
     const out = mkdtempSync(join(tmpdir(), "faultline-"));
     try {
       const compiler = join(root, "node_modules/typescript/bin/tsc");
@@ -94,11 +96,12 @@ describe("the first divergent event", () => {
     expect(divergence?.second).toMatchObject({ lane: "n1", kind: 'trace extra {"tick":200}' });
   });
 
-  it("is found where chance is real", async () => {
+  it("is found where chance does not come from the run's seed", async () => {
+    const outside = seededRandom(1);
     const divergence = await findDivergence(
       ...(["first", "second"].map(() =>
         flawed((node, tick, runtime) => {
-          if (node === "n3" && tick === 120) runtime.timer(1 + Math.floor(Math.random() * 1e6), () => {});
+          if (node === "n3" && tick === 120) runtime.timer(1 + outside.below(1e6), () => {});
         }),
       ) as [WatchedRun, WatchedRun]),
     );

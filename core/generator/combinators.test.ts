@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Call, NEMESIS, type Op } from "../history/op.ts";
+import { draws } from "../testing/thorough.ts";
 import {
   any,
   concat,
@@ -344,7 +345,7 @@ const { tree } = fc.letrec<{ tree: Source<Register>; leaf: Source<Register> }>((
 }));
 
 describe("laws", () => {
-  const settings = { seed: 7, numRuns: 200 };
+  const settings = { seed: 7, numRuns: draws(200) };
 
   it("next is pure, and every step keeps the contract", () => {
     fc.assert(

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { draws } from "../testing/thorough.ts";
 import { ColumnsBuilder } from "./columns.ts";
 import { History } from "./history.ts";
 import { parseEvents } from "./notation.ts";
@@ -58,7 +59,7 @@ describe("ColumnsBuilder", () => {
           ...new Set(streamed.client.flatMap(({ key }) => (key === undefined ? [] : [key]))),
         ]);
       }),
-      { seed: 1, numRuns: 300 },
+      { seed: 1, numRuns: draws(300) },
     );
   });
 

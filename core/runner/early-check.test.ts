@@ -7,6 +7,7 @@ import { workloads } from "../../workloads/index.ts";
 import type { Checker } from "../checker.ts";
 import { parseHistory } from "../history/notation.ts";
 import type { PlanInput } from "../plan.ts";
+import { oneIn } from "../testing/thorough.ts";
 import { EarlyCheck } from "./early-check.ts";
 import { type Run, run } from "./run.ts";
 
@@ -20,11 +21,13 @@ function found({ result }: Run): readonly string[] {
 }
 
 describe("a run with a planted bug", () => {
-  it.each([
-    ["register", "follower-reads-locally"],
-    ["kv", "failed-txn-takes-revision"],
-    ["bank", "txn-sees-own-puts"],
-  ])(
+  it.each(
+    oneIn(3, [
+      ["register", "follower-reads-locally"],
+      ["kv", "failed-txn-takes-revision"],
+      ["bank", "txn-sees-own-puts"],
+    ]),
+  )(
     "ends early if it may, always at the same event, for what is wrong with the whole: %s, %s",
     async (workload, bug) => {
       const plan: PlanInput = {
@@ -57,7 +60,12 @@ describe("a run with a planted bug", () => {
 });
 
 describe("a run in which nothing is wrong", () => {
-  it.each(workloads.map(({ name }) => name))("is the same when it may fail fast: %s", async (workload) => {
+  it.each(
+    oneIn(
+      7,
+      workloads.map(({ name }) => name),
+    ),
+  )("is the same when it may fail fast: %s", async (workload) => {
     const plan: PlanInput = {
       workload,
       faults: ["kill"],

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { resolvePlan } from "../../systems/plan.ts";
+import { draws } from "../testing/thorough.ts";
 
 describe("a swarm", () => {
   it("draws the same plan from the same seed, and others from others", () => {
@@ -39,7 +40,7 @@ describe("a swarm", () => {
   it("draws no fault that cannot take effect, unless nothing else was asked for", () => {
     const drawn = (workload: string, faults?: string[]) =>
       new Set(
-        Array.from({ length: 200 }, (_, seed) => seed).flatMap(
+        Array.from({ length: draws(200) }, (_, seed) => seed).flatMap(
           (seed) => resolvePlan({ swarm: true, seed, workload, ...(faults && { faults }) }).faults,
         ),
       );
@@ -74,20 +75,20 @@ describe("a swarm", () => {
 
   it("cuts no log short while a snapshot in small pieces is on a slow way", () => {
     let small = 0;
-    for (let seed = 0; seed < 500; seed++) {
+    for (let seed = 0; seed < draws(500); seed++) {
       const { raftkv, network } = resolvePlan({ swarm: true, seed });
       if (raftkv.snapshotChunkBytes > 64) continue;
       small++;
       const quick = network.loss === 0 && network.latencyMs <= 1;
       expect(quick || raftkv.snapshotEvery > 20 || raftkv.catchUpEntries === 200).toBe(true);
     }
-    expect(small).toBeGreaterThan(50);
+    expect(small).toBeGreaterThan(draws(50));
   });
 
   it("reads by the leader's lease only where a lease can be relied on", () => {
-    const plans = Array.from({ length: 300 }, (_, seed) => resolvePlan({ swarm: true, seed }));
+    const plans = Array.from({ length: draws(300) }, (_, seed) => resolvePlan({ swarm: true, seed }));
     const leased = plans.filter(({ raftkv }) => raftkv.readMode === "lease");
-    expect(leased.length).toBeGreaterThan(20);
+    expect(leased.length).toBeGreaterThan(draws(20));
     for (const { raftkv, faults } of leased)
       expect({ checked: raftkv.checkQuorum, clocks: faults.includes("clock") }).toEqual({
         checked: true,
@@ -99,7 +100,7 @@ describe("a swarm", () => {
   });
 
   it("leaves elections time for several round trips", () => {
-    for (let seed = 0; seed < 300; seed++) {
+    for (let seed = 0; seed < draws(300); seed++) {
       const { raftkv, network } = resolvePlan({ swarm: true, seed });
       expect(raftkv.tickMs * raftkv.electionTicks).toBeGreaterThanOrEqual(10 * network.latencyMs);
     }

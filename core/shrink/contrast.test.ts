@@ -6,6 +6,7 @@ import { raftkv } from "../../systems/raftkv/system.ts";
 import type { Json } from "../history/op.ts";
 import type { Plan, PlanInput } from "../plan.ts";
 import { run } from "../runner/run.ts";
+import { systemTest } from "../testing/thorough.ts";
 import { contrasts } from "./contrast.ts";
 
 const play = (plan: Plan) => run(assemble(plan), { record: () => {}, messages: false });
@@ -28,7 +29,7 @@ it("finds the detail that a failure depends on, and not a setting that is merely
   });
 });
 
-it("blames a setting only if no seed fails without it", async () => {
+systemTest("blames a setting only if no seed fails without it", async () => {
   const blamed = async (unlucky: number) => {
     const isBroken = ({ raftkv, seed }: Plan) => !raftkv.preVote || seed === unlucky;
     const found = await contrasted({ raftkv: { preVote: false } }, (plan) =>
@@ -45,7 +46,7 @@ it("says nothing of a failure that takes luck: any change would seem to cure it"
   expect(await contrasted({}, rarely)).toBeUndefined();
 });
 
-it("takes no change for a cure with which the checker could not tell", async () => {
+systemTest("takes no change for a cure with which the checker could not tell", async () => {
   const blind = (plan: Plan) => play(plan.raftkv.preVote ? { ...plan, script: [] } : plan);
   const found = await contrasted({ bug: "nested-txn-unchecked", raftkv: { preVote: false } }, blind);
   expect(found?.cures.map(({ change }) => change)).toEqual(["as a plain put"]);
@@ -66,7 +67,7 @@ describe("experiments tell apart", () => {
     (await contrasted({ workload, bug, script: calls.map(([f, value]) => ({ at: 0, thread: 0, f, value })) }))
       ?.experiments;
 
-  it("a read that goes one revision too far from one that shows the newest", async () => {
+  systemTest("a read that goes one revision too far from one that shows the newest", async () => {
     const shown = (bug: string) =>
       tried("kv", bug, put("1"), ["range", { key: "kv/0", revision: 1, limit: 1 }]);
     const at = (modRevision: number) => [{ answer: { revision: 3, entries: [{ modRevision }] } }];
@@ -83,7 +84,7 @@ describe("experiments tell apart", () => {
     ]);
   });
 
-  it("a wrong check of rights from none", async () => {
+  systemTest("a wrong check of rights from none", async () => {
     const keys = { user: "user0", from: 0, to: 1 };
     const allowed = async (bug: string) => {
       const outcomes = await tried(

@@ -8,6 +8,7 @@ import type { Plan } from "../plan.ts";
 import type { Run } from "../runner/run.ts";
 import { seededRandom } from "../runtime/random.ts";
 import { SECOND } from "../runtime/runtime.ts";
+import { oneIn, systemTest } from "../testing/thorough.ts";
 import { UsageError } from "../usage-error.ts";
 import { failureOf, isUnasked, shows } from "./failure.ts";
 import { PlanSpace } from "./plan-space.ts";
@@ -16,7 +17,7 @@ import { play, shrink, within } from "./testing/shrinking.ts";
 import { variations } from "./variations.ts";
 
 describe("a script", () => {
-  it.each(["register", "lock", "watch"])("of a %s run is the same run again", async (workload) => {
+  it.each(oneIn(3, ["register", "lock", "watch"]))("of a %s run is the same run again", async (workload) => {
     const plan = resolvePlan({ workload, duration: 6, faultInterval: 2, nodes: 3, seed: 3 });
     const first = await play(plan);
     const script = [...scriptOf(first.history, plan.concurrency, Infinity)];
@@ -31,21 +32,23 @@ describe("a script", () => {
   });
 
   // Shrinking takes out what a generator takes for granted: that something was written, enrolled or backed up before.
-  it.each(workloads.map(({ name }) => name))(
-    "of a %s run is passed by a clean cluster, whatever is left of it",
-    async (workload) => {
-      const plan = resolvePlan({ workload, duration: 4, rate: 20, faultInterval: 2, nodes: 3, seed: 1 });
-      const script = scriptOf((await play(plan)).history, plan.concurrency, Infinity);
-      const random = seededRandom(1);
-      for (const share of [0.8, 0.4, 0.2, 0.1]) {
-        const part = script.filter(() => random.chance(share)).map((call) => ({ ...call, at: call.at / 4 }));
-        const { result } = await play({ ...plan, script: part });
-        expect(result.validity, result.summary).not.toBe("invalid");
-      }
-    },
-  );
+  it.each(
+    oneIn(
+      6,
+      workloads.map(({ name }) => name),
+    ),
+  )("of a %s run is passed by a clean cluster, whatever is left of it", async (workload) => {
+    const plan = resolvePlan({ workload, duration: 4, rate: 20, faultInterval: 2, nodes: 3, seed: 1 });
+    const script = scriptOf((await play(plan)).history, plan.concurrency, Infinity);
+    const random = seededRandom(1);
+    for (const share of [0.8, 0.4, 0.2, 0.1]) {
+      const part = script.filter(() => random.chance(share)).map((call) => ({ ...call, at: call.at / 4 }));
+      const { result } = await play({ ...plan, script: part });
+      expect(result.validity, result.summary).not.toBe("invalid");
+    }
+  });
 
-  it.each(workloads.filter((each) => each.simpler ?? each.portable))(
+  systemTest.each(workloads.filter((each) => each.simpler ?? each.portable))(
     "of a $name run is passed by a clean cluster, however simple it is made, and that comes to an end",
     async (workload) => {
       const drawn = resolvePlan({
@@ -73,7 +76,12 @@ describe("a script", () => {
     },
   );
 
-  it.each(workloads.filter((each) => each.standIns))(
+  it.each(
+    oneIn(
+      3,
+      workloads.filter((each) => each.standIns),
+    ),
+  )(
     "of a $name run is passed by a clean cluster with stand-ins for its calls",
     async ({ name, simpler, standIns }) => {
       const drawn = resolvePlan({ workload: name, duration: 10, faults: [], nodes: 3, seed: 1 });
@@ -186,7 +194,7 @@ describe("shrink", () => {
     expect((await shrink({ ...start, script }, { run, spent: () => 0 })).isCutShort).toBe(false);
   });
 
-  it("keeps the failure and little else", async () => {
+  systemTest("keeps the failure and little else", async () => {
     const plan = resolvePlan({ bug: "quorum-half", nodes: 5, duration: 20, rate: 20, seed: 5 });
     const before = await play(plan);
     const shrunk = await shrink(plan, within(300));
@@ -259,7 +267,7 @@ describe("shrink", () => {
     expect(size.operations).toBe((await play(plan)).history.client.length);
   });
 
-  it("gives a failing plan whenever it is stopped", async () => {
+  systemTest("gives a failing plan whenever it is stopped", async () => {
     const plan = resolvePlan({ bug: "quorum-half", nodes: 5, duration: 20, rate: 20, seed: 5 });
     for (const count of [1, 5]) {
       const { plan: smaller, failure } = await shrink(plan, within(count));
@@ -307,7 +315,7 @@ describe("shrink", () => {
   });
 });
 
-it("does not take an operation that failed by itself for one that was not served", async () => {
+systemTest("does not take an operation that failed by itself for one that was not served", async () => {
   const heal = { at: 0, f: "heal-all", value: null };
   const late = (f: string, value: Call["value"]) => ({ at: 100, thread: 0, f, value });
   const stalled = { checker: "liveness", anomaly: "no progress" };

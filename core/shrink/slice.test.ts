@@ -23,9 +23,9 @@ it.each([
   const small = Array.from({ length: 200 }, () => slices.draw(random)).filter(
     ({ script = [], seed }) => script.length <= 20 && seed !== plan.seed,
   );
-  let failing = 0;
-  for (const slice of small) if (shows((await play(slice)).result, failure)) failing++;
-  expect(failing).toBeGreaterThan(0);
+  let isShown = false;
+  for (const slice of small) isShown ||= shows((await play(slice)).result, failure);
+  expect(isShown).toBe(true);
 });
 
 it("loses more messages only where some were lost, and not of a cluster that was stuck", async () => {

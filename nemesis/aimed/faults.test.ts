@@ -3,6 +3,7 @@ import { z } from "zod";
 import { request, serve } from "../../cluster/simulator/models/rpc.ts";
 import { MICROSECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
+import { draws } from "../../core/testing/thorough.ts";
 import { projectOf } from "../../src/project/config.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
 import { defineSystem } from "../../systems/define.ts";
@@ -44,9 +45,9 @@ const log = defineSystem({
 });
 const project = projectOf({ systems: [log] }, "test");
 
-async function invalid(fault, bug) {
+async function invalid(fault, bug, runs) {
   const seeds = [];
-  for (let seed = 0; seed < 25; seed++) {
+  for (let seed = 0; seed < runs; seed++) {
     const { result } = await runInMemory({ system: "log", faults: [fault], seed, log: { bug } }, project);
     if (result.validity === "invalid") seeds.push(seed);
   }
@@ -54,7 +55,7 @@ async function invalid(fault, bug) {
 }
 
 it("io-hunt hits the microseconds after a rare fsync, which timed kills miss", async () => {
-  expect(await invalid("io-hunt", true)).toBeGreaterThan(0);
-  expect(await invalid("kill", true)).toBe(0);
-  expect(await invalid("io-hunt", false)).toBe(0);
+  expect(await invalid("io-hunt", true, 25)).toBeGreaterThan(0);
+  expect(await invalid("kill", true, draws(25))).toBe(0);
+  expect(await invalid("io-hunt", false, draws(25))).toBe(0);
 });

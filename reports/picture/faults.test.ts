@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { History } from "../../core/history/history.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
+import { systemTest } from "../../core/testing/thorough.ts";
 import { explainer } from "../../systems/raftkv/explain/explainer.ts";
 import { real } from "../../systems/raftkv/explain/testdata/stories.ts";
 import { type Story, storyOf } from "../explain/story.ts";
@@ -69,7 +70,7 @@ async function checked(plan: PlanInput) {
   return { ...screen, due: due.length, form: story.form };
 }
 
-it("has every fault since the last right result, drawn or counted", async () => {
+systemTest("has every fault since the last right result, drawn or counted", async () => {
   const random = seededRandom(1);
   const kinds = [
     { bug: "quorum-half", workload: "register", nodes: 3 },
@@ -91,7 +92,7 @@ it("has every fault since the last right result, drawn or counted", async () => 
   expect(failed.some(({ form }) => form === "ring")).toBe(true);
   expect(failed.some(({ counted }) => counted.size > 0)).toBe(true);
   expect(failed.some(({ faults }) => faults.length > 3)).toBe(true);
-}, 120_000);
+});
 
 describe("the partition in which the wrong result came is drawn", () => {
   const base = { workload: "register", faults: ["partition"], seed: 1, failFast: true };

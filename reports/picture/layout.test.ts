@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { draws } from "../../core/testing/thorough.ts";
 import type { Diagram } from "./diagram.ts";
 import { layOut } from "./layout.ts";
 import { timeScale } from "./scale.ts";
@@ -68,7 +69,7 @@ it.each([800, 360])("places every text within %i pixels, and none over another",
       );
       expect(misplaced).toEqual([]);
     }),
-    { seed: 1, numRuns: 100 },
+    { seed: 1, numRuns: draws(100) },
   );
 });
 

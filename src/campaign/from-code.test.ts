@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { systemTest } from "../../core/testing/thorough.ts";
 import { type CampaignEvent, hunt, merge, suite, sweep, tune, zoo } from "./from-code.ts";
 import { summaryOfHunt } from "./hunt/output.ts";
 import { tiny } from "./hunt/testing/tiny.ts";
@@ -97,7 +98,7 @@ describe("a sweep", () => {
     expect(events).toEqual(["started", "stopped", "swept", "kept"]);
   });
 
-  it("is interrupted, resumed and merged to the verdict of one piece", async () => {
+  systemTest("is interrupted, resumed and merged to the verdict of one piece", async () => {
     const common = { ...options("shards"), config };
     const stopped = await sweep(counter, {
       ...common,
@@ -147,7 +148,7 @@ it("refuses beforehand a goal that no run could measure", async () => {
   expect(existsSync(join(home, "no-data"))).toBe(false);
 });
 
-it("runs a study, and merges its shards to the same figures", async () => {
+systemTest("runs a study, and merges its shards to the same figures", async () => {
   const study = { name: "t", question: "?", base: counter, vary: { rate: [5, 10] }, metrics: ["latency"] };
   const { rated, scope } = await tune(study, { ...options("tune"), config, seeds: 2, first: 7 });
   expect(scope.notTried).toContainEqual(NEVER);

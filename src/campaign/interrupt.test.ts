@@ -47,7 +47,7 @@ const cutShort = (scope: Scope | undefined): boolean => scope?.notTried[0]?.why 
 
 it("stores a hunt's findings and its page without shrinking, and leaves them alone when it sees none", async () => {
   const found = await interrupted("hunt", 4, (options) =>
-    hunt(wrong, { ...options, trials: 99, keepGoing: true }),
+    hunt({ ...wrong, seed: 1 }, { ...options, trials: 99, keepGoing: true }),
   );
   expect(found).toMatchObject({ validity: "invalid", findings: [{ state: "new" }] });
   expect(found.findings[0]?.shrunk).toBeUndefined();
@@ -55,10 +55,12 @@ it("stores a hunt's findings and its page without shrinking, and leaves them alo
   const records = recordsIn("hunt");
   expect(records).toHaveLength(1);
 
-  const later = await interrupted("hunt", 3, (options) => hunt(correct, { ...options, trials: 99 }));
+  const later = await interrupted("hunt", 3, (options) =>
+    hunt({ ...correct, seed: 1 }, { ...options, trials: 99 }),
+  );
   expect(later).toMatchObject({ validity: "unknown", trials: { invalid: 0, unknown: 0 }, earlier: [] });
   expect([cutShort(later.scope), recordsIn("hunt")]).toEqual([true, records]);
-  const whole = await hunt(correct, { store: join(home, "hunt"), config, trials: 1 });
+  const whole = await hunt({ ...correct, seed: 1 }, { store: join(home, "hunt"), config, trials: 1 });
   expect(whole).toMatchObject({ validity: "valid", earlier: [{ state: "gone" }] });
 });
 
@@ -72,7 +74,9 @@ it("stops shrinking, and stores the finding", async () => {
     signal: interruption.signal,
     onEvent,
   };
-  const error = await hunt(wrong, { ...options, trials: 9 }).catch((thrown: unknown) => thrown);
+  const error = await hunt({ ...wrong, seed: 1 }, { ...options, trials: 9 }).catch(
+    (thrown: unknown) => thrown,
+  );
   expect(error).toMatchObject({ outcome: { validity: "invalid", findings: [{ shrunk: {} }] } });
   expect(recordsIn("shrinking")).toHaveLength(1);
 });

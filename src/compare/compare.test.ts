@@ -2,6 +2,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { run } from "../../core/runner/run.ts";
+import { systemTest } from "../../core/testing/thorough.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { renderPage } from "../campaign/output/page.ts";
 import type { CellSummary, SuiteFinding, SuiteSummary } from "../campaign/suite/summary.ts";
@@ -28,7 +29,7 @@ describe("two runs", () => {
   let plain: FinishedRun;
   beforeAll(async () => {
     plain = await finished({ faults: ["partition"], seed: 1 });
-  }, 60_000);
+  });
 
   it("are the same if they are one", () => {
     const { worse, sections } = compare(plain, plain);
@@ -37,7 +38,7 @@ describe("two runs", () => {
     expect(new Set(standings)).toEqual(new Set(["same"]));
   });
 
-  it("of one plan do not differ by more than chance", async () => {
+  systemTest("of one plan do not differ by more than chance", async () => {
     for (const seed of [2, 3, 4])
       expect(compare(plain, await finished({ faults: ["partition"], seed })).worse).toBe(false);
   });

@@ -12,7 +12,7 @@ it("a hunt without the option of another campaign's finding does not call it gon
   const correct = { workload: "counter", faults: [], duration: 2 };
   const wrong = { ...correct, tiny: { miscounts: true } };
   const hunted = async (plan: object) => {
-    const { findings, earlier } = await hunt(plan, { ...options, trials: 1, corpus: false });
+    const { findings, earlier } = await hunt({ ...plan, seed: 1 }, { ...options, trials: 1, corpus: false });
     return [...findings, ...earlier].map(({ state }) => state);
   };
   await sweep(wrong, { ...options, seeds: 1 });

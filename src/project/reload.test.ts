@@ -85,7 +85,7 @@ it.each(["own.ts", "own.mjs"])("does not repeat what %s does outside as it loads
 it("refuses to start a process again", async () => {
   const { again } = await loaded(
     "own.mjs",
-    'import { spawn } from "node:child_process"; spawn("true");',
+    'import { spawn } from "node:child_process"; spawn(process.execPath, ["--version"]);',
     "0",
   );
   await expect(again()).rejects.toThrow("starts a process");

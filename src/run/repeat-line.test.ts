@@ -94,6 +94,8 @@ function drawPlan(random: Random, system: (typeof project.systems)[number]): Pla
   const chosen = Object.entries<readonly unknown[]>(choices).filter(() => random.chance(0.5));
   return {
     ...Object.fromEntries(chosen.map(([field, values]) => [field, random.pick(values)])),
+    // A swarm asks for the version of etcd, which a tag gives without a binary.
+    ...(system.name === "etcd" && { etcd: { image: "etcd:v3.5.0" } }),
     system: system.name,
     place,
     faults: random.pick([[], ["kill"], ["partition", "kill", "pause", "clock"]]),

@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { systemTest } from "../../core/testing/thorough.ts";
 import { isLinearizable, underPartitions } from "../../examples/from-code.ts";
 import quorum from "../../examples/starter-simulated/system.ts";
 import { assemble, defineSystem, parsePlan, run, runPlan, serve, UsageError } from "../index.ts";
@@ -19,7 +20,7 @@ describe("from code", () => {
     expect([validity, existsSync(report)]).toEqual(["valid", true]);
   });
 
-  it("an assertion passes, or fails with the shrunk run and its report", async () => {
+  systemTest("an assertion passes, or fails with the shrunk run and its report", async () => {
     await isLinearizable(false, store);
     const { message } = await isLinearizable(true, store).catch((error) => error);
     expect(message).toMatch(/^seed 0 is invalid: Stale read: [\s\S]*\nshrunk to /);

@@ -8,15 +8,20 @@ import { builtins, systemOf } from "../registry.ts";
 import { assemble } from "./assemble.ts";
 import { resolve } from "./resolve.ts";
 
-const written = (name: string, command: string[]) =>
+const written = (name: string, command: string[], others: object = { cache: redis() }) =>
   defineSystem({
     name,
-    services: { store: etcd(), cache: redis(), api: { ports: [80], program: () => ({ command }) } },
+    services: { store: etcd(), ...others, api: { ports: [80], program: () => ({ command }) } },
     clients: { counter: () => ({}) },
   });
 const project = {
   ...builtins,
-  systems: [written("node", ["node", "-e", "0"]), written("go", ["server"]), ...builtins.systems],
+  systems: [
+    written("node", ["node", "-e", "0"]),
+    written("go", ["server"]),
+    written("uncached", ["node", "-e", "0"], {}),
+    ...builtins.systems,
+  ],
 };
 const planOf = (input) => resolve({ place: "simulated", faults: [], ...input }, project);
 
@@ -52,5 +57,5 @@ it.each([
   [{ faults: ["restore"], linuxPrograms: [] }, "add --set linuxPrograms=store"],
   [{ upgrade: { to: "x", service: "stor" } }, "has no service stor"],
 ])("%j is refused", (input, message) => {
-  expect(() => assemble(planOf({ system: "node", ...input }), project)).toThrow(message);
+  expect(() => assemble(planOf({ system: "uncached", ...input }), project)).toThrow(message);
 });

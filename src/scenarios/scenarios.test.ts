@@ -5,6 +5,7 @@ import type { PlanInput } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
 import { run } from "../../core/runner/run.ts";
 import type { Failure } from "../../core/shrink/failure.ts";
+import { oneIn } from "../../core/testing/thorough.ts";
 import { assemble } from "../run/assemble.ts";
 import { resolve } from "../run/resolve.ts";
 import { namedScenarios, scenarios } from "./index.ts";
@@ -28,7 +29,7 @@ async function simulate(
   return { ...(await run(assemble(plan), { record() {}, messages })), plan, torn: false };
 }
 
-describe.each(scenarios.filter(isSimulated))("$name", (scenario) => {
+describe.each(oneIn(3, scenarios.filter(isSimulated)))("$name", (scenario) => {
   it.each(formsOf(scenario))("%s", async (form) => {
     const done = await simulate(planOf(scenario, form), form === "broken");
     const { result } = done;
@@ -39,11 +40,19 @@ describe.each(scenarios.filter(isSimulated))("$name", (scenario) => {
   });
 });
 
-it.each([
-  ["mirror", "watch-skips-compacted", "reset", 0.3, /reset.*breaks.*resumes at revision \d+, but n\d skips/],
-  ["watch", "watch-skips-compacted", "reset", 0.3, /is compacted.*skipping \d+ without a compaction error/],
-  ["watch", "watch-restore-synced", "partition", 0, /partition.*in a snapshot.*skipping/],
-])(
+it.each(
+  oneIn(3, [
+    [
+      "mirror",
+      "watch-skips-compacted",
+      "reset",
+      0.3,
+      /reset.*breaks.*resumes at revision \d+, but n\d skips/,
+    ],
+    ["watch", "watch-skips-compacted", "reset", 0.3, /is compacted.*skipping \d+ without a compaction error/],
+    ["watch", "watch-restore-synced", "partition", 0, /partition.*in a snapshot.*skipping/],
+  ]),
+)(
   "a run of %s with %s shows where the server lost the event",
   async (workload, bug, fault, compactions, steps) => {
     const plan = {

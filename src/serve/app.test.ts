@@ -1,11 +1,12 @@
-import { randomBytes } from "node:crypto";
+import { createHash } from "node:crypto";
 import {
+  fstatSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
-  readlinkSync,
   rmSync,
+  statSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
@@ -168,11 +169,14 @@ describe("what a run left", () => {
   it("is closed when somebody leaves off in the middle of its zip", async () => {
     const { path, page } = stored(1, valid);
     const long = join(path, "history.jsonl");
-    writeFileSync(long, randomBytes(1 << 23));
+    // These bytes cannot be compressed.
+    writeFileSync(long, createHash("shake128", { outputLength: 1 << 23 }).digest());
+    const { dev, ino } = statSync(long);
     const open = () =>
-      readdirSync("/proc/self/fd").filter((fd) => {
+      readdirSync("/dev/fd").filter((fd) => {
         try {
-          return readlinkSync(`/proc/self/fd/${fd}`) === long;
+          const file = fstatSync(Number(fd));
+          return file.dev === dev && file.ino === ino;
         } catch {
           return false;
         }
@@ -308,9 +312,9 @@ describe("hostile runs", () => {
   );
 
   it("have no suites behind a link", async () => {
-    mkdirSync(join(folder, "outside/private/2030-01-31-020000"), { recursive: true });
+    mkdirSync(join(folder, "outside/hidden-suite/2030-01-31-020000"), { recursive: true });
     symlinkSync(join(folder, "outside"), join(store, "suites"));
-    expect(await textOf("/suites/")).not.toContain("private");
+    expect(await textOf("/suites/")).not.toContain("hidden-suite");
   });
 
   it("with a link for a plan are none", async () => {
@@ -351,7 +355,7 @@ describe("requests", () => {
     expect(replays.of(path)).toEqual([]);
     const started = await post({ origin: "http://localhost:8080" });
     expect(started.status).toBe(303);
-    await expect.poll(() => replays.of(path)[0]?.state, { timeout: 30_000 }).toBe("identical");
+    await expect.poll(() => replays.of(path)[0]?.state).toBe("identical");
     expect(await textOf(started.headers.get("location") as string)).toContain(`IDENTICAL ${path}`);
   });
 
@@ -362,7 +366,7 @@ describe("requests", () => {
   ])("see a replay as %s by what it answers first", async (state, program) => {
     const one = new Replays([process.execPath, "-e", program]);
     one.start("run");
-    await expect.poll(() => one.of("run")[0]?.state, { timeout: 30_000 }).not.toBe("running");
+    await expect.poll(() => one.of("run")[0]?.state).not.toBe("running");
     expect(one.of("run")[0]?.state).toBe(state);
   });
 

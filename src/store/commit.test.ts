@@ -3,9 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import { systemTest } from "../../core/testing/thorough.ts";
 import { commitOf, commonCommit } from "./commit.ts";
 
-it("knows the commit of a project, and whether its code has changed since", () => {
+systemTest("knows the commit of a project, and whether its code has changed since", () => {
   const home = mkdtempSync(join(tmpdir(), "faultline-commit-"));
   onTestFinished(() => rmSync(home, { recursive: true }));
   const git = (line: string): string =>

@@ -1,9 +1,10 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { expect, it } from "vitest";
+import { oneIn } from "../../core/testing/thorough.ts";
 import { issue } from "./certificates.ts";
 
 // One signature in 128 has a number that begins with a zero byte.
-it.each([0, 100, 200])("issues certificates that OpenSSL verifies, from name %i on", (first) => {
+it.each(oneIn(3, [0, 100, 200]))("issues certificates that OpenSSL verifies, from name %i on", (first) => {
   for (let i = first; i < first + 100; i++) {
     const { ca, cert, key } = issue(`store-${i}`, ["10.0.0.1", "store"]);
     const [authority, own] = [new X509Certificate(ca), new X509Certificate(cert)];

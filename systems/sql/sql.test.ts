@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { DefiniteError } from "../../core/client.ts";
 import type { ClientContext } from "../../core/system.ts";
+import { systemTest } from "../../core/testing/thorough.ts";
 import { builtins } from "../../src/registry.ts";
 import { assemble } from "../../src/run/assemble.ts";
 import { resolve } from "../../src/run/resolve.ts";
@@ -33,7 +34,8 @@ describe("the model that is checked", () => {
   });
 });
 
-it.each([
+// Elsewhere than on Linux, the backend is refused first.
+systemTest.each([
   [
     "postgres",
     { bin: "/nowhere" },
@@ -41,6 +43,11 @@ it.each([
     /\/nowhere\/postgres, which is not installed; run apt-get install postgresql$/,
   ],
   ["mariadb", { binary: "/nowhere" }, {}, /is not installed; run apt-get install mariadb-server$/],
+])("%s says how to install %j", (system, options, more, message) => {
+  expect(() => assemble(planOf(system, options, more), builtins)).toThrow(message);
+});
+
+it.each([
   ["postgres", {}, { nodes: 3 }, /use --nodes 1 or 2/],
   ["mariadb", {}, { nodes: 2 }, /use --nodes 1$/],
   ["postgres", { isolation: "snapshot" }, {}, /is not read-uncommitted or read-committed or/],

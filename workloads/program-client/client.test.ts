@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { type AddressInfo, createServer } from "node:net";
+import { describe, expect, it, onTestFinished } from "vitest";
 import type { ClientContext } from "../../core/system.ts";
 import { programClient } from "./client.ts";
 
@@ -21,12 +21,17 @@ async function open(rest: string) {
   return client;
 }
 
-function isRunning(pid: number): boolean {
-  try {
-    return !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, "utf8"));
-  } catch {
-    return false;
-  }
+/** A shell command that runs until it is killed. Its connection shows when that is, on any operating system. */
+async function lasting() {
+  const server = createServer();
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  const started = once(server, "connection");
+  return {
+    command: `"${process.execPath}" -e 'net.connect(${(server.address() as AddressInfo).port}, "127.0.0.1")'`,
+    started,
+    ended: started.then(([socket]) => once(socket, "close")).then(() => true),
+  };
 }
 
 describe("a client program", () => {
@@ -45,7 +50,7 @@ describe("a client program", () => {
     [`echo '{"id":1,"result":3}'`, "ClientError", /instead of \{"id":2/],
     [`echo '{"id":2,"type":"fail","result":null}'`, "ClientError", /printed `\{"id":2,"type"/],
     [
-      "sleep 60 & echo KeyError >&2; exit 3",
+      `"${process.execPath}" -e 'setTimeout(() => {}, 1e6)' & echo KeyError >&2; exit 3`,
       "ClientError",
       /status 3 during read; its stderr ends: KeyError$/,
     ],
@@ -60,25 +65,24 @@ describe("a client program", () => {
   });
 
   it("that hangs is killed with its children", async () => {
-    const client = await open('sleep 60 & echo "{\\"id\\":2,\\"result\\":$!}"; wait');
-    const child = (await client.read("r0")) as number;
+    const child = await lasting();
+    const client = await open(`${child.command} & wait`);
     const hanging = client.read("r0");
+    await child.started;
     for (const expire of timers) expire();
     await expect(hanging).rejects.toThrow(/did not answer read within 4.8 s/);
-    await vi.waitFor(() => expect(isRunning(child)).toBe(false), 10_000);
+    expect(await child.ended).toBe(true);
   });
 
   it("ends with a tester that gets SIGKILL", async () => {
     const built = new URL("../../dist/workloads/program-client/child.js", import.meta.url);
+    const [child, program] = [await lasting(), await lasting()];
+    const command = ["sh", "-c", `${child.command} & exec ${program.command}`];
     const tester = `const { startChild } = await import("${built}");
-      startChild({ command: ["sh", "-c", "sleep 60 & echo $$ $!; wait"], env: {} }, { line: console.log });`;
+      startChild({ command: ${JSON.stringify(command)}, env: {} }, { line: console.log });`;
     const running = spawn(process.execPath, ["--input-type=module", "-e", tester]);
-    const pids = String(await once(running.stdout, "data"))
-      .trim()
-      .split(" ")
-      .map(Number);
-    expect(pids.map(isRunning)).toEqual([true, true]);
+    await Promise.all([child.started, program.started]);
     running.kill("SIGKILL");
-    await vi.waitFor(() => expect(pids.map(isRunning)).toEqual([false, false]), 10_000);
+    expect([await child.ended, await program.ended]).toEqual([true, true]);
   });
 });

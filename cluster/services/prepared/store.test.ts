@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { systemTest } from "../../../core/testing/thorough.ts";
 import { stampOf } from "../../digest.ts";
 import { entryOf, fill, isFilled } from "./store.ts";
 
@@ -51,15 +52,15 @@ async function halfway(isTransient = false) {
   return { pid: child.pid, end };
 }
 
-it("keeps the first of two fills that overlap", async () => {
+systemTest("keeps the first of two fills that overlap", async () => {
   const [slow, fast] = await Promise.all([halfway(), halfway()]);
   expect(isFilled(entryOf("key"))).toBe(false);
   expect([await fast.end(), await slow.end()].map(([code]) => code)).toEqual([0, 0]);
   expect(fs.readFileSync(entryOf("key"), "utf8")).toBe(`${fast.pid} half whole`);
   expect(names()).toEqual(namesOf(entryOf("key")));
-}, 60_000);
+});
 
-it("never serves a fill that was killed, and removes its file later", async () => {
+systemTest("never serves a fill that was killed, and removes its file later", async () => {
   await (await halfway()).end("SIGKILL");
   expect(isFilled(entryOf("key"))).toBe(false);
   const [left = ""] = names();
@@ -68,15 +69,18 @@ it("never serves a fill that was killed, and removes its file later", async () =
   age(join(dirname(entry), left), 3_600);
   const other = filled("other");
   expect(names()).toEqual(namesOf(entry, other));
-}, 60_000);
+});
 
-it("gives a transient entry to no other process, and removes it after its own has ended", async () => {
-  await (await halfway(true)).end();
-  expect(names()).toHaveLength(1);
-  expect([true, false].map((isTransient) => isFilled(entryOf("key", isTransient)))).toEqual([false, false]);
-  fill(entryOf("key", true), (file) => fs.writeFileSync(file, ""));
-  expect(names()).toEqual(namesOf(entryOf("key", true)));
-}, 60_000);
+systemTest(
+  "gives a transient entry to no other process, and removes it after its own has ended",
+  async () => {
+    await (await halfway(true)).end();
+    expect(names()).toHaveLength(1);
+    expect([true, false].map((isTransient) => isFilled(entryOf("key", isTransient)))).toEqual([false, false]);
+    fill(entryOf("key", true), (file) => fs.writeFileSync(file, ""));
+    expect(names()).toEqual(namesOf(entryOf("key", true)));
+  },
+);
 
 it.each([
   [0, 64],

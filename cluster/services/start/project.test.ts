@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { systemTest } from "../../../core/testing/thorough.ts";
 import { ProgramFields } from "../launch.ts";
 import { inProject, jobOf } from "./project.ts";
 import { folderWith } from "./testing/folder.ts";
@@ -68,7 +69,7 @@ it.each([
   expect(shown(jobOf(launch, launch.commands[0]))).toBe(expected);
 });
 
-it.each([
+systemTest.each([
   `printf '[%s]' $GIVEN "$GIVEN" '$GIVEN' \\$GIVEN "" $ABSENT \${ABSENT:-a b} "\${GIVEN:-c}" a#b # c`,
   "A=1 B=$A printenv B; printenv A || printf none",
   "A=1; printenv A; printf $A; export A; printenv A",

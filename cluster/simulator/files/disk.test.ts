@@ -8,6 +8,7 @@ import {
   type NodeRuntime,
   SECOND,
 } from "../../../core/runtime/runtime.ts";
+import { draws } from "../../../core/testing/thorough.ts";
 import { PAGE } from "../../disk/contents.ts";
 import { SimulatedNetwork } from "../network/network.ts";
 import { Host } from "../world/host.ts";
@@ -261,7 +262,7 @@ describe("disk", () => {
           machine.restart("powerOff");
           expect(Buffer.compare(machine.disk.read("f"), before)).toBe(0);
         }),
-        { seed: SEED, numRuns: 200 },
+        { seed: SEED, numRuns: draws(200) },
       );
     });
 
@@ -286,7 +287,7 @@ describe("disk", () => {
             expect(Buffer.compare(left.subarray(0, promised.length), promised)).toBe(0);
           },
         ),
-        { seed: SEED, numRuns: 200 },
+        { seed: SEED, numRuns: draws(200) },
       );
     });
   });

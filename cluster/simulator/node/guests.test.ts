@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
@@ -511,7 +511,9 @@ describe("a native addon", () => {
   });
 
   it("gives the result of work on other threads in virtual time", async () => {
-    const binding = installed(`@rolldown/binding-linux-${process.arch}-gnu`);
+    // Vitest's bundler has an addon for each platform, of which npm installs this machine's.
+    const packages = readdirSync(new URL("../../../node_modules/@rolldown", import.meta.url)).sort();
+    const binding = installed(`@rolldown/${packages.find((name) => name.startsWith("binding-"))}`);
     const source = `${binding}.parse("a.js", "(").then(({ errors }) => console.log(errors.length, performance.now()))`;
     expect((await play(source, { plan: { addons: ["@rolldown/binding"] } })).lines).toEqual(["n1 1 1"]);
   });

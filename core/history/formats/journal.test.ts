@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { draws } from "../../testing/thorough.ts";
 import { ColumnsBuilder } from "../columns.ts";
 import { History, MalformedHistory } from "../history.ts";
 import { type Json, NEMESIS, type Op } from "../op.ts";
@@ -144,7 +145,7 @@ describe("a journal", () => {
         if (!text.endsWith("\n")) text += "\n";
         expect(seen(() => new JournalReader([bytesOf(text)]).history())).toEqual(seen(() => parsed(text)));
       }),
-      { numRuns: 300 },
+      { numRuns: draws(300) },
     );
   });
 

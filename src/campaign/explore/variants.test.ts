@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import { systemTest } from "../../../core/testing/thorough.ts";
 import { served } from "../../../workloads/defined/testing/served.ts";
 import { argumentsOf, MOST_VALUES } from "./variants.ts";
 
@@ -35,7 +36,7 @@ it("says when the arguments fill their room", () => {
   ]);
 });
 
-it("has each enum and boolean of a document, also in optional and nested parts", async () => {
+systemTest("has each enum and boolean of a document, also in optional and nested parts", async () => {
   const object = (properties: object, required: string[] = []) => ({ type: "object", properties, required });
   const schema = object(
     {

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { oneIn } from "../../../core/testing/thorough.ts";
 import { defineSystem } from "../../../systems/define.ts";
 import { etcd } from "../../../systems/etcd/service.ts";
 import { builtins } from "../../registry.ts";
@@ -6,11 +7,13 @@ import { spaceOf } from "./space.ts";
 
 const OF_STORES = ["membership", "transfer", "compact", "defragment", "quota"];
 
-it.each([
-  [{ replicas: 3 }, OF_STORES],
-  [{ replicas: 1 }, ["compact", "defragment", "quota"]],
-  [{ replicas: 1, lacks: { admin: "nobody compacts it" } }, ["defragment", "quota"]],
-])("a hunt on etcd(%j) draws %j", (options, drawn) => {
+it.each(
+  oneIn(3, [
+    [{ replicas: 3 }, OF_STORES],
+    [{ replicas: 1 }, ["compact", "defragment", "quota"]],
+    [{ replicas: 1, lacks: { admin: "nobody compacts it" } }, ["defragment", "quota"]],
+  ]),
+)("a hunt on etcd(%j) draws %j", (options, drawn) => {
   const system = defineSystem({
     name: "shop",
     services: {

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import { systemTest } from "../../../core/testing/thorough.ts";
 import { labelOf } from "../../findings/words.ts";
 import { findingsPage, suitePage } from "../../serve/campaigns.ts";
 import { FindingRecords } from "../../store/finding-records.ts";
@@ -31,46 +32,58 @@ it("spells overrides in one way", () => {
   expect(flags).toEqual(["--place docker", `--set 'a="5"'`, `--set 'bug=""'`, "--set nodes=5"]);
 });
 
-it("an experiment leaves the findings of the plain nights as they are, and every output names it", async () => {
-  const { store, night, records } = project();
-  expect((await night(WRONG)).labels).toEqual(["new"]);
-  const before = records();
-  expect((await night(WRONG, { duration: 3 })).labels).toEqual(["ongoing"]);
-  const { labels, directory } = await night(WRONG, RIGHT);
-  expect([labels, records()]).toEqual([[], before]);
-  for (const file of ["index.html", "summary.md", "summary.json", "junit.xml"])
-    expect(readFileSync(join(directory, file), "utf8")).toContain("--set tiny.miscounts=false");
-  expect(findingsPage(store)?.text).toMatch(/>INVALID<.*1 new finding.*Not counted.*tiny.miscounts=false/s);
-  expect(suitePage(store, "s")?.text.match(/<header/g)).toHaveLength(3);
-  expect((await night(WRONG)).labels).toEqual(["ongoing"]);
-  expect((await night(RIGHT)).labels).toEqual(["gone"]);
-});
+systemTest(
+  "an experiment leaves the findings of the plain nights as they are, and every output names it",
+  async () => {
+    const { store, night, records } = project();
+    expect((await night(WRONG)).labels).toEqual(["new"]);
+    const before = records();
+    expect((await night(WRONG, { duration: 3 })).labels).toEqual(["ongoing"]);
+    const { labels, directory } = await night(WRONG, RIGHT);
+    expect([labels, records()]).toEqual([[], before]);
+    for (const file of ["index.html", "summary.md", "summary.json", "junit.xml"])
+      expect(readFileSync(join(directory, file), "utf8")).toContain("--set tiny.miscounts=false");
+    expect(findingsPage(store)?.text).toMatch(/>INVALID<.*1 new finding.*Not counted.*tiny.miscounts=false/s);
+    expect(suitePage(store, "s")?.text.match(/<header/g)).toHaveLength(3);
+    expect((await night(WRONG)).labels).toEqual(["ongoing"]);
+    expect((await night(RIGHT)).labels).toEqual(["gone"]);
+  },
+);
 
-it("nights that all have the same overrides keep their history, also that of a release which recorded none", async () => {
-  const { store, night } = project();
-  const usual = { duration: 3 };
-  const { directory } = await night(WRONG, usual);
-  for (const file of ["suite.json", "summary.json"].map((name) => join(directory, name)))
-    writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, "utf8")), overrides: undefined }));
-  expect((await night(WRONG, usual)).labels).toEqual(["ongoing"]);
-  expect((await night(WRONG, { ...usual, ...RIGHT })).labels).toEqual([]);
-  expect(findingsPage(store)?.text).toMatch(/>INVALID<.*--set duration=3.*1 ongoing finding/s);
-  expect((await night(RIGHT, usual)).labels).toEqual(["gone"]);
-  expect((await night(WRONG, usual)).labels).toEqual(["regressed"]);
-});
+systemTest(
+  "nights that all have the same overrides keep their history, also that of a release which recorded none",
+  async () => {
+    const { store, night } = project();
+    const usual = { duration: 3 };
+    const { directory } = await night(WRONG, usual);
+    for (const file of ["suite.json", "summary.json"].map((name) => join(directory, name)))
+      writeFileSync(
+        file,
+        JSON.stringify({ ...JSON.parse(readFileSync(file, "utf8")), overrides: undefined }),
+      );
+    expect((await night(WRONG, usual)).labels).toEqual(["ongoing"]);
+    expect((await night(WRONG, { ...usual, ...RIGHT })).labels).toEqual([]);
+    expect(findingsPage(store)?.text).toMatch(/>INVALID<.*--set duration=3.*1 ongoing finding/s);
+    expect((await night(RIGHT, usual)).labels).toEqual(["gone"]);
+    expect((await night(WRONG, usual)).labels).toEqual(["regressed"]);
+  },
+);
 
-it("a hunt with other options does not close a suite's finding, even if a hunt saw it last", async () => {
-  const { options, night } = project();
-  const hunted = async (miscounts: boolean) => {
-    const plan = { ...BASE, tiny: { miscounts } };
-    const { findings, earlier } = await hunt(plan, { ...options, trials: 1, corpus: false });
-    return [...findings, ...earlier].map(labelOf);
-  };
-  await night(WRONG);
-  expect([await hunted(true), await hunted(false), await hunted(true)]).toEqual([
-    ["ongoing"],
-    [],
-    ["ongoing"],
-  ]);
-  expect((await night(WRONG)).labels).toEqual(["ongoing"]);
-});
+systemTest(
+  "a hunt with other options does not close a suite's finding, even if a hunt saw it last",
+  async () => {
+    const { options, night } = project();
+    const hunted = async (miscounts: boolean) => {
+      const plan = { ...BASE, tiny: { miscounts }, seed: 1 };
+      const { findings, earlier } = await hunt(plan, { ...options, trials: 1, corpus: false });
+      return [...findings, ...earlier].map(labelOf);
+    };
+    await night(WRONG);
+    expect([await hunted(true), await hunted(false), await hunted(true)]).toEqual([
+      ["ongoing"],
+      [],
+      ["ongoing"],
+    ]);
+    expect((await night(WRONG)).labels).toEqual(["ongoing"]);
+  },
+);

@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { systemTest } from "../../../core/testing/thorough.ts";
 import { type CampaignEvent, merge, tune } from "../from-code.ts";
 import { tiny } from "../hunt/testing/tiny.ts";
 import type { Conclusion } from "./conclusion.ts";
@@ -37,7 +38,7 @@ it("stores the first run of a configuration that breaks a guarantee, and no othe
   expect(runsIn("whole")).toHaveLength(1);
 });
 
-it("keeps that run when a shard is resumed, and copies it when the shards are merged", async () => {
+systemTest("keeps that run when a shard is resumed, and copies it when the shards are merged", async () => {
   const paths: string[] = [];
   const onEvent = (event: CampaignEvent) => event.kind === "shard-finished" && paths.push(event.path);
   const inShard = (own: object) =>

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Random, seededRandom } from "../../../core/runtime/random.ts";
+import { oneIn } from "../../../core/testing/thorough.ts";
 import {
   holm,
   interval,
@@ -28,11 +29,13 @@ function share(times: number, holds: (random: Random) => boolean): number {
 
 describe("an interval", () => {
   // Sampling 300 studies of a method that covers in 95 % gives less than 91 % once in a thousand times.
-  it.each([
-    ["normal", 8, 5, (random: Random) => 5 + 2 * normal(random)],
-    ["exponential", 12, 1, (random: Random) => random.exponential(1)],
-    ["rare counts", 12, 0.5, (random: Random) => poisson(random, 0.5)],
-  ])("holds the true mean of %s values", (_, size, truth, draw) => {
+  it.each(
+    oneIn(3, [
+      ["normal", 8, 5, (random: Random) => 5 + 2 * normal(random)],
+      ["exponential", 12, 1, (random: Random) => random.exponential(1)],
+      ["rare counts", 12, 0.5, (random: Random) => poisson(random, 0.5)],
+    ]),
+  )("holds the true mean of %s values", (_, size, truth, draw) => {
     const covered = share(300, (random) => {
       const { low, high } = interval(sample(size, () => draw(random)));
       return low <= truth && truth <= high;

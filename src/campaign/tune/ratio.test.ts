@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type Random, seededRandom } from "../../../core/runtime/random.ts";
+import { oneIn } from "../../../core/testing/thorough.ts";
 import { type Comparison, compare, fewestSeeds, type Pair } from "./ratio.ts";
 
 type Draw = (random: Random, mean: number) => number;
@@ -31,7 +32,7 @@ function studies(draw: Draw, means: readonly number[], seeds: number, count = 50
 const share = (all: Comparison[][], ...verdicts: string[]): number =>
   all.filter((study) => study.some(({ verdict }) => verdicts.includes(verdict))).length / all.length;
 
-describe.each(Object.entries({ steady, skewed, waiting, rare }))("%s measurements", (_, draw) => {
+describe.each(oneIn(4, Object.entries({ steady, skewed, waiting, rare })))("%s measurements", (_, draw) => {
   it.each([
     [2, 3],
     [2, 12],

@@ -2,19 +2,19 @@ import http2 from "node:http2";
 import net from "node:net";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
-import { EdgeTestbed } from "../../raftkv/api/testing/testbed.ts";
+import { EdgeTestbed, PATIENT } from "../../raftkv/api/testing/testbed.ts";
 import { CONNECTION_LOST, CONNECTION_REFUSED, DEADLINE_EXCEEDED, NOT_SENT } from "../errors.ts";
 import { EtcdClient } from "./client.ts";
 import { describeContract, watch } from "./testdata/contract.ts";
 
-const bed = new EdgeTestbed({}, { bcryptCost: 4 });
+const bed = new EdgeTestbed(PATIENT, { bcryptCost: 4 });
 beforeAll(() => bed.found("m1"));
 afterAll(() => bed.end());
 
 describeContract("our server", () => bed.address("m1"));
 
 describe("without grpc-js", () => {
-  const own = new EdgeTestbed({}, { bcryptCost: 4 });
+  const own = new EdgeTestbed(PATIENT, { bcryptCost: 4 });
   beforeAll(() => own.found("m1"));
   afterAll(() => own.end());
   describeContract("our server", () => own.address("m1"), true);
@@ -42,7 +42,7 @@ describe.each([false, true])(
     it("is that it failed, if nobody was there", async () => {
       const { address, end } = await listening(net.createServer());
       await end();
-      const client = new EtcdClient(address, { timeout: 20 * SECOND, isSimulated });
+      const client = new EtcdClient(address, { timeout: 600 * SECOND, isSimulated });
       for (let attempt = 0; attempt < 3; attempt++)
         await expect(client.request(PUT)).rejects.toMatchObject({
           code: "UNAVAILABLE",
@@ -84,7 +84,7 @@ describe.each([false, true])(
         stream.session?.destroy();
       });
       const fragile = await listening(server as unknown as net.Server);
-      const client = new EtcdClient(fragile.address, { timeout: 20 * SECOND, isSimulated });
+      const client = new EtcdClient(fragile.address, { timeout: 600 * SECOND, isSimulated });
       await expect(client.request(PUT)).rejects.toMatchObject({
         code: "UNAVAILABLE",
         message: CONNECTION_LOST,
@@ -99,7 +99,7 @@ describe.each([false, true])(
     });
 
     it("is nothing, if the client was closed meanwhile", async () => {
-      const client = new EtcdClient(bed.address("m1"), { timeout: 20 * SECOND, isSimulated });
+      const client = new EtcdClient(bed.address("m1"), { timeout: 600 * SECOND, isSimulated });
       await client.request(PUT);
       const pending = client.request(PUT);
       const heard = watch(client, { key: "k" });

@@ -7,7 +7,7 @@ import { Metadata, status } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import * as pb from "../../etcd/protocol/generated/rpc.ts";
 import { hashPassword, isPassword } from "./passwords.ts";
-import { call, EdgeTestbed, message } from "./testing/testbed.ts";
+import { call, EdgeTestbed, message, PATIENT } from "./testing/testbed.ts";
 
 const bytes = (text: string) => Buffer.from(text);
 const denied = { code: status.PERMISSION_DENIED, details: "etcdserver: permission denied" };
@@ -45,7 +45,7 @@ it("passwords are hashed one after the other", async () => {
 });
 
 describe("authentication by simple tokens", () => {
-  const bed = new EdgeTestbed({}, { bcryptCost: 4 });
+  const bed = new EdgeTestbed(PATIENT, { bcryptCost: 4 });
   beforeAll(async () => {
     await bed.found("m1");
     await populate(bed);
@@ -173,7 +173,7 @@ describe("authentication by JSON Web Tokens", () => {
   const file = join(directory, "key.pem");
   fs.writeFileSync(file, privateKey.export({ type: "pkcs8", format: "pem" }));
   const authToken = `jwt,priv-key=${file},sign-method=ES256,ttl=1m`;
-  const bed = new EdgeTestbed({}, { authToken, bcryptCost: 4 });
+  const bed = new EdgeTestbed(PATIENT, { authToken, bcryptCost: 4 });
   afterAll(async () => {
     await bed.end();
     fs.rmSync(directory, { recursive: true });

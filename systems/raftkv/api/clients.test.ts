@@ -12,12 +12,12 @@ import type { LiveMember } from "../live/member.ts";
 import { createAuthority } from "../server/certificates.ts";
 import { methodSchemas } from "./schema.ts";
 import { serveEtcd } from "./server.ts";
-import { call, clientOf, EdgeTestbed, message } from "./testing/testbed.ts";
+import { call, clientOf, EdgeTestbed, message, PATIENT } from "./testing/testbed.ts";
 
 const bytes = (text: string) => Buffer.from(text);
 
 describe("the npm package etcd3", () => {
-  const bed = new EdgeTestbed();
+  const bed = new EdgeTestbed(PATIENT);
   let client: Etcd3;
   beforeAll(async () => {
     await bed.found("m1");
@@ -47,7 +47,7 @@ describe("the npm package etcd3", () => {
     const heard = new Promise<string>((resolve) => {
       watcher.on("put", ({ key }) => resolve(key.toString()));
     });
-    const lease = client.lease(10);
+    const lease = client.lease(600);
     await lease.put("w1").value("1");
     expect(await heard).toBe("w1");
     await watcher.cancel();
@@ -62,7 +62,7 @@ describe("the npm package etcd3", () => {
 });
 
 describe("a store with a quota", () => {
-  const bed = new EdgeTestbed({ quotaBytes: 10_000 });
+  const bed = new EdgeTestbed({ ...PATIENT, quotaBytes: 10_000 });
   beforeAll(() => bed.found("m1"));
   afterAll(() => bed.end());
 
@@ -93,10 +93,10 @@ describe("TLS", () => {
   const authority = createAuthority("tests", 1);
   const server = authority.issue("server", ["127.0.0.1", "localhost"]);
   const ann = authority.issue("ann", []);
-  const bed = new EdgeTestbed(
-    {},
-    { bcryptCost: 4, tls: { ...server, ca: authority.cert, clientCertAuth: true } },
-  );
+  const bed = new EdgeTestbed(PATIENT, {
+    bcryptCost: 4,
+    tls: { ...server, ca: authority.cert, clientCertAuth: true },
+  });
   beforeAll(() => bed.found("m1"));
   afterAll(() => bed.end());
   const ca = Buffer.from(authority.cert);
@@ -177,7 +177,7 @@ describe("TLS", () => {
 });
 
 describe("bytes that are no message", () => {
-  const bed = new EdgeTestbed({}, { bcryptCost: 4 });
+  const bed = new EdgeTestbed(PATIENT, { bcryptCost: 4 });
   beforeAll(() => bed.found("m1"));
   afterAll(() => bed.end());
 

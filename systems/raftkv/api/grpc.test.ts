@@ -5,9 +5,9 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LockRequest } from "../../etcd/protocol/generated/lock.ts";
 import * as pb from "../../etcd/protocol/generated/rpc.ts";
 import { frameMessage } from "./grpc-messages.ts";
-import { EdgeTestbed, message } from "./testing/testbed.ts";
+import { EdgeTestbed, message, PATIENT } from "./testing/testbed.ts";
 
-const bed = new EdgeTestbed();
+const bed = new EdgeTestbed(PATIENT);
 let client: http2.ClientHttp2Session;
 beforeAll(async () => {
   await bed.found("m1");
@@ -168,7 +168,7 @@ describe("a call", () => {
 
 describe("the end of the server", () => {
   it("lets requests under way be answered, and ends streams with a reason", async () => {
-    const own = new EdgeTestbed();
+    const own = new EdgeTestbed(PATIENT);
     await own.found("m1");
     const session = http2.connect(`http://${own.address("m1")}`);
     await new Promise((resolve) => session.once("connect", resolve));

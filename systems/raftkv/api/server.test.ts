@@ -3,6 +3,7 @@ import http from "node:http";
 import net from "node:net";
 import { Client, type ClientDuplexStream, status } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { systemTest } from "../../../core/testing/thorough.ts";
 import {
   ElectionClient,
   LeaderRequest,
@@ -15,9 +16,9 @@ import {
   type ServerReflectionResponse,
 } from "../../etcd/protocol/generated/reflection.ts";
 import * as pb from "../../etcd/protocol/generated/rpc.ts";
-import { call, EdgeTestbed, message } from "./testing/testbed.ts";
+import { call, EdgeTestbed, message, PATIENT } from "./testing/testbed.ts";
 
-const bed = new EdgeTestbed();
+const bed = new EdgeTestbed(PATIENT);
 beforeAll(() => bed.found("m1"));
 afterAll(() => bed.end());
 
@@ -212,7 +213,7 @@ describe("Watch", () => {
     stream.cancel();
   });
 
-  it("holds back for a reader that does not read, and loses nothing", async () => {
+  systemTest("holds back for a reader that does not read, and loses nothing", async () => {
     stream = bed.client(pb.WatchClient, "m1").watch();
     create({ key: bytes("slow") });
     await new Promise((resolve) => stream.once("data", resolve));

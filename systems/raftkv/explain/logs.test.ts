@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ClusterEvent } from "../../../core/cluster.ts";
+import { oneIn } from "../../../core/testing/thorough.ts";
 import { event } from "../../../reports/testdata/trace.ts";
 import { isFor, type LogEntry, logEntries } from "./logs.ts";
 import { real } from "./testdata/stories.ts";
@@ -74,7 +75,7 @@ describe("the logs of a simulated run", () => {
       copies.get(node)?.some(({ did, time }) => SAFE.includes(did) && time <= commit.time),
     );
 
-  it.each([1, 2, 3])(
+  it.each(oneIn(3, [1, 2, 3]))(
     "have each acknowledged write once, committed on a true majority (seed %i)",
     async (seed) => {
       const run = await real({ ...plan, seed, raftkv: { snapshotEvery: 20, catchUpEntries: 2 } });

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { draws } from "../../../core/testing/thorough.ts";
 import type {
   Compare,
   DeleteRangeRequest,
@@ -577,7 +578,7 @@ function view(store: Store): unknown {
 }
 
 describe("laws", () => {
-  const options = { seed: 20260801, numRuns: 400 };
+  const options = { seed: 20260801, numRuns: draws(400) };
 
   it("the store does what the model does", () => {
     fc.assert(
@@ -643,7 +644,7 @@ describe("laws", () => {
         const { revision: at } = store;
         same(store.apply(read as TxnRequest), { response: answer, revision: at, events: [] });
       }),
-      { ...options, numRuns: 200 },
+      { ...options, numRuns: draws(200) },
     );
   });
 
@@ -660,7 +661,7 @@ describe("laws", () => {
         same(view(replica), view(store));
         same(view(restored(store)), view(store));
       }),
-      { ...options, numRuns: 150 },
+      { ...options, numRuns: draws(150) },
     );
   });
 

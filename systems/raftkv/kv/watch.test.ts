@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { draws } from "../../../core/testing/thorough.ts";
 import type {
   DeleteRangeRequest,
   PutRequest,
@@ -265,7 +266,7 @@ describe("a watch", () => {
       fc.property(scripts, (script) => {
         expect(broken(script, "")).toEqual([]);
       }),
-      { seed: 20260801, numRuns: 1000 },
+      { seed: 20260801, numRuns: draws(1000) },
     );
   });
 

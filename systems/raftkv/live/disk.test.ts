@@ -7,6 +7,7 @@ import { SimulatedNetwork } from "../../../cluster/simulator/network/network.ts"
 import { Host } from "../../../cluster/simulator/world/host.ts";
 import { World } from "../../../cluster/simulator/world/world.ts";
 import { type Disk, DiskError, type Done, type NodeRuntime, SECOND } from "../../../core/runtime/runtime.ts";
+import { systemTest } from "../../../core/testing/thorough.ts";
 import { LiveDisk } from "./disk.ts";
 import { EventLoop } from "./event-loop.ts";
 
@@ -233,7 +234,7 @@ describe("a real disk", () => {
     place.end();
   });
 
-  it.runIf(fs.existsSync("/dev/full"))("says that it is full, at the next sync and ever after", async () => {
+  systemTest("says that it is full, at the next sync and ever after", async () => {
     const place = live();
     const { disk } = place;
     // A device that takes nothing.

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
+import { oneIn } from "../../../core/testing/thorough.ts";
 import type { Connected } from "./client.ts";
 import type { NodeObserver } from "./observer.ts";
 import type { NodeOptions } from "./options.ts";
@@ -91,7 +92,7 @@ describe("crashes", () => {
     },
   );
 
-  it.each([11, 12, 13])(
+  it.each(oneIn(3, [11, 12, 13]))(
     "lose nothing that was acknowledged when the power goes everywhere (seed %i)",
     async (seed) => {
       const bed = new Testbed(3, seed, SMALL);

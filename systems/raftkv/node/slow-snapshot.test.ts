@@ -1,9 +1,10 @@
 import { expect, it } from "vitest";
 import { SECOND } from "../../../core/runtime/runtime.ts";
+import { oneIn } from "../../../core/testing/thorough.ts";
 import { parsePlan } from "../../plan.ts";
 import { simulated } from "../simulated/place.ts";
 
-it.each([1, 2, 3])(
+it.each(oneIn(3, [1, 2, 3]))(
   "a member catches up though snapshots are taken faster than they can be sent (seed %i)",
   async (seed) => {
     const raftkv = { snapshotEvery: 5, catchUpEntries: 0, snapshotChunkBytes: 64 };

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { draws } from "../../../core/testing/thorough.ts";
 import { build, heal, type Setup, takeStep } from "./testing/schedule.ts";
 
 const setup: fc.Arbitrary<Omit<Setup, "bug">> = fc.record({
@@ -26,7 +27,7 @@ describe("a cluster under random schedules", () => {
   it("keeps every invariant, and recovers once it is healed", () => {
     fc.assert(
       fc.property(setup, steps, (chosen, numbers) => live(chosen, numbers, "")),
-      { seed: 1, numRuns: 400 },
+      { seed: 1, numRuns: draws(400) },
     );
   });
 

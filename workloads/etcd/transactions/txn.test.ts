@@ -5,6 +5,7 @@ import { lift } from "../../../core/generator/source.ts";
 import type { History } from "../../../core/history/history.ts";
 import { run } from "../../../core/runner/run.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
+import { oneIn } from "../../../core/testing/thorough.ts";
 import type { WorkloadFactory } from "../../../core/workload.ts";
 import { assemble } from "../../../src/run/assemble.ts";
 import { resolvePlan } from "../../../systems/plan.ts";
@@ -57,10 +58,12 @@ function corrupted(
 }
 
 describe("planted bugs under faults", () => {
-  it.each([
-    ["append", "follower-reads-locally", "G-single-item-realtime"],
-    ["wr", "follower-reads-locally", "G-single-item-realtime"],
-  ])("%s: %s shows as %s within a few seeds", async (workload, bug, anomaly) => {
+  it.each(
+    oneIn(3, [
+      ["append", "follower-reads-locally", "G-single-item-realtime"],
+      ["wr", "follower-reads-locally", "G-single-item-realtime"],
+    ]),
+  )("%s: %s shows as %s within a few seeds", async (workload, bug, anomaly) => {
     const names = new Set<string>();
     for (let seed = 0; seed < 12 && !names.has(anomaly); seed++) {
       const plan = resolvePlan({ workload, bug, swarm: true, duration: 10, seed });

@@ -1,6 +1,7 @@
 /** Histories of Faultline's own workloads, checked again from their files. */
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { oneIn } from "../../../../core/testing/thorough.ts";
 import quorum from "../../../../examples/starter-simulated/system.ts";
 import { workloads } from "../../../../workloads/index.ts";
 import { projectOf } from "../../../project/config.ts";
@@ -11,7 +12,7 @@ import { faultline, fileWith, folderWith, jsonLines } from "../../testing/histor
 describe("check --workload", () => {
   const names = workloads.map(({ name }) => name).filter((name) => name !== "none");
 
-  it.each(names)("gives a journal of %s the verdicts of its run", async (workload) => {
+  it.each(oneIn(4, names))("gives a journal of %s the verdicts of its run", async (workload) => {
     const plan = { workload, nodes: 3, duration: 2, rate: 30, faults: [], seed: 1 };
     const { history, result } = await runInMemory(plan, projectOf({}, "test"));
     const { code, text } = await faultline(

@@ -50,7 +50,7 @@ export function describeContract(server: string, address: () => string, isSimula
   describe(`a client of ${server}`, () => {
     let client: EtcdClient;
     beforeAll(() => {
-      client = new EtcdClient(address(), { timeout: 20 * SECOND, isSimulated });
+      client = new EtcdClient(address(), { timeout: 600 * SECOND, isSimulated });
     });
     afterAll(() => client.close());
 

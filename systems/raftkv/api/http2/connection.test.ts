@@ -2,7 +2,7 @@
 import http2 from "node:http2";
 import net from "node:net";
 import { Duplex } from "node:stream";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import {
   ErrorCode,
   Flag,
@@ -469,8 +469,10 @@ describe("a client that reads nothing", () => {
   });
 
   it("is asked for a sign of life, and given up without one", () => {
-    const { connection } = deaf();
     const now = Date.now();
+    const clock = vi.spyOn(Date, "now").mockReturnValue(now);
+    onTestFinished(() => clock.mockRestore());
+    const { connection } = deaf();
     expect(connection.alive(now, 1000, 100)).toBe(true);
     expect(connection.alive(now + 2000, 1000, 100)).toBe(true);
     expect(connection.alive(now + 2050, 1000, 1100)).toBe(true);

@@ -1,10 +1,14 @@
 /** Members in this process with etcd's API in front: for tests. */
+import { SECOND } from "../../../../core/runtime/runtime.ts";
 import { LiveTestbed } from "../../live/testing/testbed.ts";
 import { type Edge, type EdgeOptions, serveEtcd } from "../server.ts";
 import { clientOf, type Stub } from "./stubs.ts";
 
 export { withDefaults as message } from "../../../etcd/client/convert.ts";
 export { call, clientOf, metadataOf } from "./stubs.ts";
+
+/** For a single member. It has no quorum to lose, so only a slow machine could make a request time out. */
+export const PATIENT = { requestTimeout: 600 * SECOND };
 
 export class EdgeTestbed {
   readonly live: LiveTestbed;

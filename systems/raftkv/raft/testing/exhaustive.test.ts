@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { oneIn, systemTest } from "../../../../core/testing/thorough.ts";
 import { type Action, describeAction, explore, type Scope } from "./exhaustive.ts";
 
 const tiny: Scope = {
@@ -26,12 +27,14 @@ const deposed: readonly Action[] = [
 ];
 
 describe("every schedule of a tiny cluster", () => {
-  it.each<[name: string, scope: Partial<Scope>]>([
-    ["one election", {}],
-    ["one election over slow disks", { slowDisks: true, maxInFlight: 1 }],
-    ["a proposal and a crash", { maxProposals: 1, maxCrashes: 1, maxInFlight: 2 }],
-    ["a read, and a message that arrives twice", { maxReads: 1, maxDuplicates: 1, maxInFlight: 2 }],
-  ])("keeps every invariant: %s", (_name, scope) => {
+  it.each<[name: string, scope: Partial<Scope>]>(
+    oneIn(2, [
+      ["one election over slow disks", { slowDisks: true, maxInFlight: 1 }],
+      ["one election", {}],
+      ["a proposal and a crash", { maxProposals: 1, maxCrashes: 1, maxInFlight: 2 }],
+      ["a read, and a message that arrives twice", { maxReads: 1, maxDuplicates: 1, maxInFlight: 2 }],
+    ]),
+  )("keeps every invariant: %s", (_name, scope) => {
     const { complete, violation, states } = explore({ ...tiny, ...scope });
     expect(violation).toBeUndefined();
     expect(complete).toBe(true);
@@ -60,7 +63,7 @@ describe("every schedule of a tiny cluster", () => {
     expect(violation?.violation).toMatchObject({ invariant: "commit-durable", member: 1, index: 1 });
   });
 
-  it("finds the shortest way to a commit of an old term's entry by counting", () => {
+  systemTest("finds the shortest way to a commit of an old term's entry by counting", () => {
     const scope: Scope = { ...tiny, prefix: deposed, maxTerm: 2, maxInFlight: 6, maxCrashes: 1 };
     const { violation } = explore({ ...scope, bug: "commit-old-term" });
     expect(violation?.actions).toHaveLength(deposed.length + 7);

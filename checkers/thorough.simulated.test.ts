@@ -1,0 +1,3 @@
+import { describeThoroughly } from "../core/testing/thorough.ts";
+
+describeThoroughly(import.meta.url);

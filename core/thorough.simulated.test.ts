@@ -1,0 +1,3 @@
+import { describeThoroughly } from "./testing/thorough.ts";
+
+describeThoroughly(import.meta.url);
