@@ -11,7 +11,8 @@ import { spawnSync } from "node:child_process";
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { markedLines } from "../src/verdicts/testing/mistakes.ts";
+import { markedLines } from "../src/verdicts/testing/marked-lines.ts";
+import { WITH_SERVERS, WITHOUT_SERVERS } from "../src/verdicts/testing/planted/missed.ts";
 
 const selected = new RegExp(process.argv[2] ?? "");
 const seed = Number(process.argv[3] ?? 1);
@@ -50,10 +51,10 @@ try {
       check("mistakes", name + suffix, explore, 1, line);
       check("mistakes", `${name}-fixed${suffix}`, `${explore} --set right=true`, 0);
     }
-  for (const line of read("missed/cases.tsv").split("\n")) {
-    const [name = "", code, command = "", search] = line.split("\t");
-    const blind = code === "0" ? "--budget 60s --trials 10" : "--budget 60s";
-    if (search !== undefined) check("missed", name, command.replace("$SEARCH", blind), Number(code));
+  for (const [name, mistake] of Object.entries({ ...WITHOUT_SERVERS, ...WITH_SERVERS })) {
+    const hunt = `$F hunt --system ${name} --budget 60s --jobs 1 --seed ${mistake.seed} --shrink-budget 0`;
+    check("missed", name, `${hunt} --store store/${name}`, 1, new RegExp(mistake.anomaly));
+    check("missed", `${name}-fixed`, `${hunt} --store store/${name}-fixed --set fixed=true --trials 10`, 0);
   }
 } finally {
   rmSync(home, { recursive: true });

@@ -1,4 +1,4 @@
-// Faulty: it charges again after a response that leaves open whether the first charge was made.
+// Faulty unless RETRY is "never": it charges again after a response that leaves open whether the first charge was made.
 import { createServer } from "node:http";
 
 const { PAYMENTS, RETRY } = process.env;
@@ -7,7 +7,7 @@ const charge = () => fetch(`${PAYMENTS}/charges`, { method: "POST", body: "{}" }
 createServer(async (request, response) => {
   try {
     let reply = await (RETRY === "reset" ? charge().catch(charge) : charge());
-    if ([502, 504].includes(reply.status)) reply = await charge();
+    if (RETRY !== "never" && [502, 504].includes(reply.status)) reply = await charge();
     response.writeHead(reply.ok ? 200 : 502).end();
   } catch {
     response.writeHead(502).end();

@@ -5,7 +5,7 @@ import lockout from "./lockout.mjs";
 const interrupting = {
   name: "interrupting",
   check() {
-    if (existsSync(`${process.env.STORE}/latest/report.html`)) {
+    if (existsSync("store/latest/report.html")) {
       // npx passes the signal on, so it arrives twice.
       for (const _ of [1, 2]) process.kill(process.pid, "SIGINT");
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);

@@ -1,9 +1,10 @@
-# Its session ends after 140 s, and nothing renews it.
+# Its session ends after 140 s, and nothing renews it unless FIXED.
+import os
 import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
 expired = threading.Event()
-threading.Timer(140, expired.set).start()
+threading.Timer(140, expired.clear if os.environ["FIXED"] else expired.set).start()
 
 
 class Handler(BaseHTTPRequestHandler):

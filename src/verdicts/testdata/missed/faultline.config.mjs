@@ -1,4 +1,4 @@
-// One system for each case of cases.tsv. `--set fixed=true` removes a missed bug; `--set aim=true` provokes it.
+// One system for each service of this folder. `--set fixed=true` removes a missed bug; `--set aim=true` provokes it.
 import { fileURLToPath } from "node:url";
 import { defineConfig, defineSystem, defineWorkload, effects, mariadb, postgres, redis, uniqueId, z } from "faultline";
 

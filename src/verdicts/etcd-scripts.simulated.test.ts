@@ -1,0 +1,49 @@
+/** Written scripts for the mistakes of Go services on etcd, and what their accounts show. */
+
+import { expect, it } from "vitest";
+import { type Case, projectsOf, testCases } from "./testing/cases.ts";
+import { END_STATES } from "./testing/end-states.ts";
+
+const open = projectsOf("etcd-services");
+const run = (plan: string): string => `run --plan ${plan}.yaml --shrink-budget 0`;
+const fixed = (plan: string, ...prints: string[]): Case => ({
+  args: `${run(plan)} --set fixed=true`,
+  code: 0,
+  prints,
+});
+const NO_MEMBER = { code: 1, anomaly: "the instance is a member: wrong final state" };
+
+testCases(open, {
+  compaction: { args: run("compaction"), code: 1, anomaly: "the copy is complete: wrong final state" },
+  "compaction-fixed": fixed("compaction"),
+  "own-log": {
+    args: "run --plan own-log.yaml",
+    ...NO_MEMBER,
+    prints: [/logs: membership has ended.*\n?.*expired; members\/api-1/],
+  },
+  ...END_STATES,
+  "a watch stays on a member without a leader": {
+    args: run("cut-off-member"),
+    code: 1,
+    anomaly: "minority: no catch-up",
+    prints: [/No catch-up.*20 s/],
+  },
+  "a watch that requires a leader moves": fixed("cut-off-member", "minority"),
+  "a driver keeps using a silent member": {
+    args: run("silent-member"),
+    code: 1,
+    anomaly: "minority: no failover",
+    prints: [/No failover.*20 s/],
+  },
+  "a driver with pings drops it": fixed("silent-member", "minority"),
+});
+
+it("shows the effects of both leaders right after the end of the lease", async () => {
+  const { out } = await open().check({
+    args: run("two-leaders"),
+    code: 1,
+    anomaly: "one-leader: overlapping terms",
+  });
+  const [steps = ""] = /lease.* of api-1 expires(.*\n){4}/.exec(out) ?? [];
+  expect(steps.match(/POST.*/g), out).toHaveLength(2);
+});

@@ -1,3 +1,0 @@
-import { testCases } from "./testing/cases.ts";
-
-testCases("last-fault", "simulated");
