@@ -2,6 +2,7 @@
 import { expect, it } from "vitest";
 import { NODE } from "../cli/testing/command-line.ts";
 import { projectsOf, testCases } from "./testing/cases.ts";
+import { findingsIn } from "./testing/expectation.ts";
 import { UNHURRIED } from "./testing/searches.ts";
 
 const open = projectsOf("explore");
@@ -9,16 +10,12 @@ const explore = (system: string, flags: string): string =>
   `explore --system ./${system}.mjs ${flags} ${UNHURRIED}`;
 const WRONG_STATE = { code: 1, anomaly: "serial runs: wrong state" };
 
-it.each([
-  ["three or more requests", explore("three", "--set mistake=three --faults none"), {}],
-  [
-    "checkout",
-    explore("saga", "--set mistake=stock --faults lost-reply"),
-    { INTENDED: '{"partial":["checkout"]}' },
-  ],
-])("a mistake that it cannot see is among what it has left out: %s", async (what, args, env) => {
-  const { result } = await open().check({ args, env, code: 0 });
-  expect(result.coverage.leftOut).toContainEqual(expect.stringContaining(what));
+it("a race that it cannot find is among what it has left out", async () => {
+  const { result } = await open().check({
+    args: explore("three", "--set mistake=three --faults none"),
+    code: 0,
+  });
+  expect(result.coverage.leftOut).toContainEqual(expect.stringContaining("three or more requests"));
 });
 
 it("an accepted finding hides no other mistake of the operation", async () => {
@@ -26,7 +23,9 @@ it("an accepted finding hides no other mistake of the operation", async () => {
   const [args, env] = [explore("ledger", "--faults kill"), { METHODS: "giftcard" }];
   // The audit log records attempts that fail.
   const { result } = await project.check({ args, env, ...WRONG_STATE, prints: [/intended: .*audit/] });
-  const ids = result.findings.map(({ id }) => id).join(" ");
+  const ids = findingsIn(result)
+    .map(({ id }) => id)
+    .join(" ");
   expect(await project.run({ args: `accept ${ids} --reason intended`, env })).toMatchObject({ code: 0 });
   await project.check({
     args: `${args} --set mistake=giftcard`,
@@ -37,10 +36,16 @@ it("an accepted finding hides no other mistake of the operation", async () => {
 });
 
 testCases(open, {
+  "an operation that may be partial must still give its stock back": {
+    args: explore("saga", "--set mistake=stock --faults lost-reply"),
+    env: { INTENDED: '{"partial":["checkout"]}' },
+    ...WRONG_STATE,
+    prints: ["shop.sold too low"],
+  },
   "an account gives the sweeper's query no line but its own": {
     args: explore("saga", "--faults lost-reply"),
     ...WRONG_STATE,
-    prints: [/saga\.api\.mjs:\d/],
+    prints: ["select id from orders"],
     omits: [/select id from orders(?!.*saga\.api\.mjs:41).*saga\.api\.mjs:/],
   },
 });
@@ -57,7 +62,7 @@ it.each(["explore --keep-going --set mistake=lost --faults none", "suite interru
       reason: "interrupted",
       anomaly: "serial runs: race condition",
     });
-    const [{ id }] = result.findings;
+    const [{ id }] = findingsIn(result);
     for (const text of [
       out,
       project.read(`store/findings/${id}.json`),

@@ -1,9 +1,10 @@
 /** The lines behind the calls of Python and Go programs, and of applications that are installed as packages. */
 import { basename } from "node:path";
 import { expect, it } from "vitest";
+import { buildGo } from "../project/testing/languages.ts";
 import { type Project, projectsOf } from "./testing/cases.ts";
 
-const open = projectsOf("lines");
+const open = projectsOf("lines", { sharesGo: false });
 const RACE = {
   args: "run --plan race.yaml --system ./system.mjs --shrink-budget 0",
   code: 1,
@@ -56,9 +57,12 @@ it.each([
     expect(serves === null, decoded.operation).toBe(decoded.operation === "EXISTS");
 });
 
-it("shows a background call under the name of its node, and a handler's under that of its operation", () =>
-  open().check({
+it("shows a background call under the name of its node, and a handler's under that of its operation", () => {
+  const project = open();
+  buildGo(project.path(), "service");
+  return project.check({
     ...RACE,
     env: { COMMAND: "./service" },
     prints: [/increment +INCR count +main\.go/, /api-1 +DEL count +main\.go/],
-  }));
+  });
+});

@@ -1,6 +1,7 @@
 /** What campaigns do with accepted findings, and with odd characters in a finding. */
 import { describe, expect, it } from "vitest";
 import { projectsOf } from "./testing/cases.ts";
+import { findingsIn } from "./testing/expectation.ts";
 import { UNHURRIED } from "./testing/searches.ts";
 
 const open = projectsOf("services");
@@ -15,7 +16,9 @@ describe.each([`${HUNT} --trials 2`, "suite suite.yaml --jobs 1"])("%s", (comman
     const project = open();
     const [args, env] = [`${command} -c accepted.config.mjs`, { MODE: bug }];
     const { result } = await project.check({ args, env, code: 1, anomaly, prints: [text] });
-    const ids = result.findings.map(({ id }) => id).join(" ");
+    const ids = findingsIn(result)
+      .map(({ id }) => id)
+      .join(" ");
     expect(await project.run({ args: `accept ${ids} --reason known`, env })).toMatchObject({ code: 0 });
     await project.check({
       args,

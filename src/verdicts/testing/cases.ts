@@ -43,8 +43,11 @@ export function testdata(path: string): string {
   return fileURLToPath(new URL(`../testdata/${path}`, import.meta.url));
 }
 
-/** Installs the package, for one warm process that serves all copies of the folder. A `main.go` is built as `service`. */
-export function projectsOf(folder: string): Open {
+/**
+ * Installs the package, for one warm process that serves all copies of the folder. They share the program of its
+ * `main.go`, as `service`. Accounts have no lines of a program that was built elsewhere, so a test of those builds its own.
+ */
+export function projectsOf(folder: string, { sharesGo = true } = {}): Open {
   let home: string;
   let commands: CommandLine;
   let service: string | undefined;
@@ -55,7 +58,7 @@ export function projectsOf(folder: string): Open {
     chmodSync(home, 0o755);
     commands = new CommandLine(install(home, LIBRARIES));
     const source = testdata(`${folder}/main.go`);
-    if (existsSync(source)) service = goProgram(source);
+    if (sharesGo && existsSync(source)) service = goProgram(source);
   });
   afterAll(async () => {
     await commands?.close();

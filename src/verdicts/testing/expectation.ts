@@ -20,6 +20,8 @@ export interface Expectation {
 /** The parts of `--json` that these tests read. A run has verdicts, and a campaign has findings. */
 export interface Result extends Partial<RunResult> {
   readonly findings?: readonly Reviewed[];
+  /** The reviewed findings of a suite. */
+  readonly tracked?: readonly Reviewed[];
   readonly operations?: number;
   readonly coverage?: { readonly leftOut: readonly string[] };
 }
@@ -43,10 +45,13 @@ export function verify({ code, out, err, result }: Outcome, expected: Expectatio
   for (const pattern of omits) expect(output).not.toMatch(pattern);
 }
 
+export function findingsIn({ tracked, findings }: Result): readonly Reviewed[] {
+  return tracked ?? findings ?? [];
+}
+
 /** An accepted finding does not count, since it is no reason for the exit code. */
 export function anomaliesIn(result: Result): string[] {
-  const found =
-    result.findings?.flatMap((finding) => (finding.fails ? [finding, ...finding.also] : [])) ?? [];
+  const found = findingsIn(result).flatMap((finding) => (finding.fails ? [finding, ...finding.also] : []));
   const failures = result.verdicts ? failuresOf(result as RunResult) : found.map(({ failure }) => failure);
   return failures.map(({ checker, anomaly }) => `${checker}: ${anomaly}`);
 }

@@ -23,7 +23,7 @@ export interface Mistake {
   /** Whether the fix leaves the fault nothing to hit. The control is then valid, but vacuous. */
   readonly isFaultAvoided?: boolean;
   /** An operation that both forms get before the script. A run in which none succeeds cannot be valid. */
-  readonly prelude?: { readonly f: string; readonly value: object | number };
+  readonly prelude?: { readonly f: string; readonly value: object };
   /** The command that finds it, with the flags that keep it short. */
   readonly search: string;
   /** As "checker: anomaly". */

@@ -45,7 +45,6 @@ export const CLUSTERS: Mistakes = {
     broken: { env: { PATIENCE: "12" } },
     // The replica never takes over.
     fixed: { env: { PATIENCE: "100000" } },
-    prelude: { f: "add", value: 1 },
     search: "hunt --faults partition --seed 1 --trials 4",
     // The replica takes over without the writes that the primary has taken since the cut.
     anomaly: "set: stale read",
