@@ -88,6 +88,9 @@ export interface Fault {
 /** A start of a fault has failed, and left nothing in force. It does not count as an injection. */
 export class NotInjectedError extends Error {}
 
+/** The background work of a fault has failed. Every heal of it fails with this error, so none is tried again. */
+export class BrokenFaultError extends Error {}
+
 /** Injects one kind of fault into one cluster. */
 export interface Injector {
   /** Performs `start-NAME`, or another function of the fault; resolves to evidence. */

@@ -25,6 +25,8 @@ export interface FaultSummary {
   readonly idle?: number;
   /** How many starts failed with `NotInjectedError`. They are not among `starts`; missing if none did. */
   readonly failed?: number;
+  /** Why a start failed, or a heal if the fault never took effect: the first line of the first such error. */
+  readonly error?: string;
 }
 
 /** The part of a summary that campaigns store and send, under the keys that every version reads. */

@@ -2,13 +2,23 @@
  * Most faults are spans: something breaks, stays broken for a while, and is healed. A span fault says only what it
  * draws and how it breaks and heals; bookkeeping, evidence and the guaranteed heal are here.
  */
+
 import { linksOf } from "../core/abilities.ts";
 import type { Ability, Cluster, LinkFault } from "../core/cluster.ts";
-import { type Calls, type Fault, type Injector, type Moment, NotInjectedError } from "../core/fault.ts";
+import {
+  BrokenFaultError,
+  type Calls,
+  type Fault,
+  type Injector,
+  type Moment,
+  NotInjectedError,
+} from "../core/fault.ts";
 import type { Fields } from "../core/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../core/history/op.ts";
+import { describeError } from "../core/runner/worker.ts";
 import type { Random } from "../core/runtime/random.ts";
 import { type Runtime, SECOND } from "../core/runtime/runtime.ts";
+import { UsageError } from "../core/usage-error.ts";
 import { type Spans, spanSchedule } from "./span-schedule.ts";
 
 /** An injected fault that is not healed yet. */
@@ -198,7 +208,8 @@ export function goOn(work: (over: () => boolean) => Promise<void>): () => Promis
   let over = false;
   const done = work(() => over).catch((error: unknown) => {
     // What could not be injected needs no heal.
-    if (!(error instanceof NotInjectedError)) throw error;
+    if (error instanceof NotInjectedError) return;
+    throw error instanceof UsageError ? error : new BrokenFaultError(describeError(error), { cause: error });
   });
   done.catch(() => undefined);
   return () => {

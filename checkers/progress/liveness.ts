@@ -73,10 +73,14 @@ export const liveness: Checker = {
         { limitNs: healed.bound, ...(healed.unserving.length > 0 && { nodes: healed.unserving }) },
       );
     }
-    if (last === undefined)
-      return findings.verdict("liveness", checked, "heals", {
-        doubt: "The run was never healed as a whole.",
-      });
+    if (last === undefined) {
+      const doubt = "The run was never healed as a whole.";
+      const verdict = findings.verdict("liveness", checked, "heals", { doubt });
+      const attempt = history.nemesis.findLast(({ f }) => f === "heal-all");
+      return verdict.validity === "unknown" && attempt?.type === "info"
+        ? { ...verdict, reason: `the faults could not be healed: ${attempt.error}` }
+        : verdict;
+    }
 
     const { event, healed } = last;
     const unprobed = checkProbes(history, event, findings);

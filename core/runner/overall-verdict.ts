@@ -25,11 +25,12 @@ export function overallVerdict(
 
 /** Describes the requested faults that were not injected or had no effect, each with its remedy. */
 function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly string[] {
-  const vain = asked.filter((fault) => hitsOf(fault) === 0);
+  const vain = asked.filter((fault) => hitsOf(fault) === 0 && fault.error === undefined);
   const unstarted = vain.filter(({ starts, failed }) => starts === 0 && failed === undefined);
   const say = (faults: readonly FaultSummary[], what: string): string[] =>
     faults.length === 0 ? [] : [`${faults.map(({ fault }) => fault).join(", ")} ${what}`];
   return [
+    ...failures(asked),
     ...say(
       unstarted.filter(({ idle }) => idle === undefined),
       `never started (${scripted ? "the script does not say so" : "raise --duration, or name fewer faults"})`,
@@ -47,6 +48,13 @@ function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly
       `never took effect${scripted ? "" : " (raise --duration, or lower --fault-interval)"}`,
     ),
   ];
+}
+
+/** Describes the faults that had an error, and no effect. */
+function failures(faults: readonly FaultSummary[]): readonly string[] {
+  return faults
+    .filter((fault) => hitsOf(fault) === 0 && fault.error !== undefined)
+    .map(({ fault, error }) => `fault ${fault} failed (${error})`);
 }
 
 function summarise(
@@ -72,7 +80,7 @@ function summarise(
     const open = verdicts.filter((verdict) => verdict.validity === "unknown");
     return open.length === 0
       ? "Nothing was checked."
-      : open.map((verdict) => `${verdict.checker}: ${verdict.reason}`).join("; ");
+      : [...failures(faults), ...open.map((verdict) => `${verdict.checker}: ${verdict.reason}`)].join("; ");
   }
   if (missing.length > 0) return `No violation found (${checked}), but ${missing.join("; ")}.`;
   const injected = faults.reduce((sum, fault) => sum + fault.starts, 0);

@@ -459,6 +459,8 @@ export class Recording<Api> {
   }
 
   faults(): FaultSummary[] {
+    // The errors of the history are free of secrets.
+    const errors = this.events.filter(({ process, type }) => process === NEMESIS && type === "info");
     return this.#test.faults.map(({ name, colour }) => {
       const injector = this.#injectors.get(name) as Injector;
       const idle = injector.idle();
@@ -466,7 +468,14 @@ export class Recording<Api> {
       const starts = (this.#starts.get(name) as number) - idle - failed;
       const hits = injector.bites();
       const summary = { fault: name, colour, starts, hits, bites: hits };
-      return { ...summary, ...(idle > 0 && { idle }), ...(failed > 0 && { failed }) };
+      const first = errors.find(({ f }) => f === `start-${name}` || (hits === 0 && f === `heal-${name}`));
+      const [error] = first?.type === "info" ? first.error.trim().split("\n", 1) : [];
+      return {
+        ...summary,
+        ...(idle > 0 && { idle }),
+        ...(failed > 0 && { failed }),
+        ...(error && { error }),
+      };
     });
   }
 

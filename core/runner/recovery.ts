@@ -3,7 +3,7 @@
  * serve again. Where waiting costs real time, a run that has failed anyway waits only as long as the place's `patience`.
  */
 import type { Cluster } from "../cluster.ts";
-import type { Fault, Injector } from "../fault.ts";
+import { BrokenFaultError, type Fault, type Injector } from "../fault.ts";
 import type { Fields } from "../history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../history/op.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../runtime/runtime.ts";
@@ -133,19 +133,22 @@ export class Healer {
   /** Heals every fault. One heal may depend on another, so those that fail are retried after the rest. */
   async #healInjectors(): Promise<void> {
     let ailing = this.#injectors;
+    let broken: BrokenFaultError | undefined;
     for (let round = 1; ailing.length > 0; round++) {
       const failed: Injector[] = [];
       for (const injector of ailing) {
         try {
           await injector.heal();
         } catch (error) {
-          if (round === HEALING_ROUNDS) throw error;
-          failed.push(injector);
+          if (error instanceof BrokenFaultError) broken ??= error;
+          else if (round === HEALING_ROUNDS) throw error;
+          else failed.push(injector);
         }
       }
       ailing = failed;
       if (ailing.length > 0) await new Promise<void>((resolve) => this.#runtime.timer(SECOND, resolve));
     }
+    if (broken !== undefined) throw broken;
   }
 
   #within(work: Promise<unknown>, bound: Nanos): Promise<Ending> {

@@ -43,7 +43,9 @@ export function scopeOfFaults(faults: readonly (FaultCount & Partial<FaultSummar
     faults.map((summary): Partial<Scope> => {
       const fault = { kind: "fault", what: summary.fault } as const;
       if (hitsOf(summary) > 0) return { checked: [{ ...fault, count: hitsOf(summary) }] };
-      return { notTried: [{ ...fault, why: "never took effect" }] };
+      return {
+        notTried: [{ ...fault, why: "never took effect", ...(summary.error && { detail: summary.error }) }],
+      };
     }),
   );
 }

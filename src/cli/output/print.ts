@@ -96,6 +96,11 @@ export function printResult(run: RunSummary, { error = "", isExplainedLater = fa
   ];
   const extent = [
     `faults: ${faults.map(({ fault, starts }) => `${fault} x${starts}`).join(", ") || "none"}`,
+    ...result.faults.flatMap(({ fault, error: why }) =>
+      why === undefined || headline.includes(why)
+        ? []
+        : printable(`fault ${fault} failed at least once: ${why}`),
+    ),
     `seed ${plan.seed}: ${counted(operations, "operation")} in ${virtualSeconds} ${unit}${early}${succeeded === undefined ? "" : `; ${succeeded} succeeded`}`,
   ];
   const lines = [
