@@ -9,6 +9,7 @@ export const ANY = "{src,systems,reports,cluster,workloads,nemesis,checkers,core
 const SYSTEM = "**/*.{simulated,real}.test.ts";
 /** Tests that patch Node or replace modules, and so cannot share a process. */
 const PATCHING = [
+  "cluster/privileges.test.ts",
   "cluster/simulator/node/**/*.test.ts",
   "src/project/reload.test.ts",
   "src/docs/generated.test.ts",

@@ -51,24 +51,35 @@ const SOURCES = {
   unshare: "util-linux",
 };
 
+export type KnownCommand = keyof typeof SOURCES;
+
 /** The first of these commands that is missing, and what would add it; undefined if none is. */
-export function lacksCommands(...commands: readonly (keyof typeof SOURCES)[]): string | undefined {
+export function lacksCommands(...commands: readonly KnownCommand[]): string | undefined {
   const missing = commands.find((command) => onPath(command) === undefined);
-  return missing === undefined
-    ? undefined
-    : `the command ${missing} is missing: apt-get install ${SOURCES[missing]}`;
+  if (missing === undefined) return undefined;
+  // Debian leaves this folder out of an ordinary user's PATH.
+  const remedy = existsSync(`/usr/sbin/${missing}`)
+    ? "add /usr/sbin to the PATH"
+    : installAdvice(`apt-get install ${SOURCES[missing]}`);
+  return `the command ${missing} is missing: ${remedy}`;
+}
+
+/** The advice to run an installation command. Where there is no `apt-get`, it names the packages instead. */
+export function installAdvice(command: string): string {
+  const [, packages] = /^apt-get install ([\w .+-]+)$/.exec(command) ?? [];
+  return packages === undefined || (process.platform === "linux" && existsSync("/usr/bin/apt-get"))
+    ? `run ${command}`
+    : `install what Debian calls ${packages}`;
 }
 
 /** The capabilities that network and mount namespaces need: CAP_NET_ADMIN and CAP_SYS_ADMIN. */
 const ADMINISTRATION = (1n << 12n) | (1n << 21n);
 
-/** Why root may not make networks and mounts here, as in an ordinary container; undefined if it may. */
-export function lacksCapabilities(): string | undefined {
-  if (!existsSync("/proc/self/status")) return "this machine has no /proc";
-  const [, held = "0"] = /^CapEff:\s*(\w+)$/m.exec(readFileSync("/proc/self/status", "utf8")) ?? [];
-  return (BigInt(`0x${held}`) & ADMINISTRATION) === ADMINISTRATION
-    ? undefined
-    : "root may make no networks and mounts in this container: docker run --privileged";
+/** Whether this process has them, or with "CapBnd" could gain them. Root in an ordinary container cannot. */
+export function hasCapabilities(set: "CapEff" | "CapBnd" = "CapEff"): boolean {
+  const status = existsSync("/proc/self/status") ? readFileSync("/proc/self/status", "utf8") : "";
+  const [, held = "0"] = new RegExp(`^${set}:\\s*(\\w+)$`, "m").exec(status) ?? [];
+  return (BigInt(`0x${held}`) & ADMINISTRATION) === ADMINISTRATION;
 }
 
 /** The file of a command that the machine finds by its PATH; undefined if it has none of this name. */

@@ -75,8 +75,8 @@ describe("a plan that cannot be run", () => {
   const refusal = (plan) => () => assemble(resolve({ faults: [], ...plan }), builtins);
 
   it.each([
-    ["redis", "run apt-get install redis-server"],
-    ["zookeeper", "run apt-get install zookeeper"],
+    ["redis", /(apt-get install|Debian calls) redis-server/],
+    ["zookeeper", /(apt-get install|Debian calls) zookeeper/],
   ])("says how to install %s", (system, remedy) => {
     vi.stubEnv("PATH", "/nowhere");
     expect(refusal({ system })).toThrow(UsageError);

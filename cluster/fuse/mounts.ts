@@ -2,27 +2,29 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import fs from "node:fs";
-import { lacksCapabilities, lacksCommands } from "../installation.ts";
+import { lacksFeature } from "../privileges.ts";
 
 const MOUNTS = "/proc/self/mountinfo";
 /** The modification time that marks a copy of a project's file. Until the file is written, no fault damages it. */
 export const INSTALLED = new Date("2001-02-03T04:05:06Z");
 
+/** The arguments of `mount`, before the directory, for a disk that is served through descriptor 3. */
+export const MOUNTING: readonly string[] =
+  "-i -n -t fuse -o fd=3,rootmode=40755,user_id=0,group_id=0,allow_other,default_permissions faultline".split(
+    " ",
+  );
+
 /** Why this machine lets no program serve a disk, and what would help; undefined if it does. */
 export function lacksFuse(): string | undefined {
-  if (process.platform !== "linux") return "disks that are served by a program are a feature of Linux";
-  if (process.getuid?.() !== 0) return "disk faults need root: run it with sudo";
-  const missing = lacksCapabilities() ?? lacksCommands("mount");
-  if (missing !== undefined) return missing;
-  try {
-    // Permissions alone do not tell: a container has the device only if it was given it.
-    fs.closeSync(fs.openSync("/dev/fuse", "r+"));
-    return undefined;
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    const remedy = code === "EACCES" || code === "EPERM" ? "chmod 666 /dev/fuse" : "modprobe fuse";
-    return `/dev/fuse cannot be opened (${code}): ${remedy}`;
-  }
+  return lacksFeature({
+    name: "disk faults",
+    programs: ["mount"],
+    namespaces: ["mount"],
+    // Opening a missing device for writing would create a file.
+    commands: [": </dev/fuse", `mount ${MOUNTING.join(" ")} /tmp 3<>/dev/fuse`],
+    modules: "fuse",
+    device: "/dev/fuse",
+  });
 }
 
 /** Mount points in a directory, the innermost first. */

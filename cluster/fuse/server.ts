@@ -5,6 +5,7 @@
  * Its argument is a `Service` as JSON. What is done to a disk comes as `Command`s over the channel that it was forked
  * with; when that ends, so does it, and its mounts.
  */
+
 import { spawn } from "node:child_process";
 import fs from "node:fs";
 import { setPriority } from "node:os";
@@ -18,7 +19,7 @@ import { PAGE } from "../disk/contents.ts";
 import type { Inode } from "../disk/inode.ts";
 import type { Command, Reply, Service } from "./disks.ts";
 import { type Answer, FileSystem } from "./file-system.ts";
-import { unmountAll } from "./mounts.ts";
+import { MOUNTING, unmountAll } from "./mounts.ts";
 import { decode, encode, REQUEST_BYTES } from "./protocol.ts";
 
 /** The kernel gave up on a request, or there is none although it seemed so. */
@@ -37,8 +38,7 @@ interface Disk {
 /** Mounts a disk, and serves it as long as it is mounted. */
 async function serve(directory: string, disk: Disk): Promise<void> {
   const device = fs.openSync("/dev/fuse", "r+");
-  const options = `fd=3,rootmode=40755,user_id=0,group_id=0,allow_other,default_permissions`;
-  const mounting = spawn("mount", ["-i", "-n", "-t", "fuse", "-o", options, "faultline", directory], {
+  const mounting = spawn("mount", [...MOUNTING, directory], {
     stdio: ["ignore", "ignore", "pipe", device],
   });
   const complaint = await text(mounting.stderr as NonNullable<typeof mounting.stderr>);

@@ -4,7 +4,7 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket } from "node:net";
-import { lacksCapabilities, lacksCommands } from "../installation.ts";
+import { hasCapabilities, lacksCommands } from "../installation.ts";
 import { directoryOf, environmentOf } from "../real/host/mark.ts";
 
 const SHM = "/dev/shm";
@@ -14,7 +14,7 @@ const SHM = "/dev/shm";
  * undefined where the tester may not. Mounts that the nodes need have to be there. `hosts` becomes the node's /etc/hosts.
  */
 export async function ipcNamespace(mark: string, hosts?: string): Promise<readonly string[] | undefined> {
-  if ((lacksCapabilities() ?? lacksCommands("unshare", "nsenter", "mount")) !== undefined) return undefined;
+  if (!hasCapabilities() || lacksCommands("unshare", "nsenter", "mount") !== undefined) return undefined;
   const hidden = [directoryOf(mark), process.cwd()].some((path) => `${path}/`.startsWith(`${SHM}/`));
   const mount = hidden ? "true" : `mount -n -t tmpfs -o mode=1777 shm ${SHM}`;
   const names = hosts === undefined ? "true" : 'mount -n --bind "$0" /etc/hosts';

@@ -9,9 +9,12 @@
 import fs from "node:fs";
 import { networkInterfaces } from "node:os";
 import type { NodeId } from "../../core/history/op.ts";
-import { lacksCapabilities, lacksCommands } from "../installation.ts";
+import { hasCapabilities } from "../installation.ts";
+import { lacksFeature } from "../privileges.ts";
 import { signal } from "../proc.ts";
 import { reapAbandoned } from "../real/host/reap.ts";
+import { Firewall } from "../real/network/firewall.ts";
+import { quoted } from "../shell.ts";
 import { Bridge, ip, run, SWITCH } from "./bridge.ts";
 
 /** Networks of runs: 10.213.0.0/24 up to 10.213.255.0/24. */
@@ -23,15 +26,21 @@ const SPACE = "faultline-";
 /** Whose interface or namespace it is. */
 const OWN = /^(?:fl-|faultline-)([0-9a-f]{12})(?:-|$)/;
 
-/** The advice for a user without root: a user namespace makes that user root within it. */
-const AS_ROOT =
-  "run it with sudo, or unshare -Urnm --map-root-user sh -c 'mount -t tmpfs run /run && ip link set lo up && npx faultline …'";
-
 /** Why this machine has no namespaces to offer; undefined if it has. */
 export function lacksNamespaces(): string | undefined {
-  if (process.platform !== "linux") return "network namespaces are a feature of Linux";
-  if (process.getuid?.() !== 0) return `network namespaces need root: ${AS_ROOT}`;
-  return lacksCapabilities() ?? lacksCommands("ip", "ss", "nft", "nsenter");
+  return lacksFeature({
+    name: "network namespaces",
+    programs: ["ip", "ss", "nft"],
+    namespaces: ["net", "mount"],
+    commands: [
+      // Namespaces get their names there. A trial must leave none.
+      `if ! [ -w ${fs.existsSync("/run/netns") ? "/run/netns" : "/run"} ]; then echo /run/netns is read-only >&2; false; fi`,
+      "ip link add bridge type bridge",
+      "ip link add near type veth peer name far",
+      quoted(["nft", new Firewall("faultline").empty()]),
+    ],
+    modules: "bridge veth nf_tables",
+  });
 }
 
 export class Namespaces extends Bridge {
@@ -98,7 +107,7 @@ export class Namespaces extends Bridge {
 
 /** Ends what still runs in the namespaces of the run with this mark, and removes them and its interface. */
 export async function removeNamespaces(mark: string): Promise<void> {
-  if (lacksNamespaces() !== undefined) return;
+  if (!hasCapabilities()) return;
   const names = namespaces().filter((each) => each.startsWith(`${SPACE}${mark}-`));
   for (const name of names) {
     const pids = await run(["ip", "netns", "pids", name]).catch(() => "");

@@ -1,8 +1,10 @@
 /** Finds the programs that a node's commands name, and says what is wrong before anything runs. */
+
 import fs from "node:fs";
 import { delimiter, isAbsolute, resolve } from "node:path";
 import { UsageError } from "../../core/usage-error.ts";
 import { allows, isFile } from "../files.ts";
+import { installAdvice } from "../installation.ts";
 import { directoryAdvice } from "../services/boot.ts";
 import type { Launch } from "../services/launch.ts";
 import { userOf } from "./user.ts";
@@ -37,7 +39,7 @@ export function checkLaunch(
 
 function complaint(program: string, install: string | undefined): string {
   if (/\s/.test(program)) return "is not a program: a command is a list of words, and no shell reads it";
-  if (install !== undefined && !fs.existsSync(program)) return `is not installed; run ${install}`;
+  if (install !== undefined && !fs.existsSync(program)) return `is not installed; ${installAdvice(install)}`;
   if (!program.includes("/")) return "is not on the PATH: install it, or give its full path";
   if (fs.existsSync(program)) return "is not executable: chmod +x it, or name its interpreter first";
   return "does not exist: install it, or correct the path";

@@ -2,7 +2,7 @@
 import fs from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { mountsIn } from "../fuse/mounts.ts";
-import { lacksCapabilities, lacksCommands } from "../installation.ts";
+import { hasCapabilities, lacksCommands } from "../installation.ts";
 import { isCopiedBeside, type ProjectEntry, projectEntries, someOf } from "../real/project/copy.ts";
 import type { Launch } from "../services/launch.ts";
 import type { Project } from "../services/start/project.ts";
@@ -45,7 +45,7 @@ export interface ViewOptions {
 export class ProjectViews {
   readonly #options: ViewOptions;
   readonly #project: Project;
-  readonly #isAdmin = lacksCapabilities() === undefined;
+  readonly #isAdmin = hasCapabilities();
   #copy: Copy | undefined;
 
   constructor(project: Project, options: ViewOptions) {

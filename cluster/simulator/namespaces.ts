@@ -1,5 +1,6 @@
 /** Whether this machine allows the sandboxes in which real programs are simulated. */
 import { existsSync } from "node:fs";
+import { isInContainer } from "../privileges.ts";
 
 /** Why a kind of sandbox cannot run, with the remedy; undefined if it can. */
 type Lack = () => string | undefined;
@@ -18,7 +19,7 @@ export function probedOnce(probe: Lack): Lack {
 
 /** The command that allows user namespaces here. `settings` are further ones for sysctl. */
 export function allowingNamespaces(...settings: string[]): string {
-  if (["/.dockerenv", "/run/.containerenv"].some(existsSync)) return "docker run --privileged";
+  if (isInContainer()) return "docker run --privileged";
   return existsSync("/proc/sys/kernel/apparmor_restrict_unprivileged_userns")
     ? "sysctl kernel.apparmor_restrict_unprivileged_userns=0"
     : ["sysctl user.max_user_namespaces=15000", ...settings].join(" ");

@@ -1,7 +1,8 @@
 /** Which version of etcd a binary or an image is, and which versions go together. */
+
 import { spawnSync } from "node:child_process";
 import fs from "node:fs";
-import { onPath } from "../../cluster/installation.ts";
+import { installAdvice, onPath } from "../../cluster/installation.ts";
 import type { Versions } from "../../cluster/services/program.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { runningVersion } from "./admin.ts";
@@ -25,7 +26,7 @@ function askVersion(binary: string): string {
   const { error, stdout } = spawnSync(binary, ["--version"], { encoding: "utf8", timeout: LIMIT_MS });
   if (error !== undefined)
     throw new UsageError(
-      `etcd.binary: ${binary} cannot be run (${(error as NodeJS.ErrnoException).code}); install it (apt-get install etcd-server), or give the path of an etcd binary`,
+      `etcd.binary: ${binary} cannot be run (${(error as NodeJS.ErrnoException).code}); ${installAdvice("apt-get install etcd-server")}, or give the path of an etcd binary`,
     );
   return versionIn(stdout, `etcd.binary: ${binary}`);
 }

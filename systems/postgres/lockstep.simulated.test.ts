@@ -316,7 +316,7 @@ describe("the template", () => {
   it.each([
     [{ schema: "select 1;\ncreate tabel t ()" }, /schema failed:\n.*:2: ERROR: +syntax error/],
     [{ migrate: "echo no luck; exit 3" }, /exit code 3\)\n +no luck/],
-    [{ bin: "/nowhere" }, /\/nowhere\/postgres is missing; apt-get install postgresql$/],
+    [{ bin: "/nowhere" }, /\/nowhere\/postgres is missing; run apt-get install postgresql$/],
   ])("is not built of %o", async (options, message) => {
     await simulate(postgres(), async () => {});
     const cached = (): string[] =>

@@ -1,9 +1,10 @@
 /** What there is to know of a daemon before it is asked for anything. */
+
 import fs from "node:fs";
 import os from "node:os";
 import type Docker from "dockerode";
 import { UsageError } from "../../../core/usage-error.ts";
-import { onPath } from "../../installation.ts";
+import { installAdvice, onPath } from "../../installation.ts";
 import { within } from "../../within.ts";
 import { endpoint } from "./endpoint.ts";
 import { connect, reasonOf } from "./engine.ts";
@@ -73,5 +74,7 @@ function remedy(code: string | undefined, host: string): string {
   if (process.platform !== "linux") return podman ? "podman machine start" : "start Docker Desktop";
   if (podman) return `systemctl ${process.getuid?.() === 0 ? "" : "--user "}start podman.socket`;
   if (code === "EACCES") return "sudo usermod -aG docker $USER, and log in again";
-  return onPath("dockerd") === undefined ? "apt-get install docker.io" : "systemctl start docker";
+  return onPath("dockerd") === undefined
+    ? installAdvice("apt-get install docker.io")
+    : "systemctl start docker";
 }

@@ -2,11 +2,12 @@
  * Packet faults beyond loss, with only the kernel's own means: packets of faulty links leave the bridge through a
  * tunnel that ends at a process (`relay.ts`), and return through it when they are due.
  */
-import { spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { Duplex } from "node:stream";
 import type { LinkFault } from "../../../core/cluster.ts";
-import { lacksCapabilities, lacksCommands, program } from "../../installation.ts";
+import { program } from "../../installation.ts";
+import { lacksFeature } from "../../privileges.ts";
 import { MARK } from "../host/mark.ts";
 import type { AddressPairs } from "./firewall.ts";
 import type { Detour } from "./firewall-links.ts";
@@ -49,17 +50,15 @@ export const DETOUR_TRIAL = [
   `nft '${chain("netdev attempt", "attempt", ["attempt"])}'`,
 ];
 
-/** Why packets cannot take a detour on this machine; undefined if they can. Tried in a namespace that is thrown away. */
+/** Why packets cannot take a detour on this machine; undefined if they can. */
 export function lacksDetour(): string | undefined {
-  if (process.getuid?.() !== 0) return "packet faults need root: run it with sudo";
-  const missing = lacksCapabilities() ?? lacksCommands("ip", "bridge", "nft", "nsenter", "unshare");
-  if (missing !== undefined) return missing;
-  const { status } = spawnSync("unshare", ["--net", "sh", "-c", DETOUR_TRIAL.join(" && ")], {
-    stdio: "ignore",
+  return lacksFeature({
+    name: "packet faults",
+    programs: ["ip", "bridge", "nft"],
+    namespaces: ["net"],
+    commands: DETOUR_TRIAL,
+    modules: "vxlan nft_fwd_netdev",
   });
-  return status === 0
-    ? undefined
-    : "this kernel has no VXLAN, or nftables without fwd: modprobe vxlan nft_fwd_netdev";
 }
 
 /** Frames of certain pairs of addresses are handed to the tunnel before the bridge sees them. */

@@ -5,6 +5,7 @@ import { readAssertions, sdkEnvironment } from "../../../core/assertions/antithe
 import type { Nanos } from "../../../core/history/op.ts";
 import { hostNames } from "../../../core/services.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { installAdvice } from "../../installation.ts";
 import type { RealSystem } from "../../services/program.ts";
 import type { Project } from "../../services/start/project.ts";
 import { SimulatedDisk } from "../files/disk.ts";
@@ -193,7 +194,7 @@ export function run(
     );
     if (typeof process === "string")
       throw new UsageError(
-        `${kernel.runtime.node} cannot run ${process}; ${install ? `run ${install}` : "install it, or correct the command"}`,
+        `${kernel.runtime.node} cannot run ${process}; ${install ? installAdvice(install) : "install it, or correct the command"}`,
       );
     process.onEnd = (status) => ended(endOf(status));
     started = process;

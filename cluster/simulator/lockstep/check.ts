@@ -1,10 +1,11 @@
 /** Whether a server can run in lock-step on this machine. */
+
 import { resolve } from "node:path";
 import type { Ability } from "../../../core/cluster.ts";
 import type { Plan } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { allows, headOf } from "../../files.ts";
-import { onPath } from "../../installation.ts";
+import { installAdvice, onPath } from "../../installation.ts";
 import type { LockstepSystem, Server } from "./definition.ts";
 import { lacksSandbox } from "./sandbox.ts";
 
@@ -39,7 +40,7 @@ export function checkLockstep(
   const head = file !== undefined && allows(file, "X_OK") ? headOf(file, HEAD_BYTES) : undefined;
   if (file === undefined || head === undefined)
     throw new UsageError(
-      `${name} cannot be simulated: the program ${server.program} is missing; ${install ?? "install it"}`,
+      `${name} cannot be simulated: the program ${server.program} is missing; ${install ? installAdvice(install) : "install it"}`,
     );
   if (!head.includes("ld-linux-x86-64"))
     throw new UsageError(

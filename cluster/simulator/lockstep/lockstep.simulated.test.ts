@@ -86,7 +86,7 @@ it("leaves no process and no file when it is killed", async () => {
 
 it.each([
   ["--system postgres --faults power --set linuxPrograms=[]", /no simulated disk/],
-  ["--system redis --set redis.binary=no-such-server", /no-such-server is missing; apt-get install/],
+  ["--system redis --set redis.binary=no-such-server", /no-such-server is missing; run apt-get install/],
 ])("refuses %s before the run", async (flags, message) => {
   const { status, stderr } = await start(`run --place simulated ${flags}`).ended;
   expect([status, stderr.trim().split("\n")]).toEqual([254, [expect.stringMatching(message)]]);

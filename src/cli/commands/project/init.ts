@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { stdout } from "node:process";
 import { Argument, Command, Option } from "commander";
 import pc from "picocolors";
+import { installAdvice } from "../../../../cluster/installation.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import type { Application } from "../../../project/application/definition.ts";
 import { installCommand } from "../../../project/dependencies.ts";
@@ -37,7 +38,7 @@ const nextWithCluster = (system: ClusterSystem): string => `
 
 ${
   system === "etcd"
-    ? "etcd must be installed (apt-get install etcd-server). Other commands test it with --system etcd."
+    ? `etcd must be installed (${installAdvice("apt-get install etcd-server")}). Other commands test it with --system etcd.`
     : "Then put your own workloads, faults and settings into suite.yaml and tuning.yaml."
 }
 `;
