@@ -4,7 +4,7 @@ import type { Ability } from "../core/cluster.ts";
 import type { Plan, PlanInput } from "../core/plan.ts";
 import type { RunResult } from "../core/result.ts";
 import { run } from "../core/runner/run.ts";
-import { assemble, faultsFor, resolveNames } from "../src/run/assemble.ts";
+import { assemble, resolveNames } from "../src/run/assemble.ts";
 import { resolvePlan } from "../systems/plan.ts";
 import { swarm } from "../systems/raftkv/search.ts";
 import { faults } from "./index.ts";
@@ -130,7 +130,7 @@ it("a swarm draws every fault that the simulator has, but those that it excepts 
   const plans = Array.from({ length: 150 }, (_, seed) =>
     resolvePlan({ swarm: true, seed, workload: "lease" }),
   );
-  const { can } = faultsFor(resolveNames(resolvePlan({})));
+  const { can } = resolveNames(resolvePlan({})).faultTable();
   expect([...beyond]).toEqual(["lying-sync", "truncate", "disk-loss"]);
   expect(new Set(plans.flatMap((plan) => plan.faults))).toEqual(
     new Set(can.filter((name) => !beyond.has(name) && !swarm.allFaultsExcept.includes(name))),

@@ -3,7 +3,7 @@ import type { PlanInput } from "../core/plan.ts";
 import { UsageError } from "../core/usage-error.ts";
 import { faults } from "../nemesis/index.ts";
 import { parsePlan } from "../systems/plan.ts";
-import { assemble, faultsFor, resolveNames } from "./run/assemble.ts";
+import { assemble, resolveNames } from "./run/assemble.ts";
 
 describe("a plan that cannot be run", () => {
   it.each<[PlanInput, RegExp]>([
@@ -25,7 +25,7 @@ describe("what can be injected", () => {
   afterEach(() => vi.unstubAllEnvs());
 
   it("is everything in the simulator but what only real stores or services need", () => {
-    const { can, cannot } = faultsFor(resolveNames(parsePlan({})));
+    const { can, cannot } = resolveNames(parsePlan({})).faultTable();
     const names = faults.map(({ name }) => name);
     const ofServices = faults.filter(({ needs }) => needs.includes("traffic")).map(({ name }) => name);
     const real = [
@@ -49,17 +49,17 @@ describe("what can be injected", () => {
 
   it("and what cannot make up all faults of real members, with what would help", () => {
     vi.stubEnv("PATH", "/nowhere");
-    const { can, cannot } = faultsFor(resolveNames(parsePlan({ place: "processes" })));
+    const { can, cannot } = resolveNames(parsePlan({ place: "processes" })).faultTable();
     expect(can).toContain("kill");
     expect([...can, ...[...cannot.values()].flat()].sort()).toEqual(faults.map(({ name }) => name).sort());
     expect(cannot.get("")).toContain("snapshot");
     const helped = [...cannot].find(([, names]) => names.includes("delay"));
-    expect(helped?.[0]).toMatch(/run it with sudo|apt-get install|--privileged/);
+    expect(helped?.[0]).toMatch(/(need root|need privileges|is missing): \w/);
   });
 
   it("is nothing where there is no Docker daemon, which the message says how to start", () => {
     vi.stubEnv("DOCKER_HOST", "unix:///nowhere/docker.sock");
-    const attempt = () => faultsFor(resolveNames(parsePlan({ place: "docker" })));
+    const attempt = () => resolveNames(parsePlan({ place: "docker" })).faultTable();
     expect(attempt).toThrow(UsageError);
     expect(attempt).toThrow(
       /^backend docker: no Docker daemon responds at unix:\/\/\/nowhere\/docker\.sock \(.*\): /,

@@ -8,6 +8,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { spaceOf } from "../../src/campaign/hunt/space.ts";
 import { builtins } from "../../src/registry.ts";
 import { assemble } from "../../src/run/assemble.ts";
+import { FaultTable } from "../../src/run/fault-table.ts";
 import { requireFaults } from "../../src/run/guards.ts";
 import { resolve } from "../../src/run/resolve.ts";
 
@@ -127,7 +128,7 @@ it.each<[PlanInput, RegExp]>([
 it("a backend that cannot delay refuses regions", () => {
   const { plan, place } = assemble(resolve({ regions }));
   const plain = { ...place, name: "plain", abilities: () => new Set([]), lacks: () => "run it with sudo" };
-  expect(() => requireFaults([], plan, plain, [])).toThrow(
+  expect(() => requireFaults([], plan, new FaultTable(plan, plain, []))).toThrow(
     "regions: backend plain cannot delay packets here; run it with sudo",
   );
 });

@@ -14,7 +14,7 @@ import { inNamespace } from "../../workloads/namespace.ts";
 import { spaceOf } from "../campaign/hunt/space.ts";
 import { projectOf } from "../project/config.ts";
 import { builtins, systemOf, workloadsFor } from "../registry.ts";
-import { assemble, faultsFor, resolveNames } from "../run/assemble.ts";
+import { assemble, resolveNames } from "../run/assemble.ts";
 import { resolve } from "../run/resolve.ts";
 import { runInMemory } from "../run/stored-run.ts";
 import { LINK_FAULTS } from "./allowed.ts";
@@ -104,7 +104,7 @@ describe("what may run", () => {
     [{ mine: "m", "heal-mine": "h" }, ["mine"]],
   ])("with the commands %j, the link faults and %j", (commands, expected) => {
     const { plan, project } = onEtcd({}, commands);
-    expect(faultsFor(resolveNames(plan, project)).can.toSorted()).toEqual(
+    expect(resolveNames(plan, project).faultTable().can.toSorted()).toEqual(
       [...LINK_FAULTS, ...expected].sort(),
     );
     expect(plan).toMatchObject({ nodes: 3, faults: expected.slice(0, 1) });

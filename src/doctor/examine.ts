@@ -21,7 +21,7 @@ import type { SshOptions } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { versionOf } from "../../systems/etcd/versions.ts";
 import type { Project } from "../project/config.ts";
-import { faultsFor, type Resolved } from "../run/assemble.ts";
+import type { Resolved } from "../run/assemble.ts";
 import { resolveAll } from "../run/resolve.ts";
 
 /** What the machine has of something, or why it lacks it and what would help. */
@@ -93,7 +93,7 @@ export async function examineCluster(options: SshOptions): Promise<{
 export function supportOf(backend: string, system: string, project: Project): Support {
   try {
     const resolved = resolveAll({ place: backend, system, faults: [] }, project);
-    const { can, cannot } = faultsFor(resolved);
+    const { can, cannot } = resolved.faultTable();
     checkPrograms(resolved);
     const unavailable = [...cannot].map(([reason, faults]) => ({ reason, faults }));
     return { backend, system, faults: can, unavailable };

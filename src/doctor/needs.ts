@@ -9,8 +9,8 @@ import type { Project } from "../project/config.ts";
 import { installCommand } from "../project/dependencies.ts";
 import { isFile } from "../project/load.ts";
 import { builtins, lookUp } from "../registry.ts";
-import { faultsFor, testOf } from "../run/assemble.ts";
-import { NO_REGIONS } from "../run/region-guards.ts";
+import { testOf } from "../run/assemble.ts";
+import { NO_REGIONS } from "../run/fault-table.ts";
 import { defaultPlace, resolveAll } from "../run/resolve.ts";
 import { attempt, checkPrograms, type Finding, supportOf } from "./examine.ts";
 
@@ -66,7 +66,7 @@ function readiness(system: SystemDefinition, project: Project): Finding {
     const resolved = resolveAll({ system: system.name, place }, project);
     const { plan } = testOf(resolved);
     checkPrograms(resolved);
-    return `with ${faultsFor(resolved).can.length} faults (${plan.place})`;
+    return `with ${resolved.faultTable().can.length} faults (${plan.place})`;
   });
 }
 

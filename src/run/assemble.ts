@@ -12,7 +12,6 @@ import { entryOf, type Service, servicesOf } from "../../cluster/services/servic
 import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import { isFaultlessRace } from "../../core/case.ts";
 import type { Checker } from "../../core/checker.ts";
-import type { Fault } from "../../core/fault.ts";
 import type { Signature } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
 import { concludes, type Plan } from "../../core/plan.ts";
@@ -22,13 +21,11 @@ import type { Test } from "../../core/runner/run.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import type { Omissions } from "../../core/scope.ts";
-import { nodeNames, providedBy } from "../../core/services.ts";
+import { nodeNames } from "../../core/services.ts";
 import { optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Workload, WorkloadFactory } from "../../core/workload.ts";
-import { formForServices } from "../../nemesis/dependency/store.ts";
-import { hostsOf, serviceNamedBy, withinService } from "../../nemesis/dependency/within.ts";
-import { withoutMembers } from "../../nemesis/disk/storage.ts";
+import { withinService } from "../../nemesis/dependency/within.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { retrying } from "../../systems/etcd/retrying.ts";
 import { OWN_CLIENT } from "../../workloads/clients.ts";
@@ -46,16 +43,8 @@ import {
 } from "../registry.ts";
 import { withEndState } from "./end-state.ts";
 import { requireSchedule } from "./fault-schedule.ts";
-import {
-  canInject,
-  formOn,
-  formWith,
-  requireEvents,
-  requireFaults,
-  requireValues,
-  requireVersions,
-} from "./guards.ts";
-import { NO_REGIONS } from "./region-guards.ts";
+import { type FaultRow, FaultTable } from "./fault-table.ts";
+import { requireEvents, requireFaults, requireValues, requireVersions } from "./guards.ts";
 import { remarksOn } from "./remarks.ts";
 import { withRestart } from "./restarted.ts";
 import { withSerialRuns } from "./serial-runs.ts";
@@ -108,9 +97,14 @@ export async function freshTest(resolved: Resolved): Promise<Test<unknown>> {
 export function testOf(resolved: Resolved, project = resolved.registry): Test<unknown> {
   const { plan, registry, system, services, workload: factory } = resolved;
   const place = placeOf(resolved);
-  const faults = faultsOn(place, plan, registry);
+  const named = ({ faults }: Plan) => faults.map((name) => lookUp("fault", name, registry.faults));
+  // Mistakes in the plan are reported before what the machine lacks.
+  const asked = named(plan);
   requireVersions(plan, system);
-  requireFaults(faults, plan, place, registry.faults, services);
+  const table = resolved.faultTable();
+  const rows = asked.map(({ name }) => lookUp("fault", name, table.rows));
+  requireFaults(rows, plan, table);
+  const faults = rows.map(({ form }) => form);
   requireEvents(plan, system, place);
   const ignored = [...requireSchedule(plan), ...requireValues(plan, faults, services)];
   requireBug(plan, system);
@@ -132,43 +126,26 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
     plan.exploredCase === undefined &&
     workload.exploring !== undefined &&
     workload.checkers.length + registry.checkers.length === 0;
-  const placed = place.services?.(plan) ?? services;
-  const partsOf = (own: Plan, forms = faultsOn(place, own, registry)) => ({
+  const partsOf = (own: Plan, chosen: readonly FaultRow[]) => ({
     plan: own,
-    faults: forms.map((fault) => withinService(fault, placed, own.target)),
+    faults: chosen.map(({ form }) => withinService(form, table.services, own.target)),
     checkers: checkersFor(own, registry, unset),
   });
   const test = {
-    ...partsOf(plan, faults),
+    ...partsOf(plan, rows),
     place,
     workload,
-    variant: (other: Plan) => partsOf(other),
+    variant: (other: Plan) =>
+      partsOf(
+        other,
+        named(other).map((fault) => table.rowOf(fault, other)),
+      ),
     remarks: [...remarksOn(system, plan), ...ignored],
     ...(isBlind && { omissions: NO_PROPERTY }),
   };
   const testFor = (other: Plan): Promise<Test<unknown>> => freshTest(resolveNames(other, project));
   const whole = withEndState(withRestart(test), services, project, testFor);
   return withSerialRuns(whole, project, testFor);
-}
-
-/** The plan's faults, each in its form for this backend. Throws UsageError. */
-function faultsOn(place: Place<unknown>, plan: Plan, registry: Registry): Fault[] {
-  return plan.faults.map((name) => {
-    const usual = lookUp("fault", name, registry.faults);
-    const fault = formOn(place, canReplaceNode(usual, plan, place) ? usual : withoutMembers(usual));
-    if (typeof fault === "string")
-      throw new UsageError(`backend ${place.name} refuses fault ${name}: ${fault}`);
-    return plan.services === undefined ? fault : formForServices(fault);
-  });
-}
-
-/** Whether the nodes that the fault may hit have `members`, and are enough to replace one of them. */
-function canReplaceNode(fault: Fault, plan: Plan, place: Place<unknown>): boolean {
-  if (withoutMembers(fault) === fault || !place.abilities(plan).has("members")) return false;
-  const services = plan.services && place.services?.(plan);
-  if (!services || providedBy(services, fault.needs).length === 0) return plan.nodes >= fault.leastNodes;
-  const targeted = serviceNamedBy(plan.target, services);
-  return hostsOf(fault, services).some((host) => host === (targeted ?? host));
 }
 
 /** A plan with what its names stand for. It is made once, after the gate, and passed on. */
@@ -181,6 +158,11 @@ export interface Resolved {
   readonly backend: Registry["backends"][number];
   /** Programs take a hundred times as long as nodes that are written for the simulator. */
   readonly costly: boolean;
+  /**
+   * Which faults can run here. It is computed at the first call, since a stored run can be read where its backend is
+   * missing. Throws UsageError.
+   */
+  faultTable(): FaultTable;
 }
 
 /** Throws UsageError. */
@@ -208,7 +190,8 @@ export function resolveNames(plan: Plan, registry = builtins): Resolved {
     );
   }
   const services = servicesOf(withEntry(system, factory), plan);
-  return {
+  let table: FaultTable | undefined;
+  const resolved: Resolved = {
     plan,
     registry,
     system,
@@ -216,7 +199,12 @@ export function resolveNames(plan: Plan, registry = builtins): Resolved {
     workload: factory,
     backend,
     costly: !simulatedBackend.runs(system),
+    faultTable() {
+      table ??= new FaultTable(plan, placeOf(resolved), registry.faults, services);
+      return table;
+    },
   };
+  return resolved;
 }
 
 /** The system on its backend, with the workload's client, for one run. Throws UsageError. */
@@ -242,37 +230,6 @@ function requireBug({ bug }: Plan, { name, bugs = [] }: SystemDefinition): void 
   if (bugs.length === 0)
     throw new UsageError(`bug ${bug}: system ${name} has no planted bugs; leave --bug out`);
   lookUp("bug", bug, bugs);
-}
-
-/**
- * Returns the faults that can be injected into this plan's cluster, and the others grouped by what the machine lacks
- * for them. The key "" groups those that the backend never supports. Throws UsageError.
- */
-export function faultsFor(resolved: Resolved): {
-  readonly can: readonly string[];
-  /** All faults of the registry, each in its variant for this cluster. */
-  readonly forms: readonly Fault[];
-  readonly cannot: ReadonlyMap<string, readonly string[]>;
-} {
-  const { plan, registry } = resolved;
-  const place = placeOf(resolved);
-  const able = place.abilities(plan);
-  const cannot = new Map<string, string[]>();
-  const forms = registry.faults.map((fault) => formWith(able, fault));
-  for (const fault of forms.filter((each) => !canInject(each, able, place))) {
-    const missing = fault.needs.filter((ability) => !able.has(ability));
-    const reasons = missing.map((ability) =>
-      ability === "regions" ? NO_REGIONS : (place.lacks?.(ability) ?? ""),
-    );
-    // If the backend never has one of the abilities, no remedy for the others helps.
-    const reason = reasons.includes("") ? "" : [...new Set(reasons)].join("; ");
-    cannot.set(reason, [...(cannot.get(reason) ?? []), fault.name]);
-  }
-  return {
-    can: registry.faults.filter((each) => canInject(each, able, place)).map(({ name }) => name),
-    forms,
-    cannot,
-  };
 }
 
 /** The checkers of a stored run: its workload's and the others. Needs neither its backend nor its system's code. Throws UsageError. */

@@ -6,6 +6,7 @@ import { parsePlan } from "../../systems/plan.ts";
 import { builtins, lookUp } from "../registry.ts";
 import { warnIfStale } from "../store/stale-build.ts";
 import { checkersFor } from "./assemble.ts";
+import { FaultTable } from "./fault-table.ts";
 import { requireFaults } from "./guards.ts";
 
 /**
@@ -38,7 +39,12 @@ export async function run<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
     .map((name) => lookUp("fault", name, known))
     .filter((fault) => !test.faults.includes(fault));
   const faults = [...test.faults, ...missing];
-  requireFaults(faults, plan, place, builtins.faults);
+  const table = new FaultTable(plan, place, builtins.faults);
+  requireFaults(
+    faults.map((fault) => table.rowAsGiven(fault)),
+    plan,
+    table,
+  );
   const given = [...test.workload.checkers, ...test.checkers];
   const always = checkersFor(plan, builtins, test.workload).filter(
     ({ name }) => !given.some((checker) => checker.name === name),

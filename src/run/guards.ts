@@ -1,90 +1,38 @@
 /** Validates a plan before anything boots, whether it came from the command line or from code. */
 
 import { simulatedBackend } from "../../cluster/simulator/backend.ts";
-import type { Ability } from "../../core/cluster.ts";
 import { CALL_ACKNOWLEDGED, CALL_BEGUN, type Fault } from "../../core/fault.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { IDLE, type Json, type NodeId } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
 import { CONCLUDE, type Plan, type ScriptedCall, statedFaultCalls, suggestion } from "../../core/plan.ts";
-import { nodesOf, providedBy, type ServiceNodes, servicesFor } from "../../core/services.ts";
+import type { ServiceNodes } from "../../core/services.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { serviceForms } from "../../nemesis/dependency/store.ts";
-import { hostsOf, serviceNamedBy } from "../../nemesis/dependency/within.ts";
-import { formsWithoutMembers, withoutMembers } from "../../nemesis/disk/storage.ts";
+import { formsWithoutMembers } from "../../nemesis/disk/storage.ts";
 import { faults as builtins } from "../../nemesis/index.ts";
 import { parseGrudge, partitionShapes } from "../../nemesis/network/partition.ts";
 import { serviceTargets, targets } from "../../nemesis/targets.ts";
 import { requireValue } from "../../nemesis/values.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { lookUp } from "../registry.ts";
+import type { FaultRow, FaultTable } from "./fault-table.ts";
 import { requireRegions } from "./region-guards.ts";
 
-/** The variant of a fault that this backend runs, or the reason why it refuses the fault. */
-export function formOn(place: Place<unknown>, fault: Fault): Fault | string {
-  return place.adapt?.(fault) ?? fault;
-}
-
-/** The variant of a fault for a cluster with these abilities: only one with `members` can replace a damaged node. */
-export function formWith(able: ReadonlySet<Ability>, fault: Fault): Fault {
-  return able.has("members") ? fault : withoutMembers(fault);
-}
-
-export function canInject(fault: Fault, able: ReadonlySet<Ability>, place: Place<unknown>): boolean {
-  const form = formOn(place, formWith(able, fault));
-  return (
-    typeof form !== "string" && form.needs.every((ability) => able.has(ability)) && hears(form, place.events)
-  );
-}
-
-function hears({ awaits }: Fault, events: readonly string[] | undefined): boolean {
-  return awaits === undefined || events === undefined || awaits.some((event) => events.includes(event));
-}
-
-/** Throws UsageError unless the backend can inject `chosen` as the plan says. The error suggests faults from `known`. */
-export function requireFaults(
-  chosen: readonly Fault[],
-  plan: Plan,
-  place: Place<unknown>,
-  known: readonly Fault[],
-  all: readonly ServiceNodes[] = [{ name: plan.system, nodes: nodesOf(plan), dependsOn: [] }],
-): void {
-  const able = place.abilities(plan);
-  const nodes = all.flatMap((service) => service.nodes);
-  const services = plan.services === undefined ? [] : (place.services?.(plan) ?? all);
-  requireRegions(plan, place, able, nodes);
-  for (const [i, fault] of chosen.entries()) {
-    const { name, needs, leastNodes } = fault;
+/** Throws UsageError unless the `chosen` faults can be injected as the plan says. */
+export function requireFaults(chosen: readonly FaultRow[], plan: Plan, table: FaultTable): void {
+  const { namedServices: services, refusalOfRegions } = table;
+  const nodes = table.services.flatMap((service) => service.nodes);
+  if (refusalOfRegions !== undefined) throw new UsageError(refusalOfRegions);
+  requireRegions(plan, nodes);
+  for (const [i, { name, refusal }] of chosen.entries()) {
     if (chosen.findIndex((other) => other.name === name) !== i)
       throw new UsageError(`fault ${name} is named twice`);
-    if (needs.includes("regions") && plan.regions === undefined)
-      throw new UsageError(
-        `fault ${name} needs regions, and the plan has none; add --set regions.nodes=us,eu,ap --set regions.roundTripMs=100 (see docs/guides/regions.md)`,
-      );
-    if (!hears(fault, place.events))
-      throw new UsageError(
-        `fault ${name} waits for ${fault.awaits?.join(" or ")}, which system ${plan.system} does not report on backend ${place.name}; give a pattern for it in logs.events, or use call-hunt or ack-hunt, which need none`,
-      );
-    if (!canInject(fault, able, place)) {
-      const missing = needs.filter((ability) => !able.has(ability));
-      const others = known.filter((other) => canInject(other, able, place)).map((other) => other.name);
-      const reasons = missing.flatMap((ability) => place.lacks?.(ability) ?? []);
-      const why = reasons.length > 0 ? ` (${reasons.join("; ")})` : "";
-      throw new UsageError(
-        `fault ${name} needs ${missing.join(" and ")}, which backend ${place.name} does not have for ${plan.system}${why}; available faults: ${others.join(", ")}`,
-      );
-    }
-    if (providedBy(services, needs).length > 0) {
-      requireHosts(fault, plan, services);
-      continue;
-    }
-    if (plan.nodes < leastNodes)
-      throw new UsageError(`fault ${name} needs at least ${leastNodes} nodes, the plan has ${plan.nodes}`);
-    requireVictims(fault, plan, services);
+    if (refusal !== undefined) throw new UsageError(refusal);
   }
   requireTarget(plan, nodes, services);
   for (const { fault, target } of plan.faultSchedule ?? []) {
-    lookUp("fault", fault, known);
+    lookUp("fault", fault, table.rows);
     requireTarget({ ...plan, target }, nodes, services);
   }
   if (plan.script !== undefined)
@@ -115,33 +63,6 @@ export function requireVersions(plan: Plan, system: SystemDefinition): void {
     );
   if (plan.upgrade === undefined && plan.faults.includes("upgrade") && !isModel)
     throw new UsageError("fault upgrade needs the new version: add --upgrade-to BINARY, or an image");
-}
-
-/** Throws UsageError if the fault could hit a service into which it cannot be injected. */
-function requireVictims({ name, needs }: Fault, { target }: Plan, services: readonly ServiceNodes[]): void {
-  const able = servicesFor(needs, services) ?? [];
-  const [named = ""] = target?.split(":") ?? [];
-  const isGeneral = (targets as readonly string[]).includes(named);
-  const victim = services
-    .filter((service) => !able.includes(service))
-    .find((service) => able.length === 0 || isGeneral || [service.name, ...service.nodes].includes(named));
-  if (victim === undefined) return;
-  const [why] = needs.flatMap((ability) => victim.lacks?.[ability] ?? []);
-  throw new UsageError(`fault ${name} cannot hit service ${victim.name}: ${why}`);
-}
-
-/** Throws UsageError unless a fault that stays within a service has one, which is the plan's target if that names any. */
-function requireHosts(fault: Fault, plan: Plan, services: readonly ServiceNodes[]): void {
-  const { name, needs, leastNodes } = fault;
-  const targeted = serviceNamedBy(plan.target, services);
-  if (hostsOf(fault, services).some((host) => host === (targeted ?? host))) return;
-  const [own] = providedBy(services, needs) as [Ability];
-  const nearest = targeted ?? (services.find(({ abilities }) => abilities?.includes(own)) as ServiceNodes);
-  const [lack] = needs.flatMap((ability) => nearest.lacks?.[ability] ?? []);
-  const why = servicesFor(needs, services)?.includes(nearest)
-    ? `it needs at least ${leastNodes} replicas; add --set ${nearest.name}.replicas=${leastNodes}`
-    : `it lacks the ability ${own}`;
-  throw new UsageError(`fault ${name} cannot hit service ${nearest.name}: ${lack ?? why}`);
 }
 
 function requireTarget(

@@ -1,7 +1,5 @@
 /** Validates a plan with regions before anything boots. */
-import type { Ability } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
-import type { Place } from "../../core/place.ts";
 import type { Plan } from "../../core/plan.ts";
 import { CLIENTS, leastNodes, regionNames, regionsOf } from "../../core/regions.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
@@ -9,22 +7,10 @@ import { UsageError } from "../../core/usage-error.ts";
 import { partitionShapes } from "../../nemesis/network/partition.ts";
 import { targets } from "../../nemesis/targets.ts";
 
-/** Why the faults of regions cannot be injected into any other plan. */
-export const NO_REGIONS = "only in plans with regions";
-
-/** Throws UsageError. `able` holds the backend's abilities for this plan. */
-export function requireRegions(
-  plan: Plan,
-  place: Place<unknown>,
-  able: ReadonlySet<Ability>,
-  nodes: readonly NodeId[],
-): void {
+/** Throws UsageError. */
+export function requireRegions(plan: Plan, nodes: readonly NodeId[]): void {
   const regions = regionsOf(plan, nodes);
   if (plan.regions === undefined || regions === undefined) return;
-  if (!able.has("regions")) {
-    const why = place.lacks?.("packets") ?? "leave regions out, or use --place simulated";
-    throw new UsageError(`regions: backend ${place.name} cannot delay packets here; ${why}`);
-  }
   const least = leastNodes(plan);
   if (plan.nodes < least)
     throw new UsageError(

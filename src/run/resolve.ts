@@ -18,7 +18,7 @@ import {
   workloadOf,
   workloadsFor,
 } from "../registry.ts";
-import { faultsFor, type Resolved, resolveNames, testOf } from "./assemble.ts";
+import { type Resolved, resolveNames, testOf } from "./assemble.ts";
 import { withScheduledFaults } from "./fault-schedule.ts";
 import { withSupervised } from "./supervised.ts";
 
@@ -51,7 +51,7 @@ function withDefaultsOf(system: SystemDefinition, stated: PlanInput, registry: R
   if (asked.swarm === true && declared !== undefined) return { ...asked, faults: input.faults };
   if (asked.faults !== undefined || asked.swarm === true) return asked;
   const plan = parsePlan({ ...asked, faults: [] });
-  const { can } = faultsFor(resolveNames(plan, registry));
+  const { can } = resolveNames(plan, registry).faultTable();
   const fitting = registry.faults.filter(
     ({ name, leastNodes }) => can.includes(name) && leastNodes <= plan.nodes,
   );
@@ -91,8 +91,8 @@ export function frameOf(stated: PlanInput, registry: Registry): Frame {
 export function resolve(input: PlanInput, registry = builtins, drawing: SwarmOptions = {}): Plan {
   const { system, input: asked, plan: framed } = frameOf(input, registry);
   const injectable = (): readonly Fault[] => {
-    const { can, forms } = faultsFor(resolveNames({ ...framed, faults: [] }, registry));
-    return forms.filter(({ name }) => can.includes(name));
+    const { rows } = resolveNames({ ...framed, faults: [] }, registry).faultTable();
+    return rows.flatMap(({ general, lack }) => (lack === undefined ? [general] : []));
   };
   const drawn = framed.swarm && drawSwarm(asked, system, { injectable, ...drawing });
   const plan = drawn ? parsePlan(withSupervised(drawn, system, registry.faults)) : framed;

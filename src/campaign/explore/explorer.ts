@@ -6,7 +6,7 @@ import type { PlanInput } from "../../../core/plan.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Registry } from "../../registry.ts";
-import { faultsFor, testOf } from "../../run/assemble.ts";
+import { testOf } from "../../run/assemble.ts";
 import { log } from "../../run/branching/snapshots.ts";
 import { isOfWorkload, storedCase } from "../../run/gate/stored-plan.ts";
 import { resolveAll } from "../../run/resolve.ts";
@@ -303,7 +303,7 @@ function subjectsOf(space: Space, seed: number, trustsProperties: boolean): Subj
       };
       const resolved = resolveAll(base, registry);
       const { workload } = testOf(resolved);
-      if (workload.operations === undefined || !faultsFor(resolved).can.includes(AT_CALL)) return [];
+      if (workload.operations === undefined || !resolved.faultTable().can.includes(AT_CALL)) return [];
       const hasProperties = workload.checkers.length > 0;
       const compares = workload.exploring !== undefined && !(trustsProperties && hasProperties);
       const properties = [...workload.checkers, ...registry.checkers].map((checker) => checker.name);

@@ -6,7 +6,7 @@ import type { SystemDefinition } from "../../../systems/define.ts";
 import accounts from "../../../workloads/defined/testdata/system.ts";
 import { projectOf } from "../../project/config.ts";
 import { builtins, workloadsFor } from "../../registry.ts";
-import { faultsFor, resolveNames } from "../../run/assemble.ts";
+import { resolveNames } from "../../run/assemble.ts";
 import { resolve } from "../../run/resolve.ts";
 import { Hunter, type Memory } from "./hunter.ts";
 import { Sizer } from "./size.ts";
@@ -58,7 +58,7 @@ describe("the space of the built-in store", () => {
   it("has every workload, and every fault of the simulator that is neither destructive nor excepted", () => {
     const workloads = workloadsFor(space.system).filter(({ swarm }) => swarm?.weight !== 0);
     expect(space.workloads.map(({ name }) => name)).toEqual(workloads.map(({ name }) => name));
-    const { can } = faultsFor(resolveNames(resolve({})));
+    const { can } = resolveNames(resolve({})).faultTable();
     const excepted = space.system.swarm?.allFaultsExcept ?? [];
     expect(space.faults).toEqual(
       builtins.faults.filter(

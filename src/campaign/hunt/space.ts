@@ -24,8 +24,7 @@ import {
   workloadOf,
   workloadsFor,
 } from "../../registry.ts";
-import { faultsFor, placeOf, testOf } from "../../run/assemble.ts";
-import { formOn } from "../../run/guards.ts";
+import { testOf } from "../../run/assemble.ts";
 import { frameOf, resolveAll } from "../../run/resolve.ts";
 import { drawPlan, plainChooser } from "./draw.ts";
 
@@ -182,13 +181,9 @@ function withRunnableWorkloads(space: Space): Space {
 function withFaults(space: Space, named: readonly string[] | undefined): Space {
   const { registry, system, workloads, deterministic } = space;
   const quiet = { ...space.fixed, workload: workloads[0]?.name, faults: [] };
-  const resolved = resolveAll(quiet, registry);
-  const place = placeOf(resolved);
-  const { forms } = faultsFor(resolved);
-  const known = forms.map((fault) => {
-    const form = formOn(place, fault);
-    return typeof form === "string" ? fault : form;
-  });
+  const known = resolveAll(quiet, registry)
+    .faultTable()
+    .rows.map(({ general }) => general);
   if (named !== undefined) {
     const faults = [...new Set(named)].map((name) => lookUp("fault", name, known));
     for (const fault of faults) {
@@ -199,14 +194,14 @@ function withFaults(space: Space, named: readonly string[] | undefined): Space {
   }
   const plain = system.services ? OF_SERVICES : deterministic ? USUAL : parsePlan({}).faults;
   const usual = [...plain, ...REGIONAL, ...AIMED, ...OF_DEPENDENCIES, ...(system.services ? OF_STORES : [])];
-  const survived = survivedFaults(system, forms, usual);
+  const survived = survivedFaults(system, known, usual);
   for (const name of survived) lookUp("fault", name, registry.faults);
   const sample = { ...quiet, nodes: Math.max(...space.nodes) };
-  const { can, cannot } = faultsFor(resolveAll(sample, registry));
+  const { rows } = resolveAll(sample, registry).faultTable();
   const whyNot = (fault: Fault): string | undefined => {
     const { name, destructive } = fault;
-    if (!can.includes(name))
-      return [...cannot].find(([, names]) => names.includes(name))?.[0] || "not available on this backend";
+    const { lack } = lookUp("fault", name, rows);
+    if (lack !== undefined) return lack || "not available on this backend";
     const isDeclared = survived.includes(name);
     if (!isDeclared && destructive === true) return "destructive";
     if (system.swarm?.allFaultsExcept?.includes(name)) return "named in swarm.allFaultsExcept";

@@ -4,7 +4,6 @@ import type { PlanInput } from "../../../core/plan.ts";
 import { type PairRun, pairRuns } from "../../../core/search/pairs.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Registry } from "../../registry.ts";
-import { faultsFor } from "../../run/assemble.ts";
 import { requireRunnable, resolve, resolveAll } from "../../run/resolve.ts";
 
 /** Together these workloads cover single keys, transactions, watches, leases and locks. */
@@ -37,8 +36,9 @@ export function planPairs(
       throw error;
     }
   };
-  const { forms } = faultsFor(resolveAll({ ...input, faults: [], swarm: false }, project));
-  const possible = forms.filter(({ name }) => runnable({ faults: [name] }));
+  const { rows } = resolveAll({ ...input, faults: [], swarm: false }, project).faultTable();
+  // Naming a fault may change the plan, and so its table: a stand-in gives way to the real server, for example.
+  const possible = rows.map(({ general }) => general).filter(({ name }) => runnable({ faults: [name] }));
   const chosen = possible
     .filter(({ name, destructive }) => input.faults?.includes(name) ?? destructive !== true)
     .map((fault) => (possible.some(({ name }) => name === fault.provokedBy) ? fault : { name: fault.name }));
