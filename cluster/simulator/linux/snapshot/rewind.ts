@@ -7,7 +7,8 @@ import { allows } from "../../../files.ts";
 import { probedOnce } from "../../namespaces.ts";
 import { SIG } from "../kernel/abi.ts";
 import { SYS } from "../kernel/numbers.ts";
-import { binary, isBuilt, theHost } from "../supervisor/host.ts";
+import { binary, lacksBinaries } from "../supervisor/binaries.ts";
+import { theHost } from "../supervisor/host.ts";
 import { unpin } from "../supervisor/processor.ts";
 import { LAST_PID } from "./namespaces.ts";
 
@@ -35,8 +36,8 @@ function addon(): Addon {
 
 /** Why this machine cannot save a running simulation, with the remedy; undefined if it can. */
 export const lacksSnapshots: () => string | undefined = probedOnce(() => {
-  if (!isBuilt())
-    return "Faultline was built without a C compiler; install one (apt-get install gcc) and run npm run build";
+  const lack = lacksBinaries();
+  if (lack !== undefined) return lack;
   const error = addon().probe();
   const container = "docker run --privileged";
   if (error < 0)

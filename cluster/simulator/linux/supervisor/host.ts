@@ -1,11 +1,10 @@
 /** The tracer's side: the addon, and the memory that this thread shares with all its sandboxes (see shared.h). */
-import { existsSync, readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { readFileSync } from "node:fs";
 import { getSystemErrorName } from "node:util";
-import { built } from "../../../installation.ts";
 import { PAGE, text } from "../kernel/abi.ts";
 import { MachineError } from "../kernel/machine.ts";
 import { SYS } from "../kernel/numbers.ts";
+import { binary } from "./binaries.ts";
 
 interface Addon {
   /** Makes a system call in this thread. An error is a negative result. */
@@ -63,18 +62,10 @@ export function theHost(): Host {
   return loaded;
 }
 
-export function isBuilt(): boolean {
-  return existsSync(binary("addon.node"));
-}
-
 /** Returns the result of a call that has to succeed. */
 export function must(what: string, result: number): number {
   if (result < 0) throw new MachineError(`${what} failed with ${getSystemErrorName(result)}`);
   return result;
-}
-
-export function binary(name: string): string {
-  return fileURLToPath(new URL(`supervisor/${name}`, built));
 }
 
 function load(): Host {

@@ -9,7 +9,8 @@ import { allowingNamespaces, probedOnce } from "../../namespaces.ts";
 import { E, IN, ints, longAt, longs, O_CLOEXEC, PAGE, SIG, USER } from "../kernel/abi.ts";
 import { GONE, type Held, type Machine, MachineError, type Task } from "../kernel/machine.ts";
 import { SYS } from "../kernel/numbers.ts";
-import { isBuilt, must, SHARED, theHost } from "./host.ts";
+import { lacksBinaries } from "./binaries.ts";
+import { must, SHARED, theHost } from "./host.ts";
 import { unpin } from "./processor.ts";
 import { mountRoot, type Perform, type ProjectView } from "./root.ts";
 import { Tracee } from "./tracee.ts";
@@ -30,8 +31,8 @@ const [SIOCSIFFLAGS, SIOCSIFADDR] = [0x8914, 0x8916];
 export const lacksSupervisor: () => string | undefined = probedOnce(probe);
 
 function probe(): string | undefined {
-  if (!isBuilt())
-    return "Faultline was built without a C compiler; install one (apt-get install gcc) and run npm run build, or use --place processes";
+  const lack = lacksBinaries();
+  if (lack !== undefined) return `${lack}, or use --place processes`;
   try {
     new Sandbox("probe", "127.0.0.2", []).close();
     return undefined;
