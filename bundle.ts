@@ -4,6 +4,7 @@ import { type BuildOptions, build, buildSync, type Plugin } from "esbuild";
 import manifest from "./package.json" with { type: "json" };
 import { pageScript } from "./reports/html/script.ts";
 import { INPUTS, inputsOf, recordInputs } from "./src/store/stale-build.ts";
+import { CARRIED, carryLibraries, writeLicences } from "./tools/libraries.ts";
 import { buildSupervisor } from "./tools/supervisor.ts";
 
 const common = { platform: "node", target: "node20", logLevel: "warning" } satisfies BuildOptions;
@@ -45,9 +46,10 @@ function builtScript(): Plugin {
 /** Node takes longer to find and link a thousand modules than a short run lasts. The entry points share chunks, and so state. */
 async function bundlePackage(): Promise<void> {
   rmSync("dist/bundle", { recursive: true, force: true });
-  const libraries = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
-  await build({
+  const libraries = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies, ...CARRIED });
+  const { metafile } = await build({
     ...bundled,
+    metafile: true,
     plugins: [builtScript()],
     entryPoints: [
       "src/index.ts",
@@ -62,6 +64,7 @@ async function bundlePackage(): Promise<void> {
     outdir: "dist",
     chunkNames: "bundle/[name]-[hash]",
   });
+  writeLicences([metafile, ...(await carryLibraries())]);
   bundleAgent();
   buildSupervisor();
   chmodSync("dist/src/cli/main.js", 0o755);

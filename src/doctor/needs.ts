@@ -6,7 +6,7 @@ import { tryDocker } from "../../cluster/docker/abilities.ts";
 import { NO_UPGRADE } from "../../cluster/services/versions.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import type { Project } from "../project/config.ts";
-import { installCommand } from "../project/dependencies.ts";
+import { packageManager } from "../project/dependencies.ts";
 import { isFile } from "../project/load.ts";
 import { builtins, lookUp } from "../registry.ts";
 import { testOf } from "../run/assemble.ts";
@@ -37,7 +37,10 @@ export async function needsOf(project: Project, named: string | undefined): Prom
   const required = systems.map((system): [string, Finding] => [system.name, readiness(system, project)]);
   const packages = project.configFile === undefined ? [] : missingPackages(dirname(project.configFile));
   if (packages.length > 0)
-    required.unshift(["packages", { lacks: `${few(packages)} not installed; run ${installCommand()}` }]);
+    required.unshift([
+      "packages",
+      { lacks: `${few(packages)} not installed; run ${packageManager()} install` },
+    ]);
 
   const optional = new Map<string, Set<string>>();
   const add = (reason: string, ...gains: readonly string[]): void => {

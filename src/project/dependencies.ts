@@ -40,11 +40,10 @@ function openJson<Value>(path: string, schema: z.ZodType<Value>): JsonFile<Value
   }
 }
 
-/** The command that installs the project here. Unlike `npm ci`, it completes a lock file that is missing or behind. */
-export function installCommand(): string {
-  if (existsSync("pnpm-lock.yaml")) return "corepack pnpm install --no-frozen-lockfile";
-  if (existsSync("yarn.lock")) return "YARN_ENABLE_IMMUTABLE_INSTALLS=false corepack yarn install";
-  return "npm install";
+/** The package manager of the project here. */
+export function packageManager(): "npm" | "pnpm" | "yarn" {
+  if (existsSync("pnpm-lock.yaml") || existsSync("pnpm-workspace.yaml")) return "pnpm";
+  return existsSync("yarn.lock") ? "yarn" : "npm";
 }
 
 /** Whether another machine can install this: a version in a registry of the user's, or a tarball that git keeps. */
@@ -61,7 +60,7 @@ async function pack(files: readonly string[], tarball: string): Promise<void> {
   const archive = tar.pack(PACKAGE, {
     entries: [MANIFEST, ...files.filter((file) => existsSync(join(PACKAGE, file)))],
     ignore: (path) =>
-      /[\\/]node_modules$|^examples.*[\\/]store$|\.tsbuildinfo$|^dist.inputs\.json$/.test(
+      /(?<!^dist)[\\/]node_modules$|^examples.*[\\/]store$|\.tsbuildinfo$|^dist.inputs\.json$/.test(
         path.slice(PACKAGE.length),
       ),
     map: (header) => ({ ...header, name: `package/${header.name}` }),

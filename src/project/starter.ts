@@ -5,7 +5,7 @@ import { built } from "../../cluster/installation.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Application } from "./application/definition.ts";
 import { isSource } from "./application/tree.ts";
-import { declareDependencies, installCommand } from "./dependencies.ts";
+import { declareDependencies, packageManager } from "./dependencies.ts";
 import { findConfig } from "./load.ts";
 
 export const starters = [
@@ -92,10 +92,20 @@ const WORKFLOW = ".github/workflows/faultline.yml";
 
 const PREPARATIONS: { readonly [starter in Starter]?: string } = {
   service: servers([SERVER_PACKAGES.postgres, SERVER_PACKAGES.redis]),
-  go: `${servers([SERVER_PACKAGES.etcd])}      - uses: actions/setup-go@v5
+  go: `${servers([SERVER_PACKAGES.etcd])}      - uses: actions/setup-go@v6
         with: { go-version: stable }
       - run: go build
 `,
+};
+
+/** It provides pnpm and yarn, at the version that the project names. Node has none of its own from 25 on. */
+const COREPACK = "      - run: npm install --global corepack\n";
+
+/** Unlike `npm ci`, these complete a lock file that is missing or behind. */
+const INSTALLATIONS = {
+  npm: "      - run: npm install",
+  pnpm: `${COREPACK}      - run: corepack pnpm install --no-frozen-lockfile`,
+  yarn: `${COREPACK}      - run: YARN_ENABLE_IMMUTABLE_INSTALLS=false corepack yarn install`,
 };
 
 const workflow = (preparation: string, build = "", node = 22): string => `name: faultline
@@ -106,20 +116,20 @@ jobs:
   nightly:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        with: { node-version: ${node} }
-${preparation}      - run: ${installCommand()}
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with: { node-version: ${node}, package-manager-cache: false }
+${preparation}${INSTALLATIONS[packageManager()]}
 ${build}      # Results of earlier nights show when a finding first appeared.
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with: { path: "store/suites\\nstore/findings\\nstore/corpus", key: "suites-\${{ github.run_id }}-\${{ github.run_attempt }}", restore-keys: suites- }
       - run: rm -f store/suites/*/*/trials.jsonl # of earlier nights, only the summaries are needed
       - run: npx faultline suite suite.yaml --budget 1h --seed \${{ github.run_number }}0000
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         if: always()
         with: { path: "store/suites\\nstore/findings\\nstore/corpus", key: "suites-\${{ github.run_id }}-\${{ github.run_attempt }}" }
       # To repeat or accept a finding on your machine, download this artifact into store/.
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with: { name: store, path: store }
 `;

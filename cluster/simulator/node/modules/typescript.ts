@@ -47,7 +47,7 @@ export function transpile(file: string, source: string, dialect: Dialect, format
     tsconfigRaw: JSON.stringify({ compilerOptions }),
     ...(format && { format, define: Object.fromEntries(define) }),
   };
-  const { transformSync, version } = esbuild(file);
+  const { transformSync, version } = load("esbuild") as typeof import("esbuild");
   try {
     return cached(
       ["esbuild", version, JSON.stringify(options), source],
@@ -55,16 +55,10 @@ export function transpile(file: string, source: string, dialect: Dialect, format
     );
   } catch (error) {
     const [first] = (error as Partial<TransformFailure>).errors ?? [];
-    throw first === undefined ? error : new SyntaxError(`${file}:${first.location?.line}: ${first.text}`);
-  }
-}
-
-function esbuild(file: string): typeof import("esbuild") {
-  try {
-    return load("esbuild");
-  } catch {
+    if (first !== undefined) throw new SyntaxError(`${file}:${first.location?.line}: ${first.text}`);
+    if (!String(error).includes("@esbuild/")) throw error;
     throw new UsageError(
-      `${file} is TypeScript, which needs the package esbuild; install it: npm install esbuild`,
+      `${file} is TypeScript, which needs the package esbuild; install it: npm install esbuild@${version}`,
     );
   }
 }

@@ -7,7 +7,7 @@ import pc from "picocolors";
 import { installAdvice } from "../../../../cluster/installation.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import type { Application } from "../../../project/application/definition.ts";
-import { installCommand } from "../../../project/dependencies.ts";
+import { packageManager } from "../../../project/dependencies.ts";
 import {
   type ClusterSystem,
   clusterSystems,
@@ -138,6 +138,6 @@ export function initCommand(): Command {
       if (kind === undefined && typeof starter === "string") stdout.write(NO_APPLICATION);
       for (const path of paths) stdout.write(`${pc.green("wrote")} ${path}\n`);
       if (typeof starter !== "string") stdout.write(guessesOf(starter));
-      stdout.write(`\nNext:\n  ${installCommand()}${nextFor(starter, system)}${commitAdvice()}\n`);
+      stdout.write(`\nNext:\n  ${packageManager()} install${nextFor(starter, system)}${commitAdvice()}\n`);
     });
 }

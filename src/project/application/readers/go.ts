@@ -102,7 +102,7 @@ export function readGo(tree: Tree): Server | string | undefined {
     toolchain: {
       build: `go build -o ${BINARY} ${quote(pathOf(program))}`,
       outputs: [`/${BINARY}`],
-      action: ["actions/setup-go@v5", "{ go-version-file: go.mod }"],
+      action: ["actions/setup-go@v6", "{ go-version-file: go.mod }"],
     },
     notes,
   };

@@ -106,7 +106,7 @@ export function readNode(tree: Tree): Server | undefined {
     extras: () => ({ files: lacking.map((file) => [file, '""']) }),
     defaults: addons.length > 0 ? [["addons", literal(addons)]] : [],
     toolchain: {
-      build: build && shellLine(build[0] === "npm" ? build : ["corepack", ...build]),
+      build: build && shellLine(build),
       node: versionOf(project, tree),
     },
     notes,

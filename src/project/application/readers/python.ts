@@ -196,6 +196,6 @@ function toolchainOf({ files }: Tree, manifests: readonly string[], lacking: str
   return {
     build: byTool ?? byPip,
     outputs: [".venv/"],
-    action: ["actions/setup-python@v5", `{ ${version} }`],
+    action: ["actions/setup-python@v6", `{ ${version} }`],
   };
 }
