@@ -26,6 +26,7 @@ import { nameOf } from "./daemon/labels.ts";
 import { removeAbandoned } from "./daemon/removal.ts";
 import type { Daemon } from "./daemon/survey.ts";
 import type { ContainerSystem } from "./definition.ts";
+import { foreignProgram } from "./images/executables.ts";
 import { helperImage } from "./images/helper-image.ts";
 import { built, type Inspected, present } from "./images/obtain.ts";
 import { askVersion } from "./images/version.ts";
@@ -72,6 +73,7 @@ export class DockerMachines implements Machines {
     const helper = await helperImage(docker, plan.docker.baseImage);
     this.#images = await imagesOf(docker, [...services, ...(layout.upgraded ?? [])], helper);
     this.#versions = await versionsOf(docker, resources.mark, this.#images);
+    this.#requireRunnable((await docker.version()).Arch);
     // A version that the program refuses must not show only when its node is down already.
     for (const { name } of layout.upgraded ?? []) this.#launch({ ...sampleSpec(plan, name), upgraded: true });
     this.disks = await mountDisks(diskSettings(plan, system, needs), nodesOf(plan), resources);
@@ -208,6 +210,33 @@ export class DockerMachines implements Machines {
   #launch(spec: MemberSpec): Launch {
     const { system, plan } = this.#order;
     return launchOf(system, plan, "docker", { ...spec, imageVersion: this.imageVersion(spec) });
+  }
+
+  /** Throws UsageError if a container cannot run a program that it would get. `architecture` is the daemon's. */
+  #requireRunnable(architecture: string): void {
+    const { system, layout, plan } = this.#order;
+    for (const [service, { Architecture, Config }] of this.#images) {
+      const { name, settings } = service;
+      const launch = layout.helpers.includes(service)
+        ? undefined
+        : this.#launch({ ...sampleSpec(plan, name), upgraded: !layout.nodes.includes(service) });
+      const commands = [
+        settings.Entrypoint ?? Config.Entrypoint,
+        launch?.commands[0] ?? settings.Cmd ?? Config.Cmd,
+      ];
+      const folder = launch?.project?.folder;
+      const contents = {
+        copy: folder === undefined ? service.copy : { [folder]: folder },
+        programs: [commands.flatMap((words) => words ?? []), ...(launch?.init ?? [])].flatMap(
+          (words) => words[0] ?? [],
+        ),
+        workdir: settings.WorkingDir ?? folder ?? Config.WorkingDir ?? "/",
+      };
+      const problem = foreignProgram(contents, [Architecture, architecture]);
+      if (problem === undefined) continue;
+      const setting = Object(system.options).shape?.image ? `: --set ${system.name}.image=IMAGE` : "";
+      throw new UsageError(`${problem}; build it for that, or use an image that has it${setting}`);
+    }
   }
 
   #container(docker: Docker, service: Service, image: Inspected): ServiceContainer {

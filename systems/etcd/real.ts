@@ -28,6 +28,10 @@ export function check({ place, bug, faults, workload, workloadOptions }: Plan, o
   if (workload === "lapse") checkLapse(lapseOptions(workloadOptions), options);
   if (faults.includes("restore")) checkBackup(options);
   if (place === "docker" && image !== undefined) return;
+  if (place === "docker" && process.platform !== "linux")
+    throw new UsageError(
+      "containers cannot run an etcd of this machine, which is not Linux; add --set etcd.image=quay.io/coreos/etcd:v3.5.17",
+    );
   if (image !== undefined)
     throw new UsageError(`etcd.image: backend ${place} has no containers; add --place docker`);
   // Hosts have their own binary, whose version shows when they are reached.

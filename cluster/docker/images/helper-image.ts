@@ -4,6 +4,7 @@ import { UsageError } from "../../../core/usage-error.ts";
 import { digestOf } from "../../digest.ts";
 import { pack } from "../daemon/archive.ts";
 import { progress, reasonOf } from "../daemon/engine.ts";
+import { foreignPlatform } from "./executables.ts";
 import { localImage } from "./local.ts";
 import { find, type Inspected, present } from "./obtain.ts";
 
@@ -17,7 +18,8 @@ const INSTALL = [
 /** Makes it if it is not there. Throws UsageError. */
 export async function helperImage(docker: Docker, baseImage: string | undefined): Promise<Inspected> {
   if (baseImage !== undefined) return withTools(docker, baseImage);
-  const local = localImage();
+  const isForeign = foreignPlatform(process.execPath, [(await docker.version()).Arch]) !== undefined;
+  const local = isForeign ? undefined : localImage();
   const made = local && (await find(docker, local.name));
   if (made !== undefined) return made;
   try {
