@@ -13,7 +13,7 @@ export function cacheDirectory(): string {
       const directory = locate();
       fs.mkdirSync(directory, { recursive: true, mode: 0o700 });
       fs.accessSync(directory, fs.constants.W_OK);
-      if (fs.lstatSync(directory).uid === uid) return directory;
+      if (uid === undefined || fs.lstatSync(directory).uid === uid) return directory;
     } catch {
       // The next one may do.
     }

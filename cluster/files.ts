@@ -1,6 +1,12 @@
 /** Questions about this machine's files. A file may be missing or out of reach, or a text no path, so none throws. */
 import fs from "node:fs";
+import { sep } from "node:path";
 import { unlessThrown } from "../core/attempt.ts";
+
+/** A path as links, stored data and printed commands have it. Windows takes slashes too, and no shell needs them quoted. */
+export function slashed(path: string): string {
+  return path.replaceAll(sep, "/");
+}
 
 export function statsOf(path: string, stat: fs.StatSyncFn = fs.statSync): fs.Stats | undefined {
   return unlessThrown(() => stat(path, { throwIfNoEntry: false }));

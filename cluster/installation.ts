@@ -84,8 +84,9 @@ export function hasCapabilities(set: "CapEff" | "CapBnd" = "CapEff"): boolean {
 
 /** The file of a command that the machine finds by its PATH; undefined if it has none of this name. */
 export function onPath(command: string): string | undefined {
+  const names = process.platform === "win32" ? [`${command}.exe`, command] : [command];
   return (process.env.PATH ?? "")
     .split(delimiter)
-    .map((directory) => join(directory, command))
+    .flatMap((directory) => names.map((name) => join(directory, name)))
     .find((file) => existsSync(file));
 }

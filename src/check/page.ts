@@ -61,7 +61,7 @@ export function historyPage(
   const plan = { ...parsePlan({ faults: [] }), concurrency };
   const notes = [...about, ...hints, ...(hasTimes(history) ? [] : [NO_TIMES])];
   // The page is sent to others, who have the file somewhere else.
-  const directory = path.includes("/") ? `${dirname(path)}/` : "";
+  const directory = path.slice(0, path.lastIndexOf(basename(path)));
   const withoutDirectory = (note: string): string =>
     note.replace(`${name}: `, "").replaceAll(` ${directory}`, " ");
   return renderReport(

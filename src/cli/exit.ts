@@ -26,7 +26,8 @@ export function killIfStuck(target: number, seconds = 1): ChildProcess {
 }
 
 // Node's exit waits for every thread, also for one that is blocked in a system call, and then no code of ours runs.
-if (isMainThread) process.once("worker", () => process.once("exit", () => killIfStuck(pid)));
+if (isMainThread && process.platform === "linux")
+  process.once("worker", () => process.once("exit", () => killIfStuck(pid)));
 
 /** Ends the process once its output is written, whatever timer, socket or thread a system's code has left behind. */
 export async function exitNow(): Promise<never> {

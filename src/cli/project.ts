@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 import type { Command } from "commander";
+import { slashed } from "../../cluster/files.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { attachingOf } from "../flags/attached.ts";
 import type { FlagContext } from "../flags/plan.ts";
@@ -39,7 +40,7 @@ function configIn(command: Command): string | undefined {
   if (given !== undefined && isCode(given)) {
     if (!existsSync(given))
       throw new UsageError(`--config: ${given}: there is no such file; correct the path`);
-    return relative(".", given);
+    return slashed(relative(".", given));
   }
   if (given === undefined) return findConfig(".");
   if (!command.options.some(({ long }) => long === "--plan") || command.getOptionValue("plan") !== undefined)

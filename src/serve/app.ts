@@ -10,6 +10,7 @@ import { join, resolve } from "node:path";
 import { Readable } from "node:stream";
 import { type Context, Hono } from "hono";
 import { ZipFile } from "yazl";
+import { slashed } from "../../cluster/files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import { capital, lasting } from "../../reports/html/format.ts";
 import { html } from "../../reports/html/html.ts";
@@ -288,7 +289,12 @@ function missing(c: Context, what: string): Response | Promise<Response> {
 }
 
 function replayPage({ id, run, state, elapsed, output }: Replay, store: string) {
-  const here = address("runs", ...run.slice(resolve(store).length + 1).split("/"));
+  const here = address(
+    "runs",
+    ...slashed(run)
+      .slice(resolve(store).length + 1)
+      .split("/"),
+  );
   const kind = state === "identical" ? "valid" : state === "different" ? "invalid" : "unknown";
   const words = {
     running: "The run is repeated from its plan, and will be compared event for event.",

@@ -1,7 +1,8 @@
 /** The pages of the campaigns in a store. */
 
 import { existsSync } from "node:fs";
-import { basename, join, sep } from "node:path";
+import { basename, join } from "node:path";
+import { slashed } from "../../cluster/files.ts";
 import { capital } from "../../reports/html/format.ts";
 import { type Html, html } from "../../reports/html/html.ts";
 import { HUNTS } from "../campaign/hunt/output.ts";
@@ -117,13 +118,15 @@ function linksOf(store: string): (night: string) => LinkTo {
     const names = namesOfRun(path);
     if (runs.find(...names) && existsSync(join(store, ...names, REPORT)))
       return address("runs", ...names, REPORT);
-    return keptReport(night, ...names) && address(...night.split(sep).slice(-3), "runs", ...names, REPORT);
+    return (
+      keptReport(night, ...names) && address(...slashed(night).split("/").slice(-3), "runs", ...names, REPORT)
+    );
   };
 }
 
 /** The address of a campaign's page, or of a suite's folder. */
 function linkTo(path: string): string {
-  const parts = path.split("/");
+  const parts = slashed(path).split("/");
   if (basename(path) !== PAGE) return `${address(...parts.slice(-2))}/`;
   // The page of a hunt or a tuning is served where it lies in the store, so that its links lead to the reports.
   return parts.at(-4) === HUNTS.folder || parts.at(-4) === TUNINGS.folder

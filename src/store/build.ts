@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { z } from "zod";
+import { slashed } from "../../cluster/files.ts";
 import { code } from "../../cluster/installation.ts";
 import { version } from "../../core/version.ts";
 
@@ -40,7 +41,9 @@ export function wholeBuild(): string {
 export function hashOfCode(root: string, extension: string, folders = DECISIVE): string {
   const hash = createHash("sha256");
   for (const folder of folders)
-    for (const path of readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).sort())
+    for (const path of readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })
+      .map(slashed)
+      .sort())
       if (path.endsWith(extension) && !IGNORED.test(path))
         hash.update(readFileSync(join(root, folder, path)));
   return hash.digest("hex").slice(0, 12);

@@ -12,6 +12,7 @@
 import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { z } from "zod";
+import { slashed } from "../../cluster/files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import { parse } from "../../core/plan.ts";
 import { LineLog } from "./line-log.ts";
@@ -42,7 +43,7 @@ export class CampaignFiles {
   readonly #trials: LineLog;
 
   constructor(path: string) {
-    this.path = path;
+    this.path = slashed(path);
     this.#trials = new LineLog(join(path, "trials.jsonl"));
   }
 

@@ -11,6 +11,8 @@ const REASONS: { readonly [code: string]: string } = {
   EFBIG: "the file is larger than this disk or ulimit -f allows",
   EROFS: "the file system is read-only; write to another one",
   EACCES: "permission denied; choose another path, or change its permissions",
+  EPERM: "not permitted; close the programs that use it, or choose another path",
+  EBUSY: "is in use; close the programs that use it, or choose another path",
   EISDIR: "is a directory; expected a file",
   ENOTDIR: "a part of the path is a file; expected a directory",
   ELOOP: "its links form a loop",

@@ -136,6 +136,8 @@ function accessing(path: string, access: () => number): number {
       return access();
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
+      // On Windows, the end of a pipe is an error.
+      if (code === "EOF") return 0;
       if (code !== "EAGAIN") throw new UsageError(`${path}: cannot be read (${code})`);
       // A pipe that does not block has nothing yet.
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);

@@ -2,17 +2,18 @@
 
 import { existsSync, realpathSync } from "node:fs";
 import { homedir } from "node:os";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve, sep } from "node:path";
+import { slashed } from "../../cluster/files.ts";
 
 /** Returns a function that writes paths relative to the directory of a `run`, the working directory, or the home. */
 export function localPaths(run?: string): (text: string) => string {
   const names = new Map([
-    [homedir(), "~"],
-    [resolve(), "."],
+    [slashed(homedir()), "~"],
+    [slashed(resolve()), "."],
   ]);
-  if (run !== undefined) names.set(resolve(run), "RUN");
+  if (run !== undefined) names.set(slashed(resolve(run)), "RUN");
   const pattern = patternOf([...names.keys()]);
-  return (text) => text.replace(pattern, (_, path: string) => names.get(path) as string);
+  return (text) => text.replace(pattern, (_, path: string) => names.get(slashed(path)) as string);
 }
 
 /** Like `localPaths`, for a command line, which must still name the same files: its shell expands the directories again. */
@@ -27,8 +28,8 @@ export function portableCommand(line: string): string {
           .split("'").length %
           2 ===
         0;
-      if (path === resolve() && found === path && at === Number(isQuoted)) return ".";
-      const variable = path === resolve() ? '"$PWD"' : '"$HOME"';
+      if (resolve(path) === resolve() && found === path && at === Number(isQuoted)) return ".";
+      const variable = resolve(path) === resolve() ? '"$PWD"' : '"$HOME"';
       return found.slice(0, -path.length) + (isQuoted ? `'${variable}'` : variable);
     }),
   );
@@ -37,15 +38,16 @@ export function portableCommand(line: string): string {
 /** A file's path relative to the working directory, with links resolved, since store/latest changes. */
 export function fromHere(file: string): string {
   const folder = existsSync(dirname(file)) ? realpathSync(dirname(file)) : dirname(file);
-  return relative(".", join(folder, basename(file)));
+  return slashed(relative(".", join(folder, basename(file))));
 }
 
 /** Matches one of the directories, also as a URL; the first group is the directory. */
 function patternOf(paths: readonly string[]): RegExp {
   const choices = paths
+    .map(slashed)
     // "/app" says nothing of a machine, and may as well be a key of the system under test.
     .filter((path) => path.lastIndexOf("/") > 0)
     .sort((a, b) => b.length - a.length)
-    .map((path) => path.replace(/[^\w/]/g, "\\$&"));
-  return new RegExp(`(?:file://|(?<![\\w.-]))(${choices.join("|") || "(?!)"})(?![\\w-]|\\.\\w)`, "g");
+    .map((path) => path.replace(/[^\w/]/g, "\\$&").replaceAll("/", `[/\\${sep}]`));
+  return new RegExp(`(?:file:///?|(?<![\\w.-]))(${choices.join("|") || "(?!)"})(?![\\w-]|\\.\\w)`, "g");
 }

@@ -3,6 +3,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { z } from "zod";
+import { slashed } from "../../cluster/files.ts";
 import { type Plan, parse } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { extracted } from "../../reports/html/html.ts";
@@ -77,7 +78,8 @@ export function recordIn(page: string, path: string): RunRecord {
  * file as ./report.html, which is used instead if it has that workload and seed.
  */
 export function locateReport(path: string): string {
-  const [, workload, seed, file] = /([^/]+)\/[\d-]+-seed(\d+)(?:-\d+)?\/(report\.html)$/.exec(path) ?? [];
+  const [, workload, seed, file] =
+    /([^/]+)\/[\d-]+-seed(\d+)(?:-\d+)?\/(report\.html)$/.exec(slashed(path)) ?? [];
   const page = file === undefined || existsSync(path) ? undefined : readPage(file);
   if (file === undefined || page === undefined) return path;
   const { plan } = recordIn(page, file);

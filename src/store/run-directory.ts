@@ -24,14 +24,13 @@ import {
   existsSync,
   mkdirSync,
   realpathSync,
-  renameSync,
   rmSync,
   statSync,
-  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { z } from "zod";
+import { slashed } from "../../cluster/files.ts";
 import { TRACE_DROPPED } from "../../cluster/simulator/trace-limit.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import type { FileOperation } from "../../core/call-site.ts";
@@ -49,6 +48,7 @@ import { Build, thisBuild } from "./build.ts";
 import { Commit } from "./commit.ts";
 import { readJournal, readLines, readValues, type StoredHistory } from "./history-file.ts";
 import { Journal } from "./journal.ts";
+import { linkLatest } from "./latest-link.ts";
 import { Masks, maskedRun } from "./masks.ts";
 import { logsIn, readMemberLog } from "./member-log.ts";
 import { writeWhole } from "./run-files.ts";
@@ -81,7 +81,7 @@ const HEAP_PER_BYTE = 2;
 const RENDERING = 32 * MEGABYTE;
 
 const SystemRecord = z.object({ file: z.string() });
-const PathInStore = z.string().regex(/^[^./][^/]*\/[^./][^/]*$/);
+const PathInStore = z.string().regex(/^[^./\\][^/\\]*\/[^./\\][^/\\]*$/);
 const RelatedRuns = z.object({ original: PathInStore.optional(), shrunk: PathInStore.optional() });
 
 export type Relation = keyof z.infer<typeof RelatedRuns>;
@@ -90,14 +90,14 @@ export class RunDirectory {
   readonly path: string;
 
   private constructor(path: string) {
-    this.path = path;
+    this.path = slashed(path);
   }
 
   /** Throws UsageError if no run can be kept in `store`, as far as that shows without writing. */
   static requireWritable(store: string): void {
     if (store === "") throw new UsageError("--store: names no directory");
     let nearest = resolve(store);
-    while (!existsSync(nearest)) nearest = dirname(nearest);
+    while (!existsSync(nearest) && nearest !== dirname(nearest)) nearest = dirname(nearest);
     try {
       if (!statSync(nearest).isDirectory()) throw unwritable(store, `${nearest} is not a directory`);
       accessSync(nearest, constants.W_OK);
@@ -141,13 +141,8 @@ export class RunDirectory {
     return run;
   }
 
-  /** Replaces the link atomically, so that a reader never finds it missing. */
   pointLatest(store: string): void {
-    const link = join(store, "latest");
-    const aside = join(store, `.latest-${basename(this.path)}`);
-    rmSync(aside, { force: true });
-    symlinkSync(relative(store, this.path), aside);
-    renameSync(aside, link);
+    linkLatest(store, this.path);
   }
 
   file(name: keyof typeof FILES): string {
@@ -208,7 +203,7 @@ export class RunDirectory {
   get location(): { readonly store: string; readonly own: string } {
     const path = realpathSync(this.path);
     const store = dirname(dirname(path));
-    return { store, own: relative(store, path) };
+    return { store, own: slashed(relative(store, path)) };
   }
 
   /** Records a link to `other`, unless that is in another store. */

@@ -5,6 +5,7 @@ import {
   createReadStream,
   existsSync,
   fstatSync,
+  lstatSync,
   openSync,
   readdirSync,
   readSync,
@@ -16,6 +17,7 @@ import {
 import { lstat } from "node:fs/promises";
 import { join, sep } from "node:path";
 import type { Readable } from "node:stream";
+import { slashed } from "../../cluster/files.ts";
 
 export interface StoredFile {
   /** The path relative to the directory, with slashes. */
@@ -44,7 +46,7 @@ export async function filesOf(directory: string): Promise<readonly StoredFile[]>
   const files = paths.map(async (path): Promise<StoredFile> => {
     const { size, mtime } = await lstat(path);
     return {
-      path: path.slice(join(directory, sep).length).replaceAll(sep, "/"),
+      path: slashed(path.slice(join(directory, sep).length)),
       bytes: size,
       modified: mtime,
     };
@@ -74,6 +76,8 @@ export function streamOf(file: string, bytes: number): Readable | undefined {
 function openRegular(file: string): number | undefined {
   let descriptor: number;
   try {
+    // Windows has no such flag.
+    if (constants.O_NOFOLLOW === undefined && !lstatSync(file).isFile()) return undefined;
     descriptor = openSync(file, FLAGS);
   } catch {
     return undefined;

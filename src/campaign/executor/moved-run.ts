@@ -1,6 +1,7 @@
 /** Imports a run that a worker or a shard made in another store. */
 import { copyFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { slashed } from "../../../cluster/files.ts";
 import type { Project } from "../../project/config.ts";
 import { workloadOf } from "../../registry.ts";
 import { storeReport } from "../../run/run-report.ts";
@@ -45,7 +46,7 @@ export function parseMoved<T>(json: string, moves: readonly Move[]): T {
     if (typeof value !== "string") return value;
     for (const { from, to } of moves) {
       if (value === from.repeat) return to.repeat;
-      if (value === from.path || value.startsWith(`${from.path}/`))
+      if (value === from.path || slashed(value).startsWith(`${from.path}/`))
         return to.path + value.slice(from.path.length);
     }
     return value;

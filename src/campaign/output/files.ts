@@ -1,5 +1,6 @@
 /** Writes what a campaign leaves for its readers, and lists what earlier ones have left. */
 import { dirname, join, relative, resolve } from "node:path";
+import { slashed } from "../../../cluster/files.ts";
 import { labelOf } from "../../findings/words.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { CampaignFiles, type Kept, type Shelf } from "../../store/campaign-files.ts";
@@ -61,7 +62,10 @@ export function writeSummary(directory: CampaignFiles, summary: Summary, copy?: 
 /** The page with the links that lead from `file` into the store. */
 export function pageAt(file: string, summary: Summary): string {
   return renderPage(summary, (path) =>
-    relative(dirname(file), resolve(path)).split("/").map(encodeURIComponent).join("/"),
+    slashed(relative(dirname(file), resolve(path)))
+      .split("/")
+      .map(encodeURIComponent)
+      .join("/"),
   );
 }
 

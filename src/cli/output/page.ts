@@ -6,6 +6,7 @@ import { join, resolve } from "node:path";
 import { env, platform, stdout } from "node:process";
 import { type Command, Option } from "commander";
 import { split } from "shlex";
+import { isFile } from "../../../cluster/files.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { runReport } from "../../run/run-report.ts";
 import type { StoredRun } from "../../run/stored-run.ts";
@@ -90,10 +91,16 @@ function writePage(file: string, page: string): void {
 /** Starts `$BROWSER`, or else the desktop's opener, with an absolute path or a URL. A failure is only a warning. */
 export async function openInBrowser(target: string): Promise<void> {
   const problem = await new Promise<string | undefined>((done) => {
-    const [program = OPENERS[platform] ?? "xdg-open", ...words] = split(env.BROWSER ?? "");
+    const { BROWSER = "" } = env;
+    const [program = OPENERS[platform] ?? "xdg-open", ...words] = isFile(BROWSER)
+      ? [BROWSER]
+      : split(BROWSER);
     const browser = spawn(program, [...words, target], { stdio: "ignore", detached: true });
     browser.on("error", ({ code }: NodeJS.ErrnoException) => done(`${program} cannot be started (${code})`));
-    browser.on("exit", (code) => done(code === 0 ? undefined : `${program} has failed`));
+    // Explorer exits with 1 when it has succeeded, too.
+    browser.on("exit", (code) =>
+      done(code === 0 || program === OPENERS.win32 ? undefined : `${program} has failed`),
+    );
     browser.unref();
     const timer = setTimeout(() => done(undefined), STARTED_MS);
     browser.on("close", () => clearTimeout(timer));

@@ -1,6 +1,7 @@
 import { relative } from "node:path";
 import { stdout } from "node:process";
 import { Command } from "commander";
+import { slashed } from "../../../../cluster/files.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { builtinSuites } from "../../../campaign/suite/builtin.ts";
@@ -121,7 +122,7 @@ function overridesIn(flags: SuiteFlags): readonly string[] {
   const { configFile, systemFile } = sources();
   return overrideFlags({
     config: configFile === findConfig(".") ? undefined : configFile,
-    system: systemFile === undefined ? flags.system : relative(".", systemFile),
+    system: systemFile === undefined ? flags.system : slashed(relative(".", systemFile)),
     place: placeOf(flags) ?? ((flags.hosts ?? flags.hostsFile) && "ssh"),
     settings: Object.fromEntries((flags.set ?? []).map((text) => assignment(text, undefined))),
   });
