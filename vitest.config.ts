@@ -12,6 +12,7 @@ const PATCHING = [
   "cluster/privileges.test.ts",
   "cluster/simulator/node/**/*.test.ts",
   "src/project/reload.test.ts",
+  "src/project/workflow.test.ts",
   "src/docs/generated.test.ts",
 ];
 
