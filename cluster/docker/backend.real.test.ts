@@ -73,6 +73,14 @@ describe.skipIf(missing !== undefined)("in containers", () => {
     expect(run(variant("build", fields), []).output).toContain("/conf/kept .");
   });
 
+  it("a build may use BuildKit's syntax, and its error has the failing step and its output", () => {
+    fs.mkdirSync(join(home, "kit"));
+    const step = "RUN --mount=type=cache,target=/cache echo $((6 * 7)) && exit 3";
+    write("kit/Dockerfile", `FROM --platform=$BUILDPLATFORM ${local?.name}\n${step}\n`);
+    const { status, output } = run(variant("kit", `image: { build: "${join(home, "kit")}" }`), []);
+    expect([status, output]).toEqual([254, expect.stringContaining(`${step}; 42;`)]);
+  });
+
   it("the starter's mistake is found", async () => {
     const [init, failing] = commandLines("docs/guides/docker.md", /^sh docker$/);
     starter.link();

@@ -128,7 +128,9 @@ export async function converse(
   return Duplex.from({ readable, writable: stream }).on("error", () => {});
 }
 
-interface Step {
+export interface Step {
+  /** BuildKit's progress, as Protocol Buffers in base64. */
+  readonly aux?: unknown;
   readonly stream?: string;
   readonly errorDetail?: { readonly code?: number; readonly message?: string };
   /** Deprecated since API 1.48. */
@@ -139,14 +141,24 @@ function failureOf({ error, errorDetail }: Step): string | undefined {
   return errorDetail?.message || error || (errorDetail && `error ${errorDetail.code ?? "without a message"}`);
 }
 
+/** The last lines of output, after the step of the Dockerfile that printed them. */
+function lastOutput(steps: readonly Step[]): string[] {
+  const lines = steps.flatMap((step) => step.stream?.trim() || []);
+  const start = lines.findLastIndex((line) => /^(\[\S+\] )?step \d/i.test(line));
+  return lines.filter((_, i) => i === start || i >= Math.max(start, lines.length - 4));
+}
+
 /** Waits for a pull, an import or a build. Rejects with the error that the daemon reports. */
-export async function progress(docker: Docker, stream: NodeJS.ReadableStream): Promise<void> {
+export async function progress(
+  docker: Docker,
+  stream: NodeJS.ReadableStream,
+  outputOf: (steps: readonly Step[]) => string[] = lastOutput,
+): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     docker.modem.followProgress(stream, (error, steps: readonly Step[]) => {
       const failure = steps?.map(failureOf).find(Boolean);
       if (failure === undefined) return error === null ? resolve() : reject(error);
-      const output = steps.flatMap((step) => step.stream?.trim() || []).slice(-4);
-      reject(new Error([...output, failure].join("; ")));
+      reject(new Error([...outputOf(steps), failure].join("; ")));
     });
   });
 }

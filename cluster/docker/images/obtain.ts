@@ -5,6 +5,7 @@ import type Docker from "dockerode";
 import { UsageError } from "../../../core/usage-error.ts";
 import { digestOf } from "../../digest.ts";
 import { progress, reasonOf, unlessMissing } from "../daemon/engine.ts";
+import { failedStep, openSession } from "./buildkit.ts";
 import { packContext } from "./context.ts";
 import { loginFor, registryOf } from "./credentials.ts";
 
@@ -43,28 +44,42 @@ export async function present(docker: Docker, name: string, platform?: string): 
   }
 }
 
-/** Builds each time: the daemon's cache makes it quick if nothing has changed. Throws UsageError. */
+/**
+ * Builds each time: the daemon's cache makes it quick if nothing has changed. Like `docker build`, it uses BuildKit
+ * unless the daemon lacks it or DOCKER_BUILDKIT turns it off. Throws UsageError.
+ */
 export async function built(docker: Docker, build: Build): Promise<Inspected> {
   const { context, dockerfile, args, target } = build;
   const t = `faultline-build:${digestOf(JSON.stringify(build), 12)}`;
+  const isClassic = /^(0|false)$/i.test(process.env.DOCKER_BUILDKIT ?? "");
+  const session = isClassic ? undefined : await openSession(docker, (host) => loginFor(`${host}/`));
   try {
-    const bases = [
-      ...fs.readFileSync(join(context, dockerfile), "utf8").matchAll(/^FROM\s+(?:--\S+\s+)*(\S+)/gim),
-    ];
-    const logins = [
-      ...bases.map(([, name]) => name as string),
-      ...Object.values(args).filter((arg) => arg.includes("/")),
-    ]
-      .flatMap((name) => loginFor(name).credentials ?? [])
-      .map((credentials) => [credentials.serveraddress, credentials]);
+    const text = fs.readFileSync(join(context, dockerfile), "utf8");
     const options = { t, dockerfile, buildargs: args, forcerm: true, ...(target && { target }) };
-    const source = packContext(context, dockerfile);
-    await progress(
-      docker,
-      await docker.buildImage(source, { ...options, registryconfig: Object.fromEntries(logins) }),
-    );
+    // For the version as a string, dockerode would open a session of its own, which knows only one registry.
+    const builder: object = session
+      ? { version: 2, session: session.id, ...(await networkOf(docker)) }
+      : { registryconfig: loginsFor(text, args) };
+    const output = await docker.buildImage(packContext(context, dockerfile), { ...options, ...builder });
+    await progress(docker, output, session && failedStep);
     return await docker.getImage(t).inspect();
   } catch (error) {
     throw new UsageError(`${join(context, dockerfile)} cannot be built: ${reasonOf(error)}`);
+  } finally {
+    session?.close();
   }
+}
+
+/** On a daemon without its default network, BuildKit fails each command, where the classic builder runs it offline. */
+async function networkOf(docker: Docker): Promise<{ readonly networkmode?: string }> {
+  return (await unlessMissing(docker.getNetwork("bridge").inspect())) ? {} : { networkmode: "none" };
+}
+
+/** By registry, the credentials that a Dockerfile may need. A builder without a session cannot ask for them. */
+function loginsFor(text: string, args: Build["args"]): object {
+  const bases = [...text.matchAll(/^FROM\s+(?:--\S+\s+)*(\S+)/gim)].map(([, name]) => name as string);
+  const logins = [...bases, ...Object.values(args).filter((arg) => arg.includes("/"))]
+    .flatMap((name) => loginFor(name).credentials ?? [])
+    .map((credentials) => [credentials.serveraddress, credentials]);
+  return Object.fromEntries(logins);
 }
