@@ -11,6 +11,8 @@ const SYSTEM = "**/*.{simulated,real}.test.ts";
 const PATCHING = [
   "cluster/privileges.test.ts",
   "cluster/simulator/node/**/*.test.ts",
+  "core/runner/memory.test.ts",
+  "systems/etcd/downgrade.test.ts",
   "src/project/reload.test.ts",
   "src/project/workflow.test.ts",
   "src/docs/generated.test.ts",

@@ -176,6 +176,11 @@ export interface Versions<Options = unknown> {
    */
   isFinal?(from: Options, to: Options): boolean;
   /**
+   * Called for every node before one is replaced by the version `to`, and again while it rejects. `present` has the
+   * options that the nodes run with.
+   */
+  prepare?(context: ClientContext<Options>, to: Options, present: readonly Options[]): Promise<void>;
+  /**
    * Throws UsageError if the versions cannot be in one cluster. `nodes` has each node's options before and after the
    * upgrade.
    */

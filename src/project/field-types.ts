@@ -90,7 +90,10 @@ const OF_SYSTEM: Rules<SystemDefinition> = {
     '{ set: (context) => ({ … }) }, or { set: programClient("set", { command: […] }) }',
   ],
   bugs: [z.array(z.object({ name: z.string() })), '[{ name: "no-sync", summary: "…" }]'],
-  versions: [some(callbacks("options", "command", "running", "isFinal", "check")), "{ isFinal: () => true }"],
+  versions: [
+    some(callbacks("options", "command", "running", "isFinal", "prepare", "check")),
+    "{ isFinal: () => true }",
+  ],
   admin: [
     some(callbacks("compact", "defragment", "snapshot", "state", "progress", "keptEntries")),
     "{ snapshot: async (context) => … }",

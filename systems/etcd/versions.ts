@@ -5,10 +5,13 @@ import fs from "node:fs";
 import { installAdvice, onPath } from "../../cluster/installation.ts";
 import type { Versions } from "../../cluster/services/program.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { runningVersion } from "./admin.ts";
+import { connected, runningVersion } from "./admin.ts";
+import { enableDowngrade } from "./downgrade.ts";
 import type { EtcdOptions } from "./options.ts";
 
 const OLDEST_MINOR = 4;
+/** The first minor version that a cluster can leave for the one before it. */
+const DOWNGRADABLE_MINOR = 6;
 const LIMIT_MS = 60_000;
 /** They remove a member, which may be the last old one. */
 const REMOVING = ["membership", "bit-flip", "truncate", "disk-loss"];
@@ -61,25 +64,44 @@ function expectedMinor(options: EtcdOptions): number | undefined {
   return version === undefined ? undefined : minorOf(version);
 }
 
-/** A cluster's version is the lowest minor version of its members. It only rises, and no older member starts then. */
+/**
+ * A cluster's version rises to the lowest minor version of its members, and no older member starts then. Only
+ * `downgrade enable` lowers it.
+ */
 export const versions: Versions<EtcdOptions> = {
   options: (version, backend) =>
     backend === "processes" || isBinary(version) ? { binary: version, image: undefined } : { image: version },
   command: ({ binary }) => [binary, "--version"],
   running: runningVersion,
-  isFinal: (from, to) => expectedMinor(from) === undefined || expectedMinor(from) !== expectedMinor(to),
-  check({ faults }, nodes) {
+  isFinal(from, to) {
+    const [first, last] = [expectedMinor(from), expectedMinor(to)];
+    if (first === undefined || last === undefined) return true;
+    return first !== last && Math.max(first, last) < DOWNGRADABLE_MINOR;
+  },
+  async prepare(context, to, present) {
+    const minor = expectedMinor(to);
+    if (minor !== undefined && present.every((options) => (expectedMinor(options) ?? minor) > minor))
+      await connected(enableDowngrade)(context, minor);
+  },
+  check(plan, nodes) {
     const minors = nodes.flat().flatMap((options) => expectedMinor(options) ?? []);
     const [oldest, newest] = [Math.min(...minors), Math.max(...minors)];
     if (newest - oldest > 1)
       throw new UsageError(
         `etcd 3.${oldest} and 3.${newest} cannot be in one cluster; upgrade by one minor version at a time`,
       );
-    if (newest > oldest && nodes.every(([first]) => expectedMinor(first) === newest))
+    const isDowngrade = newest > oldest && nodes.every(([first]) => expectedMinor(first) === newest);
+    if (isDowngrade && newest < DOWNGRADABLE_MINOR)
       throw new UsageError(
         `upgrade.to: a cluster of etcd 3.${newest} does not take a member of 3.${oldest}; to test the way back, upgrade from 3.${oldest} with --rollback`,
       );
-    const removing = faults.find((fault) => REMOVING.includes(fault));
+    const goesBack =
+      isDowngrade || (newest > oldest && newest >= DOWNGRADABLE_MINOR && plan.upgrade?.rollback);
+    if (goesBack && plan.workload === "api" && Object(plan.workloadOptions).maintenance !== false)
+      throw new UsageError(
+        `workload api would cancel the downgrade to etcd 3.${oldest}; add --set workloadOptions.maintenance=false`,
+      );
+    const removing = plan.faults.find((fault) => REMOVING.includes(fault));
     if (newest > oldest && removing !== undefined)
       throw new UsageError(
         `fault ${removing} may remove the last member of etcd 3.${oldest}, after which none can join again; leave it out`,

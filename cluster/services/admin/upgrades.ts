@@ -1,8 +1,14 @@
 /** Upgrades: a node is stopped, and started on its old data as another version. */
 import type { Upgrades } from "../../../core/cluster.ts";
-import { type Change, changesOf } from "../versions.ts";
+import type { Nanos, NodeId } from "../../../core/history/op.ts";
+import { SECOND } from "../../../core/runtime/runtime.ts";
+import { optionsOf } from "../../../core/system.ts";
+import { type Change, changesOf, planOfNode } from "../versions.ts";
 import { type ManagedService, SPARED } from "./nodes.ts";
-import type { Requests } from "./requests.ts";
+import { PROBE_PAUSE, type Requests } from "./requests.ts";
+
+/** How long a step waits for the cluster to be prepared. Meanwhile the nemesis heals no other fault. */
+const PATIENCE: Nanos = 10 * SECOND;
 
 export function upgradesOf(nodes: ManagedService, requests: Requests): Upgrades {
   const { service, backend, names } = nodes;
@@ -13,6 +19,7 @@ export function upgradesOf(nodes: ManagedService, requests: Requests): Upgrades 
     rollback: plan.upgrade?.rollback === true,
     isFinal: changes.some(({ isFinal }) => isFinal),
     async replace(node, version) {
+      if (system.versions?.prepare) await prepare(nodes, requests, node, version === "new");
       const own = nodes.get(node);
       if (own.leaving || own.vacant) throw new Error(`${node} is being removed from the cluster`);
       if (nodes.core.has(node)) throw new Error(`${node} was ${SPARED}`);
@@ -29,4 +36,28 @@ export function upgradesOf(nodes: ManagedService, requests: Requests): Upgrades 
       return running && requests.send(node, running);
     },
   };
+}
+
+async function prepare(
+  nodes: ManagedService,
+  requests: Requests,
+  replaced: NodeId,
+  upgraded: boolean,
+): Promise<void> {
+  const { definition: system, plan } = nodes.service;
+  const optionsAt = (node: NodeId, isUpgraded = nodes.get(node).spec.upgraded): unknown =>
+    optionsOf(system, planOfNode(system, plan, nodes.backend, node, isUpgraded));
+  const [to, present] = [optionsAt(replaced, upgraded), nodes.names.map((node) => optionsAt(node))];
+  const deadline = nodes.now() + PATIENCE;
+  for (const node of nodes.names)
+    for (;;) {
+      try {
+        await requests.send(node, async (context) => system.versions?.prepare?.(context, to, present));
+        break;
+      } catch (error) {
+        if (nodes.now() >= deadline || !nodes.running().includes(node))
+          throw new Error(`${node} is not ready for the other version: ${(error as Error).message}`);
+        await nodes.sleep(PROBE_PAUSE);
+      }
+    }
 }
