@@ -144,7 +144,9 @@ function imported(specifier: string, parent: string): string {
 function compile(file: string, text: string, dialect: Dialect, isPlain: boolean): Compiled {
   const ending = extname(file);
   const byEnding = ending[1] === "m" ? "module" : "commonjs";
-  const type = /^\.[cm][jt]s$/.test(ending) ? byEnding : packageType(dirname(file));
+  // The source of `node -e` belongs to no package.
+  const byPackage = file.endsWith("[eval]") ? undefined : packageType(dirname(file));
+  const type = /^\.[cm][jt]s$/.test(ending) ? byEnding : byPackage;
   const javaScript = (format?: "cjs"): string => {
     const source = isTypeScript(file) ? transpile(file, text, dialect, format) : text;
     if (!isPlain) noteSourceMap(file, source);
