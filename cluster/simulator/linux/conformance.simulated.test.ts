@@ -65,6 +65,7 @@ it("agrees on the sockets that ss lists, and numbers them the same in each run",
 
 it("slows a program that polls, and not one that works", () => {
   expect(Number(simulated([calls, "works"])[0])).toBeLessThan(130);
+  expect(Number(simulated([calls, "overwrites"])[0])).toBeLessThan(160);
   expect(Number(simulated([calls, "polls"])[0])).toBeGreaterThan(1_000);
 });
 

@@ -1,8 +1,9 @@
 /**
  * How long a node's calls take. One that polls without rest pays ever more for each, since its time would else cost
  * half a million stops a second. Polling repeats itself, so a call that is new since the last rest counts as work.
+ * So does every write to a file, which learns nothing that a program could wait for.
  */
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import type { Nanos } from "../../../../core/history/op.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../core/runtime/runtime.ts";
 import { longAt } from "./abi.ts";
@@ -40,7 +41,7 @@ export class Pace {
   examine(thread: Thread): void {
     if (this.#idle < QUICK_CALLS / 2 || this.#sinceRest > LONGEST_WORK) return;
     const known = this.#seen.size;
-    if (this.#seen.add(identityOf(thread)).size > known) this.#idle -= WORTH;
+    if (writesFile(thread) || this.#seen.add(identityOf(thread)).size > known) this.#idle -= WORTH;
   }
 
   /** Returns the time that a completed call takes. */
@@ -49,6 +50,14 @@ export class Pace {
     this.#idle = Math.min(this.#idle + 1, 2 * QUICK_CALLS);
     return Math.min(MILLISECOND, CALL_COST + 20 * Math.max(0, this.#idle - QUICK_CALLS));
   }
+}
+
+function writesFile(thread: Thread): boolean {
+  const { task, process } = thread;
+  const fd = task.argument(0) | 0;
+  if (!/^p?write/.test(nameOf(task.number)) || thread.file(fd) !== undefined || !process.has(fd))
+    return false;
+  return statSync(`${task.proc}/fd/${fd}`, { throwIfNoEntry: false })?.isFile() === true;
 }
 
 /** Only the first argument is sure to be one. The other registers may hold anything, such as the count of a loop. */
@@ -61,7 +70,6 @@ function identityOf(thread: Thread): string {
 function subjectOf(thread: Thread, name: string): string | number {
   const { task, process } = thread;
   if (BY_DIRECTORY.test(name)) return pathIn(thread, 1);
-  if (/^pwrite/.test(name)) return task.argument(3);
   if (!/^(?:readv?|writev?|sendto)$/.test(name)) return "";
   const fd = task.argument(0) | 0;
   const file = thread.file(fd);

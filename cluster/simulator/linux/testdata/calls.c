@@ -388,6 +388,13 @@ static void works(void) {
   while (read(fd, bytes, 1) > 0) {}
   printf("%ld\n", (now(CLOCK_MONOTONIC) - began) / 1000000);
 }
+static void overwrites(void) {
+  long began = now(CLOCK_MONOTONIC);
+  int fd = open("a", O_CREAT | O_RDWR, 0600);
+  for (int i = 0; i < 36000; i++) pwrite(fd, "a", 1, 0);
+  for (int i = 0; i < 18000; i++) lseek(fd, 0, SEEK_SET), write(fd, "a", 1);
+  printf("%ld\n", (now(CLOCK_MONOTONIC) - began) / 1000000);
+}
 static void polls(void) {
   long began = now(CLOCK_MONOTONIC);
   for (long i = 0; i < 60000; i++) syscall(SYS_stat, "missing", bytes, i, i, i, i);
@@ -400,7 +407,7 @@ int main(int argc, char **argv) {
   setvbuf(stdout, NULL, _IONBF, 0), closefrom(3);
 #define FAMILY(name) if (!strcmp(argv[1], #name)) return name(), puts("done"), 0;
   FAMILY(signals) FAMILY(processes) FAMILY(locks) FAMILY(timers) FAMILY(pipes) FAMILY(local) FAMILY(internet) FAMILY(timeouts)
-  FAMILY(aio) FAMILY(listed) FAMILY(works) FAMILY(polls)
+  FAMILY(aio) FAMILY(listed) FAMILY(works) FAMILY(overwrites) FAMILY(polls)
   FAMILY(ipv6) FAMILY(chance) FAMILY(settings) FAMILY(spins) FAMILY(unsupported)
   return 2;
 }
