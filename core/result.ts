@@ -132,6 +132,8 @@ export interface RunResult {
   readonly notes: readonly Json[];
   /** If the same seed gave a guest two different runs, this says where they diverge. It is also among the `notes`. */
   readonly nondeterminism?: string;
+  /** Set if the load ended early for lack of memory, after the event with this index. It depends on the machine. */
+  readonly outOfMemory?: { readonly event: number; readonly reason: string } | undefined;
   /** The services that ran another program than their own. */
   readonly standIns?: readonly (StandIn & { readonly service: string })[];
   /** What the backend says of the run, such as the endpoints that it was attached to. */

@@ -102,6 +102,12 @@ export interface Workload<S extends Signature, Api> {
   isGenerated?(f: string): boolean;
   /** What the workload leaves out, for the scope of the verdict. It is called when the run has ended. */
   omissions?(): Omissions;
+  /**
+   * Whether its results have nearly used up their share of the heap, so that the load must end.
+   *
+   * @hidden
+   */
+  isFull?(): boolean;
 }
 
 /** Makes the reads of each pass, counted from 0. Undefined ends them. */

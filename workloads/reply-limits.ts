@@ -37,6 +37,11 @@ export class ResultBudget {
     this.#maxReplyBytes = maxReplyBytes;
   }
 
+  /** The rest is for the operations in progress, and for the final reads. */
+  get isFull(): boolean {
+    return this.#kept > 0.9 * SHARE_OF_RESULTS * heapLimit;
+  }
+
   /** Returns a function to call with each part of one result, before it is copied. It throws UsageError. */
   meter(): (part: unknown) => void {
     let bytes = 0;

@@ -11,6 +11,7 @@ import { mergeScopes } from "../scope.ts";
 import { unsuccessfulIn } from "../unsuccessful.ts";
 import type { Run, Sink, Test } from "./interfaces.ts";
 import { withLostHost } from "./lost-host.ts";
+import { withOutOfMemory } from "./memory.ts";
 import { scopeOfMinorities } from "./minority.ts";
 import { overallVerdict } from "./overall-verdict.ts";
 import type { Recording } from "./recording.ts";
@@ -87,7 +88,7 @@ export function checkedRun<Api>(
   const { trace, files, firstReached, coverage = [] } = observed;
   return {
     history,
-    result,
+    result: withOutOfMemory(result, recorded.memory?.outOfMemory),
     trace,
     messages: observed.messages,
     ...(recorded.course && {

@@ -76,6 +76,12 @@ export interface Sink {
   /** Called between two rounds. If it returns true, the run ends as if its plan had no more. */
   isEnough?(): boolean;
   /**
+   * The result of the run that this one repeats.
+   *
+   * @hidden
+   */
+  readonly replayed?: Pick<RunResult, "outOfMemory"> | undefined;
+  /**
    * Gets each cluster before it is driven.
    *
    * @hidden

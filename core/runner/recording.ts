@@ -36,6 +36,7 @@ import { EarlyCheck } from "./early-check.ts";
 import type { EndingScene } from "./ending.ts";
 import type { Sink, Test } from "./interfaces.ts";
 import { Load, whyFinalIsLast } from "./load.ts";
+import { MemoryGuard } from "./memory.ts";
 import { MinorityStage } from "./minority-stage.ts";
 import { endOfBackoff, longestWaiting, redeliveryTime } from "./patience.ts";
 import { probeAll } from "./probes.ts";
@@ -72,6 +73,9 @@ export class Recording<Api> {
   #isClosed = false;
   readonly #nodes: readonly NodeId[];
   readonly #player: CasePlayer | undefined;
+  /** Only a random load can end at any event: a script or a case may rely on its last steps. */
+  #isLoading = false;
+  memory: MemoryGuard | undefined;
   course: Course | undefined;
   readonly events: Op[] = [];
   readonly phases: { [phase: string]: Nanos } = {};
@@ -120,6 +124,7 @@ export class Recording<Api> {
         const { final } = this.phases;
         if (final !== undefined && (event.type === "fail" || event.type === "info"))
           this.#healer.finalFailed(event.time - final - this.#timeout(event.f));
+        if (this.memory?.endsLoad(event, this.#isLoading)) this.#driver.cease();
         if (early === undefined || this.#hasFailed) return;
         const hasCrashed = this.phases.recovery === undefined && recovery?.hasCrashed?.() === true;
         if (!hasCrashed && !early.findsViolation(events)) return;
@@ -190,6 +195,7 @@ export class Recording<Api> {
     const own = branch?.() ?? this;
     const { plan, faults, skipped, skip } = own.#test;
     if (skipped) await skip?.(cluster.api(first), skipped);
+    own.memory = new MemoryGuard(sink.replayed, () => workload.isFull?.() === true);
     own.#enter("load");
     if (own.#player !== undefined) {
       own.course = await own.#player.play();
@@ -206,9 +212,15 @@ export class Recording<Api> {
     const { plan, workload } = this.#test;
     const minorities = this.#minority.drawFaults();
     for (let round = 0; ; round++) {
+      this.#isLoading = true;
       await this.#driver.phase(load.of(round, this.#driver.now()));
+      this.#isLoading = false;
       // After a violation the verdict is known, so recovery and final reads are skipped.
       if (this.#hasFailed) return;
+      if (this.memory?.outOfMemory !== undefined) {
+        if (await this.#settle()) break;
+        return;
+      }
       // Some final reads cannot be made twice, so they wait for the end.
       if (minorities[0] && whyFinalIsLast(workload) !== undefined) {
         await this.#nemesisDoes({ f: "heal-all", value: null });

@@ -25,6 +25,20 @@ export function hasRoomFor(bytes: number): boolean {
   return fits();
 }
 
+/** The share of the heap that garbage may take before `isFullerThan` collects it, so that it does so rarely. */
+const SLACK = 0.05;
+
+/** Whether live objects and `bytes` more take over a `share` of the heap. It is cheap, and may notice a little late. */
+export function isFullerThan(share: number, bytes: number): boolean {
+  if (usedByOld() + bytes < (share + SLACK) * heapLimit) return false;
+  const isFull = (): boolean => {
+    collect();
+    return usedByOld() + bytes > share * heapLimit;
+  };
+  // What a weak callback releases, such as a dead guest's realm, takes a second collection.
+  return isFull() && isFull();
+}
+
 /** The heap may grow by this share, or else by these bytes, between two collections. */
 const GROWTH = { share: 0.2, bytes: 40 * MEGABYTE };
 /** A smaller heap is left to V8: a forced collection also discards much of the simulator's optimized code. */

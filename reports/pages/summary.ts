@@ -92,6 +92,8 @@ function headline({ result, history, torn }: FinishedRun, { source }: Origin): C
     const open = result.verdicts
       .filter(({ validity }) => validity === "unknown")
       .map(({ checker }) => checker);
+    if (result.outOfMemory && open.length === 1)
+      return said("No anomaly", ` in ${operations}, but ${result.outOfMemory.reason}`);
     return said(
       "No verdict",
       open.length === 0 ? `: ${result.summary}` : `: ${listed(open)} could not be checked`,

@@ -7,7 +7,10 @@ import { UsageError } from "../../core/usage-error.ts";
 import { type Seen, type StoredFinding, seenIn } from "../findings/sightings.ts";
 
 export interface TrialResult
-  extends Pick<RunResult, "validity" | "summary" | "counts" | "assertions" | "unsuccessful" | "scope">,
+  extends Pick<
+      RunResult,
+      "validity" | "summary" | "counts" | "assertions" | "unsuccessful" | "scope" | "outOfMemory"
+    >,
     Seen {
   readonly faults: readonly FaultCount[];
   /** The stored run, if it showed a new violation. */
@@ -25,7 +28,7 @@ export interface Breakdown {
 }
 
 export function resultOf(run: Run): TrialResult {
-  const { validity, summary, counts, faults, assertions, unsuccessful, scope } = run.result;
+  const { validity, summary, counts, faults, assertions, unsuccessful, scope, outOfMemory } = run.result;
   return {
     validity,
     summary,
@@ -34,6 +37,7 @@ export function resultOf(run: Run): TrialResult {
     ...(assertions && { assertions }),
     ...(unsuccessful && { unsuccessful }),
     ...(scope && { scope }),
+    ...(outOfMemory && { outOfMemory }),
     ...(seenIn(run) ?? { violations: [] }),
   };
 }

@@ -127,7 +127,11 @@ function ownCase({ name, notes }: HistoryInput, directory: RunDirectory, flags: 
     source: { plan },
     checkers: [...workload, ...(plan.faults.length > 0 || result !== undefined ? others : [])],
     budget: plan.budget,
-    about: [...notes, ...(torn ? [TORN] : [])],
+    about: [
+      ...notes,
+      ...(torn ? [TORN] : []),
+      ...(result?.outOfMemory ? [`In this run ${result.outOfMemory.reason}`] : []),
+    ],
     run,
   };
 }

@@ -28,6 +28,14 @@ it("a run of ten minutes is checked and reported without what does not fit", () 
   expect(readFileSync(join(folder, "page.html"), "utf8")).toMatch(/No anomaly[\s\S]*without the messages/);
 });
 
+it("a run that outgrows the heap has a verdict on what ran, and repeats in a larger one", () => {
+  const folder = folderWith({ "plan.yaml": "{ nodes: 1, faults: [], rate: 1000, duration: 600, seed: 1 }" });
+  const { status, stdout } = faultline(folder, 64, "run", "-c", "plan.yaml");
+  expect([status, stdout]).toEqual([2, expect.stringMatching(/No violation found.* heap of 64 MB/)]);
+  expect(readFileSync(join(folder, "store/latest/report.html"), "utf8")).toContain("the load ended after");
+  expect(faultline(folder, 512, "replay", "store/latest").stdout).toContain("IDENTICAL");
+});
+
 /** Its columns are small, and its operations as objects are not. */
 function manyOperations(
   ...calls: readonly (readonly [f: string, input: unknown, output: unknown])[]

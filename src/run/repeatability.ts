@@ -65,7 +65,7 @@ export async function firstDifference(resolved: Resolved): Promise<string | unde
 
 /** Guests were not written for the simulator, so their run is made again to see whether it repeats. */
 function needsReplay(result: RunResult, { plan, costly }: Resolved): boolean {
-  if (!isDeterministic(plan) || !costly) return false;
+  if (!isDeterministic(plan) || !costly || result.outOfMemory) return false;
   return (result.validity === "invalid" || result.counts.events <= CHEAP) && !hasEndlessLoop(result);
 }
 
@@ -110,17 +110,19 @@ function courseOf({ counts, phases, faults, summary }: RunResult): unknown {
  */
 export async function replayed(first: Run, resolved: Resolved, earlier?: RunResult): Promise<Run> {
   const { result } = first;
+  if (result.outOfMemory) return first;
   const repeatsEarlier = result.traceHash === earlier?.traceHash && result.validity === earlier?.validity;
   if (repeatsEarlier && resolved.plan.exploredCase === undefined) return first;
   const hasVanished = earlier?.validity === "invalid" && result.validity !== "invalid";
   if (!needsReplay(result, resolved) && !hasVanished) return first;
   const traced = await bestEffort("the call sites", () => withCallSites(result, resolved));
   // Taking call sites may change a stack, or make a long callback so slow that it counts as an endless loop.
-  const isRepeated =
-    repeatsEarlier ||
-    (traced !== undefined && isSame(traced, first)) ||
-    isSame(await runMasked(await freshTest(resolved), UNRECORDED), first);
-  if (isRepeated) return traced ? { ...first, messages: traced.messages, files: traced.files ?? [] } : first;
+  const isKnown = repeatsEarlier || (traced !== undefined && isSame(traced, first));
+  const again = isKnown ? undefined : await runMasked(await freshTest(resolved), UNRECORDED);
+  // The heap holds the first run too.
+  if (again?.result.outOfMemory) return first;
+  if (again === undefined || isSame(again, first))
+    return traced ? { ...first, messages: traced.messages, files: traced.files ?? [] } : first;
   const difference = (await firstDifference(resolved)) ?? ONLY_THE_FIRST;
   const nondeterminism = `nondeterminism: this seed does not repeat: ${difference}`;
   return { ...first, result: { ...result, nondeterminism, notes: [...result.notes, nondeterminism] } };
@@ -133,7 +135,11 @@ function isSame(a: Run, b: Run): boolean {
 }
 
 /** The error for a replay that differs from the stored run. It blames the system if nondeterminism was found. */
-export function notRepeated({ nondeterminism }: Pick<RunResult, "nondeterminism">, otherwise: string): Error {
+export function notRepeated(
+  { nondeterminism, outOfMemory }: Pick<RunResult, "nondeterminism" | "outOfMemory">,
+  otherwise: string,
+): Error {
+  if (outOfMemory) return new UsageError(`${otherwise}: ${outOfMemory.reason}`);
   if (nondeterminism === undefined) return new Error(otherwise);
   return new UsageError(
     `${nondeterminism}\nThe program or its clients depend on something outside the simulation; see docs/debugging/determinism.md`,

@@ -1,19 +1,20 @@
 /** Runs a simulated run again, and compares it byte for byte with its directory, its report, or a first run. */
 
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import type { Coverage } from "../../core/coverage.ts";
 import { History } from "../../core/history/history.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
-import type { Run } from "../../core/runner/run.ts";
+import type { Run, Sink } from "../../core/runner/run.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Story } from "../../reports/explain/story.ts";
 import type { Project } from "../project/config.ts";
 import { isDeterministic } from "../registry.ts";
 import { otherBuildNote } from "../store/build.ts";
+import { wholeText } from "../store/file-pieces.ts";
 import { otherPlatformNote } from "../store/platform.ts";
 import { digestOf, locateReport, type RunRecord, readPage, recordIn } from "../store/report-file.ts";
 import { RunDirectory } from "../store/run-directory.ts";
@@ -38,7 +39,7 @@ export interface Replayable {
   journal(): Promise<Journal | "differs" | undefined>;
 }
 
-interface Journal {
+interface Journal extends Pick<RunResult, "outOfMemory"> {
   /** The events of the history as they are journalled. */
   readonly lines: readonly string[];
   /** False if the run was interrupted. */
@@ -94,7 +95,7 @@ export function storedRun(given: string, project: Project, gate: Gate): Replayab
     replay: () => replayRun(plan, directory, project),
     journal: async () => {
       const { result } = directory.read({ history: new History([]), trace: [], messages: [] });
-      return { lines: linesOf(directory), isWhole: result !== undefined };
+      return { lines: linesOf(directory), isWhole: result !== undefined, outOfMemory: result?.outOfMemory };
     },
   };
 }
@@ -130,7 +131,7 @@ async function replayReport(
   { history, result, platform }: RunRecord,
   project: Project,
 ): Promise<Replay> {
-  const now = await remember(plan, project, result === undefined ? history.events : undefined);
+  const now = await remember(plan, project, result ?? {}, result === undefined ? history.events : undefined);
   const { events, hash } = digestOf(result === undefined ? now.lines.slice(0, history.events) : now.lines);
   const isSame = hash === history.hash && (result === undefined || result.traceHash === now.traceHash);
   const outcome = (count: number, ended: RunRecord["result"]): string =>
@@ -156,7 +157,11 @@ async function replayReport(
 export async function replayRun(plan: Plan, directory: RunDirectory, project: Project): Promise<Replay> {
   // This also rejects a file that is not a journal.
   const { result, history } = directory.read({ trace: [], messages: [] });
-  const replay = await repeat(plan, { lines: linesOf(directory), traceHash: result?.traceHash }, project);
+  const replay = await repeat(
+    plan,
+    { lines: linesOf(directory), traceHash: result?.traceHash, outOfMemory: result?.outOfMemory },
+    project,
+  );
   if (result !== undefined)
     return { ...replay, otherPlatform: otherPlatformNote(result.platform, replay.result?.platform) };
   const last = (history.events.at(-1)?.time ?? 0) / SECOND + 1;
@@ -164,11 +169,11 @@ export async function replayRun(plan: Plan, directory: RunDirectory, project: Pr
 }
 
 function linesOf(directory: RunDirectory): string[] {
-  const text = readFileSync(directory.file("history"), "utf8");
+  const text = wholeText(directory.file("history"), 2);
   return text.slice(0, text.lastIndexOf("\n")).split("\n");
 }
 
-interface Remembered {
+interface Remembered extends Pick<RunResult, "outOfMemory"> {
   /** The events of the history as they are journalled. */
   readonly lines: readonly string[];
   /** Undefined if the run did not end: then the history is compared as far as it goes. */
@@ -179,23 +184,29 @@ interface Remembered {
 async function remember(
   plan: Plan,
   project: Project,
+  replayed?: Sink["replayed"],
   most = Number.POSITIVE_INFINITY,
 ): Promise<Remembered & { readonly run: Run | undefined }> {
   const lines: string[] = [];
   const enough = new Error("enough events");
-  const run = await runInMemory(plan, project, (event) => {
-    // A shorter duration would not do: it decides when faults start.
-    if (lines.push(JSON.stringify(event)) > most && event.type === "invoke") throw enough;
-  }).catch((error: unknown) => {
+  const run = await runInMemory(
+    plan,
+    project,
+    (event) => {
+      // A shorter duration would not do: it decides when faults start.
+      if (lines.push(JSON.stringify(event)) > most && event.type === "invoke") throw enough;
+    },
+    { replayed },
+  ).catch((error: unknown) => {
     if (error !== enough) throw error;
     return undefined;
   });
-  return { lines, traceHash: run?.result.traceHash, run };
+  return { lines, traceHash: run?.result.traceHash, outOfMemory: run?.result.outOfMemory, run };
 }
 
 async function repeat(plan: Plan, was: Remembered, project: Project): Promise<Replay> {
   const ended = was.traceHash !== undefined;
-  const now = await remember(plan, project, ended ? undefined : was.lines.length);
+  const now = await remember(plan, project, was, ended ? undefined : was.lines.length);
   return {
     plan,
     difference: differenceOf(was, now),

@@ -151,7 +151,12 @@ function recordOf(directory: RunDirectory, { result, torn }: FinishedRun): RunRe
     build: directory.build(),
     history: digestOf(torn ? [...lines].slice(0, -1) : lines),
     platform: result?.platform,
-    result: result && { validity: result.validity, summary: result.summary, traceHash: result.traceHash },
+    result: result && {
+      validity: result.validity,
+      summary: result.summary,
+      traceHash: result.traceHash,
+      outOfMemory: result.outOfMemory,
+    },
   };
 }
 

@@ -53,7 +53,7 @@ export async function runInMemory(
   input: PlanInput,
   registry: Registry,
   record: (event: Op) => void = () => {},
-  limits: Pick<Sink, "signal" | "isEnough"> = {},
+  limits: Pick<Sink, "signal" | "isEnough" | "replayed"> = {},
 ): Promise<Run> {
   return runMasked(await freshTest(resolveAll(input, registry)), { ...limits, record, messages: false });
 }

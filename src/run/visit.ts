@@ -42,7 +42,7 @@ export async function visit(
   const test = await freshTest(resolveAll(run.plan, project));
   const place = visitedPlace(test.place, { ...asked, arrived });
   try {
-    await runMasked({ ...test, place }, { record, messages: false });
+    await runMasked({ ...test, place }, { record, messages: false, replayed: stored });
   } catch (error) {
     if (error instanceof Visited) return error.outcome;
     throw error;

@@ -1,5 +1,5 @@
 /** Histories as tables: a header that names the fields, and a row for each event or operation. */
-import { CsvError, parse } from "csv-parse/sync";
+import { CsvError, Parser } from "csv-parse";
 import { parseEdn } from "../../core/history/formats/edn.ts";
 import { fieldNamed, type Role } from "../../core/history/formats/fields.ts";
 import { parseJsonValue } from "../../core/history/formats/json.ts";
@@ -35,13 +35,13 @@ export function findHeader(head: string): Header | undefined {
 
 export class CsvReader {
   /** Of the row that was read last. */
-  line = 0;
+  line = 1;
   #hasNumbers = false;
   /** The first value that is text, and where. */
   #firstText: string | undefined;
 
   /** Throws FormatError and MalformedHistory. */
-  record(bytes: Buffer, { line, delimiter }: Header, recorder: Recorder): void {
+  record(pieces: Iterable<Uint8Array>, { line, delimiter }: Header, recorder: Recorder): void {
     const records = new RecordReader(recorder);
     let columns: readonly Column[] | undefined;
     const add = (cells: readonly string[], { lines }: { readonly lines: number }): null => {
@@ -53,7 +53,7 @@ export class CsvReader {
       return null;
     };
     try {
-      parse(bytes, {
+      const parser = new Parser({
         delimiter,
         from_line: line,
         record_delimiter: ["\r\n", "\n", "\r"],
@@ -64,6 +64,9 @@ export class CsvReader {
         max_record_size: MAX_LENGTH,
         on_record: add,
       });
+      // The stream's own methods are synchronous. It keeps the end of a piece, so it gets a copy.
+      for (const piece of pieces) parser._transform(Buffer.from(piece), "utf8", rethrow);
+      parser._flush(rethrow);
     } catch (error) {
       if (!(error instanceof CsvError)) throw error;
       this.line++;
@@ -93,6 +96,10 @@ export class CsvReader {
       }),
     );
   }
+}
+
+function rethrow(error?: Error | null): void {
+  if (error) throw error;
 }
 
 interface Column {

@@ -1,16 +1,17 @@
 /** The bytes of a file or of standard input, a piece at a time: unpacked if they are gzip, and as UTF-8. */
-import { closeSync, openSync, readSync } from "node:fs";
+import { constants } from "node:buffer";
+import { closeSync, openSync, readFileSync, readSync, statSync } from "node:fs";
 import { StringDecoder } from "node:string_decoder";
-import { gunzipSync } from "node:zlib";
 import { FormatError } from "../../core/history/formats/text-source.ts";
 import { hasRoomFor, TOO_LARGE } from "../../core/runtime/heap.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { gunzipped, PIPE_IT } from "./gunzip.ts";
 
 /** Small enough for the caches of a processor: twice as fast as a megabyte. */
 const PIECE = 1 << 16;
 const NEWLINE = 10;
-/** The size limit for gzip, since Node's synchronous API unpacks a file only as a whole. */
-const MAX_UNPACKED = 1 << 30;
+/** The size limit for CSV, which is slow to parse, and for gzip, which may unpack to a thousand times its size. */
+const LIMIT = 1 << 30;
 
 const GZIP = "1f8b";
 /** The magic bytes of files that cannot be read, each with its remedy. */
@@ -37,7 +38,7 @@ export function* piecesOf(path: string): Generator<Uint8Array> {
 
 /** Like `piecesOf`, for a reader that keeps nothing, and so may continue in a heap that is nearly full. */
 export function streamedPieces(path: string): Generator<Uint8Array> {
-  return decoded(rawPieces(path));
+  return decoded(path, rawPieces(path));
 }
 
 export function* textOf(pieces: Iterable<Uint8Array>): Generator<string> {
@@ -62,16 +63,29 @@ export function peek(
   return { head, all: chained(head, pieces) };
 }
 
-/** All bytes at once. Throws FormatError for more than a gibibyte. */
-export function whole(pieces: Iterable<Uint8Array>): Buffer {
-  const taken: Buffer[] = [];
+/** The same pieces. Throws FormatError with `excess` after a gibibyte, or at once if they are known to have more. */
+export function* limited(pieces: Iterable<Uint8Array>, excess: string, known = 0): Generator<Uint8Array> {
   let size = 0;
   for (const piece of pieces) {
     size += piece.length;
-    if (size > MAX_UNPACKED) throw new FormatError("is larger than 1 GiB, the limit for gzip and CSV");
-    taken.push(Buffer.from(piece));
+    if (Math.max(size, known) > LIMIT) throw new FormatError(excess);
+    yield piece;
   }
-  return Buffer.concat(taken);
+}
+
+/** Undefined for what can be read only once, such as a pipe. */
+export function sizeOf(path: string): number | undefined {
+  const found = isStandardInput(path) || path.startsWith("/dev/fd/") ? undefined : statSync(path);
+  return found?.isFile() ? found.size : undefined;
+}
+
+/** Throws UsageError unless the heap has room for the text, and for what the caller makes of it. */
+export function wholeText(path: string, heapPerByte = 4): string {
+  const size = sizeOf(path) ?? 0;
+  if (size > constants.MAX_STRING_LENGTH)
+    throw new UsageError(`${path}: is larger than 512 MiB, the limit for such a file`);
+  if (size > 16 * PIECE && !hasRoomFor(heapPerByte * size)) throw new UsageError(`${path}: ${TOO_LARGE}`);
+  return readFileSync(path, "utf8");
 }
 
 function* chained(head: Uint8Array, rest: Iterable<Uint8Array>): Generator<Uint8Array> {
@@ -79,12 +93,12 @@ function* chained(head: Uint8Array, rest: Iterable<Uint8Array>): Generator<Uint8
   yield* rest;
 }
 
-function* decoded(raw: Generator<Uint8Array>, packed = false): Generator<Uint8Array> {
+function* decoded(path: string, raw: Generator<Uint8Array>, packed = false): Generator<Uint8Array> {
   const { head, all } = peek(raw, 8);
   const mark = head.toString("hex", 0, 8);
   const remedy = UNREADABLE.find(([start]) => mark.startsWith(start))?.[1];
   if (remedy !== undefined) throw new FormatError(remedy);
-  if (mark.startsWith(GZIP) && !packed) yield* decoded(slices(unpacked(whole(all))), true);
+  if (mark.startsWith(GZIP) && !packed) yield* decoded(path, unpacked(path, all), true);
   else if (head.toString("latin1", 257, 262) === "ustar")
     throw new FormatError("is a tar archive; unpack it");
   else if (mark.startsWith("fffe") || mark.startsWith("feff")) {
@@ -93,19 +107,12 @@ function* decoded(raw: Generator<Uint8Array>, packed = false): Generator<Uint8Ar
   } else yield* chained(head.subarray(mark.startsWith("efbbbf") ? 3 : 0), raw);
 }
 
-function unpacked(bytes: Buffer): Buffer {
-  try {
-    return gunzipSync(bytes, { maxOutputLength: MAX_UNPACKED });
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    const what =
-      code === "ERR_BUFFER_TOO_LARGE" ? "unpacks to more than 1 GiB" : `is damaged gzip (${message})`;
-    throw new FormatError(`${what}; pipe it in: gzip -dc FILE | faultline check -`);
-  }
-}
-
-function* slices(bytes: Uint8Array): Generator<Uint8Array> {
-  for (let at = 0; at < bytes.length; at += PIECE) yield bytes.subarray(at, at + PIECE);
+/** A file is unpacked twice, so that nothing is kept of one that is damaged or too large. */
+function unpacked(path: string, pieces: Iterable<Uint8Array>): Generator<Uint8Array> {
+  const unpack = (packed: Iterable<Uint8Array>): Generator<Uint8Array> =>
+    limited(gunzipped(packed, PIECE), `unpacks to more than 1 GiB; ${PIPE_IT}`);
+  if (sizeOf(path) !== undefined) for (const _ of unpack(rawPieces(path)));
+  return unpack(pieces);
 }
 
 /** A piece ends with a line if it can: what need not be joined with the piece before is much faster to scan. */

@@ -9,7 +9,7 @@ import type { History } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 import { CSV, CsvReader, findHeader } from "./csv-history.ts";
 import { naming } from "./file-errors.ts";
-import { peek, piecesOf, streamedPieces, textOf, whole } from "./file-pieces.ts";
+import { limited, peek, piecesOf, sizeOf, streamedPieces, textOf } from "./file-pieces.ts";
 import { maelstromOrigin } from "./maelstrom-store.ts";
 import { isRobustnessReport, ROBUSTNESS_REPORT, readRobustnessReport } from "./robustness-report.ts";
 
@@ -64,9 +64,13 @@ function record(
         ? "holds no operations"
         : "not a history: expected operations in JSON, EDN or CSV with a header, or Jepsen's history.txt or log",
     );
-  const bytes = whole(all);
+  const pieces = limited(
+    all,
+    "is larger than 1 GiB, the limit for CSV; convert it to JSON lines",
+    sizeOf(path),
+  );
   const reader = new CsvReader();
-  naming(path, reader, () => reader.record(bytes, header, recorder));
+  naming(path, reader, () => reader.record(pieces, header, recorder));
   return { name: CSV, nil: "ambiguous", torn: false };
 }
 

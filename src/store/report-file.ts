@@ -1,7 +1,7 @@
 /** What a report holds of its run, so that the run can be repeated from that one file. Reading it runs nothing. */
 
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { closeSync, existsSync, openSync, readSync, statSync } from "node:fs";
 import { z } from "zod";
 import { slashed } from "../../cluster/files.ts";
 import { type Plan, parse } from "../../core/plan.ts";
@@ -11,8 +11,9 @@ import { RUN_RECORD } from "../../reports/pages/run.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { LIMITS, requireBounded } from "../settings/limits.ts";
 import { Build } from "./build.ts";
+import { wholeText } from "./file-pieces.ts";
 import { StoredPlatform } from "./platform.ts";
-import type { Untrusted } from "./stored-json.ts";
+import { OutOfMemory, type Untrusted } from "./stored-json.ts";
 
 const Outline = z.object({
   version: z.number(),
@@ -23,7 +24,9 @@ const Outline = z.object({
   history: z.object({ events: z.number().int().nonnegative(), hash: z.string() }),
   /** Missing if the run did not end. */
   platform: StoredPlatform.optional(),
-  result: z.object({ validity: z.string(), summary: z.string(), traceHash: z.string() }).optional(),
+  result: z
+    .object({ validity: z.string(), summary: z.string(), traceHash: z.string(), outOfMemory: OutOfMemory })
+    .optional(),
 });
 
 export type RunRecord = Omit<z.infer<typeof Outline>, "plan"> & { readonly plan: Untrusted<Plan> };
@@ -43,15 +46,24 @@ export function digestOf(lines: Iterable<string>): RunRecord["history"] {
   return { events, hash: hash.digest("hex") };
 }
 
-/** The text of a file that is a page of HTML, whatever it is called. */
+/** The text of a file that is a page of HTML, whatever it is called. Throws UsageError if it does not fit. */
 export function readPage(path: string): string | undefined {
   try {
     const found = statSync(path);
     if (!found.isFile() || found.size > LARGEST) return undefined;
-    const bytes = readFileSync(path);
-    return /^\s*<(?:!doctype html|html)/i.test(bytes.toString("utf8", 0, 200)) ? bytes.toString() : undefined;
+    if (!/^\s*<(?:!doctype html|html)/i.test(beginningOf(path))) return undefined;
   } catch {
     return undefined;
+  }
+  return wholeText(path, 2);
+}
+
+function beginningOf(path: string): string {
+  const [descriptor, bytes] = [openSync(path, "r"), Buffer.alloc(200)];
+  try {
+    return bytes.toString("utf8", 0, readSync(descriptor, bytes));
+  } finally {
+    closeSync(descriptor);
   }
 }
 

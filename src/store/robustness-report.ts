@@ -1,5 +1,5 @@
 /** Finds and reads the folders that etcd's robustness tests leave behind. */
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { readJsonValues } from "../../core/history/formats/json.ts";
 import type { Recording } from "../../core/history/formats/recorder.ts";
@@ -7,6 +7,7 @@ import { type ClientReport, readRobustness } from "../../core/history/formats/ro
 import { TextSource } from "../../core/history/formats/text-source.ts";
 import type { Json } from "../../core/history/op.ts";
 import { naming } from "./file-errors.ts";
+import { wholeText } from "./file-pieces.ts";
 
 export const ROBUSTNESS_REPORT = "report of etcd's robustness tests";
 
@@ -40,6 +41,6 @@ export function readRobustnessReport(path: string): Recording {
 function values(file: string): readonly Json[] {
   if (!existsSync(file)) return [];
   // Leases are 64 bits, more than a number holds.
-  const text = readFileSync(file, "utf8").replace(/"LeaseID":\s*(-?\d+)/g, '"LeaseID": "$1"');
+  const text = wholeText(file).replace(/"LeaseID":\s*(-?\d+)/g, '"LeaseID": "$1"');
   return naming(file, undefined, () => [...readJsonValues(new TextSource([text]))]);
 }

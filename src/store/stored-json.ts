@@ -2,7 +2,6 @@
  * Reads back JSON that Faultline wrote. It may have been truncated or edited since, so the fields that readers rely on
  * are validated. Fields that later releases add pass through.
  */
-import { readFileSync } from "node:fs";
 import { z } from "zod";
 import { PHENOMENA } from "../../checkers/isolation/phenomena.ts";
 import type { Cause } from "../../core/cause.ts";
@@ -10,6 +9,7 @@ import { parse } from "../../core/plan.ts";
 import { type RunResult, withSignature } from "../../core/result.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { Commit } from "./commit.ts";
+import { wholeText } from "./file-pieces.ts";
 
 /**
  * A plan that somebody else may have written. Its fields can be shown, but nothing that runs a plan takes this type:
@@ -53,7 +53,10 @@ export const ScopeOutline = z
 
 export const AssertionsOutline = list({ kind: text, message: text, passed: count, failed: count }).optional();
 
+export const OutOfMemory = z.object({ event: z.number(), reason: text }).optional();
+
 const ResultOutline = z.object({
+  outOfMemory: OutOfMemory,
   validity,
   scope: ScopeOutline,
   summary: text,
@@ -140,7 +143,7 @@ export const SummaryOutline = z.object({
 });
 
 /** All of these throw UsageError. */
-export function readJson(path: string, read = (file: string): string => readFileSync(file, "utf8")): unknown {
+export function readJson(path: string, read: (file: string) => string = wholeText): unknown {
   try {
     return parseJson(read(path), path);
   } catch (error) {

@@ -131,6 +131,7 @@ function workloadOf(parsed: ParsedWorkload, run: WorkloadOptions): Workload<Sign
     probes: () => probesIn(shared, within),
     operations: () => shared.listed(),
     ...(openapi !== undefined && { isGenerated: (f: string) => f !== FINAL && !functions.all.includes(f) }),
+    isFull: () => shared.results.isFull,
     omissions: () => ({
       notCompared: [
         ...(reads?.unread() ?? []),

@@ -132,6 +132,11 @@ class TrialRunner {
       )
         return { attempt };
       const again = await this.#perform(plan, false);
+      // Memory runs short at another event each time, so only one of the two may have reached a violation.
+      if (attempt.outOfMemory ?? again.outOfMemory)
+        return attempt.validity === "invalid" && again.validity !== "invalid"
+          ? { attempt }
+          : { attempt: again, kept: again };
       if (again.traceHash !== attempt.traceHash)
         throw notRepeated(again, `two runs of one plan differ; the second is in ${again.run}`);
       return { attempt, kept: again, failed: { times: 2, of: 2 } };

@@ -85,7 +85,11 @@ export function printResult(run: RunSummary, { error = "", isExplainedLater = fa
   const faults = result.faults.filter(({ starts }) => starts > 0);
   const { operations, succeeded, virtualSeconds } = result.counts;
   const unit = isDeterministic(plan) ? "virtual seconds" : "seconds";
-  const early = result.phases.recovery === undefined ? ", ended early" : "";
+  const early = result.outOfMemory
+    ? ", ended early for lack of memory"
+    : result.phases.recovery === undefined
+      ? ", ended early"
+      : "";
   const explanation = explanationOf(run);
   const isBrief = explanation !== undefined && !isVerbose();
   const symptoms = [

@@ -70,7 +70,8 @@ async function check(path: string, asked: Flags): Promise<void> {
   printJson({ validity, about: [...given.about, ...hints], verdicts, scope });
   if (flags.json !== true) printVerdicts(verdicts);
   if (flags.json !== true && validity !== "invalid") stdout.write(omissionsText(scope, "--json"));
-  settle(exitCode({ validity, vacuous: given.run?.result?.vacuous ?? false }));
+  const { vacuous = false, outOfMemory } = given.run?.result ?? {};
+  settle(exitCode({ validity, vacuous: vacuous || outOfMemory !== undefined }));
   const headline =
     flags.json !== true && validity === "invalid" ? headlineOf(input, given, verdicts) : undefined;
   if (headline !== undefined) printHeadline(headline);
