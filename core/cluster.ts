@@ -153,6 +153,9 @@ export interface Clients {
   stall(node: NodeId): Promise<LinkHandle>;
 }
 
+/** What `jump` and `drift` return for a node that is not known to read the new time. */
+export const UNMOVED = "was not moved";
+
 export interface Clocks {
   /** Moves the wall clock once. */
   jump(node: NodeId, by: Nanos): Promise<Json>;

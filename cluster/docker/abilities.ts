@@ -4,9 +4,10 @@ import type { Ability } from "../../core/cluster.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { lacksFuse } from "../fuse/mounts.ts";
 import { program } from "../installation.ts";
-import { lacksClocks } from "../real/clock/clocks.ts";
+import { lacksClocks, ONLY_X64 } from "../real/clock/trial.ts";
 import { RunResources } from "../real/host/resources.ts";
 import { MACHINE } from "../real/machines.ts";
+import { ContainerClocks } from "./clock/clocks.ts";
 import { connect, reasonOf } from "./daemon/engine.ts";
 import { type Daemon, type Survey, survey } from "./daemon/survey.ts";
 import { helperImage } from "./images/helper-image.ts";
@@ -41,18 +42,20 @@ export function requireDaemon(found: Survey): Daemon {
   return found;
 }
 
+/** Its answer for `clocks` holds for programs other than Node's, which have them everywhere. */
 export function lacks(ability: Ability, daemon: Survey): string | undefined {
   if (!MACHINE.includes(ability)) return undefined;
   if ("lacks" in daemon) return daemon.lacks;
   if (ability === "clients") return daemon.cannot?.links;
   if (ability === "connections") return daemon.cannot?.packets;
   if (ability === "links" || ability === "packets") return daemon.cannot?.[ability];
-  if (daemon.apart !== undefined) return daemon.apart;
-  if (ability === "disks") return lacksFuse();
-  if (ability === "power") return lacksFuse() ?? daemon.cannot?.links;
-  return process.getuid?.() === 0
-    ? lacksClocks()
-    : "the clock of a container can be moved by root only: run it with sudo";
+  if (ability === "clocks") return daemon.architecture === "amd64" ? daemon.cannot?.clocks : ONLY_X64;
+  return daemon.apart ?? lacksFuse() ?? (ability === "power" ? daemon.cannot?.links : undefined);
+}
+
+/** Whether the tester itself may patch the clocks of containers. */
+export function mayPatch({ apart }: Daemon): boolean {
+  return apart === undefined && process.getuid?.() === 0 && lacksClocks() === undefined;
 }
 
 /**
@@ -69,18 +72,29 @@ export async function tryDocker(): Promise<Survey> {
 async function trial(daemon: Daemon): Promise<Survey> {
   const resources = new RunResources(REAPER);
   let network: RunNetwork | undefined;
+  let clocks: ContainerClocks | undefined;
   try {
     const docker = await connect();
     const { Id } = await helperImage(docker, undefined);
     network = new RunNetwork(docker, resources.mark, Id, [{ name: "n1", hostname: "n1", aliases: [] }]);
     await network.open([]);
-    return { ...daemon, cannot: await network.prepareFaults(true) };
+    const { mark } = resources;
+    clocks = new ContainerClocks({
+      docker,
+      mark,
+      image: Id,
+      nodes: [],
+      patches: true,
+      isRunning: () => false,
+    });
+    return { ...daemon, cannot: { ...(await network.prepareFaults(true)), clocks: await clocks.open() } };
   } catch (error) {
     return {
       lacks: `${daemon.engine} ${daemon.version} responds, but cannot run a cluster: ${reasonOf(error)}`,
     };
   } finally {
     network?.close();
+    clocks?.close();
     await resources.close();
   }
 }

@@ -9,6 +9,7 @@ import { withRegions } from "../../core/regions.ts";
 import { nodesOf } from "../../core/services.ts";
 import { type ClientContext, optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { mayRunNode } from "../real/clock/preloaded.ts";
 import { RunResources } from "../real/host/resources.ts";
 import { MACHINE } from "../real/machines.ts";
 import { bootCluster, requireReal } from "../real/stage.ts";
@@ -17,11 +18,11 @@ import { eventsOf } from "../services/admin/provided.ts";
 import { launchOf } from "../services/launch.ts";
 import { definitionsOf } from "../services/services.ts";
 import { checkVersions, NO_UPGRADE } from "../services/versions.ts";
-import { lacks, REAPER, requireDaemon, surveyNow } from "./abilities.ts";
+import { lacks, mayPatch, REAPER, requireDaemon, surveyNow } from "./abilities.ts";
 import { reasonOf, statusOf } from "./daemon/engine.ts";
 import { survey } from "./daemon/survey.ts";
 import type { ContainerSystem } from "./definition.ts";
-import { layoutOf, sampleSpec, serviceOf } from "./layout.ts";
+import { commandsOfNodes, layoutOf, sampleSpec, serviceOf } from "./layout.ts";
 import { DockerMachines } from "./machines.ts";
 import type { Layout } from "./service.ts";
 
@@ -54,7 +55,11 @@ export const dockerBackend: Backend<ContainerSystem> = {
       const daemon = requireDaemon(surveyNow());
       return withRegions(plan, [
         ...abilitiesOf(system, plan),
-        ...MACHINE.filter((ability) => lacks(ability, daemon) === undefined),
+        ...MACHINE.filter(
+          (ability) =>
+            lacks(ability, daemon) === undefined ||
+            (ability === "clocks" && commandsOfNodes(system, plan).some(mayRunNode)),
+        ),
       ]);
     },
     boot: (plan, watching, needs = new Set()) => boot(system, connect, plan, watching, needs),
@@ -102,7 +107,10 @@ async function boot<Api>(
       backend,
       machines,
       remains,
-      lacks: (ability) => lacks(ability, daemon),
+      lacks(ability) {
+        if (ability !== "clocks") return lacks(ability, daemon);
+        return needs.has("clocks") || mayPatch(daemon) ? undefined : "no fault of the run needs clocks";
+      },
     });
     machines.booted();
     const [drive, close] = [stage.drive.bind(stage), stage.close.bind(stage)];

@@ -8,7 +8,7 @@ import { type Plan, parse } from "../../core/plan.ts";
 import { hostNames, nodesOf } from "../../core/services.ts";
 import { optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import type { MemberSpec } from "../services/launch.ts";
+import { launchOf, type MemberSpec } from "../services/launch.ts";
 import { servicesOf } from "../services/services.ts";
 import { hiddenIn } from "../services/start/stores.ts";
 import { planOfNode } from "../services/versions.ts";
@@ -59,6 +59,11 @@ export function serviceOf({ nodes, upgraded }: Layout, node: NodeId, isUpgraded 
 export function sampleSpec(plan: Plan, name: NodeId): MemberSpec {
   const cluster = nodesOf(plan).map((node, i) => ({ name: node, address: `10.214.0.${i + 11}` }));
   return { name, address: "10.214.0.11", directory: "/data", cluster, founding: true };
+}
+
+/** The commands of each node. One that has none runs its image's. */
+export function commandsOfNodes(system: ContainerSystem, plan: Plan): (readonly (readonly string[])[])[] {
+  return nodesOf(plan).map((node) => launchOf(system, plan, "docker", sampleSpec(plan, node)).commands);
 }
 
 function layoutOfServices(system: ContainerSystem, plan: Plan): Layout {

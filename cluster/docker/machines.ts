@@ -8,14 +8,18 @@ import type { Plan } from "../../core/plan.ts";
 import { nodesOf } from "../../core/services.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
+import { mayRunNode } from "../real/clock/preloaded.ts";
 import type { RunResources } from "../real/host/resources.ts";
 import type { Machines, Member, MemberOptions, Storage } from "../real/machines.ts";
 import { FirewallLinks } from "../real/network/firewall-links.ts";
 import { diskSettings } from "../real/storage/disk-settings.ts";
 import { mountDisks } from "../real/storage/storage.ts";
+import { isNodeCommand } from "../services/command.ts";
 import type { MemberSpec } from "../services/launch.ts";
 import { type Launch, launchOf } from "../services/launch.ts";
 import { portsOf, servicesOf } from "../services/services.ts";
+import { mayPatch } from "./abilities.ts";
+import { ContainerClocks } from "./clock/clocks.ts";
 import { ContainerMember } from "./containers/member.ts";
 import { projectCopy } from "./containers/project.ts";
 import { ServiceContainer } from "./containers/service-container.ts";
@@ -30,7 +34,7 @@ import { foreignProgram } from "./images/executables.ts";
 import { helperImage } from "./images/helper-image.ts";
 import { built, type Inspected, present } from "./images/obtain.ts";
 import { askVersion } from "./images/version.ts";
-import { sampleSpec, serviceOf } from "./layout.ts";
+import { commandsOfNodes, sampleSpec, serviceOf } from "./layout.ts";
 import { RunNetwork } from "./network/network.ts";
 import type { Layout, Service } from "./service.ts";
 
@@ -49,9 +53,11 @@ export class DockerMachines implements Machines {
   links?: FirewallLinks;
   clients?: FirewallLinks;
   outage?: FirewallLinks;
+  clocks?: ContainerClocks;
   disks: ServedDisks | undefined;
   readonly #order: Order;
   readonly #containers = new Map<string, ServiceContainer>();
+  readonly #members = new Map<NodeId, ContainerMember>();
   readonly #startup = new Startup(() => this.#endBoot?.());
   #images = new Map<Service, Inspected>();
   /** What the `versionCommand` of a service's image has printed. */
@@ -71,6 +77,7 @@ export class DockerMachines implements Machines {
     await removeAbandoned(docker);
     const services = [...layout.nodes, ...layout.helpers];
     const helper = await helperImage(docker, plan.docker.baseImage);
+    if (needs.has("clocks")) await this.#openClocks(docker, helper.Id);
     this.#images = await imagesOf(docker, [...services, ...(layout.upgraded ?? [])], helper);
     this.#versions = await versionsOf(docker, resources.mark, this.#images);
     this.#requireRunnable((await docker.version()).Arch);
@@ -145,6 +152,7 @@ export class DockerMachines implements Machines {
       return this.#launch(spec);
     };
     const member = new ContainerMember(container, options);
+    this.#members.set(node, member);
     const [startup, { plan }] = [this.#startup, this.#order];
     startup.track(container, member);
     // A boot ends with the first node that does.
@@ -195,8 +203,26 @@ export class DockerMachines implements Machines {
   /** The reaper removes what there is. */
   async close(): Promise<void> {
     this.#network?.close();
+    this.clocks?.close();
     await this.#startup.close();
     await this.#order.resources.close();
+  }
+
+  /** For a cluster of Node programs, the helper gets no rights that the tester lacks. Throws UsageError. */
+  async #openClocks(docker: Docker, image: string): Promise<void> {
+    const { system, plan, daemon } = this.#order;
+    const commands = commandsOfNodes(system, plan);
+    this.clocks = new ContainerClocks({
+      docker,
+      mark: this.mark,
+      image,
+      nodes: nodesOf(plan),
+      patches: mayPatch(daemon) || !commands.every((own) => own.length > 0 && own.every(isNodeCommand)),
+      isRunning: (node) => this.#members.get(node)?.state === "running",
+    });
+    const why = await this.clocks.open();
+    if (why !== undefined && !commands.some(mayRunNode))
+      throw new UsageError(`backend docker cannot move the clocks of ${system.name}: ${why}`);
   }
 
   #get(name: string): ServiceContainer {
@@ -272,6 +298,7 @@ export class DockerMachines implements Machines {
       project,
       directory,
       disk: root,
+      clock: isNode ? this.clocks?.volumeOf(name) : undefined,
     });
   }
 }

@@ -33,8 +33,8 @@ it.skipIf(missing !== undefined).each([
   expect(stdout).toMatch(/faults: .*partition x[1-9]/);
 });
 
-it.skipIf(missing !== undefined)("keep their clocks, since their machine is out of reach", () => {
-  const { status, stderr } = runElsewhere("-f", "clock");
+it.skipIf(missing !== undefined)("keep their disks, since their machine is out of reach", () => {
+  const { status, stderr } = runElsewhere("-f", "disk-slow");
   expect(status).toBe(254);
   expect(stderr).toMatch(/the Docker daemon is on another machine: run faultline on /);
 });

@@ -1,7 +1,7 @@
 /** The abilities of the backend `processes`. */
 import type { Ability } from "../../core/cluster.ts";
 import { lacksFuse } from "../fuse/mounts.ts";
-import { lacksClocks } from "../real/clock/clocks.ts";
+import { lacksClocks } from "../real/clock/trial.ts";
 import { lacksDetour } from "../real/network/packet-tunnel.ts";
 import { lacksNamespaces } from "./namespaces.ts";
 

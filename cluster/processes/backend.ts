@@ -10,6 +10,7 @@ import { withRegions } from "../../core/regions.ts";
 import { nodesOf } from "../../core/services.ts";
 import { type ClientContext, optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { mayRunNode } from "../real/clock/preloaded.ts";
 import { RunResources } from "../real/host/resources.ts";
 import type { Machines } from "../real/machines.ts";
 import { MACHINE } from "../real/machines.ts";
@@ -49,6 +50,11 @@ export const processBackend: Backend<RealSystem> = {
         system.check?.(plan, optionsOf(system, plan));
         const proxied = check(system, plan);
         const machine = MACHINE.filter((one) => lacks(one) === undefined || (proxied && byProxies(one)));
+        if (
+          !machine.includes("clocks") &&
+          sampleLaunches(system, plan).some(({ launch }) => mayRunNode(launch.commands))
+        )
+          machine.push("clocks");
         return withRegions(plan, [...abilitiesOf(system, plan), ...machine]);
       },
       lacks,
@@ -95,6 +101,7 @@ async function machinesFor(
     fabric,
     disks,
     losesPower: needs.has("power"),
+    preloadsClocks: needs.has("clocks"),
     launch: (spec) => launchOf(system, plan, "processes", spec),
   });
 }

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { NodeId } from "../../core/history/op.ts";
 import { hostNames } from "../../core/services.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
+import { PreloadedClock } from "../real/clock/preloaded.ts";
 import { ProcessSet } from "../real/host/process-set.ts";
 import type { RunResources } from "../real/host/resources.ts";
 import { trackSharedMemory } from "../real/host/shared-memory.ts";
@@ -25,6 +26,8 @@ export interface Parts {
   readonly disks: ServedDisks | undefined;
   /** A fault of the run needs `power`. */
   readonly losesPower: boolean;
+  /** Node programs get a clock that needs no patch. */
+  readonly preloadsClocks?: boolean;
   launch(spec: MemberSpec): Launch;
 }
 
@@ -36,13 +39,16 @@ export async function processMachines(resources: RunResources, parts: Parts): Pr
   const ipc = await Promise.all(nodes.map(() => ipcNamespace(mark, hosts)));
   if (ipc.includes(undefined)) trackSharedMemory(resources.directory);
   const directory = (node: NodeId): string => join(disks?.path(node) ?? resources.directory, node);
+  const preloaded = parts.preloadsClocks
+    ? new Map(nodes.map((node) => [node, new PreloadedClock(join(resources.directory, `${node}-clock`))]))
+    : undefined;
   const remarks = new Set<string>();
   const remark = (text: string): void => void remarks.add(text);
 
   function launch(spec: MemberSpec): Launch {
     const made = parts.launch(spec);
-    // Another user must get through to the node's directory.
-    if (made.user !== undefined && process.getuid?.() === 0) {
+    // Another user must get through to the node's directory, or to its clock after a `su`.
+    if ((made.user !== undefined || preloaded !== undefined) && process.getuid?.() === 0) {
       fs.chmodSync(resources.directory, 0o711);
       if (disks !== undefined) fs.chmodSync(disks.path("."), 0o711);
     }
@@ -60,13 +66,23 @@ export async function processMachines(resources: RunResources, parts: Parts): Pr
     ...(fabric.clients !== undefined && { clients: fabric.clients }),
     ...(losesPower && fabric.outage !== undefined && { outage: fabric.outage }),
     disks,
+    preloaded,
     member(node, options) {
       const index = nodes.indexOf(node);
       const inside = (command: readonly string[]): readonly string[] =>
         fabric.inside(node, [...(ipc[index] ?? []), ...command]);
       const host = { mark, processes: new ProcessSet(mark, index), inside };
       const output = join(resources.directory, `${node}-assertions`);
-      return new ProcessMember({ ...options, host, launch, output, remark, volatile: disks !== undefined });
+      const clock = preloaded?.get(node)?.directory;
+      return new ProcessMember({
+        ...options,
+        host,
+        clock,
+        launch,
+        output,
+        remark,
+        volatile: disks !== undefined,
+      });
     },
     advice: (launch, log) => adviceOn(launch, log, lacksNamespaces() !== undefined),
     remarks: () => [...remarks],

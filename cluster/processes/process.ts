@@ -6,6 +6,7 @@ import { SDK_FILE, sdkEnvironment } from "../../core/assertions/antithesis.ts";
 import type { Json } from "../../core/history/op.ts";
 import { countServerCpu } from "../cpu-time.ts";
 import { cpuSeconds, signal, statusOf } from "../proc.ts";
+import { withPreload } from "../real/clock/preloaded.ts";
 import { directoryOf } from "../real/host/mark.ts";
 import { until } from "../real/host/process-set.ts";
 import { noteSharedMemory } from "../real/host/shared-memory.ts";
@@ -25,6 +26,8 @@ export interface ProcessOptions extends MemberOptions {
   launch(spec: MemberSpec): Launch;
   /** A directory of its own for its assertions, which no disk fault reaches. */
   readonly output: string;
+  /** The directory of its `PreloadedClock`, if it has one. */
+  readonly clock?: string | undefined;
   /** Its disk can lose what was not synced. */
   readonly volatile: boolean;
   remark(text: string): void;
@@ -143,9 +146,16 @@ export class ProcessMember implements Member {
   }
 
   #begin(spec: MemberSpec): Life {
-    const { output } = this.#options;
+    const { output, clock } = this.#options;
     const given = this.#options.launch(spec);
-    const launch = { ...given, env: { ...sdkEnvironment(output), ...given.env } };
+    const env: Launch["env"] = { ...sdkEnvironment(output), ...given.env };
+    if (clock !== undefined)
+      env.NODE_OPTIONS = withPreload(
+        clock,
+        env.NODE_OPTIONS ?? process.env.NODE_OPTIONS,
+        given.commands.flat(),
+      );
+    const launch = { ...given, env };
     this.#user ??= userOf(launch.user);
     fs.mkdirSync(output, { recursive: true, mode: 0o700 });
     if (this.#user !== undefined) fs.chownSync(output, this.#user.uid, this.#user.gid);

@@ -15,7 +15,7 @@ const DISK_ERRORS: readonly string[] = ["errors", "full", "syncErrors"];
 
 /** `lacks` returns the reason why an ability is missing here, or undefined. */
 export function machineAbilities(nodes: Nodes, lacks: (ability: Ability) => string | undefined): Abilities {
-  const { links, clients, disks, outage } = nodes.machines;
+  const { links, clients, disks, outage, preloaded } = nodes.machines;
   return {
     processes: processesOf(nodes),
     ...(links !== undefined && { links: withAlias(linksOf(nodes, links)) }),
@@ -25,7 +25,7 @@ export function machineAbilities(nodes: Nodes, lacks: (ability: Ability) => stri
     ...(links !== undefined &&
       (lacks("connections") === undefined || lacks("links") !== undefined) && { connections: true }),
     ...(nodes.regions !== undefined && { regions: nodes.regions }),
-    ...(lacks("clocks") === undefined && { clocks: clocksOf(nodes) }),
+    ...((preloaded !== undefined || lacks("clocks") === undefined) && { clocks: clocksOf(nodes) }),
     ...(disks !== undefined && { disks: withAlias(disksOf(nodes, disks)) }),
     ...(disks !== undefined && outage !== undefined && { power: powerOf(nodes, outage, disks) }),
   };

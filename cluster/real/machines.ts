@@ -4,6 +4,7 @@ import type { Ability, Clients, Clocks, LinkFault, LinkHandle } from "../../core
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
 import type { Launch, MemberSpec } from "../services/launch.ts";
+import type { PreloadedClock } from "./clock/preloaded.ts";
 import type { TookEffect } from "./runtime.ts";
 
 /** The abilities that depend on the machine, or on its daemon of containers. */
@@ -48,6 +49,8 @@ export interface Machines {
   readonly disks: NodeDisks | undefined;
   /** Only if the nodes are not processes of this machine. */
   readonly clocks?: NodeClocks;
+  /** The clocks that Node programs on this machine follow, if the run needs clocks. */
+  readonly preloaded?: ReadonlyMap<NodeId, PreloadedClock> | undefined;
   /** The longest that a node on another machine has waited for a processor since the last call. */
   starved?(): Nanos;
   /** Sentences on what may have kept a node from booting, whose log ends with these lines. */
@@ -68,6 +71,8 @@ export interface NodeClocks extends Clocks {
   started(node: NodeId): Promise<void>;
   /** Attaching to a clock stops and resumes a process, which must not overlap with another pause of it. */
   exclusively<T>(node: NodeId, work: () => Promise<T>): Promise<T>;
+  /** What kept the true time, in sentences that go with the verdict. */
+  remarks?(): readonly string[];
   close(): void;
 }
 

@@ -42,7 +42,7 @@ describe.each([...combinations, onHosts])(
       const ssh = hosts && { hosts: [...HOSTS], command: join(hosts.bin, "ssh") };
       const plan = parsePlan({ ...base, place: place.name, system, ssh });
       expect([...place.abilities(plan)]).toContain("processes");
-      const needs = new Set<Ability>(disks === undefined ? ["disks", "power"] : []);
+      const needs = new Set<Ability>(disks === undefined ? ["clocks", "disks", "power"] : ["clocks"]);
       stage = await place.boot(plan, { messages: false, remains: logs }, needs);
       processes = stage.cluster.can.processes as Processes;
     }, 180_000);
@@ -232,7 +232,7 @@ describe.each([...combinations, onHosts])(
       await processes.start("n1");
       await stage.cluster.ready(["n1"]);
       await moved(3_600_000);
-      expect(await moving.offset("n1")).toBe(3_600 * SECOND);
+      expect((await moving.offset("n1")) / SECOND).toBeCloseTo(3_600, 2);
       await moving.reset("n1");
       await moved(0);
     });

@@ -118,7 +118,8 @@ class RealStage<Api> implements Stage<Api> {
   }
 
   remarks(): readonly string[] {
-    return this.#nodes.machines.remarks?.() ?? [];
+    const { machines, clocks } = this.#nodes;
+    return [...(machines.remarks?.() ?? []), ...(clocks.remarks?.() ?? [])];
   }
 
   async close(failed: boolean): Promise<void> {

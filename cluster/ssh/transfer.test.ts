@@ -4,7 +4,7 @@ import { join, relative } from "node:path";
 import { PassThrough } from "node:stream";
 import { expect, it, onTestFinished } from "vitest";
 import { Manifest } from "../real/project/manifest.ts";
-import { Channel } from "./channel.ts";
+import { Channel } from "../real/channel.ts";
 import { type Receiver, receiverAt, sendFiles } from "./transfer.ts";
 
 function folderOf(files: { readonly [path: string]: string | Buffer }): string {

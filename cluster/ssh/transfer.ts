@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 import { deflateSync, inflateSync } from "node:zlib";
-import type { Channel } from "./channel.ts";
+import type { Channel } from "../real/channel.ts";
 
 const PIECE = 1 << 20;
 const ZEROS = Buffer.alloc(PIECE);

@@ -1,9 +1,9 @@
 /** Clock faults. Faultline's own clock is never changed. */
 
 import { abilityOf } from "../../core/abilities.ts";
-import type { Clocks } from "../../core/cluster.ts";
+import { type Clocks, UNMOVED } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
-import type { NodeId } from "../../core/history/op.ts";
+import type { Json, NodeId } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
@@ -36,15 +36,17 @@ export const clock: Fault = spanFault({
         return jump(clocks, nodes, kind === "jump-forward" ? by : -by, kind);
       case "drift": {
         const rate = Number(value.rate);
-        for (const node of nodes) await clocks.drift(node, rate);
-        return withReset(clocks, nodes, { kind, nodes, rate }, () => (rate === 1 ? 0 : nodes.length));
+        let moved = 0;
+        for (const node of nodes) if (isMoved(await clocks.drift(node, rate))) moved++;
+        return withReset(clocks, nodes, { kind, nodes, rate }, () => (rate === 1 ? 0 : moved));
       }
       case "strobe": {
         let strobes = 0;
         const end = goOn(async (over) => {
           for (let sign = 1; !over(); sign = -sign) {
-            for (const node of nodes) await clocks.jump(node, sign * by);
-            strobes++;
+            let moved = 0;
+            for (const node of nodes) if (isMoved(await clocks.jump(node, sign * by))) moved++;
+            if (moved > 0) strobes++;
             await wait(runtime, strobePeriod(random));
           }
         });
@@ -53,6 +55,10 @@ export const clock: Fault = spanFault({
     }
   },
 });
+
+function isMoved(evidence: Json): boolean {
+  return evidence !== UNMOVED;
+}
 
 function strobePeriod(random: Random): number {
   return random.between(5, 200) * MILLISECOND;

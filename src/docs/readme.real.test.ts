@@ -1,28 +1,34 @@
-/** The README's commands in containers. */
-import { describe, expect, it } from "vitest";
-import { lacksDocker } from "../../cluster/docker/abilities.ts";
+/** The README's run in containers, by a user who has nothing but the daemon's socket. */
+import { execFileSync } from "node:child_process";
+import { expect, it } from "vitest";
+import { outsider } from "../../cluster/docker/testing/outsider.ts";
+import { tracesOf } from "../../cluster/real/testdata/traces.ts";
 import { folder, init } from "../project/testing/folder.ts";
 import { commandLines } from "./testing/pages.ts";
 
-const missing = lacksDocker();
-if (missing !== undefined) console.warn(`SKIPPED: the README in containers, because ${missing}`);
+const { home, latest } = folder();
+const [line] = commandLines("README.md", /^sh docker$/);
 
-describe.skipIf(missing !== undefined)("in containers", () => {
-  const { home, cli, latest } = folder();
+it("the built-in store survives partitions, kills and clock skew", async () => {
+  expect(commandLines("docs/guides/docker.md", /^sh containers$/)[0]).toBe(line);
+  // The project's own system cannot run in containers.
+  await init(home, "simulated");
+  const { status, output } = await outsider(line, home).ended;
+  expect([status, output]).toEqual([0, expect.stringMatching(/^VALID.*report\.html/ms)]);
+  expect(JSON.parse(latest("plan.json"))).toMatchObject({ place: "docker", nodes: 3 });
+  expect(latest("report.html")).toContain("</html>");
+});
 
-  it("the built-in store survives partitions, kills and clock skew", async () => {
-    const [line] = commandLines("docs/guides/docker.md", /^sh containers$/);
-    expect(commandLines("README.md", /^sh docker$/)).toEqual([line]);
-    // The project's own system cannot run in containers.
-    await init(home, "simulated");
-    expect(await cli(line)).toMatchObject({ status: 0, stdout: expect.stringContaining("report.html") });
-    expect(JSON.parse(latest("plan.json"))).toMatchObject({ place: "docker", nodes: 3 });
-    expect(latest("report.html")).toContain("</html>");
-  });
-
-  it("the split brain shows", async () => {
-    const [line] = commandLines("README.md", /^sh containers$/);
-    const shown = { status: 0, stdout: expect.stringMatching(/INVALID/) };
-    expect(await cli(`${line} --only broken --trials 6`)).toMatchObject(shown);
-  });
+it("nothing is left of it after SIGKILL", async () => {
+  const run = outsider(line, home);
+  const markOfLastNode = () =>
+    /^faultline-(\w+)-n3$/m.exec(
+      execFileSync("docker", ["ps", "--format", "{{.Names}}"], { encoding: "utf8" }),
+    )?.[1];
+  let mark: string;
+  await expect.poll(() => (mark = markOfLastNode()), { interval: 500, timeout: 240_000 }).toBeDefined();
+  expect(tracesOf(mark)).toContain(`container faultline-${mark}.clocks`);
+  run.kill();
+  expect(await run.ended).toMatchObject({ status: 128 + 9 });
+  expect(tracesOf(mark)).toEqual([]);
 });

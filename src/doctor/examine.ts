@@ -7,7 +7,7 @@ import { lacksFuse } from "../../cluster/fuse/mounts.ts";
 import { lacksCommands, serverBundle } from "../../cluster/installation.ts";
 import { lacksNamespaces } from "../../cluster/processes/namespaces.ts";
 import { checkLaunch } from "../../cluster/processes/programs.ts";
-import { lacksClocks } from "../../cluster/real/clock/clocks.ts";
+import { lacksClocks } from "../../cluster/real/clock/trial.ts";
 import { lacksDetour } from "../../cluster/real/network/packet-tunnel.ts";
 import { serviceAt } from "../../cluster/services/services.ts";
 import { lacksSnapshots } from "../../cluster/simulator/linux/snapshot/rewind.ts";

@@ -7,7 +7,9 @@ import { posix } from "node:path";
 import type Docker from "dockerode";
 import { SDK_FILE, sdkEnvironment } from "../../../core/assertions/antithesis.ts";
 import { noteSetting } from "../../../core/secrets/secrets.ts";
+import { withPreload } from "../../real/clock/preloaded.ts";
 import type { Launch } from "../../services/launch.ts";
+import { CLOCK_MOUNT } from "../clock/protocol.ts";
 import { type Entry, entriesOf, type Owner, put, ROOT, readText } from "../daemon/archive.ts";
 import { unlessMissing } from "../daemon/engine.ts";
 import { labelsOf, nameOf } from "../daemon/labels.ts";
@@ -34,6 +36,8 @@ export interface Parts {
   readonly directory: string;
   /** Where its disk is mounted on this machine, if it has one. */
   readonly disk: string | undefined;
+  /** The volume of its clock, if it has one. */
+  readonly clock: string | undefined;
 }
 
 /** Where a program writes its assertions: outside the volumes, so that no disk fault reaches them. */
@@ -173,7 +177,7 @@ export class ServiceContainer {
   }
 
   #options(launch: Launch): Docker.ContainerCreateOptions {
-    const { daemon, mark, service, image, networkMode, mounts, directory, project } = this.parts;
+    const { daemon, mark, service, image, networkMode, mounts, directory, project, clock } = this.parts;
     const { settings } = service;
     const { Entrypoint: entrypoint, Cmd: command, WorkingDir: workdir } = image.Config;
     // The daemons differ in what an empty entrypoint means, so the whole command is put together here.
@@ -190,6 +194,12 @@ export class ServiceContainer {
     const inDirectory =
       launch.createDirectory &&
       (needsDirectory || (launch.commands.length > 0 && ["", "/"].includes(workdir ?? "")));
+    const env = [
+      ...Object.entries(sdkEnvironment(OUTPUT)).map((entry) => entry.join("=")),
+      ...(settings.Env ?? []),
+      ...Object.entries(launch.env).map(([name, value]) => `${name}=${value}`),
+    ];
+    const binds = clock === undefined ? mounts : [...mounts, { source: clock, path: CLOCK_MOUNT }];
     return {
       ...settings,
       Image: image.Id,
@@ -198,11 +208,7 @@ export class ServiceContainer {
       Hostname: daemon.engine === "Podman" ? service.hostname : undefined,
       Entrypoint: words.slice(0, 1),
       Cmd: words.slice(1),
-      Env: [
-        ...Object.entries(sdkEnvironment(OUTPUT)).map((entry) => entry.join("=")),
-        ...(settings.Env ?? []),
-        ...Object.entries(launch.env).map(([name, value]) => `${name}=${value}`),
-      ],
+      Env: clock === undefined ? env : withClock(env, image, words),
       User: launch.user ?? settings.User,
       WorkingDir: settings.WorkingDir ?? project?.folder ?? (inDirectory ? directory : undefined),
       StopSignal: launch.stopSignal === "SIGTERM" ? settings.StopSignal : launch.stopSignal,
@@ -210,7 +216,7 @@ export class ServiceContainer {
       HostConfig: {
         ...settings.HostConfig,
         NetworkMode: networkMode,
-        Binds: mounts.map(({ source, path }) => `${source}:${path}`),
+        Binds: binds.map(({ source, path }) => `${source}:${path}`),
       },
     };
   }
@@ -226,6 +232,14 @@ export const NO_PROGRAM: Launch = {
   stopSignal: "SIGTERM",
   createDirectory: true,
 };
+
+/** The variables of a node whose Node programs load their clock first. */
+function withClock(env: readonly string[], image: Inspected, words: readonly string[]): string[] {
+  const prefix = "NODE_OPTIONS=";
+  const own = [...(image.Config.Env ?? []), ...env].findLast((each) => each.startsWith(prefix));
+  const options = withPreload(CLOCK_MOUNT, own?.slice(prefix.length), words);
+  return [...env.filter((each) => !each.startsWith(prefix)), prefix + options];
+}
 
 /** With their directories, or those would be root's. */
 function filesOf({ files }: Launch, directory: string): Entry[] {

@@ -15,10 +15,16 @@ const PATIENCE_MS = 30_000;
 export interface Daemon {
   readonly engine: "Docker" | "Podman";
   readonly version: string;
+  /** Its processor, as Go names it: amd64, arm64, … */
+  readonly architecture: string;
   /** Why the tester has no hold on the processes and mounts of containers; undefined if it has. */
   readonly apart?: string;
   /** What a trial has shown its kernel to lack. */
-  readonly cannot?: { readonly links?: string; readonly packets?: string };
+  readonly cannot?: {
+    readonly links?: string;
+    readonly packets?: string;
+    readonly clocks?: string | undefined;
+  };
 }
 
 /** A daemon, or why containers cannot run and what would help. */
@@ -48,12 +54,15 @@ export async function survey(): Promise<Survey> {
 }
 
 async function describe(docker: Docker): Promise<Survey> {
-  const [{ Version: version, Components }, info] = await Promise.all([docker.version(), docker.info()]);
+  const [{ Version: version, Arch: architecture, Components }, info] = await Promise.all([
+    docker.version(),
+    docker.info(),
+  ]);
   if ((info as Info).OSType !== "linux")
     return { lacks: "the Docker daemon runs Windows containers: switch it to Linux containers" };
   const engine = Components?.some(({ Name }) => Name.startsWith("Podman")) ? "Podman" : "Docker";
   const apart = whyApart(info);
-  return { engine, version, ...(apart === undefined ? {} : { apart }) };
+  return { engine, version, architecture, ...(apart === undefined ? {} : { apart }) };
 }
 
 function whyApart({ Name, KernelVersion, SecurityOptions }: Info): string | undefined {

@@ -33,7 +33,8 @@ export function localImage(): LocalImage | undefined {
   if (node === undefined) return undefined;
   const programs = new Map([["/usr/local/bin/node", node]]);
   for (const tool of TOOLS) {
-    const file = onPath(tool);
+    // An ordinary user's PATH lacks the tools for networks.
+    const file = onPath(tool) ?? [`/usr/sbin/${tool}`, `/sbin/${tool}`].find((path) => fs.existsSync(path));
     if (file === undefined) return undefined;
     programs.set(`/usr/bin/${tool}`, file);
   }

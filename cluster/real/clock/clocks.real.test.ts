@@ -1,12 +1,19 @@
 /** Clocks of real processes: needs Linux on x86-64 and the right to trace one's own children. */
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import fs, { readFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
+import { UNMOVED } from "../../../core/cluster.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
+import { symbolsOf } from "../../elf.ts";
 import { withDescendants } from "../../proc.ts";
-import { lacksClocks, ProcessClocks } from "./clocks.ts";
+import { ProcessClocks } from "./clocks.ts";
+import { PreloadedClock, withPreload } from "./preloaded.ts";
+import { lacksClocks } from "./trial.ts";
+import { vdsoOf } from "./vdso.ts";
 
 const missing = lacksClocks();
 if (missing !== undefined) console.warn(`SKIPPED: clocks of processes, because ${missing}`);
@@ -28,8 +35,8 @@ afterEach(() => {
   for (const teller of tellers.splice(0)) teller.process.kill("SIGKILL");
 });
 
-async function teller(): Promise<Teller> {
-  const child = spawn(process.execPath, ["-e", TELLER], { stdio: ["pipe", "pipe", "inherit"] });
+async function teller(env = {}, code = TELLER): Promise<Teller> {
+  const child = spawn(process.execPath, ["-e", code], { env, stdio: ["pipe", "pipe", "inherit"] });
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   await lines.next();
   const made: Teller = {
@@ -73,6 +80,22 @@ describe.skipIf(missing !== undefined)("the wall clock of a process", () => {
       expect(monotonic).toBeGreaterThan(earlier.monotonic);
       expect(monotonic - earlier.monotonic).toBeLessThan(3_000_000);
     }
+    clocks.close();
+  });
+
+  it("jumps if its vDSO's functions have five bytes, as on Ubuntu 22.04", async () => {
+    const one = await teller();
+    const { start, end } = vdsoOf(one.process.pid);
+    const [memory, image] = [fs.openSync(`/proc/${one.process.pid}/mem`, "r+"), Buffer.alloc(end - start)];
+    fs.readSync(memory, image, 0, image.length, start);
+    for (const { address, size } of symbolsOf(image, "library", /time/).values())
+      image.writeUInt32LE(5, image.indexOf(Buffer.from(new Uint32Array([address, 0, size, 0]).buffer)) + 8);
+    expect(symbolsOf(image, "library", /time/).get("__vdso_gettimeofday").size).toBe(5);
+    fs.writeSync(memory, image, 0, image.length, start);
+    fs.closeSync(memory);
+    const clocks = new ProcessClocks(runtime, () => [one.process.pid]);
+    await clocks.jump("n1", 600 * SECOND);
+    expect((await one.tell()).ahead).toBeGreaterThanOrEqual(599_999);
     clocks.close();
   });
 
@@ -161,5 +184,77 @@ describe.skipIf(missing !== undefined)("the wall clock of a process", () => {
     one.process.kill("SIGCONT");
     expect((await answer).ahead).toBeGreaterThanOrEqual(59_999);
     clocks.close();
+  });
+});
+
+describe("the wall clock of a Node program", () => {
+  const DAY = 86_400;
+  async function preloaded(whyUnpatched: string | undefined, code = TELLER) {
+    const clock = new PreloadedClock(fs.mkdtempSync(join(tmpdir(), "faultline clock-")));
+    const env = { NODE_OPTIONS: withPreload(clock.directory, undefined, []) };
+    const one = await teller(env, code);
+    await expect.poll(() => clock.isLoaded, { timeout: 60_000 }).toBe(true);
+    const clocks = new ProcessClocks(runtime, () => [one.process.pid], {
+      preloaded: new Map([["n1", clock]]),
+      whyUnpatched,
+    });
+    onTestFinished(() => {
+      clocks.close();
+      one.process.kill("SIGKILL");
+      fs.rmSync(clock.directory, { recursive: true });
+    });
+    return { one, clocks, env };
+  }
+
+  it.each([
+    ["without a patch", "no rights"],
+    ["by no more with one", undefined],
+  ])("jumps, drifts and is reset, %s", async (_, why) => {
+    const { one, clocks } = await preloaded(why);
+    await clocks.jump("n1", -DAY * SECOND);
+    const { ahead, width } = await one.tell();
+    expect(Math.abs(ahead + DAY * 1_000)).toBeLessThanOrEqual(width + 2);
+    expect((await clocks.offset("n1")) / SECOND).toBeCloseTo(-DAY, 2);
+    await clocks.drift("n1", DAY);
+    await expect.poll(async () => (await one.tell()).ahead, { timeout: 60_000 }).toBeGreaterThan(60_000);
+    await clocks.reset("n1");
+    const after = await one.tell();
+    expect(Math.abs(after.ahead)).toBeLessThanOrEqual(after.width + 1);
+  });
+
+  it("is wrong from its first line, however it is read", async () => {
+    const { clocks, env } = await preloaded("no rights");
+    await clocks.jump("n1", 100 * DAY * SECOND);
+    const code = `class Own extends Date {}
+      assert(new Own() instanceof Own && new Date().constructor === Date && +new Date(5) === 5);
+      const times = [Date.now(), new Date(), Date(), new Own(), performance.timeOrigin];
+      times.push(new Intl.DateTimeFormat("en", { dateStyle: "short", timeStyle: "short", hourCycle: "h23" }).format());
+      const server = http.createServer((_, response) => response.end()).listen(0, "127.0.0.1", async () => {
+        times.push((await fetch("http://127.0.0.1:" + server.address().port)).headers.get("date"));
+        const worker = new worker_threads.Worker("require('worker_threads').parentPort.postMessage(Date.now())", { eval: true });
+        times.push(...(await events.once(worker, "message")));
+        process.stdout.write(JSON.stringify(times.map((time) => +new Date(time))), () => process.exit());
+      });`;
+    const times = JSON.parse(execFileSync(process.execPath, ["-e", code], { env, encoding: "utf8" }));
+    expect(times.map((time) => Math.round((time - Date.now()) / 1_000 / DAY))).toEqual(Array(8).fill(100));
+  });
+
+  it("has the program's own reading as evidence", async () => {
+    const { clocks } = await preloaded(
+      "no rights",
+      `const { now } = Date; Date.now = () => now() + 7000; ${TELLER}`,
+    );
+    await clocks.jump("n1", 60 * SECOND);
+    expect((await clocks.offset("n1")) / SECOND).toBeCloseTo(67, 2);
+  });
+
+  it("does not count as moved if the program only launches another", async () => {
+    const { one, clocks } = await preloaded(
+      "no rights",
+      `process.stdin.on("data", () => child_process.spawn("cat")); ${TELLER}`,
+    );
+    await one.tell();
+    expect([await clocks.jump("n1", 60 * SECOND), await clocks.offset("n1")]).toEqual([UNMOVED, 0]);
+    expect(clocks.remarks()).toEqual([expect.stringMatching(/n1 was not moved.*no rights/)]);
   });
 });

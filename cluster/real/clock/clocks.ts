@@ -1,13 +1,16 @@
 /**
- * Wall clocks of nodes: jumps and drift, which reach all processes of a node and outlive them. A fork inherits a moved
- * clock, and a new program loses it, so a node whose clock is wrong is searched for new processes all the while.
+ * Wall clocks of nodes: jumps and drift, which reach all processes of a node and outlive them. Node programs follow a
+ * file, and any process has its vDSO patched where that is possible. A fork inherits a patch, and a new program loses
+ * it, so a node whose clock is wrong is searched for new processes all the while.
  */
 import fs from "node:fs";
 import { basename } from "node:path";
+import { UNMOVED } from "../../../core/cluster.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import { MILLISECOND, type Runtime, type Timer } from "../../../core/runtime/runtime.ts";
 import { type InTurn, turns } from "../../turns.ts";
 import type { NodeClocks } from "../machines.ts";
+import type { PreloadedClock } from "./preloaded.ts";
 import { ProcessClock, vdsoOf } from "./vdso.ts";
 
 /** The interval between the small jumps that make up a drift. */
@@ -23,14 +26,19 @@ interface Skew {
   readonly clocks: Map<number, ProcessClock>;
   /** When the next search is due; never while one is in progress. */
   search: Nanos;
+  /** Whether a Node program has been seen to follow its file. */
+  isConfirmed?: boolean;
+  /** Why a process could not be patched. */
+  failure?: string | undefined;
 }
 
-/** Why clocks of processes cannot be moved on this machine; undefined if they can. */
-export function lacksClocks(): string | undefined {
-  if (process.platform !== "linux" || process.arch !== "x64")
-    return "the clock of a process can be moved on Linux with x86-64 only";
-  if (!fs.existsSync("/proc/self")) return "this machine has no /proc";
-  return vdsoOf(process.pid) === undefined ? "this kernel gives processes no vDSO (vdso=0)" : undefined;
+/** How clocks are moved, if not only by patching. */
+interface Means {
+  readonly preloaded?: ReadonlyMap<NodeId, PreloadedClock> | undefined;
+  /** Why no process is to be patched. */
+  readonly whyUnpatched?: string | undefined;
+  /** A node that is dead or paused cannot report its time. */
+  isRunning?(node: NodeId): boolean;
 }
 
 /** Moves the wall clocks of processes. Their monotonic clocks cannot be changed, and stay correct. */
@@ -39,26 +47,29 @@ export class ProcessClocks implements NodeClocks {
   readonly #pids: (node: NodeId) => readonly number[];
   readonly #skews = new Map<NodeId, Skew>();
   readonly #turns = new Map<NodeId, InTurn>();
+  readonly #means: Means;
+  readonly #remarks = new Set<string>();
   #timer: Timer | undefined;
   #closed = false;
 
-  constructor(runtime: Runtime, pids: (node: NodeId) => readonly number[]) {
+  constructor(runtime: Runtime, pids: (node: NodeId) => readonly number[], means: Means = {}) {
     this.#runtime = runtime;
-    this.#pids = pids;
+    this.#pids = means.whyUnpatched === undefined ? pids : () => [];
+    this.#means = means;
   }
 
   async jump(node: NodeId, by: Nanos): Promise<Json> {
     const skew = this.#skewOf(node);
     skew.offset += by;
-    await this.#apply(node, skew);
-    return { offset: await this.offset(node) };
+    await this.#change(node, skew);
+    return (await this.#follows(node, skew)) ? { offset: skew.offset } : UNMOVED;
   }
 
   async drift(node: NodeId, rate: number): Promise<Json> {
     const skew = this.#skewOf(node);
     skew.growth = rate - 1;
-    await this.#apply(node, skew);
-    return { rate, clocks: "wall" };
+    await this.#change(node, skew);
+    return (await this.#follows(node, skew)) ? { rate, clocks: "wall" } : UNMOVED;
   }
 
   async reset(node: NodeId): Promise<Json> {
@@ -68,15 +79,22 @@ export class ProcessClocks implements NodeClocks {
     const wrong = isWrong(skew);
     skew.offset = 0;
     skew.growth = 0;
-    if (wrong) await this.#apply(node, skew);
+    if (wrong) await this.#change(node, skew);
     return { was };
   }
 
-  /** As one of the node's processes has it, if any runs. */
+  /** As a Node program of the node reads it, or else as a process has it. A node that is down will start with it. */
   async offset(node: NodeId): Promise<Nanos> {
-    const skew = this.#skews.get(node);
-    const read = [...(skew?.clocks.values() ?? [])].flatMap((clock) => clock.offset() ?? []);
-    return read[0] ?? skew?.offset ?? 0;
+    const skew = this.#skewOf(node);
+    if (!isWrong(skew)) return 0;
+    const read = await this.#read(node, skew);
+    if (read !== undefined) return read;
+    if (!(await this.#follows(node, skew))) return 0;
+    return [...skew.clocks.values()].flatMap((clock) => clock.offset() ?? [])[0] ?? skew.offset;
+  }
+
+  remarks(): readonly string[] {
+    return [...this.#remarks];
   }
 
   async started(node: NodeId): Promise<void> {
@@ -100,10 +118,48 @@ export class ProcessClocks implements NodeClocks {
   }
 
   #skewOf(node: NodeId): Skew {
-    const skew = this.#skews.get(node) ?? { offset: 0, since: 0, growth: 0, clocks: new Map(), search: 0 };
+    const skew: Skew = this.#skews.get(node) ?? {
+      offset: 0,
+      since: 0,
+      growth: 0,
+      clocks: new Map(),
+      search: 0,
+    };
     this.#skews.set(node, skew);
     this.#settle(skew);
     return skew;
+  }
+
+  async #change(node: NodeId, skew: Skew): Promise<void> {
+    await Promise.all([
+      this.#means.preloaded?.get(node)?.set(skew.offset, 1 + skew.growth),
+      this.#apply(node, skew),
+    ]);
+  }
+
+  async #read(node: NodeId, skew: Skew): Promise<Nanos | undefined> {
+    const preloaded = this.#means.preloaded?.get(node);
+    if (this.#closed || !preloaded?.isLoaded || this.#means.isRunning?.(node) === false) return undefined;
+    const offset = await preloaded.read();
+    skew.isConfirmed ||= offset !== undefined && offset !== 0;
+    return offset;
+  }
+
+  /** Whether the node's clock follows. What does not follow goes into the remarks. */
+  async #follows(node: NodeId, skew: Skew): Promise<boolean> {
+    const reason = this.#means.whyUnpatched ?? skew.failure;
+    if (reason === undefined) return true;
+    if (skew.isConfirmed || (await this.#read(node, skew)) !== undefined) {
+      this.#remarks.add(
+        "clocks were moved for JavaScript, but not for TLS, addons or programs other than Node",
+      );
+      return true;
+    }
+    if (this.#means.isRunning?.(node) !== false)
+      this.#remarks.add(
+        `the clock of ${node} was not moved, since no Node program reported its time; ${reason}`,
+      );
+    return false;
   }
 
   /** Known processes first: what they fork from then on is right, and what they forked before is found. */
@@ -116,6 +172,10 @@ export class ProcessClocks implements NodeClocks {
         // One may fork while another is being stopped.
         for (let round = 0; round < 3 && (await this.#attachNew(node, skew)); round++);
       });
+      skew.failure = undefined;
+    } catch (error) {
+      skew.failure = (error as Error).message;
+      if (!this.#means.preloaded?.get(node)?.isLoaded) throw error;
     } finally {
       skew.search = this.#runtime.clock.monotonic() + SEARCH_EVERY;
     }

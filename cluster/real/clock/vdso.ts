@@ -2,7 +2,7 @@
  * Moves the wall clock of one running process, and of no other.
  *
  * Programs read the time from the vDSO, a page of code that the kernel maps into each of them. Its three functions
- * that tell the wall clock are replaced, in this process's private copy of the page, by ones that ask the kernel and
+ * that tell the wall clock are redirected, in this process's private copy of the page, to ones that ask the kernel and
  * add an offset. The monotonic clock is left alone. That works for any program that does not make the system call by
  * itself, Go's included, which LD_PRELOAD does not reach. Linux on x86-64, with the right to trace the process.
  */
@@ -10,11 +10,13 @@ import fs from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Nanos } from "../../../core/history/op.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
-import { symbolsOf } from "../../elf.ts";
+import { long, symbolsOf } from "../../elf.ts";
 import { readProc, statusOf } from "../../proc.ts";
 
 /** Seconds, nanoseconds and microseconds to add, each 64 bits: what the replaced functions read. */
 const OFFSET_BYTES = 24;
+/** The length of a jump. Some kernels' functions are nothing more than one. */
+const JUMP_BYTES = 5;
 /** How often a process is stopped and let go until none of its threads is inside the page. */
 const ATTEMPTS = 200;
 
@@ -86,17 +88,45 @@ function patchOf(image: Buffer): {
   const functions = Object.entries(REPLACED).map(([name, pieces]) => {
     const symbol = symbols.get(name);
     if (symbol === undefined) throw new Error(`the vDSO has no ${name}`);
-    const { address: at, size } = symbol;
-    const { length } = assemble(pieces, at, at);
-    if (length > size) throw new Error(`${name} is too short to be replaced: ${size} bytes`);
-    return { at, size, pieces, length };
+    if (symbol.size < JUMP_BYTES) throw new Error(`${name} is too short for a jump: ${symbol.size} bytes`);
+    return { ...symbol, pieces };
   });
-  // The functions are longer than what replaces them; the data go where one of them ended.
-  const data = functions
-    .map(({ at, size, length }) => ({ start: Math.ceil((at + length) / 8) * 8, end: at + size }))
-    .find(({ start, end }) => start + OFFSET_BYTES <= end)?.start;
-  if (data === undefined) throw new Error("the vDSO has no room for an offset");
-  return { code: functions.map(({ at, pieces }) => ({ at, bytes: assemble(pieces, at, data) })), data };
+  const length = OFFSET_BYTES + assemble(Object.values(REPLACED).flat(), 0, 0).length;
+  // The headers of the sections end the file, and the rest of its last page is free. So is a function after its jump.
+  const data = [
+    { start: long(image, 40) + image.readUInt16LE(58) * image.readUInt16LE(60), end: image.length },
+    ...functions.map(({ address, size }) => ({ start: address + JUMP_BYTES, end: address + size })),
+  ]
+    .map(({ start, end }) => ({ start: Math.ceil(start / 8) * 8, end }))
+    .find(({ start, end }) => start + length <= end)?.start;
+  if (data === undefined) throw new Error("the vDSO has no room for other code");
+  let free = data + OFFSET_BYTES;
+  const code = functions.flatMap(({ address, pieces }) => {
+    const body = { at: free, bytes: assemble(pieces, free, data) };
+    free += body.bytes.length;
+    return [body, { at: address, bytes: assemble(["e9", { datum: 0 }], address, body.at) }];
+  });
+  return { code, data };
+}
+
+function imageOf(memory: number, page: Span): Buffer {
+  const image = Buffer.alloc(page.end - page.start);
+  fs.readSync(memory, image, 0, image.length, page.start);
+  return image;
+}
+
+/** Throws unless the patch fits this kernel's page, and the page can be written. It writes a byte that is there already. */
+export function tryPatch(): void {
+  const page = vdsoOf(process.pid);
+  if (page === undefined) throw new Error("processes have no vDSO");
+  const memory = fs.openSync("/proc/self/mem", "r+");
+  try {
+    const image = imageOf(memory, page);
+    const { data } = patchOf(image);
+    fs.writeSync(memory, image, data, 1, page.start + data);
+  } finally {
+    fs.closeSync(memory);
+  }
 }
 
 export class ProcessClock {
@@ -111,16 +141,11 @@ export class ProcessClock {
 
   /** Takes hold of the clock of a process, and sets it. The process may be stopped for some milliseconds. */
   static async attach(pid: number, offset: Nanos = 0): Promise<ProcessClock> {
-    if (process.platform !== "linux" || process.arch !== "x64")
-      throw new Error(
-        `clocks of processes can be moved on Linux with x86-64, not on ${process.platform} with ${process.arch}`,
-      );
     const page = vdsoOf(pid);
     if (page === undefined) throw new Error(`process ${pid} has no vDSO`);
     const memory = fs.openSync(`/proc/${pid}/mem`, "r+");
     try {
-      const image = Buffer.alloc(page.end - page.start);
-      fs.readSync(memory, image, 0, image.length, page.start);
+      const image = imageOf(memory, page);
       const { code, data } = patchOf(image);
       const clock = new ProcessClock(memory, page.start + data);
       // A fork has its parent's page.

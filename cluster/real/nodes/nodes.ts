@@ -20,6 +20,7 @@ import { type Service, serviceAt, servicesOf } from "../../services/services.ts"
 import { isRestarted, RESTART_DELAY } from "../../services/supervisor.ts";
 import { planOfNode } from "../../services/versions.ts";
 import { ProcessClocks } from "../clock/clocks.ts";
+import { lacksClocks } from "../clock/trial.ts";
 import type { Machines, Member, NodeClocks } from "../machines.ts";
 import type { RealRuntime, TookEffect } from "../runtime.ts";
 import { NodeEvents } from "./events.ts";
@@ -87,7 +88,13 @@ export class Nodes implements ManagedNodes {
     this.runtime = runtime;
     this.services = servicesOf(system, plan);
     this.failover = failoverOf(this.services);
-    this.clocks = machines.clocks ?? new ProcessClocks(runtime, (node) => this.#pids(node));
+    this.clocks =
+      machines.clocks ??
+      new ProcessClocks(runtime, (node) => this.#pids(node), {
+        preloaded: machines.preloaded,
+        whyUnpatched: machines.preloaded && lacksClocks(),
+        isRunning: (node) => this.get(node).member.state === "running",
+      });
     this.events = new NodeEvents(system, runtime);
     let announce: (end: Awaited<Nodes["firstEnd"]>) => void;
     this.firstEnd = new Promise((resolve) => {

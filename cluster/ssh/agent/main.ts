@@ -14,7 +14,7 @@ import { checkLaunch } from "../../processes/programs.ts";
 import { environmentOf } from "../../real/host/mark.ts";
 import { RunResources } from "../../real/host/resources.ts";
 import { MACHINE } from "../../real/machines.ts";
-import { Channel, PATIENCE } from "../channel.ts";
+import { Channel, PATIENCE } from "../../real/channel.ts";
 import { type HostCalls, SAYS, type TesterCalls } from "../protocol.ts";
 import { receiverAt } from "../transfer.ts";
 import { BroughtFiles } from "./brought-files.ts";

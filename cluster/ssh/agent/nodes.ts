@@ -13,7 +13,7 @@ import type { Member } from "../../real/machines.ts";
 import { RealRuntime } from "../../real/runtime.ts";
 import { mountDisks } from "../../real/storage/storage.ts";
 import type { Launch } from "../../services/launch.ts";
-import type { Channel } from "../channel.ts";
+import type { Channel } from "../../real/channel.ts";
 import type { Layout, NodeCalls, TesterCalls } from "../protocol.ts";
 import { sendFiles } from "../transfer.ts";
 import { Overlay } from "./overlay.ts";
