@@ -25,6 +25,12 @@ export interface Place<Api> {
    * Returns what the backend can do to a cluster of this plan. It throws UsageError if it cannot run the plan at all.
    */
   abilities(plan: Plan): ReadonlySet<Ability>;
+  /**
+   * Makes the trials that take too long for every plan, so that `abilities` knows what only a boot would show.
+   *
+   * @hidden
+   */
+  tryAbilities?(plan: Plan): void;
   /** Returns why this machine lacks an ability that the backend has elsewhere, and what would help. */
   lacks?(ability: Ability): string | undefined;
   /**

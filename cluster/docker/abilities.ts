@@ -18,10 +18,13 @@ export const REAPER = "cluster/docker/reaper";
 /** Asking takes a process, and every plan of a suite would ask. */
 let known: { readonly host: string | undefined; readonly survey: Survey } | undefined;
 
-export function surveyNow(): Survey {
+/** With `trying`, the answer is that of `tryDocker`, which takes some seconds. */
+export function surveyNow(trying?: { readonly baseImage?: string | undefined }): Survey {
   const host = process.env.DOCKER_HOST;
-  if (known !== undefined && known.host === host) return known.survey;
-  const { stdout } = spawnSync(process.execPath, [program("cluster/docker/probe")], {
+  if (known !== undefined && known.host === host && (trying === undefined || "cannot" in known.survey))
+    return known.survey;
+  const words = trying === undefined ? [] : [trying.baseImage ?? ""];
+  const { stdout } = spawnSync(process.execPath, [program("cluster/docker/probe"), ...words], {
     encoding: "utf8",
   });
   const found = JSON.parse(stdout) as Survey;
@@ -62,20 +65,20 @@ export function mayPatch({ apart }: Daemon): boolean {
  * Surveys the daemon by doing what a run does: it makes the helper image if that is missing, and a network with one
  * host. From then on, this process knows what the trial has shown.
  */
-export async function tryDocker(): Promise<Survey> {
+export async function tryDocker(baseImage?: string): Promise<Survey> {
   let found = await survey();
-  if (!("lacks" in found)) found = await trial(found);
+  if (!("lacks" in found)) found = await trial(found, baseImage);
   known = { host: process.env.DOCKER_HOST, survey: found };
   return found;
 }
 
-async function trial(daemon: Daemon): Promise<Survey> {
+async function trial(daemon: Daemon, baseImage: string | undefined): Promise<Survey> {
   const resources = new RunResources(REAPER);
   let network: RunNetwork | undefined;
   let clocks: ContainerClocks | undefined;
   try {
     const docker = await connect();
-    const { Id } = await helperImage(docker, undefined);
+    const { Id } = await helperImage(docker, baseImage);
     network = new RunNetwork(docker, resources.mark, Id, [{ name: "n1", hostname: "n1", aliases: [] }]);
     await network.open([]);
     const { mark } = resources;

@@ -48,6 +48,7 @@ export const dockerBackend: Backend<ContainerSystem> = {
     ...general,
     systems: [system.name],
     events: eventsOf(system),
+    tryAbilities: (plan) => void surveyNow(plan.docker),
     abilities(plan) {
       requireReal(plan);
       system.check?.(plan, optionsOf(system, plan));

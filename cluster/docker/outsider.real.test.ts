@@ -61,8 +61,8 @@ describe("a server that makes ids from its clock", () => {
     expect([status, output]).toEqual([2, expect.stringMatching(/clock of n1 was not moved.*--pid host/s)]);
   });
 
-  it("is refused before the run if it is etcd", async () => {
-    const line = "run --system etcd --place docker --faults clock";
+  it.each(["run", "hunt --trials 1"])("is refused by %s if it is etcd", async (command) => {
+    const line = `${command} --system etcd --place docker --faults clock`;
     const { status, output } = await outsider(line, home, await withoutTracing()).ended;
     expect([status, output]).toEqual([254, expect.stringMatching(/^.*--pid host.*\n$/)]);
   });

@@ -160,9 +160,9 @@ export interface Resolved {
   readonly costly: boolean;
   /**
    * Which faults can run here. It is computed at the first call, since a stored run can be read where its backend is
-   * missing. Throws UsageError.
+   * missing. A caller that picks faults asks for a `thorough` one, so that no boot refuses its pick. Throws UsageError.
    */
-  faultTable(): FaultTable;
+  faultTable(options?: { readonly thorough: boolean }): FaultTable;
 }
 
 /** Throws UsageError. */
@@ -199,8 +199,11 @@ export function resolveNames(plan: Plan, registry = builtins): Resolved {
     workload: factory,
     backend,
     costly: !simulatedBackend.runs(system),
-    faultTable() {
-      table ??= new FaultTable(plan, placeOf(resolved), registry.faults, services);
+    faultTable(options) {
+      if (table !== undefined && !options?.thorough) return table;
+      const place = placeOf(resolved);
+      if (options?.thorough) place.tryAbilities?.(plan);
+      table = new FaultTable(plan, place, registry.faults, services);
       return table;
     },
   };

@@ -91,7 +91,7 @@ export function frameOf(stated: PlanInput, registry: Registry): Frame {
 export function resolve(input: PlanInput, registry = builtins, drawing: SwarmOptions = {}): Plan {
   const { system, input: asked, plan: framed } = frameOf(input, registry);
   const injectable = (): readonly Fault[] => {
-    const { rows } = resolveNames({ ...framed, faults: [] }, registry).faultTable();
+    const { rows } = resolveNames({ ...framed, faults: [] }, registry).faultTable({ thorough: true });
     return rows.flatMap(({ general, lack }) => (lack === undefined ? [general] : []));
   };
   const drawn = framed.swarm && drawSwarm(asked, system, { injectable, ...drawing });

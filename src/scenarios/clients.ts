@@ -91,7 +91,20 @@ export const clientScenarios: readonly Scenario[] = [
     story: "The leader measures leases by its wall clock, which NTP or an operator moves forward.",
     symptom: "Healthy instances are deregistered all at once.",
     remedy: "Measure durations with a monotonic clock, and replicate each expiry through the log.",
-    plan: { workload: "registry", nodes: 3, faults: ["clock"], faultInterval: 3, duration: 12, seed: 1 },
+    plan: {
+      workload: "registry",
+      nodes: 3,
+      faults: ["clock"],
+      // On real nodes, the seed does not decide who leads.
+      faultSchedule: [3, 6, 9].map((at) => ({
+        at,
+        fault: "clock",
+        duration: 2,
+        value: { kind: "jump-forward", target: "leaders", byMs: 30_000 },
+      })),
+      duration: 12,
+      seed: 1,
+    },
     broken: {
       way: "leases expire by the wall clock",
       settings: { bug: "lease-wall-clock" },

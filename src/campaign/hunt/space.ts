@@ -182,7 +182,7 @@ function withFaults(space: Space, named: readonly string[] | undefined): Space {
   const { registry, system, workloads, deterministic } = space;
   const quiet = { ...space.fixed, workload: workloads[0]?.name, faults: [] };
   const known = resolveAll(quiet, registry)
-    .faultTable()
+    .faultTable({ thorough: true })
     .rows.map(({ general }) => general);
   if (named !== undefined) {
     const faults = [...new Set(named)].map((name) => lookUp("fault", name, known));

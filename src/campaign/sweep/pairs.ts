@@ -36,7 +36,7 @@ export function planPairs(
       throw error;
     }
   };
-  const { rows } = resolveAll({ ...input, faults: [], swarm: false }, project).faultTable();
+  const { rows } = resolveAll({ ...input, faults: [], swarm: false }, project).faultTable({ thorough: true });
   // Naming a fault may change the plan, and so its table: a stand-in gives way to the real server, for example.
   const possible = rows.map(({ general }) => general).filter(({ name }) => runnable({ faults: [name] }));
   const chosen = possible
