@@ -31,9 +31,14 @@ function podman(socket: string) {
     runtime = "runc"
     helper_binaries_dir = ["${DAEMONS}/podman/bin", "${DAEMONS}/podman/lib/podman"]`;
   fs.writeFileSync(join(state, "containers.conf"), settings);
+  fs.cpSync(`${DAEMONS}/podman/etc/containers/policy.json`, join(state, ".config/containers/policy.json"));
   return {
     command: `podman --root ${state}/podman system service --time 0 unix://${socket}`,
-    env: { PATH: `${PATH}:${DAEMONS}/podman/bin`, CONTAINERS_CONF: join(state, "containers.conf") },
+    env: {
+      PATH: `${PATH}:${DAEMONS}/podman/bin`,
+      HOME: state,
+      CONTAINERS_CONF: join(state, "containers.conf"),
+    },
   };
 }
 
@@ -50,7 +55,7 @@ it.skipIf(DAEMONS === undefined).each([
     "--mount-proc",
     "sh",
     "-c",
-    `mount -t tmpfs run /run && ${command}; exit`,
+    `mount -t tmpfs run /run && mount -t tmpfs lib /var/lib && ${command}; exit`,
   ];
   const child = spawn("unshare", own, { env, stdio: ["ignore", "ignore", "pipe"] });
   let log = "";
