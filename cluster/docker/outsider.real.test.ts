@@ -43,7 +43,8 @@ async function altered(from: string, to: string): Promise<string> {
 describe("a server that makes ids from its clock", () => {
   const run = (start: string, socket?: string) =>
     outsider(`run --system ${start} --place docker --plan back.yaml`, home, socket).ended;
-  const withoutTracing = () => altered('"PidMode":"host"', '"PidMode":"none"');
+  const refusing = () => altered("SYS_PTRACE", "NO_SUCHONE");
+  const ignoring = () => altered('"PidMode":"host"', '"PidMode":"none"');
   const repeats = { status: 1, output: expect.stringMatching(/INVALID.*duplicate/i) };
 
   it("repeats them when its vDSO is patched", async () => {
@@ -51,19 +52,19 @@ describe("a server that makes ids from its clock", () => {
   });
 
   it("repeats them as a Node program, even if the daemon lets no container trace others", async () => {
-    const ended = await run("scripted", await withoutTracing());
+    const ended = await run("scripted", await refusing());
     expect(ended).toEqual(repeats);
     expect(ended.output).toContain("not for TLS");
   });
 
   it("is not valid if neither way reaches it", async () => {
-    const { status, output } = await run("native", await withoutTracing());
+    const { status, output } = await run("native", await ignoring());
     expect([status, output]).toEqual([2, expect.stringMatching(/clock of n1 was not moved.*--pid host/s)]);
   });
 
   it.each(["run", "hunt --trials 1"])("is refused by %s if it is etcd", async (command) => {
-    const line = `${command} --system etcd --place docker --faults clock`;
-    const { status, output } = await outsider(line, home, await withoutTracing()).ended;
+    const line = `${command} --system etcd --place docker --faults clock --seed 1 --duration 1s`;
+    const { status, output } = await outsider(line, home, await refusing()).ended;
     expect([status, output]).toEqual([254, expect.stringMatching(/^.*--pid host.*\n$/)]);
   });
 });

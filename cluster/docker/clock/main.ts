@@ -23,6 +23,13 @@ function pidsWith(volume: string): number[] {
   });
 }
 
+/** A daemon may ignore what it does not allow. Process 1 is then this container's own. */
+function lacksSight(): string | undefined {
+  return targetOf("/proc/1/ns/mnt") === targetOf("/proc/self/ns/mnt")
+    ? "the daemon ignores --pid host, which the helper container needs: allow that"
+    : undefined;
+}
+
 const channel = new Channel(stdin, stdout);
 channel.patience = Number.POSITIVE_INFINITY;
 const running = new Map<NodeId, boolean>();
@@ -30,7 +37,7 @@ let clocks: ProcessClocks;
 
 channel.serve<ClockCalls>({
   open(volumes, whyBlind) {
-    const whyUnpatched = whyBlind ?? lacksClocks();
+    const whyUnpatched = whyBlind ?? lacksSight() ?? lacksClocks();
     const preloaded = new Map(
       Object.keys(volumes).map((node) => [node, new PreloadedClock(`${ALL_CLOCKS}/${node}`)]),
     );

@@ -163,6 +163,12 @@ describe.skipIf(missing !== undefined)("the wall clock of a process", () => {
     clocks.close();
   });
 
+  it("does not count as moved if the node runs where it cannot be seen", async () => {
+    const clocks = new ProcessClocks(runtime, () => [], { isRunning: () => true });
+    expect([await clocks.drift("n1", 2), await clocks.offset("n1")]).toEqual([UNMOVED, 0]);
+    clocks.close();
+  });
+
   it("is given up when the process ends meanwhile", async () => {
     const one = await teller();
     const clocks = new ProcessClocks(runtime, () => [one.process.pid as number]);

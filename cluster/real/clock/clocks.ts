@@ -28,6 +28,8 @@ interface Skew {
   search: Nanos;
   /** Whether a Node program has been seen to follow its file. */
   isConfirmed?: boolean;
+  /** Whether any process has been patched. */
+  wasPatched?: boolean;
   /** Why a process could not be patched. */
   failure?: string | undefined;
 }
@@ -147,7 +149,9 @@ export class ProcessClocks implements NodeClocks {
 
   /** Whether the node's clock follows. What does not follow goes into the remarks. */
   async #follows(node: NodeId, skew: Skew): Promise<boolean> {
-    const reason = this.#means.whyUnpatched ?? skew.failure;
+    const isUnseen = !skew.wasPatched && this.#means.isRunning?.(node) === true;
+    const reason =
+      this.#means.whyUnpatched ?? skew.failure ?? (isUnseen ? "none of its processes was found" : undefined);
     if (reason === undefined) return true;
     if (skew.isConfirmed || (await this.#read(node, skew)) !== undefined) {
       this.#remarks.add(
@@ -193,6 +197,7 @@ export class ProcessClocks implements NodeClocks {
       const clock = await attach(pid, skew.offset);
       if (this.#closed) clock?.close();
       else if (clock !== undefined) skew.clocks.set(pid, clock);
+      skew.wasPatched ||= clock !== undefined;
       this.#set(skew);
     }
     return unknown.length > 0;
