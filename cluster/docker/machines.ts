@@ -80,7 +80,7 @@ export class DockerMachines implements Machines {
     if (needs.has("clocks")) await this.#openClocks(docker, helper.Id);
     this.#images = await imagesOf(docker, [...services, ...(layout.upgraded ?? [])], helper);
     this.#versions = await versionsOf(docker, resources.mark, this.#images);
-    this.#requireRunnable((await docker.version()).Arch);
+    this.#requireRunnable(this.#order.daemon.architecture);
     // A version that the program refuses must not show only when its node is down already.
     for (const { name } of layout.upgraded ?? []) this.#launch({ ...sampleSpec(plan, name), upgraded: true });
     this.disks = await mountDisks(diskSettings(plan, system, needs), nodesOf(plan), resources);
