@@ -23,19 +23,19 @@ it.each([
   ["Java", "arm64", "cafebabe00000041", undefined],
   ["PE", "amd64", "4d5a9000", "Windows"],
   ["script", "amd64", "23212f62696e2f7368", undefined],
-])("judges the format %s on %s", (name, architecture, hex, expected) => {
+])("recognizes the format %s on %s", (name, architecture, hex, expected) => {
   expect(foreignPlatform(file(name, hex), [architecture])).toBe(expected);
 });
 
 it("minds what is started or copied by itself, and not the rest of a folder", () => {
   const server = file("server", "cffaedfe");
-  const judge = (copy: Record<string, string>, program: string) =>
+  const problemOf = (copy: Record<string, string>, program: string) =>
     foreignProgram({ copy, programs: [program], workdir: "/app" }, ["arm64"]);
   const refusal = `${server} is a program for macOS, and its container runs Linux on arm64`;
-  expect(judge({ "/bin/server": server }, "sh")).toBe(refusal);
-  expect(judge({ "/app": home }, "./server")).toBe(refusal);
-  expect(judge({ "/app": home }, "/app/server")).toBe(refusal);
-  expect(judge({ "/app": home }, "/server")).toBeUndefined();
-  expect(judge({ [server]: server }, "node")).toBeUndefined();
-  expect(judge({ "/app.dll": file("app.dll", "4d5a9000") }, "dotnet")).toBeUndefined();
+  expect(problemOf({ "/bin/server": server }, "sh")).toBe(refusal);
+  expect(problemOf({ "/app": home }, "./server")).toBe(refusal);
+  expect(problemOf({ "/app": home }, "/app/server")).toBe(refusal);
+  expect(problemOf({ "/app": home }, "/server")).toBeUndefined();
+  expect(problemOf({ [server]: server }, "node")).toBeUndefined();
+  expect(problemOf({ "/app.dll": file("app.dll", "4d5a9000") }, "dotnet")).toBeUndefined();
 });
