@@ -129,6 +129,7 @@ const real = [
     "probes",
     "admin/final-state",
   ].map((file) => `cluster/services/${file}.ts`),
+  "cluster/privileges.ts",
   "cluster/proc.ts",
   ...["lookup", "descriptors", "volume", "tree", "sockets"].map(
     (file) => `cluster/simulator/files/${file}.ts`,

@@ -83,14 +83,14 @@ export class FaultTable {
     const [own, obstacle] =
       fullest === simple || this.#hasNodesFor(fault, target) ? [general, lacking] : this.#onBackend(simple);
     const form = this.#plan.services === undefined ? own : formForServices(own);
-    const refusal = obstacle?.refusal ?? this.#misfit(form, target);
+    const refusal = obstacle?.refusal ?? this.#whyRuledOut(form, target);
     return { name: fault.name, general, lack: lacking?.lack, form, refusal };
   }
 
   /** The row of a fault that has to run as it is given. */
   rowAsGiven(form: Fault): FaultRow {
     const row = this.rowOf(form);
-    return { ...row, form, refusal: row.refusal ?? this.#misfit(form, this.#plan.target) };
+    return { ...row, form, refusal: row.refusal ?? this.#whyRuledOut(form, this.#plan.target) };
   }
 
   /** The services that a target can name. */
@@ -146,7 +146,7 @@ export class FaultTable {
   }
 
   /** Why the cluster's size or the target rules the fault out. */
-  #misfit(fault: Fault, target: string | undefined): string | undefined {
+  #whyRuledOut(fault: Fault, target: string | undefined): string | undefined {
     const { name, needs, leastNodes } = fault;
     const services = this.namedServices;
     const able = servicesFor(needs, services) ?? [];

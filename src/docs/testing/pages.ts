@@ -19,7 +19,7 @@ export const pointers =
     databases/lockstep evidence/studies guides/compare`
     .split(/\s+/)
     .map((name) => `docs/${name}.md`);
-export const pages = ["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", ...docs];
+export const pages = ["README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", ...docs];
 export const FOLDERS = "src systems core workloads nemesis checkers cluster reports bench examples".split(
   " ",
 );
