@@ -4,7 +4,7 @@ import type { Ability } from "../core/cluster.ts";
 import type { Plan, PlanInput } from "../core/plan.ts";
 import type { RunResult } from "../core/result.ts";
 import { run } from "../core/runner/run.ts";
-import { draws, systemTest } from "../core/testing/thorough.ts";
+import { draws, oneIn, systemTest } from "../core/testing/thorough.ts";
 import { assemble, resolveNames } from "../src/run/assemble.ts";
 import { resolvePlan } from "../systems/plan.ts";
 import { swarm } from "../systems/raftkv/search.ts";
@@ -67,7 +67,7 @@ const ordinary = faults.filter(
   ({ name, needs }) => !elsewhere.has(name) && !needs.includes("regions") && !needs.includes("traffic"),
 );
 
-describe.each(ordinary.map(({ name }) => name))("%s", (name) => {
+describe.each(oneIn(2, ordinary).map(({ name }) => name))("%s", (name) => {
   it("takes effect and is healed", async () => {
     // Triggered faults wait for their moment, which may not come in one short run.
     const results: RunResult[] = [];
@@ -212,7 +212,7 @@ it("a hunt whose prey never shows up proves nothing, and is not blunt", async ()
   expect(await hunted(["leader-hunt", "pause"])).toMatchObject({ vacuous: false });
 });
 
-it("checkers know that a fault compacts by what it does, not by its name", async () => {
+systemTest("checkers know that a fault compacts by what it does, not by its name", async () => {
   const plan = {
     workload: "watch",
     workloadOptions: { compactions: 0 },

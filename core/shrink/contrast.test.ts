@@ -21,13 +21,16 @@ async function contrasted(input: PlanInput, played = play) {
   return contrasts(plan, await played(plan), { run: played, system: raftkv, workload: workloadOf(plan) });
 }
 
-it("finds the detail that a failure depends on, and not a setting that is merely unusual", async () => {
-  expect(await contrasted({ bug: "nested-txn-unchecked", disk: { syncMs: 50 } })).toEqual({
-    seeds: 20,
-    failing: 20,
-    cures: [{ change: "as a plain put", operation: 4, answer: { allowed: false } }],
-  });
-});
+systemTest(
+  "finds the detail that a failure depends on, and not a setting that is merely unusual",
+  async () => {
+    expect(await contrasted({ bug: "nested-txn-unchecked", disk: { syncMs: 50 } })).toEqual({
+      seeds: 20,
+      failing: 20,
+      cures: [{ change: "as a plain put", operation: 4, answer: { allowed: false } }],
+    });
+  },
+);
 
 systemTest("blames a setting only if no seed fails without it", async () => {
   const blamed = async (unlucky: number) => {

@@ -261,7 +261,7 @@ describe("shrink", () => {
     expect(plan).toBe(start);
   });
 
-  it("gives the size of the whole run if there was no time for a script", async () => {
+  systemTest("gives the size of the whole run if there was no time for a script", async () => {
     const plan = resolvePlan({ bug: "quorum-half", nodes: 5, duration: 20, rate: 20, seed: 5 });
     const { size } = await shrink(plan, within(1));
     expect(size.operations).toBe((await play(plan)).history.client.length);

@@ -27,24 +27,27 @@ describe("a hunt", () => {
     expect(readdirSync(join(home, "clean"))).toEqual(["corpus", "hunts"]);
   });
 
-  it("tells two bugs apart, stores one run of each, and meets them first in the next hunt", async () => {
-    const request = { ...brief, options: { miscounts: true, hasty: true } };
-    const { findings } = await hunt(request, { ...options("two"), trials: 25, keepGoing: true });
-    const workloads = findings.map((finding) => finding.workloads.join());
-    expect(new Set(workloads)).toEqual(new Set(["counter", "set"]));
-    const lost = findings.find((finding) => finding.workloads.includes("set"));
-    const file = join(lost?.stored?.directory ?? "", "plan.json");
-    expect(JSON.parse(readFileSync(file, "utf8"))).toMatchObject({
-      faults: expect.arrayContaining(["power"]),
-      tiny: { buffered: true },
-    });
-    expect(existsSync(lost?.stored?.report ?? "")).toBe(true);
-    expect(readdirSync(join(home, "two", "counter"))).toHaveLength(1);
+  systemTest(
+    "tells two bugs apart, stores one run of each, and meets them first in the next hunt",
+    async () => {
+      const request = { ...brief, options: { miscounts: true, hasty: true } };
+      const { findings } = await hunt(request, { ...options("two"), trials: 25, keepGoing: true });
+      const workloads = findings.map((finding) => finding.workloads.join());
+      expect(new Set(workloads)).toEqual(new Set(["counter", "set"]));
+      const lost = findings.find((finding) => finding.workloads.includes("set"));
+      const file = join(lost?.stored?.directory ?? "", "plan.json");
+      expect(JSON.parse(readFileSync(file, "utf8"))).toMatchObject({
+        faults: expect.arrayContaining(["power"]),
+        tiny: { buffered: true },
+      });
+      expect(existsSync(lost?.stored?.report ?? "")).toBe(true);
+      expect(readdirSync(join(home, "two", "counter"))).toHaveLength(1);
 
-    const again = await hunt({ ...request, seed: 2, workload: "set" }, { ...options("two"), trials: 25 });
-    expect(again.findings[0]).toMatchObject({ firstTrial: 1, workloads: ["set"] });
-    expect(again.trials).toMatchObject({ valid: 0, invalid: 1 });
-  });
+      const again = await hunt({ ...request, seed: 2, workload: "set" }, { ...options("two"), trials: 25 });
+      expect(again.findings[0]).toMatchObject({ firstTrial: 1, workloads: ["set"] });
+      expect(again.trials).toMatchObject({ valid: 0, invalid: 1 });
+    },
+  );
 
   it("is unknown if no operation ever succeeds", async () => {
     const refuse = () => Promise.reject(new Error("no"));

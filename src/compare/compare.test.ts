@@ -43,7 +43,7 @@ describe("two runs", () => {
       expect(compare(plain, await finished({ faults: ["partition"], seed })).worse).toBe(false);
   });
 
-  it("show a slower network, from both sides", async () => {
+  systemTest("show a slower network, from both sides", async () => {
     const slow = await finished({ faults: ["partition"], seed: 1, network: { latencyMs: 5 } });
     const there = compare(plain, slow);
     expect(named(there, "median latency, ms")?.standing).toBe("worse");
