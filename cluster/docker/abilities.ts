@@ -87,7 +87,7 @@ async function trial(daemon: Daemon, baseImage: string | undefined): Promise<Sur
       mark,
       image: Id,
       nodes: [],
-      patches: true,
+
       isRunning: () => false,
     });
     return { ...daemon, cannot: { ...(await network.prepareFaults(true)), clocks: await clocks.open() } };

@@ -14,11 +14,9 @@ import type { Machines, Member, MemberOptions, Storage } from "../real/machines.
 import { FirewallLinks } from "../real/network/firewall-links.ts";
 import { diskSettings } from "../real/storage/disk-settings.ts";
 import { mountDisks } from "../real/storage/storage.ts";
-import { isNodeCommand } from "../services/command.ts";
 import type { MemberSpec } from "../services/launch.ts";
 import { type Launch, launchOf } from "../services/launch.ts";
 import { portsOf, servicesOf } from "../services/services.ts";
-import { mayPatch } from "./abilities.ts";
 import { ContainerClocks } from "./clock/clocks.ts";
 import { ContainerMember } from "./containers/member.ts";
 import { projectCopy } from "./containers/project.ts";
@@ -208,20 +206,18 @@ export class DockerMachines implements Machines {
     await this.#order.resources.close();
   }
 
-  /** For a cluster of Node programs, the helper gets no rights that the tester lacks. Throws UsageError. */
+  /** Throws UsageError if no node's clock can be moved. */
   async #openClocks(docker: Docker, image: string): Promise<void> {
-    const { system, plan, daemon } = this.#order;
-    const commands = commandsOfNodes(system, plan);
+    const { system, plan } = this.#order;
     this.clocks = new ContainerClocks({
       docker,
       mark: this.mark,
       image,
       nodes: nodesOf(plan),
-      patches: mayPatch(daemon) || !commands.every((own) => own.length > 0 && own.every(isNodeCommand)),
       isRunning: (node) => this.#members.get(node)?.state === "running",
     });
     const why = await this.clocks.open();
-    if (why !== undefined && !commands.some(mayRunNode))
+    if (why !== undefined && !commandsOfNodes(system, plan).some(mayRunNode))
       throw new UsageError(`backend docker cannot move the clocks of ${system.name}: ${why}`);
   }
 

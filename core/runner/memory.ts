@@ -71,7 +71,7 @@ export function withOutOfMemory(result: RunResult, outOfMemory: RunResult["outOf
       {
         what: "the rest of the load",
         why: "out of memory",
-        remedy: "raise --max-old-space-size in NODE_OPTIONS",
+        remedy: "raise --max-old-space-size in NODE_OPTIONS, or lower --rate",
       },
     ],
   };

@@ -93,7 +93,11 @@ function withReset(
         offsets[node] = await clocks.offset(node);
         await clocks.reset(node);
       }
-      return { evidence: { offsets }, hits: hits() };
+      // A node that was down at the start may have read its clock since.
+      return {
+        evidence: { offsets },
+        hits: hits() || Object.values(offsets).filter((offset) => offset !== 0).length,
+      };
     },
   };
 }

@@ -24,8 +24,6 @@ interface Order {
   /** The helper image. */
   readonly image: string;
   readonly nodes: readonly NodeId[];
-  /** Whether the helper asks for the right to patch processes. */
-  readonly patches: boolean;
   isRunning(node: NodeId): boolean;
 }
 
@@ -45,14 +43,14 @@ export class ContainerClocks implements NodeClocks {
 
   /** Returns why only Node programs get a clock; undefined if all do. The caller must call `close`, even if this rejects. */
   async open(): Promise<string | undefined> {
-    const { docker, mark, nodes, patches } = this.#order;
+    const { docker, mark, nodes } = this.#order;
     const volumes = Object.fromEntries(nodes.map((node) => [node, this.volumeOf(node)]));
     for (const Name of Object.values(volumes)) await docker.createVolume({ Name, Labels: labelsOf(mark) });
-    let whyBlind = patches ? null : "only root on the daemon's machine patches a cluster of Node programs";
-    const container = await this.#start(patches ? TRACING : {}).catch((error) => {
-      if (!patches || statusOf(error) === undefined) throw error;
+    let whyBlind: string | null = null;
+    const container = await this.#start("clocks", TRACING).catch((error) => {
+      if (statusOf(error) === undefined) throw error;
       whyBlind = `the daemon refuses a container with --pid host --cap-add SYS_PTRACE (${reasonOf(error)}): allow that`;
-      return this.#start({});
+      return this.#start("node-clocks", {});
     });
     this.#streams = await runScript(docker, container, "cluster/docker/clock/main");
     this.#channel = new Channel(this.#streams, this.#streams);
@@ -107,11 +105,11 @@ export class ContainerClocks implements NodeClocks {
     return result;
   }
 
-  async #start(rights: Docker.HostConfig): Promise<Docker.Container> {
+  async #start(name: string, rights: Docker.HostConfig): Promise<Docker.Container> {
     const { docker, mark, image, nodes } = this.#order;
     const Binds = nodes.map((node) => `${this.volumeOf(node)}:${ALL_CLOCKS}/${node}`);
     const container = await docker.createContainer({
-      name: `${nameOf(mark)}.${rights === TRACING ? "tracer" : "clocks"}`,
+      name: `${nameOf(mark)}.${name}`,
       Image: image,
       Labels: labelsOf(mark, "service"),
       Entrypoint: ["sleep"],

@@ -48,7 +48,7 @@ export async function survey(): Promise<Survey> {
     if (error instanceof UsageError) return { lacks: error.message };
     const { code } = error as NodeJS.ErrnoException;
     return {
-      lacks: `no Docker daemon responds at ${host} (${code ?? reasonOf(error)}): ${remedy(code, host)}`,
+      lacks: `no Docker daemon responds at ${host} (${code ?? reasonOf(error)}): ${process.env.DOCKER_HOST && code !== "EACCES" ? "correct DOCKER_HOST, or " : ""}${remedy(code, host)}`,
     };
   }
 }

@@ -13,7 +13,7 @@ import { withDescendants } from "../../proc.ts";
 import { ProcessClocks } from "./clocks.ts";
 import { PreloadedClock, withPreload } from "./preloaded.ts";
 import { lacksClocks } from "./trial.ts";
-import { vdsoOf } from "./vdso.ts";
+import { vdsoOf, waitsByWallClock } from "./vdso.ts";
 
 const missing = lacksClocks();
 if (missing !== undefined) console.warn(`SKIPPED: clocks of processes, because ${missing}`);
@@ -169,6 +169,22 @@ describe.skipIf(missing !== undefined)("the wall clock of a process", () => {
     clocks.close();
   });
 
+  it("comes with a warning if a thread waits for a time of it", async () => {
+    const code = `from ctypes import *; import time
+libc, lock = CDLL(None), create_string_buffer(64)
+libc.sem_init(lock, 0, 0)
+while True: print(flush=True); libc.sem_timedwait(lock, (c_long * 2)(int(time.time()) + 1, 0))`;
+    const [waiter, other] = [spawn("/usr/bin/python3", ["-c", code]), (await teller()).process];
+    onTestFinished(() => void waiter.kill("SIGKILL"));
+    await once(waiter.stdout, "data");
+    const clocks = new ProcessClocks(runtime, (node) => [node === "n1" ? waiter.pid : other.pid]);
+    for (const node of ["n1", "n2"]) await clocks.jump(node, 600 * SECOND);
+    await expect.poll(() => waitsByWallClock(waiter.pid), { timeout: 60_000 }).toBe(true);
+    for (const node of ["n1", "n2"]) await clocks.reset(node);
+    expect(clocks.remarks()).toEqual([expect.stringMatching(/thread of n1 waited/)]);
+    clocks.close();
+  });
+
   it("is given up when the process ends meanwhile", async () => {
     const one = await teller();
     const clocks = new ProcessClocks(runtime, () => [one.process.pid as number]);
@@ -243,6 +259,13 @@ describe("the wall clock of a Node program", () => {
       });`;
     const times = JSON.parse(execFileSync(process.execPath, ["-e", code], { env, encoding: "utf8" }));
     expect(times.map((time) => Math.round((time - Date.now()) / 1_000 / DAY))).toEqual(Array(8).fill(100));
+  });
+
+  it("lets it start sandboxed children", async () => {
+    const { env } = await preloaded("no rights");
+    const code = `const flag = ["--permission", "--experimental-permission"].find((each) => process.allowedNodeEnvironmentFlags.has(each));
+      for (const how of ["execFileSync", "spawn"]) child_process[how](process.execPath, [flag, "--no-warnings", "-p", "1 + 1"], { stdio: "inherit" });`;
+    expect(execFileSync(process.execPath, ["-e", code], { env, encoding: "utf8" })).toBe("2\n2\n");
   });
 
   it("has the program's own reading as evidence", async () => {

@@ -11,7 +11,7 @@ import { MILLISECOND, type Runtime, type Timer } from "../../../core/runtime/run
 import { type InTurn, turns } from "../../turns.ts";
 import type { NodeClocks } from "../machines.ts";
 import type { PreloadedClock } from "./preloaded.ts";
-import { ProcessClock, vdsoOf } from "./vdso.ts";
+import { ProcessClock, vdsoOf, waitsByWallClock } from "./vdso.ts";
 
 /** The interval between the small jumps that make up a drift. */
 const STEP: Nanos = 20 * MILLISECOND;
@@ -79,6 +79,10 @@ export class ProcessClocks implements NodeClocks {
     const skew = this.#skewOf(node);
     const was = skew.offset;
     const wrong = isWrong(skew);
+    if (wrong && [...skew.clocks.keys()].some(waitsByWallClock))
+      this.#remarks.add(
+        `a thread of ${node} waited for a deadline of its moved clock, which the kernel takes as true time: a stall may be the fault's own, so confirm it with --place simulated`,
+      );
     skew.offset = 0;
     skew.growth = 0;
     if (wrong) await this.#change(node, skew);
@@ -161,7 +165,7 @@ export class ProcessClocks implements NodeClocks {
     }
     if (this.#means.isRunning?.(node) !== false)
       this.#remarks.add(
-        `the clock of ${node} was not moved, since no Node program reported its time; ${reason}`,
+        `the clock of ${node} was not moved, since it runs no Node program that has kept NODE_OPTIONS; ${reason}`,
       );
     return false;
   }

@@ -5,6 +5,8 @@ export const SETTING = "setting";
 export const READING = "reading";
 /** How long a program goes by the setting that it has read last. */
 export const MAX_SETTING_AGE_MS = 1;
+/** Node's permission model would not let a program load the module, and so not start it. */
+export const SANDBOXED = /--(experimental-)?permission\b/;
 /** How soon an idle program reports its time. */
 const POLL_MS = 25;
 
@@ -90,6 +92,24 @@ response._storeHeader = function (...given) {
     this._header = this._header.replace(/(?<=\\r\\nDate: )[^\\r]+/, (text) =>
       Math.abs(Date.parse(text) - trueNow()) < 2000 ? date.toUTCString() : text);
 };
+
+const children = require("child_process");
+const isSandboxed = (words) => ${SANDBOXED}.test(words.join(" "));
+const withoutThis = (options = "") => options.replace("--require " + JSON.stringify(__filename), "");
+const { spawn } = children.ChildProcess.prototype;
+children.ChildProcess.prototype.spawn = function (options) {
+  if (isSandboxed(options.args || [])) options.envPairs = (options.envPairs || []).map(withoutThis);
+  return spawn.call(this, options);
+};
+for (const name of ["spawnSync", "execSync", "execFileSync"]) {
+  const run = children[name];
+  children[name] = (...given) => {
+    const words = given.slice(0, Array.isArray(given[1]) ? 2 : 1);
+    if (!isSandboxed(words)) return run(...given);
+    const { env = process.env, ...options } = given[words.length] || given[2] || {};
+    return run(...words, { ...options, env: { ...env, NODE_OPTIONS: withoutThis(env.NODE_OPTIONS) } });
+  };
+}
 
 if (isMainThread) setInterval(report, ${POLL_MS}).unref();
 `;

@@ -8,7 +8,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
-import { MAX_SETTING_AGE_MS, PRELOAD, READING, SETTING, SOURCE } from "./preload.ts";
+import { MAX_SETTING_AGE_MS, PRELOAD, READING, SANDBOXED, SETTING, SOURCE } from "./preload.ts";
 
 /** How long a program may take to report its time, as when it has just been started. */
 const MAX_READING_MS = 3_000;
@@ -37,8 +37,7 @@ export function withPreload(
   words: readonly string[],
 ): string {
   const own = options ?? "";
-  // Node's permission model would not let it start.
-  if (/--(experimental-)?permission\b/.test([own, ...words].join(" "))) return own;
+  if (SANDBOXED.test([own, ...words].join(" "))) return own;
   return `--require ${JSON.stringify(`${directory}/${PRELOAD}`)} ${own}`.trim();
 }
 

@@ -11,7 +11,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Nanos } from "../../../core/history/op.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { long, symbolsOf } from "../../elf.ts";
-import { readProc, statusOf } from "../../proc.ts";
+import { readProc, statusOf, threadsOf } from "../../proc.ts";
 
 /** Seconds, nanoseconds and microseconds to add, each 64 bits: what the replaced functions read. */
 const OFFSET_BYTES = 24;
@@ -205,6 +205,18 @@ export function vdsoOf(pid: number): Span | undefined {
   const [, start, end] = /^([0-9a-f]+)-([0-9a-f]+) /.exec(line ?? "") ?? [];
   if (start === undefined || end === undefined) return undefined;
   return { start: Number.parseInt(start, 16), end: Number.parseInt(end, 16) };
+}
+
+/** Whether a thread waits until a time of the wall clock. The kernel compares that with the true time, which no patch reaches. */
+export function waitsByWallClock(pid: number): boolean {
+  const [FUTEX, FUTEX_CLOCK_REALTIME, CLOCK_NANOSLEEP, TIMER_ABSTIME] = [202, 256, 230, 1];
+  return threadsOf(pid).some((thread) => {
+    const [call, clock, flags = 0, , deadline] = readProc(pid, `task/${thread}/syscall`)
+      .split(" ")
+      .map(Number);
+    if (call === FUTEX) return (flags & FUTEX_CLOCK_REALTIME) !== 0 && deadline !== 0;
+    return call === CLOCK_NANOSLEEP && clock === 0 && flags === TIMER_ABSTIME;
+  });
 }
 
 /** Stops a process at a moment at which none of its threads is inside the span. */
