@@ -11,8 +11,12 @@ export const ANY = "{src,systems,reports,cluster,workloads,nemesis,checkers,core
 const SYSTEM = "**/*.{simulated,real}.test.ts";
 /** Tests that patch Node or replace modules, and so cannot share a process. */
 const PATCHING = [
+  "cluster/privileges.test.ts",
   "cluster/simulator/node/**/*.test.ts",
+  "core/runner/memory.test.ts",
+  "systems/etcd/downgrade.test.ts",
   "src/project/reload.test.ts",
+  "src/project/workflow.test.ts",
   "src/docs/generated.test.ts",
 ];
 

@@ -77,8 +77,8 @@ describe("a plan that cannot be run", () => {
 
   // Elsewhere than on Linux, the backend is refused first.
   systemTest.each([
-    ["redis", "run apt-get install redis-server"],
-    ["zookeeper", "run apt-get install zookeeper"],
+    ["redis", /(apt-get install|Debian calls) redis-server/],
+    ["zookeeper", /(apt-get install|Debian calls) zookeeper/],
   ])("says how to install %s", (system, remedy) => {
     vi.stubEnv("PATH", "/nowhere");
     expect(refusal({ system })).toThrow(UsageError);

@@ -8,6 +8,7 @@ import type { Plan } from "../../core/plan.ts";
 import { nodesOf } from "../../core/services.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
+import { mayRunNode } from "../real/clock/preloaded.ts";
 import type { RunResources } from "../real/host/resources.ts";
 import type { Machines, Member, MemberOptions, Storage } from "../real/machines.ts";
 import { FirewallLinks } from "../real/network/firewall-links.ts";
@@ -16,6 +17,7 @@ import { mountDisks } from "../real/storage/storage.ts";
 import type { MemberSpec } from "../services/launch.ts";
 import { type Launch, launchOf } from "../services/launch.ts";
 import { portsOf, servicesOf } from "../services/services.ts";
+import { ContainerClocks } from "./clock/clocks.ts";
 import { ContainerMember } from "./containers/member.ts";
 import { projectCopy } from "./containers/project.ts";
 import { ServiceContainer } from "./containers/service-container.ts";
@@ -26,10 +28,11 @@ import { nameOf } from "./daemon/labels.ts";
 import { removeAbandoned } from "./daemon/removal.ts";
 import type { Daemon } from "./daemon/survey.ts";
 import type { ContainerSystem } from "./definition.ts";
+import { foreignProgram } from "./images/executables.ts";
 import { helperImage } from "./images/helper-image.ts";
 import { built, type Inspected, present } from "./images/obtain.ts";
 import { askVersion } from "./images/version.ts";
-import { sampleSpec, serviceOf } from "./layout.ts";
+import { commandsOfNodes, sampleSpec, serviceOf } from "./layout.ts";
 import { RunNetwork } from "./network/network.ts";
 import type { Layout, Service } from "./service.ts";
 
@@ -48,9 +51,11 @@ export class DockerMachines implements Machines {
   links?: FirewallLinks;
   clients?: FirewallLinks;
   outage?: FirewallLinks;
+  clocks?: ContainerClocks;
   disks: ServedDisks | undefined;
   readonly #order: Order;
   readonly #containers = new Map<string, ServiceContainer>();
+  readonly #members = new Map<NodeId, ContainerMember>();
   readonly #startup = new Startup(() => this.#endBoot?.());
   #images = new Map<Service, Inspected>();
   /** What the `versionCommand` of a service's image has printed. */
@@ -70,8 +75,10 @@ export class DockerMachines implements Machines {
     await removeAbandoned(docker);
     const services = [...layout.nodes, ...layout.helpers];
     const helper = await helperImage(docker, plan.docker.baseImage);
+    if (needs.has("clocks")) await this.#openClocks(docker, helper.Id);
     this.#images = await imagesOf(docker, [...services, ...(layout.upgraded ?? [])], helper);
     this.#versions = await versionsOf(docker, resources.mark, this.#images);
+    this.#requireRunnable(this.#order.daemon.architecture);
     // A version that the program refuses must not show only when its node is down already.
     for (const { name } of layout.upgraded ?? []) this.#launch({ ...sampleSpec(plan, name), upgraded: true });
     this.disks = await mountDisks(diskSettings(plan, system, needs), nodesOf(plan), resources);
@@ -143,6 +150,7 @@ export class DockerMachines implements Machines {
       return this.#launch(spec);
     };
     const member = new ContainerMember(container, options);
+    this.#members.set(node, member);
     const [startup, { plan }] = [this.#startup, this.#order];
     startup.track(container, member);
     // A boot ends with the first node that does.
@@ -193,8 +201,24 @@ export class DockerMachines implements Machines {
   /** The reaper removes what there is. */
   async close(): Promise<void> {
     this.#network?.close();
+    this.clocks?.close();
     await this.#startup.close();
     await this.#order.resources.close();
+  }
+
+  /** Throws UsageError if no node's clock can be moved. */
+  async #openClocks(docker: Docker, image: string): Promise<void> {
+    const { system, plan } = this.#order;
+    this.clocks = new ContainerClocks({
+      docker,
+      mark: this.mark,
+      image,
+      nodes: nodesOf(plan),
+      isRunning: (node) => this.#members.get(node)?.state === "running",
+    });
+    const why = await this.clocks.open();
+    if (why !== undefined && !commandsOfNodes(system, plan).some(mayRunNode))
+      throw new UsageError(`backend docker cannot move the clocks of ${system.name}: ${why}`);
   }
 
   #get(name: string): ServiceContainer {
@@ -208,6 +232,33 @@ export class DockerMachines implements Machines {
   #launch(spec: MemberSpec): Launch {
     const { system, plan } = this.#order;
     return launchOf(system, plan, "docker", { ...spec, imageVersion: this.imageVersion(spec) });
+  }
+
+  /** Throws UsageError if a container cannot run a program that it would get. `architecture` is the daemon's. */
+  #requireRunnable(architecture: string): void {
+    const { system, layout, plan } = this.#order;
+    for (const [service, { Architecture, Config }] of this.#images) {
+      const { name, settings } = service;
+      const launch = layout.helpers.includes(service)
+        ? undefined
+        : this.#launch({ ...sampleSpec(plan, name), upgraded: !layout.nodes.includes(service) });
+      const commands = [
+        settings.Entrypoint ?? Config.Entrypoint,
+        launch?.commands[0] ?? settings.Cmd ?? Config.Cmd,
+      ];
+      const folder = launch?.project?.folder;
+      const contents = {
+        copy: folder === undefined ? service.copy : { [folder]: folder },
+        programs: [commands.flatMap((words) => words ?? []), ...(launch?.init ?? [])].flatMap(
+          (words) => words[0] ?? [],
+        ),
+        workdir: settings.WorkingDir ?? folder ?? Config.WorkingDir ?? "/",
+      };
+      const problem = foreignProgram(contents, [Architecture, architecture]);
+      if (problem === undefined) continue;
+      const setting = Object(system.options).shape?.image ? `: --set ${system.name}.image=IMAGE` : "";
+      throw new UsageError(`${problem}; build it for that, or use an image that has it${setting}`);
+    }
   }
 
   #container(docker: Docker, service: Service, image: Inspected): ServiceContainer {
@@ -243,6 +294,7 @@ export class DockerMachines implements Machines {
       project,
       directory,
       disk: root,
+      clock: isNode ? this.clocks?.volumeOf(name) : undefined,
     });
   }
 }

@@ -6,11 +6,11 @@ import { tryDocker } from "../../cluster/docker/abilities.ts";
 import { NO_UPGRADE } from "../../cluster/services/versions.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import type { Project } from "../project/config.ts";
-import { installCommand } from "../project/dependencies.ts";
+import { packageManager } from "../project/dependencies.ts";
 import { isFile } from "../project/load.ts";
 import { builtins, lookUp } from "../registry.ts";
-import { faultsFor, testOf } from "../run/assemble.ts";
-import { NO_REGIONS } from "../run/region-guards.ts";
+import { testOf } from "../run/assemble.ts";
+import { NO_REGIONS } from "../run/fault-table.ts";
 import { defaultPlace, resolveAll } from "../run/resolve.ts";
 import { attempt, checkPrograms, type Finding, supportOf } from "./examine.ts";
 
@@ -37,7 +37,10 @@ export async function needsOf(project: Project, named: string | undefined): Prom
   const required = systems.map((system): [string, Finding] => [system.name, readiness(system, project)]);
   const packages = project.configFile === undefined ? [] : missingPackages(dirname(project.configFile));
   if (packages.length > 0)
-    required.unshift(["packages", { lacks: `${few(packages)} not installed; run ${installCommand()}` }]);
+    required.unshift([
+      "packages",
+      { lacks: `${few(packages)} not installed; run ${packageManager()} install` },
+    ]);
 
   const optional = new Map<string, Set<string>>();
   const add = (reason: string, ...gains: readonly string[]): void => {
@@ -66,7 +69,7 @@ function readiness(system: SystemDefinition, project: Project): Finding {
     const resolved = resolveAll({ system: system.name, place }, project);
     const { plan } = testOf(resolved);
     checkPrograms(resolved);
-    return `with ${faultsFor(resolved).can.length} faults (${plan.place})`;
+    return `with ${resolved.faultTable().can.length} faults (${plan.place})`;
   });
 }
 

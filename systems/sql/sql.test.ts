@@ -40,9 +40,9 @@ systemTest.each([
     "postgres",
     { bin: "/nowhere" },
     {},
-    /\/nowhere\/postgres, which is not installed; run apt-get install postgresql$/,
+    /\/nowhere\/postgres, which is not installed; .*install.* postgresql$/,
   ],
-  ["mariadb", { binary: "/nowhere" }, {}, /is not installed; run apt-get install mariadb-server$/],
+  ["mariadb", { binary: "/nowhere" }, {}, /is not installed; .*install.* mariadb-server$/],
 ])("%s says how to install %j", (system, options, more, message) => {
   expect(() => assemble(planOf(system, options, more), builtins)).toThrow(message);
 });

@@ -1,9 +1,10 @@
 /** What there is to know of a daemon before it is asked for anything. */
+
 import fs from "node:fs";
 import os from "node:os";
 import type Docker from "dockerode";
 import { UsageError } from "../../../core/usage-error.ts";
-import { onPath } from "../../installation.ts";
+import { installAdvice, onPath } from "../../installation.ts";
 import { within } from "../../within.ts";
 import { endpoint } from "./endpoint.ts";
 import { connect, reasonOf } from "./engine.ts";
@@ -14,10 +15,16 @@ const PATIENCE_MS = 30_000;
 export interface Daemon {
   readonly engine: "Docker" | "Podman";
   readonly version: string;
+  /** Its processor, as Go names it: amd64, arm64, … */
+  readonly architecture: string;
   /** Why the tester has no hold on the processes and mounts of containers; undefined if it has. */
   readonly apart?: string;
   /** What a trial has shown its kernel to lack. */
-  readonly cannot?: { readonly links?: string; readonly packets?: string };
+  readonly cannot?: {
+    readonly links?: string;
+    readonly packets?: string;
+    readonly clocks?: string | undefined;
+  };
 }
 
 /** A daemon, or why containers cannot run and what would help. */
@@ -41,18 +48,21 @@ export async function survey(): Promise<Survey> {
     if (error instanceof UsageError) return { lacks: error.message };
     const { code } = error as NodeJS.ErrnoException;
     return {
-      lacks: `no Docker daemon responds at ${host} (${code ?? reasonOf(error)}): ${remedy(code, host)}`,
+      lacks: `no Docker daemon responds at ${host} (${code ?? reasonOf(error)}): ${process.env.DOCKER_HOST && code !== "EACCES" ? "correct DOCKER_HOST, or " : ""}${remedy(code, host)}`,
     };
   }
 }
 
 async function describe(docker: Docker): Promise<Survey> {
-  const [{ Version: version, Components }, info] = await Promise.all([docker.version(), docker.info()]);
+  const [{ Version: version, Arch: architecture, Components }, info] = await Promise.all([
+    docker.version(),
+    docker.info(),
+  ]);
   if ((info as Info).OSType !== "linux")
     return { lacks: "the Docker daemon runs Windows containers: switch it to Linux containers" };
   const engine = Components?.some(({ Name }) => Name.startsWith("Podman")) ? "Podman" : "Docker";
   const apart = whyApart(info);
-  return { engine, version, ...(apart === undefined ? {} : { apart }) };
+  return { engine, version, architecture, ...(apart === undefined ? {} : { apart }) };
 }
 
 function whyApart({ Name, KernelVersion, SecurityOptions }: Info): string | undefined {
@@ -73,5 +83,7 @@ function remedy(code: string | undefined, host: string): string {
   if (process.platform !== "linux") return podman ? "podman machine start" : "start Docker Desktop";
   if (podman) return `systemctl ${process.getuid?.() === 0 ? "" : "--user "}start podman.socket`;
   if (code === "EACCES") return "sudo usermod -aG docker $USER, and log in again";
-  return onPath("dockerd") === undefined ? "apt-get install docker.io" : "systemctl start docker";
+  return onPath("dockerd") === undefined
+    ? installAdvice("apt-get install docker.io")
+    : "systemctl start docker";
 }

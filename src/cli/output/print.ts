@@ -85,7 +85,11 @@ export function printResult(run: RunSummary, { error = "", isExplainedLater = fa
   const faults = result.faults.filter(({ starts }) => starts > 0);
   const { operations, succeeded, virtualSeconds } = result.counts;
   const unit = isDeterministic(plan) ? "virtual seconds" : "seconds";
-  const early = result.phases.recovery === undefined ? ", ended early" : "";
+  const early = result.outOfMemory
+    ? ", ended early for lack of memory"
+    : result.phases.recovery === undefined
+      ? ", ended early"
+      : "";
   const explanation = explanationOf(run);
   const isBrief = explanation !== undefined && !isVerbose();
   const symptoms = [
@@ -96,6 +100,11 @@ export function printResult(run: RunSummary, { error = "", isExplainedLater = fa
   ];
   const extent = [
     `faults: ${faults.map(({ fault, starts }) => `${fault} x${starts}`).join(", ") || "none"}`,
+    ...result.faults.flatMap(({ fault, error: why }) =>
+      why === undefined || headline.includes(why)
+        ? []
+        : printable(`fault ${fault} failed at least once: ${why}`),
+    ),
     `seed ${plan.seed}: ${counted(operations, "operation")} in ${virtualSeconds} ${unit}${early}${succeeded === undefined ? "" : `; ${succeeded} succeeded`}`,
   ];
   const lines = [
