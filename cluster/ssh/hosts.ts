@@ -2,9 +2,9 @@
 import { hostname } from "node:os";
 import type { SshOptions } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { Channel, PATIENCE } from "../real/channel.ts";
 import { newMark } from "../real/host/mark.ts";
 import { type Connection, startAgent } from "./bootstrap.ts";
-import { Channel, PATIENCE } from "../real/channel.ts";
 import type { HostCalls, NodeCalls, Survey } from "./protocol.ts";
 import { commandFor } from "./transport.ts";
 

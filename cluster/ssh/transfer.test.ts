@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { PassThrough } from "node:stream";
 import { expect, it, onTestFinished } from "vitest";
-import { Manifest } from "../real/project/manifest.ts";
 import { Channel } from "../real/channel.ts";
+import { Manifest } from "../real/project/manifest.ts";
 import { type Receiver, receiverAt, sendFiles } from "./transfer.ts";
 
 function folderOf(files: { readonly [path: string]: string | Buffer }): string {

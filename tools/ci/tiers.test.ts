@@ -83,6 +83,7 @@ describe("the gate adds", () => {
     core/dear.simulated.test.ts full 120 120 - aa
     core/medium.simulated.test.ts full 100 100 - aa
     core/cheap.simulated.test.ts full 30 30 - aa
+    core/unmeasured.simulated.test.ts full 0 0 - -
     core/fetched.simulated.test.ts full 1 1 nodes aa
     src/later.simulated.test.ts full 1 1 - bb`);
   const added = (changes) =>

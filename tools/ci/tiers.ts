@@ -40,13 +40,13 @@ export function isAffected({ name, passedAt }: Check, changedSince: ChangedSince
   return changed?.some((path) => path.startsWith(`${posix.dirname(name)}/`)) ?? true;
 }
 
-/** The gate's own checks, and as many of the affected ones as fit, cheapest first. */
+/** The gate's own checks, and as many of the affected ones as are known to fit, cheapest first. */
 export function gate(checks: readonly Check[], changedSince: ChangedSince): Check[] {
   const chosen = checks.filter(({ tier }) => tier === "gate");
   const limit = minutes(chosen) + MAX_ADDED_MINUTES;
   const candidates = checks
     .filter(({ tier, needs }) => tier === "full" && !needs.some((need) => DOWNLOADS.includes(need)))
-    .filter((check) => isAffected(check, changedSince))
+    .filter((check) => check.wallSeconds > 0 && isAffected(check, changedSince))
     .sort((one, other) => minutes([one]) - minutes([other]));
   for (const check of candidates) if (minutes([...chosen, check]) <= limit) chosen.push(check);
   return chosen;
@@ -56,7 +56,9 @@ export function gate(checks: readonly Check[], changedSince: ChangedSince): Chec
 export function shards(checks: readonly Check[], count: number): Check[][] {
   const parts = Array.from({ length: count }, (): Check[] => []);
   const load = (part: readonly Check[]): number => minutes(part) + cpuMinutes(part) / CORES;
-  for (const check of checks.toSorted((one, other) => load([other]) - load([one])))
-    parts.reduce((best, part) => (load([...part, check]) < load([...best, check]) ? part : best)).push(check);
+  for (const check of checks.toSorted((one, other) => load([other]) - load([one]))) {
+    const loads = parts.map((part) => load([...part, check]));
+    parts[loads.indexOf(Math.min(...loads))]?.push(check);
+  }
   return parts;
 }

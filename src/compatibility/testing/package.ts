@@ -9,7 +9,7 @@ import { beforeAll, expect } from "vitest";
 import { type Ended, faultline, started } from "./command-line.ts";
 import { install } from "./installation.ts";
 
-export interface Copy {
+interface Copy {
   readonly path: string;
   call(line: string): Promise<Ended>;
   text(file: string): string;

@@ -5,7 +5,7 @@ import { failuresOf } from "../../../core/shrink/failure.ts";
 import type { Ended } from "../../cli/testing/command-line.ts";
 import type { Finding } from "../../findings/finding.ts";
 
-export type Pattern = string | RegExp;
+type Pattern = string | RegExp;
 
 export interface Expectation {
   readonly code: number;
