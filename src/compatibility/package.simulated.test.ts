@@ -10,7 +10,7 @@ import { TSC } from "./testing/installation.ts";
 import { installed } from "./testing/package.ts";
 import { releases, surfaces } from "./testing/surface.ts";
 
-const project = installed(["@types/node", "fast-check"]);
+const project = installed(["fast-check"]);
 
 /** The compiler's errors. */
 function typeCheck(include: readonly string[]): string {

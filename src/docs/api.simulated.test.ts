@@ -9,7 +9,7 @@ import { blocks, pages, read, root } from "./testing/pages.ts";
 
 const reference = pages.filter((page) => /^docs\/reference\/api(\.md|\/)/.test(page));
 const home = mkdtempSync(join(tmpdir(), "faultline-api-"));
-beforeAll(() => void install(home, ["@types/node", "@types/pg", "fast-check"]));
+beforeAll(() => void install(home, ["@types/pg", "fast-check"]));
 afterAll(() => rmSync(home, { recursive: true }));
 
 const codeOf = (text: string): string[] => blocks(text, /^ts$/).map(({ body }) => body);
