@@ -31,7 +31,7 @@ async function altered(from: string, to: string): Promise<string> {
       [far, near],
     ])
       source
-        .on("data", (bytes) => sink.write(bytes.toString("latin1").replace(from, to), "latin1"))
+        .on("data", (bytes) => sink.write(bytes.toString("latin1").replaceAll(from, to), "latin1"))
         .on("end", () => sink.end())
         .on("error", () => sink.destroy());
   });
