@@ -13,10 +13,15 @@ it("the built-in store survives partitions, kills and clock skew", async () => {
   expect(commandLines("docs/guides/docker.md", /^sh containers$/)[0]).toBe(line);
   // The project's own system cannot run in containers.
   await init(home, "simulated");
+  const began = new Date().toISOString();
   const { status, output } = await outsider(line, home).ended;
   expect([status, output]).toEqual([0, expect.stringMatching(/^VALID.*report\.html/ms)]);
   expect(JSON.parse(latest("plan.json"))).toMatchObject({ place: "docker", nodes: 3 });
   expect(latest("report.html")).toContain("</html>");
+  // A kill gives a node no chance to save anything.
+  const events = `events --since ${began} --until 0s --filter event=kill --format {{.Actor.Attributes.signal}}`;
+  const signals = execFileSync("docker", events.split(" "), { encoding: "utf8" });
+  expect(new Set(signals.trim().split("\n"))).toEqual(new Set(["9"]));
 });
 
 it("nothing is left of it after SIGKILL", async () => {

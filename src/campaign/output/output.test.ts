@@ -91,6 +91,7 @@ it.each([
 
 it("fails one test for a finding, and none for a verdict that exits with 0", () => {
   expect(renderJUnit(found).match(/<failure/g)).toHaveLength(1);
+  expect(renderJUnit(found)).toMatch(/name="F-[^"]*"><failure/);
   const undecided: Summary = { ...summaryOf({ rolls: [1] }), verdict: "unknown" };
   expect(renderJUnit(undecided)).toContain("<error");
   expect(renderJUnit({ ...undecided, exitCode: 0 })).not.toMatch(/<error|<failure/);
