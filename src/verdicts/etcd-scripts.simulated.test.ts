@@ -22,13 +22,6 @@ testCases(open, {
     prints: [/logs: membership has ended.*\n?.*expired; members\/api-1/],
   },
   ...END_STATES,
-  "a watch stays on a member without a leader": {
-    args: run("cut-off-member"),
-    code: 1,
-    anomaly: "minority: no catch-up",
-    prints: [/No catch-up.*20 s/],
-  },
-  "a watch that requires a leader moves": fixed("cut-off-member", "minority"),
   "a driver keeps using a silent member": {
     args: run("silent-member"),
     code: 1,
@@ -36,6 +29,27 @@ testCases(open, {
     prints: [/No failover.*20 s/],
   },
   "a driver with pings drops it": fixed("silent-member", "minority"),
+});
+
+it("a watch stays on a member without a leader, unless it requires one", async () => {
+  const project = open();
+  const members = ["store-1", "store-2", "store-3"];
+  // Which member has a watch depends on the program's build.
+  for (const member of members) {
+    const shape = `${member}|${members.filter((other) => other !== member)}`;
+    project.write(
+      "aimed.yaml",
+      project.read("cut-off-member.yaml").replace("store-1|store-2,store-3", shape),
+    );
+    if ((await project.run({ args: run("aimed") })).code !== 0) break;
+  }
+  await project.check({
+    args: run("aimed"),
+    code: 1,
+    anomaly: "minority: no catch-up",
+    prints: [/No catch-up.*20 s/],
+  });
+  await project.check(fixed("aimed", "minority"));
 });
 
 it("shows the effects of both leaders right after the end of the lease", async () => {

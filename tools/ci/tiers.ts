@@ -55,7 +55,9 @@ export function gate(checks: readonly Check[], changedSince: ChangedSince): Chec
 /** Divides the checks into parts of about equal length. Each gets its share of every lane, so that no core is idle. */
 export function shards(checks: readonly Check[], count: number): Check[][] {
   const parts = Array.from({ length: count }, (): Check[] => []);
-  const load = (part: readonly Check[]): number => minutes(part) + cpuMinutes(part) / CORES;
+  // A check that was never measured counts as a minute, so that those do not all go into one part.
+  const load = (part: readonly Check[]): number =>
+    minutes(part) + cpuMinutes(part) / CORES + part.filter(({ wallSeconds }) => wallSeconds === 0).length;
   for (const check of checks.toSorted((one, other) => load([other]) - load([one]))) {
     const loads = parts.map((part) => load([...part, check]));
     parts[loads.indexOf(Math.min(...loads))]?.push(check);
