@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { Verdict } from "../checker.ts";
 import { History } from "../history/history.ts";
 import { NEMESIS } from "../history/op.ts";
-import { STARVED, withoutStarved } from "./starvation.ts";
+import { MISTIMED_WAIT, STARVED, withoutStarved } from "./starvation.ts";
 
 const history = new History([
   { index: 0, time: 100, process: NEMESIS, type: "invoke", f: "heal-all", value: null },
@@ -20,5 +20,15 @@ it.each([
   const anomalies = [{ name: "late", guarantee, explanation: "", witness: [0, 1] }];
   const verdict: Verdict = { checker: "c", validity: "invalid", reason: "", checked: 1, anomalies };
   const trace = [{ time, node: "tester", kind: STARVED, detail }];
+  expect(withoutStarved([verdict], history, trace)).toMatchObject([{ validity }]);
+});
+
+it.each([
+  ["liveness", "unknown"],
+  ["linearizability", "invalid"],
+])("a violation of %s after a wait by a moved clock is %s", (guarantee, validity) => {
+  const anomalies = [{ name: "late", guarantee, explanation: "", witness: [0, 1] }];
+  const verdict = { checker: "c", validity: "invalid", reason: "", checked: 1, anomalies };
+  const trace = [{ time: 50, node: "n1", kind: MISTIMED_WAIT, detail: {} }];
   expect(withoutStarved([verdict], history, trace)).toMatchObject([{ validity }]);
 });

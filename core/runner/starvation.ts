@@ -1,4 +1,4 @@
-/** What came too late on a machine that had no processor to spare proves nothing about the system. */
+/** What came too late proves nothing about the system if the machine, or the way it moves clocks, has held that up. */
 import { type Anomaly, familyOf, type Verdict } from "../checker.ts";
 import type { ClusterEvent } from "../cluster.ts";
 import type { History } from "../history/history.ts";
@@ -6,6 +6,8 @@ import type { Nanos } from "../history/op.ts";
 
 /** An event of the trace: of the `span` before it, the tester or a node has `lost` so much waiting for a processor. */
 export const STARVED = "starved";
+/** An event of the trace: a thread waited for a time of its moved clock, which the kernel takes as true time. */
+export const MISTIMED_WAIT = "mistimed-wait";
 /** The share of a wait that may be lost. Bounds on time have more slack than that. */
 const TOLERATED = 1 / 3;
 /** Guarantees that something happens in time, by name or family. */
@@ -23,9 +25,14 @@ export function withoutStarved(
   trace: readonly ClusterEvent[],
 ): readonly Verdict[] {
   const samples = trace.filter(({ kind }) => kind === STARVED);
-  if (samples.length === 0) return verdicts;
+  const mistimed = trace.find(({ kind }) => kind === MISTIMED_WAIT);
+  const excuse = mistimed
+    ? `after a thread of ${mistimed.node} had waited by its moved clock, which the kernel does not follow; confirm it with --place simulated`
+    : "while this machine was short of CPU; run it on a less busy machine";
+  if (samples.length === 0 && !mistimed) return verdicts;
   const isStarved = ({ guarantee, witness, time }: Anomaly): boolean => {
     if (!TIMELY.has(guarantee) && !TIMELY.has(familyOf(guarantee))) return false;
+    if (mistimed) return true;
     const times = [...witness.map((index) => history.events[index]?.time), time].filter(
       (t) => t !== undefined,
     );
@@ -37,7 +44,7 @@ export function withoutStarved(
     const anomalies = verdict.anomalies.filter((anomaly) => !isStarved(anomaly));
     if (verdict.validity !== "invalid" || anomalies.length === verdict.anomalies.length) return verdict;
     if (anomalies.length > 0) return { ...verdict, anomalies };
-    const reason = `${verdict.anomalies[0]?.name} while this machine was short of CPU; run it on a less busy machine`;
+    const reason = `${verdict.anomalies[0]?.name} ${excuse}`;
     return { ...verdict, validity: "unknown", reason, anomalies };
   });
 }

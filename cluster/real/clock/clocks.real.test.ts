@@ -169,7 +169,7 @@ describe.skipIf(missing !== undefined)("the wall clock of a process", () => {
     clocks.close();
   });
 
-  it("comes with a warning if a thread waits for a time of it", async () => {
+  it("says at its reset if a thread waits for a time of it", async () => {
     const code = `from ctypes import *; import time
 libc, lock = CDLL(None), create_string_buffer(64)
 libc.sem_init(lock, 0, 0)
@@ -180,8 +180,8 @@ while True: print(flush=True); libc.sem_timedwait(lock, (c_long * 2)(int(time.ti
     const clocks = new ProcessClocks(runtime, (node) => [node === "n1" ? waiter.pid : other.pid]);
     for (const node of ["n1", "n2"]) await clocks.jump(node, 600 * SECOND);
     await expect.poll(() => waitsByWallClock(waiter.pid), { timeout: 60_000 }).toBe(true);
-    for (const node of ["n1", "n2"]) await clocks.reset(node);
-    expect(clocks.remarks()).toEqual([expect.stringMatching(/thread of n1 waited/)]);
+    expect(await clocks.reset("n1")).toHaveProperty("isMistimed");
+    expect(await clocks.reset("n2")).not.toHaveProperty("isMistimed");
     clocks.close();
   });
 

@@ -79,14 +79,11 @@ export class ProcessClocks implements NodeClocks {
     const skew = this.#skewOf(node);
     const was = skew.offset;
     const wrong = isWrong(skew);
-    if (wrong && [...skew.clocks.keys()].some(waitsByWallClock))
-      this.#remarks.add(
-        `a thread of ${node} waited for a deadline of its moved clock, which the kernel takes as true time: a stall may be the fault's own, so confirm it with --place simulated`,
-      );
+    const isMistimed = [...skew.clocks.keys()].some(waitsByWallClock);
     skew.offset = 0;
     skew.growth = 0;
     if (wrong) await this.#change(node, skew);
-    return { was };
+    return { was, ...(isMistimed && { isMistimed }) };
   }
 
   /** As a Node program of the node reads it, or else as a process has it. A node that is down will start with it. */
