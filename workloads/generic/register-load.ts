@@ -16,6 +16,7 @@ import type { Call, Json, Signature } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { stateful } from "../stateful.ts";
+import { type Clients, reservingReaders } from "./reserved-readers.ts";
 
 /** What the results are is up to the workload. */
 type RegisterCalls = {
@@ -65,11 +66,12 @@ type Slot = { readonly register: number; readonly operations: number };
 /** Random functions on random registers, a cas starting from the value last read there. */
 export function registerLoad<S extends RegisterCalls = RegisterSignature>(
   options: LoadOptions,
+  clients: Clients,
   valueIn: (result: S["read"]["out"]) => Json = (value) => value,
 ): OpGenerator<S> {
   const { keys, opsPerKey } = options;
   const slots = Array.from({ length: keys }, (_, register) => ({ register, operations: 0 }));
-  return stateful<S, Memory>(
+  const load = stateful<S, Memory>(
     { slots, value: 1, latest: new Map() },
     {
       draw(memory, _, random) {
@@ -100,6 +102,7 @@ export function registerLoad<S extends RegisterCalls = RegisterSignature>(
       },
     },
   );
+  return options.read > 0 ? reservingReaders(clients, load) : load;
 }
 
 function drawCall(options: LoadOptions, memory: Memory, key: string, random: Random): Call {

@@ -37,7 +37,8 @@ export const genericRegister: WorkloadFactory<SystemConnection<RegisterClient>> 
   standIns: registerStandIns,
   probe: (connection) => connection.probe((client) => client.read(FIRST_KEY)),
   swarm: { options: { keys: [1, 3] } },
-  create({ options, nodes }) {
+  create(run) {
+    const { options, nodes } = run;
     const asked = parseOptions("register", Options, options);
     requireWeight(asked);
     let load = asked;
@@ -48,7 +49,7 @@ export const genericRegister: WorkloadFactory<SystemConnection<RegisterClient>> 
     };
     return overClient<RegisterSignature, RegisterClient>({
       name: "register",
-      generator: deferred(() => registerLoad(load)),
+      generator: deferred(() => registerLoad(load, run)),
       final: deferred(() => onEachReplica<RegisterSignature>(nodes.length, readsOf([...used]))),
       probes: () => PROBES.filter(({ f }) => load[f] > 0),
       checkers: registerCheckers(),

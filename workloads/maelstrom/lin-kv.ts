@@ -29,16 +29,16 @@ export const linKv = maelstromWorkload(
     standIns: registerStandIns,
   },
   registerOptions,
-  (options, { nodes }): Load<RegisterSignature> => {
+  (options, run): Load<RegisterSignature> => {
     requireWeight(options);
     const [linearizable, durable] = registerCheckers();
     return {
       // A cas cannot create a key. Where no value is known, it expects one that is never written.
       generator: map(
         (call) => (call.f === "cas" ? { ...call, value: [call.value[0] ?? 0, call.value[1]] } : call),
-        registerLoad(options),
+        registerLoad(options, run),
       ),
-      readBack: readingBack(durable, (keys) => onEachReplica(nodes.length, readsOf(keys), ATTEMPTS)),
+      readBack: readingBack(durable, (keys) => onEachReplica(run.nodes.length, readsOf(keys), ATTEMPTS)),
       checkers: [linearizable, durable],
       handlers,
     };

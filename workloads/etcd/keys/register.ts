@@ -75,7 +75,7 @@ export const registerWorkload: WorkloadFactory<KvApi> = {
     );
     return untyped<RegisterSignature, KvApi>({
       name: "register",
-      generator: registerLoad<RegisterSignature>(options, (seen) => seen.value),
+      generator: registerLoad<RegisterSignature>(options, run, (seen) => seen.value),
       final: deferred(() => inTurn(readsOf<RegisterSignature>([...used]))),
       checkers: [linearizable, revisions(revisionEvidence, run.isShared), durable],
       open: (api) => open(api, options, used),
