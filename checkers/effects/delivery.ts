@@ -12,6 +12,8 @@ export type Guarantee = (typeof GUARANTEES)[number];
 export type Delivered = {
   /** For each effect, the id of the write that it names. */
   readonly effects: readonly string[];
+  /** An id that several items of one batch have, which may be copies or parts of a message. */
+  readonly unclear?: string;
   /** Of an outbox: the ids of the committed rows, read after the effects. */
   readonly rows?: readonly string[];
 };
@@ -104,16 +106,18 @@ export function deliveryChecker(name: string, guarantee: Guarantee, within: Nano
           },
         );
       }
-      const doubt =
-        problems.length > 0
-          ? tooEarly(last, within)
-          : delivered.effects.length === 0
-            ? "no effect names a write, so nothing was tested; send the id in the path or the body of the call"
-            : undefined;
+      const doubt = problems.length > 0 ? tooEarly(last, within) : doubtOf(delivered, guarantee);
       return findings.verdict(name, checked, "writes", {
         doubt,
         evidence: { effects: delivered.effects.length },
       });
     },
   };
+}
+
+function doubtOf({ effects, unclear }: Delivered, guarantee: Guarantee): string | undefined {
+  if (effects.length === 0)
+    return "no effect names a write, so nothing was tested; send the id in the path or the body of the call";
+  if (unclear === undefined || guarantee === "at-least-once") return undefined;
+  return `several items of one batch have ${unclear}; set workloadOptions.batchItems to messages if each item is a message, or to parts`;
 }

@@ -53,6 +53,18 @@ testCases(open, {
   "refusal-after-write": { ...checks("refusal-after-write"), code: 0 },
   "two-queries": { ...checks("two-queries"), code: 0 },
   "final-in-pages": { ...checks("final-in-pages"), code: 0 },
+  "numbered-in-a-batch": {
+    args: run("batch.mjs", "-w jobs"),
+    env: { WRAPPED: "1" },
+    code: 2,
+    reason: "batchItems",
+  },
+  "numbered-messages-in-a-batch": {
+    args: run("batch.mjs", "-w jobs --set workloadOptions.batchItems=messages"),
+    env: { WRAPPED: "1" },
+    code: 1,
+    anomaly: "jobs: duplicate effect",
+  },
   "twice-in-a-batch": { args: run("batch.mjs", "-w jobs"), code: 1, anomaly: "jobs: duplicate effect" },
   "unused-effects": { args: run("files.mjs", "-f power --target api"), code: 0 },
   "yaml-numbers": { args: run("numbers.yaml", "--place simulated -f none -n 1 -d 3s"), code: 0 },

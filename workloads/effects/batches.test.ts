@@ -51,5 +51,14 @@ it.each([
   [1, "/", ["SET", id, id]],
   [1, "/", { rows: [[id, id]] }],
 ])("counts %i for %s with %j", (count, path, body) => {
-  expect(deliveredIds({ path, body }, /job-\d+/g).filter((each) => each === id)).toHaveLength(count);
+  expect(deliveredIds({ path, body }, /job-\d+/g, "parts").filter((each) => each === id)).toHaveLength(count);
+});
+
+it.each([
+  [2, { batch: [7, 8].map((seq) => ({ seq, body: { id } })) }],
+  [2, { records: [7, 8].map((offset) => ({ offset, value: JSON.stringify({ id }) })) }],
+  [1, { content: [`About ${id}`, `<p>About ${id}</p>`].map((value) => ({ value })) }],
+  [1, { id, lines: [1, 2].map((item) => ({ order: id, item })) }],
+])("counts %i for %j, if items are messages", (count, body) => {
+  expect(deliveredIds({ path: "/", body }, /job-\d+/g, "messages")).toHaveLength(count);
 });

@@ -9,8 +9,16 @@ import type { Effect } from "./record.ts";
 /** The fields of an envelope, in which two copies of an item may differ. */
 const STAMP = /^((message|event|request)?_?(uu)?id|(created|sent|(en)?queued)?_?at|ts|timestamp|attempt)$/i;
 
+/** What the items of a list are that have the same id and differ otherwise. */
+export const BATCH_ITEMS = ["messages", "parts"] as const;
+type BatchItems = (typeof BATCH_ITEMS)[number];
+
 /** Each id that the global pattern `ids` finds in the effect, as often as it is delivered. */
-export function deliveredIds({ path, body }: Pick<Effect, "path" | "body">, ids: RegExp): string[] {
+export function deliveredIds(
+  { path, body }: Pick<Effect, "path" | "body">,
+  ids: RegExp,
+  items: BatchItems,
+): string[] {
   const idsIn = (value: Json): string[] => JSON.stringify(value).match(ids) ?? [];
   const formOf = (item: Json): string =>
     JSON.stringify(canonical(item), (name, part: Json) =>
@@ -19,8 +27,8 @@ export function deliveredIds({ path, body }: Pick<Effect, "path" | "body">, ids:
   const copies = (value: Json, id: string): number => {
     if (!idsIn(value).includes(id)) return 0;
     if (typeof value === "string") {
-      const items = value.split(",").map((item) => item.trim());
-      return items.every((item) => idsIn(item)[0] === item) ? copies(items, id) : 1;
+      const words = value.split(",").map((word) => word.trim());
+      return words.every((word) => idsIn(word)[0] === word) ? copies(words, id) : 1;
     }
     const parts: Json[] = Object.values(Object(value));
     // The lists in a message about one id are its content, such as the lines of an order.
@@ -31,7 +39,9 @@ export function deliveredIds({ path, body }: Pick<Effect, "path" | "body">, ids:
     const sums = new Map<string, number>();
     for (const item of parts.filter((part) => idsIn(part).includes(id))) {
       const isRow = typeof item === "string" || Array.isArray(item);
-      sums.set(formOf(item), (sums.get(formOf(item)) ?? 0) + (isRow ? 1 : copies(item, id)));
+      // The text and the HTML of a mail only mention the id.
+      const form = items === "messages" && hasValue(item, id) ? "" : formOf(item);
+      sums.set(form, (sums.get(form) ?? 0) + (isRow ? 1 : copies(item, id)));
     }
     return Math.max(...sums.values());
   };
@@ -42,6 +52,11 @@ export function deliveredIds({ path, body }: Pick<Effect, "path" | "body">, ids:
       idsIn(resource).includes(id) ? 1 : Math.max(1, ...call.map((part) => copies(part, id))),
     ).fill(id),
   );
+}
+
+/** Whether the id is a whole value, also within a text that is JSON itself. */
+function hasValue(item: Json, id: string): boolean {
+  return JSON.stringify(item).replaceAll("\\", "").includes(`"${id}"`);
 }
 
 /** Splits a text of records, such as JSON lines, CSV or a form. Prose stays whole. */

@@ -9,6 +9,7 @@ import {
 } from "../../checkers/effects/delivery.ts";
 import { FINAL, FINAL_TIMEOUT } from "../../checkers/properties/settling.ts";
 import type { Json, Outcome } from "../../core/history/op.ts";
+import { inert } from "../../core/inert.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { type Expected, returned } from "../client-errors.ts";
 import { completed } from "../client-workload.ts";
@@ -20,7 +21,7 @@ import { load, probesOf } from "../defined/load.ts";
 import { Wait } from "../defined/parse.ts";
 import { polling } from "../defined/polling.ts";
 import { boundOf, FAILOVER_ROUND_TRIPS, parseOptions } from "../options.ts";
-import { deliveredIds } from "./batches.ts";
+import { BATCH_ITEMS, deliveredIds } from "./batches.ts";
 import { effectsUrl } from "./record.ts";
 import { selectedEffects, selectionOptions } from "./selection.ts";
 
@@ -77,6 +78,11 @@ function deliveryWorkload<Client extends BaseClient>(
     stableMs: Wait.default(60_000).describe(
       "how long to wait for a duplicate when no effect is missing; lower it on real backends",
     ),
+    batchItems: inert(z.enum(BATCH_ITEMS))
+      .optional()
+      .describe(
+        "whether items of a list that have one id and differ otherwise are `messages`, or `parts` of one",
+      ),
     ...selectionOptions,
   });
   const args = argumentSource(name, (_: unknown, serial: number) => `${prefix}-${serial}`);
@@ -95,8 +101,18 @@ function deliveryWorkload<Client extends BaseClient>(
       const problems = (state: Json) => problemsOf(log.attempts, state as Delivered, guarantee);
       const read = async (connection: SystemConnection<Client>, client: Client): Promise<Delivered> => {
         const recorded = await selectedEffects(connection.context, options);
-        const effects = recorded.flatMap((effect) => deliveredIds(effect, ids));
-        return { effects, ...(delivery.rows && { rows: await delivery.rows(client) }) };
+        const effects = recorded.flatMap((effect) =>
+          deliveredIds(effect, ids, options.batchItems ?? "parts"),
+        );
+        const unclear = recorded
+          .map((effect) => deliveredIds(effect, ids, options.batchItems ?? "messages"))
+          .flatMap((all) => all.filter((id, i) => all.indexOf(id) < i))
+          .find((id) => effects.indexOf(id) === effects.lastIndexOf(id));
+        return {
+          effects,
+          ...(unclear && { unclear }),
+          ...(delivery.rows && { rows: await delivery.rows(client) }),
+        };
       };
       return {
         name,
