@@ -272,7 +272,7 @@ describe("a gap in a sequence", () => {
     const statement = stored(request, (balance) => ({ balance }));
     const before = [{ f: "write", value: "id-3", thread: 0 }];
     const { facts } = await anomalyOf(statement, "resent", { before });
-    expect(facts.declaration).toBe('intended: { varying: ["write.balance", "read.balance"] },');
+    expect(facts.symptoms).toContain("write.balance too high");
   });
 
   it("is seen in a code and in a cursor", async () => {
@@ -382,6 +382,10 @@ describe("a declaration", () => {
       expect(await anomalyOf(mailing, faults, options), faults).toBeDefined();
   });
 
+  it.each(["doubled", "twice"])("is not offered if it would waive all of a field (%s)", async (faults) => {
+    expect((await anomalyOf(counts(), faults)).facts.declaration).toBeUndefined();
+  });
+
   it("that leaves nothing to compare is no pass", async () => {
     const verdict = await verdictOf(counts(), ["twice"], { intended: { varying: ["read", "write"] } });
     expect(verdict).toMatchObject({ validity: "unknown", checked: 0 });
@@ -389,7 +393,6 @@ describe("a declaration", () => {
 
   it.each([
     [counts(), "logged", 'intended: { staleMs: 5, partial: ["write: read.audit"] },', "half"],
-    [counts(), "doubled", 'intended: { staleMs: 5, varying: ["read.n"] },', "twice"],
     [mailing, "resent", 'intended: { staleMs: 5, repeated: ["mail"] },', "unsent"],
     [mailing, "unsent", 'intended: { staleMs: 5, lost: ["mail"] },', "resent"],
   ])("is printed, and silences only its finding (%#)", async (boot, faults, line, other) => {

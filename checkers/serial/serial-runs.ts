@@ -7,7 +7,6 @@ import { type Case, type Course, isOutside } from "../../core/case.ts";
 import type { Anomaly, Verdict } from "../../core/checker.ts";
 import type { Mismatch } from "./comparison.ts";
 import { lineOf, withDeclared } from "./declarations.ts";
-import { disclaimerIn } from "./disclaimers.ts";
 import { Search, type Specification } from "./search.ts";
 import { isSame } from "./values.ts";
 import { declarationFor, factsOf, REPEATED, symptomsOf } from "./wording.ts";
@@ -165,10 +164,7 @@ function declarationOf(search: Search, mismatches: readonly Mismatch[]): string 
   const attempts: { differing: readonly Mismatch[]; f?: string }[] = failed.flatMap((step) =>
     all.map((differing) => ({ differing, f: search.step(step).f })),
   );
-  const isRefusal = ({ result, actual, expected }: Mismatch): boolean =>
-    result.part === "after" && disclaimerIn(actual, expected) !== undefined;
-  // To call it varying that a later write is refused would hide an outage.
-  if (!mismatches.some(isRefusal)) attempts.push({ differing: mismatches });
+  attempts.push({ differing: mismatches });
   for (const { differing, f } of attempts) {
     const declarations = differing.flatMap((each) => declarationFor(each, comparison.chosen, f));
     const intended = withDeclared(specification.intended, declarations);

@@ -31,7 +31,10 @@ export function symptomsOf(mismatches: readonly Mismatch[], chosen: ReadonlySet<
   return [...new Set(all)].filter((each) => !isImplied(each)).sort();
 }
 
-/** The narrowest one for the mismatch. `failed` is an operation that was not acknowledged. */
+/**
+ * Those that allow the mismatch and no other kind. `varying` is none of them, since it waives every wrong value of its
+ * field. `failed` is an operation that was not acknowledged.
+ */
 export function declarationFor(
   mismatch: Mismatch,
   chosen: ReadonlySet<Json>,
@@ -39,10 +42,10 @@ export function declarationFor(
 ): Declaration[] {
   const field = fieldOf(mismatch, chosen);
   const isService = mismatch.result.root === "" && !field.includes(".");
-  return howOf(mismatch, chosen).map((how) => {
-    if (isService && how === REPEATED) return ["repeated", field];
-    if (failed !== undefined) return ["partial", `${failed}: ${field}`];
-    return [isService && how === MISSING ? "lost" : "varying", field];
+  return howOf(mismatch, chosen).flatMap((how): Declaration[] => {
+    if (isService && how === REPEATED) return [["repeated", field]];
+    if (failed !== undefined) return [["partial", `${failed}: ${field}`]];
+    return isService && how === MISSING ? [["lost", field]] : [];
   });
 }
 
