@@ -11,6 +11,8 @@ export interface Omission {
   readonly detail?: string;
   /** The flag, command or declaration that would cover it. */
   readonly remedy?: string;
+  /** Set for a bound of the method, which no setting moves. A terminal leaves it to the page. */
+  readonly isFixed?: boolean;
   /** Set if all of `what` is missing. A campaign then drops the omission once any of its runs has checked that. */
   readonly kind?: Checked["kind"];
 }

@@ -3,7 +3,8 @@ import type { Omissions, Scope } from "../../core/scope.ts";
 import { capital } from "../html/format.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 import { section } from "../html/section.ts";
-import { briefLines, type Group, groupsOf, kindsOf, PARTS } from "./words.ts";
+import { briefLines } from "./brief.ts";
+import { type Group, groupsOf, kindsOf, PARTS } from "./words.ts";
 
 const LONGEST = 1_000;
 

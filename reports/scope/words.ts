@@ -1,4 +1,4 @@
-/** The scope of a verdict as plain text: in a few lines, or in full. */
+/** The scope of a verdict as plain text. */
 
 import { groupBy } from "../../core/history/group.ts";
 import type { RunResult } from "../../core/result.ts";
@@ -20,19 +20,14 @@ export interface ScopeLine {
 }
 
 /** How much a clause says. */
-interface Extent {
+export interface Extent {
   readonly names: number;
   readonly details: number;
-  readonly hasRemedy: boolean;
   /** The characters of each name, reason and detail. */
   readonly length: number;
 }
 
-const FULL: Extent = { names: Infinity, details: Infinity, hasRemedy: true, length: Infinity };
-const BRIEF: Extent = { names: 5, details: 1, hasRemedy: true, length: 120 };
-const TERSE: Extent = { names: 4, details: 1, hasRemedy: false, length: 70 };
-/** The limits of the brief form. A clause that is wider gets a line of its own. */
-const MOST = { lines: 3, groups: 3, columns: 180 };
+export const FULL: Extent = { names: Infinity, details: Infinity, length: Infinity };
 
 export function groupsOf(omissions: readonly Omission[] = []): Group[] {
   return [...groupBy(omissions, ({ why, remedy }) => JSON.stringify([why, remedy])).values()];
@@ -55,18 +50,6 @@ export function fullLines(scope: Partial<Scope>): ScopeLine[] {
   ];
 }
 
-/** One line on what was checked, and up to three on the first omissions. `isCut` says that some of those are missing. */
-export function briefLines(scope: Partial<Scope>): { readonly lines: ScopeLine[]; readonly isCut: boolean } {
-  const checked = kindsOf(scope.checked).map((each) => checkedClause(...each, TERSE));
-  const lines = checked.length === 0 ? [] : [{ label: "checked", text: checked.join("; ") }];
-  const [notCompared, notTried] = [groupsOf(scope.notCompared), groupsOf(scope.notTried)];
-  const first = fitted(notCompared, MOST.lines - Math.min(2, packed(notTried, TERSE).length));
-  const second = fitted(notTried, MOST.lines - first.texts.length);
-  for (const [i, { texts }] of [first, second].entries())
-    lines.push(...texts.map((text) => ({ label: PARTS[i]?.[1] as string, text })));
-  return { lines, isCut: first.isCut || second.isCut };
-}
-
 /**
  * The omissions that are shown beside the verdict of a run. A failure ends the run early, so it gets only those that may
  * have caused it, such as a stand-in.
@@ -78,42 +61,19 @@ export function omissionsBeside(result: RunResult): Omissions {
     : { notCompared, notTried };
 }
 
-function fitted(
-  groups: readonly Group[],
-  most: number,
-): { readonly texts: string[]; readonly isCut: boolean } {
-  const shown = groups.slice(0, most * MOST.groups);
-  const extent = packed(shown, BRIEF).length <= most ? BRIEF : TERSE;
-  const texts = packed(shown, extent).slice(0, most);
-  const all = texts.join("; ");
-  return { texts, isCut: groups.some((group) => !all.includes(clause(group, FULL))) };
-}
-
-function packed(groups: readonly Group[], extent: Extent): string[] {
-  const lines: string[][] = [];
-  for (const text of groups.map((group) => clause(group, extent))) {
-    const last = lines.at(-1);
-    if (last && last.length < MOST.groups && [...last, text].join("; ").length <= MOST.columns)
-      last.push(text);
-    else lines.push([text]);
-  }
-  return lines.map((clauses) => clauses.join("; "));
-}
-
-/** "order.id and order.createdAt (varying without faults)" */
-function clause(group: Group, extent: Extent): string {
+/** "order.id and order.createdAt (varying without faults)", and after an arrow what would cover them. */
+export function clause(group: Group, extent: Extent): string {
   const [{ why, remedy }] = group;
   const details = group
     .filter(({ detail }) => detail)
     .slice(0, extent.details)
     .map(({ what, detail }) => (group.length === 1 ? `${detail}` : `${what}: ${detail}`));
   const notes = [why, ...details].map((text) => cut(text, extent));
-  const advice = extent.hasRemedy && remedy !== undefined ? [`to cover it: ${remedy}`] : [];
   const names = group.map(({ what }) => what);
-  return `${some(names, extent)} (${[...notes, ...advice].join("; ")})`;
+  return `${some(names, extent)} (${notes.join("; ")})${remedy === undefined ? "" : ` → ${remedy}`}`;
 }
 
-function checkedClause(kind: Checked["kind"], all: readonly Checked[], extent: Extent): string {
+export function checkedClause(kind: Checked["kind"], all: readonly Checked[], extent: Extent): string {
   const names = all.map(({ what, count }) => (kind === "case" ? `${what} x${count}` : what));
   if (kind === "case") return some(names, extent);
   return `${kind}${all.length === 1 ? "" : "s"} ${some(names, extent)}`;

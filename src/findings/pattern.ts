@@ -178,7 +178,11 @@ export function needsInWords(patterns: readonly Pattern[], needless: readonly st
       return `${FAULT_WORDS.get(fault) ?? `the fault ${fault}`}${isAimed ? ` of ${services[0]}` : ""}`;
     });
   const calls = functions.filter((f) => f !== FINAL);
-  return [listed(named), calls.length === 0 ? "" : `calls of ${listed(calls)}`, listed(settings)]
+  return [
+    listed(named),
+    calls.length === 0 ? "" : `calls of ${listed(calls)}`,
+    listed(settings.filter((each) => !needless.includes(each))),
+  ]
     .filter((part) => part !== "")
     .join(", and ");
 }

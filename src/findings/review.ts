@@ -25,7 +25,7 @@ import {
   withQuote,
 } from "./pattern.ts";
 import { hasLapsed, markOf } from "./regression.ts";
-import { settingsOf, withoutSettings } from "./settings.ts";
+import { defaultSettings, settingsOf, withoutSettings } from "./settings.ts";
 import { locationOf, type Sighting, type StoredFinding, trialsOf } from "./sightings.ts";
 import { Simulator } from "./simulator.ts";
 import { needlessOf, sorted } from "./traits.ts";
@@ -345,7 +345,13 @@ function proves({ isProven, shows: [{ traits }] }: Reduction, [first]: readonly 
 }
 
 /** The view of a bug that campaigns return and print. */
-function trackedOf(bug: Bug, record: FindingRecord, { started }: Scope, { store }: Session): TrackedFinding {
+function trackedOf(
+  bug: Bug,
+  record: FindingRecord,
+  scope: Scope,
+  { store, project }: Session,
+): TrackedFinding {
+  const { started, system, place, given } = scope;
   const { id, headline, patterns, first, last, campaigns, trials, gone, wasGone, misses } = record;
   const [pattern] = patterns as [Pattern];
   const { acceptance, lapsed, cases, failing, retest } = bug;
@@ -359,7 +365,10 @@ function trackedOf(bug: Bug, record: FindingRecord, { started }: Scope, { store 
     state: why !== undefined ? "unconfirmed" : gone !== undefined ? "gone" : isNew ? "new" : "ongoing",
     signature: pattern.signature,
     headline,
-    needs: needsInWords(patterns, record.needless),
+    needs: needsInWords(patterns, [
+      ...(record.needless ?? []),
+      ...defaultSettings({ ...given, system, place }, project),
+    ]),
     isProven: record.isProven,
     patterns,
     seen: { first, last, campaigns, trials },

@@ -3,6 +3,7 @@
  * stored plan is kept without them, so that it is run again against what a later campaign tests.
  */
 
+import { unlessThrown } from "../../core/attempt.ts";
 import { isObject } from "../../core/history/json.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import type { Project } from "../project/config.ts";
@@ -33,6 +34,11 @@ export function withoutSettings(plan: PlanInput, given: PlanInput, project: Proj
   const { system, workload, place } = plan;
   const usual = resolve({ ...settingsIn(given), system, workload, place, faults: [] }, project);
   return difference(plan, { ...settingsIn(usual), bug: usual.bug }) as PlanInput;
+}
+
+/** The settings that a plan has without setting any. A stored plan spells them all out. */
+export function defaultSettings({ system, workload, place }: PlanInput, project: Project): string[] {
+  return unlessThrown(() => settingsOf(resolve({ system, workload, place, faults: [] }, project))) ?? [];
 }
 
 export function withSettings(plan: PlanInput, given: PlanInput): PlanInput {

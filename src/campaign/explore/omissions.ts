@@ -39,6 +39,7 @@ function boundsOf(reachMs: number): Omission[] {
 export function notTriedBy({ subjects }: Pick<Explorer, "subjects">): Omission[] {
   const surveyed = subjects.flatMap(({ cases }) => cases ?? []);
   const others = subjects.filter(({ cases }) => cases === undefined);
+  const reaches = surveyed.map(({ outside }) => outside.reachMs);
   return [
     ...each(
       others.map(({ workload }) => `workload ${workload}`),
@@ -46,10 +47,15 @@ export function notTriedBy({ subjects }: Pick<Explorer, "subjects">): Omission[]
       BUDGET,
     ),
     ...surveyed.flatMap(operationsIn),
-    ...boundsOf(surveyed.length > 0 ? Math.min(...surveyed.map(({ outside }) => outside.reachMs)) : LONG_MS),
+    ...boundsOf(reaches.length > 0 ? Math.min(...reaches) : LONG_MS).map(fixed),
     ...surveyed.flatMap(argumentsIn),
-    ...surveyed.flatMap(callsIn),
+    ...surveyed.flatMap(callsIn).map(fixed),
   ];
+}
+
+/** What only another command covers is no matter of settings. */
+function fixed(omission: Omission): Omission {
+  return omission.remedy === HUNT ? { ...omission, isFixed: true } : omission;
 }
 
 /** What ran, and was not compared with serial runs or counted as a violation. */

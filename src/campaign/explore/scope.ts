@@ -39,7 +39,7 @@ export function scopeOfExplorer(explorer: Explored, end: End = "budget"): Scope 
       ],
     },
     scopeOfCases(finished),
-    { notTried: omitted(spared, "not among the system's faults") },
+    { notTried: omitted(spared, "not among the system's faults", "--faults") },
   ]);
   // Arguments and errors come from the profiles, which no run has masked.
   const secrets = givenSecrets(explorer.subjects[0]?.base ?? {});

@@ -2,7 +2,8 @@
 import type { Scope } from "../../../core/scope.ts";
 import { MARKS } from "../../../reports/account/text.ts";
 import { shortened } from "../../../reports/html/html.ts";
-import { briefLines, fullLines } from "../../../reports/scope/words.ts";
+import { briefLines } from "../../../reports/scope/brief.ts";
+import { fullLines } from "../../../reports/scope/words.ts";
 import { labelOf } from "../../findings/words.ts";
 import { commandsOf, factsOf, NEEDS_STORE, toneOfFinding } from "./finding.ts";
 import {
@@ -27,6 +28,7 @@ interface Reader {
 
 /** The most characters of a sentence, and of a value in a table. The page and `--json` have all. */
 const LONGEST = { sentence: 400, value: 60 };
+const MAX_SCOPE_COLUMNS = 100;
 
 export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: Reader): Text[] {
   const { verdict, label = verdict, headline, facts, findings = [], scope = {} } = summary;
@@ -45,14 +47,17 @@ export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: R
   ];
 }
 
-/** At most four lines, unless it `isWhole`. `rest` names where everything is. */
-export function scopeText(scope: Partial<Scope>, isWhole: boolean, rest: string): Text[] {
-  const { lines, isCut } = isWhole ? { lines: fullLines(scope), isCut: false } : briefLines(scope);
-  return lines.map(({ label, text }, i) => [
-    span("strong", `${label}:`),
-    ` ${text}`,
-    isCut && i === lines.length - 1 ? span("muted", `; ${rest} has the rest`) : undefined,
-  ]);
+/** At most three lines, unless it `isWhole`. `rest` names where everything is, and the caller adds the `indent`. */
+export function scopeText(scope: Partial<Scope>, isWhole: boolean, rest: string, indent = 2): Text[] {
+  const pointer = `; ${rest} has the rest`;
+  const { lines, isCut } = isWhole
+    ? { lines: fullLines(scope), isCut: false }
+    : briefLines(scope, MAX_SCOPE_COLUMNS - indent, pointer.length);
+  const texts = lines.flatMap(({ label, text }): Text[] => {
+    const [first, ...more] = isWhole ? [text] : text.split("\n");
+    return [[span("strong", `${label}:`), ` ${first}`], ...more];
+  });
+  return isCut ? texts.with(-1, [texts.at(-1), span("muted", pointer)]) : texts;
 }
 
 /** A line of an account, in the colour of its mark. */

@@ -21,7 +21,9 @@ export function scopeOfSuite(
     {
       notTried: [
         ...cutShort([...unrun, ...amount(left, "further trial")], isInterrupted ? "interruption" : "budget"),
-        ...cells.flatMap(({ id, impossible }) => (impossible === undefined ? [] : omitted([id], impossible))),
+        ...cells.flatMap(({ id, impossible }) =>
+          impossible === undefined ? [] : omitted([id], impossible, "faultline doctor"),
+        ),
       ],
     },
     ...ofTrials,

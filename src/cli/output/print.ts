@@ -125,8 +125,8 @@ export function printResult(run: RunSummary, { error = "", isExplainedLater = fa
 }
 
 /** The rest of a run's output says what was checked. */
-export function omissionLines(result: RunResult, rest = "the report"): string[] {
-  return scopeLines(omissionsBeside(result), rest);
+export function omissionLines(result: RunResult, rest = "the report", indent?: number): string[] {
+  return scopeLines(omissionsBeside(result), rest, indent);
 }
 
 export function repeatLabel(plan: Pick<PlanInput, "place">): string {

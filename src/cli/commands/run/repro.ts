@@ -6,6 +6,7 @@ import pc from "picocolors";
 import { mergeScopes } from "../../../../core/scope.ts";
 import { overridesOf, warnIfIdle } from "../../../flags/overrides.ts";
 import { isDeterministic, lookUp } from "../../../registry.ts";
+import { setFlags } from "../../../run/repeat-line.ts";
 import { placeIn, requireRunnable } from "../../../run/resolve.ts";
 import type { StoredRun } from "../../../run/stored-run.ts";
 import { namedScenarios } from "../../../scenarios/index.ts";
@@ -91,7 +92,10 @@ async function reproduce(scenario: Scenario, command: Command): Promise<number> 
     context(),
   );
   for (const { plan } of plans) requireRunnable(plan, project());
-  stdout.write(`${pc.bold(scenario.name)}: ${scenario.summary}\n\n${scenario.story}\n\n`);
+  // The scenario's own words may be untrue of a run with other settings.
+  const changes = printable(setFlags(overrides).join(" "));
+  const story = changes === "" ? scenario.story : `These runs differ from the scenario by ${changes}.`;
+  stdout.write(`${pc.bold(scenario.name)}: ${scenario.summary}\n\n${story}\n\n`);
   const shown: Shown[] = [];
   for (const { form, plan } of plans) {
     const place = placeIn(plan, project());
@@ -106,7 +110,7 @@ async function reproduce(scenario: Scenario, command: Command): Promise<number> 
   // The run to look at, and to send on, is the one that failed.
   const failed = shown.find(({ result }) => result.validity === "invalid");
   failed?.directory.pointLatest(flags.store);
-  print(scenario, shown);
+  print(scenario, shown, changes);
   await printReport(failed ?? (shown[0] as Shown));
   const runs = shown.map((run) => ({ form: run.form, expected: run.code === 0, ...runJson(run) }));
   const scope = mergeScopes(shown.map(({ result }) => result.scope));
@@ -115,15 +119,20 @@ async function reproduce(scenario: Scenario, command: Command): Promise<number> 
   return codes.includes(1) ? 1 : Math.max(...codes);
 }
 
-function print(scenario: Scenario, shown: readonly Shown[]): void {
-  const width = Math.max(...shown.map(({ form }) => formOf(scenario, form).way.length));
+function print(scenario: Scenario, shown: readonly Shown[], changes: string): void {
+  const wayOf = (form: FormName): string => (changes === "" ? formOf(scenario, form).way : "with --set");
+  const width = Math.max(...shown.map(({ form }) => wayOf(form).length));
+  const advice =
+    changes === ""
+      ? "the bug does not show in every run; raise --trials to try more often"
+      : `${changes} may have removed the bug, or only changed the run`;
   const seen: string[] = [];
   for (const run of shown) {
     const { form, result } = run;
     const label = verdictLabel(result.validity, 7);
     const failure = form === "broken" ? shownBy(scenario, result) : undefined;
     const found = printable(headlineOf(run));
-    stdout.write(`${form.padEnd(6)}  ${formOf(scenario, form).way.padEnd(width)}  ${label}  ${found}\n`);
+    stdout.write(`${form.padEnd(6)}  ${wayOf(form).padEnd(width)}  ${label}  ${found}\n`);
     const verdict = result.verdicts.find(({ checker }) => checker === failure?.checker);
     const anomaly = verdict?.anomalies.find(({ name }) => name === failure?.anomaly);
     if (anomaly !== undefined) seen.push(printable(anomaly.explanation));
@@ -135,9 +144,8 @@ function print(scenario: Scenario, shown: readonly Shown[]): void {
   for (const { form, code, result, directory, repeat } of shown) {
     const verdict = code === 0 ? pc.green("as expected") : pc.red("not as expected");
     stdout.write(`${form.padEnd(6)}  ${verdict}\n`);
-    if (form === "broken" && code === 2)
-      stdout.write("        the bug does not show in every run; raise --trials to try more often\n");
-    for (const line of omissionLines(result)) stdout.write(`        ${line}\n`);
+    if (form === "broken" && code === 2) stdout.write(`        ${advice}\n`);
+    for (const line of omissionLines(result, "the report", 8)) stdout.write(`        ${line}\n`);
     stdout.write(`        report: ${directory.path}/report.html\n        repeat: ${repeat}\n`);
   }
 }
