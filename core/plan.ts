@@ -85,10 +85,15 @@ const RetryOptions = z.strictObject({
 const AvailabilityOptions = z.strictObject({
   outage: between(0, 1_000_000)
     .optional()
-    .describe("most seconds in which no client is served; checked only if set"),
+    .describe("most seconds in which some kind of operation is not served; checked only if set"),
   recovery: between(0, 1_000_000)
     .optional()
     .describe("most seconds from the end of a fault until every operation is served; checked only if set"),
+  awaits: inert(z.enum(["outage", "recovery"]))
+    .optional()
+    .describe(
+      "clients go on after `duration`, for up to a minute, until the last `outage` or `recovery` is over; tunings set it, and a bound on `outage` implies it",
+    ),
   minority: inert(z.union([positive(3_600), z.literal(false)], "expected seconds, or false"))
     .optional()
     .describe(

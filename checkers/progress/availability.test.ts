@@ -45,3 +45,35 @@ it("says how much was served, and a refusal that answers is service", () => {
     slowestRecoveryMs: 3_000,
   });
 });
+
+/** Every 100 ms for eight seconds, a request of each kind. Its function gives the error, "" for a success, or null for no request. */
+function outageIn(kinds, bound) {
+  const lines = ["0s nemesis invoke start-kill {}", "0s nemesis ok start-kill {}"];
+  for (let ms = 100; ms < 8_000; ms += 100)
+    for (const [i, [f, errorAt]] of Object.entries(kinds).entries()) {
+      const [error, at] = [errorAt(ms / 1_000), ms + 10 * i];
+      if (error !== null)
+        lines.push(`${at}ms 0 invoke ${f}`, `${at + 5}ms 0 ${error ? `fail ${f} ! ${error}` : `ok ${f}`}`);
+    }
+  return availability({ outage: bound * SECOND }).check(parseHistory(lines.join("\n")), new Budget(1));
+}
+const between = (from, until, error) => (second) => (second >= from && second < until ? error : "");
+
+it("does not let reads end an outage of writes", () => {
+  const kinds = { get: () => "", put: between(2, 5, "UNAVAILABLE") };
+  expect(outageIn(kinds, 2).anomalies).toMatchObject([{ name: "long outage", facts: { unserved: "put" } }]);
+  expect(outageIn(kinds, 3.1).validity).toBe("valid");
+});
+
+it("takes no refusal of one kind for an outage", () => {
+  expect(outageIn({ list: () => "", buy: between(2, 9, "HTTP 409 sold out") }, 1).validity).toBe("valid");
+});
+
+it.each([
+  [0.5, "invalid"],
+  [3, "unknown"],
+  [5.1, "valid"],
+])("with a second of failures and four without a request, finds a bound of %s s %s", (bound, validity) => {
+  const put = (second) => between(2, 3, "UNAVAILABLE")(second) || between(3, 7, null)(second);
+  expect(outageIn({ put }, bound).validity).toBe(validity);
+});

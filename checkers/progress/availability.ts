@@ -1,31 +1,21 @@
-/**
- * Availability: how long no request is served, and how long after a fault some still are not.
- *
- * An outage lasts from an invocation until a request that was invoked then or later is served, whether requests
- * hang, time out or are refused.
- */
+/** Availability: how long outages last, and how long after a fault some requests are still not served. */
 
 import type { Checker } from "../../core/checker.ts";
-import { classify } from "../../core/error-kinds.ts";
 import { faultSpans } from "../../core/history/fault-spans.ts";
-import type { Operation } from "../../core/history/history.ts";
-import { AWAIT_MAJORITY } from "../../core/history/minority.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { Findings, who } from "../findings.ts";
 import { excusing } from "./excused.ts";
-import { Service } from "./service.ts";
+import { endOfLoad, isPrecise, Outages } from "./outages.ts";
+import { isServed, Service } from "./service.ts";
 
 /** What is too long; without a bound, anything is allowed. */
 export interface Bounds {
-  /** Without any service. */
+  /** From the first request that is not served. */
   readonly outage: Nanos | undefined;
   /** From the end of a fault until everything is served. */
   readonly recovery: Nanos | undefined;
 }
-
-/** Errors that say something of the store or the way to it, and nothing of the request. */
-const UNSERVED = /^(?:UNAVAILABLE|DEADLINE_EXCEEDED|CANCELLED|RESOURCE_EXHAUSTED)\b/;
 
 /** Checks the operations of the load phase, up to the final heal. */
 export function availability({ outage, recovery }: Bounds): Checker {
@@ -33,26 +23,35 @@ export function availability({ outage, recovery }: Bounds): Checker {
     name: "availability",
     check(history) {
       const findings = new Findings();
-      const healing = history.nemesis.find(({ f }) => ["heal-core", "heal-all", AWAIT_MAJORITY].includes(f));
-      const end = healing?.time ?? Number.POSITIVE_INFINITY;
+      const end = endOfLoad(history);
       const asked = history.client.filter(({ invokeTime }) => invokeTime < end);
-      const service = new Service(history);
-      const last = Math.min(end, history.events.at(-1)?.time ?? 0);
-      let longest: Nanos = 0;
-      let told: Nanos = 0;
-      for (const { invokeTime, invokeIndex } of asked) {
-        const back = Math.min(last, service.after(invokeTime));
-        longest = Math.max(longest, back - invokeTime);
-        if (outage === undefined || back - invokeTime <= outage || invokeTime < told) continue;
-        told = back;
+      const [outages, service] = [new Outages(history), new Service(history)];
+      const last = Math.min(end, history.end);
+      let [longest, covered] = [0, 0];
+      let doubt: string | undefined;
+      for (const { type, invokeTime, completeTime, invokeIndex } of asked) {
+        const isPrompt = type === "ok" && completeTime - invokeTime <= Math.min(longest, outage ?? longest);
+        if (isPrompt || invokeTime < covered) continue;
+        const { least, most, f = "request" } = outages.from(invokeTime);
+        // One lost request of a rare kind is no outage.
+        const isSeen = least > 0 && f !== "request";
+        const length = Math.min(last - invokeTime, isSeen ? most : service.after(invokeTime) - invokeTime);
+        const proven = Math.min(length, least);
+        longest = Math.max(longest, length);
+        covered = invokeTime + length;
+        if (outage === undefined || length <= outage) continue;
+        const start = `${seconds(invokeTime)} on, no ${f} was served for`;
+        if (proven <= outage) {
+          doubt ??= `from ${start} between ${seconds(proven)} and ${seconds(length)}, and too few were sent to tell; raise --concurrency or --rate, or lower --timeout`;
+          continue;
+        }
+        const elapsedNs = isPrecise({ least: proven, most: length }) ? length : proven;
         findings.add(
           "long outage",
           "availability",
           [invokeIndex],
-          () => {
-            return `From ${seconds(invokeTime)} on, no request was served for ${seconds(back - invokeTime)}; ${seconds(outage)} are allowed.`;
-          },
-          { elapsedNs: back - invokeTime, limitNs: outage },
+          () => `From ${start} ${seconds(elapsedNs)}; ${seconds(outage)} are allowed.`,
+          { elapsedNs, limitNs: outage, ...(isSeen && { unserved: f }) },
         );
       }
       const spans = faultSpans(history).filter(({ from, refused }) => from < end && refused === undefined);
@@ -79,6 +78,7 @@ export function availability({ outage, recovery }: Bounds): Checker {
         );
       }
       const verdict = findings.verdict("availability", asked.length, "operations", {
+        doubt,
         evidence: {
           served: asked.filter(isServed).length,
           longestOutageMs: Math.round(longest / 1e6),
@@ -91,13 +91,6 @@ export function availability({ outage, recovery }: Bounds): Checker {
       return excusing(verdict, "taken for refusals, and so for service", refused);
     },
   };
-}
-
-/** A definite refusal of the request counts as served, but an unknown outcome does not. */
-function isServed({ type, error }: Operation): boolean {
-  if (type !== "fail") return type === "ok";
-  // A read is `fail` after any error, and so is a write that was never sent.
-  return !UNSERVED.test(error) && ["refusal", "other"].includes(classify({ type, error }, true).kind);
 }
 
 function seconds(nanos: Nanos): string {

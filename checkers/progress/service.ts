@@ -5,9 +5,31 @@
  * back when an operation that was asked for later than the moment has succeeded.
  */
 
-import type { History } from "../../core/history/history.ts";
+import { classify } from "../../core/error-kinds.ts";
+import { groupBy } from "../../core/history/group.ts";
+import type { History, Operation } from "../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { lowerBound } from "../bisect.ts";
+
+/** The bounds on a time without service. They differ by a stretch at its end in which nobody asked. */
+export interface Wait {
+  /** Until the last sign that requests were not served. */
+  readonly least: Nanos;
+  /** Until they were seen to be served; infinite if they never were. */
+  readonly most: Nanos;
+  /** The kind of operation that was unserved, if others were served. */
+  readonly f?: string | undefined;
+}
+
+/** Errors that say something of the store or the way to it, and nothing of the request. */
+const UNSERVED = /^(?:UNAVAILABLE|DEADLINE_EXCEEDED|CANCELLED|RESOURCE_EXHAUSTED)\b/;
+
+/** A definite refusal of the request counts as served, but an unknown outcome does not. */
+export function isServed({ type, error }: Operation): boolean {
+  if (type !== "fail") return type === "ok";
+  // A read is `fail` after any error, and so is a write that was never sent.
+  return !UNSERVED.test(error) && ["refusal", "other"].includes(classify({ type, error }, true).kind);
+}
 
 /** Operations that succeeded, by invocation. */
 interface Served {
@@ -17,10 +39,13 @@ interface Served {
 }
 
 export class Service {
+  /** Those of each node. */
+  readonly #requests: readonly (readonly Operation[])[];
   readonly #all: Served;
   readonly #byNode = new Map<NodeId, Served>();
 
   constructor({ client }: Pick<History, "client">) {
+    this.#requests = [...groupBy(client, ({ node }) => node ?? "").values()];
     this.#all = { asked: [], answered: [] };
     for (const { type, node, invokeTime, completeTime } of client) {
       if (type !== "ok") continue;
@@ -44,14 +69,34 @@ export class Service {
     return first(this.#all, time);
   }
 
-  /** The longest that somebody would have waited who asked between `from` and `until`; Infinity if for ever. */
-  longestWait(from: Nanos, until: Nanos): Nanos {
+  /** How long nothing at all was served from `time` on. */
+  waitFrom(time: Nanos): Wait {
+    const back = this.after(time);
+    const signs = this.#requests.flatMap((own) => {
+      const [first, end] = [indexAt(own, time), indexAt(own, back + 1)];
+      let served = first;
+      while (served < end && own[served]?.type !== "ok") served++;
+      // A node that still fails afterwards, as a dead one does, says nothing of the others.
+      if (Number.isFinite(back) && own[served]?.type !== "ok") return [];
+      const unserved = Math.max(time, own[served - 1]?.invokeTime ?? time);
+      const sent = own[served]?.invokeTime ?? back;
+      // A request that had to wait itself shows that the outage was not over when it was sent.
+      return sent < back && back - sent >= sent - unserved ? back : unserved;
+    });
+    const last = Number.isFinite(back) ? Math.max(...signs) : Math.min(...signs);
+    return { least: signs.length === 0 ? 0 : last - time, most: back - time };
+  }
+
+  /** The moment between `from` and `until` at which a request would have waited longest. */
+  worstMoment(from: Nanos, until: Nanos): Nanos {
     const { asked } = this.#all;
-    let longest = this.after(from) - from;
+    let worst = from;
     // Whoever asks just after a request that succeeded waits longest.
-    for (let i = lowerBound(asked, (each) => each < from); (asked[i] ?? until) < until; i++)
-      longest = Math.max(longest, this.after((asked[i] as Nanos) + 1) - (asked[i] as Nanos));
-    return longest;
+    for (let i = lowerBound(asked, (each) => each < from); (asked[i] ?? until) < until; i++) {
+      const moment = (asked[i] as Nanos) + 1;
+      if (this.after(moment) - moment > this.after(worst) - worst) worst = moment;
+    }
+    return worst;
   }
 
   /** When clients of every member that ever served had been served again. */
@@ -62,4 +107,9 @@ export class Service {
 
 function first({ asked, answered }: Served, time: Nanos): Nanos {
   return answered[lowerBound(asked, (each) => each < time)] ?? Number.POSITIVE_INFINITY;
+}
+
+/** The index of the first operation that was invoked at `time` or later. */
+export function indexAt(operations: readonly Operation[], time: Nanos): number {
+  return lowerBound(operations, ({ invokeTime }) => invokeTime < time);
 }

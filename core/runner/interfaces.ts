@@ -33,6 +33,12 @@ export interface Test<Api> {
    */
   readonly ending?: Ending;
   /**
+   * Whether a load that awaits the end of an outage may end.
+   *
+   * @hidden
+   */
+  isServingAgain?(plan: Plan, history: History): boolean;
+  /**
    * Makes the runs that this one builds on, such as one without faults, unless this thread has them.
    *
    * @hidden

@@ -11,6 +11,7 @@ import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
 import { servicesFor } from "../services.ts";
 import type { Workload } from "../workload.ts";
 import { fixedSchedule } from "./fixed-schedule.ts";
+import { MAX_OVERTIME, onlyHealingFrom, untilServing } from "./overtime.ts";
 
 /** In a plan with `roundsPerBoot` the faults take turns, so many in each. */
 export const FAULTS_PER_ROUND = 2;
@@ -50,7 +51,7 @@ export class Load {
   }
 
   /** Rounds count from 0, and none depends on how many follow it. */
-  of(round: number, from: Nanos): OpGenerator {
+  of(round: number, from: Nanos, isServing: () => boolean): OpGenerator {
     const plan = this.#plan;
     const { cluster, runtime } = this.#stage;
     const duration = Math.round(plan.duration * SECOND);
@@ -77,8 +78,12 @@ export class Load {
     const operations =
       plan.roundsPerBoot === undefined ? this.#operations : this.#remembering(this.#operations);
     const load = [clients(paced(operations, plan))];
-    if (schedules.length > 0) load.push(nemesis(any(...schedules)));
-    return timeLimit(duration, any(...load));
+    const end = from + duration;
+    const awaits = (plan.availability.awaits ?? plan.availability.outage) !== undefined;
+    const timely = awaits ? schedules.map((each) => onlyHealingFrom(end, each)) : schedules;
+    if (timely.length > 0) load.push(nemesis(any(...timely)));
+    if (!awaits) return timeLimit(duration, any(...load));
+    return untilServing(end, isServing, timeLimit(duration + MAX_OVERTIME, any(...load)));
   }
 
   /** Most results of `next` are discarded, but only the generator that the schedule has kept is updated. */

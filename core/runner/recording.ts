@@ -213,7 +213,8 @@ export class Recording<Api> {
     const minorities = this.#minority.drawFaults();
     for (let round = 0; ; round++) {
       this.#isLoading = true;
-      await this.#driver.phase(load.of(round, this.#driver.now()));
+      const isServing = (): boolean => this.#test.isServingAgain?.(plan, this.#history()) ?? true;
+      await this.#driver.phase(load.of(round, this.#driver.now(), isServing));
       this.#isLoading = false;
       // After a violation the verdict is known, so recovery and final reads are skipped.
       if (this.#hasFailed) return;

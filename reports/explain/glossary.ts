@@ -430,7 +430,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "missing compaction": ["Missing compaction", "revision {revision} was still readable after {elapsedNs}"],
   "premature compaction": ["Premature compaction", "revision {revision} was compacted within the retention"],
   "lock never freed": ["Lock never freed", "it was refused for {elapsedNs} with all faults healed"],
-  "long outage": ["Outage", "no request was served for {elapsedNs}, over the limit of {limitNs}"],
+  "long outage": ["Outage", "requests went unserved for {elapsedNs}, over the limit of {limitNs}"],
   "slow recovery": ["Slow recovery", "a request failed {elapsedNs} after a fault; the limit is {limitNs}"],
 };
 

@@ -1,11 +1,11 @@
 /** The panel "Faults": what was injected, the evidence that it took effect, and how long service was interrupted. */
 
+import { isPrecise, Outages } from "../../checkers/progress/outages.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { FaultSummary, NodeEnd } from "../../core/result.ts";
 import { hitsOf } from "../../core/result.ts";
-import { FaultCosts } from "../explain/fault-costs.ts";
 import { describeSpan } from "../explain/fault-effects.ts";
 import type { Scene } from "../explain/scene.ts";
 import { at, lasting } from "../html/format.ts";
@@ -56,7 +56,13 @@ function evidence(spans: readonly FaultSpan[], summary: FaultSummary, healed: bo
 
 function spanTable({ history }: FinishedRun, { spans, nodes }: Scene): Html | undefined {
   if (spans.length === 0) return undefined;
-  const costs = new FaultCosts(history);
+  const costs = new Outages(history);
+  const outageOf = (span: FaultSpan): string => {
+    const { least, most } = costs.of(span);
+    if (isPrecise({ least, most })) return lasting(most);
+    if (Number.isFinite(most)) return `${lasting(least)} to ${lasting(most)}`;
+    return least > 0 ? `over ${lasting(least)}` : "no request";
+  };
   const waited = (from: Nanos, time: Nanos): string => {
     if (Number.isFinite(time)) return lasting(time);
     return history.client.some(({ invokeTime }) => invokeTime >= from) ? "never" : "no request";
@@ -65,10 +71,10 @@ function spanTable({ history }: FinishedRun, { spans, nodes }: Scene): Html | un
     .slice(0, MOST_ROWS)
     .map(
       (span) =>
-        html`<tr${span.refused === undefined ? html` data-select="event=${span.index}"` : undefined}><td class="num">${at(span.from)}</td><td class="num">${at(span.until)}</td><td>${span.fault}</td><td class="text">${shortened(describeSpan(span, nodes), 400)}</td><td class="num">${span.hits ?? ""}</td><td class="num">${waited(span.from, costs.outage(span))}</td><td class="num">${waited(span.until, costs.recovery(span))}</td></tr>`,
+        html`<tr${span.refused === undefined ? html` data-select="event=${span.index}"` : undefined}><td class="num">${at(span.from)}</td><td class="num">${at(span.until)}</td><td>${span.fault}</td><td class="text">${shortened(describeSpan(span, nodes), 400)}</td><td class="num">${span.hits ?? ""}</td><td class="num">${outageOf(span)}</td><td class="num">${waited(span.until, costs.recovery(span))}</td></tr>`,
     );
   const numbers = ["Effects", "Outage", "Recovery"].map((name) => ({ numbers: name }));
-  return html`<details><summary>Every injection (${spans.length})</summary><p class="muted">Outage: from the moment at which the fault took effect until a request sent since then succeeded, and no kind of operation was still unserved. Recovery: from its end until that was so on every node.</p>${table([{ numbers: "From" }, { numbers: "To" }, "Fault", "What it did", ...numbers], rows)}</details>`;
+  return html`<details><summary>Every injection (${spans.length})</summary><p class="muted">Outage: from the moment at which the fault took effect until a request sent since then succeeded, and no kind of operation was still unserved. It is a range if no client was asking when it ended. Recovery: from its end until that was so on every node.</p>${table([{ numbers: "From" }, { numbers: "To" }, "Fault", "What it did", ...numbers], rows)}</details>`;
 }
 
 function exitTable(ends: readonly NodeEnd[]): Html | undefined {

@@ -48,6 +48,7 @@ import { requireEvents, requireFaults, requireValues, requireVersions } from "./
 import { remarksOn } from "./remarks.ts";
 import { withRestart } from "./restarted.ts";
 import { withSerialRuns } from "./serial-runs.ts";
+import { isServingAgain } from "./serving-again.ts";
 
 /** The checkers that every run gets, whatever its workload. */
 export const everyRun: readonly Checker[] = [stats, liveness];
@@ -135,6 +136,7 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
     ...partsOf(plan, rows),
     place,
     workload,
+    isServingAgain,
     variant: (other: Plan) =>
       partsOf(
         other,

@@ -52,7 +52,7 @@ export function namesStoredPlan(line: string): boolean {
 }
 
 /** The line that repeats a run without its directory, however long. Undefined if flags cannot say it, as for a script. */
-function lineOfFlags(input: PlanInput, directory: Stored, project: Project): string | undefined {
+export function lineOfFlags(input: PlanInput, directory: Stored, project: Project): string | undefined {
   const name = input.system ?? systemOf(input, project).name;
   const file = project.systemFiles?.[name] ?? directory.systemFile?.();
   const system = project.systems.find((each) => each.name === name);

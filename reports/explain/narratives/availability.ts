@@ -13,7 +13,7 @@ import { eventStep, type Narrator, operationStep } from "./narrative.ts";
 const STORM = 2;
 
 export const outage: Narrator = ({ scene, anomaly }, { invokeTime: from }) => {
-  const { elapsedNs, limitNs } = anomaly.facts ?? {};
+  const { elapsedNs, limitNs, unserved = "request" } = anomaly.facts ?? {};
   if (typeof elapsedNs !== "number") return undefined;
   const until = from + elapsedNs;
   const deaf = deafLeader(scene, from, until);
@@ -26,13 +26,13 @@ export const outage: Narrator = ({ scene, anomaly }, { invokeTime: from }) => {
       ? " until a leader was elected"
       : "";
   return {
-    clause: `no request was served for ${lasting(elapsedNs)}${during}; the limit is ${lasting(Number(limitNs))}`,
+    clause: `no ${unserved} was served for ${lasting(elapsedNs)}${during}; the limit is ${lasting(Number(limitNs))}`,
     steps: [
       ...(deaf ? [deaf] : []),
       eventStep(
         { node: CLIENTS },
-        { time: from, until, kind: "violation", label: "no request served" },
-        `No request is served from ${at(from)} to ${at(until)}`,
+        { time: from, until, kind: "violation", label: `no ${unserved} served` },
+        `No ${unserved} is served from ${at(from)} to ${at(until)}`,
       ),
     ],
     period: [from, until],

@@ -73,7 +73,7 @@ export function minute(time: string): string {
 }
 
 function inline(content: Text, linkTo: LinkTo): Content {
-  return spansOf(content).map(({ text, look, detail, path }) => {
+  return spansOf(content).map(({ text, look, detail, path, anchor }) => {
     const marks = {
       strong: html`<b>${text}</b>`,
       code: html`<code>${text}</code>`,
@@ -83,6 +83,7 @@ function inline(content: Text, linkTo: LinkTo): Content {
     const shown = look === undefined ? text : look in marks ? marks[look as keyof typeof marks] : badge;
     const link = path && linkTo(path);
     return [
+      anchor && html`<span id="${anchor}"></span>`,
       link ? html`<a class="item" href="${link}">${shown}</a>` : shown,
       detail && html` <span class="muted">${detail}</span>`,
     ];

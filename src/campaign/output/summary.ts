@@ -80,6 +80,8 @@ export interface Span {
   readonly detail?: string | undefined;
   /** A file of the store, to which the page links. */
   readonly path?: string | undefined;
+  /** The id under which the page can link to it. */
+  readonly anchor?: string | undefined;
 }
 
 export function span(look: Span["look"], text: string | number): Span {

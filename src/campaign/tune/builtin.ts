@@ -19,7 +19,6 @@ const elections: StudyInput = {
     // Any node serves a serializable read, even without a leader.
     "workloadOptions.staleRead": 0,
     nodes: 3,
-    concurrency: 6,
     rate: 5,
     faults: ["kill"],
     target: "leaders",

@@ -4,6 +4,7 @@ import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { builtins, isDeterministic, type Registry, systemOf } from "../../registry.ts";
+import { lineOfFlags } from "../../run/repeat-line.ts";
 import { requireRunnable, withDefaults, withSystem } from "../../run/resolve.ts";
 import type { Shard } from "../../settings/shard.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
@@ -26,10 +27,20 @@ import {
   type Standing,
 } from "./conclusion.ts";
 import { figureOfTuning } from "./figure.ts";
+import { withOutageLoad } from "./outage-load.ts";
 import { summaryOfTuning, TUNINGS } from "./output.ts";
 import type { Overrides } from "./overrides.ts";
 import { fewestSeeds } from "./ratio.ts";
-import { type Candidate, candidatesOf, parseStudy, plansOf, type Study, type StudyInput } from "./study.ts";
+import { runsSection } from "./runs.ts";
+import {
+  type Candidate,
+  candidatesOf,
+  isRepeatable,
+  parseStudy,
+  plansOf,
+  type Study,
+  type StudyInput,
+} from "./study.ts";
 import { type TuneTask, tuneTrial } from "./trial.ts";
 
 /** `budget` is in seconds. The `overrides` are in the study's base already, and are kept to be named in the result. */
@@ -167,7 +178,9 @@ function candidatesIn(
   { project }: Session,
   require: (plan: PlanInput) => void,
 ): readonly Candidate[] {
-  return candidatesOf(study, require, (plan) => withDefaults(plan, project));
+  return candidatesOf(study, require, (plan) =>
+    withOutageLoad(withDefaults(plan, project), study.metrics, project),
+  );
 }
 
 class Tuning
@@ -184,7 +197,7 @@ class Tuning
   readonly #candidates: readonly Candidate[];
   /** A confirmation has none, and is not kept in the store. */
   readonly #session: Session | undefined;
-  /** By the index of a candidate, its first trial whose run is stored. */
+  /** By the index of a candidate, its first invalid trial whose run is stored. */
   readonly #firstStored = new Map<number, number>();
 
   constructor(
@@ -227,12 +240,17 @@ class Tuning
 
   override absorb(entry: Listed<Reading>): void {
     super.absorb(entry);
-    if (entry.result.stored !== undefined && !this.#hasReportBefore(entry.trial))
+    if (
+      entry.result.stored !== undefined &&
+      this.isInvalid(entry.result) &&
+      !this.#hasReportBefore(entry.trial)
+    )
       this.#firstStored.set(entry.trial % this.#candidates.length, entry.trial);
   }
 
   runsOf({ trial, result: { stored } }: Listed<Reading>): readonly RunNames[] {
-    return stored && !this.#hasReportBefore(trial) ? [{ path: stored.directory, repeat: stored.repeat }] : [];
+    const isShown = !this.#hasReportBefore(trial) || !isRepeatable(this.taskAt(trial).plan);
+    return stored && isShown ? [{ path: stored.directory, repeat: stored.repeat }] : [];
   }
 
   /** Only an earlier seed counts, so the first invalid one is stored in whichever order the trials end. */
@@ -277,8 +295,10 @@ class Tuning
     }));
     const conclusion = conclude(this.#study, measured, isInterrupted(this.#session ?? {}), this.#overrides);
     if (this.#session === undefined) return conclusion;
+    const { project } = this.#session;
+    const commandOf = (plan: PlanInput): string | undefined => lineOfFlags(plan, { path: "" }, project);
     return publish(TUNINGS, conclusion, this.#session, async (each) =>
-      summaryOfTuning(each, await figureOfTuning(each)),
+      summaryOfTuning(each, await figureOfTuning(each), [runsSection(each, commandOf)]),
     );
   }
 }

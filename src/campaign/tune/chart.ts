@@ -13,7 +13,14 @@ export interface Estimate extends Interval {
   readonly kind: string;
   readonly colour: string;
   /** What the single runs measured. */
-  readonly samples?: readonly number[];
+  readonly samples?: readonly Tick[];
+}
+
+interface Tick {
+  readonly value: number;
+  /** Its tooltip, and the id of the element to which it leads. */
+  readonly title?: string;
+  readonly anchor?: string;
 }
 
 export interface Panel {
@@ -29,7 +36,7 @@ export interface Panel {
 const WIDTHS = { wide: 540, narrow: 320 };
 const PIXELS_PER_LETTER = 6.6;
 const ROW = 40;
-const MOST_SAMPLES = 50;
+export const MOST_SAMPLES = 50;
 /** Values that are further apart than this factor get a logarithmic axis. */
 const SPREAD = 30;
 /** The ticks in each decade of a logarithmic axis whose ends are more than this factor apart. */
@@ -43,6 +50,8 @@ const TICKS: readonly (readonly [spread: number, steps: readonly number[]])[] = 
 export const CHART_STYLE = `
 .panels{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(100%,30rem),1fr));gap:.8rem 2rem;margin:.3rem 0}
 .panels h2{font-size:.94rem;margin:0;overflow-wrap:anywhere}.panels svg{display:block;max-width:100%;height:auto}.panels .narrow{display:none}
+.panels svg :is(path,line){pointer-events:none}.panels svg a path{pointer-events:all;stroke:transparent;stroke-width:5}.panels svg a:hover path{stroke:var(--ink)}
+tr:has(:target){outline:2px solid var(--ok)}td :target{scroll-margin-top:4rem}
 @media (max-width:32rem){.panels .wide{display:none}.panels .narrow{display:block}}`;
 
 /** "outage (s), less is better". */
@@ -58,7 +67,7 @@ export async function chartOf(all: readonly Panel[], caption: string): Promise<H
     const specs = [WIDTHS.wide, WIDTHS.narrow].map((width) => specOf(panel, width));
     const [wide = "", narrow = ""] = await drawn(specs.map((spec) => ({ title: "", caption: "", spec })));
     parts.push(
-      html`<div><h2>${panel.title}</h2><div class="wide">${new Html(wide)}</div><div class="narrow">${new Html(narrow)}</div></div>`,
+      html`<div><h2>${panel.title}</h2><div class="wide">${linked(wide, panel)}</div><div class="narrow">${linked(narrow, panel)}</div></div>`,
     );
   }
   if (parts.length === 0) return undefined;
@@ -68,11 +77,28 @@ export async function chartOf(all: readonly Panel[], caption: string): Promise<H
   return html`<figure><div class="panels">${parts}</div><figcaption>${caption}${arrows}</figcaption></figure>`;
 }
 
+function samplesOf(rows: readonly Estimate[]): (Tick & { readonly row: number })[] {
+  return rows.flatMap(({ samples = [] }, row) =>
+    samples.slice(0, MOST_SAMPLES).map((tick) => ({ ...tick, row })),
+  );
+}
+
+/** Makes links of the ticks. Vega's own tooltips need its script. */
+function linked(svg: string, { rows }: Panel): Html {
+  const samples = samplesOf(rows);
+  return new Html(
+    svg.replace(/<path aria-label="sample (\d+)"[^>]*\/>/g, (mark, index: string) => {
+      const { title, anchor } = samples[Number(index)] ?? {};
+      return anchor ? html`<a href="#${anchor}"><title>${title}</title>${new Html(mark)}</a>`.text : mark;
+    }),
+  );
+}
+
 /** The axis has room for every value. A very wide interval would flatten them, and runs off it instead. */
 function scaleOf({ rows, margin }: Panel): { readonly isLog: boolean; readonly domain: [number, number] } {
   const around = margin === undefined ? [] : [1 / (1 + margin / 100), 1 + margin / 100];
   const means = [...around, ...rows.map(({ value }) => value)].filter(Number.isFinite);
-  const values = [...means, ...rows.flatMap(({ samples = [] }) => samples.slice(0, MOST_SAMPLES))];
+  const values = [...means, ...samplesOf(rows).map(({ value }) => value)];
   const positive = values.filter((value) => value > 0);
   const [least, most] = positive.length === 0 ? [0, 0] : [Math.min(...positive), Math.max(...positive)];
   const isLog =
@@ -117,9 +143,7 @@ function specOf(panel: Panel, width: number): Spec {
     from: within(low),
     to: within(high),
   }));
-  const samples = rows.flatMap(({ samples = [] }, row) =>
-    samples.slice(0, MOST_SAMPLES).map((at) => ({ row, at })),
-  );
+  const samples = samplesOf(rows).map(({ row, value }, i) => ({ row, at: value, name: `sample ${i}` }));
   const ticks = isLog ? ticksIn(domain) : undefined;
   const x = (field: string): Spec => ({
     field,
@@ -162,7 +186,11 @@ function specOf(panel: Panel, width: number): Spec {
         { x: x("from"), x2: { field: "to" } },
       ),
       ...layer(band, { type: "rule", color: "var(--ok)", opacity: 0.6 }, { x: x("at") }),
-      ...layer(samples, { type: "tick", color: "var(--muted)", size: 14, ...below }, { x: x("at"), y }),
+      ...layer(
+        samples,
+        { type: "tick", color: "var(--muted)", size: 16, ...below },
+        { x: x("at"), y, description: { field: "name" } },
+      ),
       ...layer(
         values,
         { type: "rule", strokeWidth: 3, ...below },

@@ -69,7 +69,7 @@ describe("a conclusion", () => {
     expect([standings.quick, standings["as quick"]].sort()).toEqual(["as good", "best"]);
     expect(standings).toMatchObject({ slow: "worse", unsafe: "bad" });
     expect(conclusion.answer).toMatch(
-      /^1 of 4 configurations broke a guarantee\. For lan: (as )?quick is as good as 1 other \(outage 1\.\d+ s, false-elections 0\/h\)\./,
+      /^1 of 4 configurations broke a guarantee\. In the network lan: (as )?quick is as good as 1 other \(outage 1\.\d+ s, false-elections 0\/h\)\./,
     );
   });
 
@@ -83,7 +83,7 @@ describe("a conclusion", () => {
       comparison: { seedsNeeded: 7, confidence: 0.75 },
     });
     expect(answer).toMatch(
-      /^For lan: undecided.* may still break the limit .* slow has [\d.]+× .* to .* 7 seeds/,
+      /^In the network lan: undecided.* may still break the limit .* slow has [\d.]+× .* to .* 7 seeds/,
     );
   });
 
@@ -117,13 +117,15 @@ describe("a conclusion", () => {
     const { goal: _, ...study } = parseStudy(input, "s");
     const measured = conclusion.rated.slice(2).map((each) => ({ ...each, weather: [] }));
     expect(conclude({ ...study, metrics: ["latency", "outage"] }, measured).answer).toMatch(
-      / For lan: outage ranges from [\d.]+ s \(unsafe\) to [\d.]+ s \(slow\)\. Broke a guarantee: unsafe\.$/,
+      / In the network lan: outage ranges from [\d.]+ s \(unsafe\) to [\d.]+ s \(slow\)\. Broke a guarantee: unsafe\.$/,
     );
   });
 
   it("says so if every configuration is ruled out", () => {
     const { answer } = concluded({ broken: { outage: 1, elections: 0, broken: true } });
-    expect(answer).toContain("For lan: no configuration can be recommended. Broke a guarantee: broken.");
+    expect(answer).toContain(
+      "In the network lan: no configuration can be recommended. Broke a guarantee: broken.",
+    );
   });
 
   it("repeated with other seeds, has intervals that hold the truth", () => {
@@ -163,5 +165,7 @@ it("warns of a choice that broke a guarantee in another network", () => {
     }));
     return { network, setting: "any", plan: {}, readings };
   });
-  expect(conclude(study, measured).answer).toMatch(/For lan: any .* broke a guarantee in lossy.* For lossy/);
+  expect(conclude(study, measured).answer).toMatch(
+    /In the network lan: any .* broke a guarantee in lossy.* In the network lossy/,
+  );
 });

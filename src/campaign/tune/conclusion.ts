@@ -11,7 +11,7 @@ import { type Metric, metrics, possible, type Sample } from "./metrics.ts";
 import { type Overrides, overridesNote } from "./overrides.ts";
 import { interval, paretoFront, rateOfNothing } from "./paired.ts";
 import { type Comparison, compare, pairsOf } from "./ratio.ts";
-import type { Candidate, Study } from "./study.ts";
+import { type Candidate, isRepeatable, type Study } from "./study.ts";
 
 /** One run of a candidate. The conclusion has only the scope of all runs together. */
 export interface Reading extends Pick<TrialResult, "validity" | "summary" | "scope" | "assertions"> {
@@ -19,6 +19,8 @@ export interface Reading extends Pick<TrialResult, "validity" | "summary" | "sco
   /** If it is the first invalid run of its candidate: the line that names its violation, and where it is stored. */
   readonly headline?: string;
   readonly stored?: StoredFinding;
+  /** The report of a run that no command repeats, such as a real one. */
+  readonly report?: string;
   readonly samples: { readonly [metric: string]: Sample };
 }
 
@@ -90,7 +92,7 @@ export function conclude(
       "",
     ).join("; ");
     return [
-      `For ${network}: ${verdict}`,
+      `In the network ${network}: ${verdict}`,
       ...notes,
       ...(names === "" ? [] : [`Broke a guarantee: ${names}.`]),
     ];
@@ -112,6 +114,13 @@ function scopeOfStudy(study: Study, measured: readonly Measurement[], isInterrup
   return mergeScopes([
     {
       notCompared: [
+        ...omitted(
+          amount(all.filter(({ samples }) => samples.outage?.isRough).length, "run").map(
+            (runs) => `the end of an outage in ${runs}`,
+          ),
+          "no client was asking, so the figure is rough",
+          "raise concurrency or rate",
+        ),
         ...omitted(unmeasured, "no run measured it"),
         ...undecided("run", all.filter(({ validity }) => validity === "unknown").length),
       ],
@@ -161,7 +170,8 @@ function rate(study: Study, all: readonly Figured[]): Rated[] {
       ...(stored && { stored }),
       pareto,
       // Which later runs were stored too depends on the number of jobs and shards.
-      readings: readings.map(({ seed, samples, validity, summary }) => ({
+      readings: readings.map(({ seed, samples, validity, summary, stored }) => ({
+        ...(stored && !isRepeatable(plan) && { report: stored.report }),
         seed,
         samples,
         validity,
@@ -382,6 +392,10 @@ function range(study: Study, all: readonly Rated[]): string {
 
 /** "1.3 s". */
 export function measure(metric: string, { figures: known }: Pick<Rated, "figures">): string {
+  return inUnit(metric, known[metric]?.value);
+}
+
+export function inUnit(metric: string, value = Number.NaN): string {
   const { unit } = metricOf(metric);
-  return `${figure(known[metric]?.value ?? Number.NaN)}${unit.startsWith("/") ? unit : ` ${unit}`}`;
+  return `${figure(value)}${unit.startsWith("/") ? unit : ` ${unit}`}`;
 }

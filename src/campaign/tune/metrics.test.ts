@@ -83,7 +83,7 @@ describe("a fault", () => {
 
   it("is not over because the cluster served between the deaths of its victims", () => {
     const trace = [death(10.5, "n1"), death(11, "n2")];
-    expect(measured("outage", { history: slowKill(["n1", "n2"]), trace })).toEqual({ value: 5 });
+    expect(measured("outage", { history: slowKill(["n1", "n2"]), trace })?.value).toBeCloseTo(5);
   });
 
   it("costs an election timeout if it kills the leader of the store", async () => {
@@ -174,11 +174,11 @@ describe("a fault under several kinds of operation", () => {
     const load = { workload: "register", nodes: 3, rate: 20, concurrency: 30, timeout: 0.5, duration: 25 };
     const faults = { faults: ["kill"], target: "leaders", faultInterval: 8, seed: 1 };
     const run = await real({ ...load, ...faults, raftkv: { electionTicks: 50 } });
-    const { costs, faults: all } = new Measured(run);
+    const { outages, faults: all } = new Measured(run);
     expect(all.length).toBeGreaterThan(0);
     const led = new Service({ client: run.history.client.filter(({ f }) => f !== "stale-read") });
     for (const fault of all)
-      expect(costs.outage(fault) / SECOND).toBeCloseTo((led.after(fault.from) - fault.from) / SECOND, 0);
+      expect(outages.of(fault).most / SECOND).toBeCloseTo((led.after(fault.from) - fault.from) / SECOND, 0);
   });
 });
 

@@ -1,12 +1,12 @@
 /** The metrics of a run. Each gives one number, or none if the run has no data for it. */
 
+import { isPrecise, Outages } from "../../../checkers/progress/outages.ts";
 import type { FaultSpan } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json, Nanos } from "../../../core/history/op.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import type { Interval } from "../../../core/statistics.ts";
-import { FaultCosts } from "../../../reports/explain/fault-costs.ts";
 import { faultsInForce } from "../../../reports/explain/in-force.ts";
 import { SUSPECT, TRUST } from "../../../systems/patterns/failure-detector.ts";
 
@@ -14,6 +14,8 @@ export interface Sample {
   readonly value: number;
   /** For a rate, how much was observed, in the unit that the rate is per. It says how much a rate of zero proves. */
   readonly exposure?: number;
+  /** Set if no client was asking when an outage ended, so that the value may be far off. */
+  readonly isRough?: boolean;
 }
 
 export interface Metric {
@@ -42,7 +44,7 @@ export class Measured {
   readonly faults: readonly FaultSpan[];
   /** The operations invoked under load. */
   readonly operations: readonly Operation[];
-  #costs: FaultCosts | undefined;
+  #outages: Outages | undefined;
 
   /** `networkFaults` are part of the network conditions, so they excuse nothing. */
   constructor(run: Pick<Run, "history" | "trace" | "result">, networkFaults: readonly string[] = []) {
@@ -57,9 +59,9 @@ export class Measured {
     );
   }
 
-  get costs(): FaultCosts {
-    this.#costs ??= new FaultCosts(this.run.history);
-    return this.#costs;
+  get outages(): Outages {
+    this.#outages ??= new Outages(this.run.history);
+    return this.#outages;
   }
 
   during(time: Nanos): boolean {
@@ -88,8 +90,8 @@ export class Measured {
   }
 
   /** A mean over what the faults did; undefined without any. What lasted longer than the load counts as long as that. */
-  meanOver(delay: (fault: FaultSpan) => Nanos): Sample | undefined {
-    const delays = this.faults.map((fault) => Math.min(delay(fault), this.until - fault.from) / SECOND);
+  meanOver(delay: (fault: FaultSpan) => Nanos, faults = this.faults): Sample | undefined {
+    const delays = faults.map((fault) => Math.min(delay(fault), this.until - fault.from) / SECOND);
     if (delays.length === 0) return undefined;
     return { value: delays.reduce((sum, each) => sum + each, 0) / delays.length };
   }
@@ -188,7 +190,15 @@ export const metrics: readonly Metric[] = [
     summary: "time from a fault until every kind of operation is served again",
     better: "less",
     needsFaults: true,
-    measure: (measured) => measured.meanOver((fault) => measured.costs.outage(fault)),
+    measure(measured) {
+      const { outages, until } = measured;
+      const mean = measured.meanOver((fault) => outages.of(fault).most);
+      const isRough = measured.faults.some((fault) => {
+        const outage = outages.of(fault);
+        return !isPrecise(outage) || fault.from + outage.most > until;
+      });
+      return mean && { ...mean, ...(isRough && { isRough }) };
+    },
   },
   {
     name: "recovery",
@@ -196,7 +206,12 @@ export const metrics: readonly Metric[] = [
     summary: "time from the end of a fault until every node serves every kind of operation",
     better: "less",
     needsFaults: true,
-    measure: (measured) => measured.meanOver((fault) => measured.costs.recovery(fault)),
+    // After the load, only the final reads would show it.
+    measure: (measured) =>
+      measured.meanOver(
+        (fault) => measured.outages.recovery(fault),
+        measured.faults.filter(({ until }) => measured.during(until)),
+      ),
   },
   {
     name: "unserved",

@@ -33,7 +33,7 @@ it("answers first, names what is worse, and takes no setting for markup", async 
   const conclusion = conclude(study, [tried("quick", 1), tried(hostile, 5)]);
   const page = renderPage(summaryOfTuning(conclusion, await figureOfTuning(conclusion)), String);
   const [header = "", rest = ""] = page.split("</header>");
-  expect(header).toContain("<h1>For lan: quick is best (outage 1.35 s).</h1>");
+  expect(header).toContain("<h1>In the network lan: quick is best (outage 1.35 s).</h1>");
   expect(header).toMatch(
     /3.96× the outage \(97.5% interval .*--set raftkv.electionTicks=5 --set \S+target=\S+n1 n2/s,
   );

@@ -41,7 +41,11 @@ export const TUNINGS: Listing<z.infer<typeof PastTuning>> = {
 const MOST_VIOLATIONS = 1;
 
 /** It fails if it was interrupted, or if the study has a goal and no configuration is within its limits. */
-export function summaryOfTuning(conclusion: Conclusion, chart?: Html): Summary {
+export function summaryOfTuning(
+  conclusion: Conclusion,
+  chart?: Html,
+  details: readonly Section[] = [],
+): Summary {
   const { study, rated, answer, scope } = conclusion;
   const isAnswered = study.goal === undefined || rated.some(({ standing }) => standing === "best");
   const isWhole = !scope.notTried.some(({ why }) => why === "interrupted");
@@ -56,7 +60,7 @@ export function summaryOfTuning(conclusion: Conclusion, chart?: Html): Summary {
     ]),
     span(
       "muted",
-      `Figures are means over the seeds, with 95% confidence intervals (studentized bootstrap). Each goal is divided by that of the leading configuration. The ratio's interval comes from a paired permutation test, with Bonferroni's correction for the pairs of configurations in a network. Two are equivalent if the whole interval is within ${study.margin}%; otherwise one is worse if it excludes 1. Either verdict takes at least ${fewestSeeds(Object.keys(study.settings).length)} seeds. ◆ marks the Pareto front of the goal and the limited metrics.`,
+      `Figures are means over the seeds, with 95% confidence intervals (studentized bootstrap). Each goal is divided by that of the configuration with the best mean. The ratio's interval comes from a paired permutation test, with Bonferroni's correction for the pairs of configurations in a network. Two are equivalent if the whole interval is within ${study.margin}%; otherwise one is worse if it excludes 1. Either verdict takes at least ${fewestSeeds(Object.keys(study.settings).length)} seeds. ◆ marks the Pareto front of the goal and the limited metrics.`,
     ),
   ];
   return {
@@ -91,6 +95,7 @@ export function summaryOfTuning(conclusion: Conclusion, chart?: Html): Summary {
           .flatMap((each) => violationLines(each, study)),
       },
       { title: "Method", from: "page", notes: method },
+      ...details,
     ],
     scope,
     tests: [
@@ -108,7 +113,7 @@ function answersOf({ study, rated, overrides }: Conclusion): [string, ...Text[]]
     ...(choice === undefined ? [] : [howToApply({ ...overrides, ...study.settings[choice.setting] })]),
   ];
   const [first, ...others] = answers as [(typeof answers)[number], ...typeof answers];
-  if (others.length === 0) return [`For ${first.network}: ${first.verdict}`, ...lines(first)];
+  if (others.length === 0) return [`In the network ${first.network}: ${first.verdict}`, ...lines(first)];
   const choices = new Set(answers.map(({ choice }) => choice?.setting));
   const count = answers.filter(({ choice }) => choice !== undefined).length;
   const headline = (): string => {
@@ -121,7 +126,7 @@ function answersOf({ study, rated, overrides }: Conclusion): [string, ...Text[]]
   return [
     headline(),
     ...answers.flatMap((each) => [
-      span("strong", `For ${each.network}: ${each.verdict}`),
+      span("strong", `In the network ${each.network}: ${each.verdict}`),
       ...lines(each).map((line) => ["  ", line]),
     ]),
   ];
@@ -192,8 +197,10 @@ function networkSection({ study, rated }: Conclusion, network: string): Section 
     const verdict = tone === "ok" ? "" : [span(tone, label(each, own)), "  ", why];
     return [{ text: setting, detail: pareto ? "◆" : undefined }, ...cells, ...(hasVerdicts ? [verdict] : [])];
   };
+  const isUnshaped = own.every(({ plan }) => !isDeterministic(plan) && plan.regions === undefined);
+  const { summary } = networksOf(study).find(({ name }) => name === network) ?? {};
   return {
-    title: `${network}: ${networksOf(study).find(({ name }) => name === network)?.summary}`,
+    title: `${network}: ${isUnshaped ? "the real network, without added latency" : summary}`,
     from: "terminal",
     columns: ["Configuration", ...numeric(...shown), ...(hasVerdicts ? ["Verdict"] : [])],
     rows: own.map(row),

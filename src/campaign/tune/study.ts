@@ -78,6 +78,11 @@ export interface Candidate {
   readonly weather: readonly string[];
 }
 
+/** Whether a line of flags makes the same run again. A study stores all other runs. */
+export function isRepeatable(plan: PlanInput): boolean {
+  return isDeterministic(plan) && plan.script === undefined;
+}
+
 /** Throws UsageError that begins with `source`. */
 export function parseStudy(value: unknown, source: string): Study {
   const given = parse(Study, value, source);
@@ -129,7 +134,9 @@ export function candidatesOf(
         const { network: _, ...real } = plan;
         const isSimulated = isDeterministic(complete({ ...real, faults: [] }));
         if (!isSimulated && name !== "lan" && shared.network !== undefined)
-          throw new UsageError(`networks: ${name} is simulated; on a real cluster use lan, or regions`);
+          throw new UsageError(
+            `networks: ${name} is simulated; on a real cluster use lan or regions, or simulate the study and add --confirm ${real.place ?? "processes"}`,
+          );
         const whole = complete(isSimulated ? plan : real);
         plan = { ...whole, faults: [...new Set([...parsePlan(whole).faults, ...networkFaults])] };
         require(plan);

@@ -1,4 +1,4 @@
-/** A trial of a study: one run, which is measured, and stored if it is the first of its candidate to break a guarantee. */
+/** A trial of a study: one run, which is measured, and stored if no command repeats it, or it is the first of its candidate to break a guarantee. */
 import { z } from "zod";
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { PlanInput } from "../../../core/plan.ts";
@@ -10,6 +10,7 @@ import { runInMemory, type StoredRun } from "../../run/stored-run.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
 import type { Reading } from "./conclusion.ts";
 import { Measured } from "./metrics.ts";
+import { isRepeatable } from "./study.ts";
 
 export interface TuneTask {
   readonly plan: PlanInput;
@@ -34,12 +35,10 @@ export const tuneTrial: TrialKind<TuneTask, Reading> = {
     }),
   isSerial: ({ plan }) => !isDeterministic(plan),
   async run({ plan, seed, weather, wanted, keep = false }, context) {
-    const isKept = ({ result }: Run): boolean => keep && result.validity === "invalid";
-    const [run, stored] = await (isDeterministic(plan) ? simulated : real)(
-      { ...plan, seed },
-      isKept,
-      context,
-    );
+    const isKept = ({ result }: Run): boolean =>
+      !isRepeatable(plan) || (keep && result.validity === "invalid");
+    const seeded = { ...plan, seed };
+    const [run, stored] = await (isDeterministic(plan) ? simulated : real)(seeded, isKept, context);
     const { validity, summary, scope, assertions } = run.result;
     const headline = stored && headlineOf(stored, context.project);
     return {

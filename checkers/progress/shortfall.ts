@@ -2,12 +2,11 @@
  * How long a system served only some kinds of operation. A success proves little while another kind still fails: a
  * node without a leader may answer a stale read. The history alone shows which kinds those are, whatever their names.
  */
-import { lowerBound } from "../../checkers/bisect.ts";
-import { Service } from "../../checkers/progress/service.ts";
 import { groupBy } from "../../core/history/group.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { quantile } from "../../core/statistics.ts";
+import { indexAt, isServed, Service, type Wait } from "./service.ts";
 
 /** A request was held up if it took this many times the p90 latency of the `RECENT` successes of its kind. */
 const HELD_UP = 3;
@@ -39,7 +38,7 @@ export class Shortfall {
     this.#service = new Service({ client: operations });
     for (const [f, requests] of groupBy(operations, ({ f }) => f)) {
       const successes = requests.filter(({ type }) => type === "ok");
-      this.#kinds.set(f, { requests, successes, service: new Service({ client: successes }) });
+      this.#kinds.set(f, { requests, successes, service: new Service({ client: requests }) });
     }
   }
 
@@ -47,18 +46,24 @@ export class Shortfall {
    * The time from `from` for which some kind was seen to be unserved. Only a request that failed or was held up shows
    * that, and only until it ended, so nobody waits for the next request of a rare kind.
    */
-  since(from: Nanos, window: Window): Nanos {
+  since(from: Nanos, window: Window): Wait {
     const back = new Map([...this.#kinds].map(([f, { service }]) => [f, service.after(from)]));
     const backAt = (f: string): Nanos => back.get(f) as Nanos;
     const unserved = this.#unserved(from, window, backAt);
     const interrupted = [...new Set(unserved.map(({ f }) => f))].map(backAt);
-    let end = from;
-    for (const { f, type, invokeTime, completeTime } of unserved) {
+    let wait: Wait = { least: 0, most: 0 };
+    for (const operation of unserved) {
+      const { f, type, invokeTime, completeTime } = operation;
       // A lost request may time out long after the kinds that failed with it are back.
       const rivals = type === "ok" ? [backAt(f)] : interrupted.filter((time) => time > invokeTime);
-      end = Math.max(end, Math.min(...rivals, this.#service.after(completeTime)));
+      const end = Math.min(...rivals, this.#service.after(completeTime));
+      // An error that may be an answer, such as "sold out", proves no outage.
+      const seen = type === "ok" ? Math.min(end, completeTime) : isServed(operation) ? from : invokeTime;
+      const most = Math.max(wait.most, end - from);
+      wait = seen - from > wait.least ? { least: seen - from, most, f } : { ...wait, most };
     }
-    return end - from;
+    const { least = 0 } = this.#kinds.get(wait.f ?? "")?.service.waitFrom(from) ?? {};
+    return { ...wait, least: Math.min(wait.least, least) };
   }
 
   /** The requests that failed or were held up before their kind was back, except on a node that lags behind the others. */
@@ -120,9 +125,4 @@ export function withoutOrdinaryFailures(
     if (failed.length >= ORDINARY * served.length) for (const each of failed) ordinary.add(answerOf(each));
   }
   return operations.filter((each) => each.type !== "fail" || !ordinary.has(answerOf(each)));
-}
-
-/** The index of the first operation that was invoked at `time` or later. */
-function indexAt(operations: readonly Operation[], time: Nanos): number {
-  return lowerBound(operations, ({ invokeTime }) => invokeTime < time);
 }
