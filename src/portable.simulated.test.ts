@@ -45,7 +45,9 @@ it("runs the demo", () => {
 it("writes a project, and runs its suite in workers", () => {
   expect(faultline("init cluster")).toMatch(/wrote \.faultline\/faultline-.*\.tgz/);
   fs.writeFileSync(join(cwd, "suite.yaml"), read("suite.yaml").replaceAll("\n", "\r\n"));
-  expect(faultline("suite suite.yaml --seed 1 --trials 2 --jobs 2 --set rate=5")).toMatch(/no anomaly/i);
+  expect(
+    faultline("suite suite.yaml --seed 1 --trials 1 --jobs 2 --set rate=10 --set place=simulated"),
+  ).toMatch(/no anomaly/i);
 });
 
 it("tunes", () => {

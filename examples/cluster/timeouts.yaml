@@ -1,19 +1,17 @@
 # yaml-language-server: $schema=../../schemas/study.json
 name: timeouts
 question: Which election timeout fails over fastest?
-networks: [10ms]
+networks: [lan] # --place docker runs it in containers; other networks, such as 100ms, are simulated
 base:
   system: raftkv
   workload: set
   nodes: 3
-  rate: 5
-  faults: [kill]
-  target: leaders
-  faultInterval: 5
-  duration: 20
+  rate: 20
+  faultSchedule: [{ at: 2s, fault: kill, target: leaders }]
+  duration: 10
 vary:
   raftkv.electionTicks: [10, 30]
 metrics: [outage, latency-p99]
-limits: { unserved: 60 }
+limits: { unserved: 80 }
 goal: outage
 seeds: 8

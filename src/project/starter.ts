@@ -2,10 +2,13 @@
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { built } from "../../cluster/installation.ts";
+import { unlessThrown } from "../../core/attempt.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { versionOf } from "../../systems/etcd/versions.ts";
 import type { Application } from "./application/definition.ts";
 import { isSource } from "./application/tree.ts";
 import { declareDependencies, packageManager } from "./dependencies.ts";
+import { withKnownBugs } from "./etcd-suite.ts";
 import { findConfig } from "./load.ts";
 
 export const starters = [
@@ -82,6 +85,8 @@ const NAMESPACES = "      - run: sudo sysctl -w kernel.apparmor_restrict_unprivi
 const servers = (packages: readonly string[]): string =>
   `      - run: sudo apt-get update && sudo apt-get install -y ${packages.join(" ")}\n${NAMESPACES}`;
 
+const DOCKER = "      - run: docker info # without Docker, the suite would leave its containers out\n";
+
 const SERVER_PACKAGES = {
   postgres: "postgresql",
   redis: "redis-server",
@@ -136,20 +141,22 @@ ${build}      # Results of earlier nights show when a finding first appeared.
 
 /** The system is built in, so there is no config: the suite and the study name it. */
 function clusterFiles(system: ClusterSystem): ReadonlyMap<string, string> {
-  const example = (name: string): string => {
-    const text = readFileSync(new URL(`cluster/${name}`, EXAMPLES), "utf8")
-      .replace("../../schemas/", "node_modules/faultline/schemas/")
-      .replace("system: raftkv", `system: ${system}`);
-    if (system === "raftkv") return text;
-    // The outages of etcd vary more, so it takes more seeds to tell them apart.
-    return text
-      .replace(/raftkv\.electionTicks: .*/, "etcd.electionMs: [1000, 3000]")
-      .replace("seeds: 8", "seeds: 20");
-  };
+  const example = (name: string): string =>
+    readFileSync(new URL(`cluster/${name}`, EXAMPLES), "utf8").replace("../../", "node_modules/faultline/");
+  if (system === "raftkv")
+    return new Map([
+      ["suite.yaml", example("nightly.yaml")],
+      ["tuning.yaml", example("timeouts.yaml")],
+      [WORKFLOW, workflow(DOCKER)],
+    ]);
+  const version = unlessThrown(() => versionOf("etcd"));
+  const tuning = example("timeouts.yaml")
+    .replace("system: raftkv", "system: etcd")
+    .replace(/raftkv\.electionTicks: .*/, "etcd.electionMs: [1000, 3000]");
   return new Map([
-    ["suite.yaml", example("nightly.yaml")],
-    ["tuning.yaml", example("timeouts.yaml")],
-    [WORKFLOW, workflow(system === "etcd" ? servers([SERVER_PACKAGES.etcd]) : "")],
+    ["suite.yaml", withKnownBugs(example("etcd.yaml"), version)],
+    ["tuning.yaml", tuning],
+    [WORKFLOW, workflow(servers([SERVER_PACKAGES.etcd]) + DOCKER)],
   ]);
 }
 

@@ -1,0 +1,73 @@
+/** The jobs of `init cluster`: what its night finds, and whether tunings and scenarios say what ran. */
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { parse } from "yaml";
+import { projectsOf, testCases } from "./testing/cases.ts";
+
+const open = projectsOf("starter");
+
+it.each([
+  ["leaders", "bug=quorum-half --trials 1", "revisions: two writes share a revision"],
+  ["leaders", "bug=read-without-quorum --trials 1", "linearizable: stale read"],
+  ["crashes", "bug=optimistic-match", "set: lost element"],
+  ["clients", "bug=watch-drops-unfitting --set raftkv.watchMaxEvents=2 --trials 1", "watch: missed event"],
+  ["clients", "bug=keepalive-forgotten --trials 1", "lease: gone early"],
+])("the night's matrix %s finds %s", async (matrix, flags, anomaly) => {
+  const project = open();
+  const suite = parse(readFileSync(new URL("../../examples/cluster/nightly.yaml", import.meta.url), "utf8"));
+  project.write("one.json", { ...suite, matrices: suite.matrices.filter(({ name }) => name === matrix) });
+  const { code, out } = await project.run({
+    args: `suite one.json --jobs 1 --shrink-budget 0 --json --set ${flags}`,
+  });
+  expect(code).toBe(1);
+  // These are all anomalies, also those that follow from a broken invariant.
+  expect(JSON.parse(out).findings.map(({ signature }) => signature)).toContain(anomaly);
+});
+
+it("a failover has one outage however soon the load ends, and its tick leads to a report of it", async () => {
+  const project = open();
+  const { result } = await project.check({
+    args: "tune late.yaml --jobs 1",
+    code: 0,
+    prints: ["network 10ms"],
+  });
+  const [short, long] = result.rated.map(({ readings }) => readings.map(({ samples }) => samples.outage));
+  expect(short).toEqual(long);
+  const page = project.read(result.page).replaceAll("&#39;", "'").replaceAll("&quot;", '"');
+  const [, anchor] = /href="#([^"]+)"><title>seed 1:/.exec(page);
+  const [, args] = new RegExp(`id="${anchor}".*?<code>npx faultline (.*?)</code>`).exec(page);
+  await project.check({ args, code: 0 });
+  const [, shown] = /Every injection.*?>([\d.]+) s<\/td><td[^>]*>[^<]*<\/td><\/tr>/s.exec(
+    project.read("store/latest/report.html"),
+  );
+  expect(Number(shown)).toBeCloseTo(short[1].value, 1);
+});
+
+it("a finding of a stored plan names only the settings that are no defaults", async () => {
+  const project = open();
+  const stale = { code: 1, anomaly: "linearizable: stale read" };
+  const flags = "--bug follower-reads-locally -n 3 -f partition -d 5s --rate 100 -s 1 --shrink-budget 0";
+  await project.check({ args: `run ${flags}`, ...stale });
+  const args = "sweep --plan store/latest/plan.json --no-swarm --trials 2 --jobs 1 --shrink-budget 0";
+  await project.check({ args, ...stale, prints: [/seen with [^=]*bug=follower-reads-locally$/m] });
+});
+
+testCases(open, {
+  "a simulated network is refused in containers": {
+    args: "tune late.yaml --place docker",
+    code: 254,
+    reason: "--confirm docker",
+  },
+  "a scenario names the setting that has fixed it": {
+    args: "repro watch-loss --only broken --set workloadOptions.resume=next",
+    code: 2,
+    reason: /workloadOptions\.resume.*may have removed the bug/,
+    omits: ["resumes at the current revision", "--trials"],
+  },
+  "a scenario tells no story of other nodes": {
+    args: "repro split-brain --only right --set nodes=5",
+    code: 0,
+    prints: ["--set nodes=5"],
+    omits: ["Four nodes"],
+  },
+});

@@ -1,0 +1,57 @@
+/** The bugs of etcd that the workloads `watch` and `lease` can show. The versions are from etcd's changelogs. */
+
+export interface KnownBug {
+  /** As a suite lists it under `known`. */
+  readonly finding: string;
+  /** The issue or pull request in etcd-io/etcd. */
+  readonly reference: number;
+  readonly needs: "watches" | "compactions" | "leases";
+  /** The first release without it, for each minor version that had it. */
+  readonly fixed: readonly string[];
+}
+
+const BUGS: readonly KnownBug[] = [
+  {
+    finding: "watch: event behind a bookmark",
+    reference: 15220,
+    needs: "watches",
+    fixed: ["3.4.25", "3.5.8"],
+  },
+  { finding: "watch: duplicate event", reference: 15274, needs: "watches", fixed: ["3.4.24", "3.5.8"] },
+  {
+    finding: "watch: bookmark before the start",
+    reference: 20221,
+    needs: "watches",
+    fixed: ["3.4.38", "3.5.22", "3.6.2"],
+  },
+  {
+    finding: "watch: event before the start",
+    reference: 20221,
+    needs: "watches",
+    fixed: ["3.4.38", "3.5.22", "3.6.2"],
+  },
+  {
+    finding: "watch: missed delete at a compaction",
+    reference: 19179,
+    needs: "compactions",
+    fixed: ["3.4.36", "3.5.18"],
+  },
+  { finding: "watch: missed event", reference: 19179, needs: "compactions", fixed: ["3.4.36", "3.5.18"] },
+  { finding: "lease: gone early", reference: 17425, needs: "leases", fixed: ["3.4.31", "3.5.13"] },
+  {
+    finding: "lease: keepalive of a revoked lease",
+    reference: 20615,
+    needs: "leases",
+    fixed: ["3.4.38", "3.5.23", "3.6.5"],
+  },
+];
+
+/** Those of a version such as "3.5.16", each with the release of its line that fixes it. */
+export function knownBugs(version: string): (KnownBug & { readonly fixedIn: string })[] {
+  const line = version.slice(0, version.lastIndexOf(".") + 1);
+  const patchOf = (release: string): number => Number(release.slice(line.length));
+  return BUGS.flatMap((bug) => {
+    const fixedIn = bug.fixed.find((release) => release.startsWith(line));
+    return fixedIn !== undefined && patchOf(version) < patchOf(fixedIn) ? { ...bug, fixedIn } : [];
+  });
+}
