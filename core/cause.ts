@@ -11,6 +11,8 @@ export interface Cause {
   readonly failure: { readonly checker: string; readonly anomaly: string };
   /** True if it is read with the original of the shrunk run. That has another seed and size, so none of it need hold there. */
   readonly isOfAnotherRun?: true;
+  /** When the campaign that made the experiments started, in ISO 8601, if that was an earlier one. */
+  readonly foundAt?: string;
   /** The kinds of faults that are left in the shrunk run. Empty if the failure needs no fault. */
   readonly faults: readonly FaultEvidence[];
   /** The other fault kinds of the original run, which the failure does not need. */

@@ -139,6 +139,19 @@ export interface Checker<S extends Signature = Signature> {
    * @hidden
    */
   readonly allowsForRollbacks?: boolean | undefined;
+  /**
+   * The order of each object, for a report. A verdict has only a few, since every trial would pay for them.
+   *
+   * @hidden
+   */
+  linearizations?(history: History<S>): readonly Linearization[];
+}
+
+/** The end of an order of one object's operations. `last` is empty if finding one takes too long. */
+export interface Linearization extends Pick<Prefix, "length" | "last"> {
+  readonly object: string;
+  /** Set if the object is not linearizable. The order is then that of this prefix. */
+  readonly prefix?: Prefix;
 }
 
 /** A checker that decides parts of a history separately, so that other threads can help. */

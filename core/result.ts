@@ -17,6 +17,8 @@ export interface FaultSummary {
   readonly colour: string;
   /** Without those that waited for a moment that never came. */
   readonly starts: number;
+  /** How many of its starts took effect; the others failed, or hit nothing. Missing in runs of earlier releases. */
+  readonly effective?: number;
   /** How often it took visible effect; 0 makes the run vacuous. Results stored by version 0.1 have only `bites`. */
   readonly hits?: number;
   /** @deprecated The old name of `hits`. */
@@ -36,6 +38,10 @@ export const faultCountOf = ({ fault, starts, bites }: FaultCount): FaultCount =
 
 /** How often a fault took effect, in a result of any version. */
 export const hitsOf = ({ bites }: FaultCount): number => bites;
+
+/** How many injections of a fault took effect. Wherever a fault is shown with a count, it is this one. */
+export const injectionsOf = ({ starts, effective }: Pick<FaultSummary, "starts" | "effective">): number =>
+  effective ?? starts;
 
 /** A node that ended by itself: an exception in its code, or an exit it chose. */
 export interface NodeEnd {
@@ -80,6 +86,8 @@ export interface MessageRecord {
   readonly sent: Nanos;
   /** Null if it never arrived. */
   readonly arrived: Nanos | null;
+  /** True if it was not lost, but a fault still held it up when the run ended. */
+  readonly isHeld?: true;
   /** Of a message between a client and a node: for which process of the history it was. */
   readonly process?: Process;
   /** Of an answer: when the request had been sent that it belongs to. */

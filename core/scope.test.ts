@@ -34,7 +34,7 @@ it("drops what another run has covered, but keeps what one run has masked", () =
   ];
   const merged = mergeScopes(runs);
   expect(names(merged)).toEqual([["serial", "set", "kill"], ["serial"], ["pause"]]);
-  expect(merged.checked.map(({ count }) => count)).toEqual([6, 3, 2]);
+  expect(merged.checked.map(({ count }) => count)).toEqual([6, 3, 1]);
   expect(runs.reduce((sum, scope) => mergeScopes([sum, scope]))).toEqual(merged);
 });
 

@@ -21,8 +21,10 @@ export interface Omission {
 export interface Checked {
   /** The name of a checker, an operation, a fault, or a kind of case. */
   readonly what: string;
-  /** How many items the checker checked, calls succeeded, times the fault took effect, or cases were checked. */
+  /** How many items the checker checked, calls succeeded, injections of the fault took effect, or cases were checked. */
   readonly count: number;
+  /** Set for a fault. Earlier releases have none, and counted its visible effects instead. */
+  readonly unit?: "injections";
   readonly kind: "checker" | "operation" | "fault" | "case";
 }
 

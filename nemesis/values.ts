@@ -173,6 +173,11 @@ function namesOf(taken: readonly Taken[]): Field[] {
   return [...new Set(taken.map((field) => field.replace("!", "") as Field))];
 }
 
+/** The fields that the value of a built-in fault may have, for the reference. */
+export function fieldsOfFault(fault: string): string[] {
+  return namesOf([...takenBy(fault, {}), ...takenBy(fault, { calls: [] })]);
+}
+
 function complaint(field: string, value: Json | undefined, wanted: string): string {
   return `${field} is ${value === undefined ? "missing" : JSON.stringify(value)}; give ${wanted}`;
 }

@@ -35,7 +35,11 @@ export function perKey<S extends Signature>(checker: Checker<S>): Checker {
 
 /** The checker of histories that are rewritten first. */
 export function rewriting(checker: Checker, rewrite: (history: History) => History): Checker {
-  return { name: checker.name, check: (history, budget) => checker.check(rewrite(history), budget) };
+  return {
+    name: checker.name,
+    check: (history, budget) => checker.check(rewrite(history), budget),
+    linearizations: (history) => checker.linearizations?.(rewrite(history)) ?? [],
+  };
 }
 
 /** The checker, for which an ok read of null found `empty`; without that, nobody knows what it read. */

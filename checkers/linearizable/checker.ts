@@ -32,6 +32,7 @@ export function linearizable<S extends Signature, State, In, Out>(
   return {
     name: "linearizable",
     check: (history, budget) => partialCheckOf(history).verdict(budget),
+    linearizations: (history) => partialCheckOf(history).linearizations(),
     begin(history, patience) {
       const partial = partialCheckOf(history);
       partial.begin(patience);

@@ -3,7 +3,14 @@
  * this thread would find the same, so the verdict does not depend on how the work was shared.
  */
 import { unlessThrown } from "../../core/attempt.ts";
-import { type Anomaly, Budget, type OpenPart, type PartialCheck, type Verdict } from "../../core/checker.ts";
+import {
+  type Anomaly,
+  Budget,
+  type Linearization,
+  type OpenPart,
+  type PartialCheck,
+  type Verdict,
+} from "../../core/checker.ts";
 import type { Signature } from "../../core/history/op.ts";
 import type { Decision, Method } from "./decision.ts";
 import { type Part, partsOf, type Reading } from "./parts.ts";
@@ -16,6 +23,9 @@ const EXPLAINED = 5;
 const CROSS_CHECKED = 8;
 /** A valid verdict shows the order of no object with more operations. */
 const LARGEST_EXAMPLE = 2_000;
+/** The limits on the orders of a report: the operations of all objects, and the steps for one that has no quick order. */
+const MAX_ORDERED_OPERATIONS = 100_000;
+const MAX_ORDER_STEPS = 50_000;
 
 /** An answer to a question that was given a budget of `total` steps, and took `spent` of them: plain data. */
 interface Found {
@@ -112,6 +122,17 @@ export class LinearizabilityCheck<S extends Signature, State, In, Out> implement
     return { ...common, validity: "valid", reason, ...(order && { evidence: { order } }) };
   }
 
+  linearizations(): Linearization[] {
+    let left = MAX_ORDERED_OPERATIONS;
+    return this.#questions.map((question) => {
+      const { object, size } = question;
+      left -= size;
+      return (
+        (left >= 0 && unlessThrown(() => linearizationOf(question))) || { object, length: size, last: [] }
+      );
+    });
+  }
+
   /** The order of the smallest object that has enough operations to show, or else of the largest. */
   #example(): Order | undefined {
     const small = this.#questions.filter(({ size }) => size <= LARGEST_EXAMPLE);
@@ -132,6 +153,15 @@ export class LinearizabilityCheck<S extends Signature, State, In, Out> implement
   #isSampled(i: number): boolean {
     return i % Math.ceil(this.#questions.length / CROSS_CHECKED) === 0;
   }
+}
+
+function linearizationOf(question: Question): Linearization | undefined {
+  const order = question.order();
+  if (order !== undefined) return order;
+  const { answer } = find(question, MAX_ORDER_STEPS, false);
+  if (answer.kind === "linearizable") return question.order(MAX_ORDER_STEPS);
+  const prefix = answer.kind === "violation" ? question.anomaly(answer).prefix : undefined;
+  return prefix && { object: question.object, length: prefix.length, last: prefix.order ?? [], prefix };
 }
 
 function find(question: Question, total: number, sampled: boolean): Found {

@@ -28,8 +28,9 @@ export function wholeOrder<State, In, Out>(
   model: Model<State, In, Out>,
   object: string,
   actions: readonly Action<In, Out>[],
+  steps = FEW_STEPS,
 ): Order | undefined {
-  const found = linearizeUntil(model, actions, PENDING, FEW_STEPS);
+  const found = linearizeUntil(model, actions, PENDING, steps);
   if (found.kind !== "linearizable") return undefined;
   const order = Array.from(found.order, (position) => actions[position] as Action<In, Out>);
   const last: Prefix["last"][number][] = [];

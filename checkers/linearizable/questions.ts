@@ -30,7 +30,7 @@ export interface Question {
   /** Builds the anomaly for a violation that an answer to this question reported. */
   anomaly(violation: Violation): Anomaly;
   /** Of operations that are linearizable. Undefined if it is not found at once. */
-  order(): Order | undefined;
+  order(steps?: number): Order | undefined;
 }
 
 /** Plain data, that can be sent to another thread. */
@@ -104,7 +104,7 @@ function questionOf<S extends Signature, State, In, Out>(
       };
     },
     anomaly: (violation) => (violated ?? inquire()).anomaly(violation),
-    order: () => wholeOrder(model, object, read().operations.actions()),
+    order: (steps) => wholeOrder(model, object, read().operations.actions(), steps),
   };
 }
 

@@ -62,6 +62,7 @@ export function modelChecker(definition: SequentialModel, functions: Functions):
   });
   return {
     name: checker.name,
+    linearizations: (history) => checker.linearizations?.(withoutRetries(history, functions.retried)) ?? [],
     check(history, budget) {
       compared.any.clear();
       compared.valued.clear();

@@ -3,11 +3,11 @@
 import { normalize } from "node:path";
 import { type DiskControl, type LinkControl, withAlias } from "../../core/abilities.ts";
 import type { Abilities, Ability, Clients, Clocks, Power, Processes } from "../../core/cluster.ts";
-import { fields, LINKS_BROKEN, LINKS_HEALED } from "../../core/history/fault-spans.ts";
+import { LINKS_BROKEN, LINKS_HEALED } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
-import { MISTIMED_WAIT } from "../../core/runner/starvation.ts";
 import { isLasting } from "../disk/faults.ts";
 import { SPARED } from "../services/admin/nodes.ts";
+import { tracedClocks } from "./clock/traced.ts";
 import type { NodeDisks, Outage, RealLinks } from "./machines.ts";
 import type { Nodes } from "./nodes/nodes.ts";
 import type { TookEffect } from "./runtime.ts";
@@ -45,19 +45,12 @@ function processesOf(nodes: Nodes): Processes {
   };
 }
 
-/** Traces a wait that the moved clock may have prolonged. */
-export async function resetClock({ clocks, runtime }: Nodes, node: NodeId): Promise<Json> {
-  const evidence = await clocks.reset(node);
-  if (fields(evidence).isMistimed) runtime.traceAt(node, MISTIMED_WAIT, {});
-  return evidence;
-}
-
-function clocksOf(nodes: Nodes): Clocks {
-  const { clocks, core } = nodes;
+function clocksOf({ clocks: own, core, runtime }: Nodes): Clocks {
+  const clocks = tracedClocks(own, runtime);
   return {
     jump: async (node, by) => (core.has(node) ? SPARED : clocks.jump(node, by)),
     drift: async (node, rate) => (core.has(node) ? SPARED : clocks.drift(node, rate)),
-    reset: (node) => resetClock(nodes, node),
+    reset: (node) => clocks.reset(node),
     offset: (node) => clocks.offset(node),
   };
 }

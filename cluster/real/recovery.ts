@@ -5,7 +5,8 @@ import type { NodeId } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import type { Administration } from "../services/admin/abilities.ts";
 import { Caretaker } from "../services/admin/recovery.ts";
-import { diskHealed, resetClock } from "./machine-faults.ts";
+import { tracedClocks } from "./clock/traced.ts";
+import { diskHealed } from "./machine-faults.ts";
 import type { Nodes } from "./nodes/nodes.ts";
 
 export interface RealRecovery extends Recovery {
@@ -28,7 +29,7 @@ export function recoveryOf(nodes: Nodes, admin: Administration): RealRecovery {
       for (const fault of nodes.linkFaults) await fault.heal();
       for (const node of core) {
         await nodes.resume(node);
-        await resetClock(nodes, node);
+        await tracedClocks(nodes.clocks, nodes.runtime).reset(node);
         await diskHealed(nodes, node, (await machines.disks?.endFaults(node)) ?? {});
         await nodes.start(node);
       }

@@ -1,6 +1,7 @@
 /** The abilities of the simulator, and the recovery of a core, which faults must then leave alone. */
 import { type DiskControl, type LinkControl, withAlias } from "../../core/abilities.ts";
 import type { Abilities, ClusterEvent, LinkFault, LinkHandle, Recovery } from "../../core/cluster.ts";
+import { CLOCK_RESET, CLOCK_SET } from "../../core/history/node-state.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { SPARED } from "../services/admin/nodes.ts";
@@ -108,15 +109,16 @@ class Injector {
         jump: async (node, by) =>
           this.#injectAt(node, (host) => {
             host.jump(by);
-            return { offset: host.clock.offset };
+            return this.#noteClock(node, { offset: host.clock.offset });
           }),
         drift: async (node, rate) =>
           this.#injectAt(node, (host) => {
             host.drift(rate);
-            return { rate };
+            return this.#noteClock(node, { rate });
           }),
         reset: async (node) => {
           machines.host(node).resetClock();
+          this.#noteClock(node, CLOCK_RESET);
           machines.calm.disturb();
           return null;
         },
@@ -156,6 +158,13 @@ class Injector {
     return evidence;
   }
 
+  /** Records a change of a clock for the report, and returns it. */
+  #noteClock(node: NodeId, detail: ClusterEvent["detail"]): Json {
+    const machines = this.#machines;
+    if (machines.recording) machines.note({ time: machines.world.now, node, kind: CLOCK_SET, detail });
+    return detail;
+  }
+
   #kill(host: Host): Json {
     host.kill();
     return { incarnation: host.incarnations };
@@ -190,6 +199,7 @@ class Injector {
           const host = machines.host(node);
           host.disk.endFaults();
           host.resetClock();
+          this.#noteClock(node, CLOCK_RESET);
           host.resume();
           this.#core.add(node);
         }

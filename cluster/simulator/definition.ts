@@ -154,6 +154,8 @@ export interface SimulationHooks
   onDiskFault?(node: NodeId, fault: DiskFault | undefined): void;
   /** Returns the paths of the files that a node is given, such as its configuration. Faults do not damage them. */
   givenFiles?(node: NodeId): readonly string[];
+  /** Returns the keys that a node holds now, one line of JSON each, once it has loaded them. `replay --exec` has them in `keys.jsonl`. */
+  listKeys?(node: NodeId): string | undefined;
   /** Replaces the simulator's event loop, for guests. It resolves to "stuck" if a node's callback never returned. */
   run?(done: () => boolean, limit: Nanos): Promise<RunVerdict | "stuck">;
   /** Returns the context that clients and probes of guests get instead of the simulator's. */

@@ -36,27 +36,36 @@ export class MessageLog {
   recorder: Recorder | undefined;
   readonly requests: RequestTracker;
   readonly #records: MessageRecord[] = [];
+  readonly #network: SimulatedNetwork;
+  readonly #settings: SimulationSettings;
 
   constructor(network: SimulatedNetwork, settings: SimulationSettings) {
+    this.#network = network;
+    this.#settings = settings;
     this.requests = new RequestTracker(
       (message, protocol) => settings.correlate?.(message, protocol) ?? correlateRpc(message, protocol),
     );
     network.onMessage((passage) => {
-      const { from, to, protocol, message, sentAt, deliveredAt } = passage;
-      const decoded = this.recorder?.read(passage);
-      for (const record of decoded ?? []) this.#keep(record);
-      if (decoded !== undefined) return;
-      const fields = settings.fields?.(message, protocol);
-      this.#keep({
+      for (const record of this.#recordsOf(passage)) this.#keep(record);
+    });
+  }
+
+  #recordsOf(passage: Passage): readonly MessageRecord[] {
+    const { from, to, protocol, message, sentAt, deliveredAt } = passage;
+    const decoded = this.recorder?.read(passage);
+    if (decoded !== undefined) return decoded;
+    const fields = this.#settings.fields?.(message, protocol);
+    return [
+      {
         from,
         to,
-        what: settings.describe?.(message, protocol) ?? describeMessage(message, protocol),
+        what: this.#settings.describe?.(message, protocol) ?? describeMessage(message, protocol),
         ...(fields && { fields }),
         sent: sentAt,
         arrived: deliveredAt ?? null,
         ...this.requests.of(passage),
-      });
-    });
+      },
+    ];
   }
 
   get last(): MessageRecord | undefined {
@@ -73,6 +82,10 @@ export class MessageLog {
 
   /** To be called when the run is over. */
   finish(): Pick<Observed, "messages" | "files"> {
+    // The recorder still adds lines to its records, so they are not copied.
+    for (const passage of this.#network.held())
+      for (const record of this.#recordsOf(passage))
+        this.#keep(Object.assign(record, { arrived: null, isHeld: true } as const));
     const { messages = [], files = [] } = this.recorder?.finish() ?? {};
     for (const record of messages) this.#keep(record);
     return { messages: this.#records.slice(-this.#kept), ...(files.length > 0 && { files }) };

@@ -11,6 +11,8 @@ export interface FaultSpan {
   readonly from: Nanos;
   /** When the fault was healed; the end of the history if it never was. */
   readonly until: Nanos;
+  /** True if it was still in force when the history ended. */
+  readonly isOpen?: boolean;
   /** When its start completed. The fault was fully injected by then. */
   readonly doneBy: Nanos;
   /** The indexes of the nemesis's invocation and completion of the start. */
@@ -90,7 +92,31 @@ export function faultSpans(history: History): FaultSpan[] {
       } else if (event.type === "ok") close(fault, event.time, healed);
     }
   }
-  return spans;
+  return spans.map((span, i) =>
+    open.get(span.fault) === i && !isInstant(span.fault, span.did) ? { ...span, isOpen: true } : span,
+  );
+}
+
+/** A fault may have found no process, connection or clock. Only a heal of its own counts its effects. */
+export function tookEffect({ fault, refused, hits, did, nodes }: FaultSpan): boolean {
+  const { effects, connections, offsets = null, byMs, rate } = fields(did);
+  const isUnmoved = (node: NodeId): boolean => fields(offsets)[node] === 0 || byMs === 0 || rate === 1;
+  const isEmpty =
+    (effects !== undefined && nodes.length === 0) ||
+    connections === 0 ||
+    (fault === "clock" && hits === undefined && "nodes" in fields(did) && nodes.every(isUnmoved));
+  return refused === undefined && hits !== 0 && !isEmpty;
+}
+
+/** How many spans of one fault took effect, given the number of its visible effects in the whole run. */
+export function countEffective(spans: readonly FaultSpan[], hits: number): number {
+  const possible = spans.filter(tookEffect);
+  const isUncounted = (span: FaultSpan): boolean =>
+    span.isOpen ? span.nodes.length + span.cut.length > 0 : isInstant(span.fault, span.did);
+  const certain = possible.filter((span) => span.hits !== undefined || isUncounted(span));
+  // Each of the others needs one of the effects that no span accounts for.
+  const left = certain.reduce((rest, span) => rest - (span.hits ?? 0), hits);
+  return Math.max(Math.sign(hits), Math.min(possible.length, certain.length + Math.max(0, left)));
 }
 
 /** The first phase of recovery: a quorum (the core) is healed, and Faultline partitions the other nodes from it. */

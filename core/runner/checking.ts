@@ -15,7 +15,13 @@ import { withOutOfMemory } from "./memory.ts";
 import { scopeOfMinorities } from "./minority.ts";
 import { overallVerdict } from "./overall-verdict.ts";
 import type { Recording } from "./recording.ts";
-import { scopeOfOperations, scopeOfRun, scopeOfUnsuccessful, scopeOfVerdicts } from "./run-scope.ts";
+import {
+  scopeOfOperations,
+  scopeOfRun,
+  scopeOfUnsuccessful,
+  scopeOfVerdicts,
+  withEffective,
+} from "./run-scope.ts";
 import { withoutStarved } from "./starvation.ts";
 import { scopeOfFinalReads } from "./unread.ts";
 
@@ -41,7 +47,7 @@ export function checkedRun<Api>(
   const { summaries } = assertions;
   if (stuck !== undefined) found.push(cutShort(stuck, events.length));
   const verdicts = withLostHost(found, observed.trace);
-  const faults = recorded.faults();
+  const faults = withEffective(recorded.faults(), history);
   const nodeEnds = observed.nodeEnds.map(withSignature);
   const standIns = (stage.cluster.services ?? []).flatMap(({ name, standIn }) =>
     standIn === undefined ? [] : [{ service: name, ...standIn }],

@@ -2,8 +2,7 @@
 
 import { precedence, type Validity, type Verdict } from "../checker.ts";
 import { worst } from "../compose.ts";
-import type { FaultSummary, NodeEnd, RunResult } from "../result.ts";
-import { hitsOf } from "../result.ts";
+import { type FaultSummary, hitsOf, injectionsOf, type NodeEnd, type RunResult } from "../result.ts";
 
 /** In a `scripted` run, the script decides which faults are started. */
 export function overallVerdict(
@@ -83,7 +82,7 @@ function summarise(
       : [...failures(faults), ...open.map((verdict) => `${verdict.checker}: ${verdict.reason}`)].join("; ");
   }
   if (missing.length > 0) return `No violation found (${checked}), but ${missing.join("; ")}.`;
-  const injected = faults.reduce((sum, fault) => sum + fault.starts, 0);
+  const injected = faults.reduce((sum, fault) => sum + injectionsOf(fault), 0);
   return injected === 0
     ? `No violation found (${checked}); no faults injected.`
     : `No violation found (${checked}) under ${injected} injected ${injected === 1 ? "fault" : "faults"}.`;

@@ -2,14 +2,35 @@
 
 import type { Verdict } from "../checker.ts";
 import { TYPES } from "../history/columns.ts";
+import { countEffective, faultSpans } from "../history/fault-spans.ts";
+import { groupBy } from "../history/group.ts";
 import type { History } from "../history/history.ts";
-import { type FaultCount, type FaultSummary, hitsOf, type RunResult } from "../result.ts";
-import { mergeScopes, type Omission, type Scope } from "../scope.ts";
+import { type FaultCount, type FaultSummary, hitsOf, injectionsOf, type RunResult } from "../result.ts";
+import { type Checked, mergeScopes, type Omission, type Scope } from "../scope.ts";
 import { mostTelling, type Unsuccessful } from "../unsuccessful.ts";
 
 /** The scope of a result of any release. An earlier one has stored only a part of it. */
 export function scopeOfResult(result: RunResult): Scope {
-  return result.scope ?? scopeOfRun(result, [scopeOfUnsuccessful(result.unsuccessful)]);
+  const { scope, faults, unsuccessful } = result;
+  return scope ? withInjections(scope, faults) : scopeOfRun(result, [scopeOfUnsuccessful(unsuccessful)]);
+}
+
+/** Earlier releases counted the effects of a fault in a scope, such as held messages, instead of its injections. */
+export function withInjections(scope: Scope, faults: readonly FaultCount[]): Scope {
+  const checked = scope.checked.map((each): Checked => {
+    const own = each.kind === "fault" && !each.unit && faults.find(({ fault }) => fault === each.what);
+    return own ? { ...each, count: Math.min(each.count, own.starts), unit: "injections" } : each;
+  });
+  return { ...scope, checked };
+}
+
+/** Adds to each summary how many of its starts took effect. */
+export function withEffective(faults: readonly FaultSummary[], history: History): FaultSummary[] {
+  const spans = groupBy(faultSpans(history), ({ fault }) => fault);
+  return faults.map((summary) => {
+    const effective = countEffective(spans.get(summary.fault) ?? [], hitsOf(summary));
+    return { ...summary, effective: Math.min(effective, summary.starts) };
+  });
 }
 
 /** `more` has what the history, the workload and the backend add. */
@@ -23,7 +44,8 @@ export function scopeOfRun(
       why: `${by} stood in for ${of} in service ${service}`,
     }),
   );
-  return mergeScopes([scopeOfVerdicts(verdicts), scopeOfFaults(faults), ...more, { notTried }]);
+  const hasFailed = verdicts.some(({ validity }) => validity === "invalid");
+  return mergeScopes([scopeOfVerdicts(verdicts), scopeOfFaults(faults, hasFailed), ...more, { notTried }]);
 }
 
 export function scopeOfVerdicts(verdicts: readonly Verdict[]): Scope {
@@ -38,14 +60,19 @@ export function scopeOfVerdicts(verdicts: readonly Verdict[]): Scope {
   );
 }
 
-export function scopeOfFaults(faults: readonly (FaultCount & Partial<FaultSummary>)[]): Scope {
+/** A pass rests only on faults whose effects were counted, which some faults do when they are healed. */
+export function scopeOfFaults(
+  faults: readonly (FaultCount & Partial<FaultSummary>)[],
+  hasFailed = false,
+): Scope {
   return mergeScopes(
     faults.map((summary): Partial<Scope> => {
       const fault = { kind: "fault", what: summary.fault } as const;
-      if (hitsOf(summary) > 0) return { checked: [{ ...fault, count: hitsOf(summary) }] };
-      return {
-        notTried: [{ ...fault, why: "never took effect", ...(summary.error && { detail: summary.error }) }],
-      };
+      const isUncounted = hitsOf(summary) === 0 && (summary.effective ?? 0) > 0;
+      if (hitsOf(summary) > 0 || (isUncounted && hasFailed))
+        return { checked: [{ ...fault, count: Math.max(1, injectionsOf(summary)), unit: "injections" }] };
+      const why = isUncounted ? "never healed, so its effects were not counted" : "never took effect";
+      return { notTried: [{ ...fault, why, ...(summary.error && { detail: summary.error }) }] };
     }),
   );
 }

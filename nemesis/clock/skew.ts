@@ -46,7 +46,7 @@ export const clock: Fault = spanFault({
           for (let sign = 1; !over(); sign = -sign) {
             let moved = 0;
             for (const node of nodes) if (isMoved(await clocks.jump(node, sign * by))) moved++;
-            if (moved > 0) strobes++;
+            if (moved > 0 && by !== 0) strobes++;
             await wait(runtime, strobePeriod(random));
           }
         });

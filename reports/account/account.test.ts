@@ -252,3 +252,49 @@ it("leaves out the reads that look like the wrong one", () => {
   const reads = [1, 2, 3].flatMap((s) => [`${s}s 0@api-1 invoke read`, `${s}s 0@api-1 ok read 2`]);
   expect(found([...LIKE, ...reads], TWICE).steps.map(({ who }) => who)).toEqual(["like", "read"]);
 });
+
+const injected = (second, fault, did = { nodes: ["db-1"] }) => [
+  `${second}s nemesis invoke start-${fault} {}`,
+  `${second}s nemesis ok start-${fault} ${JSON.stringify(did)}`,
+  `${second + 1}s nemesis invoke heal-${fault}`,
+  `${second + 1}s nemesis ok heal-${fault} {"bites":1}`,
+];
+
+it.each([
+  ["a service", { services: {} }],
+  ["a cluster", {}],
+])("names a restore, and the fault that experiments need, long before the failure of %s", (_, plan) => {
+  const later = [58, 60, 62, 64].flatMap((second) => injected(second, "slowdown"));
+  const stepsAfter = (fault, cause?) =>
+    found(
+      [...injected(1, fault), ...later, "66s 0@api-1 invoke read", "67s 0@api-1 ok read 2"],
+      TWICE,
+      { plan },
+      { cause },
+    )
+      .steps.map(({ text }) => text)
+      .join();
+  const faults = [
+    { fault: "compact", isNeeded: true, with: { runs: 5, failed: 5 }, without: { runs: 5, failed: 0 } },
+  ];
+  expect(stepsAfter("restore")).toContain("restore");
+  expect(stepsAfter("compact")).not.toContain("compact");
+  expect(
+    stepsAfter("compact", { failure: { checker: "check", anomaly: "wrong" }, faults, removed: [] }),
+  ).toContain("compact");
+});
+
+it("leaves out the polls of clients and workers, although their results change", () => {
+  const seconds = [1, 2, 3, 4];
+  const polls = seconds.flatMap((s) => [`${s}s 0@api-1 invoke count`, `${s}010ms 0@api-1 ok count ${s}`]);
+  const stepsWith = (method) => {
+    const messages = seconds.flatMap((s) => [
+      ...exchange("clients", "api-1", s * 1e3, `${method} /count`, "200", s * 1e3 + 10),
+      ...exchange("api-1", "db-1", s * 1e3 + 500, "select now()", `${s}`, s * 1e3 + 503, { serves: null }),
+    ]);
+    const lines = [...LIKE, ...polls, "6s 0@api-1 invoke read", "7s 0@api-1 ok read 2"];
+    return found(lines, TWICE, { messages }).steps.map(({ who }) => who);
+  };
+  expect(stepsWith("GET")).toEqual(["like", "read"]);
+  expect(stepsWith("POST")).toEqual(["like", ...seconds.map(() => "count"), "read"]);
+});

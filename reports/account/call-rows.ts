@@ -1,4 +1,6 @@
 /** The rows of the calls that bear on a finding. */
+
+import { groupBy } from "../../core/history/group.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/regions.ts";
 import type { MessageRecord } from "../../core/result.ts";
@@ -6,7 +8,7 @@ import { RANK, type Row } from "../explain/row.ts";
 import { clipped } from "../explain/values.ts";
 import { lasting } from "../html/format.ts";
 import { replyText, requestText } from "./call-texts.ts";
-import { type Call, isStreamed, ownerOf } from "./calls.ts";
+import { BEGINS, type Call, isStreamed, isWrite, ownerOf, READS } from "./calls.ts";
 import { type Focus, isFor } from "./focus.ts";
 import { dataOf, isShared } from "./shared-data.ts";
 
@@ -18,9 +20,6 @@ const PROMPTLY: Nanos = 300e3;
 const LONG_AFTER: Nanos = 10e9;
 const REPLY_LENGTH = 36;
 const ERROR_LENGTH = 64;
-const BEGINS =
-  /^(?:begin|start transaction|set (?:local|transaction|session|names|autocommit)|savepoint|multi)\b/i;
-const READS = /^(?:select|[hm]?get\w*|exists|[lz]range|lindex|sismember|smembers|ping|KV\/Range)\b/i;
 
 /** Other rows stand for the `shown` requests. If those are `leading`, only faults, errors and the culprit add to them. */
 export function callRows(focus: Focus, shown: ReadonlySet<MessageRecord>, leading: boolean): Row[] {
@@ -28,6 +27,10 @@ export function callRows(focus: Focus, shown: ReadonlySet<MessageRecord>, leadin
   const counts = new Map<string, number>();
   for (const key of calls.map(wholeText)) counts.set(key, (counts.get(key) ?? 0) + 1);
   const isPoll = (call: Call): boolean => (counts.get(wholeText(call)) ?? 0) > POLLS;
+  const alike = groupBy(calls, ({ request }) => request.what);
+  // Its replies may differ, if only in a time or a revision.
+  const isRepeatedRead = (call: Call): boolean =>
+    !isWrite(call) && Number(alike.get(call.request.what)?.length) > POLLS;
   const fronts = new Set([...focus.incident.run.history.columns.nodes].map(serviceOf));
   const start = operations[0]?.invokeTime ?? Infinity;
   // A service that does not recover may fail only its probes, which are no operations.
@@ -59,6 +62,7 @@ export function callRows(focus: Focus, shown: ReadonlySet<MessageRecord>, leadin
       // A call that had yet to arrive cannot have changed the data that the culprit saw.
       if (operation !== focus.culprit && !call.fate && (request.arrived ?? 0) > focus.until) return undefined;
       if (reply?.decoded?.isError) return RANK.result;
+      if (focus.polls.includes(operation)) return RANK.detail;
       if (!focus.involved.includes(operation))
         return operation === focus.culprit ? RANK.context : RANK.detail;
       return hits.some((hit) => hit.request.what === request.what) ? RANK.result : own;
@@ -69,7 +73,7 @@ export function callRows(focus: Focus, shown: ReadonlySet<MessageRecord>, leadin
     // The replicas of a dependency, such as etcd, probe each other all the time.
     if (serviceOf(request.from) === serviceOf(request.to) && !fronts.has(serviceOf(request.to)))
       return undefined;
-    return isSmall && !isPoll(call) && call.replies.length > 0 && !isEmpty(call)
+    return isSmall && !isPoll(call) && !isRepeatedRead(call) && call.replies.length > 0 && !isEmpty(call)
       ? Math.max(own, RANK.read)
       : undefined;
   };
@@ -128,10 +132,6 @@ function timed(row: Row, { request: { sent, serves }, operation }: Call, { opera
   if (operation || typeof serves === "number" || !last || sent - last.completeTime < LONG_AFTER) return row;
   const when = `${lasting(sent - last.completeTime)} after ${nameOf(last)}`;
   return { ...row, outcome: [row.outcome, when].filter(Boolean).join("; ") };
-}
-
-export function isWrite({ request: { what, decoded } }: Call): boolean {
-  return decoded !== undefined && !decoded.isRoutine && !BEGINS.test(what) && !READS.test(what);
 }
 
 function serviceOf(node: string): string {

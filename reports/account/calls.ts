@@ -28,6 +28,10 @@ const LATE = { least: 100e6, factor: 10 };
 /** An earlier call without a reply was waiting by design, as a blocking pop does. */
 export const IN_FLIGHT: Nanos = 100e6;
 
+export const BEGINS =
+  /^(?:begin|start transaction|set (?:local|transaction|session|names|autocommit)|savepoint|multi)\b/i;
+export const READS = /^(?:select|[hm]?get\w*|exists|[lz]range|lindex|sismember|smembers|ping|KV\/Range)\b/i;
+
 const CLOSED = "the connection is closed in place of the reply";
 
 /** The requests of clients too, in the order in which they were sent. */
@@ -204,6 +208,10 @@ export function isStreamed({ request }: Call): boolean {
   return request.fields?.stream !== undefined;
 }
 
+export function isWrite({ request: { what, decoded } }: Call): boolean {
+  return decoded !== undefined && !decoded.isRoutine && !BEGINS.test(what) && !READS.test(what);
+}
+
 export function mentionsIdOf(operations: readonly Operation[], text: string): boolean {
   const ids = idsIn(operations);
   return ids !== undefined && isAbout(ids, text);
@@ -222,6 +230,7 @@ function fateOf(call: Call, { spans, outages }: Scene, late: Nanos): string | un
     active.length === 1 && active[0]?.fault === "corrupt"
       ? "is corrupted, and the connection breaks"
       : "is lost";
+  if (request.isHeld || reply?.isHeld) return `the ${request.isHeld ? "request" : "reply"} is held up`;
   if (request.arrived === null) return `the request ${lost}`;
   if (transitOf(request) > late) return `arrives ${lasting(transitOf(request))} late`;
   if (reply?.arrived === null) return `the reply ${lost}`;

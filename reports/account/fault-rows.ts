@@ -1,13 +1,13 @@
 /** The rows of faults, by what they did. A fault that is aimed at a call is stated in the row of that call. */
-import { type FaultSpan, fields, strings } from "../../core/history/fault-spans.ts";
+import { type FaultSpan, fields, strings, tookEffect } from "../../core/history/fault-spans.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { serviceName } from "../../core/wire/remote-calls.ts";
-import { faultLabel, tookEffect, victimsOf } from "../explain/fault-effects.ts";
+import { faultLabel, victimsOf } from "../explain/fault-effects.ts";
 import { isCausedBy } from "../explain/fault-outages.ts";
 import { CAUSES, type Outage } from "../explain/outages.ts";
 import { RANK, type Row } from "../explain/row.ts";
-import { effectOf } from "../explain/suspects.ts";
+import { effectOf, essentialFaults } from "../explain/suspects.ts";
 import { lasting, listed } from "../html/format.ts";
 import type { Trouble } from "./background.ts";
 import { type Call, IN_FLIGHT } from "./calls.ts";
@@ -33,7 +33,7 @@ const LINKS = new Map<string, (caller: string) => string>([
   ["compact", (caller) => `while ${caller} is cut off`],
 ]);
 
-/** A long run shows only its `suspects`, or the faults that were active when its `trouble` began. */
+/** A long run shows only its `suspects`, or the faults that were active when its `trouble` began, and the essential ones. */
 export function faultRows(focus: Focus, suspects: readonly FaultSpan[], trouble?: Trouble): Row[] {
   const { incident, isSmall, hits, until } = focus;
   const { scene } = incident;
@@ -41,7 +41,12 @@ export function faultRows(focus: Focus, suspects: readonly FaultSpan[], trouble?
   const hitting = all.filter((span) => hits.some((call) => mayHaveHit(span, call)));
   const troubling = trouble?.isLeading ? nearest(all, trouble) : [];
   const chosen = [troubling, hitting].find(({ length }) => length > 0) ?? suspects;
-  const spans = isSmall && all.length <= MOST_FAULTS ? all : chosen;
+  const essential = essentialFaults(incident, chosen).filter((span) => all.includes(span));
+  // The last ones are kept.
+  const spans = [
+    ...(isSmall && all.length <= MOST_FAULTS ? all : chosen).filter((span) => !essential.includes(span)),
+    ...essential,
+  ];
   const outages = scene.outages.filter(
     ({ cause, from }) => cause !== "crashed" && from <= until && from < focus.compared,
   );
@@ -72,7 +77,7 @@ export function faultRows(focus: Focus, suspects: readonly FaultSpan[], trouble?
       },
     ];
   });
-  return rows.slice(-MOST_FAULTS);
+  return rows.slice(-Math.max(MOST_FAULTS, essential.length));
 }
 
 function mayHaveHit(span: FaultSpan, { request, replies: [reply] }: Call): boolean {
@@ -105,7 +110,7 @@ function spanText(span: FaultSpan, { incident, until }: Focus): string {
   const [caller] = strings([fields(span.did).from ?? null]);
   const link = caller && LINKS.get(span.fault)?.(caller);
   const label = faultLabel(span, incident.scene.nodes) + (link ? `, ${link},` : "");
-  return span.until < until && span.until > span.doneBy
+  return !span.isOpen && span.until < until && span.until > span.doneBy
     ? `${label} for ${lasting(span.until - span.from)}`
     : label.replace(/,$/, "");
 }

@@ -13,6 +13,7 @@ import { callOf } from "../explain/operations.ts";
 import { clipped } from "../explain/values.ts";
 import { around } from "../explain/window.ts";
 import { type Call, callerChooser, callsOf, isStreamed, mentionsIdOf } from "./calls.ts";
+import { pollsAmong } from "./polls.ts";
 
 export interface Focus {
   readonly incident: Incident<Recording>;
@@ -29,6 +30,8 @@ export interface Focus {
   readonly culprit: Operation | undefined;
   /** Those that a fault hit, or that overlap; or else all. */
   readonly involved: readonly Operation[];
+  /** Those that are polls, and no part of the proof. */
+  readonly polls: readonly Operation[];
   readonly calls: readonly Call[];
   readonly hits: readonly Call[];
   nameOf(operation: Operation): string;
@@ -98,6 +101,9 @@ export function focusOf(incident: Incident<Recording>): Focus {
     operations,
     culprit,
     involved: involved.length > 0 ? involved : operations,
+    polls: pollsAmong(operations, calls).filter(
+      (each) => ![culprit, window.lastRight, ...(culprit?.f === FINAL ? [] : witness)].includes(each),
+    ),
     calls,
     hits,
     nameOf: (operation) => nameOf(operation, operations),

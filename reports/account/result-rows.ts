@@ -55,7 +55,9 @@ export function resultRows(focus: Focus, leading: boolean): Row[] {
     if (focus.isBroken && operation.type === "fail" && calls.length === 0) failures.add(text);
     const isAlike = isOwn && operation.f === culprit?.f && readings.has(readingOf(operation));
     readings.add(readingOf(operation));
-    const isIdle = !proof.includes(operation) && (leading || (isAlike && text !== "succeeds"));
+    const isIdle =
+      !proof.includes(operation) &&
+      (leading || focus.polls.includes(operation) || (isAlike && text !== "succeeds"));
     return [{ ...row, text, sites, rank: isRepeated || isIdle ? RANK.detail : rank }];
   });
 }

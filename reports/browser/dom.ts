@@ -33,6 +33,7 @@ export interface Element {
   hidden: boolean;
   /** Only inputs and selects have this. */
   value: string;
+  readonly checked: boolean;
   id: string;
   scrollTop: number;
   readonly clientWidth: number;
@@ -41,6 +42,7 @@ export interface Element {
     cursor: string;
     height: string;
     transform: string;
+    clipPath: string;
     left: string;
     top: string;
   };
@@ -53,6 +55,8 @@ export interface Element {
   querySelectorAll(selector: string): Iterable<Element>;
   getAttribute(name: string): string | null;
   click(): void;
+  cloneNode(isDeep: true): Element;
+  remove(): void;
   setAttribute(name: string, value: string): void;
   focus(options?: { readonly preventScroll: boolean }): void;
   scrollIntoView(options: { readonly block: "center" | "nearest" | "start" }): void;
@@ -83,7 +87,7 @@ export interface Pen {
   globalAlpha: number;
   font: string;
   textBaseline: "middle";
-  textAlign: "left" | "center" | "right";
+  textAlign: "left";
   setTransform(a: number, b: number, c: number, d: number, e: number, f: number): void;
   clearRect(x: number, y: number, width: number, height: number): void;
   fillRect(x: number, y: number, width: number, height: number): void;

@@ -5,8 +5,10 @@
  */
 
 import type { FinishedRun } from "../../core/finished-run.ts";
-import { type FaultSpan, fields } from "../../core/history/fault-spans.ts";
+import { tookEffect } from "../../core/history/fault-spans.ts";
+import { groupBy } from "../../core/history/group.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
+import { changesByEvidence, clockChanges, DRIFT_READINGS, readingsOf } from "../explain/clocks.ts";
 import type { Scene } from "../explain/scene.ts";
 import { shortened, visible } from "../html/html.ts";
 import {
@@ -14,6 +16,7 @@ import {
   type LatencyPoint,
   latencies,
   OUTCOMES,
+  outline,
   QUANTILES,
   quantiles,
   type Rate,
@@ -93,19 +96,18 @@ export async function chartLanes(input: ChartInput): Promise<DrawnChart[]> {
   return all.map(({ spec: _, ...chart }, i) => ({ ...chart, svg: svgs[i] as string }));
 }
 
-function charts(input: ChartInput): Chart[] {
+export function charts(input: ChartInput): Chart[] {
   const operations = input.run.history.client;
   const points = latencies(operations);
   const cut = slices(0, input.until, MOST_SLICES);
   const { rates: rate, availability } = rates(operations, cut);
-  const offsets = clockOffsets(input.scene.spans);
   return [
     // A logarithmic axis needs at least one value.
     ...(points.length > 0 ? [latency(input, points)] : []),
     throughput(input, rate),
     availabilityChart(input, availability),
     ...(points.some(({ type }) => type === "ok") ? [latencyQuantiles(input, points, cut)] : []),
-    ...(offsets.length > 0 ? [clocks(input, offsets)] : []),
+    ...clocks(input),
   ];
 }
 
@@ -212,18 +214,50 @@ function availabilityChart(input: ChartInput, availability: readonly Availabilit
   };
 }
 
-function clocks(input: ChartInput, offsets: ReturnType<typeof clockOffsets>): Chart {
-  return {
-    title: "clocks",
-    caption: "Offset of each node's wall clock, measured at the start and the end of the fault.",
-    isExtra: true,
-    spec: lane(input, HIGH, offsets, {
-      mark: { type: "line", strokeWidth: 1.5 },
-      y: scaled("offset", " s", { type: "symlog" }, 4),
-      color: byNode(input.scene.nodes),
-      detail: { field: "span", type: "nominal" },
-    }),
+/** None if no clock was ever wrong. */
+function clocks(input: ChartInput): Chart[] {
+  const { run, scene, until } = input;
+  const traced = clockChanges(run.trace);
+  const changes = traced.length > 0 ? traced : changesByEvidence(scene.spans.filter(tookEffect));
+  const points = [...groupBy(changes, ({ node }) => node)].flatMap(([node, own]) => {
+    const readings = outline(readingsOf(own, until), MOST_POINTS);
+    if (readings.every(({ offset }) => offset === 0)) return [];
+    return readings.map(({ time, offset }, i) => ({
+      node: plain(node),
+      i,
+      second: time / 1e9,
+      offset: offset / 1e9,
+    }));
+  });
+  if (points.length === 0) return [];
+  const offsets = points.map(({ offset }) => offset);
+  const [least, most] = [Math.min(...offsets), Math.max(...offsets)];
+  const smallest = Math.min(...offsets.filter(Boolean).map(Math.abs));
+  // Milliseconds must show beside minutes. The top is left to the legend.
+  const y = scaled("offset", " s", {
+    type: "symlog",
+    constant: Math.max((most - least) / 1e4, smallest * DRIFT_READINGS),
+    range: [HIGH - 12, 14],
+    nice: false,
+  });
+  const axis = {
+    tickCount: 3,
+    values: [...new Set([least, 0, most])],
+    labelExpr: "format(datum.value, '.3~r') + ' s'",
   };
+  const doubt = traced.length > 0 ? "" : " This run did not record the single jumps of a strobe.";
+  return [
+    {
+      title: "clocks",
+      caption: `Offset from true time of each wall clock that was moved, on a logarithmic scale.${doubt}`,
+      spec: lane(input, HIGH, points, {
+        mark: { type: "line", strokeWidth: 1.5 },
+        y: { ...y, axis: { ...(y.axis as Spec), ...axis } },
+        color: byNode(scene.nodes.filter((node) => points.some((point) => point.node === plain(node)))),
+        order: { field: "i", type: "quantitative" },
+      }),
+    },
+  ];
 }
 
 /** Names end up in vega's own expressions, which choke on what no name should hold. */
@@ -257,43 +291,6 @@ function lane(
     mark: { ...mark, aria: false },
     encoding: { x: { field: "second", type: "quantitative", scale, axis: null }, ...channels },
   };
-}
-
-/**
- * What is known of wall clocks: measured offsets at both ends of each fault of clocks, zero before and after. A clock
- * that drifts leaves zero in a straight line, one that jumps does it at once.
- */
-function clockOffsets(
-  spans: readonly FaultSpan[],
-): { readonly node: NodeId; readonly span: number; readonly second: number; readonly offset: number }[] {
-  return spans.flatMap((span) => {
-    if (span.fault !== "clock" || span.refused !== undefined) return [];
-    const began = offsetsIn(span.did);
-    const ended = offsetsIn(span.healed);
-    return span.nodes.flatMap((node) => {
-      const last = ended[node] ?? began[node];
-      if (last === undefined) return [];
-      const point = (time: Nanos, offset: number) => ({
-        node: plain(node),
-        span: span.index,
-        second: time / 1e9,
-        offset: offset / 1e9,
-      });
-      return [
-        point(span.from, 0),
-        ...(began[node] === undefined ? [] : [point(span.from, began[node])]),
-        point(span.until, last),
-        point(span.until, 0),
-      ];
-    });
-  });
-}
-
-function offsetsIn(evidence: FaultSpan["did"]): { readonly [node: NodeId]: number } {
-  const offsets = fields(fields(evidence).offsets ?? null);
-  return Object.fromEntries(
-    Object.entries(offsets).filter((entry): entry is [string, number] => typeof entry[1] === "number"),
-  );
 }
 
 /** The SVG of each chart. Imports vega when first called: it takes a fifth of a second to load. */

@@ -1,6 +1,9 @@
 /** Operations as numbers over time: what the charts draw. Times in seconds, latencies in milliseconds. */
+
+import { groupBy } from "../../core/history/group.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
+import type { Reading } from "../explain/clocks.ts";
 
 export type Outcome = Operation["type"];
 export const OUTCOMES: readonly Outcome[] = ["ok", "fail", "info"];
@@ -44,6 +47,16 @@ export function sampled(points: readonly LatencyPoint[], limit: number): readonl
   }
   const chosen = new Set([...kept.values()].flatMap(({ low, high }) => [low, high]));
   return points.filter((_, i) => chosen.has(i));
+}
+
+/** At most about `limit` of the readings. Each slice of time keeps its first, last, least and greatest. */
+export function outline(readings: readonly Reading[], limit: number): readonly Reading[] {
+  if (readings.length <= limit) return readings;
+  const width = (4 * (readings.at(-1) as Reading).time) / limit;
+  return [...groupBy(readings, ({ time }) => Math.floor(time / width)).values()].flatMap((own) => {
+    const sorted = own.toSorted((a, b) => a.offset - b.offset);
+    return own.filter((each) => [own[0], own.at(-1), sorted[0], sorted.at(-1)].includes(each));
+  });
 }
 
 export const QUANTILES = [

@@ -2,10 +2,12 @@
  * The circumstances of a violation in any system: leaders, restarts and messages. These are facts, and none is called
  * the cause.
  */
+
+import { tookEffect } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/regions.ts";
 import { at, counted, listed, where } from "../html/format.ts";
-import { faultLabel, tookEffect } from "./fault-effects.ts";
+import { faultLabel } from "./fault-effects.ts";
 import { isCausedBy } from "./fault-outages.ts";
 import type { Incident, Recording } from "./incident.ts";
 import { type Leadership, type Overlap, overlapsOf } from "./leadership.ts";
@@ -155,8 +157,9 @@ function messageSteps({ window: { subject, messages, repeated } }: Incident<Reco
   const line = last.site === undefined ? "" : ` (${where(last.site)})`;
   if (repeated === undefined) {
     const { from: node, to, sent: time } = last;
-    const marks = [{ node, time, kind: "other", label: "message lost" }] as const;
-    return [{ text: `${node} sends ${what} to ${to}${line}, and it is lost.`, time, rank: 0.7, marks }];
+    const fate = last.isHeld ? "held up" : "lost";
+    const marks = [{ node, time, kind: "other", label: `message ${fate}` }] as const;
+    return [{ text: `${node} sends ${what} to ${to}${line}, and it is ${fate}.`, time, rank: 0.7, marks }];
   }
   const senders = listed([...new Set(repeated.map(({ from }) => from))]);
   const events = repeated.map(

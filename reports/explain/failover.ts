@@ -2,14 +2,13 @@
  * A write that is lost in a failover, in any system: which node acknowledged it while cut off, and which took over
  * without it. Nodes are known from messages, since a client may follow a redirect, and leaders from logs and probes.
  */
-import { type FaultSpan, FOUND_LEADING } from "../../core/history/fault-spans.ts";
+import { type FaultSpan, FOUND_LEADING, tookEffect } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/regions.ts";
 import { at } from "../html/format.ts";
 import { elected } from "./circumstances.ts";
 import type { Contradiction } from "./contradiction.ts";
-import { tookEffect } from "./fault-effects.ts";
 import type { Incident, Recording } from "./incident.ts";
 import { type NodeEvent, RANK, type Row } from "./row.ts";
 import { messagesAbout } from "./subject.ts";

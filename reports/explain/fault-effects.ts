@@ -1,6 +1,9 @@
 /** What a fault did, from the fields of its evidence: the same for built-in faults and for a user's. */
+
+import { AT_CALL } from "../../core/case.ts";
 import { type FaultSpan, type Fields, fields, strings } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
+import { lasting } from "../html/format.ts";
 import { isCausedBy } from "./fault-outages.ts";
 import type { Outage } from "./outages.ts";
 import type { Scene } from "./scene.ts";
@@ -9,7 +12,7 @@ import { literal } from "./values.ts";
 /** Fields of evidence that name one node. */
 const ROLES: readonly string[] = ["victim", "second", "leader", "successor", "to"];
 /** Fields that are shown in another way, or say how the fault was drawn. */
-const SKIPPED: readonly string[] = ["instant", "round", "target", "bites", "victim", "kind", "shape"];
+const SKIPPED: readonly string[] = ["instant", "round", "target", "bites", "victim", "kind", "shape", "byMs"];
 /** For names that mislead: "power on n1" would say the opposite. */
 const PLAIN_NAMES = new Map([
   ["power", "power loss"],
@@ -24,22 +27,53 @@ export function victimsOf({ nodes, cut, did, healed }: FaultSpan): NodeId[] {
   return [...new Set([...nodes, ...cut.flat(), ...named, ...strings(fields(healed).struck)])];
 }
 
-/** A fault may have found no process or connection, and was not healed if the run ended first. */
-export function tookEffect({ refused, hits, did, nodes }: FaultSpan): boolean {
-  const isEmpty = ("effects" in fields(did) && nodes.length === 0) || fields(did).connections === 0;
-  return refused === undefined && hits !== 0 && !isEmpty;
-}
-
 export function outageBy(span: FaultSpan, { outages }: Scene): Outage | undefined {
   return outages.find(({ node, from }) => span.nodes.includes(node) && isCausedBy(span, node, from));
 }
 
-/** "partition {n1,n2} | {n3,n4,n5}", "kill on n1", "clock (drift) on all nodes" */
-export function faultLabel({ fault, nodes: hit, cut, did }: FaultSpan, nodes: readonly NodeId[]): string {
+/** The name of a fault. One that is aimed at calls has that of what its `spans` did to them: "lost reply". */
+export function faultName(fault: string, spans: readonly FaultSpan[]): string {
+  if (fault !== AT_CALL) return fault;
+  const calls = spans.filter((span) => span.fault === fault).flatMap(callsOf);
+  return [...new Set(calls.map(actionOn))].join(", ") || fault;
+}
+
+/** The calls that it hit, or else those that it was aimed at. */
+function callsOf({ did, healed }: FaultSpan): Fields[] {
+  const lists = [fields(healed).hit, fields(did).calls, [did]].filter((each) => Array.isArray(each));
+  return (lists.find(({ length }) => length > 0) ?? []).map(fields).filter(({ action }) => action);
+}
+
+function actionOn({ action }: Fields): string {
+  return action === "error" ? "error reply" : String(action).split("-").join(" ");
+}
+
+function callLabel(call: Fields): string {
+  const { action, from, to } = call;
+  if (from === undefined) return actionOn(call);
+  if (action === "kill" || action === "pause") return `${action} on ${from}`;
+  const [sender, receiver] = String(action).endsWith("request") ? [from, to] : [to, from];
+  return `${actionOn(call)} from ${sender} to ${receiver}`;
+}
+
+/** How far a fault moved clocks: " by 4.0 s", " by +3.2%". Real nodes measure slightly different offsets. */
+function skewOf({ offsets = null, byMs, rate }: Fields): string {
+  if (typeof rate === "number")
+    return ` by ${rate > 1 ? "+" : ""}${Number((100 * (rate - 1)).toPrecision(3))}%`;
+  const sizes = [Number(byMs ?? 0) * 1e6, ...Object.values(fields(offsets))];
+  const size = Math.max(...sizes.map((each) => Math.abs(Number(each))));
+  return size > 0 ? ` by ${lasting(size)}` : "";
+}
+
+/** "partition {n1,n2} | {n3,n4,n5}", "kill on n1", "clock (strobe by 4.0 s) on all nodes" */
+export function faultLabel(span: FaultSpan, nodes: readonly NodeId[]): string {
+  const { fault, nodes: hit, cut, did } = span;
   if (cut.length > 0) return `${fault} ${cutLabel(cut, nodes)}`;
+  if (fault === AT_CALL) return [...new Set(callsOf(span).map(callLabel))].join(", ") || fault;
   const { kind, victim = null, to } = fields(did);
   const plainName = PLAIN_NAMES.get(fault) ?? fault;
-  const name = typeof kind === "string" ? `${plainName} (${kind})` : plainName;
+  const size = fault === "clock" ? skewOf(fields(did)) : "";
+  const name = typeof kind === "string" ? `${plainName} (${kind}${size})` : plainName;
   const victims = hit.length > 0 ? hit : strings([victim]);
   if (victims.length === 0) return typeof to === "string" ? `${name} to ${to}` : name;
   const isAll = victims.length > 2 && nodes.every((node) => victims.includes(node));

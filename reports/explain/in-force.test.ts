@@ -20,6 +20,12 @@ const outages = (kind: string, back: number) => [
   event(back - 0.25, "n1", "start"),
   event(back, "n2", "start"),
 ];
+const clocks = [
+  event(1.25, "n1", "clock-set", { offset: 9 }),
+  event(1.75, "n2", "clock-set", { offset: 9 }),
+  event(5.25, "n1", "clock-set", { offset: 0, rate: 1 }),
+  event(5.75, "n2", "clock-set", { offset: 0, rate: 1 }),
+];
 const quorum = `1s nemesis invoke start-partition {}
   1s nemesis ok start-partition ${JSON.stringify(cut)}
   3s nemesis invoke heal-core
@@ -34,6 +40,8 @@ it.each([
   ["a stop, from its signal", fault("stop", down), outages("process-ended", 5.5), 1, 5.5],
   ["a real partition", fault("partition", cut), links, 1.5, 5.5],
   ["a real delay", fault("delay", {}), links, 1.5, 5.5],
+  ["a real jump of clocks", fault("clock", { nodes: ["n1", "n2"] }), clocks, 1.25, 5.75],
+  ["a fault at a call", fault("at-call", {}), [event(3, "tester", "fault-call", { fault: "at-call" })], 3, 6],
   ["a simulated partition", fault("partition", cut), [], 1, 5],
   ["a partition whose heal failed", fault("partition", cut, "info heal-NAME ! busy"), [], 1, 9],
   ["a partition that the recovery replaces", quorum, [], 1, 3],

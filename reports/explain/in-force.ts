@@ -3,8 +3,11 @@
  *
  * A history only bounds these times: a fault takes effect somewhere between the invocation of its start and the
  * completion, and so does its heal. The trace has the moments themselves, at which a node went down or came back, and
- * at which links broke or worked again. Where it has none, the bounds stay.
+ * at which links broke or worked again, a clock moved, or a call was hit.
+ * Where it has none, the bounds stay.
  */
+
+import { AT_CALL } from "../../core/case.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import {
   type CoreIsolation,
@@ -17,6 +20,7 @@ import {
 } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
+import { type ClockChange, clockChanges, isReset } from "./clocks.ts";
 import { isCausedBy, narrowed } from "./fault-outages.ts";
 import { type Outage, outagesOf, type Traced } from "./outages.ts";
 
@@ -31,11 +35,38 @@ export function faultsInForce(
   const { history, trace } = run;
   const isolation = coreIsolationOf(history);
   const links = trace.filter(({ kind }) => kind === LINKS_BROKEN || kind === LINKS_HEALED);
+  const clocks = clockChanges(trace);
+  const calls = trace.filter(({ kind, detail }) => kind === "fault-call" && detail.fault === AT_CALL);
+  const timed = (span: FaultSpan): FaultSpan => {
+    if (span.fault === "clock") return byClocks(span, clocks);
+    if (span.fault === AT_CALL) return byCalls(span, calls);
+    const own = outages.filter(({ node, from }) => span.nodes.includes(node) && isCausedBy(span, node, from));
+    return own.length > 0 ? byOutages(span, own) : byLinks(span, links, history);
+  };
   return narrowed(faultSpans(history), outages).map((span) => {
     if (span.refused !== undefined) return span;
-    const own = outages.filter(({ node, from }) => span.nodes.includes(node) && isCausedBy(span, node, from));
-    return outsideOf(isolation, own.length > 0 ? byOutages(span, own) : byLinks(span, links, history));
+    const inForce = outsideOf(isolation, timed(span));
+    return span.isOpen && inForce.until < span.until ? { ...inForce, isOpen: false } : inForce;
   });
+}
+
+/** From the first change of a victim's clock until the last of them is right again. */
+function byClocks(span: FaultSpan, changes: readonly ClockChange[]): FaultSpan {
+  const own = changes.filter(({ node, time }) => time >= span.from && span.nodes.includes(node));
+  const first = own.findIndex((change) => change.time < span.until && !isReset(change));
+  if (first < 0) return span;
+  const resets = span.nodes.map(
+    (node) =>
+      own.find((change, i) => i > first && change.node === node && isReset(change))?.time ?? span.until,
+  );
+  const from = (own[first] as ClockChange).time;
+  return { ...span, from, doneBy: Math.max(from, span.doneBy), until: Math.max(...resets) };
+}
+
+/** It only waits until the first call that it hits. */
+function byCalls(span: FaultSpan, calls: readonly ClusterEvent[]): FaultSpan {
+  const from = calls.find(({ time }) => time >= span.from && time <= span.until)?.time;
+  return from === undefined ? span : { ...span, from, doneBy: from };
 }
 
 /** From its first victim's outage until the last victim is back, which another fault may bring about. */

@@ -121,10 +121,16 @@ function messages(story: Story, from: Nanos): PlainRow[] {
       (each) =>
         each.from !== CLIENTS && (each.to !== CLIENTS || (each.site !== undefined && isServing(each))),
     )
-    .map(({ from: node, to, what, sent, arrived, site }) =>
-      plainRow("message", sent, node, `→ ${to}${arrived === null ? " (lost)" : ""}: ${what}`, {
-        sites: site && [site],
-      }),
+    .map(({ from: node, to, what, sent, arrived, isHeld, site }) =>
+      plainRow(
+        "message",
+        sent,
+        node,
+        `→ ${to}${isHeld ? " (held up)" : arrived === null ? " (lost)" : ""}: ${what}`,
+        {
+          sites: site && [site],
+        },
+      ),
     );
 }
 

@@ -1,7 +1,8 @@
 /** What happened in a run, as rows that need no violation. "Life" and the viewer choose from them. */
 import type { FileOperation } from "../../core/call-site.ts";
+import { tookEffect } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
-import { faultLabel, tookEffect } from "./fault-effects.ts";
+import { faultLabel } from "./fault-effects.ts";
 import { CAUSES, returnOf } from "./outages.ts";
 import { RANK, type Row } from "./row.ts";
 import type { Scene } from "./scene.ts";
@@ -29,7 +30,7 @@ export function sceneRows(scene: Scene): PlainRow[] {
       const label = faultLabel(fault, nodes);
       const begins = plainRow("fault", fault.from, undefined, label, { marks: [{ fault }] });
       // A node's return gets a row of its own.
-      const ends = fault.until > fault.doneBy && !("effects" in Object(fault.did));
+      const ends = !fault.isOpen && fault.until > fault.doneBy && !("effects" in Object(fault.did));
       return ends ? [begins, plainRow("fault", fault.until, undefined, `${label} ends`)] : begins;
     }),
     ...outages.map(({ node, cause, from }) => plainRow("node", from, node, CAUSES[cause])),

@@ -36,6 +36,11 @@ export function sceneOf<Run extends Traced & Pick<FinishedRun, "history">>(
   return { spans, nodes: membersOf(run, spans), leaderships, reigns: leaderships, outages, losses };
 }
 
+/** Infinite for what lasted beyond the run, whose `until` is only the end of the record. */
+export function endOf(period: FaultSpan | Leadership): Nanos {
+  return ("end" in period ? period.end === "end of run" : period.isOpen) ? Infinity : period.until;
+}
+
 /** Who stands in the trace for what is done to all nodes, or by none. */
 const NO_NODES: ReadonlySet<string> = new Set(["tester", "clients", ""]);
 

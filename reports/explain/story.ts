@@ -19,7 +19,7 @@ import { narrativeOf } from "./narratives/index.ts";
 import { contradictionIn, type Narrative } from "./narratives/narrative.ts";
 import { best, type Edge, type Labelled, MOST_STEPS, marksIn, type NodeEvent, type Row } from "./row.ts";
 import { sceneOf } from "./scene.ts";
-import { faultSteps, MOST_DRAWN, suspectsOf } from "./suspects.ts";
+import { faultSteps, MOST_DRAWN, suspectsOf, withEssential } from "./suspects.ts";
 import { clipped, firstWords, wordCount } from "./values.ts";
 
 /** Its `witness` is the whole proof, with what is related to the checker's. */
@@ -83,14 +83,17 @@ function storyAbout<Run extends Recording>(
   const isKnown = narrative !== undefined || cycle !== undefined || causes.length > 0;
   const failover = isKnown || own.headline ? undefined : failoverOf(incident, contradiction, said.standard);
   const known = failover ? [failover.fault] : narrative?.faults;
-  const suspects = known ? { inWindow: known, likeliest: known } : suspectsOf(incident, said.standard);
+  const suspects = withEssential(
+    incident,
+    known ? { inWindow: known, likeliest: known } : suspectsOf(incident, said.standard),
+  );
   const faults = suspects.likeliest.length > MOST_DRAWN ? [] : suspects.likeliest;
   const isComplete = narrative?.isComplete === true;
   const isExplained = isKnown || failover !== undefined;
   const account = whole.run.plan?.services && !isExplained ? accountOf(whole, faults) : undefined;
   const { title, headline } = headlineOf(incident, said, narrative ?? account?.diagnosis, own);
   const rows = account?.rows ?? [
-    ...(narrative?.faults?.length === 0 ? [] : faultSteps(incident, suspects)),
+    ...(known && suspects.likeliest.length === 0 ? [] : faultSteps(incident, suspects)),
     ...(isComplete || failover ? [] : [...circumstancesOf(incident, suspects), ...causes]),
     ...(failover ?? contradiction).rows,
     ...(narrative

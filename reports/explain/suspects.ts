@@ -1,16 +1,22 @@
 /** Chooses the faults that the steps name: those in the window that evidence singles out, or else just their number. */
 import type { Cause } from "../../core/cause.ts";
-import { coreIsolationOf, type FaultSpan, fields, strings } from "../../core/history/fault-spans.ts";
+import {
+  coreIsolationOf,
+  type FaultSpan,
+  fields,
+  strings,
+  tookEffect,
+} from "../../core/history/fault-spans.ts";
 import { UNNAMED_FAULT } from "../../core/history/formats/jepsen-faults.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { CRASH } from "../../core/result.ts";
-import { at, counted, lasting, listed, where } from "../html/format.ts";
+import { at, counted, listed, where } from "../html/format.ts";
 import { hasTimes } from "../picture/diagram.ts";
-import { faultLabel, outageBy, tookEffect, victimsOf } from "./fault-effects.ts";
+import { faultLabel, outageBy, victimsOf } from "./fault-effects.ts";
 import { isCausedBy } from "./fault-outages.ts";
 import { factsOf, type Incident, type Recording } from "./incident.ts";
 import { unsyncedCall } from "./power-loss.ts";
-import type { Row } from "./row.ts";
+import { RANK, type Row } from "./row.ts";
 import { literal } from "./values.ts";
 import { SHORTLY } from "./window.ts";
 
@@ -40,6 +46,7 @@ export function suspectsOf(incident: Incident<Recording>, standard = ""): Suspec
   // Shrinking has removed the faults that it could.
   if (run.plan?.script !== undefined && earlier.length <= MOST_NAMED) return { inWindow, likeliest: earlier };
   if (inWindow.length === 0) {
+    if (essentialFaults(incident, []).length > 0) return { inWindow, likeliest: [] };
     const before = earlier.filter(({ until }) => !window.isBounded || until >= window.from - SHORTLY);
     return {
       inWindow,
@@ -51,6 +58,27 @@ export function suspectsOf(incident: Incident<Recording>, standard = ""): Suspec
   // That a fault hit a node concerned is no reason to hide the only other one.
   const isOpen = most < 2 && inWindow.length <= MOST_NAMED;
   return { inWindow, likeliest: inWindow.filter((_, i) => isOpen || weights[i] === most) };
+}
+
+/**
+ * The faults that the steps must name, however long ago they ended: the last of each kind that experiments have shown
+ * to be needed, and the last restore, since what it took back stays lost. One of the `chosen` stands for its kind.
+ */
+export function essentialFaults(incident: Incident<Recording>, chosen: readonly FaultSpan[]): FaultSpan[] {
+  const isEssential = ({ fault }: FaultSpan): boolean =>
+    isNeeded(incident, fault) ||
+    (fault === "restore" &&
+      !causeOf(incident)?.faults.some((each) => each.fault === fault && each.without.failed > 0));
+  const all = [...faultsUpTo(incident), ...chosen].filter(isEssential);
+  return [...new Map(all.map((span) => [span.fault, span])).values()];
+}
+
+export function withEssential(incident: Incident<Recording>, { inWindow, likeliest }: Suspects): Suspects {
+  const essential = essentialFaults(incident, likeliest);
+  if (essential.length === 0) return { inWindow, likeliest };
+  const all = [...new Set([...likeliest, ...essential])].sort((a, b) => a.from - b.from);
+  const isOfTheirKind = ({ fault }: FaultSpan): boolean => essential.some((span) => span.fault === fault);
+  return { inWindow, likeliest: all.length > MOST_DRAWN ? all.filter(isOfTheirKind) : all };
 }
 
 /** Those that took effect by the end of the window. */
@@ -119,7 +147,8 @@ export function faultSteps(incident: Incident<Recording>, { inWindow, likeliest 
   const { run, scene, window, from, until } = incident;
   const others = inWindow.filter((span) => !likeliest.includes(span)).length;
   const [first, second] = likeliest;
-  const steps =
+  const essential = essentialFaults(incident, likeliest);
+  const plain =
     likeliest.length > MOST_NAMED
       ? [sharedStep(incident, likeliest, others)]
       : first && second && isRepetition(incident, first, second)
@@ -127,6 +156,10 @@ export function faultSteps(incident: Incident<Recording>, { inWindow, likeliest 
         : likeliest.map((span, i) =>
             faultStep(incident, [span], i === 0 ? 0.8 : 1.6, i === likeliest.length - 1 ? others : 0),
           );
+  const steps = plain.map((step): Row => {
+    const isAbout = (span: FaultSpan): boolean => plain.length === 1 || step.time === span.from;
+    return essential.some(isAbout) ? { ...step, rank: RANK.essential, isEssential: true } : step;
+  });
   if (likeliest.length === 0 && scene.spans.length > 0 && window.isBounded)
     steps.push({ text: "No fault took effect in between.", time: window.until - 1, rank: 2.4 });
   const isolation = coreIsolationOf(run.history);
@@ -149,10 +182,10 @@ function isRepetition({ scene, window }: Incident<Recording>, first: FaultSpan, 
 
 function periodOf({ scene, window }: Incident<Recording>, span: FaultSpan): string {
   // How long a node stays down is in the picture.
-  const isInstant = outageBy(span, scene)?.kind === "down" || at(span.from) === at(span.until);
-  return isInstant
-    ? `at ${at(span.from)}`
-    : `from ${at(span.from)}${span.until > window.until ? "" : ` to ${at(span.until)}`}`;
+  if (outageBy(span, scene)?.kind === "down") return `at ${at(span.from)}`;
+  if (span.isOpen) return `from ${at(span.from)}`;
+  if (at(span.from) === at(span.until)) return `at ${at(span.from)}`;
+  return `from ${at(span.from)}${span.until > window.until ? "" : ` to ${at(span.until)}`}`;
 }
 
 function faultStep(
@@ -184,7 +217,7 @@ export function isNeeded(incident: Incident<Recording>, fault: string): boolean 
   return causeOf(incident)?.faults.some((each) => each.fault === fault && each.isNeeded) === true;
 }
 
-/** What a power loss took, how far a clock jumped, or else the system call that the fault followed. */
+/** What a power loss took, that a clock jumped back, or else the system call that the fault followed. */
 export function effectOf(incident: Incident<Recording>, span: FaultSpan, { withCall = true } = {}): string {
   const { run, scene } = incident;
   const own = scene.losses.filter(({ node, time }) => isCausedBy(span, node, time));
@@ -198,11 +231,11 @@ export function effectOf(incident: Incident<Recording>, span: FaultSpan, { withC
     const on = alike.size === victimsOf(span).length ? "" : ` on ${listed([...alike])}`;
     return `; ${loss.text}${on}${call === undefined ? "" : `, ${call}`}`;
   }
-  const [offset, ...more] = new Set(Object.values(fields(fields(span.did).offsets ?? null)));
-  if (typeof offset === "number" && more.length === 0) {
-    const isUndone = span.until < incident.window.until;
-    return `, by ${lasting(Math.abs(offset))}${isUndone ? `, then ${offset < 0 ? "forward" : "back"} again` : ""}`;
-  }
+  const offset = Object.values(fields(fields(span.did).offsets ?? null)).find(Boolean);
+  if (typeof offset === "number")
+    return !span.isOpen && span.until < incident.window.until
+      ? `, then ${offset < 0 ? "forward" : "back"} again`
+      : "";
   const { node, name, target } = fields(fields(span.did).afterSystemCall ?? null);
   if (!withCall || typeof name !== "string" || typeof target !== "string") return "";
   const time = scene.outages.find(

@@ -1,10 +1,10 @@
 /** The report in a real browser: `npx vitest run --config vitest.system.config.ts reports`. */
 
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { type Browser, chromium, type Locator, type Page } from "playwright-core";
+import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { checkTransactions } from "../../checkers/index.ts";
 import { asCalled, linearizable } from "../../checkers/linearizable/checker.ts";
@@ -23,27 +23,13 @@ import { parsePlan } from "../../systems/plan.ts";
 import { explainer } from "../../systems/raftkv/explain/explainer.ts";
 import { served } from "../testdata/calls.ts";
 import { type ReportOptions, renderReport } from "./run.ts";
+import { launchBrowser, settled } from "./testing/browser.ts";
 
-const CHROMIUM = "/usr/bin/chromium";
 const folder = mkdtempSync(join(tmpdir(), "faultline-report-"));
 let browser: Browser;
 
 beforeAll(async () => {
-  if (!existsSync(CHROMIUM))
-    throw new Error(`${CHROMIUM} is missing: install it, for example with "apt-get install chromium"`);
-  browser = await chromium.launch({
-    executablePath: CHROMIUM,
-    args: [
-      "--headless",
-      "--no-sandbox",
-      "--disable-gpu",
-      "--disable-quic",
-      "--no-first-run",
-      "--disable-background-networking",
-      "--disable-component-update",
-      "--disable-sync",
-    ],
-  });
+  browser = await launchBrowser();
 });
 afterAll(async () => {
   await browser?.close();
@@ -96,11 +82,6 @@ async function open(run: FinishedRun, name: string, options: Partial<ReportOptio
   await page.locator("#matches:not(:empty)").waitFor({ state: "attached" });
   await settled(page);
   return { page, trouble };
-}
-
-/** Two frames: what was asked for is drawn. */
-async function settled(page: Page): Promise<void> {
-  await page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))");
 }
 
 /** What the lanes show, as an image. */
@@ -356,9 +337,9 @@ describe("the report of a violation", () => {
     await page.locator("[data-action=in]").click();
     expect(await picture(page)).not.toBe(before);
     expect((await scale()) / small).toBeCloseTo(2);
-    expect(await page.locator("#charts svg:visible").count()).toBe(2);
+    expect(await page.locator("#charts figure:visible").count()).toBe(3);
     await page.locator("#all-charts").check();
-    expect(await page.locator("#charts svg:visible").count()).toBe(5);
+    expect(await page.locator("#charts figure:visible").count()).toBe(5);
     await page.locator("#all-charts").uncheck();
   });
 
@@ -733,7 +714,7 @@ describe("the viewer of a service", () => {
     await settled(page);
     const { width } = await page.locator("#lanes").boundingBox();
     // The second deposit is in the middle of the first lane.
-    const position = { x: 84 + (width - 84) * 0.55, y: 35 };
+    const position = { x: 100 + (width - 100) * 0.55, y: 35 };
     await page.locator("#lanes-canvas").hover({ position });
     expect(await text(page.locator("#tooltip"))).toBe("1.300 s process 0 @ api-1: deposit k1 → ok");
     await page.locator("#lanes-canvas").click({ position });
@@ -779,9 +760,9 @@ describe("the viewer of a service", () => {
     const { page, trouble } = opened;
     await page.locator("#overview").scrollIntoViewIfNeeded();
     const { x, y, width } = await page.locator("#overview").boundingBox();
-    await page.mouse.move(x + 84 + (width - 84) * 0.7, y + 9);
+    await page.mouse.move(x + 100 + (width - 100) * 0.7, y + 9);
     await page.mouse.down();
-    await page.mouse.move(x + 84 + (width - 84) * 0.4, y + 9);
+    await page.mouse.move(x + 100 + (width - 100) * 0.4, y + 9);
     await page.mouse.up();
     await page.locator("#level").selectOption("0");
     expect(await found(page, "")).toEqual([

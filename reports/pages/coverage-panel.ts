@@ -1,5 +1,6 @@
 /** The panel "Coverage": what a run could have found at all. */
 import type { FinishedRun } from "../../core/finished-run.ts";
+import { faultName } from "../explain/fault-effects.ts";
 import type { Scene } from "../explain/scene.ts";
 import { counted } from "../html/format.ts";
 import { type Content, type Html, html } from "../html/html.ts";
@@ -10,12 +11,16 @@ export function coveragePanel(run: FinishedRun, scene: Scene): Panel | undefined
   const { faults, rows, missing } = exercised(run.history.client, scene.spans);
   if (rows.length === 0) return undefined;
   const untested = missing.map(
-    ({ f, fault, tried }) => `${f} under ${fault} (${tried ? "never succeeded" : "never tried"})`,
+    ({ f, fault, tried }) =>
+      `${f} under ${faultName(fault, scene.spans)} (${tried ? "never succeeded" : "never tried"})`,
   );
   return panel("exercise", "Coverage", [
     html`<p class="muted">Operations by the faults that were active while they ran; one may count in several columns.</p>`,
     table(
-      ["Function", ...faults.map((fault) => ({ numbers: fault === "" ? "no fault" : fault }))],
+      [
+        "Function",
+        ...faults.map((fault) => ({ numbers: fault === "" ? "no fault" : faultName(fault, scene.spans) })),
+      ],
       rows.map(
         ({ f, cells }) =>
           html`<tr><td>${f}</td>${cells.map((cell) => html`<td class="num">${outcomes(cell)}</td>`)}</tr>`,

@@ -4,9 +4,8 @@ import { isPrecise, Outages } from "../../checkers/progress/outages.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import type { FaultSummary, NodeEnd } from "../../core/result.ts";
-import { hitsOf } from "../../core/result.ts";
-import { describeSpan } from "../explain/fault-effects.ts";
+import { type FaultSummary, hitsOf, injectionsOf, type NodeEnd } from "../../core/result.ts";
+import { describeSpan, faultName } from "../explain/fault-effects.ts";
 import type { Scene } from "../explain/scene.ts";
 import { at, lasting } from "../html/format.ts";
 import { type Html, html, shortened, shown } from "../html/html.ts";
@@ -19,12 +18,21 @@ export function faultsPanel(run: FinishedRun, scene: Scene, colourOf: (fault: st
   const healed = run.history.nemesis.some(({ f }) => f === "heal-all");
   const rows = faults.map(
     (summary) =>
-      html`<tr><td><span class="swatch" style="background:${colourOf(summary.fault)}"></span>${summary.fault}</td><td class="num">${summary.starts}</td><td class="num">${uncountedOf(scene.spans, summary, healed) ? "not counted" : hitsOf(summary)}</td><td class="value">${evidence(scene.spans, summary, healed)}</td></tr>`,
+      html`<tr><td><span class="swatch" style="background:${colourOf(summary.fault)}"></span>${faultName(summary.fault, scene.spans)}</td><td class="num">${summary.starts + (summary.failed ?? 0)}</td><td class="num">${injectionsOf(summary)}</td><td class="num">${uncountedOf(scene.spans, summary, healed) ? "not counted" : hitsOf(summary)}</td><td class="value">${evidence(scene.spans, summary, healed)}</td></tr>`,
   );
   return panel("faults", "Faults", [
     rows.length === 0
       ? html`<p>No fault was requested.</p>`
-      : table(["Fault", { numbers: "Started" }, { numbers: "Visible effects" }, "Evidence"], rows),
+      : table(
+          [
+            "Fault",
+            { numbers: "Attempts" },
+            { numbers: "Took effect" },
+            { numbers: "Visible effects" },
+            "Evidence",
+          ],
+          rows,
+        ),
     spanTable(run, scene),
     exitTable(nodeEnds),
   ]);
@@ -71,7 +79,7 @@ function spanTable({ history }: FinishedRun, { spans, nodes }: Scene): Html | un
     .slice(0, MOST_ROWS)
     .map(
       (span) =>
-        html`<tr${span.refused === undefined ? html` data-select="event=${span.index}"` : undefined}><td class="num">${at(span.from)}</td><td class="num">${at(span.until)}</td><td>${span.fault}</td><td class="text">${shortened(describeSpan(span, nodes), 400)}</td><td class="num">${span.hits ?? ""}</td><td class="num">${outageOf(span)}</td><td class="num">${waited(span.until, costs.recovery(span))}</td></tr>`,
+        html`<tr${span.refused === undefined ? html` data-select="event=${span.index}"` : undefined}><td class="num">${at(span.from)}</td><td class="num">${span.isOpen ? "never healed" : at(span.until)}</td><td>${faultName(span.fault, [span])}</td><td class="text">${shortened(describeSpan(span, nodes), 400)}</td><td class="num">${span.hits ?? ""}</td><td class="num">${outageOf(span)}</td><td class="num">${span.isOpen ? "" : waited(span.until, costs.recovery(span))}</td></tr>`,
     );
   const numbers = ["Effects", "Outage", "Recovery"].map((name) => ({ numbers: name }));
   return html`<details><summary>Every injection (${spans.length})</summary><p class="muted">Outage: from the moment at which the fault took effect until a request sent since then succeeded, and no kind of operation was still unserved. It is a range if no client was asking when it ended. Recovery: from its end until that was so on every node.</p>${table([{ numbers: "From" }, { numbers: "To" }, "Fault", "What it did", ...numbers], rows)}</details>`;

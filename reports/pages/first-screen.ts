@@ -12,7 +12,7 @@ import { selecting } from "../viewer/address.ts";
 import { type Origin, repeatBox, verdictLine } from "./origin.ts";
 
 /** The screen has room for 150 words, and the top of the viewer may have the rest. */
-const MOST_WORDS = 138;
+const MOST_WORDS = 142;
 const LONGEST_HEADLINE = 200;
 const LONGEST_STEP = 220;
 

@@ -1,11 +1,14 @@
 /** The report of a run: one HTML file that needs nothing else, neither a network nor the run's directory. */
 
 import { attempt } from "../../core/attempt.ts";
+import type { Checker } from "../../core/checker.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
+import { faultSpans } from "../../core/history/fault-spans.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { scopeOfResult } from "../../core/runner/run-scope.ts";
 import { chartLanes, type DrawnChart } from "../charts/charts.ts";
 import type { Explainer } from "../explain/explainer.ts";
+import { faultName } from "../explain/fault-effects.ts";
 import { type Scene, sceneOf } from "../explain/scene.ts";
 import { storyOf } from "../explain/story.ts";
 import { htmlDocument } from "../html/document.ts";
@@ -15,12 +18,12 @@ import { pageScript } from "../html/script.ts";
 import { type Panel, panel } from "../html/section.ts";
 import { type FaultColour, safeColour, styleSheet } from "../html/style.ts";
 import { hasTimes } from "../picture/diagram.ts";
-import { orderFigure, orderIn, prefixFigure } from "../picture/prefix.ts";
 import { PICTURE_STYLE } from "../picture/style.ts";
 import { briefLines } from "../scope/brief.ts";
 import { scopeLists } from "../scope/section.ts";
 import { omissionsBeside } from "../scope/words.ts";
 import { type Attempt, axisEnd, type ViewerData, viewerData } from "../viewer/data.ts";
+import { ordersOf } from "../viewer/orders.ts";
 import { VIEWER_STYLE } from "../viewer/style.ts";
 import { viewer } from "../viewer/viewer.ts";
 import { causePanel } from "./cause.ts";
@@ -29,6 +32,7 @@ import { coveragePanel } from "./coverage-panel.ts";
 import { faultsPanel } from "./faults.ts";
 import { firstScreen } from "./first-screen.ts";
 import { lifePanel } from "./life.ts";
+import { linearizationPanel } from "./linearization.ts";
 import { type Origin, relatedLinks } from "./origin.ts";
 import { planPanel } from "./plan.ts";
 import { storyPanel } from "./story.ts";
@@ -40,6 +44,8 @@ export interface ReportOptions extends Origin {
   readonly around?: Nanos;
   /** The `explain` of the run's system. Without it, the report says what holds for any system. */
   readonly explainer?: Explainer | undefined;
+  /** Those that gave the verdicts. With them, the report has a linearization of every key. */
+  readonly checkers?: readonly Checker[] | undefined;
   /** Sentences on what the caller had to leave out. */
   readonly omissions?: readonly string[];
   /** Only the verdicts and the plan, which take little memory however long the run is. */
@@ -90,9 +96,13 @@ export async function renderReport(run: FinishedRun, options: ReportOptions): Pr
   });
 }
 
-function scopePanel({ result }: FinishedRun): Panel | undefined {
-  const scope = result && scopeOfResult(result);
-  return scope && panel("scope", "Scope", scopeLists(scope));
+function scopePanel({ result, history }: FinishedRun): Panel | undefined {
+  if (result === undefined) return undefined;
+  const [scope, spans] = [scopeOfResult(result), faultSpans(history)];
+  const checked = scope.checked.map((each) =>
+    each.kind === "fault" ? { ...each, what: faultName(each.what, spans) } : each,
+  );
+  return panel("scope", "Scope", scopeLists({ ...scope, checked }));
 }
 
 /** The first screen of a failure has no room for its omissions. */
@@ -135,11 +145,8 @@ async function detailsOf(
   const charts = hasCharts
     ? await part("the charts", () => chartLanes({ run, scene, until: axisEnd(run, story) }))
     : undefined;
-  const linearization = part("the linearization", () => {
-    const [prefix, order] = [story?.anomaly.prefix, story ? undefined : orderIn(run)];
-    const figure = prefix ? prefixFigure(prefix, run.history) : order && orderFigure(order, run.history);
-    return figure && panel("prefix", "Linearization", figure);
-  });
+  const orders = part("the linearization", () => ordersOf(run, story, options.checkers ?? [])) ?? [];
+  const linearization = part("the linearization", () => linearizationPanel(orders, run.history));
   return {
     title: story?.title,
     colours,
@@ -148,7 +155,7 @@ async function detailsOf(
     ),
     tested: part("what was tested", () => testedSummary(run, options, colourOf)),
     data: part("the lanes", () =>
-      viewerData({ run, scene, story, faults, style: explainer?.diagram, around }, part),
+      viewerData({ run, scene, story, faults, orders, style: explainer?.diagram, around }, part),
     ),
     charts: charts ?? [],
     panels: [

@@ -72,7 +72,10 @@ function faults(story: Story): string[] {
   return [...new Map(spans.map((span) => [span.index, span])).values()]
     .slice(0, MOST_FAULTS)
     .sort((a, b) => a.from - b.from)
-    .map((span) => `From ${at(span.from)} to ${at(span.until)}: ${describeSpan(span, scene.nodes)}.`);
+    .map(
+      (span) =>
+        `From ${at(span.from)}${span.isOpen ? ", never healed" : ` to ${at(span.until)}`}: ${describeSpan(span, scene.nodes)}.`,
+    );
 }
 
 /** The first anomaly of each other name. That a crashed node does not serve is no other anomaly. */

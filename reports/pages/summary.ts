@@ -2,8 +2,7 @@
 
 import type { FinishedRun } from "../../core/finished-run.ts";
 import { coreIsolationOf } from "../../core/history/fault-spans.ts";
-import type { RunResult } from "../../core/result.ts";
-import { hitsOf } from "../../core/result.ts";
+import { hitsOf, injectionsOf, type RunResult } from "../../core/result.ts";
 import type { Omissions } from "../../core/scope.ts";
 import { counted, lasting, listed } from "../html/format.ts";
 import { type Content, type Html, html, shortened } from "../html/html.ts";
@@ -35,8 +34,8 @@ export function summaryScreen(run: FinishedRun, origin: Origin, colourOf: (fault
   if (origin.source === undefined) {
     const time = lasting((result?.counts.virtualSeconds ?? history.end / 1e9) * 1e9);
     const injected = faults.map(
-      ({ fault, starts }) =>
-        html`<span class="fault"><span class="swatch" style="background:${colourOf(fault)}"></span>${fault} ×${starts}</span> `,
+      ({ fault, ...counts }) =>
+        html`<span class="fault"><span class="swatch" style="background:${colourOf(fault)}"></span>${fault} ×${injectionsOf(counts)}</span> `,
     );
     const none =
       result === undefined
@@ -101,7 +100,7 @@ function headline({ result, history, torn }: FinishedRun, { source }: Origin): C
   }
   if (result.vacuous) return said("No anomaly", ` in ${operations}, but not every fault took effect`);
   if (source !== undefined) return said("No anomaly", ` in ${operations}`);
-  const faults = result.faults.reduce((sum, fault) => sum + (hitsOf(fault) > 0 ? fault.starts : 0), 0);
+  const faults = result.faults.reduce((sum, fault) => sum + (hitsOf(fault) > 0 ? injectionsOf(fault) : 0), 0);
   return said(
     "No anomaly",
     ` in ${operations} ${faults === 0 ? "without faults" : `under ${counted(faults, "fault")}`}`,

@@ -1,8 +1,9 @@
 /** What was tested: the versions, the commit, the faults, and each check with its result. */
 import type { FinishedRun } from "../../core/finished-run.ts";
-import { fields } from "../../core/history/fault-spans.ts";
+import { faultSpans, fields } from "../../core/history/fault-spans.ts";
 import type { Json } from "../../core/history/op.ts";
-import { hitsOf } from "../../core/result.ts";
+import { hitsOf, injectionsOf } from "../../core/result.ts";
+import { faultName } from "../explain/fault-effects.ts";
 import { counted } from "../html/format.ts";
 import { type Content, type Html, html, shortened, shown } from "../html/html.ts";
 import { verdictBadge } from "./checkers.ts";
@@ -26,8 +27,8 @@ export function testedSummary(run: FinishedRun, origin: Origin, colourOf: (fault
     const { fault, starts } = summary;
     const effects = hitsOf(summary) > 0 ? counted(hitsOf(summary), "visible effect") : "no effect counted";
     return [
-      html`<span class="swatch" style="background:${colourOf(fault)}"></span>${shortened(fault, 60)}`,
-      starts === 0 ? "never started" : `×${starts}, ${effects}`,
+      html`<span class="swatch" style="background:${colourOf(fault)}"></span>${shortened(faultName(fault, faultSpans(run.history)), 60)}`,
+      starts === 0 ? "never started" : `×${injectionsOf(summary)}, ${effects}`,
     ];
   });
   const isOwn = origin.source === undefined;

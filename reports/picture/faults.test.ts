@@ -66,7 +66,7 @@ async function checked(plan: PlanInput) {
       expect(isOver || counted.has(kind), `${kind} over event ${event} in ${said}`).toBe(true);
     }
   }
-  expect(screen.words, said).toBeLessThanOrEqual(138);
+  expect(screen.words, said).toBeLessThanOrEqual(142);
   return { ...screen, due: due.length, form: story.form };
 }
 

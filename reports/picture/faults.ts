@@ -2,11 +2,10 @@
  * The faults of a picture. Each that was in force in its time or in the violation's window is drawn, or else counted
  * under it: a picture without a fault would say that there was none.
  */
-import { coreIsolationOf, type FaultSpan, spanOf } from "../../core/history/fault-spans.ts";
+import { coreIsolationOf, type FaultSpan, spanOf, tookEffect } from "../../core/history/fault-spans.ts";
 import { UNNAMED_FAULT } from "../../core/history/formats/jepsen-faults.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/regions.ts";
-import { tookEffect } from "../explain/fault-effects.ts";
 import type { Story } from "../explain/story.ts";
 import { counted } from "../html/format.ts";
 import { type Html, html } from "../html/html.ts";

@@ -13,7 +13,7 @@ import {
   type NodeEvent,
   type Row,
 } from "../explain/row.ts";
-import type { Scene } from "../explain/scene.ts";
+import { endOf, type Scene } from "../explain/scene.ts";
 import type { Story } from "../explain/story.ts";
 import { Clients, type Diagram, hasTimes, type Item, type Lane, type Link } from "./diagram.ts";
 import { type PicturedFaults, picturedFaults, RECOVERY } from "./faults.ts";
@@ -32,7 +32,11 @@ export function findingDiagram(
   colourOf: (fault: string) => string,
   mostOthers: number,
 ): Diagram & { readonly faults: PicturedFaults } {
-  const { run, scene } = story;
+  const { run } = story;
+  const scene = {
+    ...story.scene,
+    leaderships: story.scene.leaderships.map((each) => ({ ...each, until: endOf(each) })),
+  };
   const nodes = new Map<NodeId, Lane>();
   const laneOf = (node: NodeId): Lane => {
     if (!nodes.has(node)) nodes.set(node, { kind: "node", name: node, short: node });
@@ -64,12 +68,12 @@ export function findingDiagram(
   );
   const last = Math.max(...moments);
   for (const { fault } of story.faults)
-    moments.push(fault.from, ...(fault.until < last ? [fault.until] : []));
+    moments.push(fault.from, ...(endOf(fault) < last ? [fault.until] : []));
   const [first, end] = [Math.min(...moments), Math.max(...moments)];
   const pictured = picturedFaults(story, first, end, mostOthers);
   const spans = pictured.drawn;
   moments.push(
-    ...spans.flatMap(({ from, until }) => [from, until]).filter((time) => time > first && time < end),
+    ...spans.flatMap((span) => [span.from, endOf(span)]).filter((time) => time > first && time < end),
   );
   const caused = scene.outages.filter(({ node, from }) => spans.some((span) => isCausedBy(span, node, from)));
   const stretches = stretchesOf(
@@ -98,7 +102,7 @@ export function findingDiagram(
       shape: "fault",
       lane: kinds.get(span.fault) as Lane,
       from: span.from,
-      until: span.until,
+      until: endOf(span),
       parts: [faultLabel(span, scene.nodes)],
       steps: stepsAt(story, mark),
       colour: span.fault === RECOVERY ? "var(--muted)" : colourOf(span.fault),
@@ -186,7 +190,7 @@ function eventItem(story: Story, event: NodeEvent, lane: Lane): Item {
   const led = story.scene.leaderships.find(
     (leadership) => kind === "elected" && leadership.node === node && leadership.from === time,
   );
-  if (led !== undefined) return { ...item, shape: "leader", until: led.until };
+  if (led !== undefined) return { ...item, shape: "leader", until: endOf(led) };
   return {
     ...item,
     shape: until === undefined ? "event" : "down",

@@ -8,10 +8,10 @@ import { captionWidth, drawCaption, round, widthOf } from "./text.ts";
 
 const AXIS = 34;
 
-/** `isTerse` saves words: short names of lanes, and times only at the ends. */
+/** `isTerse` saves words: it gives times only at the ends. */
 export function lanesPicture(diagram: Diagram, description: string, { isTerse = false } = {}): Html {
   return picture(description, 770, (width) => {
-    const layout = layOut(diagram, width, { isTerse });
+    const layout = layOut(diagram, width);
     const items = (...shapes: Item["shape"][]) => diagram.items.filter(({ shape }) => shapes.includes(shape));
     const content = [
       items("fault").map((item) => shade(item, layout)),
@@ -72,7 +72,9 @@ function shape(item: Item, layout: Layout): Html {
     return html`<circle class="${classes}" cx="${round(x + width / 2)}" cy="${round(y)}" r="${width / 2}"/>`;
   const select = item.event === undefined ? undefined : html` data-select="event=${item.event}"`;
   const colour = item.colour === undefined ? undefined : html` style="color:${item.colour}"`;
-  return html`<rect class="${classes}"${select}${colour} x="${round(x)}" y="${round(y - height / 2)}" width="${round(width)}" height="${height}" rx="5"/>`;
+  // What goes on after the last moment runs out of the picture, so that no edge closes it.
+  const drawn = item.until > (layout.scale.moments.at(-1) as Nanos) ? layout.width + PADDING - x : width;
+  return html`<rect class="${classes}"${select}${colour} x="${round(x)}" y="${round(y - height / 2)}" width="${round(drawn)}" height="${height}" rx="5"/>`;
 }
 
 /** From a text above the line to what it is about. */

@@ -53,10 +53,9 @@ const RIGHT = 4;
 const NARROW = 500;
 const HEIGHTS = { operation: 26, fault: 20, event: 12, leader: 18, down: 18, paused: 18, open: 0 };
 
-export function layOut(diagram: Diagram, width: number, { isTerse = false } = {}): Layout {
+export function layOut(diagram: Diagram, width: number): Layout {
   const isNarrow = width < NARROW;
-  const nameOf = (lane: Lane): string =>
-    clipped(isNarrow || isTerse ? lane.short : lane.name, isNarrow ? 60 : 110);
+  const nameOf = (lane: Lane): string => clipped(isNarrow ? lane.short : lane.name, isNarrow ? 60 : 110);
   const left = Math.max(...diagram.lanes.map((lane) => widthOf(nameOf(lane)))) + 12;
   const right = width - RIGHT;
   const { scale, isBroken } = fittedScale(diagram, left, right);

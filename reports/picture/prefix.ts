@@ -1,12 +1,8 @@
-/** The end of the longest linearizable prefix: its last operations, the state after each, and what does not fit. Of a valid run, the end of a whole order. */
-import type { Order } from "../../checkers/linearizable/prefix.ts";
+/** The end of the longest linearizable prefix: its last operations, the state after each, and what does not fit. */
 import type { Prefix } from "../../core/checker.ts";
-import type { FinishedRun } from "../../core/finished-run.ts";
-import { fields } from "../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import { counted } from "../html/format.ts";
-import { type Content, type Html, html } from "../html/html.ts";
-import { table } from "../html/section.ts";
+import { type Html, html } from "../html/html.ts";
 import { Clients, hasTimes, type Item, type Link, operationsAt } from "./diagram.ts";
 import { lanesPicture } from "./lanes.ts";
 
@@ -20,7 +16,7 @@ export function prefixLine({ length, before, last, next: [violator] }: Prefix): 
 
 /** On lanes, and in words. */
 export function prefixFigure(
-  { length, before, last, order = last, next, open }: Prefix,
+  { length, before, last, next, open }: Prefix,
   history: History,
 ): Html | undefined {
   const operations = operationsAt(
@@ -55,48 +51,9 @@ export function prefixFigure(
   const described = ({ event, text }: Prefix["next"][number]): Html =>
     html`process ${operations.get(event)?.process} <code>${text}</code>`;
   const [violator, ...others] = next;
-  // Without the reads, the places of the updates are not known.
-  const isWhole = order !== last;
-  const rows = [
-    ...order.map((each, i): Placed => [isWhole ? length - order.length + i + 1 : "", each, each.state]),
-    ...next.map((each): Placed => ["✗", each, html`<span class="badge invalid">impossible</span>`]),
-  ];
   return html`<p>The history of this object is linearizable until the completion of the operation in which ${violator && described(violator)}. ${length === 0 ? "No operation takes effect before it." : `One linearization up to there has ${counted(length, "operation")}; these are its last updates and its end.`}</p>
 <figure class="lanes">${lanesPicture(diagram, "The end of the longest linearizable prefix")}</figure>
-<p>In state <code>${state}</code> it is impossible that ${violator && described(violator)}${others.map((other) => html`, or that ${described(other)}`)}. ${open === 0 ? "No other order of the operations before it makes it possible." : `No other order makes it possible, whether or not the ${counted(open, "operation")} still running or of unknown outcome took effect.`}</p>
-${orderTable(rows, history)}`;
-}
-
-/** The order that a valid verdict gives as an example. */
-export function orderIn({ result }: Pick<FinishedRun, "result">): Order | undefined {
-  const orders = result?.verdicts.map(({ evidence = null }) => fields(fields(evidence).order ?? null)) ?? [];
-  return orders.find(({ last }) => Array.isArray(last) && last.length > 0) as Order | undefined;
-}
-
-export function orderFigure({ object, length, last }: Order, history: History): Html {
-  const rows = last.map((each, i): Placed => [length - last.length + i + 1, each, each.state]);
-  const extent =
-    last.length < length
-      ? `These are the last ${last.length} of its ${length} operations`
-      : `It has ${counted(length, "operation")}`;
-  return html`<p>One order explains every result ${object === "" ? "of the object" : html`of key <code>${object}</code>`}. ${extent}, and the lanes show where each can have taken effect.</p>
-${orderTable(rows, history)}`;
-}
-
-type Placed = readonly [place: number | string, entry: Prefix["next"][number], after: Content];
-
-function orderTable(rows: readonly Placed[], { client }: History): Html {
-  const operations = operationsAt(
-    client,
-    rows.map(([, { event }]) => event),
-  );
-  return table(
-    [{ numbers: "Place" }, "Process", "Operation", "State after it"],
-    rows.map(
-      ([place, { event, text }, after]) =>
-        html`<tr data-select="event=${event}"><td class="num">${place}</td><td>${operations.get(event)?.process}</td><td class="value mono">${text}</td><td class="value mono">${after}</td></tr>`,
-    ),
-  );
+<p>In state <code>${state}</code> it is impossible that ${violator && described(violator)}${others.map((other) => html`, or that ${described(other)}`)}. ${open === 0 ? "No other order of the operations before it makes it possible." : `No other order makes it possible, whether or not the ${counted(open, "operation")} still running or of unknown outcome took effect.`}</p>`;
 }
 
 /** Values that grow differ at their ends. */

@@ -16,7 +16,7 @@ export function scopeSection(scope: Scope | undefined, { isOpen = false } = {}):
 export function scopeLists(scope: Scope): Html {
   const checked = kindsOf(scope.checked).map(
     ([kind, all]) =>
-      html`<dt>${capital(kind)}s</dt><dd>${all.map(({ what, count }, i) => html`${i > 0 ? ", " : ""}${shortened(what, LONGEST)} <span class="muted">×${count}</span>`)}</dd>`,
+      html`<dt>${capital(kind)}s</dt><dd>${all.map(({ what, count }, i) => html`${i > 0 ? ", " : ""}${shortened(what, LONGEST)} <span class="muted">×${count}</span>`)}${kind === "fault" ? html` <span class="muted">(${all[0]?.unit ? "injections that took effect" : "visible effects"})</span>` : undefined}</dd>`,
   );
   const omitted = PARTS.map(([part, label]) =>
     scope[part].length === 0

@@ -4,9 +4,16 @@ import { faultSpans } from "../../core/history/fault-spans.ts";
 import { parseHistory } from "../../core/history/notation.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { addressOf, selectionAt } from "../browser/viewer/address.ts";
-import { fieldsOf, modelOf, operationAt, selectionOf, wordsOf } from "../browser/viewer/model.ts";
+import {
+  fieldsOf,
+  modelOf,
+  operationAt,
+  selectionOf,
+  withoutJson,
+  wordsOf,
+} from "../browser/viewer/model.ts";
 import { passing } from "../browser/viewer/search.ts";
-import { layoutOf } from "../browser/viewer/view.ts";
+import { layoutOf, nameOf, viewOf } from "../browser/viewer/view.ts";
 import { viewerData } from "./data.ts";
 
 const history = parseHistory(`
@@ -50,8 +57,9 @@ it("comes back from the page as it was in the history", () => {
 });
 
 it("lays clients out by thread, and by node so that nothing overlaps", () => {
-  const lanes = (by) => layoutOf(model, by).lanes.map(({ label, ids }) => `${label}: ${ids}`);
-  expect(lanes("client")).toEqual(["client 0: 0,3", "client 1: 1", "client 2: 2,4"]);
+  const lanes = (by) =>
+    layoutOf(model, by).lanes.map((lane) => `${nameOf(lane, model, { from: 0, span: 9_000 })}: ${lane.ids}`);
+  expect(lanes("client")).toEqual(["process 0: 0,3", "process 1: 1", "process 2, 12: 2,4"]);
   expect(lanes("node")).toEqual(["to n1: 0,2", ": 3", "to n2: 1,4"]);
 });
 
@@ -60,6 +68,8 @@ it.each([
   ["type:info node:n1", "", ["read y"]],
   ["key:y", "", ["read y", "write y"]],
   ["process:12", "", ["read x"]],
+  ["Process 12", "", ["read x"]],
+  ["client 0 y", "", ["write y"]],
   ["REVISION", "", ["write x", "revision 2"]],
   ['"revision 2"', "", ["revision 2"]],
   ['"revision":2', "", ["write x"]],
@@ -113,4 +123,37 @@ it("searches all of a long value, and counts those for which the file has no roo
   };
   expect(searched(3, 50_000)).toEqual([4, 0]);
   expect(searched(30, 100_000)).toEqual([1, 30]);
+});
+
+it.each([
+  ['{"value":31,"revision":28}', "31, revision 28"],
+  ['POST /deposit {"n":5,"to":{"id":"a,b"}}', "POST /deposit n 5, to (id a,b)"],
+  ['[["r","x",[1,2]]]', "[[r, x, [1, 2]]]"],
+  ["partition {n1,n2} | {n3}", "partition {n1,n2} | {n3}"],
+])("labels %s by its values", (text, label) => {
+  expect(withoutJson(text)).toBe(label);
+});
+
+it("folds a wait that dwarfs the rest, and still finds the time of each pixel", () => {
+  const viewFor = (starts: number[]) => {
+    const own = parseHistory(starts.map((ms) => `${ms}ms 0 invoke read\n${ms + 10}ms 0 ok read`).join("\n"));
+    const input = {
+      run: { ...run, history: own, messages: [] },
+      scene: { ...scene, spans: [], outages: [] },
+      faults: [],
+    };
+    const view = Object.assign(
+      viewOf(modelOf(viewerData(input, (_, make) => make())), () => {}),
+      { width: 1_000 },
+    );
+    view.show(0, view.end);
+    return view;
+  };
+  expect(viewFor(Array.from({ length: 30 }, (_, i) => 200 * i)).folds).toEqual([]);
+  const view = viewFor([0, 35_000, 50_000]);
+  expect(view.folds).toHaveLength(2);
+  expect(view.x(35_010e3) - view.x(35_000e3)).toBeGreaterThan(200);
+  view.zoom(0.8);
+  view.pan(0.1);
+  for (let x = 0; x <= 1_000; x += 10) expect(view.x(view.timeAt(x))).toBeCloseTo(x);
 });

@@ -3,14 +3,16 @@ import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/regions.ts";
 import type { DiagramStyle } from "../explain/explainer.ts";
+import { faultName } from "../explain/fault-effects.ts";
 import type { Scene } from "../explain/scene.ts";
 import type { Story } from "../explain/story.ts";
 import { micros } from "../html/format.ts";
 import { visible } from "../html/html.ts";
-import { orderIn } from "../picture/prefix.ts";
+import { type NodeKeys, nodeKeys } from "./keys.ts";
 import { logRows } from "./logs.ts";
 import { type Stretch, stretchesOf } from "./moments.ts";
 import { type OperationsData, operationsData } from "./operations.ts";
+import type { Order } from "./orders.ts";
 import { relevanceOf } from "./relevance.ts";
 import { legible, type Row, sceneEvents, traceEvents } from "./rows.ts";
 import { select } from "./selection.ts";
@@ -31,8 +33,8 @@ export interface ViewerData extends OperationsData, Pick<Traffic, "sites"> {
   readonly opening: Omit<Stretch, "title">;
   /** The invocation of the operation whose result is wrong. */
   readonly culprit: number | undefined;
-  /** The end of the linearization that was found: invocations, each with the model's state after it. */
-  readonly order: readonly { readonly event: number; readonly state: string }[];
+  readonly orders: readonly Order[];
+  readonly nodeKeys: readonly NodeKeys[];
   /** How many of the run's messages are not among the rows. */
   readonly omittedMessages: number;
   readonly messageGaps: Traffic["gaps"];
@@ -44,6 +46,7 @@ export interface ViewerInput {
   readonly story: Story | undefined;
   /** In the order of their colours. */
   readonly faults: readonly string[];
+  readonly orders?: readonly Order[];
   readonly style: DiagramStyle | undefined;
   /** A moment that the reader has asked for. */
   readonly around: Nanos | undefined;
@@ -84,7 +87,6 @@ export function viewerData(input: ViewerInput, part: Attempt): ViewerData {
   }));
   const end = axisEnd(run, story);
   const { load = 0, recovery = end } = run.result?.phases ?? {};
-  const prefix = story?.anomaly.prefix;
   return {
     ...operations,
     truncated: operations.truncated + truncated,
@@ -92,7 +94,7 @@ export function viewerData(input: ViewerInput, part: Attempt): ViewerData {
     rows,
     sites: traffic?.sites ?? [],
     hosts: hostsOf(rows, scene.nodes.map(visible)),
-    faults: faults.map(visible),
+    faults: faults.map((fault) => visible(faultName(fault, scene.spans))),
     phases: Object.entries(run.result?.phases ?? {}).map(([name, at]) => ({ name, at: micros(at) })),
     stretches: inMicros,
     // Recovery can take longer than the load, and has little to show.
@@ -101,12 +103,8 @@ export function viewerData(input: ViewerInput, part: Attempt): ViewerData {
       until: micros(recovery > load ? recovery : end),
     },
     culprit: (story?.window.culprit ?? story?.witness.at(-1))?.invokeIndex,
-    order: (prefix?.order ?? prefix?.last ?? (story ? undefined : orderIn(run))?.last ?? []).map(
-      ({ event, state }) => ({
-        event,
-        state: visible(state),
-      }),
-    ),
+    orders: (input.orders ?? []).map(({ prefix: _, ...order }) => order),
+    nodeKeys: part("the keys of the nodes", () => nodeKeys(run.trace)) ?? [],
     omittedMessages: traffic?.omitted ?? 0,
     messageGaps: traffic?.gaps ?? [],
   };

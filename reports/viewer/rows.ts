@@ -1,9 +1,13 @@
 /** The events of the viewer that are no client's operation, and those of them that the scene and the trace supply. */
+
+import { tookEffect } from "../../core/history/fault-spans.ts";
+import { CLOCK_SET, KEYS_CHANGED } from "../../core/history/node-state.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { LOOKED_AT } from "../../core/wire/text.ts";
 import { describeSpan, faultLabel } from "../explain/fault-effects.ts";
 import { CAUSES, returnOf } from "../explain/outages.ts";
 import { eventsIn } from "../explain/row.ts";
+import { endOf } from "../explain/scene.ts";
 import { at, micros } from "../html/format.ts";
 import { shortened, shown, visible } from "../html/html.ts";
 import { kindOf } from "./address.ts";
@@ -45,6 +49,10 @@ export interface Row {
   /** The symbol of an event. */
   readonly mark?: string | undefined;
   readonly isLost?: true | undefined;
+  /** Of a message: a fault still held it up when the run ended. */
+  readonly isHeld?: true | undefined;
+  /** Of a period: it had not ended when the run did. */
+  readonly isOpen?: true | undefined;
   readonly isError?: true | undefined;
   readonly connection?: number | undefined;
   /** The same for a request and its responses. */
@@ -83,23 +91,26 @@ export function legible(all: readonly Row[]): { readonly rows: Row[]; readonly t
 
 /** Faults, leaders, outages, and what the steps of the story mark inside nodes and clients. */
 export function sceneEvents({ run: { history }, scene, story, faults }: ViewerInput): Row[] {
-  const span = (from: Nanos, until: Nanos): Pick<Row, "time" | "took" | "rank"> => ({
+  const span = (from: Nanos, until: Nanos): Pick<Row, "time" | "took" | "rank" | "isOpen"> => ({
     time: micros(from),
     took: Math.max(0, micros(Math.min(until, history.end)) - micros(from)),
     rank: 2,
+    isOpen: until === Infinity || undefined,
   });
   const marked = eventsIn(story?.steps ?? []).filter((mark) => kindOf(mark) === "event");
   return [
     ...scene.spans
       .filter(({ refused }) => refused === undefined)
       .map((fault): Row => {
-        const [text, more] = [faultLabel(fault, scene.nodes), describeSpan(fault, scene.nodes)];
+        const text = faultLabel(fault, scene.nodes) + (tookEffect(fault) ? "" : ", no effect");
+        const more = describeSpan(fault, scene.nodes);
         const colour = faults.indexOf(fault.fault);
-        return { kind: "fault", ...span(fault.from, fault.until), text, more, colour, event: fault.index };
+        return { kind: "fault", ...span(fault.from, endOf(fault)), text, more, colour, event: fault.index };
       }),
-    ...scene.leaderships.map(({ node, term, from, until }): Row => {
+    ...scene.leaderships.map((leadership): Row => {
+      const { node, term, from } = leadership;
       const text = term > 0 ? `leader, term ${term}` : "leader";
-      return { kind: "leader", ...span(from, until), from: node, text };
+      return { kind: "leader", ...span(from, endOf(leadership)), from: node, text };
     }),
     ...scene.outages.map((outage): Row => {
       const { node, cause, from, until } = outage;
@@ -129,7 +140,11 @@ export function traceEvents({ run, scene, style }: ViewerInput, stretches: reado
   const isOpaque = run.messages.length > 0 && run.messages.every(({ decoded }) => decoded === undefined);
   const nodes = new Set(scene.nodes);
   const events = run.trace.filter(
-    ({ node, kind }) => nodes.has(node) && (marks === undefined ? isOpaque : Object.hasOwn(marks, kind)),
+    ({ node, kind }) =>
+      nodes.has(node) &&
+      kind !== CLOCK_SET &&
+      kind !== KEYS_CHANGED &&
+      (marks === undefined ? isOpaque : Object.hasOwn(marks, kind)),
   );
   return nearest(events, MOST_TRACED, stretches, ({ time }) => time).map(({ time, node, kind, detail }) => ({
     kind: "event",

@@ -1,6 +1,6 @@
 /** The look of the viewer. */
 export const VIEWER_STYLE = `
-#viewer{--labels:84px;padding:0;margin-top:.6rem;scroll-margin-top:-2.7rem}
+#viewer{--labels:100px;padding:0;margin-top:.6rem;scroll-margin-top:-2.7rem}
 #viewer.whole{display:grid;grid-template:"toolbar toolbar" auto "axis aside" auto "panels aside" 1fr/minmax(0,1fr) 22rem}
 #viewer :is(p,li){overflow-wrap:anywhere}#viewer details{margin:.4rem 0}
 .toolbar{grid-area:toolbar;display:flex;gap:.4rem .8rem;align-items:flex-start;padding:.5rem .7rem;border-bottom:1px solid var(--line);white-space:nowrap}
@@ -15,12 +15,13 @@ export const VIEWER_STYLE = `
 #charts figure{display:grid;grid-template-columns:var(--labels) minmax(0,1fr);margin:0;border-top:1px solid var(--line)}
 #charts .extra{display:none}#viewer:has(#all-charts:checked) .extra{display:grid}
 #charts figcaption{align-self:center;padding-right:8px;text-align:right;font-size:11px;line-height:1.2;pointer-events:auto}
-#charts figure>div{overflow:hidden}#charts svg{display:block;overflow:visible}
+#charts figure>div{position:relative;overflow:hidden}#charts svg{position:relative;display:block;overflow:visible}
+#charts .piece{position:absolute}#charts .piece~:not(.piece) .role-mark{display:none}
 #charts .role-mark>*{vector-effect:non-scaling-stroke}#charts text{paint-order:stroke;stroke:var(--panel);stroke-width:3}
 #viewer>.axis .legend{align-items:center;gap:.1rem .8rem;margin:0;padding:.25rem 0 .3rem .7rem;border-top:1px solid var(--line);font-size:.75rem}
 .legend i{display:inline-block;width:1em;height:.8em;margin-right:.35em;background:currentColor}
 .legend .low{height:.35em}.legend .hollow{background:none;border:1.5px solid}.legend .wire{height:2px;vertical-align:.25em}.legend .tick{width:2px}.legend .square{width:.55em;height:.55em}.legend .lost{color:var(--invalid)}
-.legend .settings{margin-left:auto;display:flex;gap:.7rem;align-items:center}.settings :is(select,input){min-height:0;padding:0;font-size:inherit;vertical-align:middle}
+.legend .settings{margin-left:auto;display:flex;flex-wrap:wrap;gap:0 .7rem;align-items:center}.settings :is(select,input){min-height:0;padding:0;font-size:inherit;vertical-align:middle}
 #viewer aside{grid-area:aside;border-left:1px solid var(--line);font-size:.86rem;min-width:0}
 #viewer aside>div{position:sticky;top:0;max-height:100vh;overflow:auto;padding:.7rem .9rem}
 aside h3{margin:.9rem 0 .25rem;font-size:.72rem;letter-spacing:.05em;text-transform:uppercase;color:var(--muted)}
@@ -30,6 +31,7 @@ aside dl{display:grid;grid-template-columns:fit-content(45%) minmax(0,1fr);gap:.
 #selection header{display:flex;gap:.4rem;align-items:center;border:0;padding:0;margin:0}#selection h2{flex:1;font-size:.95rem;overflow-wrap:anywhere}
 #selection button{font-size:.78rem;min-height:1.5rem;padding:0 .45rem}
 #selection pre{margin:.25rem 0;padding:.35rem .5rem;max-height:11rem;border-radius:5px;background:var(--page);font-size:12px}
+#selection .keys{margin:.1rem 0}#selection .keys summary{font:12px/1.5 var(--mono);overflow-wrap:anywhere}#order{max-width:70%}
 #selection pre b{display:block;color:var(--link);font-weight:400}
 #selection .step{margin:.45rem 0;padding:.3rem .55rem;border-left:3px solid var(--ink);background:var(--page)}
 #selection a{display:grid;grid-template-columns:auto minmax(0,1fr);gap:.5rem;padding:.2rem .3rem;margin:0 -.3rem;border-radius:4px;color:inherit;text-decoration:none;font:12px/1.35 var(--mono)}

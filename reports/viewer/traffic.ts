@@ -122,13 +122,15 @@ function ownersOf(
 }
 
 function rowOf(message: MessageRecord, relevance: Relevance, fate: string | undefined): Row {
-  const { from, to, what, whole, sent, arrived, decoded, connection, serves, waitsAt } = message;
+  const { from, to, what, whole, sent, arrived, decoded, connection, serves, waitsAt, isHeld } = message;
   const first = relevance.repeats.get(message);
   // A FIN also fails to arrive if the other end has closed already.
-  const isLost = arrived === null && what !== "FIN";
+  const isLost = arrived === null && !isHeld && what !== "FIN";
   const way = isLost
     ? "lost"
-    : arrived !== null && arrived - sent > SLOW && `arrived ${lasting(arrived - sent)} later`;
+    : isHeld
+      ? "still held when the run ended"
+      : arrived !== null && arrived - sent > SLOW && `arrived ${lasting(arrived - sent)} later`;
   const notes = [
     fate || way || (relevance.unanswered.has(message) && "no response arrived"),
     first !== undefined && `the same as at ${at(first)}`,
@@ -143,6 +145,7 @@ function rowOf(message: MessageRecord, relevance: Relevance, fate: string | unde
     from,
     to,
     isLost: isLost || undefined,
+    isHeld,
     isError: decoded?.isError,
     connection,
     exchange: decoded?.exchange,

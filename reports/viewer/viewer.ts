@@ -23,7 +23,7 @@ export interface ViewerParts {
 const KEYS =
   "Drag or ← → to pan. Ctrl and wheel, or + − 0, to zoom. ↓ ↑ select the next and previous event, v the violation, Esc nothing. / searches.";
 const FIELDS =
-  'Every word must match. Also: "two words", key:r0, f:read, type:fail, process:3, node:n1, kind:log';
+  'Every word must match. Also: "two words", key:r0, f:read, type:fail, process 3, node:n1, kind:log';
 
 export function viewer(parts: ViewerParts): Html {
   const { data, hasViolation, tested, replay } = parts;
@@ -62,7 +62,7 @@ function lanes(data: ViewerData, { charts, style }: ViewerParts): Html {
       ? style?.kinds?.slice(0, 2).map(({ name }, i) => key("wire", i === 0 ? "info" : "node4", name))
       : undefined,
     data.rows.some(({ isLost }) => isLost) ? html`<span><b class="lost">✕</b> lost</span>` : undefined,
-    data.rows.some(({ notes }) => notes?.[0]?.startsWith("arrived"))
+    data.rows.some(({ notes, isHeld }) => isHeld || notes?.[0]?.startsWith("arrived"))
       ? html`<span>● held up</span>`
       : undefined,
     has("log") ? key("tick", "ink", "log line") : undefined,
@@ -72,7 +72,7 @@ function lanes(data: ViewerData, { charts, style }: ViewerParts): Html {
     html`<figure${isExtra ? html` class="extra"` : undefined}><figcaption title="${caption}">${title}</figcaption><div role="img" aria-label="${caption}">${new Html(svg)}</div></figure>`;
   return html`<div class="axis scripted"><canvas id="overview" title="The whole run. Drag to choose a stretch of time." aria-hidden="true"></canvas>
 <div id="lanes" tabindex="0" role="group" aria-label="Lanes. ${KEYS}"><canvas id="lanes-canvas"></canvas><div id="charts">${charts.map(lane)}</div></div>
-<div class="legend">${legend}<span class="settings"><label>Clients <select id="lanes-by"><option value="client">one by one</option><option value="node">by node</option></select></label>${charts.some(({ isExtra }) => isExtra) ? html`<label><input type="checkbox" id="all-charts"> All charts</label>` : undefined}</span></div></div>`;
+<div class="legend">${legend}<span class="settings"><label>Clients <select id="lanes-by"><option value="client">one by one</option><option value="node">by node</option></select></label><label><input type="checkbox" id="folding" checked autocomplete="off"> Fold idle time</label>${charts.some(({ isExtra }) => isExtra) ? html`<label><input type="checkbox" id="all-charts"> All charts</label>` : undefined}</span></div></div>`;
 }
 
 function eventList({ rows, hosts, gaps, witness, omittedMessages }: ViewerData): Html {

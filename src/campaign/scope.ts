@@ -1,7 +1,7 @@
 /** The parts from which every campaign makes its scope. */
 import { mergeAssertions, unmetAssertions } from "../../core/assertions/summary.ts";
 import type { FaultCount, RunResult } from "../../core/result.ts";
-import { scopeOfFaults, scopeOfUnsuccessful } from "../../core/runner/run-scope.ts";
+import { scopeOfFaults, scopeOfUnsuccessful, withInjections } from "../../core/runner/run-scope.ts";
 import { mergeScopes, type Omission, type Scope } from "../../core/scope.ts";
 import type { Unsuccessful } from "../../core/unsuccessful.ts";
 import { counted } from "../../reports/html/format.ts";
@@ -26,7 +26,7 @@ const UNRECORDED: Omission = {
 export function scopeOfTrial({ validity, scope, faults = [], unsuccessful }: Recorded): Partial<Scope> {
   if (validity === "broken") return {};
   const known =
-    scope ??
+    (scope && withInjections(scope, faults)) ??
     mergeScopes([scopeOfFaults(faults), scopeOfUnsuccessful(unsuccessful), { notCompared: [UNRECORDED] }]);
   return validity === "unknown" ? { ...known, checked: [] } : known;
 }

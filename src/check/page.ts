@@ -33,7 +33,7 @@ const NO_TIMES = "The history has no times. Those on this page only show the ord
 /** The page of a history that has no plan, no trace and no messages. */
 export function historyPage(
   path: string,
-  { name, history, about }: Case,
+  { name, history, about, checkers }: Case,
   { validity, verdicts, scope, hints }: Checked,
   flags: CheckRequest,
   around?: Nanos,
@@ -69,6 +69,7 @@ export function historyPage(
     {
       repeat: ["npx faultline check", quote(basename(resolve(path))), ...given].join(" "),
       source: { name: basename(name), notes: notes.map(withoutDirectory) },
+      checkers,
       onOmission: flags.warn,
       ...(around !== undefined && { around }),
     },

@@ -117,14 +117,14 @@ export async function reviewFindings(
     if (example === undefined && bug.failing === undefined && isInterrupted(session)) continue;
     const id = before?.id ?? idOf(identityOf(bug, scope), taken);
     taken.add(id);
-    const { stored, shrunk, plans } = await runsOf(bug, scope, simulator, session);
+    const { stored, shrunk, plans, experiments } = await runsOf(bug, scope, simulator, session);
     const shown = shrunk ?? stored;
     const figure =
       shown &&
       bestEffort(`the picture of ${id}`, () => figureOf(shown.directory, bug.patterns, session.project));
     if (figure !== undefined) pictures.set(id, figure.evidence);
     const headline = figure?.headline ?? example?.violation.summary ?? before?.headline ?? "";
-    const record = nextRecord(bug, { id, headline, plans }, scope);
+    const record = nextRecord(bug, { id, headline, plans, experiments }, scope);
     const tracked = {
       ...trackedOf(bug, record, scope, session),
       ...(figure?.explanation && { explanation: figure.explanation }),
@@ -269,7 +269,12 @@ async function runsOf(
   scope: Scope,
   simulator: Simulator,
   { project }: Session,
-): Promise<{ stored?: StoredFinding | undefined; shrunk?: StoredFinding | undefined; plans?: PlanInput[] }> {
+): Promise<
+  { stored?: StoredFinding | undefined; shrunk?: StoredFinding | undefined; plans?: PlanInput[] } & Pick<
+    FindingRecord,
+    "experiments"
+  >
+> {
   const [example] = cases;
   const stored =
     example &&
@@ -293,13 +298,20 @@ async function runsOf(
   const plans = [small?.plan ?? [], source.plans[0]]
     .flat()
     .map((plan) => withoutSettings(plan, source.given, project));
-  return { stored, shrunk: small && locationOf(small), plans };
+  const { cause, traceHash = "" } = small?.result ?? {};
+  const experiments = cause && { cause: { ...cause, foundAt: scope.started }, traceHash };
+  return { stored, shrunk: small && locationOf(small), plans, experiments };
 }
 
 /** The view of a bug that the store keeps. */
 function nextRecord(
   { cases, patterns, reduction, record, passes, failing, acceptance, lapsed, retest }: Bug,
-  { id, headline, plans }: Pick<FindingRecord, "id" | "headline"> & { plans: PlanInput[] | undefined },
+  {
+    id,
+    headline,
+    plans,
+    experiments,
+  }: Pick<FindingRecord, "id" | "headline" | "experiments"> & { plans: PlanInput[] | undefined },
   { system, place: backend, started, seenBefore, command }: Scope,
 ): FindingRecord {
   if (record !== undefined && cases.length === 0 && failing === undefined) {
@@ -327,6 +339,7 @@ function nextRecord(
     isProven: reduction === undefined ? open?.isProven === true : proves(reduction, patterns),
     needless: cause ? needlessOf(patterns[0]?.faults ?? [], cause) : open?.needless,
     plans: plans?.map((plan) => ({ ...plan })) ?? record?.plans ?? [],
+    experiments: plans === undefined ? record?.experiments : experiments,
     given: cases[0] ? hashOf(cases[0].given) : (record?.given ?? 0),
     by: seenBefore !== undefined || open?.by === SUITE ? SUITE : cases[0] ? command : record?.by,
     first: old?.first || started,

@@ -1,4 +1,6 @@
 /** Runs in the simulator the experiments that grouping and reviewing findings need. */
+
+import type { Cause } from "../../core/cause.ts";
 import type { Place } from "../../core/place.ts";
 import { type Plan, type PlanInput, parse } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
@@ -40,6 +42,8 @@ export class Simulator {
   readonly #callSites: CpuBudget;
   /** The directories that have got their call sites. Several findings may share one. */
   readonly #traced = new Set<string>();
+  /** The causes that earlier campaigns found for the stored plans that still fail. */
+  readonly #causes = new WeakMap<PlanInput, Cause | undefined>();
   #shrunk = 0;
 
   /** `budget` is in CPU-seconds for each run that is shrunk; with 0, grouping gets no experiments. */
@@ -96,7 +100,7 @@ export class Simulator {
     if (isInterrupted(this.#session)) return undefined;
     const { project, store } = this.#session;
     return bestEffort("the run of a finding", async () =>
-      locationOf(await runAndStore(plan, project, store)),
+      locationOf(await runAndStore(plan, project, store, { cause: this.#causes.get(plan) })),
     );
   }
 
@@ -146,14 +150,18 @@ export class Simulator {
    * The first plan decides. The whole trial's plan is run only if the shrunk one gives no verdict, and it counts only
    * if it passes, since any bug with the same signature could make it fail.
    */
-  async recheck({ plans, patterns }: FindingRecord, given: PlanInput, source: string): Promise<Recheck> {
+  async recheck(
+    { plans, patterns, experiments }: FindingRecord,
+    given: PlanInput,
+    source: string,
+  ): Promise<Recheck> {
     const { project, gate } = this.#session;
     const read = (plan: unknown): Plan =>
       resolve(withSettings(parse(gate.schema(source), plan, source), given), project);
     const [first, second] = plans;
     if (first === undefined) return { why: "it has no stored plan" };
     try {
-      const outcome = await this.#rerun(read(first), patterns, given);
+      const outcome = await this.#rerun(read(first), patterns, given, experiments);
       if (outcome.why === undefined || second === undefined) return outcome;
       return (await this.#rerun(read(second), patterns, given)).passes ? { passes: true } : outcome;
     } catch (error) {
@@ -162,7 +170,12 @@ export class Simulator {
   }
 
   /** A plan passes only if no seed shows the finding, and its own seed is valid twice with the same events. */
-  async #rerun(stored: Plan, patterns: readonly Pattern[], given: PlanInput): Promise<Recheck> {
+  async #rerun(
+    stored: Plan,
+    patterns: readonly Pattern[],
+    given: PlanInput,
+    experiments?: FindingRecord["experiments"],
+  ): Promise<Recheck> {
     if (!isDeterministic(stored)) throw new UsageError("it is not simulated");
     const budget = new CpuBudget(Math.max(this.#budget, RECHECK), this.#session.signal);
     const run = (plan: Plan): Promise<Run> =>
@@ -180,7 +193,10 @@ export class Simulator {
       const failing = evidenceIn(finished, plan, given).find((each) =>
         patterns.some((its) => explains({ ...its, ...moot }, each)),
       );
-      if (failing) return { failing };
+      if (failing) {
+        this.#causes.set(failing.plans[0], experiments && causeFor(finished, experiments));
+        return { failing };
+      }
       first ??= finished;
     }
     const { result } = first as Run;
@@ -192,6 +208,12 @@ export class Simulator {
       ? { passes: true }
       : { why: "its plan does not repeat" };
   }
+}
+
+/** The moments and the lines of a cause hold only for the very run that it was found on. */
+function causeFor({ result }: Run, { cause, traceHash }: NonNullable<FindingRecord["experiments"]>): Cause {
+  const { futures: _futures, suspects: _suspects, ...ofFaults } = cause;
+  return result.traceHash === traceHash ? cause : ofFaults;
 }
 
 function evidenceIn(finished: Run, plan: PlanInput, given: PlanInput): Sighting[] {

@@ -1,8 +1,9 @@
 /** Renders the report of a stored run for sharing: it holds the run's plan, and no path of this machine. */
 import { basename, dirname } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { attempt } from "../../core/attempt.ts";
+import { attempt, unlessThrown } from "../../core/attempt.ts";
 import type { Cause } from "../../core/cause.ts";
+import type { Checker } from "../../core/checker.ts";
 import type { FinishedRun } from "../../core/finished-run.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
@@ -21,7 +22,9 @@ import { fromHere, localPaths, portableCommand } from "../store/local-paths.ts";
 import { withLines, withPlaceholders } from "../store/masks.ts";
 import { digestOf, RECORD_VERSION, type RunRecord } from "../store/report-file.ts";
 import { type Relation, RunDirectory, type RunParts } from "../store/run-directory.ts";
+import { checkersOfPlan } from "./assemble.ts";
 import { bestEffort, reportOmission } from "./best-effort.ts";
+import { Gate } from "./gate/gate.ts";
 import { namesStoredPlan, quote, repeatLine, storedRunLine, variablesIn } from "./repeat-line.ts";
 
 export interface RunReportOptions {
@@ -58,6 +61,9 @@ export function runReport(
     build: build && `${build.version} (${build.hash})`,
     commit: commit && commitName(commit),
     explainer: explainerFor(run, project),
+    checkers: run.result?.verdicts.some(({ checker }) => checker === "linearizable")
+      ? checkersFor(plan, project)
+      : undefined,
     related: relatedOf(directory),
     isBrief,
     omissions: missing.map((part) => `The report is without the ${part}: the run ${TOO_LARGE}`),
@@ -133,6 +139,15 @@ export function storedStory(
 /** None for a run whose trace was not read: an explainer would take that for a run in which nothing happened. */
 function explainerFor({ plan, omitted }: FinishedRun, project: Project): Explainer | undefined {
   return omitted?.includes("trace") ? undefined : explainerOf(plan, project);
+}
+
+/** None if the project lacks the workload, or its options do not pass the gate. The run still opens. */
+function checkersFor(plan: Plan, project: Project): readonly Checker[] | undefined {
+  const { system, workload, workloadOptions } = plan;
+  return unlessThrown(() => {
+    new Gate(project).require([{ system, workload, workloadOptions }], "the run");
+    return checkersOfPlan(plan, project).workload;
+  });
 }
 
 function relatedOf(directory: RunDirectory): Related | undefined {

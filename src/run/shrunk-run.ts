@@ -5,6 +5,7 @@ import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import { hasEndlessLoop } from "../../cluster/simulator/program-crash.ts";
 import type { Cause } from "../../core/cause.ts";
 import type { Anomaly, Verdict } from "../../core/checker.ts";
+import { groupBy } from "../../core/history/group.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import type { NodeEnd, RunResult } from "../../core/result.ts";
 import { overallVerdict } from "../../core/runner/overall-verdict.ts";
@@ -178,13 +179,20 @@ export function extent({ nodes, faults, duration, rate, script }: Plan): string 
   return `${counted(nodes, "node")}, ${counted(size.faults, "fault")}, ${counted(size.operations, "operation")}`;
 }
 
-/** The calls of a plan's script, a line each. */
-export function scriptLines({ plan, directory }: Pick<StoredRun, "plan" | "directory">): string[] {
+/** The calls of a plan's script, a line each. A client has the name that it has in the history. */
+export function scriptLines({
+  plan,
+  directory,
+  history,
+}: Pick<StoredRun, "plan" | "directory"> & Partial<Pick<StoredRun, "history">>): string[] {
+  const { client } = history ?? directory.read({ trace: [], messages: [] }).history;
+  const ofThreads = groupBy(client, ({ process }) => process % plan.concurrency);
   const script = masked(plan.script ?? [], new Secrets(directory.masks()?.texts));
   const lines = script.slice(0, SHOWN_CALLS).map(({ at, thread, f, key, value }) => {
-    const who = thread === undefined ? "nemesis" : `client ${thread}`;
+    const who =
+      thread === undefined ? "nemesis" : `process ${ofThreads.get(thread)?.shift()?.process ?? thread}`;
     const what = [f, key ?? "", value === null ? "" : JSON.stringify(value)].join(" ");
-    return `${at.toFixed(3).padStart(8)} s  ${who.padEnd(9)}  ${what.replace(/ +/g, " ").trimEnd()}`;
+    return `${at.toFixed(3).padStart(8)} s  ${who.padEnd(10)}  ${what.replace(/ +/g, " ").trimEnd()}`;
   });
   return script.length > SHOWN_CALLS ? [...lines, `… and ${script.length - SHOWN_CALLS} more`] : lines;
 }

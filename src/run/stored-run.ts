@@ -63,7 +63,7 @@ export async function runAndStore(
   input: PlanInput,
   project: Project,
   store: string,
-  options: Pick<Following, "follow" | "failed" | "signal"> = {},
+  options: Pick<Following, "follow" | "failed" | "signal" | "cause"> = {},
 ): Promise<StoredRun> {
   return (await runInto(input, project, store, options)) as StoredRun;
 }

@@ -5,13 +5,14 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
+import type { Cause } from "../../core/cause.ts";
 import { parse } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { FindingId, Pattern } from "../findings/pattern.ts";
 import { LIMITS, requireBounded } from "../settings/limits.ts";
 import { makeDirectory } from "./run-directory.ts";
 import { readPart, writeWhole } from "./run-files.ts";
-import { parseJson } from "./stored-json.ts";
+import { CauseOutline, parseJson } from "./stored-json.ts";
 
 const count = z.number().int().min(0);
 
@@ -28,6 +29,13 @@ const FindingRecord = z.object({
   needless: z.array(z.string()).optional(),
   /** The shrunk plan, if there is one, then its trial's. They have not passed the gate. */
   plans: z.array(z.record(z.string(), z.unknown())),
+  /** What experiments on the shrunk plan have shown, and the trace hash of its run at that time. */
+  experiments: z
+    .object({
+      cause: z.custom<Cause>((value) => CauseOutline.safeParse(value).success),
+      traceHash: z.string(),
+    })
+    .optional(),
   /** A hash of what the last campaign that saw it was given. */
   given: z.number(),
   /** The command of that campaign, if it was `hunt` or `explore`; `suite` while a suite tracks the finding. */

@@ -27,9 +27,10 @@ const failure = { checker: text, anomaly: text };
 
 const tally = z.object({ runs: count, failed: count });
 
-const CauseOutline = z.object({
+export const CauseOutline = z.object({
   failure: z.object(failure),
   faults: list({ fault: text, with: tally, without: tally, isNeeded: z.boolean() }),
+  foundAt: text.optional(),
   removed: z.array(text),
   repeated: tally.optional(),
   futures: z
@@ -48,7 +49,11 @@ const omissions = list({ what: text, why: text, detail: text.optional(), remedy:
 
 /** Missing in what earlier releases have stored. */
 export const ScopeOutline = z
-  .object({ checked: list({ kind: text, what: text, count }), notCompared: omissions, notTried: omissions })
+  .object({
+    checked: list({ kind: text, what: text, count, unit: text.optional() }),
+    notCompared: omissions,
+    notTried: omissions,
+  })
   .optional();
 
 export const AssertionsOutline = list({ kind: text, message: text, passed: count, failed: count }).optional();

@@ -17,7 +17,7 @@ it("a restore leaves a watch waiting for a future revision, and the writes that 
     args,
     code: 1,
     anomaly: "the copy is complete: wrong final state",
-    prints: ['{"stored":0,"copied":2}'],
+    prints: ['{"stored":0,"copied":2}', "restored from a backup"],
   });
   await project.check({ args: `${args} --set fixed=true`, code: 0 });
 });

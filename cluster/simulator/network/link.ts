@@ -199,6 +199,10 @@ export class Link<Q extends Queue = Queue> {
     this.countHeld(1);
   }
 
+  get held(): readonly EventHandler[] {
+    return this.#held;
+  }
+
   takeHeld(): EventHandler[] {
     const held = this.#held;
     this.#held = [];

@@ -291,16 +291,35 @@ export class SimulatedNetwork {
     return this.#taps.length > 0;
   }
 
+  /** The messages that are on a faulty link now, or wait for a paused receiver. */
+  *held(): Generator<Passage> {
+    for (const link of [...this.#endpoints.values()].flatMap(({ links }) => links)) {
+      if (link === undefined) continue;
+      for (const datagram of link.held) if (datagram instanceof Datagram) yield datagram.passage;
+      for (const pipe of link.pipes) {
+        const { source } = pipe;
+        if (!link.faulty && !source.other.out.link.blocked && !source.other.paused) continue;
+        for (const { message, sentAt } of pipe.queued())
+          yield this.passageOf(link, source.protocol, message, sentAt, false, source);
+      }
+    }
+  }
+
+  tap(...parts: Parameters<SimulatedNetwork["passageOf"]>): void {
+    const passage = this.passageOf(...parts);
+    for (const listener of this.#taps) listener(passage);
+  }
+
   /** `message` is as it travels: bytes if the codec is on. */
-  tap(
+  passageOf(
     link: Link<Pipe>,
     protocol: Protocol<unknown>,
     message: unknown,
     sentAt: Nanos,
     arrived: boolean,
     sender?: End,
-  ): void {
-    const passage: Passage = {
+  ): Passage {
+    return {
       from: link.from,
       to: link.to,
       protocol: protocol.name,
@@ -310,7 +329,6 @@ export class SimulatedNetwork {
       sentAt,
       deliveredAt: arrived ? this.world.now : undefined,
     };
-    for (const listener of this.#taps) listener(passage);
   }
 
   sendDatagram(from: Endpoint, address: string, protocol: Protocol<unknown>, message: unknown): void {
@@ -382,6 +400,10 @@ class Datagram {
     this.#protocol = protocol;
     this.#payload = payload;
     this.#sentAt = sentAt;
+  }
+
+  get passage(): Passage {
+    return this.#network.passageOf(this.#link, this.#protocol, this.#payload, this.#sentAt, false);
   }
 
   fire(): void {

@@ -358,6 +358,12 @@ export class Pipe {
     return Math.max(0, this.#length - window);
   }
 
+  /** The messages in the queue, oldest first. */
+  *queued(): Generator<Pick<Segment, "message" | "sentAt">> {
+    for (let segment = this.#head; segment !== undefined; segment = segment.next)
+      if (typeof segment.message !== "symbol") yield segment;
+  }
+
   push(message: unknown, isTurn = false): void {
     if (!this.#registered) {
       this.#registered = true;

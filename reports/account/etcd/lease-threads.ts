@@ -10,8 +10,7 @@ import { type Access, isPut, type Recorded } from "../../../core/wire/etcd/store
 import { watchesIn } from "../../../core/wire/etcd/watches.ts";
 import { serviceName } from "../../../core/wire/remote-calls.ts";
 import { counted, lasting, listed } from "../../html/format.ts";
-import { isWrite } from "../call-rows.ts";
-import { IN_FLIGHT, isStreamed } from "../calls.ts";
+import { IN_FLIGHT, isStreamed, isWrite } from "../calls.ts";
 import { leaseText } from "./texts.ts";
 import {
   arrival,
@@ -125,8 +124,14 @@ function renewalRows({ renewals, renewed }: Lease, { time, how }: LeaseEnd, sour
       },
     ];
   }
-  const fates = failed.map(({ arrived, sent }) =>
-    arrived === null ? "lost" : arrived - sent > IN_FLIGHT ? "held up" : "not confirmed",
+  const fates = failed.map(({ arrived, sent, isHeld }) =>
+    arrived === null
+      ? isHeld
+        ? "held up"
+        : "lost"
+      : arrived - sent > IN_FLIGHT
+        ? "held up"
+        : "not confirmed",
   );
   const fate = new Set(fates).size === 1 ? fates[0] : "not confirmed";
   const outcome = failed.length === 1 ? `the request is ${fate}` : `${failed.length} requests are ${fate}`;

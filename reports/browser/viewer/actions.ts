@@ -23,6 +23,10 @@ export function listenToActions(viewer: Viewer): void {
   element("lanes-by").addEventListener("input", ({ target }) => {
     view.layout = layoutOf(model, target.value === "node" ? "node" : "client");
   });
+  element("folding").addEventListener("input", ({ target }) => {
+    view.isFolding = target.checked;
+    view.show(view.from, view.from + view.span);
+  });
   // Tabs and settings change what is drawn.
   for (const type of ["input", "click"] as const) page.document.addEventListener(type, refresh);
   for (const type of ["resize", "hashchange"] as const) page.addEventListener(type, refresh);
@@ -96,8 +100,7 @@ function listenToPointer(viewer: Viewer): void {
 
 function listenToKeys(viewer: Viewer): void {
   const { page, model, view, element } = viewer;
-  const pan = (share: number) => () =>
-    view.show(view.from + share * view.span, view.from + (1 + share) * view.span);
+  const pan = (share: number) => () => view.pan(share);
   /** Selects an event of the list: so many places from the selected one, or from the list's end. */
   const step = (by: number) => (): void => {
     const ids = viewer.listed();

@@ -5,6 +5,7 @@ import type { Row } from "../../viewer/rows.ts";
 import { elementOf, made } from "../controls.ts";
 import type { Element, Page } from "../dom.ts";
 import { addressOf } from "./address.ts";
+import { keyLists } from "./keys.ts";
 import { described } from "./list.ts";
 import {
   fieldsOf,
@@ -79,7 +80,10 @@ function operationParts(context: Context): Part[] {
   const { took, completion } = model.data.operations;
   const event = model.events[id] as number;
   const hasEnded = (took[id] as number) >= 0;
-  const { order } = model.data;
+  const order =
+    model.data.orders
+      .map(({ entries }) => entries.filter(({ state }) => state !== undefined))
+      .find((entries) => entries.some((each) => each.event === event)) ?? [];
   const place = order.findIndex((each) => each.event === event);
   const neighbours = [order[place - 1], order[place + 1]].map((each) => operationAt(model, each?.event));
   const own = rowsWhere(model, (row) => row.event === event);
@@ -136,8 +140,12 @@ function rowParts(context: Context, row: Row): Part[] {
   const times =
     to === undefined
       ? {
-          [took ? "From" : "At"]: seconds(time, 4),
-          Until: took ? `${seconds(time + took, 4)}, for ${lasting(took * 1e3)}` : "",
+          [took || row.isOpen ? "From" : "At"]: seconds(time, 4),
+          Until: row.isOpen
+            ? "beyond the end of the run"
+            : took
+              ? `${seconds(time + took, 4)}, for ${lasting(took * 1e3)}`
+              : "",
         }
       : { Sent: seconds(time, 4), Arrived: took === undefined ? "never" : `${lasting(took * 1e3)} later` };
   return [
@@ -193,6 +201,7 @@ function momentParts(context: Context): Part[] {
         rowsWhere(model, (row, other) => other !== id && isSpan(row) && distance(other) === 0),
       ),
     ],
+    ["Keys at this moment", keyLists(context.page, model, selection)],
     ["Logs at this moment", links(context, logs.length > 0 ? logs : nearest(({ kind }) => kind === "log"))],
     [
       "Around this moment",

@@ -4,9 +4,13 @@
  */
 
 import { lowerBound } from "../../../checkers/bisect.ts";
+import { lasting } from "../../html/format.ts";
 import type { ViewerData } from "../../viewer/data.ts";
+import { type Period, piecesOf } from "./folds.ts";
+import { drawTexts } from "./labels.ts";
 import { OUTCOMES, operationAt, rowOf, wordsOf } from "./model.ts";
-import { drawFaults, drawNodes, type Numbered } from "./node-drawing.ts";
+import { drawFaults, drawNodes } from "./node-drawing.ts";
+import { drawOrder } from "./orders.ts";
 import {
   box,
   DIM,
@@ -15,19 +19,19 @@ import {
   FONT,
   hostY,
   isInView,
+  type Label,
   laneY,
   type Sheet,
   stroke,
-  textStart,
   write,
 } from "./sheet.ts";
-import { AXIS, FAULT } from "./view.ts";
+import { AXIS, FAULT, nameOf } from "./view.ts";
+
+/** Of the text beside an operation of the witness that is too short to hold it. */
+const MAX_LABEL_WIDTH = 260;
 
 export function drawLanes(sheet: Sheet): void {
   const { p, view, model, height } = sheet;
-  p.font = FONT;
-  p.textBaseline = "middle";
-  p.textAlign = "left";
   p.save();
   p.beginPath();
   p.rect(view.labels, 0, view.width - view.labels, height);
@@ -38,37 +42,58 @@ export function drawLanes(sheet: Sheet): void {
   drawGaps(sheet, model.data.gaps, "operations", clientsTop, hostsTop);
   drawGaps(sheet, model.data.messageGaps, "messages", hostsTop, bottom);
   drawOperations(sheet);
-  const numbers = numbersOf(sheet);
-  drawNodes(sheet, numbers);
+  drawNodes(sheet);
   drawOutlines(sheet);
-  if (view.hasOrder) drawOrder(sheet);
-  drawNumbers(sheet, numbers);
+  if (view.order) drawOrder(sheet, view.order);
+  drawNumbers(sheet);
+  drawTexts(sheet, view.labels, view.width);
   p.restore();
-  drawLabels(sheet);
+  drawNames(sheet);
+  drawTexts(sheet, 0, view.labels);
 }
 
-function drawAxis(sheet: Sheet): void {
-  const { p, view, model, height } = sheet;
+function drawTicks(sheet: Sheet, { from, until }: Period): void {
+  const { view, height } = sheet;
   // Steps of 1, 2 or 5 times a power of ten, at least 70 pixels apart.
-  const least = (view.span * 70) / Math.max(1, view.width - view.labels);
+  const least = ((until - from) * 70) / (view.x(until) - view.x(from));
   const power = Number(`1e${Math.max(0, Math.floor(Math.log10(least)))}`);
   const unit = power * ([1, 2, 5].find((factor) => power * factor >= least) ?? 10);
   const digits = Math.max(0, 6 - Math.floor(Math.log10(unit)));
-  p.textAlign = "center";
-  for (let time = Math.ceil(view.from / unit) * unit; time <= view.from + view.span; time += unit) {
+  for (let time = Math.ceil(from / unit) * unit; time <= until; time += unit) {
     const x = Math.round(view.x(time));
     box(sheet, "line", 0.55, x, AXIS - 4, 1, height);
-    // One that would be cut off at an edge is left out.
-    if (x > view.labels + 24 && x < view.width - 24)
-      write(sheet, "muted", `${(time / 1e6).toFixed(digits)} s`, x, AXIS / 2);
+    write(sheet, "muted", `${(time / 1e6).toFixed(digits)} s`, x, AXIS / 2, { anchor: 0.5 });
   }
-  p.textAlign = "left";
+}
+
+/** A band with torn edges, under the time that it stands for. */
+function drawFold(sheet: Sheet, { from, until }: Period): void {
+  const { view, height } = sheet;
+  const [left, right] = [view.x(from), view.x(until)];
+  box(sheet, "line", 0.35, left, 0, right - left, height);
+  for (const x of [left, right])
+    stroke(
+      sheet,
+      "muted",
+      0.6,
+      ...Array.from({ length: height / 6 }, (_, i) => [x + (i % 2 ? 2 : -2), AXIS + 6 * i]).flat(),
+    );
+  write(sheet, "ink", `+${lasting((until - from) * 1e3)}`, (left + right) / 2, AXIS / 2, {
+    anchor: 0.5,
+    priority: 1,
+  });
+}
+
+function drawAxis(sheet: Sheet): void {
+  const { view, model, height } = sheet;
+  for (const piece of piecesOf(view.folds, { from: view.from, until: view.from + view.span }))
+    (piece.isFolded ? drawFold : drawTicks)(sheet, piece);
   const { phases } = model.data;
-  for (const [i, { name, at }] of phases.entries()) {
+  for (const { name, at } of phases.toReversed()) {
     if (name === "end") continue;
     const x = Math.round(view.x(at));
     box(sheet, "muted", 0.6, x, AXIS - 4, 1, height);
-    write(sheet, "muted", name, x + 4, view.layout.bottom - 6, view.x(phases[i + 1]?.at ?? Infinity) - x - 6);
+    write(sheet, "muted", name, x + 4, view.layout.bottom - 6, { priority: -1 });
   }
 }
 
@@ -85,7 +110,10 @@ function drawGaps(sheet: Sheet, all: ViewerData["gaps"], what: string, top: numb
     const wide = Math.min(view.width, view.x(until)) - left;
     if (wide <= 0) continue;
     box(sheet, "line", 0.3, left, top, wide, bottom - top);
-    write(sheet, "muted", `${count} ${what} are not in this file`, left + 6, top + 6, wide - 12);
+    write(sheet, "muted", `${count} ${what} are not in this file`, left + 6, top + 6, {
+      room: wide - 12,
+      priority: 1,
+    });
   }
 }
 
@@ -94,6 +122,7 @@ function drawOperations(sheet: Sheet): void {
   const { p, view, model } = sheet;
   const { lanes, laneHeight, clientsTop } = view.layout;
   const high = Math.max(1, laneHeight * 0.85);
+  const ordered = view.order && new Set(view.order.entries.map(({ event }) => operationAt(model, event)));
   for (const [lane, { ids }] of lanes.entries()) {
     const y = clientsTop + (lane + 0.5) * laneHeight;
     let [drawnTo, drawnRank] = [-1, -1];
@@ -103,11 +132,12 @@ function drawOperations(sheet: Sheet): void {
       const [left, wide] = extentOf(sheet, id, 1.5);
       const type = model.data.operations.type[id] as 0 | 1 | 2;
       // Many operations share a pixel when zoomed out: the gravest of them is what one should see.
-      const rank = view.passed[id] ? type + 1 : 0;
+      const rank = view.passed[id] && ordered?.has(id) !== false ? type + 1 : 0;
       if (wide < 2 && Math.floor(left) === drawnTo && rank <= drawnRank) continue;
       [drawnTo, drawnRank] = [Math.floor(left), rank];
       const [colour, alpha] = [OUTCOMES[type], rank === 0 ? DIM : 1];
-      const isLabelled = wide > 30 && high > 10;
+      const hasWords = high > 10 && view.order === undefined;
+      const isLabelled = hasWords && wide > 42;
       const isHollow = type === 2 && wide > 4;
       const tall = type === 1 && !isLabelled ? high / 2.5 : high;
       box(
@@ -122,9 +152,12 @@ function drawOperations(sheet: Sheet): void {
       p.globalAlpha = alpha;
       if (isHollow) frame(sheet, colour, 1, left + 0.5, y, wide - 1.5, high - 1);
       if (isLabelled) {
-        const start = textStart(sheet, id);
-        write(sheet, "ink", wordsOf(model, id).said, start, y, left + wide - start - 2);
+        write(sheet, "ink", wordsOf(model, id).said, left + 4, y, { room: wide - 6, alpha });
         box(sheet, colour, alpha, left, y - high / 2, 2, high);
+      } else if (hasWords && model.witness.has(id)) {
+        const x = left + wide + 6;
+        const room = Math.min(MAX_LABEL_WIDTH, view.x(model.from[ids[i + 1] ?? -1] ?? view.end) - x - 4);
+        write(sheet, "ink", wordsOf(model, id).said, x, y, { room, alpha });
       }
       p.globalAlpha = 1;
       sheet.spots.push({ id, x1: left, y1: y, x2: left + wide, y2: y, reach: high / 2 });
@@ -167,76 +200,61 @@ function drawOutlines(sheet: Sheet): void {
   p.setLineDash([]);
 }
 
-/** Each operation of the linearization at an instant at which it can have taken effect, with each new state. */
-function drawOrder(sheet: Sheet): void {
-  const { p, view, model } = sheet;
-  const placed = model.data.order
-    .map(({ event, state }) => ({ id: operationAt(model, event), state }))
-    .filter(({ id }) => id >= 0);
-  let time = 0;
-  const points = placed.map(({ id }, i) => {
-    const earliest = Math.max(time, model.from[id] as number);
-    const latest = Math.min(...placed.slice(i).map((later) => model.until[later.id] as number));
-    time = earliest + Math.max(0, latest - earliest) / 2;
-    return [view.x(time), laneY(sheet, id)] as const;
-  });
-  stroke(sheet, "valid", 1.5, ...points.flat());
-  for (const [i, [x, y]] of points.entries()) {
-    dot(sheet, "valid", x, y, 3.5);
-    const state = placed[i]?.state ?? "";
-    if (state === placed[i - 1]?.state) continue;
-    const wide = Math.min(140, p.measureText(state).width);
-    box(sheet, "valid", 1, x + 5, y - 7, wide + 8, 14);
-    write(sheet, "panel", state, x + 9, y, 140);
-  }
-}
-
-/** The places of the steps' numbers, from the left: side by side where several fall on one place. */
-function numbersOf(sheet: Sheet): Numbered[] {
+/** The numbers of the steps stand side by side where several fall on one place. */
+function drawNumbers(sheet: Sheet): void {
   const { view, model } = sheet;
-  const taken = new Map<number, number>();
   const places = view.steps.flatMap(({ id, time, node, number }) => {
     const isSpan = id >= 0 && rowOf(model, id)?.to === undefined;
     const isSeen = isSpan ? isInView(sheet, id) : time >= view.from && time <= view.from + view.span;
     if (!isSeen) return [];
     // It would hide a short event.
     const isLong = isSpan && extentOf(sheet, id)[1] > 30;
-    const x = Math.max(view.labels + 8, (isSpan ? extentOf(sheet, id)[0] : view.x(time)) + (isLong ? 8 : 0));
     const y = id < 0 ? hostY(sheet, node) : laneY(sheet, id);
-    return { id, number, x, y: isLong ? y : y - 13 };
+    // Above the lane of a client or a fault is that of another.
+    const [across, down] = isLong ? [8, 0] : y < view.layout.hostsTop ? [-12, 0] : [0, -13];
+    const x = Math.max(view.labels + 8, (isSpan ? extentOf(sheet, id)[0] : view.x(time)) + across);
+    return { id, number, x, y: y + down };
   });
-  return places
-    .sort((a, b) => a.x - b.x)
-    .map((place) => {
-      const x = Math.max(place.x, (taken.get(place.y) ?? 0) + 16);
-      taken.set(place.y, x);
-      return { ...place, x };
-    });
-}
-
-function drawNumbers(sheet: Sheet, numbers: readonly Numbered[]): void {
-  const { p } = sheet;
-  p.textAlign = "center";
-  p.font = "bold 10px system-ui, sans-serif";
-  for (const { id, number, x, y } of numbers) {
-    dot(sheet, "ink", x, y, 7.5);
-    write(sheet, "panel", number, x, y);
+  places.sort((a, b) => a.x - b.x);
+  const level = (others: typeof places, y: number): number[] =>
+    others.filter((other) => Math.abs(other.y - y) < 15).map(({ x }) => x);
+  for (const [i, place] of places.entries())
+    place.x = Math.max(place.x, Math.max(...level(places.slice(0, i), place.y)) + 16);
+  for (const [i, place] of [...places.entries()].reverse())
+    place.x = Math.min(place.x, view.width - 8, Math.min(...level(places.slice(i + 1), place.y)) - 16);
+  const look = {
+    ground: "ink",
+    isRound: true,
+    anchor: 0.5,
+    priority: 3,
+    font: "bold 10px system-ui, sans-serif",
+  };
+  for (const { id, number, x, y } of places) {
+    write(sheet, "panel", number, x, y, look);
     if (id >= 0) sheet.spots.push({ id, x1: x, y1: y, x2: x, y2: y, reach: 7 });
   }
-  p.font = FONT;
 }
 
-function drawLabels(sheet: Sheet): void {
+/** Of thin lanes, those of the selection and the witness get their names first. */
+function drawNames(sheet: Sheet): void {
   const { p, view, model } = sheet;
-  const { faults, lanes, laneHeight, clientsTop, hostsTop } = view.layout;
-  const label = (text: string, y: number, colour = "muted"): void =>
-    write(sheet, colour, text, view.labels - 8, y, view.labels - 10);
-  p.textAlign = "right";
-  for (const [i, fault] of faults.entries()) label(model.data.faults[fault] ?? "", AXIS + (i + 0.5) * FAULT);
-  const every = Math.ceil(12 / laneHeight);
-  for (const [i, lane] of lanes.entries())
-    if (i % every === 0) label(lane.label, clientsTop + (i + 0.5) * laneHeight);
-  p.font = `bold ${FONT}`;
-  for (const host of model.data.hosts) label(host, hostY(sheet, host), "ink");
+  const { faults, lanes, laneOf, laneHeight, clientsTop, hostsTop } = view.layout;
+  const room = view.labels - 8;
+  const name = (text: string, y: number, more: Partial<Label> = {}): void =>
+    write(sheet, "muted", text, view.labels - 6, y, { anchor: 1, room, ...more });
+  for (const [i, fault] of faults.entries()) name(model.data.faults[fault] ?? "", AXIS + (i + 0.5) * FAULT);
+  const important = [...model.witness, view.selection?.id ?? -1].map((id) => laneOf[id]);
+  p.font = FONT;
+  for (const [i, lane] of lanes.entries()) {
+    const whole = nameOf(lane, model, view);
+    const text = p.measureText(whole).width > room ? whole.replace(/^process /, "p") : whole;
+    name(
+      text,
+      clientsTop + (i + 0.5) * laneHeight,
+      important.includes(i) ? { priority: 1, colour: "ink" } : {},
+    );
+  }
+  for (const host of model.data.hosts)
+    name(host, hostY(sheet, host), { colour: "ink", font: `bold ${FONT}` });
   for (const y of [clientsTop - 3, hostsTop]) box(sheet, "line", 1, 0, Math.round(y), view.width, 1);
 }

@@ -31,24 +31,23 @@ function eventAt(spots: readonly Spot[], x: number, y: number): number {
 }
 
 export function listenToLanes(canvas: Element, view: View, hooks: Hooks): void {
-  let drag: { readonly x: number; readonly from: number; hasMoved: boolean } | undefined;
+  let drag: { x: number; hasMoved: boolean } | undefined;
   const pointOf = ({ clientX, clientY }: PointerInput): [x: number, y: number] => {
     const { left, top } = canvas.getBoundingClientRect();
     return [clientX - left, clientY - top];
   };
-  const pan = (from: number, pixels: number): void => {
-    const to = from + (pixels / (view.width - view.labels)) * view.span;
-    view.show(to, to + view.span);
-  };
+  const pan = (pixels: number): void => view.pan(pixels / (view.width - view.labels));
   canvas.addEventListener("pointerdown", (event) => {
-    drag = { x: event.clientX, from: view.from, hasMoved: false };
+    drag = { x: event.clientX, hasMoved: false };
     canvas.setPointerCapture(event.pointerId);
   });
   canvas.addEventListener("pointermove", (event) => {
     if (drag === undefined || event.buttons === 0)
       return hooks.hovered(eventAt(hooks.spots(), ...pointOf(event)), event);
     drag.hasMoved ||= Math.abs(event.clientX - drag.x) > SLACK;
-    if (drag.hasMoved) pan(drag.from, drag.x - event.clientX);
+    if (!drag.hasMoved) return;
+    pan(drag.x - event.clientX);
+    drag.x = event.clientX;
   });
   canvas.addEventListener("pointerup", (event) => {
     const [x, y] = pointOf(event);
@@ -63,7 +62,7 @@ export function listenToLanes(canvas: Element, view: View, hooks: Hooks): void {
       const { deltaX, deltaY, shiftKey, ctrlKey, metaKey } = event;
       const sideways = Math.abs(deltaX) > Math.abs(deltaY) ? deltaX : shiftKey ? deltaY : 0;
       if (ctrlKey || metaKey) view.zoom(deltaY > 0 ? 1.25 : 0.8, view.timeAt(pointOf(event)[0]));
-      else if (sideways !== 0) pan(view.from, sideways);
+      else if (sideways !== 0) pan(sideways);
       else return;
       event.preventDefault();
     },

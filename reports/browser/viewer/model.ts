@@ -134,14 +134,38 @@ export function wordsOf(model: Model, id: number): { readonly where: string; rea
   if (row !== undefined) {
     const where =
       row.process === undefined ? nodesOf(model, id).join(" → ") : `process ${row.process} @ ${row.from}`;
-    return { where: where || row.kind, said: start(row.text) };
+    return {
+      where: where || row.kind,
+      said: row.kind === "event" ? withoutJson(start(row.text)) : start(row.text),
+    };
   }
   const { process, node, f, key, input, type, result } = fieldsOf(model, id);
   const outcome = type === "ok" ? result || type : `${type} ${result}`;
   return {
     where: `process ${process}${node && ` @ ${node}`}`,
-    said: [f, key, start(input), "→", start(outcome)].filter(Boolean).join(" "),
+    said: [f, key, withoutJson(start(input)), "→", withoutJson(start(outcome))].filter(Boolean).join(" "),
   };
+}
+
+/** A text with the JSON in it as plain values: "31, revision 28". The JSON may lack its end. */
+export function withoutJson(text: string): string {
+  const start = text.search(/\[*\{"|\[+"|^\[/);
+  if (start < 0) return text;
+  let depth = 0;
+  const plain = text
+    .slice(start)
+    .replace(/"((?:[^"\\]|\\.)*)"(:?)|[{}[\]]|, ?/g, (token, inner?: string, colon?: string) => {
+      if (inner !== undefined)
+        return colon
+          ? inner === "value" || inner === "key"
+            ? ""
+            : `${inner} `
+          : inner.replaceAll('\\"', "") || '""';
+      if (token.startsWith(",")) return ", ";
+      const isOutermost = ("{[".includes(token) ? depth++ : --depth) === 0;
+      return "[]".includes(token) ? token : isOutermost ? "" : token === "{" ? "(" : ")";
+    });
+  return text.slice(0, start) + plain;
 }
 
 export function seconds(micros: number, digits = 3): string {

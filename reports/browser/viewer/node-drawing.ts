@@ -1,35 +1,15 @@
 /** Draws the rows: faults, and on the nodes' lines their leaders, outages, log lines and the messages between them. */
 import type { Row } from "../../viewer/rows.ts";
-import { rowOf, rowsWhere } from "./model.ts";
-import {
-  box,
-  DIM,
-  dot,
-  extentOf,
-  hostY,
-  isInView,
-  laneY,
-  type Sheet,
-  stroke,
-  textStart,
-  write,
-} from "./sheet.ts";
+import { rowOf, rowsWhere, withoutJson } from "./model.ts";
+import { box, DIM, dot, extentOf, hostY, isInView, laneY, type Sheet, stroke, write } from "./sheet.ts";
 import { AXIS } from "./view.ts";
 
 /** With more messages in view, those that do not pass the filter are left out, and the others are fainter. */
 const CROWD = 300;
-/** With more that pass, only the lost ones are drawn. */
+/** With more that pass, only those that never arrived are drawn. */
 const MOST = 1_500;
 /** With more, they have no words, and do not cross the lanes of other clients. */
 const FEW = 60;
-
-/** The number of a step, and where it stands. */
-export interface Numbered {
-  readonly id: number;
-  readonly number: string;
-  readonly x: number;
-  readonly y: number;
-}
 
 export function drawFaults(sheet: Sheet): void {
   const { model, height } = sheet;
@@ -41,7 +21,7 @@ export function drawFaults(sheet: Sheet): void {
   }
 }
 
-export function drawNodes(sheet: Sheet, numbers: readonly Numbered[]): void {
+export function drawNodes(sheet: Sheet): void {
   const { view, model } = sheet;
   for (const host of model.data.hosts)
     box(sheet, "muted", 0.6, view.labels, Math.round(hostY(sheet, host)), view.width, 1);
@@ -49,10 +29,17 @@ export function drawNodes(sheet: Sheet, numbers: readonly Numbered[]): void {
     rowsWhere(model, (row, id) => isInView(sheet, id) && holds(row));
   const spans = seen(({ kind }) => kind === "leader" || kind === "outage");
   for (const id of spans) bar(sheet, id, rowOf(model, id)?.kind === "leader" ? "valid" : "muted", 0.25);
-  const all = seen(({ to }) => to !== undefined);
+  const isFolded = (time: number): boolean =>
+    view.folds.some(({ from, until }) => time > from && time < until);
+  // Heartbeats would fill a fold.
+  const all = seen(({ to }) => to !== undefined).filter(
+    (id) => view.passed[id] || !isFolded(model.from[id] as number),
+  );
   const wanted = all.filter((id) => all.length <= CROWD || view.passed[id] || view.tied.has(id));
   const isFull = wanted.length > MOST;
-  const messages = isFull ? wanted.filter((id) => view.tied.has(id) || rowOf(model, id)?.isLost) : wanted;
+  const messages = isFull
+    ? wanted.filter((id) => view.tied.has(id) || rowOf(model, id)?.took === undefined)
+    : wanted;
   const alpha = Math.max(0.3, Math.min(0.75, CROWD / 3 / wanted.length));
   for (const id of messages) arrow(sheet, id, alpha, wanted.length <= FEW);
   for (const id of spans) caption(sheet, id, rowOf(model, id)?.kind === "leader" ? "valid" : "muted", spans);
@@ -63,20 +50,21 @@ export function drawNodes(sheet: Sheet, numbers: readonly Numbered[]): void {
       `Zoom in to see ${wanted.length} messages`,
       view.labels + 6,
       view.layout.hostsTop + 6,
+      { hidesLines: true, priority: 2 },
     );
   const marks = seen(({ kind }) => kind === "log" || kind === "file" || kind === "event");
   for (const id of marks) mark(sheet, id);
   const worded = [...messages, ...marks].filter(
     (id) => view.passed[id] && rowOf(model, id)?.kind !== "response",
   );
-  words(sheet, numbers, worded.length <= FEW ? worded : marks.filter((id) => rowOf(model, id)?.rank === 2));
+  words(sheet, worded.length <= FEW ? worded : marks.filter((id) => rowOf(model, id)?.rank === 2));
 }
 
 function bar(sheet: Sheet, id: number, colour: string, alpha: number, ink?: string): void {
   const [left, wide] = extentOf(sheet, id);
   const y = laneY(sheet, id);
   box(sheet, "panel", 1, left, y - 7, wide, 14);
-  box(sheet, colour, alpha, left, y - 7, wide, 14);
+  box(sheet, colour, alpha, left, y - 7, Math.max(2, wide - 1), 14);
   if (ink !== undefined) caption(sheet, id, ink);
   sheet.spots.push({ id, x1: left, y1: y, x2: left + wide, y2: y, reach: 7 });
 }
@@ -84,20 +72,26 @@ function bar(sheet: Sheet, id: number, colour: string, alpha: number, ink?: stri
 /** It ends where the next of `others` in its lane begins. */
 function caption(sheet: Sheet, id: number, colour: string, others: readonly number[] = []): void {
   const { model } = sheet;
-  const [[left, wide], start, y] = [extentOf(sheet, id), textStart(sheet, id), laneY(sheet, id)];
+  const [[left, wide], y] = [extentOf(sheet, id), laneY(sheet, id)];
+  const start = Math.max(left, sheet.view.labels) + 4;
   const next = others.find((other) => other > id && laneY(sheet, other) === y);
   const end = Math.min(left + wide, next === undefined ? Infinity : extentOf(sheet, next)[0]);
-  write(sheet, colour, rowOf(model, id)?.text ?? "", start, y, end - start);
+  write(sheet, colour, rowOf(model, id)?.text ?? "", start, y, {
+    room: end - start,
+    hidesLines: others.length > 0,
+  });
 }
 
-/** Nobody knows where a message was lost, so its cross is on its way. One that was held up ends in a dot, if it would cross many others. */
+/** Nobody knows where a message was lost, so its cross is on its way. One that was held up ends in a dot, if it never arrived or would cross many others. */
 function arrow(sheet: Sheet, id: number, alpha: number, isAmongFew: boolean): void {
   const { p, view, model } = sheet;
   const { from, to, isLost, isError, colour: kind, kind: role, time, took = 0 } = rowOf(model, id) as Row;
   const isTied = view.tied.has(id);
   const yOf =
     isTied || isAmongFew ? (host?: string) => laneY(sheet, id, host) : (host?: string) => hostY(sheet, host);
-  const isHeld = !isTied && !isAmongFew && took > view.span / 4;
+  const isHeld =
+    rowOf(model, id)?.isHeld ||
+    (!isTied && !isAmongFew && view.x(time + took) - view.x(time) > view.width / 4);
   const [x1, y1] = [view.x(time), yOf(from)];
   const [x2, y2] = isLost || isHeld ? [x1 + 3, y1 + (yOf(to) - y1) * 0.6] : [view.x(time + took), yOf(to)];
   const isSelected = view.selection?.id === id;
@@ -131,7 +125,7 @@ function mark(sheet: Sheet, id: number): void {
   else {
     p.globalAlpha = alpha;
     if (symbol === undefined) dot(sheet, colour, x, y, rank === 2 ? 4 : 2.5);
-    else write(sheet, colour, symbol, x - 5, y);
+    else write(sheet, colour, symbol, x, y, { anchor: 0.5, alpha, priority: 1 });
     p.globalAlpha = 1;
   }
   const middle = kind === "log" ? y + 7 : y;
@@ -139,20 +133,28 @@ function mark(sheet: Sheet, id: number): void {
 }
 
 /** Each text is written above its node's line, or a log's below it, as far as the next one leaves room. */
-function words(sheet: Sheet, numbers: readonly Numbered[], ids: readonly number[]): void {
+function words(sheet: Sheet, ids: readonly number[]): void {
   const { view, model } = sheet;
   const next = new Map<number, number>();
   for (const id of ids.toSorted((a, b) => b - a)) {
-    const { kind, from = "", text, isError, rank } = rowOf(model, id) as Row;
+    const { kind, from = "", text, isError, rank, process } = rowOf(model, id) as Row;
     const isMark = kind === "event" && rank === 2;
     if (!isMark && (!model.data.hosts.includes(from) || kind === "event")) continue;
-    const [x, y] = [extentOf(sheet, id)[0], laneY(sheet, id) + (kind === "log" ? 9 : -13)];
-    const start = numbers.reduce(
-      (left, each) => (each.y === y && Math.abs(each.x - left) < 12 ? each.x + 11 : left),
-      x + 4,
-    );
-    const room = (next.get(y) ?? view.width) - start - 8;
-    if (room > 40) write(sheet, isError ? "invalid" : isMark ? "ink" : "muted", text, start, y, room);
+    const [x, y] = [
+      extentOf(sheet, id)[0],
+      laneY(sheet, id) + (kind === "log" ? 9 : process === undefined ? -13 : 0),
+    ];
+    const room = (next.get(y) ?? view.width) - x - 12;
+    const look = { room, hidesLines: true, priority: Number(isMark) };
+    if (room > 40)
+      write(
+        sheet,
+        isError ? "invalid" : isMark ? "ink" : "muted",
+        withoutJson(text.slice(0, 400)),
+        x + 6,
+        y,
+        look,
+      );
     next.set(y, x);
   }
 }

@@ -1,7 +1,8 @@
 /** The strip above the lanes: the whole run, and where the window stands in it. */
 
+import { drawTexts } from "./labels.ts";
 import type { Model } from "./model.ts";
-import { box, FONT, type Sheet, write } from "./sheet.ts";
+import { box, type Sheet, write } from "./sheet.ts";
 
 /** For each slot of time, how many operations there were, and how many of them did not succeed. */
 export interface Density {
@@ -33,7 +34,7 @@ export function drawOverview(sheet: Sheet, { all, bad, most }: Density): void {
   const { width, labels, end } = view;
   const place = (time: number): number => labels + (Math.max(0, time) / end) * (width - labels);
   box(sheet, "page", 1, labels, 0, width - labels, height);
-  for (const { kind, colour, time, took = 0 } of model.data.rows)
+  for (const { kind, colour, time, took = 0, isOpen } of model.data.rows)
     if (kind === "fault")
       box(
         sheet,
@@ -41,7 +42,7 @@ export function drawOverview(sheet: Sheet, { all, bad, most }: Density): void {
         0.25,
         place(time),
         0,
-        Math.max(1, place(time + took) - place(time)),
+        Math.max(1, place(isOpen ? end : time + took) - place(time)),
         height,
       );
   const series = [
@@ -59,8 +60,6 @@ export function drawOverview(sheet: Sheet, { all, bad, most }: Density): void {
   const left = place(view.from);
   const wide = Math.max(8, place(view.from + view.span) - left - 2);
   p.strokeRect(Math.min(left + 1, width - wide - 1), 1, wide, height - 2);
-  p.textAlign = "right";
-  p.textBaseline = "middle";
-  p.font = FONT;
-  write(sheet, "muted", "whole run", labels - 8, height / 2);
+  write(sheet, "muted", "whole run", labels - 8, height / 2, { anchor: 1 });
+  drawTexts(sheet, 0, labels);
 }

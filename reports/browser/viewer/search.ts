@@ -16,7 +16,13 @@ const FIELD = /^(key|f|type|process|node|kind):(.+)$/s;
 
 /** 1 for each event that passes. */
 export function passing(model: Model, { search, level, node }: Filter): Uint8Array {
-  const terms = (search.toLowerCase().match(/(?<=^|\s)(?:\w+:)?"[^"]+"(?=\s|$)|\S+/g) ?? []).map((term) =>
+  // "process 18" is the name of a client, unless it is in quotes.
+  const named = search
+    .toLowerCase()
+    .replace(/"[^"]*"|(?<!\S)(?:process|client)[ :](\d+)(?!\S)/g, (whole, number) =>
+      number ? `process:${number}` : whole,
+    );
+  const terms = (named.match(/(?<=^|\s)(?:\w+:)?"[^"]+"(?=\s|$)|\S+/g) ?? []).map((term) =>
     term.replace(/^(\w+:)?"([^"]+)"$/, "$1$2"),
   );
   const tests = terms.map((term) => testOf(model, term));
@@ -53,7 +59,7 @@ function testOf(model: Model, term: string): Test {
     key,
     f,
     type,
-    process: (id) => String(operations.process[id]) === wanted,
+    process: (id) => String(rowOf(model, id)?.process ?? operations.process[id]) === wanted,
     node: (id) => nodesOf(model, id).some((node) => fits(node)),
     kind: (id) => fits(rowOf(model, id)?.kind ?? "operation"),
   };

@@ -14,6 +14,26 @@ export interface Spot {
   readonly reach: number;
 }
 
+/** A text that is written if there is room for it (`labels.ts`). */
+export interface Label {
+  readonly text: string;
+  readonly colour: string;
+  readonly x: number;
+  readonly y: number;
+  /** The width within which it may be moved or cut. */
+  readonly room?: number;
+  /** The share of its width that lies left of `x`. */
+  readonly anchor?: number;
+  /** A greater one is placed first. */
+  readonly priority?: number;
+  readonly font?: string;
+  readonly alpha?: number;
+  /** The colour of a box behind it, or of a circle if it `isRound`. */
+  readonly ground?: string;
+  readonly isRound?: boolean;
+  readonly hidesLines?: boolean;
+}
+
 export interface Sheet {
   readonly p: Pen;
   readonly view: View;
@@ -22,6 +42,7 @@ export interface Sheet {
   /** The value of a variable of the style sheet. */
   colour(name: string): string;
   readonly spots: Spot[];
+  readonly labels: Label[];
 }
 
 export const FONT = "11px system-ui, sans-serif";
@@ -35,7 +56,8 @@ export function isInView({ view, model }: Pick<Sheet, "view" | "model">, id: num
 /** The left edge and the width of an event, cut off just outside the window. */
 export function extentOf({ view, model }: Sheet, id: number, least = 2): [left: number, wide: number] {
   const left = Math.max(view.labels - 4, view.x(model.from[id] as number));
-  return [left, Math.max(least, Math.min(view.width + 4, view.x(model.until[id] as number)) - left)];
+  const right = rowOf(model, id)?.isOpen ? Infinity : view.x(model.until[id] as number);
+  return [left, Math.max(least, Math.min(view.width + 4, right) - left)];
 }
 
 /** The line of a node. Clients whose operation is not known are at the edge above the nodes. */
@@ -69,21 +91,15 @@ export function box(
   p.globalAlpha = 1;
 }
 
-/** Writes as much of the text as fits into `room`. */
 export function write(
   sheet: Sheet,
   colour: string,
   text: string,
   x: number,
   y: number,
-  room = Infinity,
+  more: Partial<Label> = {},
 ): void {
-  const { p } = sheet;
-  if (room < 24) return;
-  const whole = text.slice(0, 200);
-  const share = room / p.measureText(whole).width;
-  p.fillStyle = sheet.colour(colour);
-  p.fillText(share >= 1 ? whole : `${whole.slice(0, Math.max(0, whole.length * share - 2))}…`, x, y + 0.5);
+  if (text !== "" && (more.room ?? Infinity) > 8) sheet.labels.push({ colour, text, x, y, ...more });
 }
 
 export function stroke(sheet: Sheet, colour: string, width: number, ...points: readonly number[]): void {
@@ -101,10 +117,4 @@ export function dot(sheet: Sheet, colour: string, x: number, y: number, radius: 
   p.beginPath();
   p.arc(x, y, radius, 0, 2 * Math.PI);
   p.fill();
-}
-
-/** Where the text in an event's bar begins: after the numbers of its steps. */
-export function textStart(sheet: Sheet, id: number): number {
-  const { labels, steps } = sheet.view;
-  return Math.max(extentOf(sheet, id)[0], labels) + 4 + 16 * steps.filter((step) => step.id === id).length;
 }

@@ -1,14 +1,21 @@
 /** What the lanes show, and where: the window of time, the place of each lane, and the selection. */
 
+import { lowerBound } from "../../../checkers/bisect.ts";
 import { groupBy } from "../../../core/history/group.ts";
+import type { Order } from "../../viewer/orders.ts";
+import { type Fold, folded, foldsIn, unfolded } from "./folds.ts";
 import type { Model, Selection } from "./model.ts";
 
 /** The heights of the axis, of a lane of faults, and of that of a node. */
 export const [AXIS, FAULT, HOST] = [20, 18, 36];
 const NARROWEST = 50;
+const ROOM_AT_END = 1.02;
+/** So many processes of the witness get a lane of their own. */
+const MAX_OWN_LANES = 8;
 
 interface Lane {
-  readonly label: string;
+  /** Undefined for a client, whose name changes with its process. */
+  readonly label: string | undefined;
   /** Operations that do not overlap, by time. */
   readonly ids: readonly number[];
 }
@@ -42,11 +49,17 @@ export interface View {
   tied: ReadonlySet<number>;
   /** The steps of the first screen. */
   steps: readonly Step[];
-  hasOrder: boolean;
+  /** The linearization that is drawn, while its panel is open. */
+  order: Order | undefined;
+  /** They stay as they are while the reader pans and zooms. */
+  folds: readonly Fold[];
+  isFolding: boolean;
   x(time: number): number;
   timeAt(x: number): number;
-  /** Moves the window, within the run. */
-  show(from: number, until: number): void;
+  /** Shows a part of the run, with its idle time folded. The `margin` on each side is a share of it. */
+  show(from: number, until: number, margin?: number): void;
+  /** Moves the window by a share of its width. */
+  pan(share: number): void;
   zoom(factor: number, around?: number): void;
 }
 
@@ -58,9 +71,21 @@ export interface Step extends Selection {
 }
 
 export function viewOf(model: Model, moved: () => void): View {
+  const end = model.data.until * ROOM_AT_END;
+  const start = Math.min(0, model.data.rows[0]?.time ?? 0);
+  const placeOf = (time: number): number => folded(view.folds, time);
+  /** The window on the folded axis. */
+  let [left, wide] = [0, end];
   // What happens at the very end needs room for its label.
-  const end = model.data.until * 1.02;
-  const bounded = (span: number): number => Math.max(NARROWEST, Math.min(end, span));
+  const last = (): number => placeOf(model.data.until) * ROOM_AT_END;
+  const bounded = (length: number): number => Math.max(NARROWEST, Math.min(last(), length));
+  const move = (to: number, length: number): void => {
+    wide = bounded(length);
+    left = Math.max(start, Math.min(last() - wide, to));
+    view.from = unfolded(view.folds, left);
+    view.span = unfolded(view.folds, left + wide) - view.from;
+    moved();
+  };
   const view: View = {
     end,
     from: 0,
@@ -72,18 +97,27 @@ export function viewOf(model: Model, moved: () => void): View {
     selection: undefined,
     tied: new Set(),
     steps: [],
-    hasOrder: false,
-    x: (time) => view.labels + ((time - view.from) / view.span) * (view.width - view.labels),
-    timeAt: (x) => view.from + ((x - view.labels) / Math.max(1, view.width - view.labels)) * view.span,
-    show(from, until) {
-      view.span = bounded(until - from);
-      view.from = Math.max(Math.min(0, model.data.rows[0]?.time ?? 0), Math.min(end - view.span, from));
-      moved();
+    order: undefined,
+    folds: [],
+    isFolding: true,
+    x: (time) => view.labels + ((placeOf(time) - left) / wide) * (view.width - view.labels),
+    timeAt: (x) =>
+      unfolded(view.folds, left + ((x - view.labels) / Math.max(1, view.width - view.labels)) * wide),
+    show(from, until, margin = 0) {
+      const window = { from: Math.max(start, from), until: Math.min(model.data.until, until) };
+      const moments = [...view.steps, view.selection].flatMap((each) => each?.time ?? []);
+      view.folds = view.isFolding ? foldsIn(model, window, moments) : [];
+      const shown = view.folds.length > 0 ? window : { from, until };
+      const length = placeOf(shown.until) - placeOf(shown.from);
+      move(placeOf(shown.from) - margin * length, (1 + 2 * margin) * length);
     },
-    zoom(factor, around = view.from + view.span / 2) {
-      const span = bounded(view.span * factor);
-      const from = around - ((around - view.from) / view.span) * span;
-      view.show(from, from + span);
+    pan: (share) => move(left + share * wide, wide),
+    zoom(factor, around) {
+      const [centre, length] = [
+        around === undefined ? left + wide / 2 : placeOf(around),
+        bounded(wide * factor),
+      ];
+      move(centre - ((centre - left) / wide) * length, length);
     },
   };
   return view;
@@ -102,15 +136,38 @@ export function layoutOf(model: Model, by: "client" | "node"): Layout {
   return { faults, lanes, laneOf, laneHeight, clientsTop, hostsTop, bottom: hostsTop + hosts.length * HOST };
 }
 
+/** A client is a new process after each unknown outcome. Its lane names those in the window, or the selected one. */
+export function nameOf(
+  { label, ids }: Lane,
+  model: Model,
+  view: Pick<View, "from" | "span" | "selection">,
+): string {
+  if (label !== undefined) return label;
+  const first = Math.min(
+    ids.length - 1,
+    lowerBound(ids, (id) => (model.until[id] as number) < view.from),
+  );
+  const end = lowerBound(ids, (id) => (model.from[id] as number) <= view.from + view.span);
+  const seen = ids.slice(first, Math.max(first + 1, end));
+  const selected = view.selection?.id ?? -1;
+  const all = [
+    ...new Set((seen.includes(selected) ? [selected] : seen).map((id) => model.data.operations.process[id])),
+  ];
+  return `process ${all.length > 2 ? `${all[0]}…${all.at(-1)}` : all.join(", ")}`;
+}
+
 function lanesOf({ data, from, until, count }: Model, by: "client" | "node"): Lane[] {
   const { node, process } = data.operations;
+  const named = [...new Set(data.witness.map((id) => process[id]))].slice(-MAX_OWN_LANES);
+  const clientOf = (own: number): number =>
+    (own % data.concurrency) + (named.indexOf(own) + 1) / (MAX_OWN_LANES + 1);
   const groups = groupBy(Array(count).keys(), (id) =>
-    by === "node" ? (node[id] as number) : (process[id] as number) % data.concurrency,
+    by === "node" ? (node[id] as number) : clientOf(process[id] as number),
   );
   return [...groups]
     .sort(([a], [b]) => a - b)
     .flatMap(([group, ids]) => {
-      const name = by === "client" ? `client ${group}` : group < 0 ? "no node" : `to ${data.nodes[group]}`;
+      const name = group < 0 ? "no node" : `to ${data.nodes[group]}`;
       // Each goes into the first lane that is free by then.
       const packed: number[][] = [];
       for (const id of ids) {
@@ -118,6 +175,6 @@ function lanesOf({ data, from, until, count }: Model, by: "client" | "node"): La
         if (free === undefined) packed.push([id]);
         else free.push(id);
       }
-      return packed.map((ids, i) => ({ label: i === 0 ? name : "", ids }));
+      return packed.map((ids, i) => ({ label: by === "client" ? undefined : i === 0 ? name : "", ids }));
     });
 }

@@ -8,6 +8,7 @@ import { listenToActions } from "./actions.ts";
 import { addressOf, selectionAt } from "./address.ts";
 import { painter } from "./canvas.ts";
 import { detailsOf } from "./details.ts";
+import { folded } from "./folds.ts";
 import { listIn } from "./list.ts";
 import {
   type Model,
@@ -19,6 +20,7 @@ import {
   selectionOf,
   tiedTo,
 } from "./model.ts";
+import { followOrder } from "./orders.ts";
 import { passing } from "./search.ts";
 import { isInView, type Spot } from "./sheet.ts";
 import { type Step, type View, viewOf } from "./view.ts";
@@ -43,6 +45,9 @@ export interface Viewer {
   remember(isNew?: boolean): void;
 }
 
+/** On each side of the opening view, as a share of it. */
+const MARGIN = 0.04;
+
 export async function startViewer(page: Page): Promise<void> {
   const data = await inflated<ViewerData>(page, "viewer-data");
   if (data === undefined) return;
@@ -61,7 +66,7 @@ export async function startViewer(page: Page): Promise<void> {
 function viewerOf(page: Page, model: Model): Viewer {
   const element = (id: string): Element => elementOf(page, id);
   const draw = (): void => {
-    view.hasOrder = page.document.getElementById("prefix")?.hidden === false;
+    followOrder(page, model, view);
     viewer.spots = paint();
     const ids = viewer.listed();
     list.show(ids);
@@ -113,6 +118,7 @@ function viewerOf(page: Page, model: Model): Viewer {
       const { opening, culprit } = model.data;
       const id = operationAt(model, culprit);
       const candidates = [
+        ...view.steps.filter((step) => step.isFault && rowOf(model, step.id)?.kind === "request"),
         ...(id < 0 ? [] : [selectionOf(model, id)]),
         ...view.steps.filter(({ isFault }) => isFault),
         ...view.steps.toReversed(),
@@ -120,8 +126,7 @@ function viewerOf(page: Page, model: Model): Viewer {
       viewer.select(
         candidates.find(({ time }) => time >= opening.from && time <= opening.until) ?? candidates[0],
       );
-      const margin = (opening.until - opening.from) * 0.04;
-      view.show(opening.from - margin, opening.until + margin);
+      showOpening(model, view);
     },
     remember(isNew = false) {
       const [tab] = element("viewer").querySelectorAll(".bar [aria-selected=true]");
@@ -129,6 +134,7 @@ function viewerOf(page: Page, model: Model): Viewer {
         ...(view.selection && addressOf(model, view.selection)),
         ...(isSearching() && { search: element("search").value }),
         tab: tab?.getAttribute("aria-controls") ?? "",
+        ...(view.order && { order: element("order").value }),
         from: String(Math.round(view.from) / 1e6),
         to: String(Math.round(view.from + view.span) / 1e6),
       });
@@ -136,6 +142,21 @@ function viewerOf(page: Page, model: Model): Viewer {
     },
   };
   return viewer;
+}
+
+/** Once idle time is folded, what surrounds the steps would take more room than they do, so it is left out. */
+function showOpening(model: Model, view: View): void {
+  const { from, until } = model.data.opening;
+  view.show(from, until, MARGIN);
+  const ids = [...model.witness, ...view.steps.map(({ id }) => id)];
+  const times = [
+    ...ids.flatMap((id) => [model.from[id], model.until[id]]),
+    ...view.steps.map(({ time }) => time),
+  ]
+    .filter((time): time is number => time !== undefined && time >= from && time <= until)
+    .sort((a, b) => a - b);
+  const [first = 0, last = 0] = [times[0], times.at(-1)];
+  if (view.folds.some((fold) => fold.from > first && fold.until < last)) view.show(first, last, MARGIN);
 }
 
 /** Shows what the page's address names. False if that is nothing of the lanes. */
@@ -147,8 +168,11 @@ function follow(viewer: Viewer): boolean {
   viewer.filter();
   viewer.select(selectionAt(model, address), true);
   const [from, until] = [Number(address.get("from")) * 1e6, Number(address.get("to")) * 1e6];
-  if (from < until) view.show(from, until);
   openPanel(page, address.get("tab") ?? "events");
+  const order = Number(address.get("order"));
+  if (model.data.orders[order] !== undefined) viewer.element("order").value = String(order);
+  followOrder(page, model, view);
+  if (from < until) view.show(from, until);
   return true;
 }
 
@@ -178,8 +202,11 @@ function reveal(model: Model, view: View, { id, time }: Selection, isFitted: boo
   const until = id < 0 ? time : (model.until[ids.at(-1) as number] as number);
   const isSeen = (moment: number): boolean => moment >= view.from && moment <= view.from + view.span;
   const took = until - from;
-  if (isFitted && took > 0 && (took < SMALL * view.span || !isSeen(time))) {
-    const margin = took < SMALL * view.span ? 6 * took : took / 4;
+  const lengthOf = (start: number, end: number): number =>
+    folded(view.folds, end) - folded(view.folds, start);
+  const isSmall = lengthOf(from, until) < SMALL * lengthOf(view.from, view.from + view.span);
+  if (isFitted && took > 0 && (isSmall || !isSeen(time))) {
+    const margin = isSmall ? 6 * took : took / 4;
     view.show(from - margin, until + margin);
   } else if (isFitted ? !isSeen(time) : until < view.from || from > view.from + view.span)
     view.show(time - view.span / 2, time + view.span / 2);

@@ -7,7 +7,7 @@ import { failedWithoutFault } from "../../../checkers/progress/errors.ts";
 import { commonestError } from "../../../checkers/progress/stats.ts";
 import type { Verdict } from "../../../core/checker.ts";
 import type { PlanInput } from "../../../core/plan.ts";
-import type { RunResult } from "../../../core/result.ts";
+import { injectionsOf, type RunResult } from "../../../core/result.ts";
 import { scopeOfResult } from "../../../core/runner/run-scope.ts";
 import { accountLines } from "../../../reports/account/text.ts";
 import { counted } from "../../../reports/html/format.ts";
@@ -82,7 +82,7 @@ export function printResult(run: RunSummary, { error = "", isExplainedLater = fa
   const crash = result.nodeEnds.find(({ kind }) => kind === "crash");
   const whole = error || (crash ? `${crash.node} crashed: ${crash.reason}` : "");
   const [common] = result.verdicts.flatMap((verdict) => commonestError(verdict) ?? []);
-  const faults = result.faults.filter(({ starts }) => starts > 0);
+  const faults = result.faults.filter((each) => injectionsOf(each) > 0);
   const { operations, succeeded, virtualSeconds } = result.counts;
   const unit = isDeterministic(plan) ? "virtual seconds" : "seconds";
   const early = result.outOfMemory
@@ -99,7 +99,7 @@ export function printResult(run: RunSummary, { error = "", isExplainedLater = fa
     ...(common ? [`commonest error, ${counted(common.count, "time")}: ${printable(common.error)}`] : []),
   ];
   const extent = [
-    `faults: ${faults.map(({ fault, starts }) => `${fault} x${starts}`).join(", ") || "none"}`,
+    `faults: ${faults.map((each) => `${each.fault} x${injectionsOf(each)}`).join(", ") || "none"}`,
     ...result.faults.flatMap(({ fault, error: why }) =>
       why === undefined || headline.includes(why)
         ? []

@@ -111,6 +111,11 @@ export class Store {
     return this.#versions.liveKeys;
   }
 
+  /** All live keys, in order. Unlike a range, this counts as no operation. */
+  contents(): readonly KeyValue[] {
+    return this.#newest("\0", "\0");
+  }
+
   /** Never throws: a command that fails returns an error value, and has changed nothing. */
   apply(command: Command): Applied {
     const events: WatchEvent[] = [];

@@ -20,7 +20,10 @@ import type {
 import type { ClientMessage, ServerMessage } from "./protocol.ts";
 
 /** A state, to be compared with those of other nodes. */
-export type Hashed = Pick<Store, "hash" | "digests" | "auth" | "revision" | "leaseIds" | "lease">;
+export type Hashed = Pick<
+  Store,
+  "hash" | "digests" | "auth" | "revision" | "leaseIds" | "lease" | "contents"
+>;
 
 export interface NodeObserver {
   /** The node has recovered from its disk and is about to let its core take the first step. */

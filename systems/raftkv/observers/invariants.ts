@@ -13,6 +13,7 @@ import type { Configuration, Index, MemberId, RaftCore, Ready, Term } from "../r
 import { Violation } from "../raft/violation.ts";
 import type { SiteWatch } from "./coverage.ts";
 import type { GroundTruth } from "./ground-truth.ts";
+import { KeyChronicle } from "./key-events.ts";
 import { LogChronicle } from "./log-events.ts";
 import type { Chronicle } from "./node-events.ts";
 import type { RoundTrips } from "./round-trip.ts";
@@ -45,6 +46,7 @@ export class InvariantWatch {
   readonly #chronicle: Chronicle | undefined;
   readonly #roundTrips: RoundTrips | undefined;
   readonly #logs: LogChronicle | undefined;
+  readonly #keys: KeyChronicle | undefined;
   readonly #nodes = new Map<MemberId, NodeId>();
   /** By member; oldest first. */
   readonly #writing = new Map<MemberId, Written[]>();
@@ -71,6 +73,7 @@ export class InvariantWatch {
     this.#sites = sites;
     this.#truth = truth;
     this.#chronicle = chronicle;
+    this.#keys = chronicle && new KeyChronicle((node, kind, detail) => chronicle.note(node, kind, detail));
     this.#logs =
       chronicle &&
       new LogChronicle({
@@ -103,6 +106,7 @@ export class InvariantWatch {
         ({ core } = begun);
         sites.started(member, node, begun);
         chronicle?.recovered(node, begun);
+        this.#keys?.loaded(node, state);
         this.#logs?.recovered(node, core, begun.storage);
         this.#compared((_, stateHash) => invariants.started(member, { ...start, stateHash }))(
           start.applied,
@@ -141,6 +145,7 @@ export class InvariantWatch {
       proposed: (command, data) => truth.proposed(command, data),
       commandApplied: (entry, command, applied) => {
         sites.commandApplied(command, applied);
+        this.#keys?.applied(node, applied);
         truth.commandApplied(entry, command, applied);
       },
       applied: (entry, state) => {
@@ -154,6 +159,7 @@ export class InvariantWatch {
       },
       restored: (index, state) => {
         if (chronicle !== undefined) installed = { index, state };
+        this.#keys?.loaded(node, state);
         restored(index, state);
       },
       configurationApplied: (index, configuration) => {

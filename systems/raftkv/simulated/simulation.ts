@@ -17,6 +17,7 @@ import { SiteWatch } from "../observers/coverage.ts";
 import { describeMessage, messageFields } from "../observers/describe.ts";
 import { GroundTruth } from "../observers/ground-truth.ts";
 import { InvariantWatch } from "../observers/invariants.ts";
+import { listKeys } from "../observers/key-events.ts";
 import { Chronicle } from "../observers/node-events.ts";
 import { ProgressWatch } from "../observers/progress/watch.ts";
 import { RoundTrips } from "../observers/round-trip.ts";
@@ -66,6 +67,10 @@ function attach(cluster: Simulation<RaftKvOptions>): SimulationHooks {
     ...operator.abilities(),
     node: (runtime) => roster.start(runtime),
     isRemoved: (node) => roster.machine(node).vacant,
+    listKeys(name) {
+      const { node } = roster.machine(name);
+      return node?.started ? listKeys(node.store) : undefined;
+    },
     ready: (node) => operator.probe(node),
     abandonBoot: () =>
       now() > invariants.brokenAt + HOPE

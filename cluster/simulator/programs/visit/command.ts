@@ -15,7 +15,7 @@ import type { Machines } from "../../machines.ts";
 import { Addresses } from "../../network/addresses.ts";
 import type { Wire } from "../../network/socket.ts";
 import { Remarks } from "../../world/remarks.ts";
-import { copyFiles } from "./files.ts";
+import { copyFiles, KEYS_FILE } from "./files.ts";
 import { interiors } from "./interior.ts";
 import { shellOf } from "./shell.ts";
 
@@ -143,7 +143,7 @@ function networkOf(
       if (callers.includes(host)) for (const other of held.splice(0)) machines.resume(other);
       if (machines.nodes.includes(host) && isModel(machines, host))
         refuse(
-          `${host} is a model written for the simulator, and has no sockets; a command can only read its files`,
+          `${host} is a model written for the simulator, and has no sockets; ${machines.service(host).hooks.listKeys ? `read its keys at this moment with --on ${host} --exec 'cat ${KEYS_FILE}'` : "a command can only read its files"}`,
         );
       const isOutward = host === own.node && !wire.addresses.isOpen(host, port);
       return own.network.dial(isOutward ? address.replace(/@lo\d$/, "") : address, protocol, handlers);

@@ -12,6 +12,9 @@ import { directoryOf } from "../../network/addresses.ts";
 const { S_IFREG, S_IFDIR, S_IFLNK } = fs.constants;
 const TYPES = { file: S_IFREG, directory: S_IFDIR, symlink: S_IFLNK };
 
+/** Where a command finds the keys of a model, which has no port to ask. */
+export const KEYS_FILE = "keys.jsonl";
+
 /** `root` is the sandbox's. `project` is the folder that it shows already. */
 export function copyFiles(machines: Machines, node: NodeId, root: string, project?: string): void {
   const directory = directoryOf(node);
@@ -20,6 +23,8 @@ export function copyFiles(machines: Machines, node: NodeId, root: string, projec
   const volume = Volume.of(machines.disk(node).names, directory, []);
   if (project === undefined) fs.mkdirSync(root + directory);
   copyChanges(volume, volume.root, "", root);
+  const keys = machines.service(node).hooks.listKeys?.(node);
+  if (keys !== undefined) fs.writeFileSync(`${root}${directory}/${KEYS_FILE}`, keys, { flag: "wx" });
 }
 
 /** Sockets are left out. */

@@ -2,6 +2,7 @@
 import { withSetting } from "../../../../core/plan.ts";
 import { withoutMembers } from "../../../../nemesis/disk/storage.ts";
 import { faults } from "../../../../nemesis/index.ts";
+import { fieldsOfFault } from "../../../../nemesis/values.ts";
 import { planFlags } from "../../../run/repeat-line.ts";
 import { scenarios } from "../../../scenarios/index.ts";
 import { type FormName, formOf, type Scenario } from "../../../scenarios/scenario.ts";
@@ -9,13 +10,14 @@ import { capitalized, code, codes, type Parts, paragraphs, table } from "./markd
 
 export const faultParts = (): Parts => ({
   faults: table(
-    ["Fault", "What it does", "Needs"],
+    ["Fault", "What it does", "Needs", "Fields of its value"],
     faults
       .map(withoutMembers)
       .map(({ name, summary, needs, leastNodes }) => [
         code(name),
         summary,
         [...needs, ...(leastNodes > 1 ? [`${leastNodes} nodes`] : [])].join(", "),
+        codes(fieldsOfFault(name)),
       ]),
   ),
   triggers: table(

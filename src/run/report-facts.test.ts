@@ -1,0 +1,79 @@
+/** What the reports of a few small runs say about their faults. */
+import { expect, it } from "vitest";
+import { run } from "../../core/runner/run.ts";
+import { renderReport } from "../../reports/pages/run.ts";
+import { scopeLists } from "../../reports/scope/section.ts";
+import { parsePlan } from "../../systems/plan.ts";
+import { explainer } from "../../systems/raftkv/explain/explainer.ts";
+import { scopeOfSuite } from "../campaign/suite/scope.ts";
+import { scenarios } from "../scenarios/index.ts";
+import { planOf } from "../scenarios/scenario.ts";
+import { assemble } from "./assemble.ts";
+
+async function reported(input) {
+  const plan = parsePlan(input);
+  const test = assemble(plan);
+  const finished = await run(test, { messages: true, record() {} });
+  const page = await renderReport(
+    { ...finished, plan },
+    { repeat: "", explainer, checkers: test.workload.checkers },
+  );
+  return { ...finished, page, firstScreen: /<header.*?<\/header>/s.exec(page)[0] };
+}
+
+const faultsIn = (page: string) => /<dt>Faults<\/dt><dd>(.*?)<\/dd>/.exec(page)[1].replace(/<.*?>/g, "");
+
+const UNHEALED = {
+  ...{ workload: "register", nodes: 3, concurrency: 2, timeout: 0.5, seed: 23 },
+  workloadOptions: { keys: 1, staleRead: 0, cas: 0 },
+  bug: "read-without-quorum",
+  faults: ["partition"],
+  script: [
+    { at: 3.48, f: "start-partition", value: { shape: "halves", round: 1 } },
+    { at: 4.64, thread: 1, f: "write", key: "r0", value: 15 },
+    { at: 4.71, thread: 0, f: "read", key: "r0" },
+  ],
+};
+
+it("gives no end to a partition that was never healed, nor to its two leaders", async () => {
+  const { page, firstScreen } = await reported(UNHEALED);
+  expect(firstScreen).toContain("Fault from 3.480 s: partition");
+  expect(page).not.toMatch(/3\.480 s to \d/);
+  expect(faultsIn(page)).toMatch(/^partition ×1 /);
+  const [picture, width] = /<svg class="picture wide" viewBox="0 0 (\d+).*?<\/svg>/s.exec(firstScreen);
+  const bars = [...picture.matchAll(/<rect class="(?:fault|leader)".*? x="(.*?)".*? width="(.*?)"/g)];
+  expect(bars.map(([, x, wide]) => Number(x) + Number(wide) > Number(width))).toEqual([true, true, true]);
+});
+
+it("gives the size of a strobe on the first screen, and draws its jumps", async () => {
+  const strobe = { at: 3, f: "start-clock", value: { kind: "strobe", target: "n2", byMs: 4_000 } };
+  const { page, firstScreen, trace } = await reported({
+    ...UNHEALED,
+    faults: ["partition", "clock"],
+    script: [strobe, ...UNHEALED.script],
+  });
+  expect(firstScreen).toContain("clock (strobe by 4.0 s) on n2");
+  const [, line] = />clocks<\/figcaption>.*?mark-line[^>]*><path d="M([^"]*)"/s.exec(page);
+  const heights = line.split("L").map((point) => point.split(",")[1]);
+  const jumps = heights.filter((y, i) => i > 0 && y !== heights[i - 1]);
+  expect(jumps.length).toBeGreaterThan(5);
+  expect(jumps).toHaveLength(trace.filter(({ kind }) => kind === "clock-jumped").length);
+});
+
+it("has the linearization, the held messages and the number of partitions of a split brain", async () => {
+  const scenario = scenarios.find(({ name }) => name === "split-brain");
+  const { page, result, history, messages } = await reported(planOf(scenario, "broken"));
+  const { anomalies } = result.verdicts.find(({ checker }) => checker === "linearizable");
+  expect(page.match(/: not linearizable<\/option>/g)).toHaveLength(anomalies.length);
+  const starts = history.nemesis.filter(({ f, type }) => f === "start-partition" && type === "ok");
+  const held = messages.filter(({ isHeld }) => isHeld).map(({ from, to }) => `${from}>${to}`);
+  expect(held.length).toBeGreaterThan(0);
+  expect(starts.at(-1).value.cut).toEqual(expect.arrayContaining(held));
+  expect(faultsIn(page)).toBe(`partition ×${starts.length} (injections that took effect)`);
+
+  // The second trial is of an earlier release, which counted messages.
+  const old = { ...result.scope, checked: [{ kind: "fault", what: "partition", count: 75 }] };
+  const trials = [result.scope, old].map((scope) => ({ status: "invalid", scope, faults: result.faults }));
+  const ofSuite = scopeLists(scopeOfSuite([], new Map([["cell", trials]]), false)).text;
+  expect(faultsIn(ofSuite)).toBe(`partition ×${2 * starts.length} (injections that took effect)`);
+});
