@@ -13,7 +13,7 @@ svg.picture.narrow{display:none}
 .picture .operation.wrong{fill:var(--invalid-soft);stroke:var(--witness);stroke-width:2}
 .picture .operation.info{fill:var(--unknown-soft);stroke:var(--info);stroke-dasharray:5 3}.picture .operation.fail{fill:var(--panel);stroke:var(--fail)}
 .picture .open{stroke:var(--ok);stroke-width:3;stroke-dasharray:2 4;opacity:.7}
-.picture rect.leader{fill:var(--valid-soft);stroke:var(--valid)}.picture .of-leader>text{fill:var(--valid);font-weight:700}
+.picture rect.leader{fill:var(--valid-soft);stroke:var(--valid)}.picture .of-leader>text{fill:var(--valid);font-weight:700;paint-order:stroke;stroke:var(--valid-soft);stroke-width:4;stroke-linejoin:round}
 .picture .down,.picture .paused{fill:var(--page);stroke:var(--muted);stroke-dasharray:3 3}.picture .of-down>text,.picture .of-paused>text{fill:var(--muted)}
 .picture .down.wrong{fill:var(--invalid-soft);stroke:var(--witness)}.picture .of-down.plain>text,.picture .of-down.wrong>text{fill:var(--ink)}
 .picture .event{fill:var(--ink);stroke:var(--panel);stroke-width:2}.picture .event.wrong{fill:var(--witness)}.picture .of-event.wrong>text{fill:var(--invalid);font-weight:700}

@@ -157,3 +157,9 @@ it("folds a wait that dwarfs the rest, and still finds the time of each pixel", 
   view.pan(0.1);
   for (let x = 0; x <= 1_000; x += 10) expect(view.x(view.timeAt(x))).toBeCloseTo(x);
 });
+
+it("gives a process of the witness a lane under its own name", () => {
+  const own = modelOf({ ...data, witness: [4] });
+  const names = layoutOf(own, "client").lanes.map((lane) => nameOf(lane, own, { from: 0, span: 9_000 }));
+  expect(names).toEqual(["process 0", "process 1", "process 2", "process 12"]);
+});

@@ -18,7 +18,7 @@ export interface Order {
   readonly prefix?: Prefix | undefined;
 }
 
-export interface OrderEntry {
+interface OrderEntry {
   /** The invocation of its operation. */
   readonly event: number;
   readonly place: string;
