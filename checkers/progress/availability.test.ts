@@ -47,8 +47,8 @@ it("says how much was served, and a refusal that answers is service", () => {
 });
 
 /** Every 100 ms for eight seconds, a request of each kind. Its function gives the error, "" for a success, or null for no request. */
-function outageIn(kinds, bound) {
-  const lines = ["0s nemesis invoke start-kill {}", "0s nemesis ok start-kill {}"];
+function outageIn(kinds, bound, hasFault = true) {
+  const lines = hasFault ? ["0s nemesis invoke start-kill {}", "0s nemesis ok start-kill {}"] : [];
   for (let ms = 100; ms < 8_000; ms += 100)
     for (const [i, [f, errorAt]] of Object.entries(kinds).entries()) {
       const [error, at] = [errorAt(ms / 1_000), ms + 10 * i];
@@ -65,8 +65,19 @@ it("does not let reads end an outage of writes", () => {
   expect(outageIn(kinds, 3.1).validity).toBe("valid");
 });
 
-it("takes no refusal of one kind for an outage", () => {
-  expect(outageIn({ list: () => "", buy: between(2, 9, "HTTP 409 sold out") }, 1).validity).toBe("valid");
+it.each([
+  ["request", true],
+  ["put", false],
+])("finds an outage of %s alone (with a fault: %s)", (f, hasFault) => {
+  const kinds = { get: () => "", [f]: between(2, 5, "UNAVAILABLE") };
+  expect(outageIn(kinds, 2, hasFault).anomalies).toMatchObject([{ facts: { unserved: f } }]);
+});
+
+it("takes no refusal of one kind for an outage, and says so", () => {
+  expect(outageIn({ list: () => "", buy: between(2, 9, "HTTP 409 sold out") }, 1)).toMatchObject({
+    validity: "valid",
+    notCompared: [{ what: "errors of buy" }],
+  });
 });
 
 it.each([

@@ -32,15 +32,15 @@ export function availability({ outage, recovery }: Bounds): Checker {
       for (const { type, invokeTime, completeTime, invokeIndex } of asked) {
         const isPrompt = type === "ok" && completeTime - invokeTime <= Math.min(longest, outage ?? longest);
         if (isPrompt || invokeTime < covered) continue;
-        const { least, most, f = "request" } = outages.from(invokeTime);
+        const { least, most, f } = outages.from(invokeTime);
         // One lost request of a rare kind is no outage.
-        const isSeen = least > 0 && f !== "request";
+        const isSeen = least > 0 && f !== undefined;
         const length = Math.min(last - invokeTime, isSeen ? most : service.after(invokeTime) - invokeTime);
         const proven = Math.min(length, least);
         longest = Math.max(longest, length);
         covered = invokeTime + length;
         if (outage === undefined || length <= outage) continue;
-        const start = `${seconds(invokeTime)} on, no ${f} was served for`;
+        const start = `${seconds(invokeTime)} on, no ${f ?? "request"} was served for`;
         if (proven <= outage) {
           doubt ??= `from ${start} between ${seconds(proven)} and ${seconds(length)}, and too few were sent to tell; raise --concurrency or --rate, or lower --timeout`;
           continue;
@@ -85,9 +85,7 @@ export function availability({ outage, recovery }: Bounds): Checker {
           slowestRecoveryMs: Math.round(slowest / 1e6),
         },
       });
-      const refused = asked.filter(
-        (each) => recovery !== undefined && each.type === "fail" && isServed(each),
-      );
+      const refused = asked.filter((each) => each.type === "fail" && isServed(each));
       return excusing(verdict, "taken for refusals, and so for service", refused);
     },
   };

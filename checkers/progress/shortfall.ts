@@ -121,7 +121,9 @@ export function withoutOrdinaryFailures(
       const first = own.findIndex(({ type }) => type === "ok");
       return first < 0 ? [] : own.slice(first);
     });
-    const failed = served.filter(({ type, completeTime }) => type === "fail" && completeTime < firstFault);
+    const failed = served.filter(
+      (each) => each.type === "fail" && each.completeTime < firstFault && isServed(each),
+    );
     if (failed.length >= ORDINARY * served.length) for (const each of failed) ordinary.add(answerOf(each));
   }
   return operations.filter((each) => each.type !== "fail" || !ordinary.has(answerOf(each)));
