@@ -28,7 +28,7 @@ const companions: { readonly [fault: string]: readonly string[] } = {
   "leader-hunt": ["kill"],
   "commit-hunt": ["kill"],
   "voter-restart": ["kill"],
-  "truncation-hunt": ["pause"],
+  "truncation-hunt": ["depose"],
   "member-hunt": ["membership"],
 };
 

@@ -4,7 +4,13 @@ name: cluster
 base: { system: raftkv }
 matrices:
   - name: leaders # split brain and stale reads
-    base: { nodes: 3, duration: 40, faults: [partition], target: isolate-leader, faultInterval: 3, faultDuration: 3 }
+    base:
+      nodes: 3
+      duration: 40
+      faults: [partition]
+      target: isolate-leader
+      faultInterval: 3
+      faultDuration: 3
     seeds: 3
     untilBudget: true
   - name: crashes # lost writes

@@ -19,7 +19,12 @@ describe("a hunt", () => {
     expect(summary.coverage.workloads).toEqual({ covered: ["set", "counter"], missed: [] });
     expect(summary.coverage.faults).toEqual({ covered: ["kill", "pause", "power"], missed: [] });
     expect(summary.coverage.assertions.unmet).toEqual(['sometimes("the log is huge") was never true']);
-    expect(summary.scope.checked).toContainEqual({ kind: "fault", what: "kill", count: expect.any(Number) });
+    expect(summary.scope.checked).toContainEqual({
+      kind: "fault",
+      what: "kill",
+      count: expect.any(Number),
+      unit: "injections",
+    });
     expect(summary.scope.notTried).toContainEqual({
       what: 'sometimes("the log is huge")',
       why: "never true",
