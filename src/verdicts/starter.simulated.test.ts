@@ -62,7 +62,7 @@ testCases(open, {
     args: "repro watch-loss --only broken --set workloadOptions.resume=next",
     code: 2,
     reason: /workloadOptions\.resume.*may have removed the bug/,
-    omits: ["resumes at the current revision", "--trials"],
+    omits: ["resumes at the current revision", "does not show in every run"],
   },
   "a scenario tells no story of other nodes": {
     args: "repro split-brain --only right --set nodes=5",

@@ -125,7 +125,7 @@ function print(scenario: Scenario, shown: readonly Shown[], changes: string): vo
   const advice =
     changes === ""
       ? "the bug does not show in every run; raise --trials to try more often"
-      : `${changes} may have removed the bug, or only changed the run`;
+      : `${changes} may have removed the bug; if not, raise --trials to try more often`;
   const seen: string[] = [];
   for (const run of shown) {
     const { form, result } = run;
