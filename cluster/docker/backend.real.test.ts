@@ -25,7 +25,8 @@ const missing = lacksDocker();
 if (missing !== undefined) console.warn(`SKIPPED: systems in containers, because ${missing}`);
 
 function run(system: string, words: string[], before: string[] = []) {
-  const [command = "", ...rest] = [...before, process.execPath, ...MAIN, "run", "--system", system, ...words];
+  const line = ["run", "--system", system, "--seed", "1", ...words];
+  const [command = "", ...rest] = [...before, process.execPath, ...MAIN, ...line];
   const { status, stdout, stderr } = spawnSync(command, rest, { cwd: home, encoding: "utf8" });
   return { status, output: stdout + stderr };
 }

@@ -36,7 +36,7 @@ describe.each(places)("nothing is left behind at place $name", ({ name }) => {
     "--fault-interval",
     "1s",
   ];
-  const sizes = ["-n", "3", "-d", "60s", "--rate", "5"];
+  const sizes = ["-n", "3", "-d", "60s", "--rate", "5", "--seed", "1"];
   let before: string;
   let clock: number;
 

@@ -79,7 +79,7 @@ describe("a run", () => {
   it("of etcd is valid without faults, by Jepsen's flags, and its stored plan reaches no host", async () => {
     fs.writeFileSync(join(home, "nodes"), "h1\n# the second\nh2\r\n\nh3\n");
     const ended = await cli(
-      "run --system etcd --nodes-file nodes --username root -w register -f none -d 3 --concurrency 2n",
+      "run --system etcd --nodes-file nodes --username root -w register -f none -d 3 --concurrency 2n -s 1",
     );
     expect(ended, ended.output).toMatchObject({ status: 0 });
     expect(JSON.parse(latest("plan.json"))).toMatchObject({
@@ -123,7 +123,7 @@ describe("a run", () => {
       { at: 4, f: "heal-upgrade" },
     ];
     fs.writeFileSync(join(home, "script.json"), JSON.stringify({ faults: ["reset"], script }));
-    const ended = await cli(`run ${REGISTERS} --plan script.json --upgrade-to 2`);
+    const ended = await cli(`run ${REGISTERS} --plan script.json --upgrade-to 2 -s 1`);
     expect(
       result().faults.filter(({ hits }) => hits > 0),
       ended.output,
@@ -145,7 +145,7 @@ describe("services, more than there are hosts", () => {
 
 it.each([
   `sweep ${REGISTERS} --seeds 2 --jobs 2 -d 1`,
-  `hunt ${REGISTERS} --trials 2 --jobs 2 -w register -f pause -d 2 --fault-interval 0.5`,
+  `hunt ${REGISTERS} --trials 2 --jobs 2 -w register -f pause -d 2 --fault-interval 0.5 -s 1`,
   `suite suite.yaml ${REGISTERS} --jobs 2`,
 ])("the runs of %s take turns", async (line) => {
   fs.writeFileSync(
@@ -160,7 +160,8 @@ it.each([
 });
 
 describe("in the middle of a partition", () => {
-  const partitioned = (): Promise<Background> => cutOff(home, (flags) => start(`run ${REGISTERS} ${flags}`));
+  const partitioned = (): Promise<Background> =>
+    cutOff(home, (flags) => start(`run ${REGISTERS} -s 1 ${flags}`));
 
   it("hosts still reach each other and take no second run, and SIGKILL of the tester leaves nothing", async () => {
     const tester = await partitioned();

@@ -75,14 +75,14 @@ it("etcd is valid under faults of processes, links, packets, clocks and disks, w
     { at: 3 * i + 3, f: `heal-${fault}` },
   ]);
   fs.writeFileSync(join(home, "script.json"), JSON.stringify({ faults, script }));
-  const ended = await start("run --system etcd -w register --plan script.json").ended;
+  const ended = await start("run --system etcd -w register --plan script.json -s 1").ended;
   const { validity, faults: injected }: RunResult = JSON.parse(latest("result.json"));
   expect(validity, ended.output).toBe("valid");
   expect(injected.filter(({ hits }) => hits > 0).map(({ fault }) => fault)).toEqual(faults);
 });
 
 it("a user's system is valid without faults, and its split brain is found", async () => {
-  const calm = await start("run --system ./system.ts").ended;
+  const calm = await start("run --system ./system.ts -s 1").ended;
   expect(calm, calm.output).toMatchObject({ status: 0 });
   const faults = "-f partition --fault-interval 6 -d 12 --seed 1 --fail-fast";
   expect(await start(`run --system ./system.ts --set takeOver=true ${faults}`).ended).toMatchObject({
@@ -92,7 +92,7 @@ it("a user's system is valid without faults, and its split brain is found", asyn
 });
 
 it("SIGKILL of the tester in the middle of a partition leaves nothing", async () => {
-  const tester = await cutOff(home, (flags) => start(`run --system ./system.ts ${flags}`));
+  const tester = await cutOff(home, (flags) => start(`run --system ./system.ts -s 1 ${flags}`));
   expect(states()).not.toEqual(before);
   tester.kill("SIGKILL");
   await withinTheLimit(() => expect(states()).toEqual(before));

@@ -41,7 +41,7 @@ async function amidKill(line: string, more: readonly string[], victim: string): 
     { at: 600, f: "heal-kill" },
   ];
   servers.write("long.json", JSON.stringify({ workload: "set", faults: ["kill"], duration: 600, script }));
-  const running = start(`${line} --plan long.json --yes`, more);
+  const running = start(`${line} --plan long.json --seed 1 --yes`, more);
   await until("the node is dead", async () => !servers.isUp(victim));
   return running;
 }
@@ -61,7 +61,7 @@ describe("etcd, with TLS and a user who may use one prefix", () => {
   afterAll(() => servers.kill("e1", "e2", "e3"));
 
   it("shows the faults, and injects none without --yes", async () => {
-    const { status, output } = await run(`run ${ETCD}`);
+    const { status, output } = await run(`run ${ETCD} --seed 1`);
     expect([status, fs.existsSync(join(servers.home, "store"))]).toEqual([254, false]);
     expect(output).toMatch(/\.\/server kill e2.*--yes/s);
   });
@@ -95,9 +95,9 @@ describe("etcd, with TLS and a user who may use one prefix", () => {
     ];
     const workloadOptions = { consistency: "serializable" };
     servers.write("stale.json", JSON.stringify({ faults: ["pause"], timeout: 20, workloadOptions, script }));
-    let ended = await run(`run ${ETCD} --plan stale.json -y`);
+    let ended = await run(`run ${ETCD} --plan stale.json -s 0 -y`);
     for (let attempt = 1; attempt < 10 && ended.status !== 1; attempt++)
-      ended = await run(`run ${ETCD} --plan stale.json -y`);
+      ended = await run(`run ${ETCD} --plan stale.json -s ${attempt} -y`);
     expect([ended.status, ended.result.summary, others()]).toEqual([
       1,
       expect.stringContaining("stale read"),

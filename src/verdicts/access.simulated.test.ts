@@ -8,13 +8,13 @@ testCases(open, {
   "kept-token": { args: IDLE, code: 1, anomaly: "liveness: no recovery", prints: ["invalid auth token"] },
   "kept-token-fixed": { args: `${IDLE} --set fixed=true`, code: 0 },
   "other-prefix": {
-    args: "run --system flags --set prefix=other/ --shrink-budget 0",
+    args: "run -s 1 --system flags --set prefix=other/ --shrink-budget 0",
     code: 2,
     reason: "permission denied",
   },
   "restored-with-tls": {
-    args: "run --system flags --set fixed=true --set linuxPrograms=store,api --faults restore -d 2s --fault-interval 4s",
+    args: "run -s 1 --system flags --set fixed=true --set linuxPrograms=store,api --faults restore -d 2s --fault-interval 4s",
     code: 0,
   },
-  migrations: { args: "run --system migrated", code: 0 },
+  migrations: { args: "run -s 1 --system migrated", code: 0 },
 });

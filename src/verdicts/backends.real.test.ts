@@ -27,7 +27,7 @@ it.each(["./kubectl exec -i", "ssh -F ssh-config"])(
       .write("ssh-config", "Host box\n  RemoteCommand tmux attach\n  ProxyCommand touch reached\n");
     chmodSync(project.path("kubectl"), 0o755);
     await project.check({
-      args: `run --system ./counter.mjs --place ssh --hosts box --ssh-command '${command}'`,
+      args: `run -s 1 --system ./counter.mjs --place ssh --hosts box --ssh-command '${command}'`,
       code: 254,
       reason: "host box: it cannot be reached",
     });

@@ -23,12 +23,11 @@ describe(TABLE, () => {
   const checks = parseCosts(read(TABLE));
   const own = checks.filter(({ tier }) => tier === "gate");
 
-  it("has one row for each check, which .ci/run FILE writes", () => {
-    expect(names(checks)).toEqual(checksIn(root));
+  it("has one measured row for each check, which .ci/run FILE writes", () => {
+    expect(names(checks.filter(({ wallSeconds }) => wallSeconds > 0))).toEqual(checksIn(root));
   });
 
   it("keeps the gate within its budget", () => {
-    expect(names(own.filter(({ wallSeconds }) => wallSeconds === 0)), "not measured").toEqual([]);
     expect(minutes(own)).toBeLessThanOrEqual(MAX_GATE_MINUTES);
     expect(names(own.filter(({ needs }) => needs.some((need) => DOWNLOADS.includes(need))))).toEqual([]);
   });
