@@ -78,7 +78,7 @@ if (bugs.length > 0) console.log(`found ${found} of ${bugs.length}`);
 if (asked.includes("clean")) {
   const { trials } = await night("", ({ done }) => done >= CLEAN_TRIALS);
   const others = trials.filter(({ status }) => status !== "valid");
-  for (const { status, cell, seed, summary } of others)
-    console.log(`${status}: ${cell}, seed ${seed}: ${summary}`);
+  for (const { status, cell, seed, summary, plan } of others)
+    console.log(`${status}: ${cell}, seed ${seed}: ${summary}${plan ? `\n${JSON.stringify(plan)}` : ""}`);
   console.log(`clean: ${trials.length - others.length} of ${trials.length} trials are valid`);
 }

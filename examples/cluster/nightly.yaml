@@ -20,6 +20,16 @@ matrices:
     base: { nodes: 3, duration: 20, faults: [partition, kill, clock], faultInterval: 2 }
     vary: { workload: [watch, lease, lock] }
     seeds: 2
+  - name: handovers # leases, and reads under a leader's lease, across many short terms
+    base:
+      nodes: 3
+      duration: 40
+      faults: [transfer, transfer-cut, partition]
+      faultInterval: 1.5
+      raftkv: { readMode: lease, leaseCheckpointMs: 1000 }
+    vary: { workload: [lease, register] }
+    seeds: 2
+    untilBudget: true
   - name: hunt # picks workloads, faults and the store's settings by itself
     hunt: true
     seeds: 10

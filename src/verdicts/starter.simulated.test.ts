@@ -12,6 +12,7 @@ it.each([
   ["crashes", "bug=optimistic-match", "set: lost element"],
   ["clients", "bug=watch-drops-unfitting --set raftkv.watchMaxEvents=2 --trials 1", "watch: missed event"],
   ["clients", "bug=keepalive-forgotten --trials 1", "lease: gone early"],
+  ["handovers", "bug=lease-promote-keeps-deadlines --trials 1", "lease: gone early"],
 ])("the night's matrix %s finds %s", async (matrix, flags, anomaly) => {
   const project = open();
   const suite = parse(readFileSync(new URL("../../examples/cluster/nightly.yaml", import.meta.url), "utf8"));
