@@ -68,4 +68,12 @@ describe("wake-up", () => {
     ].map((lines) => check(lines.join("\n")).validity);
     expect(verdicts).toEqual(["invalid", "valid", "valid"]);
   });
+
+  it.each([
+    ["unlock", "valid"],
+    ["revoke", "invalid"],
+  ])("with a served %s between two unserved unlocks is %s", (release, validity) => {
+    const served = [invoke(2, release), `2 ok handover {"served": true, "reads": 0}`];
+    expect(check([invoke(0), stuck(0), ...served, invoke(1), stuck(1)].join("\n")).validity).toBe(validity);
+  });
 });

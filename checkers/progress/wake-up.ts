@@ -12,27 +12,35 @@ export const wakeUp: Checker<QuietSignature> = {
   check(history) {
     const findings = new Findings();
     let waits = 0;
-    /** The first handover that was not served. One may be a request that was lost, so it takes a second, later one. */
-    let unserved: number | undefined;
+    /**
+     * By node and release, the handover that was not served, unless a later one was. One proves nothing: a node that gets
+     * the waiter's entry in a snapshot never learns that it was applied. A long run meets that more than once.
+     */
+    const unserved = new Map<string, number>();
     for (const operation of history.client) {
       if (operation.type !== "ok" || operation.f === "put") continue;
       if (operation.f === "handover" && operation.input.release === "quit") continue;
       const { served, reads } = operation.f === "poll" ? operation.output.watch : operation.output;
       waits++;
-      if (served) continue;
+      const kind = operation.f === "handover" ? `${operation.node} ${operation.input.release}` : "";
+      if (served) {
+        unserved.delete(kind);
+        continue;
+      }
       const witness = [operation.invokeIndex, operation.completeIndex];
       const client = who(operation);
       const proof = `although the node served it ${reads} reads meanwhile`;
       if (operation.f === "handover") {
         const { name, release } = operation.input;
-        unserved ??= operation.completeIndex;
-        if (unserved > operation.invokeIndex) continue;
+        const first = unserved.get(kind) ?? operation.completeIndex;
+        unserved.set(kind, first);
+        if (first > operation.invokeIndex) continue;
         findings.add(
           "waiter not woken",
           "liveness: progress",
-          [unserved, ...witness],
+          [first, ...witness],
           () => {
-            return `${client} waited for the lock ${name}, and did not get it after its holder had gone (${release}), ${proof}. The same had happened before.`;
+            return `${client} waited for the lock ${name}, and did not get it after its holder had gone (${release}), ${proof}. The same had happened to the waiter before it.`;
           },
           { key: name },
         );
