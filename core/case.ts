@@ -154,8 +154,8 @@ export interface Intended {
   readonly staleMs?: number | undefined;
   /** Operations that may leave traces if they are not acknowledged: in one field ("pay: audit"), or in any ("pay"). */
   readonly partial?: readonly string[] | undefined;
-  /** The `effects` services that may get a call more than once. */
+  /** The `effects` services that may get a call more than once: from one operation ("pay: mail"), or from any ("mail"). */
   readonly repeated?: readonly string[] | undefined;
-  /** The `effects` services that may miss a call. */
+  /** The `effects` services that may miss a call, named in the same way. */
   readonly lost?: readonly string[] | undefined;
 }

@@ -5,7 +5,7 @@ import type { Json } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { Omission } from "../../core/scope.ts";
 import { mapOrigins } from "../properties/values.ts";
-import { mayLeaveTraces } from "./declarations.ts";
+import { forOperations, mayLeaveTraces } from "./declarations.ts";
 import { type Inequality, inequalities } from "./equalities.ts";
 import { type Cause, isChange, Masks, type Variation, variationsOf } from "./masks.ts";
 import { type Normal, normalized } from "./normal-form.ts";
@@ -111,8 +111,13 @@ export class Comparison {
     return normalized(result, this.#masks, varying);
   }
 
-  compare(actual: Serial, serial: Serial, terms: Terms): Outcome {
-    const { compared, intended } = terms;
+  compare(actual: Serial, serial: Serial, { intended: declared, ...others }: Terms): Outcome {
+    const intended = forOperations(
+      declared,
+      this.#case.during.map(({ f }) => f),
+    );
+    const terms = { ...others, intended };
+    const { compared } = terms;
     const pairs = inBoth(resultsOf(actual, compared), resultsOf(serial, compared));
     const [given = [], wanted = []] = [0, 1].map((side) => pairs.map((pair) => pair[side] as Result));
     const closed = this.#sequences.reduce(

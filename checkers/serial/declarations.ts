@@ -23,6 +23,16 @@ export function mayLeaveTraces({ partial = [] }: Intended, f: string, field?: st
   );
 }
 
+/** The declarations for a case of these operations. "pay: mail" names the service mail, but only in a case of pay. */
+export function forOperations(intended: Intended, functions: readonly string[]): Intended {
+  const services = (names: readonly string[] = []): string[] =>
+    names.flatMap((name) => {
+      const f = functions.find((each) => name.startsWith(`${each}: `));
+      return f !== undefined ? name.slice(f.length + 2) : name.includes(": ") ? [] : name;
+    });
+  return { ...intended, repeated: services(intended.repeated), lost: services(intended.lost) };
+}
+
 export type Declaration = readonly [kind: Exclude<keyof Intended, "staleMs">, name: string];
 
 export function withDeclared(intended: Intended, declarations: readonly Declaration[]): Intended {

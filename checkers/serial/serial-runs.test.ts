@@ -382,6 +382,10 @@ describe("a declaration", () => {
       expect(await anomalyOf(mailing, faults, options), faults).toBeDefined();
   });
 
+  it("for another operation allows nothing", async () => {
+    expect(await anomalyOf(mailing, "resent", { intended: { repeated: ["greet: mail"] } })).toBeDefined();
+  });
+
   it.each(["doubled", "twice"])("is not offered if it would waive all of a field (%s)", async (faults) => {
     expect((await anomalyOf(counts(), faults)).facts.declaration).toBeUndefined();
   });
@@ -393,8 +397,8 @@ describe("a declaration", () => {
 
   it.each([
     [counts(), "logged", 'intended: { staleMs: 5, partial: ["write: read.audit"] },', "half"],
-    [mailing, "resent", 'intended: { staleMs: 5, repeated: ["mail"] },', "unsent"],
-    [mailing, "unsent", 'intended: { staleMs: 5, lost: ["mail"] },', "resent"],
+    [mailing, "resent", 'intended: { staleMs: 5, repeated: ["write: mail"] },', "unsent"],
+    [mailing, "unsent", 'intended: { staleMs: 5, lost: ["write: mail"] },', "resent"],
   ])("is printed, and silences only its finding (%#)", async (boot, faults, line, other) => {
     const { facts } = await anomalyOf(boot, faults, { intended: { staleMs: 5 } });
     expect(facts.declaration).toBe(line);

@@ -159,6 +159,8 @@ async function nameOf(search: Search, mismatch: Mismatch): Promise<[name: string
 function declarationOf(search: Search, mismatches: readonly Mismatch[]): string | undefined {
   const { specification, comparison, actual } = search;
   const failed = actual.order.filter((step) => !search.isAcknowledged(step));
+  const functions = [...new Set(actual.order.map((step) => search.step(step).f))];
+  const sole = functions.length === 1 ? functions[0] : undefined;
   // The traces of a failed operation show against a run without it, which need not be the nearest.
   const all = [mismatches, ...search.ranked().map((each) => each.mismatches)];
   const attempts: { differing: readonly Mismatch[]; f?: string }[] = failed.flatMap((step) =>
@@ -166,7 +168,7 @@ function declarationOf(search: Search, mismatches: readonly Mismatch[]): string 
   );
   attempts.push({ differing: mismatches });
   for (const { differing, f } of attempts) {
-    const declarations = differing.flatMap((each) => declarationFor(each, comparison.chosen, f));
+    const declarations = differing.flatMap((each) => declarationFor(each, comparison.chosen, sole, f));
     const intended = withDeclared(specification.intended, declarations);
     const outcome = search.outcomeWith(intended);
     if (outcome.mismatches.length === 0 && outcome.checked > 0) return lineOf(intended);

@@ -33,19 +33,20 @@ export function symptomsOf(mismatches: readonly Mismatch[], chosen: ReadonlySet<
 
 /**
  * Those that allow the mismatch and no other kind. `varying` is none of them, since it waives every wrong value of its
- * field. `failed` is an operation that was not acknowledged.
+ * field. `sole` is the case's only kind of operation, if it has one, and `failed` one that was not acknowledged.
  */
 export function declarationFor(
   mismatch: Mismatch,
   chosen: ReadonlySet<Json>,
+  sole: string | undefined,
   failed?: string,
 ): Declaration[] {
   const field = fieldOf(mismatch, chosen);
-  const isService = mismatch.result.root === "" && !field.includes(".");
+  const isService = sole !== undefined && mismatch.result.root === "" && !field.includes(".");
   return howOf(mismatch, chosen).flatMap((how): Declaration[] => {
-    if (isService && how === REPEATED) return [["repeated", field]];
+    if (isService && how === REPEATED) return [["repeated", `${sole}: ${field}`]];
     if (failed !== undefined) return [["partial", `${failed}: ${field}`]];
-    return isService && how === MISSING ? [["lost", field]] : [];
+    return isService && how === MISSING ? [["lost", `${sole}: ${field}`]] : [];
   });
 }
 
